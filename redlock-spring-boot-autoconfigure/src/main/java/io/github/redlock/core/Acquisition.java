@@ -1,59 +1,67 @@
 package io.github.redlock.core;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import io.github.redlock.ExecutionStats;
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
-import io.github.redlock.RedlockObserver;
 import io.github.redlock.RedlockStatus.WaiterStatus;
-import io.github.redlock.core.AcquireOutcome.Acquired;
-import io.github.redlock.core.AcquireOutcome.NotAcquired;
 import io.github.redlock.spi.Awaiter;
 import io.github.redlock.spi.LockCommand;
 import io.github.redlock.spi.LockRequest;
 import io.github.redlock.spi.TimeSource.Cancellable;
 import io.github.redlock.spi.Vote;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * One acquisition: it asks the nodes, and if it has not won, it releases what it got,
- * waits in the {@link WaitQueue} of its resources, and asks again, until it has the lock
- * or its caller's patience ends.
+ * One call of {@code acquire}. It makes an {@link Attempt}. If a quorum grants that in
+ * time, the caller has the lock. Otherwise it withdraws the attempt, waits in the
+ * {@link WaitQueue} of its resources, and makes another, until its {@link Backoff} is
+ * over.
+ *
+ * <pre>
+ * NEW --&gt; ASKING --&gt; the lock
+ *  |       ^   |---&gt; FAILING --&gt; LockNotAcquiredException
+ *  |       |   v
+ *  +-----&gt; QUEUED --&gt; the lock, handed over by a holder of this process
+ * </pre>
+ *
+ * It never blocks: {@link #advance} looks at votes, queue and clock, and goes as far as
+ * it can. So one algorithm serves threads and futures. The waiting thread calls it, or
+ * the timer, or a thread that has just released the resource or heard of a release.
  * <p>
- * It goes on in steps ({@link #goOn}), each of which looks at what is there: the votes,
- * the queue, the clock. The thread that waits for the lock takes them, or one that has
- * just made them possible, such as the timer, and a holder that has released the lock.
- * But a caller that has read a vote for another one only says that there is something to
- * look at ({@link #wake}): it may be at the end of its stack.
+ * Every attempt has a fresh value. With one value for all, a late withdrawal of the first
+ * attempt would delete the key that the second one won. All sending happens in the
+ * monitor, so a withdrawal never overtakes its attempt. No thread enters the monitor of
+ * another acquisition inside of it.
  * <p>
- * Every attempt uses a fresh value. With one value for all of them, a release of the
- * first attempt that a node confirms late would delete the key that a later attempt won.
- * Only a lock that a holder of this process hands over without asking a node keeps its
- * value.
- * <p>
- * All sending happens in the monitor, so the requests of one acquisition reach each node
- * in the order of its decisions: an abort cannot send its release before the attempt it
- * undoes. Nobody enters the monitor of another acquisition inside of it.
+ * The file is long because the states share one monitor and are best read from top to
+ * bottom.
  */
-final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQueue.Waiter {
+final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQueue.Waiter, ActiveLocks.Waiter {
 
-	private static final int ALL = -1;
+	/**
+	 * The statistics keep the first attempt and the last five: a caller may wait for
+	 * days.
+	 */
+	static final int MAX_HISTORY = 6;
 
 	private static final Logger logger = LoggerFactory.getLogger(Acquisition.class);
 
-	private final Shared shared;
+	private final Client client;
+
+	private final NodeGroup nodes;
 
 	private final List<String> resources;
-
-	private final List<String> queueKey;
 
 	private final Duration ttl;
 
@@ -61,176 +69,167 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 
 	private final Caller caller;
 
-	/** Told of the outcome where no thread waits for it. */
-	private final @Nullable Consumer<AcquireOutcome> listener;
+	private final Backoff backoff;
+
+	/** Told of the end, on the callback executor; {@code null} if the thread waits. */
+	private final @Nullable Consumer<Acquisition> callback;
 
 	private final Thread thread = Thread.currentThread();
 
-	private final long startedAt;
+	/** Something has happened since {@link #advance} began. */
+	private volatile boolean ready;
 
-	/** There is something to look at. */
-	private final AtomicBoolean ready = new AtomicBoolean();
+	// The fields below are written in the monitor.
 
-	/** Set once, at the end. */
-	private volatile @Nullable AcquireOutcome outcome;
+	private volatile State state = State.NEW;
 
-	@GuardedBy("this")
-	private final AttemptHistory history = new AttemptHistory();
+	private volatile @Nullable Attempt attempt;
 
-	@GuardedBy("this")
-	private final Patience patience;
+	private int attempts;
 
-	@GuardedBy("this")
-	private State state = State.NEW;
-
-	/** What the nodes were asked last. */
-	@GuardedBy("this")
-	private @Nullable LockRequest request;
-
-	@GuardedBy("this")
-	private @Nullable VotingRound round;
-
-	/** Which nodes were asked: the deciding one alone, or {@link #ALL}. */
-	private volatile int asked = ALL;
-
-	/** Until when it is asked alone. */
-	@GuardedBy("this")
-	private long headStartUntil;
-
-	/** Whether nodes may have set a key for it, and were not told to release that. */
-	@GuardedBy("this")
-	private boolean unreleased;
+	private List<ExecutionStats> history = List.of();
 
 	/** Set from the moment when this caller has to wait. */
-	@GuardedBy("this")
 	private @Nullable WaitQueue queue;
 
-	@GuardedBy("this")
-	private long waitingSince;
+	private long queuedAt;
 
-	/** The first waiter has begun to pause. */
-	@GuardedBy("this")
-	private boolean pausing;
-
-	/** Of the first waiter, and after a tie: when to ask again. */
-	@GuardedBy("this")
+	/** When the next attempt is due, in the states PAUSING and TIED. */
 	private long askAt;
 
-	/**
-	 * Whether to ask one node before the others: others compete, or somebody has it.
-	 */
-	@GuardedBy("this")
-	private boolean contended;
-
-	/** Of those who may hold the resource together, 0 where they are not counted. */
-	@GuardedBy("this")
+	/** Of a lock with counted permits: the place to ask for, from 1. Otherwise 0. */
 	private int place;
 
-	@GuardedBy("this")
 	private @Nullable Cancellable timer;
 
-	/**
-	 * Ask nobody yet.
-	 * @param listener told of the outcome, where the code of the caller runs;
-	 * {@code null} if the calling thread waits for it
-	 */
-	Acquisition(Shared shared, List<String> resources, Duration ttl, LockSettings settings, Caller caller,
-			@Nullable Consumer<AcquireOutcome> listener) {
-		this.caller = caller;
-		this.shared = shared;
+	private @Nullable DefaultLockHandle lock;
+
+	private @Nullable Failure failure;
+
+	Acquisition(Client client, List<String> resources, Duration ttl, LockSettings settings,
+			@Nullable Consumer<Acquisition> callback) {
+		this.client = client;
+		this.nodes = client.nodes();
 		this.resources = resources;
-		this.queueKey = WaitQueues.key(resources);
 		this.ttl = ttl;
 		this.settings = settings;
-		this.listener = listener;
-		this.startedAt = now();
-		this.patience = new Patience(settings, this.startedAt);
+		this.callback = callback;
+		this.caller = new Caller(client.callbacks());
+		this.backoff = new Backoff(settings, this.nodes.time.nanoTime());
 		int permits = settings.permits();
-		this.place = (permits == 1 || permits == LockOptions.SHARED) ? 0 : 1 + shared.nodes.random().nextInt(permits);
-	}
-
-	private long now() {
-		return this.shared.nodes.time().nanoTime();
+		this.place = (permits == 1 || permits == LockOptions.SHARED) ? 0 : 1 + this.nodes.random.nextInt(permits);
 	}
 
 	/**
-	 * How it has ended, {@code null} as long as it has not.
-	 */
-	@Nullable AcquireOutcome outcome() {
-		return this.outcome;
-	}
-
-	/**
-	 * Another thread may take a step after the end, and then has looked for this one.
+	 * Take steps until there is something to wait for. Whatever a step throws ends this
+	 * acquisition, and only this one.
 	 */
 	@Override
-	public boolean isReady() {
-		return this.ready.get() || this.outcome != null;
-	}
-
-	/**
-	 * Take as many steps as there are to take now. An {@code Error} or an exception ends
-	 * this acquisition, and only this one.
-	 */
-	@Override
-	public boolean goOn() {
-		this.ready.set(false);
-		if (this.outcome != null) {
-			// Whoever has set it may still be in the monitor.
-			return true;
-		}
-		synchronized (this) {
-			try {
-				boolean more = true;
-				while (more && this.outcome == null) {
-					more = switch (this.state) {
-						case NEW -> begin();
-						case HELD_BACK -> false;
-						case TIED -> breakTie();
-						case ASKING -> judge(this.round);
-						case WAITING -> waitTurn(this.queue);
-						case EXPLAINING -> explain(this.round);
-					};
+	public boolean advance() {
+		this.ready = false;
+		if (this.state != State.ENDED) {
+			synchronized (this) {
+				try {
+					State before;
+					Attempt last;
+					do {
+						before = this.state;
+						last = this.attempt;
+						step();
+					}
+					while (this.state != before || this.attempt != last);
 				}
-			}
-			catch (RuntimeException | Error ex) {
-				crash(ex);
+				catch (RuntimeException | Error ex) {
+					crash(ex);
+				}
 			}
 		}
-		return this.outcome != null;
+		return this.state == State.ENDED;
 	}
 
-	/**
-	 * Have somebody take the next steps. Any thread.
-	 */
-	@Override
-	public void wake() {
-		if (this.ready.compareAndSet(false, true)) {
-			boolean told = false;
-			try {
-				if (this.listener == null) {
-					this.shared.nodes.awaiter().wake(this.thread);
-				}
-				else {
-					this.shared.nodes.time().scheduleForWaiter(0, this::goOn);
-				}
-				told = true;
-			}
-			finally {
-				if (!told) {
-					this.ready.set(false);
-				}
+	private void step() {
+		switch (this.state) {
+			case NEW -> begin();
+			case ASKING -> countVotes(Objects.requireNonNull(this.attempt));
+			case QUEUED, PAUSING -> waitInQueue(Objects.requireNonNull(this.queue));
+			case TIED -> askWhenDue(true);
+			case FAILING -> failWhenAnswered(Objects.requireNonNull(this.attempt).round);
+			case HELD_BACK, ENDED -> {
 			}
 		}
 	}
 
+	/**
+	 * Ask at once, unless this process holds the lock or others are to go first.
+	 */
+	private void begin() {
+		WaitQueue existing = findQueue();
+		if (existing != null && existing.isBusy()) {
+			enqueue();
+		}
+		else {
+			ask(existing != null && existing.hasRemoteWaiters());
+		}
+	}
+
+	/**
+	 * Make an attempt, as soon as the nodes have room for it.
+	 * @param contended whether other clients probably hold the resource or ask for it too
+	 */
+	private void ask(boolean contended) {
+		cancelTimer();
+		if (this.client.admission().isOpen()) {
+			sendAttempt(contended);
+		}
+		else {
+			this.state = State.HELD_BACK;
+			this.client.admission().add(() -> admitted(contended));
+		}
+	}
+
+	private synchronized void admitted(boolean contended) {
+		try {
+			if (this.state == State.HELD_BACK) {
+				sendAttempt(contended);
+			}
+		}
+		catch (RuntimeException | Error ex) {
+			crash(ex);
+		}
+	}
+
+	private void sendAttempt(boolean contended) {
+		WaitQueue existing = findQueue();
+		if (existing != null) {
+			existing.clearReleased();
+		}
+		// Where others want the resource too, the lease will probably be handed over.
+		boolean popular = contended || this.queue != null;
+		int tokens = (popular && this.settings.autoExtend()) ? Handover.TOKENS : 1;
+		LockRequest request = this.client.nextRequest(this.resources, this.ttl, tokens)
+			.sharing(this.settings.permits(), this.place);
+		boolean probablyFree = !popular && this.attempts == 0 && this.resources.size() == 1;
+		Attempt next = new Attempt(this.nodes, probablyFree ? LockCommand.ACQUIRE_FREE : LockCommand.ACQUIRE, request,
+				contended, this);
+		this.attempt = next;
+		this.state = State.ASKING;
+		remember(next.round);
+		if (next.isInHeadStart()) {
+			setTimer(next.headStartEnd());
+		}
+		next.send();
+	}
+
+	/**
+	 * A vote has arrived. The reading thread may be another caller, with little room on
+	 * its stack, so it only wakes this one.
+	 */
 	@Override
-	public void voted(VotingRound round, int index, Vote vote) {
-		if (this.asked != ALL || round.isDecided()) {
-			boolean sending = Thread.holdsLock(this);
-			if (!sending && !round.isWon() && this.shared.nodes.awaiter().isReader()) {
-				// There is more to ask before the caller has to wake up.
-				goOn();
+	public void voted(VotingRound round, int node, Vote vote) {
+		if (round.isDecided() || Objects.requireNonNull(this.attempt).isInHeadStart()) {
+			if (!round.isWon() && !Thread.holdsLock(this) && this.nodes.awaiter.isReader()) {
+				// The background thread can send what follows while the caller sleeps on.
+				advance();
 			}
 			else {
 				wake();
@@ -239,493 +238,405 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	}
 
 	/**
-	 * Ask at once, unless this process holds the lock, or others are to go first.
+	 * The decision of Redlock: the lock is won if a quorum has granted it and validity is
+	 * left.
 	 */
-	private synchronized boolean begin() {
-		WaitQueue known = knownQueue();
-		if (known != null && known.isBusy()) {
-			join();
-			return true;
-		}
-		return ask(known != null && known.hasRivals());
-	}
-
-	/**
-	 * The queue for these resources, whether this has joined it or not. Who cannot wait
-	 * has nothing to do with it.
-	 */
-	private synchronized @Nullable WaitQueue knownQueue() {
-		return (this.queue != null || !this.settings.mayWait()) ? this.queue : this.shared.queues.find(this.queueKey);
-	}
-
-	private synchronized void join() {
-		while (this.queue == null || !this.queue.join(this)) {
-			// Before it has joined: an error in the middle must not leave it there.
-			this.queue = this.shared.queues.findOrCreate(this.queueKey);
-			this.waitingSince = now();
-		}
-		this.state = State.WAITING;
-	}
-
-	/**
-	 * Ask the nodes, as soon as they are not busy with others.
-	 * @param contended whether other clients do the same just now, or the resource is
-	 * probably held: one node is asked before the others then
-	 */
-	private synchronized boolean ask(boolean contended) {
-		endTimer();
-		this.contended = contended;
-		if (this.shared.admission.isOpen()) {
-			send();
-			return true;
-		}
-		this.state = State.HELD_BACK;
-		this.shared.admission.add(this::admitted);
-		return false;
-	}
-
-	private synchronized void admitted() {
-		if (this.outcome == null) {
-			try {
-				send();
-			}
-			catch (RuntimeException | Error ex) {
-				crash(ex);
-			}
-		}
-	}
-
-	private synchronized void send() {
-		WaitQueue known = knownQueue();
-		if (known != null) {
-			known.asks();
-		}
-		boolean firstAttempt = this.queue == null && this.history.count() == 0;
-		// Where others wait too, a streak of holders is to be expected.
-		boolean streak = this.settings.autoExtend() && (this.contended || this.queue != null);
-		NodeGroup nodes = this.shared.nodes;
-		LockRequest request = this.shared.requests.next(this.resources, this.ttl, streak ? Streak.TOKENS : 1)
-			.sharing(this.settings.permits(), this.place);
-		if (this.round != null) {
-			this.round.letGo();
-		}
-		VotingRound round = nodes.open(this);
-		this.request = request;
-		this.round = round;
-		this.unreleased = true;
-		this.pausing = false;
-		this.state = State.ASKING;
-		this.history.add(round);
-		if (this.contended && nodes.guards().size() > 1) {
-			this.asked = this.shared.queues.decidingNode().index();
-			this.headStartUntil = round.start() + nodes.guards().get(this.asked).headStartNanos();
-			wakeAt(this.headStartUntil);
-			nodes.sendTo(this.asked, LockCommand.ACQUIRE, request, round);
-		}
-		else {
-			this.asked = ALL;
-			boolean probablyFree = firstAttempt && !this.contended && this.resources.size() == 1;
-			nodes.send(probablyFree ? LockCommand.ACQUIRE_FREE : LockCommand.ACQUIRE, request, round);
-		}
-	}
-
-	/**
-	 * Look at the votes. Where other clients compete, the deciding node is asked alone at
-	 * first, so that the competitors do not split the votes. The others are asked once it
-	 * has granted or failed, or its head start is over; they are not asked at all if it
-	 * refuses.
-	 */
-	private synchronized boolean judge(@Nullable VotingRound round) {
-		if (round == null) {
-			return false;
-		}
-		if (this.asked != ALL && !round.isRefused()) {
-			Vote vote = round.voteOf(this.asked);
-			if (vote instanceof Vote.Held || vote instanceof Vote.Stale || vote instanceof Vote.Taken) {
-				round.refuse();
-			}
-			else if (vote != null || now() - this.headStartUntil >= 0) {
-				askOthers(round);
-			}
-		}
-		if (!round.isDecided() || awaitsDecidingVote(round)) {
-			return false;
-		}
-		decide(round);
-		return true;
-	}
-
-	/**
-	 * Callers that ask at the same moment may split the votes. The one that has the vote
-	 * of the deciding node tries again, so that one of them gets the lock. So the last
-	 * attempt waits for that vote, which comes in time or counts as failed.
-	 */
-	private synchronized boolean awaitsDecidingVote(VotingRound round) {
-		if (round.isWon() || round.isRefused() || !this.patience.isOver(now())) {
-			return false;
-		}
-		return round.voteOf(this.shared.queues.decidingNode().index()) == null;
-	}
-
-	private synchronized void askOthers(VotingRound round) {
-		endTimer();
-		int first = this.asked;
-		this.asked = ALL;
-		for (int i = 0; i < this.shared.nodes.guards().size(); i++) {
-			if (i != first && this.request != null) {
-				this.shared.nodes.sendTo(i, LockCommand.ACQUIRE, this.request, round);
-			}
-		}
-	}
-
-	private synchronized void decide(VotingRound round) {
-		long now = now();
-		if (logger.isDebugEnabled()) {
-			logger.debug("Attempt {} to lock {}: {}", this.history.count(), this.resources, round);
-		}
-		long deadline = Validity.deadline(round.start(), this.ttl, this.settings.driftFactor());
-		if (round.isWon() && deadline - now > 0 && this.request != null) {
-			acquired(new Grant(this.request, round.start(), round.start(), this.request.firstToken(),
-					Streak.begin(round.start())));
+	private void countVotes(Attempt attempt) {
+		attempt.endHeadStartIfDue();
+		VotingRound round = attempt.round;
+		if (attempt.isInHeadStart() ? !attempt.isRefused() : !round.isDecided()) {
 			return;
 		}
-		this.shared.requests.learn(round.highestToken());
-		int decidingNode = this.shared.queues.decidingNode().index();
-		Vote deciding = round.voteOf(decidingNode);
-		int freePlace = round.freePlace(decidingNode);
-		this.place = (freePlace > 0) ? freePlace : this.place;
-		boolean granted = deciding instanceof Vote.Granted;
-		boolean over = this.patience.isOver(now);
-		boolean tie = over && granted && !round.isWon() && !round.isUnreachable() && this.patience.breaksTie();
-		boolean last = over && !tie;
-		WaitQueue known = knownQueue();
-		this.patience.failed(granted && !round.isWon() && known != null && known.wasReleased());
-		// Before anything else is sent, so that no attempt finds the leftovers of
-		// another. Others may have been refused because of it, and hear of the last one.
-		withdraw(((granted || deciding == null) && last) ? LockCommand.RELEASE : LockCommand.WITHDRAW);
+		long now = this.nodes.time.nanoTime();
+		if (round.isWon() && Validity.deadline(round.start, this.ttl, this.settings.driftFactor()) - now > 0) {
+			succeed(round, round.start);
+		}
+		else {
+			retryOrGiveUp(attempt, now);
+		}
+	}
+
+	/**
+	 * The attempt has failed. Callers that ask at the same moment may split the votes, so
+	 * that all fail on a free resource. The one with the vote of the deciding node
+	 * therefore tries again even if its time is over, and a last attempt waits for that
+	 * vote.
+	 */
+	private void retryOrGiveUp(Attempt attempt, long now) {
+		VotingRound round = attempt.round;
+		Vote deciding = round.voteOf(this.nodes.decidingNode());
+		boolean over = this.backoff.isOver(now);
+		if (over && deciding == null && !round.isWon() && !attempt.isRefused()) {
+			return;
+		}
+		logger.debug("Attempt {} to lock {} failed: {}", this.attempts, this.resources, round);
+		boolean split = deciding instanceof Vote.Granted && !round.isWon();
+		boolean tie = over && split && !round.isUnreachable() && this.backoff.tryBreakTie();
+		learnFrom(attempt, split);
+		// Other clients may have been refused for our key, and need a notice if we leave.
+		attempt.withdraw(over && !tie && (deciding == null || deciding instanceof Vote.Granted));
 		if (tie) {
 			this.state = State.TIED;
-			this.askAt = now + this.patience.tiePauseNanos();
+			this.askAt = now + this.backoff.tiePauseNanos();
 		}
-		else if (this.patience.repeatsAtOnce(round.isPromising() || (!last && round.isHeldForUnknownTime()))) {
-			ask(round.isRefused() || freePlace > 0);
+		else if ((attempt.isCorrectable() || (!over && attempt.isHeldForUnknownTime()))
+				&& this.backoff.tryRepeatAtOnce()) {
+			ask(attempt.isRefused() || attempt.freePlace() > 0);
 		}
-		else if (!last) {
-			pause(round);
+		else if (!over) {
+			WaitQueue joined = enqueue();
+			if (joined.isFirst(this) && !joined.isReleased()) {
+				pause(joined, attempt.nanosUntilFree());
+			}
 		}
-		else if (round.isRefused()) {
+		else if (attempt.isRefused()) {
 			// Only one node was asked; ask all, so that the failure can show every vote.
 			ask(false);
 		}
 		else {
-			this.state = State.EXPLAINING;
+			this.state = State.FAILING;
+			return;
 		}
+		round.detach();
+	}
+
+	private void learnFrom(Attempt attempt, boolean split) {
+		FencingTokens tokens = this.client.tokens();
+		if (tokens != null) {
+			tokens.learn(attempt.highestToken());
+		}
+		int freePlace = attempt.freePlace();
+		this.place = (freePlace > 0) ? freePlace : this.place;
+		WaitQueue existing = findQueue();
+		this.backoff.failed(split && existing != null && existing.wasEverReleased());
 	}
 
 	/**
-	 * Ask once more, when those have withdrawn who gave up.
+	 * The queue for these resources, joined or not. A caller that cannot wait ignores it.
 	 */
-	private synchronized boolean breakTie() {
-		if (this.askAt - now() > 0) {
-			wakeAt(this.askAt);
-			return false;
+	private @Nullable WaitQueue findQueue() {
+		return (this.queue != null || !this.settings.mayWait()) ? this.queue
+				: this.client.queues().find(this.resources);
+	}
+
+	private WaitQueue enqueue() {
+		while (this.queue == null || !this.queue.join(this)) {
+			// Set before joining, so that an error in the middle cannot leave it there.
+			this.queue = this.client.queues().findOrCreate(this.resources);
+			this.queuedAt = this.nodes.time.nanoTime();
 		}
-		return ask(true);
+		this.state = State.QUEUED;
+		return this.queue;
 	}
 
 	/**
-	 * Release what the last attempt may have won, on every node that was asked.
+	 * Only the first waiter asks the nodes: after a release, or when its pause is over.
 	 */
-	private synchronized void withdraw(LockCommand command) {
-		if (this.request != null && this.unreleased) {
-			this.unreleased = false;
-			for (int i = 0; i < this.shared.nodes.guards().size(); i++) {
-				if (this.asked == ALL || this.asked == i) {
-					this.shared.nodes.sendInBackground(i, command, this.request);
-				}
-			}
-		}
-	}
-
-	/**
-	 * Wait as the first until it is time to ask again, or behind others without asking.
-	 */
-	private synchronized void pause(VotingRound round) {
-		round.letGo();
-		if (this.queue == null) {
-			join();
-		}
-		this.state = State.WAITING;
-		if (this.queue != null && this.queue.isFirst(this) && !this.queue.isReleased()) {
-			pauseAsFirst(this.queue, round.nanosUntilFree());
-		}
-	}
-
-	/**
-	 * Begin to pause.
-	 * @param nanosUntilFree when the resources will be free, zero or less if unknown
-	 */
-	private synchronized void pauseAsFirst(WaitQueue queue, long nanosUntilFree) {
-		this.pausing = true;
-		queue.listen();
-		long now = now();
-		this.askAt = now + this.patience.retryPauseNanos(nanosUntilFree, queue.isTold(),
-				this.shared.queues.countWaitedFor(), now, this.shared.nodes.random());
-		this.contended = this.patience.isSplit() || this.patience.isQuiet();
-	}
-
-	/**
-	 * Look whether it is time to ask: the resources may be free and other clients have
-	 * had their chance, or the pause is over.
-	 */
-	private synchronized boolean waitTurn(@Nullable WaitQueue queue) {
-		if (queue == null) {
-			return false;
-		}
-		long now = now();
+	private void waitInQueue(WaitQueue queue) {
+		long now = this.nodes.time.nanoTime();
 		if (!queue.isFirst(this)) {
-			this.pausing = false;
-			this.patience.boundByTime();
-			return waitBehindOthers(now);
+			waitBehindOthers(now);
 		}
-		if (queue.isReleased()) {
-			this.patience.boundByTime();
-			long longest = Math.max(Nanos.of(this.settings.retry().delay()), WaitQueue.MAX_REST_NANOS);
-			this.askAt = now + Math.min(Math.min(queue.restNanos(), longest), this.patience.remainingNanos(now));
-			this.contended = queue.isContended();
+		else if (queue.isReleased()) {
+			this.backoff.boundByTime();
+			long longest = Math.max(Nanos.of(this.settings.retryDelay()), WaitQueue.MAX_YIELD_NANOS);
+			this.askAt = now + Math.min(Math.min(queue.yieldNanos(), longest), this.backoff.remainingNanos(now));
+			askWhenDue(queue.isContended());
 		}
-		else if (!this.pausing) {
-			pauseAsFirst(queue, queue.heldHereNanos());
-		}
-		if (this.askAt - now > 0) {
-			wakeAt(this.askAt);
-			return false;
-		}
-		return ask(this.contended);
-	}
-
-	private synchronized boolean waitBehindOthers(long now) {
-		if (this.patience.remainingNanos(now) > 0) {
-			if (!this.patience.isEndless()) {
-				wakeAt(now + this.patience.remainingNanos(now));
-			}
-			return false;
-		}
-		if (this.shared.nodes.isQuorumVoting()) {
-			// It asks no node: the first waiter does so for all.
-			end(Reason.HELD, "somebody else holds it, and other callers of this process waited in front", null);
+		else if (this.state == State.QUEUED) {
+			pause(queue, queue.heldHereNanos());
 		}
 		else {
-			end(Reason.NO_QUORUM, "no quorum of nodes votes", null);
+			askWhenDue(this.backoff.wantsHeadStart());
 		}
-		return false;
 	}
 
-	private synchronized void wakeAt(long at) {
-		endTimer();
-		this.timer = this.shared.nodes.time().scheduleForWaiter(at - now(), this::goOn);
+	private void pause(WaitQueue queue, long nanosUntilFree) {
+		queue.subscribe();
+		long now = this.nodes.time.nanoTime();
+		this.askAt = now + this.backoff.retryPauseNanos(nanosUntilFree, queue.isSubscribed(),
+				this.client.queues().countPolling(), now, this.nodes.random);
+		this.state = State.PAUSING;
 	}
 
-	private synchronized void endTimer() {
-		if (this.timer != null) {
-			this.timer.cancel();
-			this.timer = null;
+	private void askWhenDue(boolean contended) {
+		if (this.askAt - this.nodes.time.nanoTime() > 0) {
+			setTimer(this.askAt);
+		}
+		else {
+			ask(contended);
+		}
+	}
+
+	private void waitBehindOthers(long now) {
+		this.backoff.boundByTime();
+		if (this.backoff.remainingNanos(now) > 0) {
+			if (!this.backoff.isEndless()) {
+				setTimer(now + this.backoff.remainingNanos(now));
+			}
+		}
+		else if (this.nodes.quorum.isVoting()) {
+			fail(Reason.HELD, "somebody else holds it, and other callers of this process waited in front", null);
+		}
+		else {
+			fail(Reason.NO_QUORUM, "no quorum of nodes votes", null);
 		}
 	}
 
 	@Override
 	public synchronized boolean takeOver(Handover handover) {
-		long now = now();
-		if (this.outcome != null || this.state != State.WAITING || handover.deadline() - now <= 0) {
+		long now = this.nodes.time.nanoTime();
+		boolean waiting = this.state == State.QUEUED || this.state == State.PAUSING;
+		if (!waiting || !handover.suits(this.ttl, this.settings, now)) {
 			return false;
 		}
-		Grant grant = null;
+		VotingRound votes = handover.votes();
 		try {
-			grant = handover.grantTo(this.resources, this.ttl, this.settings, now);
-			if (grant != null) {
-				handover.taken().run();
-				this.history.add(handover.votes());
-				acquired(grant);
-			}
+			handover.onTaken().run();
+			votes.lease.handovers++;
+			remember(votes);
+			succeed(votes, now);
 		}
 		catch (RuntimeException | Error ex) {
 			try {
-				if (grant != null && this.outcome == null) {
-					this.shared.nodes.releaseInBackground(grant.request());
+				if (this.lock == null) {
+					this.nodes.releaseInBackground(votes.lease);
 				}
 			}
 			finally {
 				crash(ex);
 			}
 		}
-		return grant != null;
+		return true;
 	}
 
 	/**
-	 * The lock is won. The next waiter has to be the first one before anybody can release
-	 * this lock, and is left alone until then. If this throws, no caller has the lock.
+	 * Make the lock and give it to the caller. If that throws, no caller has the lock.
+	 * @param votes the round that won the lease
 	 */
-	private synchronized void acquired(Grant grant) {
-		WaitQueue known = knownQueue();
-		if (known != null) {
-			// Whatever was released before was for this one.
-			known.asks();
+	private void succeed(VotingRound votes, long heldSince) {
+		// Leave first: the next waiter must be at the head before the lock can be
+		// released.
+		WaitQueue existing = findQueue();
+		WaitQueue.Waiter next = null;
+		if (existing != null) {
+			existing.clearReleased();
+			next = existing.leave(this);
 		}
-		WaitQueue.Waiter next = leaveQueue();
-		DefaultLockHandle lock = this.shared.locks.create(grant, this.settings, this.history.kept(), this.caller);
-		boolean given = false;
+		DefaultLockHandle made = new DefaultLockHandle(this.client, votes, this.resources, this.ttl, heldSince,
+				this.settings, this.history, this.caller);
 		try {
-			end(new Acquired(lock));
-			given = true;
+			made.start();
+			this.lock = made;
+			end();
 		}
-		finally {
-			if (!given) {
-				this.outcome = null;
-				lock.revoke();
-			}
+		catch (RuntimeException | Error ex) {
+			this.lock = null;
+			this.state = State.FAILING;
+			made.revoke();
+			throw ex;
 		}
-		if (known != null && next != null && !grant.request().isExclusive()) {
-			// The next one may have it at the same time.
-			known.withdrawn();
+		wake();
+		if (existing != null && next != null && this.settings.permits() != 1) {
+			// The next waiter may hold the resource at the same time.
+			existing.markReleased();
 			next.wake();
 		}
-		observe((name, took, queued) -> (observer) -> observer.acquired(name, lock, took, queued));
+		observe();
 	}
 
 	/**
-	 * Leave the queue.
-	 * @return who is the first in it now, {@code null} if that has not changed
+	 * Wait for as many votes as it takes to tell an outage from contention.
 	 */
-	private synchronized WaitQueue.@Nullable Waiter leaveQueue() {
-		endTimer();
-		WaitQueue known = knownQueue();
-		return (known != null) ? known.leave(this) : null;
-	}
-
-	private synchronized void observe(Observation observation) {
-		Observers observers = this.shared.nodes.events().observers();
-		if (!observers.isEmpty()) {
-			long now = now();
-			Duration queued = Duration.ofNanos((this.queue != null) ? now - this.waitingSince : 0);
-			observers.tell(observation.of(this.settings.name(), Duration.ofNanos(now - this.startedAt), queued));
+	private void failWhenAnswered(VotingRound round) {
+		if (round.isWon()) {
+			fail(Reason.EXPIRED,
+					"a quorum granted it too late, no validity was left; use a longer ttl or look at the nodes",
+					round.lastError());
+		}
+		else if (round.isAnswered()) {
+			boolean outage = round.isUnreachable();
+			fail(outage ? Reason.NO_QUORUM : Reason.HELD,
+					outage ? "no quorum of nodes answered" : "somebody else holds it or competes for it",
+					round.lastError());
 		}
 	}
 
-	/**
-	 * What this acquisition looks like at this moment.
-	 */
-	WaiterStatus status() {
-		return new WaiterStatus(this.resources, this.settings.name(), Duration.ofNanos(now() - this.startedAt),
-				this.caller.thread());
-	}
-
-	/**
-	 * The last attempt has failed: wait for as many votes as it takes to tell an outage
-	 * from contention.
-	 */
-	private synchronized boolean explain(@Nullable VotingRound round) {
-		if (round == null || !(round.isWon() || round.isAnswered())) {
-			return false;
-		}
-		Reason reason = round.isWon() ? Reason.EXPIRED : round.isUnreachable() ? Reason.NO_QUORUM : Reason.HELD;
-		String why = switch (reason) {
-			case EXPIRED -> "a quorum granted it too late, no validity was left; use a longer ttl or look at the nodes";
-			case NO_QUORUM -> "no quorum of nodes answered";
-			default -> "somebody else holds it or competes for it";
-		};
-		end(reason, why, round.lastError());
-		return false;
-	}
-
-	/**
-	 * Something threw that should not, such as a source of values of the user's own.
-	 */
-	private synchronized void crash(Throwable ex) {
+	@Override
+	public synchronized void abort(Reason reason, String why) {
 		try {
-			// Whatever happens to the log, nothing stays half held.
-			if (this.outcome == null) {
-				withdraw(LockCommand.RELEASE);
-			}
-			logger.error("Locking {} failed unexpectedly", this.resources, ex);
-		}
-		catch (RuntimeException | Error another) {
-			if (!another.equals(ex)) {
-				ex.addSuppressed(another);
-			}
-		}
-		finally {
-			end(Reason.NO_QUORUM, "an unexpected error: " + ex, ex);
-		}
-	}
-
-	/**
-	 * Give up, unless it has ended already. What was sent is released on every node.
-	 */
-	synchronized void abort(Reason reason, String why) {
-		try {
-			end(reason, why, null);
+			fail(reason, why, null);
 		}
 		catch (RuntimeException | Error ex) {
 			crash(ex);
 		}
 	}
 
-	private synchronized void end(Reason reason, String why, @Nullable Throwable cause) {
-		if (this.outcome != null) {
-			return;
+	/**
+	 * The caller will not take the lock: abort, or release the lock if it was won
+	 * meanwhile.
+	 */
+	void cancel(String why) {
+		abort(Reason.INTERRUPTED, why);
+		if (this.lock != null) {
+			this.lock.discard();
+			this.failure = new Failure(this.resources, Reason.INTERRUPTED, this.history, describe(why), null);
 		}
-		NotAcquired end = notAcquired(reason, why, cause);
-		boolean released = this.unreleased;
-		try {
-			withdraw(LockCommand.RELEASE);
-			WaitQueue known = knownQueue();
-			if (known != null && released) {
-				// What this caller has asked for may be free now.
-				known.withdrawn();
-			}
-			WaitQueue.Waiter first = leaveQueue();
-			if (first != null) {
-				first.wake();
-			}
-		}
-		finally {
-			end(end);
-		}
-		this.shared.nodes.events().acquireFailed(this.resources, end::exception);
-		observe((name, took, queued) -> (observer) -> observer.notAcquired(name, reason, took, queued));
-	}
-
-	private synchronized void end(AcquireOutcome end) {
-		this.outcome = end;
-		if (this.round != null) {
-			this.round.letGo();
-		}
-		this.shared.onEnd.accept(this);
-		if (this.listener != null) {
-			Consumer<AcquireOutcome> told = this.listener;
-			this.caller.userCode().execute(() -> told.accept(end));
-		}
-		else {
-			wake();
-		}
-	}
-
-	private synchronized NotAcquired notAcquired(Reason reason, String why, @Nullable Throwable cause) {
-		StringBuilder message = new StringBuilder().append("Could not lock ").append(this.resources).append(": ");
-		message.append(why).append(" (").append(this.history.count()).append(" attempt(s) in ");
-		message.append(Duration.ofNanos(now() - this.startedAt).toMillis()).append(" ms");
-		if (this.round != null) {
-			message.append("; last attempt: ").append(this.round);
-		}
-		return new NotAcquired(this.resources, reason, this.history.kept(), message.append(')').toString(), cause);
 	}
 
 	/**
-	 * The end of a caller that was interrupted although the lock was just granted.
+	 * Something threw that should not, such as a source of values of the user's own.
 	 */
-	synchronized NotAcquired interrupted() {
-		return new NotAcquired(this.resources, Reason.INTERRUPTED, this.history.kept(),
-				"Could not lock " + this.resources + ": the waiting thread was interrupted", null);
+	private void crash(Throwable ex) {
+		try {
+			fail(Reason.NO_QUORUM, "an unexpected error: " + ex, ex);
+		}
+		finally {
+			wake();
+			logger.error("Locking {} failed unexpectedly", this.resources, ex);
+		}
+	}
+
+	/**
+	 * End without the lock, and leave nothing behind on the nodes or in the queue.
+	 */
+	private void fail(Reason reason, String why, @Nullable Throwable cause) {
+		if (this.state == State.ENDED) {
+			return;
+		}
+		Failure failed = new Failure(this.resources, reason, this.history, describe(why), cause);
+		this.failure = failed;
+		try {
+			Attempt last = this.attempt;
+			boolean withdrawn = last != null && last.withdraw(true);
+			WaitQueue existing = findQueue();
+			if (existing != null) {
+				existing.giveUp(this, withdrawn);
+			}
+		}
+		finally {
+			end();
+			wake();
+		}
+		this.nodes.events.fire(EventKind.ACQUIRE_FAILED,
+				(listener) -> listener.acquireFailed(failed.resources, failed.exception()));
+		observe();
+	}
+
+	private String describe(String why) {
+		Attempt last = this.attempt;
+		return "Could not lock " + this.resources + ": " + why + " (" + this.attempts + " attempt(s) in "
+				+ elapsed().toMillis() + " ms" + ((last != null) ? "; last attempt: " + last.round : "") + ")";
+	}
+
+	private void end() {
+		cancelTimer();
+		Attempt last = this.attempt;
+		if (last != null) {
+			last.round.detach();
+		}
+		this.client.active().ended(this);
+		this.state = State.ENDED;
+		Consumer<Acquisition> told = this.callback;
+		if (told != null) {
+			this.caller.execute(() -> told.accept(this));
+		}
+	}
+
+	private void observe() {
+		if (this.nodes.events.isObserved()) {
+			String name = this.settings.name();
+			Duration took = elapsed();
+			Duration queued = (this.queue != null) ? took.minusNanos(this.queuedAt - this.backoff.startedAt)
+					: Duration.ZERO;
+			DefaultLockHandle won = this.lock;
+			this.nodes.events.observe(
+					(won != null) ? (observer) -> observer.acquired(name, won, took, queued) : (observer) -> observer
+						.notAcquired(name, Objects.requireNonNull(this.failure).reason, took, queued));
+		}
+	}
+
+	/**
+	 * After the end: the lock.
+	 * @throws LockNotAcquiredException if there is none
+	 */
+	DefaultLockHandle lockOrThrow() {
+		if (this.failure != null) {
+			throw this.failure.exception();
+		}
+		return Objects.requireNonNull(this.lock);
+	}
+
+	/**
+	 * After the end: the lock, or empty if somebody else holds it or competes for it.
+	 * @throws LockNotAcquiredException if there is none for another reason
+	 */
+	Optional<LockHandle> lockIfFree() {
+		return (this.failure != null && this.failure.reason == Reason.HELD) ? Optional.empty()
+				: Optional.of(lockOrThrow());
+	}
+
+	/**
+	 * The end counts by itself, because a late timer may reset {@link #ready} before the
+	 * waiting thread has seen it.
+	 */
+	@Override
+	public boolean isReady() {
+		return this.ready || this.state == State.ENDED;
+	}
+
+	@Override
+	public void wake() {
+		if (this.ready) {
+			return;
+		}
+		this.ready = true;
+		try {
+			if (this.callback == null) {
+				this.nodes.awaiter.wake(this.thread);
+			}
+			else if (this.state != State.ENDED) {
+				this.nodes.time.scheduleForWaiter(0, this::advance);
+			}
+		}
+		catch (RuntimeException | Error ex) {
+			this.ready = false;
+			throw ex;
+		}
+	}
+
+	private void setTimer(long at) {
+		cancelTimer();
+		this.timer = this.nodes.time.scheduleForWaiter(at - this.nodes.time.nanoTime(), this::advance);
+	}
+
+	private void cancelTimer() {
+		if (this.timer != null) {
+			this.timer.cancel();
+			this.timer = null;
+		}
+	}
+
+	private void remember(VotingRound round) {
+		if (++this.attempts == 1) {
+			this.history = List.of(round);
+			return;
+		}
+		List<ExecutionStats> longer = new ArrayList<>(this.history);
+		longer.add(round);
+		if (longer.size() > MAX_HISTORY) {
+			longer.remove(1);
+		}
+		this.history = List.copyOf(longer);
+	}
+
+	private Duration elapsed() {
+		return Duration.ofNanos(this.nodes.time.nanoTime() - this.backoff.startedAt);
+	}
+
+	@Override
+	public WaiterStatus status() {
+		return new WaiterStatus(this.resources, this.settings.name(), elapsed(), this.caller.threadName);
 	}
 
 	/**
@@ -733,12 +644,9 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	 */
 	@Override
 	public int hashCode() {
-		return Long.hashCode(this.startedAt);
+		return Long.hashCode(this.backoff.startedAt);
 	}
 
-	/**
-	 * An acquisition is equal to itself only.
-	 */
 	@Override
 	public boolean equals(@Nullable Object other) {
 		return this == other;
@@ -749,54 +657,42 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 		/** Nothing was done yet. */
 		NEW,
 
-		/** Ready to ask, as soon as the nodes have room for another request. */
+		/** {@link Admission} holds the next attempt back. */
 		HELD_BACK,
 
 		/** An attempt is under way. */
 		ASKING,
 
-		/** The last attempt was one of several at the same moment, and is repeated. */
+		/** In the queue, with no attempt planned. */
+		QUEUED,
+
+		/** First in the queue, and the next attempt is planned. */
+		PAUSING,
+
+		/**
+		 * Callers have split the votes; this one asks again when the others have
+		 * withdrawn.
+		 */
 		TIED,
 
-		/** In the queue: the first waiter between two attempts, or others behind it. */
-		WAITING,
-
 		/** The last attempt has failed, and more of its votes will tell why. */
-		EXPLAINING
+		FAILING,
+
+		/** There is a lock or a failure. */
+		ENDED
 
 	}
 
 	/**
-	 * What the acquisitions of one client share.
-	 *
-	 * @param nodes the nodes
-	 * @param queues the waiters of this process
-	 * @param admission decides when an attempt is sent
-	 * @param requests makes the requests
-	 * @param locks makes the locks
-	 * @param onEnd told when an acquisition has ended
+	 * Why there is no lock. The thread that throws the exception makes it, so that its
+	 * stack trace shows the caller.
 	 */
-	record Shared(NodeGroup nodes, WaitQueues queues, Admission admission, Requests requests, LockFactory locks,
-			Consumer<Acquisition> onEnd) {
-	}
+	private record Failure(List<String> resources, Reason reason, List<ExecutionStats> attempts, String message,
+			@Nullable Throwable cause) {
 
-	/**
-	 * What observers are told of the end.
-	 */
-	@FunctionalInterface
-	private interface Observation {
-
-		Consumer<RedlockObserver> of(String name, Duration took, Duration queued);
-
-	}
-
-	/**
-	 * Makes the lock that an attempt has won.
-	 */
-	@FunctionalInterface
-	interface LockFactory {
-
-		DefaultLockHandle create(Grant grant, LockSettings settings, List<ExecutionStats> attempts, Caller caller);
+		LockNotAcquiredException exception() {
+			return new LockNotAcquiredException(this.resources, this.reason, this.attempts, this.message, this.cause);
+		}
 
 	}
 

@@ -9,13 +9,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.RedlockStatus.LockStatus;
 import io.github.redlock.RedlockStatus.WaiterStatus;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The acquisitions that wait and the locks that are held, so that closing leaves no
@@ -29,9 +28,9 @@ final class ActiveLocks {
 
 	private static final Logger logger = LoggerFactory.getLogger(ActiveLocks.class);
 
-	private final Set<Acquisition> waiting = ConcurrentHashMap.newKeySet();
+	private final Set<Waiter> waiting = ConcurrentHashMap.newKeySet();
 
-	private final Set<DefaultLockHandle> held = ConcurrentHashMap.newKeySet();
+	private final Set<Holder> held = ConcurrentHashMap.newKeySet();
 
 	private final Watch idle = new Watch(() -> isEmpty(this.waiting) && isEmpty(this.held));
 
@@ -61,26 +60,26 @@ final class ActiveLocks {
 		return !set.iterator().hasNext();
 	}
 
-	void began(Acquisition acquisition) {
+	void began(Waiter acquisition) {
 		this.waiting.add(acquisition);
 		if (this.closed) {
 			end(acquisition);
 		}
 	}
 
-	void ended(Acquisition acquisition) {
+	void ended(Waiter acquisition) {
 		this.waiting.remove(acquisition);
 		checkIdle();
 	}
 
-	void began(DefaultLockHandle lock) {
+	void began(Holder lock) {
 		this.held.add(lock);
 		if (this.closed) {
 			lock.abandon(this.releaseOnClose);
 		}
 	}
 
-	void ended(DefaultLockHandle lock) {
+	void ended(Holder lock) {
 		this.held.remove(lock);
 		checkIdle();
 	}
@@ -106,11 +105,11 @@ final class ActiveLocks {
 	}
 
 	List<LockStatus> locks() {
-		return this.held.stream().map(DefaultLockHandle::status).toList();
+		return this.held.stream().map(Holder::status).toList();
 	}
 
 	List<WaiterStatus> waiters() {
-		return this.waiting.stream().map(Acquisition::status).toList();
+		return this.waiting.stream().map(Waiter::status).toList();
 	}
 
 	/**
@@ -136,7 +135,7 @@ final class ActiveLocks {
 		this.held.forEach((lock) -> lock.abandon(this.releaseOnClose));
 	}
 
-	private static void end(Acquisition acquisition) {
+	private static void end(Waiter acquisition) {
 		acquisition.abort(Reason.CLOSED, "the Redlock is closed");
 	}
 
@@ -185,6 +184,36 @@ final class ActiveLocks {
 				return false;
 			}
 		}
+
+	}
+
+	/**
+	 * An acquisition under way.
+	 */
+	interface Waiter {
+
+		WaiterStatus status();
+
+		/**
+		 * End without the lock, unless it has ended already.
+		 */
+		void abort(Reason reason, String why);
+
+	}
+
+	/**
+	 * A lock that is held.
+	 */
+	interface Holder extends LockHandle {
+
+		LockStatus status();
+
+		/**
+		 * The client closes: report the lock as lost.
+		 * @param release whether the nodes are told; else the keys stay for what is left
+		 * of the ttl, which gives the holder time to notice
+		 */
+		void abandon(boolean release);
 
 	}
 

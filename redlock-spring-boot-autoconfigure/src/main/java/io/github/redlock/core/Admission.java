@@ -3,7 +3,6 @@ package io.github.redlock.core;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -31,8 +30,8 @@ final class Admission {
 
 	private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
 
-	/** The timer is set, or will be by the thread that has set this. */
-	private final AtomicBoolean looking = new AtomicBoolean();
+	/** Lets waiting attempts through. */
+	private final CoalescingTimer timer;
 
 	/**
 	 * Nobody waits yet.
@@ -41,6 +40,7 @@ final class Admission {
 	Admission(NodeGroup nodes, BooleanSupplier known) {
 		this.nodes = nodes;
 		this.known = known;
+		this.timer = new CoalescingTimer(nodes.time::scheduleForWaiter, this::look);
 	}
 
 	/**
@@ -55,7 +55,7 @@ final class Admission {
 	 */
 	void add(Runnable attempt) {
 		this.waiting.add(attempt);
-		lookSoon();
+		this.timer.set(LOOK_NANOS);
 	}
 
 	/**
@@ -66,31 +66,11 @@ final class Admission {
 		if (!this.known.getAsBoolean()) {
 			return false;
 		}
-		int voting = 0;
 		int ready = 0;
-		for (NodeGuard guard : this.nodes.guards()) {
-			if (guard.isVotingNow()) {
-				voting++;
-				ready += (guard.unanswered() < MAX_UNANSWERED) ? 1 : 0;
-			}
+		for (NodeGuard guard : this.nodes.guards) {
+			ready += (guard.timeouts.size < MAX_UNANSWERED && guard.health.isVoting()) ? 1 : 0;
 		}
-		int quorum = this.nodes.quorum().size();
-		return ready >= quorum || voting < quorum;
-	}
-
-	private void lookSoon() {
-		if (this.looking.compareAndSet(false, true)) {
-			boolean set = false;
-			try {
-				this.nodes.time().scheduleForWaiter(LOOK_NANOS, this::look);
-				set = true;
-			}
-			finally {
-				if (!set) {
-					this.looking.set(false);
-				}
-			}
-		}
+		return ready >= this.nodes.quorum.size || !this.nodes.quorum.isVoting();
 	}
 
 	/**
@@ -107,9 +87,8 @@ final class Admission {
 			}
 		}
 		finally {
-			this.looking.set(false);
 			if (!this.waiting.isEmpty()) {
-				lookSoon();
+				this.timer.set(LOOK_NANOS);
 			}
 		}
 	}

@@ -2,11 +2,38 @@ package io.github.redlock.core;
 
 import java.util.concurrent.Executor;
 
+import org.jspecify.annotations.Nullable;
+
 /**
- * Who asks for a lock.
- *
- * @param userCode where its code runs
- * @param thread the name of the thread that asks
+ * The thread that asked for a lock. Its callbacks run on the callback executor with its
+ * context class loader: the threads of the executor have none of their own, and libraries
+ * such as XML parsers look for their parts there.
  */
-record Caller(Executor userCode, String thread) {
+final class Caller implements Executor {
+
+	final String threadName = Thread.currentThread().getName();
+
+	private final @Nullable ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
+
+	private final Executor callbacks;
+
+	Caller(Executor callbacks) {
+		this.callbacks = callbacks;
+	}
+
+	@Override
+	public void execute(Runnable task) {
+		this.callbacks.execute(() -> {
+			Thread thread = Thread.currentThread();
+			ClassLoader before = thread.getContextClassLoader();
+			thread.setContextClassLoader(this.classLoader);
+			try {
+				task.run();
+			}
+			finally {
+				thread.setContextClassLoader(before);
+			}
+		});
+	}
+
 }

@@ -5,29 +5,30 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import io.github.redlock.AsyncLockCallback;
-import io.github.redlock.ExecutionStats;
 import io.github.redlock.LockCallback;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
+import io.github.redlock.LockRules;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
 import io.github.redlock.RedlockStatus;
+import io.github.redlock.RedlockStatus.NodeStatus;
 import io.github.redlock.UsingInterceptor;
-import io.github.redlock.core.AcquireOutcome.Acquired;
 import io.github.redlock.spi.Awaiter;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The Redlock algorithm over N independent nodes.
@@ -38,16 +39,16 @@ import io.github.redlock.spi.Awaiter;
  * fresh random value to all nodes at once, and decides as soon as a quorum has granted it
  * or cannot any more ({@link VotingRound}). It succeeds if a quorum granted and, counted
  * from that clock reading, some of the ttl is left after drift ({@link Validity}).
- * Otherwise it releases on every node before it tries again ({@link Patience}).
+ * Otherwise it releases on every node before it tries again ({@link Backoff}).
  * <p>
  * <b>Hold.</b> {@link Renewal} watches the deadline with one timer of a shared scheduler.
- * With auto-extension the timer goes off after a third of the ttl, and an
- * {@link Extension} asks the nodes to prolong; it has the other two thirds to try again.
- * When a quorum has lost the keys, or the deadline passes, the lock is lost, and says so.
+ * With auto-extension the timer goes off after a third of the ttl, and it asks the nodes
+ * to prolong; it has the other two thirds to try again. When a quorum has lost the keys,
+ * or the deadline passes, the lock is lost, and says so.
  * <p>
  * <b>Release.</b> The lock turns invalid here first, then every node is told
  * ({@link Release}); a node that does not confirm is told again when it comes back
- * ({@link NodeGuard}).
+ * ({@link PendingReleases}).
  * <p>
  * <b>Fencing.</b> Every acquisition proposes a number that the nodes accept only if it is
  * larger than any they have accepted ({@link FencingTokens}): any two quorums share a
@@ -81,47 +82,57 @@ public final class DefaultRedlock implements Redlock, AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(DefaultRedlock.class);
 
-	private final Parts parts;
+	private final Client client;
 
 	private final NodeGroup nodes;
-
-	private final WaitQueues queues;
 
 	private final ActiveLocks active;
 
 	private final Membership membership;
 
-	private final Acquisition.Shared acquisitions;
+	private final Config config;
 
-	private final DefaultLockHandle.Shared locks;
-
-	/** The settings made last; most calls pass the same options. */
-	private volatile @Nullable Prepared prepared;
+	private final ShortTtls shortTtls;
 
 	private final AtomicBoolean closed = new AtomicBoolean();
 
 	/**
 	 * Begin to connect to the nodes, in the background.
 	 */
-	DefaultRedlock(Parts parts) {
-		this.parts = parts;
-		this.nodes = parts.nodes;
-		this.queues = new WaitQueues(this.nodes);
-		this.active = new ActiveLocks(parts.userCode.executor(), parts.releaseOnClose);
-		this.membership = new Membership(parts.name, this.nodes, parts.membership,
-				() -> this.active.countHeld() + this.active.countWaiting() > 0);
-		this.acquisitions = new Acquisition.Shared(this.nodes, this.queues,
-				new Admission(this.nodes, this.membership::isJudged), parts.requests, this::createLock,
-				this.active::ended);
-		this.locks = new DefaultLockHandle.Shared(this.nodes, this.queues, parts.extendAfter, this.active::ended);
-		parts.shortTtls.check(parts.defaultTtl);
-		AtomicInteger unknown = new AtomicInteger(this.nodes.guards().size());
-		this.nodes.guards().forEach((guard) -> guard.start(() -> {
-			if (unknown.decrementAndGet() == 0) {
-				logger.info("{}", new StartMessage(status()));
-			}
-		}));
-		this.membership.begin();
+	DefaultRedlock(Client client, Membership membership, Config config) {
+		this.client = client;
+		this.nodes = client.nodes();
+		this.active = client.active();
+		this.membership = membership;
+		this.config = config;
+		this.shortTtls = new ShortTtls(this.nodes.commandTimeout);
+		this.shortTtls.check(config.defaultTtl);
+		onAllNodes(NodeGuard::start, () -> logger.info("{}", describe(nodes())));
+		membership.begin();
+	}
+
+	private void onAllNodes(BiConsumer<NodeGuard, Runnable> action, Runnable onEnd) {
+		AtomicInteger left = new AtomicInteger(this.nodes.guards.size());
+		for (NodeGuard guard : this.nodes.guards) {
+			action.accept(guard, () -> {
+				if (left.decrementAndGet() == 0) {
+					onEnd.run();
+				}
+			});
+		}
+	}
+
+	/**
+	 * What the log says when each node has been tried once.
+	 */
+	static String describe(RedlockStatus status) {
+		StringJoiner each = new StringJoiner(", ");
+		for (NodeStatus node : status.nodes()) {
+			each.add(node.name() + (node.isVoting() ? node.server().map(" "::concat).orElse("") : " does not vote"));
+		}
+		int count = status.nodes().size();
+		return status.name() + ": " + count + ((count == 1) ? " node" : " nodes") + ", quorum " + status.quorum() + ", "
+				+ ((status.voting() == count) ? "all" : status.voting()) + " answer (" + each + ")";
 	}
 
 	/**
@@ -129,9 +140,9 @@ public final class DefaultRedlock implements Redlock, AutoCloseable {
 	 * @return nodes, locks that are held, and callers that wait
 	 */
 	public RedlockStatus status() {
-		return new RedlockStatus(this.parts.name, this.nodes.quorum().size(),
-				this.nodes.guards().stream().map(NodeGuard::status).toList(), this.active.locks(),
-				this.active.waiters(), this.membership.status());
+		return new RedlockStatus(this.config.name, this.nodes.quorum.size,
+				this.nodes.guards.stream().map(NodeGuard::status).toList(), this.active.locks(), this.active.waiters(),
+				this.membership.status());
 	}
 
 	/**
@@ -139,8 +150,8 @@ public final class DefaultRedlock implements Redlock, AutoCloseable {
 	 * @return a status whose lists of locks and callers are empty
 	 */
 	public RedlockStatus nodes() {
-		return new RedlockStatus(this.parts.name, this.nodes.quorum().size(),
-				this.nodes.guards().stream().map(NodeGuard::status).toList(), List.of(), List.of(),
+		return new RedlockStatus(this.config.name, this.nodes.quorum.size,
+				this.nodes.guards.stream().map(NodeGuard::status).toList(), List.of(), List.of(),
 				this.membership.status());
 	}
 
@@ -167,23 +178,18 @@ public final class DefaultRedlock implements Redlock, AutoCloseable {
 	 */
 	public CompletableFuture<RedlockStatus> probe() {
 		CompletableFuture<RedlockStatus> status = new CompletableFuture<>();
-		AtomicInteger unknown = new AtomicInteger(this.nodes.guards().size());
-		this.nodes.guards().forEach((guard) -> guard.check(() -> {
-			if (unknown.decrementAndGet() == 0) {
-				this.parts.userCode.executor().execute(() -> status.complete(status()));
-			}
-		}));
+		onAllNodes(NodeGuard::check, () -> this.client.callbacks().execute(() -> status.complete(status())));
 		return status;
 	}
 
 	@Override
 	public Duration defaultTtl() {
-		return this.parts.defaultTtl;
+		return this.config.defaultTtl;
 	}
 
 	@Override
 	public LockOptions defaultOptions() {
-		return this.parts.defaultOptions;
+		return this.config.defaultOptions;
 	}
 
 	@Override
@@ -193,88 +199,74 @@ public final class DefaultRedlock implements Redlock, AutoCloseable {
 
 	private void check(Duration ttl, LockSettings settings) {
 		settings.check(Objects.requireNonNull(ttl, "ttl must not be null"));
-		this.parts.shortTtls.check(ttl);
+		this.shortTtls.check(ttl);
 	}
 
 	@Override
 	public LockHandle acquire(Collection<String> resources, Duration ttl, LockOptions options) {
-		return acquire(prepare(resources, ttl, settings(options, false), null), isInterruptible(options)).lockOrThrow();
-	}
-
-	private boolean isInterruptible(LockOptions options) {
-		return options.interruptible().or(this.parts.defaultOptions::interruptible).orElse(true);
+		return acquireAndWait(resources, ttl, settings(options, false), isInterruptible(options)).lockOrThrow();
 	}
 
 	@Override
 	public Optional<LockHandle> tryAcquire(Collection<String> resources, Duration ttl, LockOptions options) {
-		// Who waits for nobody but the nodes has nothing that an interrupt could end.
-		boolean interruptible = options.waitTime().isPresent() && isInterruptible(options);
-		return acquire(prepare(resources, ttl, prepared(options, false).patient(), null), interruptible).lockIfFree();
+		// A caller that waits only for the nodes has nothing that an interrupt could end.
+		return acquireAndWait(resources, ttl, settingsToTry(options),
+				options.waitTime().isPresent() && isInterruptible(options))
+			.lockIfFree();
 	}
 
-	private AcquireOutcome acquire(Acquisition acquisition, boolean interruptible) {
+	/**
+	 * Run an acquisition to its end on this thread.
+	 */
+	private Acquisition acquireAndWait(Collection<String> resources, Duration ttl, LockSettings settings,
+			boolean interruptible) {
+		Acquisition acquisition = prepare(resources, ttl, settings, null);
 		try {
-			begin(acquisition);
+			register(acquisition);
 			if (interruptible) {
-				this.nodes.awaiter().await(acquisition);
+				this.nodes.awaiter.await(acquisition);
 			}
 			else {
-				Waiting.uninterruptibly(this.nodes.awaiter(), acquisition);
+				this.nodes.awaiter.join(acquisition);
 			}
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
-			acquisition.abort(Reason.INTERRUPTED, "the waiting thread was interrupted");
-			if (acquisition.outcome() instanceof Acquired acquired) {
-				acquired.lock().discard();
-				return acquisition.interrupted();
-			}
+			acquisition.cancel("the waiting thread was interrupted");
 		}
 		catch (RuntimeException | Error ex) {
-			forget(acquisition, ex);
+			acquisition.cancel("waiting for it failed: " + ex);
 			throw ex;
 		}
-		return Objects.requireNonNull(acquisition.outcome());
-	}
-
-	/**
-	 * Abort, and discard the lock if it was won meanwhile: no caller is left to take it.
-	 */
-	private static void forget(Acquisition acquisition, Throwable error) {
-		acquisition.abort(Reason.INTERRUPTED, "waiting for it failed: " + error);
-		if (acquisition.outcome() instanceof Acquired acquired) {
-			acquired.lock().discard();
-		}
+		return acquisition;
 	}
 
 	@Override
 	public CompletableFuture<LockHandle> acquireAsync(Collection<String> resources, Duration ttl, LockOptions options) {
-		return async(resources, ttl, settings(options, false), AcquireOutcome::lockOrThrow);
+		return acquireLater(resources, ttl, settings(options, false), Acquisition::lockOrThrow);
 	}
 
 	@Override
 	public CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Collection<String> resources, Duration ttl,
 			LockOptions options) {
-		return async(resources, ttl, prepared(options, false).patient(), AcquireOutcome::lockIfFree);
+		return acquireLater(resources, ttl, settingsToTry(options), Acquisition::lockIfFree);
 	}
 
 	/**
-	 * The future for a caller, completed where callbacks may block. If the caller has
-	 * completed it first, the lock is released.
+	 * The future completes on the callback executor. If the caller has completed it
+	 * first, the lock is released.
 	 */
-	private <T> CompletableFuture<T> async(Collection<String> resources, Duration ttl, LockSettings settings,
-			Function<AcquireOutcome, T> result) {
-		CompletableFuture<T> future = new CallbackFuture<>(this.parts.userCode.ofCaller());
-		begin(prepare(resources, ttl, settings, (outcome) -> {
-			boolean taken;
+	private <T> CompletableFuture<T> acquireLater(Collection<String> resources, Duration ttl, LockSettings settings,
+			Function<Acquisition, T> result) {
+		CompletableFuture<T> future = new CallbackFuture<>(new Caller(this.client.callbacks()));
+		begin(prepare(resources, ttl, settings, (ended) -> {
 			try {
-				taken = future.complete(result.apply(outcome));
+				if (!future.complete(result.apply(ended))) {
+					ended.cancel("its future was completed");
+				}
 			}
 			catch (RedlockException ex) {
-				taken = future.completeExceptionally(ex);
-			}
-			if (!taken && outcome instanceof Acquired acquired) {
-				acquired.lock().discard();
+				future.completeExceptionally(ex);
 			}
 		}), future);
 		return future;
@@ -285,41 +277,46 @@ public final class DefaultRedlock implements Redlock, AutoCloseable {
 	 */
 	private void begin(Acquisition acquisition, CompletionStage<?> future) {
 		try {
-			begin(acquisition);
-			acquisition.goOn();
+			register(acquisition);
+			acquisition.advance();
 		}
 		catch (RuntimeException | Error ex) {
-			forget(acquisition, ex);
+			acquisition.cancel("waiting for it failed: " + ex);
 			throw ex;
 		}
 		future.whenComplete((result, error) -> acquisition.abort(Reason.INTERRUPTED, "its future was completed"));
 	}
 
-	private void begin(Acquisition acquisition) {
+	private void register(Acquisition acquisition) {
 		this.active.began(acquisition);
+		// Does something only after a pause.
 		this.membership.begin();
 	}
 
-	private LockSettings settings(LockOptions options, boolean autoExtend) {
-		return prepared(options, autoExtend).settings();
+	private LockSettings settings(LockOptions options, boolean autoExtendByDefault) {
+		return this.config.defaults.with(Objects.requireNonNull(options, "options must not be null"),
+				autoExtendByDefault);
 	}
 
-	private Prepared prepared(LockOptions options, boolean autoExtend) {
-		Prepared last = this.prepared;
-		if (last == null || !last.options.equals(options) || last.autoExtend != autoExtend) {
-			LockSettings settings = this.parts.defaults
-				.with(Objects.requireNonNull(options, "options must not be null"), autoExtend);
-			last = new Prepared(options, autoExtend, settings,
-					options.waitTime().isPresent() ? settings : settings.once());
-			this.prepared = last;
-		}
-		return last;
+	/**
+	 * {@code tryAcquire} waits only if its own options say so.
+	 */
+	private LockSettings settingsToTry(LockOptions options) {
+		LockSettings settings = settings(options, false);
+		return options.waitTime().isPresent() ? settings : settings.once();
 	}
 
+	private boolean isInterruptible(LockOptions options) {
+		return options.interruptible().orElse(this.config.defaultOptions.interruptible().orElse(true));
+	}
+
+	/**
+	 * Check the arguments, and ask no node yet.
+	 */
 	private Acquisition prepare(Collection<String> resources, Duration ttl, LockSettings settings,
-			@Nullable Consumer<AcquireOutcome> listener) {
+			@Nullable Consumer<Acquisition> callback) {
 		StackReserve.check();
-		List<String> distinct = Resources.check(resources);
+		List<String> distinct = checkResources(resources);
 		check(ttl, settings);
 		if (settings.permits() != 1 && distinct.size() > 1) {
 			throw new IllegalArgumentException("permits = " + settings.permits() + " goes with one resource, not with "
@@ -328,33 +325,27 @@ public final class DefaultRedlock implements Redlock, AutoCloseable {
 		if (this.closed.get()) {
 			throw new IllegalStateException("This Redlock is closed; " + distinct + " cannot be locked any more");
 		}
-		return new Acquisition(this.acquisitions, distinct, ttl, settings,
-				new Caller(this.parts.userCode.ofCaller(), Thread.currentThread().getName()), listener);
+		return new Acquisition(this.client, distinct, ttl, settings, callback);
 	}
 
-	private DefaultLockHandle createLock(Grant grant, LockSettings settings, List<ExecutionStats> attempts,
-			Caller caller) {
-		DefaultLockHandle lock = new DefaultLockHandle(this.locks, grant, settings, attempts, caller);
-		try {
-			this.nodes.events().acquired(lock);
-			// The timer last: with a pause here it could end the lock before it has
-			// begun.
-			this.active.began(lock);
-			lock.start();
-			logger.debug("Locked {}", lock);
-			return lock;
+	private static List<String> checkResources(Collection<String> resources) {
+		if (Objects.requireNonNull(resources, "resources must not be null").isEmpty()) {
+			throw new IllegalArgumentException("resources must not be empty; name at least one");
 		}
-		catch (RuntimeException | Error ex) {
-			lock.revoke();
-			throw ex;
+		for (String resource : resources) {
+			Optional<LockRules.Violation> violation = LockRules.resource(resource);
+			if (violation.isPresent()) {
+				throw violation.get().exception("one of the resources", resource);
+			}
 		}
+		return (resources.size() == 1) ? List.of(resources.iterator().next()) : resources.stream().distinct().toList();
 	}
 
 	@Override
 	public <T extends @Nullable Object, X extends Throwable> T using(Collection<String> resources, Duration ttl,
 			LockOptions options, LockCallback<T, X> callback) throws X {
 		Objects.requireNonNull(callback, "callback must not be null");
-		UsingInterceptor interceptor = this.parts.interceptor;
+		UsingInterceptor interceptor = this.config.interceptor;
 		return (interceptor == null) ? run(resources, ttl, options, callback)
 				: interceptor.using(options, callback, (routine) -> run(resources, ttl, options, routine));
 	}
@@ -362,15 +353,14 @@ public final class DefaultRedlock implements Redlock, AutoCloseable {
 	private <T extends @Nullable Object, X extends Throwable> T run(Collection<String> resources, Duration ttl,
 			LockOptions options, LockCallback<T, X> routine) throws X {
 		return Routines.run(routine,
-				acquire(prepare(resources, ttl, settings(options, true), null), isInterruptible(options))
-					.lockOrThrow());
+				acquireAndWait(resources, ttl, settings(options, true), isInterruptible(options)).lockOrThrow());
 	}
 
 	@Override
 	public <T> CompletableFuture<T> usingAsync(Collection<String> resources, Duration ttl, LockOptions options,
 			AsyncLockCallback<T> callback) {
 		Objects.requireNonNull(callback, "callback must not be null");
-		UsingInterceptor interceptor = this.parts.interceptor;
+		UsingInterceptor interceptor = this.config.interceptor;
 		return (interceptor == null) ? start(resources, ttl, options, callback)
 				: interceptor.usingAsync(options, callback, (routine) -> start(resources, ttl, options, routine));
 	}
@@ -378,7 +368,7 @@ public final class DefaultRedlock implements Redlock, AutoCloseable {
 	private <T> CompletableFuture<T> start(Collection<String> resources, Duration ttl, LockOptions options,
 			AsyncLockCallback<T> routine) {
 		CompletableFuture<T> future = new CompletableFuture<>();
-		begin(prepare(resources, ttl, settings(options, true), (outcome) -> Routines.start(routine, outcome, future)),
+		begin(prepare(resources, ttl, settings(options, true), (ended) -> Routines.start(routine, ended, future)),
 				future);
 		return future;
 	}
@@ -415,7 +405,7 @@ public final class DefaultRedlock implements Redlock, AutoCloseable {
 	 */
 	public void pause() {
 		this.membership.pause();
-		this.nodes.guards().forEach(NodeGuard::pause);
+		this.nodes.guards.forEach((guard) -> guard.health.pause());
 	}
 
 	/**
@@ -430,41 +420,25 @@ public final class DefaultRedlock implements Redlock, AutoCloseable {
 		if (this.closed.compareAndSet(false, true)) {
 			this.active.close();
 			this.membership.close();
-			this.queues.close();
-			this.nodes.guards().forEach(NodeGuard::close);
-			this.parts.onClose.forEach(Runnable::run);
+			this.client.queues().close();
+			this.nodes.guards.forEach(NodeGuard::close);
+			this.config.onClose.forEach(Runnable::run);
 		}
 	}
 
 	/**
-	 * The settings that options stand for.
-	 *
-	 * @param patient the same for a caller that waits only as long as the options say
-	 */
-	private record Prepared(LockOptions options, boolean autoExtend, LockSettings settings, LockSettings patient) {
-	}
-
-	/**
-	 * What a client is made of.
+	 * What the builder was told.
 	 *
 	 * @param name of the client, for messages
-	 * @param nodes the nodes
-	 * @param extendAfter the share of the ttl after which auto-extension begins
-	 * @param membership how the list of nodes is looked after
-	 * @param requests makes the requests
-	 * @param userCode runs user code
 	 * @param defaultTtl the ttl where a call names none
 	 * @param defaultOptions the options where a call names none
 	 * @param defaults what these options stand for
-	 * @param shortTtls warns of a ttl that is too short for the command timeout
-	 * @param releaseOnClose whether locks that are still held are released then
 	 * @param interceptor goes around blocks, {@code null} for none
 	 * @param onClose closes what the client owns besides its nodes
 	 */
-	record Parts(String name, NodeGroup nodes, double extendAfter, Membership.Settings membership, Requests requests,
-			UserCode userCode, Duration defaultTtl, LockOptions defaultOptions, LockSettings defaults,
-			ShortTtls shortTtls, boolean releaseOnClose, @Nullable UsingInterceptor interceptor,
-			List<Runnable> onClose) {
+	record Config(String name, Duration defaultTtl, LockOptions defaultOptions, LockSettings defaults,
+			@Nullable UsingInterceptor interceptor, List<Runnable> onClose) {
+
 	}
 
 }

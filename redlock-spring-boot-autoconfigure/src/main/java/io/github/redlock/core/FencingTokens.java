@@ -67,11 +67,13 @@ final class FencingTokens {
 	}
 
 	/**
-	 * Whether tokens are so far ahead of the clock that no more than needed should be
-	 * reserved: other clients would be refused again and again.
+	 * How many tokens to reserve: only one while tokens are far ahead of the clock, or
+	 * other clients would be refused again and again.
 	 */
-	boolean isFarAhead() {
-		return this.highest.get() - this.behind.get() - this.wallClockMicros.getAsLong() > MAX_AHEAD_MICROS;
+	int affordable(int wanted) {
+		boolean farAhead = wanted > 1
+				&& this.highest.get() - this.behind.get() - this.wallClockMicros.getAsLong() > MAX_AHEAD_MICROS;
+		return farAhead ? 1 : wanted;
 	}
 
 	/**

@@ -1,55 +1,56 @@
 package io.github.redlock.core;
 
 import java.time.Duration;
-import java.util.List;
 
-import org.jspecify.annotations.Nullable;
-
-import io.github.redlock.ExecutionStats;
 import io.github.redlock.spi.LockRequest;
 
 /**
- * A lock that its holder has given up, and that a waiter of the same process may take
- * without asking a node. It is valid for nobody.
+ * A lease that its holder has given up, and that a waiter of the same process may take
+ * over without asking a node. Meanwhile it is valid for nobody.
+ * <p>
+ * So that other processes get their turn, a lease is released after {@value #MAX_HOLDERS}
+ * holders or a tenth of a second, but not within its first two milliseconds. Passing a
+ * lock to another process takes about half a millisecond; where holders need it for
+ * microseconds, it would be idle for most of the time.
  *
- * @param taken run as soon as the next holder has it
- * @param grant what the lock rests on
- * @param deadline when it would have stopped being valid for the holder
- * @param settings those of the holder
- * @param votes of the round that granted it
+ * @param votes the round that won the lease
+ * @param ttl the ttl that the nodes confirmed last
+ * @param deadline when the lock would have stopped being valid for the previous holder
+ * @param settings those of the previous holder
+ * @param onTaken ends the release of the previous holder
  */
-record Handover(Runnable taken, Grant grant, long deadline, LockSettings settings, ExecutionStats votes) {
+record Handover(VotingRound votes, Duration ttl, long deadline, LockSettings settings, Runnable onTaken) {
+
+	static final int MAX_HOLDERS = 16;
+
+	static final long MIN_NANOS = Duration.ofMillis(2).toNanos();
+
+	static final long MAX_NANOS = Duration.ofMillis(100).toNanos();
+
+	/** The fencing tokens that a lease reserves: about one for each holder of 2 ms. */
+	static final int TOKENS = 256;
 
 	/**
-	 * The share of the validity that may have passed: what passes between two extensions.
+	 * Whether a lease may have another holder.
+	 * @param overlapped whether callers of this process wait for other sets with some of
+	 * the same resources: their turn comes four times as often as that of other processes
 	 */
-	private static final int SHARE = 3;
-
-	LockRequest request() {
-		return this.grant.request();
+	static boolean isAllowed(Lease lease, boolean overlapped, long now) {
+		LockRequest request = lease.request;
+		boolean tokenLeft = !request.isFenced() || lease.token() < request.token();
+		boolean few = lease.handovers + 1 < (overlapped ? MAX_HOLDERS / 4 : MAX_HOLDERS);
+		return request.isExclusive() && tokenLeft && now - lease.requestedAt < (few ? MAX_NANOS : MIN_NANOS);
 	}
 
 	/**
-	 * What the next holder gets: the same request, with the next token of its block.
-	 * @param ttl what the next holder has asked for
-	 * @return {@code null} if the lock has to be released and acquired instead
+	 * Whether the lease is as good for a waiter as one of its own: it is renewed in the
+	 * same way, and two thirds of its validity are left.
 	 */
-	@Nullable Grant grantTo(List<String> resources, Duration ttl, LockSettings next, long now) {
-		LockRequest request = request();
+	boolean suits(Duration wantedTtl, LockSettings next, long now) {
 		boolean alike = next.permits() == 1 && this.settings.autoExtend() && next.autoExtend()
-				&& request.ttl().equals(ttl) && this.settings.driftFactor() == next.driftFactor();
-		if (!alike || (request.isFenced() && this.grant.token() >= request.token())) {
-			return null;
-		}
-		long confirmedAt = this.grant.confirmedAt();
-		long validity = Validity.deadline(confirmedAt, ttl, next.driftFactor()) - confirmedAt;
-		if (now - confirmedAt >= validity / SHARE) {
-			return null;
-		}
-		long token = request.isFenced() ? this.grant.token() + 1 : LockRequest.NO_TOKEN;
-		LockRequest same = request.resources().equals(resources) ? request
-				: new LockRequest(resources, request.value(), ttl, request.token(), request.block());
-		return new Grant(same, confirmedAt, now, token, this.grant.streak().next());
+				&& this.ttl.equals(wantedTtl) && this.settings.driftFactor() == next.driftFactor();
+		long validity = Validity.deadline(0, wantedTtl, next.driftFactor());
+		return alike && this.deadline - now > 0 && now - this.votes.lease.confirmedAt < validity / 3;
 	}
 
 }

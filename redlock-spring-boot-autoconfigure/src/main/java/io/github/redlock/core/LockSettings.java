@@ -2,10 +2,9 @@ package io.github.redlock.core;
 
 import java.time.Duration;
 
-import org.jspecify.annotations.Nullable;
-
 import io.github.redlock.LockOptions;
 import io.github.redlock.LockRules;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of one lock, complete: per-call options on top of the defaults.
@@ -13,15 +12,16 @@ import io.github.redlock.LockRules;
  * @param name what the lock is for, empty for nothing in particular
  * @param waitTime bounds the waiting, {@code null} where the retry count does
  * @param retryCount attempts after the first, -1 for no limit
- * @param retry the pauses
+ * @param retryDelay the pause between attempts
+ * @param retryJitter the most by which it varies
  * @param driftFactor the share of the ttl given up for drift
  * @param autoExtend whether to extend until released
  * @param holdAtLeast how long the nodes keep the lock even if it is released earlier
  * @param maxHold when the lock ends however often it is extended, {@code null} for never
  * @param permits how many may hold the resource at the same time
  */
-record LockSettings(String name, @Nullable Duration waitTime, int retryCount, RetrySchedule retry, double driftFactor,
-		boolean autoExtend, Duration holdAtLeast, @Nullable Duration maxHold, int permits) {
+record LockSettings(String name, @Nullable Duration waitTime, int retryCount, Duration retryDelay, Duration retryJitter,
+		double driftFactor, boolean autoExtend, Duration holdAtLeast, @Nullable Duration maxHold, int permits) {
 
 	/**
 	 * Put per-call options on top of these settings. A wait time, wherever it was set,
@@ -29,10 +29,8 @@ record LockSettings(String name, @Nullable Duration waitTime, int retryCount, Re
 	 */
 	LockSettings with(LockOptions options, boolean autoExtendByDefault) {
 		return new LockSettings(options.name().orElse(this.name), options.waitTime().orElse(this.waitTime),
-				options.retryCount().orElse(this.retryCount),
-				new RetrySchedule(options.retryDelay().orElse(this.retry.delay()),
-						options.retryJitter().orElse(this.retry.jitter())),
-				options.driftFactor().orElse(this.driftFactor),
+				options.retryCount().orElse(this.retryCount), options.retryDelay().orElse(this.retryDelay),
+				options.retryJitter().orElse(this.retryJitter), options.driftFactor().orElse(this.driftFactor),
 				options.autoExtend().orElse(autoExtendByDefault && this.autoExtend),
 				options.holdAtLeast().orElse(this.holdAtLeast), options.maxHold().orElse(this.maxHold),
 				options.permits().orElse(this.permits));
@@ -45,8 +43,8 @@ record LockSettings(String name, @Nullable Duration waitTime, int retryCount, Re
 	LockOptions over(LockOptions options) {
 		return options.toBuilder()
 			.retryCount(this.retryCount)
-			.retryDelay(this.retry.delay())
-			.retryJitter(this.retry.jitter())
+			.retryDelay(this.retryDelay)
+			.retryJitter(this.retryJitter)
 			.driftFactor(this.driftFactor)
 			.autoExtend(this.autoExtend)
 			.holdAtLeast(this.holdAtLeast)
@@ -78,11 +76,11 @@ record LockSettings(String name, @Nullable Duration waitTime, int retryCount, Re
 	/**
 	 * How long to wait at most; without a wait time, as long as the retries would take.
 	 */
-	long patienceNanos() {
+	long maxWaitNanos() {
 		if (this.waitTime != null) {
 			return Nanos.of(this.waitTime);
 		}
-		long pause = Nanos.of(this.retry.delay()) + Nanos.of(this.retry.jitter());
+		long pause = Nanos.of(this.retryDelay) + Nanos.of(this.retryJitter);
 		return (this.retryCount < 0 || pause > Nanos.FOREVER / Math.max(this.retryCount, 1)) ? Nanos.FOREVER
 				: pause * this.retryCount;
 	}
@@ -91,8 +89,8 @@ record LockSettings(String name, @Nullable Duration waitTime, int retryCount, Re
 	 * The same settings for a single attempt.
 	 */
 	LockSettings once() {
-		return new LockSettings(this.name, Duration.ZERO, 0, this.retry, this.driftFactor, this.autoExtend,
-				this.holdAtLeast, this.maxHold, this.permits);
+		return new LockSettings(this.name, Duration.ZERO, 0, this.retryDelay, this.retryJitter, this.driftFactor,
+				this.autoExtend, this.holdAtLeast, this.maxHold, this.permits);
 	}
 
 }

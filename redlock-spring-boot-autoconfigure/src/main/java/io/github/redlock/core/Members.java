@@ -71,7 +71,7 @@ record Members(List<Node> nodes) {
 			.filter((node) -> node.identity.isEmpty()
 					|| other.nodes.stream().anyMatch((each) -> node.isSameAs(each, inDoubt)))
 			.count();
-		return new Quorum(size).size() + new Quorum(otherSize).size() > size + otherSize - Math.min(common, otherSize);
+		return Quorum.sizeFor(size) + Quorum.sizeFor(otherSize) > size + otherSize - Math.min(common, otherSize);
 	}
 
 	/**

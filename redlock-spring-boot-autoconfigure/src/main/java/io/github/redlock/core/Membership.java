@@ -16,15 +16,14 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.BooleanSupplier;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import io.github.redlock.RedlockStatus.MembershipStatus;
 import io.github.redlock.spi.MembershipStore;
 import io.github.redlock.spi.MembershipStore.Answer;
 import io.github.redlock.spi.MembershipStore.Entry;
 import io.github.redlock.spi.MembershipStore.Fences;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Lets the list of nodes be changed while clients are at work, one node at a time, and
@@ -42,7 +41,9 @@ import io.github.redlock.spi.MembershipStore.Fences;
  * Raft changes its members in the same way (Ongaro, "Consensus: Bridging Theory and
  * Practice", 2014, chapter 4).
  * <p>
- * Thread-safe. Nothing of this is in the way of a lock.
+ * Thread-safe. Nothing of this is in the way of a lock. The file is long because
+ * admission, alarm and the end of a change all follow from the same answers, in one
+ * monitor.
  */
 final class Membership {
 
@@ -111,7 +112,7 @@ final class Membership {
 
 	/** Other lists, as far as they were found lately. */
 	@GuardedBy("this")
-	private final Map<String, Rivals> others = new LinkedHashMap<>();
+	private final Map<String, OtherClients> others = new LinkedHashMap<>();
 
 	@GuardedBy("this")
 	private Members members;
@@ -156,14 +157,14 @@ final class Membership {
 		this.inUse = inUse;
 		this.periodNanos = Nanos.of(settings.period());
 		this.aliveNanos = this.periodNanos * (2 * LOOKS_AT_FIRST + 2) / LOOKS_AT_FIRST;
-		for (NodeGuard guard : nodes.guards()) {
-			this.stores.add(guard.membershipStore());
-			guard.onLongerTtl(this::tellSoon);
+		for (NodeGuard guard : nodes.guards) {
+			this.stores.add((guard.node instanceof MembershipStore store) ? store : null);
+			guard.onLongerTtl = this::tellSoon;
 			this.identities.add(null);
 		}
 		this.missed = new int[this.stores.size()];
 		this.admitted = new boolean[this.stores.size()];
-		this.members = Members.of(nodes.names(), this.identities);
+		this.members = Members.of(nodes.quorum.nodes, this.identities);
 		this.question = new Question(this.stores.size(), "", Duration.ZERO);
 		boolean alone = this.stores.stream().allMatch(Objects::isNull);
 		this.client = alone ? "" : random();
@@ -237,7 +238,7 @@ final class Membership {
 	@GuardedBy("this")
 	private void lookLater() {
 		this.looking = false;
-		this.nodes.time().schedule(isAtWork() ? this.periodNanos : this.periodNanos / LOOKS_AT_FIRST, this::look);
+		this.nodes.time.schedule(isAtWork() ? this.periodNanos : this.periodNanos / LOOKS_AT_FIRST, this::look);
 		this.looking = true;
 	}
 
@@ -270,7 +271,7 @@ final class Membership {
 	 */
 	@GuardedBy("this")
 	private boolean isAtWork() {
-		return this.nodes.quorum().isReachedBy(countAdmitted());
+		return countAdmitted() >= this.nodes.quorum.size;
 	}
 
 	@GuardedBy("this")
@@ -299,18 +300,18 @@ final class Membership {
 					: CompletableFuture.failedFuture(new UnsupportedOperationException());
 			answer.whenComplete((answered, error) -> {
 				if (error != null) {
-					logger.debug("Node {} does not say who uses it", this.nodes.names().get(index), error);
+					logger.debug("Node {} does not say who uses it", this.nodes.quorum.nodes.get(index), error);
 				}
 				question.answers.set(index, answered);
 				if (question.missing.decrementAndGet() == 0) {
-					this.nodes.time().schedule(0, () -> judge(question));
+					this.nodes.time.schedule(0, () -> judge(question));
 				}
 			});
 		}
 	}
 
 	private String random() {
-		return Long.toHexString(this.nodes.random().nextLong());
+		return Long.toHexString(this.nodes.random.nextLong());
 	}
 
 	private static CompletionStage<Answer> exchange(MembershipStore store, Entry entry) {
@@ -328,7 +329,7 @@ final class Membership {
 	 */
 	private void tellSoon() {
 		if (this.looking) {
-			this.nodes.time().schedule(0, () -> {
+			this.nodes.time.schedule(0, () -> {
 				synchronized (this) {
 					if (isNeeded() && isAtWork() && life().compareTo(this.question.life) > 0) {
 						ask();
@@ -343,8 +344,8 @@ final class Membership {
 	 */
 	private Duration life() {
 		Duration life = this.settings.period().multipliedBy(PERIODS_KEPT);
-		for (NodeGuard guard : this.nodes.guards()) {
-			Duration longest = guard.longestTtl().plus(this.settings.period());
+		for (NodeGuard guard : this.nodes.guards) {
+			Duration longest = guard.longestTtl.plus(this.settings.period());
 			life = (longest.compareTo(life) > 0) ? longest : life;
 		}
 		return life;
@@ -373,16 +374,16 @@ final class Membership {
 				this.identities.set(i, null);
 			}
 		}
-		this.members = Members.of(this.nodes.names(), this.identities);
+		this.members = Members.of(this.nodes.quorum.nodes, this.identities);
 		readOthers(answers);
-		boolean quorum = this.nodes.quorum().isReachedBy(answers.size());
+		boolean quorum = answers.size() >= this.nodes.quorum.size;
 		boolean wasAtWork = isAtWork();
-		Rivals rivals = findRivals();
-		String conflict = (rivals != null) ? describe(rivals) : null;
+		OtherClients conflicting = findConflicting();
+		String conflict = (conflicting != null) ? describe(conflicting) : null;
 		// Where too few nodes answer, callers are not kept waiting: their attempts fail.
-		boolean known = quorum || !this.nodes.isQuorumVoting() || ++this.looks > LOOKS_AT_FIRST;
-		boolean proven = rivals != null && rivals.renewals >= RENEWALS_OF_A_REFUSAL;
-		if (known && (this.judged || rivals == null || proven)) {
+		boolean known = quorum || !this.nodes.quorum.isVoting() || ++this.looks > LOOKS_AT_FIRST;
+		boolean proven = conflicting != null && conflicting.renewals >= RENEWALS_OF_A_REFUSAL;
+		if (known && (this.judged || conflicting == null || proven)) {
 			admit(conflict);
 			this.judged = true;
 		}
@@ -394,14 +395,15 @@ final class Membership {
 
 	@GuardedBy("this")
 	private void readOthers(List<Answer> answers) {
-		long now = this.nodes.time().nanoTime();
+		long now = this.nodes.time.nanoTime();
 		Map<String, MembershipStore.Other> newest = new LinkedHashMap<>();
 		answers.forEach((answer) -> answer.others()
 			.forEach((each) -> newest.merge(each.list(), each,
 					(one, other) -> (one.age().compareTo(other.age()) <= 0) ? one : other)));
 		newest.forEach((list, other) -> {
 			long renewedAt = now - Nanos.of(other.age());
-			this.others.computeIfAbsent(list, (first) -> new Rivals(Members.parse(list, other.names()), renewedAt))
+			this.others
+				.computeIfAbsent(list, (first) -> new OtherClients(Members.parse(list, other.names()), renewedAt))
 				.found(now, renewedAt, this.periodNanos / 2);
 		});
 		// What is missing may be on a node that has not answered.
@@ -410,10 +412,8 @@ final class Membership {
 			.removeIf((each) -> each.seenAt != now && (complete || now - each.seenAt >= this.aliveNanos));
 		for (int i = 0; i < this.identities.size(); i++) {
 			String identity = this.identities.get(i);
-			this.nodes.guards()
-				.get(i)
-				.setCommon(identity == null
-						|| this.others.values().stream().allMatch((each) -> each.members.have(identity)));
+			this.nodes.guards.get(i).usedByAll = identity == null
+					|| this.others.values().stream().allMatch((each) -> each.members.have(identity));
 		}
 	}
 
@@ -422,10 +422,10 @@ final class Membership {
 	 * only what is certain. Before a node is admitted, any doubt counts.
 	 */
 	@GuardedBy("this")
-	private @Nullable Rivals findRivals() {
+	private @Nullable OtherClients findConflicting() {
 		boolean alarming = !this.settings.refusing() || countAdmitted() == this.admitted.length;
-		long now = this.nodes.time().nanoTime();
-		for (Rivals each : this.others.values()) {
+		long now = this.nodes.time.nanoTime();
+		for (OtherClients each : this.others.values()) {
 			boolean atWork = now - each.renewedAt < this.aliveNanos
 					&& (!alarming || each.renewals >= RENEWALS_OF_AN_ALARM);
 			if (atWork && !this.members.goTogetherWith(each.members, alarming)) {
@@ -436,10 +436,10 @@ final class Membership {
 	}
 
 	@GuardedBy("this")
-	private String describe(Rivals rivals) {
-		return "clients with the nodes " + rivals.members + " are at work, and this one has " + this.members
+	private String describe(OtherClients conflicting) {
+		return "clients with the nodes " + conflicting.members + " are at work, and this one has " + this.members
 				+ ": both could hold the same lock. Change one node at a time, by these steps: "
-				+ String.join(" -> ", this.members.stepsFrom(rivals.members))
+				+ String.join(" -> ", this.members.stepsFrom(conflicting.members))
 				+ ". Applications that have nothing to do with each other need different key prefixes";
 	}
 
@@ -455,7 +455,7 @@ final class Membership {
 			if (!this.admitted[i]) {
 				boolean known = this.missed[i] == 0 || this.stores.get(i) == null;
 				this.admitted[i] = !this.settings.refusing() || (known && conflict == null);
-				this.nodes.guards().get(i).bar(this.admitted[i] ? null : reason);
+				this.nodes.guards.get(i).bar(this.admitted[i] ? null : reason);
 			}
 		}
 	}
@@ -468,7 +468,7 @@ final class Membership {
 	@GuardedBy("this")
 	private @Nullable String whyUnfinished(Question question, List<Answer> answers, List<MembershipStore> reached) {
 		String list = this.members.list();
-		if (!this.nodes.quorum().isReachedBy(answers.size()) || !question.list.equals(list)) {
+		if (answers.size() < this.nodes.quorum.size || !question.list.equals(list)) {
 			return "too few nodes have said yet who uses them";
 		}
 		if (answers.stream().anyMatch((answer) -> answer.identity().isEmpty())) {
@@ -492,7 +492,7 @@ final class Membership {
 		if (this.chosen) {
 			this.chosen = false;
 			if (this.settings.fenced()) {
-				new FenceTransfer(this.nodes.time(), reached, (done) -> carried(list, done)).begin();
+				new FenceTransfer(this.nodes.time, reached, (done) -> carried(list, done)).begin();
 			}
 			else {
 				this.carried = list;
@@ -512,7 +512,7 @@ final class Membership {
 		this.status = status(conflict, unfinished);
 		if (conflict != null && !before.conflict().equals(Optional.of(conflict))) {
 			logger.error("{}: {}.", this.name, conflict);
-			this.nodes.events().nodesConflict(conflict);
+			this.nodes.events.fire(EventKind.NODES_CONFLICT, (listener) -> listener.nodesConflict(conflict));
 		}
 		if (conflict == null && before.conflict().isPresent()) {
 			logger.info("{}: no clients are left whose nodes do not go together with {}", this.name, this.members);
@@ -564,7 +564,7 @@ final class Membership {
 	/**
 	 * Clients with another list.
 	 */
-	private static final class Rivals {
+	private static final class OtherClients {
 
 		private final Members members;
 
@@ -574,7 +574,7 @@ final class Membership {
 
 		private int renewals;
 
-		private Rivals(Members members, long renewedAt) {
+		private OtherClients(Members members, long renewedAt) {
 			this.members = members;
 			this.renewedAt = renewedAt;
 		}

@@ -1,129 +1,106 @@
 package io.github.redlock.core;
 
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import io.github.redlock.spi.Awaiter;
 import io.github.redlock.spi.LockCommand;
+import io.github.redlock.spi.LockNode;
 import io.github.redlock.spi.LockRequest;
+import io.github.redlock.spi.NodeIo;
 import io.github.redlock.spi.TimeSource;
-import io.github.redlock.spi.Vote;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The N nodes, each behind its guard, and what every lock on them shares.
- *
- * @param guards the nodes
- * @param names the names of the nodes, in the same order
- * @param quorum how many have to agree
- * @param time the source of time
- * @param random the source of jitter
- * @param events where events go
- * @param awaiter how synchronous calls wait
+ * The N nodes, each behind its guard, with the clock and the listeners that they share.
+ * Thread-safe.
  */
-record NodeGroup(List<NodeGuard> guards, List<String> names, Quorum quorum, TimeSource time, RandomGenerator random,
-		EventDispatcher events, Awaiter awaiter) {
+final class NodeGroup {
 
-	private static final Logger logger = LoggerFactory.getLogger(NodeGroup.class);
+	final List<NodeGuard> guards;
 
-	/**
-	 * Ask each node for its name once.
-	 */
-	NodeGroup(List<NodeGuard> guards, Quorum quorum, TimeSource time, RandomGenerator random, EventDispatcher events,
-			Awaiter awaiter) {
-		this(guards, guards.stream().map(NodeGuard::name).toList(), quorum, time, random, events, awaiter);
-	}
+	final Quorum quorum;
 
-	/**
-	 * Whether a quorum of the nodes votes, as far as is known.
-	 */
-	boolean isQuorumVoting() {
-		int voting = 0;
-		for (NodeGuard guard : this.guards) {
-			voting += guard.isVotingNow() ? 1 : 0;
-		}
-		return this.quorum.isReachedBy(voting);
-	}
+	final Duration commandTimeout;
 
-	/**
-	 * Begin a round. The clock is read here, before anything is sent: validity counts
-	 * from this moment.
-	 */
-	VotingRound open(VotingRound.Owner owner) {
-		return new VotingRound(this.quorum, this.names, this.time.nanoTime(), owner);
-	}
+	final TimeSource time;
 
-	/**
-	 * Send a request to all nodes at once. The owner of the round may be told of votes
-	 * before this returns.
-	 */
-	void send(LockCommand command, LockRequest request, VotingRound round) {
-		for (int i = 0; i < this.guards.size(); i++) {
-			sendTo(i, command, request, round);
-		}
-	}
+	/** The source of jitter. */
+	final RandomGenerator random;
 
-	/**
-	 * Send a request to all nodes at once, to one of them after the others: who hears
-	 * from it that a lock was released finds it free elsewhere.
-	 */
-	void send(LockCommand command, LockRequest request, VotingRound round, int last) {
-		for (int i = 0; i < this.guards.size(); i++) {
-			if (i != last) {
-				sendTo(i, command, request, round);
+	final EventDispatcher events;
+
+	/** How a thread waits for votes. The first node with an I/O loop decides that. */
+	final Awaiter awaiter;
+
+	NodeGroup(String client, List<? extends LockNode> nodes, Duration commandTimeout, TimeSource time,
+			RandomGenerator random, EventDispatcher events) {
+		this.quorum = new Quorum(client, nodes.stream().map(LockNode::name).toList());
+		this.commandTimeout = commandTimeout;
+		this.time = time;
+		this.random = random;
+		this.events = events;
+		List<NodeGuard> guards = new ArrayList<>();
+		Awaiter awaiter = null;
+		for (LockNode node : nodes) {
+			guards.add(new NodeGuard(node, guards.size(), this.quorum, commandTimeout, time, events));
+			if (awaiter == null && node instanceof NodeIo io) {
+				awaiter = io.awaiter();
 			}
 		}
-		sendTo(last, command, request, round);
+		this.guards = List.copyOf(guards);
+		this.awaiter = (awaiter != null) ? awaiter : time;
 	}
 
 	/**
-	 * Send a request to one node.
+	 * Begin a round, and send nothing yet. Validity counts from this moment.
+	 * @param owner told of each vote, {@code null} if the votes do not matter
 	 */
-	void sendTo(int index, LockCommand command, LockRequest request, VotingRound round) {
-		this.guards.get(index).send(command, request, new Ballot(round, index, this.time));
+	VotingRound open(LockCommand command, LockRequest request, Lease lease, VotingRound.@Nullable Owner owner) {
+		return new VotingRound(this.quorum, command, request, lease, this.time.nanoTime(), owner);
 	}
 
 	/**
-	 * Send a release to all nodes without waiting for anything; those that do not confirm
-	 * it are told again by their guard.
+	 * Ask all nodes at once. The owner of the round may be told of votes before this
+	 * returns.
 	 */
-	void releaseInBackground(LockRequest request) {
+	void sendToAll(VotingRound round) {
+		sendToAllBut(-1, round);
+	}
+
+	void sendToAllBut(int node, VotingRound round) {
 		for (int i = 0; i < this.guards.size(); i++) {
-			sendInBackground(i, LockCommand.RELEASE, request);
+			if (i != node) {
+				this.guards.get(i).send(round);
+			}
 		}
 	}
 
-	/**
-	 * Send a request to one node without waiting for its vote.
-	 */
-	void sendInBackground(int index, LockCommand command, LockRequest request) {
-		this.guards.get(index).send(command, request, (vote) -> {
-		});
+	void sendTo(int node, VotingRound round) {
+		this.guards.get(node).send(round);
 	}
 
 	/**
-	 * Set the keys of a lock again on a node that has lost them. Only after a quorum has
-	 * confirmed the lock in the very round that showed this.
+	 * Release on all nodes without waiting for their votes.
 	 */
-	void heal(int index, LockRequest request) {
-		NodeGuard guard = this.guards.get(index);
-		guard.send(LockCommand.HEAL, request,
-				(vote) -> logger.debug("Set the keys of {} again on {}: {}", request.resources(), guard.name(), vote));
+	void releaseInBackground(Lease lease) {
+		sendToAll(open(LockCommand.RELEASE, lease.request, lease, null));
 	}
 
 	/**
-	 * Where the vote of one node is counted.
+	 * The node that competing clients ask first, so that they do not split the votes, and
+	 * whose release notices their waiters listen to. It has one vote like any other. Of
+	 * the nodes that work and that all clients use, it is the one with the last identity:
+	 * so clients agree on it, whatever they call the servers.
 	 */
-	private record Ballot(VotingRound round, int index, TimeSource time) implements Consumer<Vote> {
-
-		@Override
-		public void accept(Vote vote) {
-			this.round.vote(this.index, vote, this.time.nanoTime());
+	int decidingNode() {
+		int deciding = 0;
+		for (int i = 1; i < this.guards.size(); i++) {
+			deciding = this.guards.get(i).outranks(this.guards.get(deciding)) ? i : deciding;
 		}
-
+		return deciding;
 	}
 
 }

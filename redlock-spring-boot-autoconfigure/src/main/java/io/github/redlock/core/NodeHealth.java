@@ -1,17 +1,16 @@
 package io.github.redlock.core;
 
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.github.redlock.spi.TimeSource;
+import io.github.redlock.spi.Vote;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import io.github.redlock.spi.TimeSource;
-import io.github.redlock.spi.Vote;
 
 /**
  * Whether one node votes. A node that cannot be reached, that is silent
@@ -53,7 +52,7 @@ final class NodeHealth {
 
 	private final EventDispatcher events;
 
-	private final VotingNodes votingNodes;
+	private final Quorum quorum;
 
 	/** Sends a probe, whose vote comes back by {@link #probed}. */
 	private final Runnable probe;
@@ -66,11 +65,11 @@ final class NodeHealth {
 
 	private final AtomicInteger unknownErrors = new AtomicInteger();
 
-	/** The reasons that were said. Guarded by itself. */
-	private final Set<String> said = new HashSet<>();
+	/** The reasons that were said. */
+	private final Set<String> said = ConcurrentHashMap.newKeySet();
 
-	/** What it refused while it voted, each said once. Guarded by itself. */
-	private final Set<String> refusals = new HashSet<>();
+	/** What it refused while it voted, each said once. */
+	private final Set<String> refusals = ConcurrentHashMap.newKeySet();
 
 	/** When it began to vote, or stopped. */
 	private volatile long changedAt;
@@ -87,11 +86,11 @@ final class NodeHealth {
 
 	private volatile boolean closed;
 
-	NodeHealth(String node, TimeSource time, EventDispatcher events, VotingNodes votingNodes, Runnable probe) {
+	NodeHealth(String node, TimeSource time, EventDispatcher events, Quorum quorum, Runnable probe) {
 		this.node = node;
 		this.time = time;
 		this.events = events;
-		this.votingNodes = votingNodes;
+		this.quorum = quorum;
 		this.probe = probe;
 		this.changedAt = time.nanoTime();
 	}
@@ -119,24 +118,27 @@ final class NodeHealth {
 	}
 
 	/**
-	 * Whether the node is asked. If it is not, it is being probed after this.
+	 * The node is needed: end a pause, and see to it that a node that is down is probed.
 	 */
-	boolean isVoting() {
-		if (this.paused) {
-			this.paused = false;
+	void resume() {
+		this.paused = false;
+		if (!this.voting.get()) {
+			probeLater();
 		}
-		if (this.voting.get()) {
-			return !this.closed;
-		}
-		probeLater();
-		return false;
 	}
 
 	/**
-	 * Whether the node is asked, without a probe if it is not.
+	 * Whether the node is asked.
 	 */
-	boolean isVotingNow() {
+	boolean isVoting() {
 		return this.voting.get() && !this.closed;
+	}
+
+	/**
+	 * Whether it votes and is not paused.
+	 */
+	boolean isActive() {
+		return this.voting.get() && !this.closed && !this.paused;
 	}
 
 	/**
@@ -159,15 +161,16 @@ final class NodeHealth {
 	 * A request other than a probe was answered.
 	 */
 	void answered() {
+		if (!this.failing) {
+			return;
+		}
 		this.silences.set(0);
 		this.backoffNanos = 0;
 		// An answer to what was sent before the node failed says nothing of it now.
-		if (this.failing && this.voting.get()) {
+		if (this.voting.get()) {
 			this.failing = false;
 			this.unknownErrors.set(0);
-			synchronized (this.said) {
-				this.said.clear();
-			}
+			this.said.clear();
 		}
 	}
 
@@ -180,8 +183,8 @@ final class NodeHealth {
 			return;
 		}
 		this.lastFailure = failure;
-		this.events.nodeError(this.node, failure.error());
-		this.events.observers().tell((observer) -> observer.nodeFailed(this.node, failure.reason()));
+		this.events.fire(EventKind.NODE_ERROR, (listener) -> listener.nodeError(this.node, failure.error()));
+		this.events.observe((observer) -> observer.nodeFailed(this.node, failure.reason()));
 		switch (failure.reason()) {
 			case UNREACHABLE, UNABLE, QUARANTINED -> stopVoting(failure);
 			case TIMEOUT -> {
@@ -211,13 +214,14 @@ final class NodeHealth {
 		boolean quorumLost = false;
 		if (changed) {
 			this.changedAt = this.time.nanoTime();
-			quorumLost = this.votingNodes.lost();
-			this.events.nodeDown(this.node, failure.error());
+			quorumLost = this.quorum.voting.decrementAndGet() == this.quorum.size - 1;
+			this.events.fire(EventKind.NODE_DOWN, (listener) -> listener.nodeDown(this.node, failure.error()));
 		}
 		say(failure, changed);
 		if (quorumLost) {
-			logger.error("{}. Nothing can be locked or extended until more nodes vote.", this.votingNodes);
-			this.events.quorumLost(this.votingNodes.count(), this.votingNodes.quorum());
+			logger.error("{}. Nothing can be locked or extended until more nodes vote.", this.quorum);
+			int left = this.quorum.voting.get();
+			this.events.fire(EventKind.QUORUM_LOST, (listener) -> listener.quorumLost(left, this.quorum.size));
 		}
 		probeLater();
 	}
@@ -227,17 +231,13 @@ final class NodeHealth {
 			case UNREACHABLE, TIMEOUT -> "it does not answer (" + failure.error() + ")";
 			default -> String.valueOf(failure.error().getMessage());
 		};
-		boolean first;
-		synchronized (this.said) {
-			first = this.said.size() < MAX_REASONS && this.said.add(reason);
-		}
 		Throwable cause = failure.error().getCause();
 		String details = (cause != null) ? " (" + cause.getMessage() + ")" : "";
-		if (first) {
-			logger.warn("Redis node {} does not vote: {}{}. {}.", this.node, reason, details, this.votingNodes);
+		if (this.said.size() < MAX_REASONS && this.said.add(reason)) {
+			logger.warn("Redis node {} does not vote: {}{}. {}.", this.node, reason, details, this.quorum);
 		}
 		else if (changed) {
-			logger.debug("Redis node {} does not vote: {}{}. {}.", this.node, reason, details, this.votingNodes);
+			logger.debug("Redis node {} does not vote: {}{}. {}.", this.node, reason, details, this.quorum);
 		}
 	}
 
@@ -246,11 +246,7 @@ final class NodeHealth {
 	 * because another node may fail.
 	 */
 	private void sayRefusal(Vote.Failed failure) {
-		boolean first;
-		synchronized (this.refusals) {
-			first = this.refusals.size() < MAX_REASONS && this.refusals.add(String.valueOf(failure.error()));
-		}
-		if (first) {
+		if (this.refusals.size() < MAX_REASONS && this.refusals.add(String.valueOf(failure.error()))) {
 			logger.warn("Redis node {} refuses a request, so one vote is missing", this.node, failure.error());
 		}
 	}
@@ -273,12 +269,14 @@ final class NodeHealth {
 	private void voteAgain() {
 		if (this.voting.compareAndSet(false, true)) {
 			this.changedAt = this.time.nanoTime();
-			boolean quorumRegained = this.votingNodes.gained();
-			this.events.nodeUp(this.node);
-			logger.info("Redis node {} votes again. {}.", this.node, this.votingNodes);
+			boolean quorumRegained = this.quorum.voting.incrementAndGet() == this.quorum.size;
+			this.events.fire(EventKind.NODE_UP, (listener) -> listener.nodeUp(this.node));
+			logger.info("Redis node {} votes again. {}.", this.node, this.quorum);
 			if (quorumRegained) {
-				logger.info("{}. Locks can be acquired again.", this.votingNodes);
-				this.events.quorumRegained(this.votingNodes.count(), this.votingNodes.quorum());
+				logger.info("{}. Locks can be acquired again.", this.quorum);
+				int left = this.quorum.voting.get();
+				this.events.fire(EventKind.QUORUM_REGAINED,
+						(listener) -> listener.quorumRegained(left, this.quorum.size));
 			}
 		}
 	}
@@ -304,7 +302,7 @@ final class NodeHealth {
 		if (!this.closed && !this.paused && this.probing.compareAndSet(false, true)) {
 			long delay = this.backoffNanos;
 			Vote.Failed last = this.lastFailure;
-			this.backoffNanos = Math.min(Math.max(delay * 2, FIRST_BACKOFF_NANOS),
+			this.backoffNanos = nextBackoff(delay,
 					(last == null || last.isUnanswered()) ? MAX_BACKOFF_NANOS : MAX_BACKOFF_IF_ANSWERING_NANOS);
 			schedule(delay);
 		}
@@ -314,16 +312,17 @@ final class NodeHealth {
 	 * Should this fail, the next request tries again.
 	 */
 	private void schedule(long delayNanos) {
-		boolean scheduled = false;
 		try {
 			this.time.schedule(delayNanos, this::runProbe);
-			scheduled = true;
 		}
-		finally {
-			if (!scheduled) {
-				this.probing.set(false);
-			}
+		catch (RuntimeException | Error ex) {
+			this.probing.set(false);
+			throw ex;
 		}
+	}
+
+	static long nextBackoff(long nanos, long maxNanos) {
+		return Math.min(Math.max(nanos * 2, FIRST_BACKOFF_NANOS), maxNanos);
 	}
 
 	/**

@@ -1,36 +1,56 @@
 package io.github.redlock.core;
 
-/**
- * How many of the configured nodes have to agree. Counts configured nodes, not reachable
- * ones: two halves of a split network must never both find a quorum.
- *
- * @param membership the number of configured nodes, N
- */
-record Quorum(int membership) {
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
-	Quorum {
-		if (membership < 1) {
+/**
+ * How many of the nodes have to agree, and how many vote at the moment. The size depends
+ * on the configured nodes, not on the reachable ones: two halves of a split network must
+ * never both find a quorum. Thread-safe.
+ */
+final class Quorum {
+
+	/** The names of the nodes. A node is known by its index in this list. */
+	final List<String> nodes;
+
+	final int size;
+
+	/** How many nodes may be against. For an even N, half of them are too many. */
+	final int tolerated;
+
+	/** How many nodes are not marked down; {@code NodeHealth} counts them. */
+	final AtomicInteger voting;
+
+	private final String client;
+
+	Quorum(String client, List<String> nodes) {
+		if (nodes.isEmpty()) {
 			throw new IllegalArgumentException("nodes must not be empty");
 		}
+		this.client = client;
+		this.nodes = nodes;
+		this.size = sizeFor(nodes.size());
+		this.tolerated = nodes.size() - this.size;
+		this.voting = new AtomicInteger(nodes.size());
 	}
 
 	/**
 	 * The smallest number of nodes of which any two sets overlap.
 	 */
-	int size() {
-		return this.membership / 2 + 1;
-	}
-
-	boolean isReachedBy(int votes) {
-		return votes >= size();
+	static int sizeFor(int nodes) {
+		return nodes / 2 + 1;
 	}
 
 	/**
-	 * Whether so many nodes are against that the rest cannot form a quorum. For an even N
-	 * a split down the middle is such a case.
+	 * Whether a quorum of the nodes votes, as far as is known.
 	 */
-	boolean isBlockedBy(int votes) {
-		return votes > this.membership - size();
+	boolean isVoting() {
+		return this.voting.get() >= this.size;
+	}
+
+	@Override
+	public String toString() {
+		return this.client + ": " + this.voting + " of " + this.nodes.size() + " nodes left, quorum " + this.size;
 	}
 
 }

@@ -10,17 +10,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-import org.jspecify.annotations.Nullable;
-
 import io.github.redlock.LockOptions;
 import io.github.redlock.LockRules;
 import io.github.redlock.RedlockListener;
 import io.github.redlock.RedlockObserver;
 import io.github.redlock.UsingInterceptor;
-import io.github.redlock.spi.Awaiter;
 import io.github.redlock.spi.LockNode;
-import io.github.redlock.spi.NodeIo;
 import io.github.redlock.spi.TimeSource;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects nodes and settings. What is not set has the default of the property of the
@@ -268,9 +265,8 @@ public final class RedlockBuilder {
 	}
 
 	private LockSettings settings() {
-		LockSettings defaults = new LockSettings("", null, 3,
-				new RetrySchedule(Duration.ofMillis(200), Duration.ofMillis(100)), DRIFT_FACTOR, true, Duration.ZERO,
-				null, 1);
+		LockSettings defaults = new LockSettings("", null, 3, Duration.ofMillis(200), Duration.ofMillis(100),
+				DRIFT_FACTOR, true, Duration.ZERO, null, 1);
 		return defaults.with(this.options, true);
 	}
 
@@ -283,39 +279,25 @@ public final class RedlockBuilder {
 	public DefaultRedlock build() {
 		LockSettings defaults = settings();
 		defaults.check(this.defaultTtl);
-		Quorum quorum = new Quorum(this.nodes.size());
 		List<Runnable> onClose = new ArrayList<>();
 		TimeSource time = (this.time != null) ? this.time : ownTime(onClose);
-		UserCode userCode = new UserCode(callbackExecutor(this.callbackExecutor, time, onClose));
-		EventDispatcher events = new EventDispatcher(this.listeners, userCode.ofCaller(),
-				new Observers(this.observers.stream().map((each) -> each.forClient(this.name)).toList()));
-		VotingNodes votingNodes = new VotingNodes(this.name, quorum);
-		List<NodeGuard> guards = new ArrayList<>();
-		this.nodes.forEach((node) -> guards.add(new NodeGuard(node, time, this.commandTimeout, events, votingNodes)));
-		NodeGroup group = new NodeGroup(List.copyOf(guards), quorum, time, this.random, events, awaiter(time));
+		Executor callbacks = callbackExecutor(this.callbackExecutor, time, onClose);
+		EventDispatcher events = new EventDispatcher(this.listeners, new Caller(callbacks),
+				this.observers.stream().map((each) -> each.forClient(this.name)).toList());
+		NodeGroup group = new NodeGroup(this.name, this.nodes, this.commandTimeout, time, this.random, events);
 		Supplier<String> values = (this.values != null) ? this.values : new LockValues(this.owner, time);
-		DefaultRedlock redlock = new DefaultRedlock(new DefaultRedlock.Parts(this.name, group, this.extendAfter,
+		ActiveLocks active = new ActiveLocks(callbacks, this.releaseHeldOnClose);
+		Membership membership = new Membership(this.name, group,
 				new Membership.Settings(this.membershipPeriod, this.refuseConflicts, this.fencing),
-				new Requests(values, this.fencing ? new FencingTokens(time::wallClockMicros) : null), userCode,
-				this.defaultTtl, defaults.over(this.options), defaults, new ShortTtls(this.commandTimeout),
-				this.releaseHeldOnClose, this.interceptor, onClose));
+				() -> active.countHeld() + active.countWaiting() > 0);
+		Client client = new Client(group, new WaitQueues(group), active, new Admission(group, membership::isJudged),
+				values, this.fencing ? new FencingTokens(time::wallClockMicros) : null, this.extendAfter, callbacks);
+		DefaultRedlock redlock = new DefaultRedlock(client, membership, new DefaultRedlock.Config(this.name,
+				this.defaultTtl, defaults.over(this.options), defaults, this.interceptor, onClose));
 		if (values instanceof LockValues own) {
 			own.prepare();
 		}
 		return redlock;
-	}
-
-	/**
-	 * The first node with an I/O loop of its own decides how callers wait; other nodes
-	 * answer on threads of their own.
-	 */
-	private Awaiter awaiter(TimeSource time) {
-		for (LockNode node : this.nodes) {
-			if (node instanceof NodeIo own) {
-				return own.awaiter();
-			}
-		}
-		return time;
 	}
 
 	private static TimeSource ownTime(List<Runnable> onClose) {

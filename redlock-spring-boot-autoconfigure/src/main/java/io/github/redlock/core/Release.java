@@ -1,108 +1,80 @@
 package io.github.redlock.core;
 
 import java.time.Duration;
-
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.spi.LockCommand;
 import io.github.redlock.spi.LockRequest;
 import io.github.redlock.spi.Vote;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The release of one lock, as the nodes answer it. The deciding node tells how many other
- * clients were waiting.
+ * Tells the nodes of the release of one lock. The deciding node is told last, so that a
+ * waiter that hears its notice finds the other nodes free. Its vote says how many other
+ * clients wait.
  */
 final class Release implements VotingRound.Owner {
 
-	private static final long AGAIN_NANOS = Duration.ofMillis(10).toNanos();
+	private static final long RETRY_NANOS = Duration.ofMillis(10).toNanos();
 
-	private final NodeGroup nodes;
+	private final Client client;
 
-	private final WaitQueues queues;
+	private final Lease lease;
 
-	private final LockRequest request;
-
-	private final Duration rest;
+	/** How long the nodes keep the keys. */
+	private final Duration keep;
 
 	private final Duration retryDelay;
 
-	/** Told when a quorum has answered, or cannot any more. */
-	private final Runnable onAnswer;
+	/** Completed when a quorum has answered, or cannot any more. */
+	private final CompletableFuture<@Nullable VotingRound> answered;
 
-	private volatile @Nullable VotingRound round;
-
-	private volatile boolean told;
-
-	/**
-	 * After how many nanoseconds the first node had answered, 0 before. The answer of the
-	 * deciding node may be read much later than it has arrived.
-	 */
-	private volatile long answeredAfter;
-
-	/** Where other clients listen. */
 	private volatile int decidingNode;
 
-	/**
-	 * Send nothing yet.
-	 * @param request what the nodes hold
-	 * @param rest how long the nodes keep the keys
-	 * @param retryDelay how often clients ask that are not told of the release
-	 * @param onAnswer told when it is answered
-	 */
-	Release(NodeGroup nodes, WaitQueues queues, LockRequest request, Duration rest, Duration retryDelay,
-			Runnable onAnswer) {
-		this.nodes = nodes;
-		this.queues = queues;
-		this.request = request;
-		this.rest = rest;
+	/** Of the first vote: that of the deciding node may be read long after it arrived. */
+	private volatile long roundTripNanos;
+
+	Release(Client client, Lease lease, Duration keep, Duration retryDelay,
+			CompletableFuture<@Nullable VotingRound> answered) {
+		this.client = client;
+		this.lease = lease;
+		this.keep = keep;
 		this.retryDelay = retryDelay;
-		this.onAnswer = onAnswer;
+		this.answered = answered;
 	}
 
 	/**
-	 * Send it to all nodes. Where an error comes in between, perhaps for lack of memory,
-	 * it is sent again soon: callers are told of its end.
+	 * Send it. After an error, perhaps for lack of memory, the timer sends it again.
 	 */
 	void send() {
+		NodeGroup nodes = this.client.nodes();
 		try {
-			VotingRound sent = this.nodes.open(this);
-			this.round = sent;
-			this.told = false;
-			this.answeredAfter = 0;
-			if (this.rest.isZero()) {
-				this.decidingNode = this.queues.decidingNode().index();
-				this.nodes.send(LockCommand.RELEASE, this.request, sent, this.decidingNode);
-			}
-			else {
-				this.nodes.send(LockCommand.RELEASE_LATER, this.request.withTtl(this.rest), sent);
-			}
+			LockRequest request = this.lease.request;
+			VotingRound round = this.keep.isZero() ? nodes.open(LockCommand.RELEASE, request, this.lease, this)
+					: nodes.open(LockCommand.RELEASE_LATER, request.withTtl(this.keep), this.lease, this);
+			this.decidingNode = nodes.decidingNode();
+			nodes.sendToAllBut(this.decidingNode, round);
+			nodes.sendTo(this.decidingNode, round);
 		}
 		catch (RuntimeException | Error ex) {
-			this.nodes.time().schedule(AGAIN_NANOS, this::send);
+			nodes.time.schedule(RETRY_NANOS, this::send);
 			throw ex;
 		}
 	}
 
-	/**
-	 * The round that says how it ended.
-	 * @return {@code null} as long as it is not answered
-	 */
-	@Nullable VotingRound answer() {
-		VotingRound sent = this.round;
-		return (sent != null && sent.isAnswered()) ? sent : null;
-	}
-
 	@Override
-	public void voted(VotingRound round, int index, Vote vote) {
-		if (this.answeredAfter == 0) {
-			this.answeredAfter = Math.max(this.nodes.time().nanoTime() - round.start(), 1);
+	public void voted(VotingRound round, int node, Vote vote) {
+		if (this.roundTripNanos == 0) {
+			this.roundTripNanos = Math.max(this.client.nodes().time.nanoTime() - round.start, 1);
 		}
-		if (index == this.decidingNode && this.rest.isZero() && vote instanceof Vote.Granted granted) {
-			this.queues.rivalsTold(this.request.resources(), granted.listeners(), this.answeredAfter, this.retryDelay);
+		if (node == this.decidingNode && this.keep.isZero() && vote instanceof Vote.Granted granted) {
+			WaitQueue queue = this.client.queues().find(round.request.resources());
+			if (queue != null) {
+				queue.noteRemoteWaiters(granted.listeners(), this.roundTripNanos, this.retryDelay);
+			}
 		}
-		if (!this.told && round.isAnswered()) {
-			this.told = true;
-			this.onAnswer.run();
+		if (round.isAnswered()) {
+			this.answered.complete(round);
 		}
 	}
 

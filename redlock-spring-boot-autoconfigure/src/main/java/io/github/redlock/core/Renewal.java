@@ -1,232 +1,350 @@
 package io.github.redlock.core;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.github.redlock.spi.LockCommand;
+import io.github.redlock.spi.TimeSource.Cancellable;
+import io.github.redlock.spi.Vote;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import io.github.redlock.spi.TimeSource.Cancellable;
-
 /**
- * When one lock is extended, and when its time is over: one timer, and at most one
- * {@link Extension} at a time.
+ * Keeps one lock alive: it owns the deadline, moves it when a quorum confirms an
+ * extension, and reports the loss when the deadline passes or the keys are gone. One
+ * timer serves whatever comes next: the extension, its retry, or the deadline.
+ * <p>
+ * A node that has lost the key is healed only after a quorum has confirmed the lock,
+ * never in the round itself. A key set by a failed round would be counted by the next
+ * one, and a lock that had expired, been held by another client and been released again
+ * would look unbroken.
+ * <p>
+ * The monitor of the lock guards it, and it sends in that monitor: each node sees
+ * extensions before the release, and nothing after it.
  */
-final class Renewal {
+final class Renewal implements VotingRound.Owner, Runnable {
 
-	/**
-	 * The share of the time between two extensions by which one may come earlier,
-	 * together with those of other locks: requests that are sent together travel
-	 * together.
-	 */
-	private static final int EARLY_SHARE = 128;
+	/** The timer may fire early by this share of its delay, together with other locks. */
+	private static final int EARLY_SHARE = 32;
 
-	private static final long AGAIN_NANOS = Duration.ofMillis(10).toNanos();
+	/** Bounds how many extensions reach the nodes at once. */
+	private static final long MAX_EARLY_NANOS = Duration.ofMillis(50).toNanos();
+
+	private static final long MIN_RETRY_NANOS = Duration.ofMillis(10).toNanos();
+
+	private static final int TRIES_PER_REMAINING_VALIDITY = 4;
 
 	private static final Logger logger = LoggerFactory.getLogger(Renewal.class);
 
-	private final ExtendableLock lock;
+	private final Lock lock;
 
 	private final NodeGroup nodes;
+
+	private final Lease lease;
 
 	private final LockSettings settings;
 
 	private final double extendAfter;
 
-	/** When the last round began that a quorum granted. */
-	@GuardedBy("lock")
-	private long confirmedAt;
+	final long heldSince;
 
-	/** How long after that the next extension begins. */
-	@GuardedBy("lock")
-	private long periodNanos;
+	/** What a quorum has confirmed last. */
+	volatile Duration ttl;
 
-	@GuardedBy("lock")
+	/** When the lock stops being valid, by the monotonic clock. */
+	volatile long deadline;
+
+	/** For the status, which may show an old number. */
+	int extensions;
+
+	/** The latest round of the extension under way, {@code null} if there is none. */
+	private volatile @Nullable VotingRound round;
+
+	/** That round has failed, and the timer will repeat it. */
+	private boolean retrying;
+
+	/** Set if a caller waits for the extension under way. */
+	private @Nullable CompletableFuture<Boolean> outcome;
+
 	private @Nullable Cancellable timer;
 
-	@GuardedBy("lock")
-	private @Nullable Extension extension;
+	/** From when on the timer may begin the next round. */
+	private long roundDueAt;
 
-	/** Watching it has failed, and that was said. */
-	private volatile boolean failed;
+	private boolean stopped;
 
-	/**
-	 * Watch nothing yet.
-	 * @param extendAfter the share of the ttl after which auto-extension begins
-	 * @param confirmedAt when the round began that won the lock
-	 * @param ttl the ttl of the lock
-	 * @param deadline when it stops being valid
-	 */
-	Renewal(ExtendableLock lock, NodeGroup nodes, LockSettings settings, double extendAfter, long confirmedAt,
-			Duration ttl, long deadline) {
+	private boolean errorLogged;
+
+	Renewal(Lock lock, Client client, Lease lease, Duration ttl, long heldSince, LockSettings settings) {
 		this.lock = lock;
-		this.nodes = nodes;
+		this.nodes = client.nodes();
+		this.extendAfter = client.extendAfter();
+		this.lease = lease;
+		this.ttl = ttl;
+		this.heldSince = heldSince;
 		this.settings = settings;
-		this.extendAfter = extendAfter;
-		confirmed(confirmedAt, ttl, deadline);
+		this.deadline = computeDeadline();
+	}
+
+	private long computeDeadline() {
+		long end = Validity.deadline(this.lease.confirmedAt, this.ttl, this.settings.driftFactor());
+		Duration maxHold = this.settings.maxHold();
+		return (maxHold != null) ? this.heldSince + Math.min(end - this.heldSince, Nanos.of(maxHold)) : end;
+	}
+
+	private boolean endsByMaxHold() {
+		Duration maxHold = this.settings.maxHold();
+		return maxHold != null && this.deadline - this.heldSince >= Nanos.of(maxHold);
+	}
+
+	long remainingNanos() {
+		return this.deadline - this.nodes.time.nanoTime();
+	}
+
+	boolean isExtending() {
+		return this.round != null;
 	}
 
 	/**
-	 * A quorum has granted the lock, or an extension.
+	 * Read the clock, and report the loss if the deadline has passed.
+	 * @return whether the lock is still held
 	 */
-	void confirmed(long start, Duration ttl, long deadline) {
-		synchronized (this.lock) {
-			this.confirmedAt = start;
-			long period = (long) (ttl.toNanos() * this.extendAfter);
-			// Otherwise only with a drift factor so large that it swallows what the
-			// share leaves.
-			this.periodNanos = (start + period - deadline < 0) ? period
-					: (long) ((deadline - start) * this.extendAfter);
+	boolean checkHeld() {
+		if (this.stopped || remainingNanos() > 0) {
+			return !this.stopped;
+		}
+		VotingRound last = this.round;
+		if (endsByMaxHold()) {
+			this.lock.lose("the " + this.settings.maxHold() + " that it may be held at most were over", null);
+		}
+		else if (last != null) {
+			this.lock.lose("its validity ended before an extension was confirmed (" + last + ")", last.lastError());
+		}
+		else {
+			this.lock.lose("its validity ended before it was released"
+					+ (this.settings.autoExtend() ? "" : "; it is not extended by itself"), null);
+		}
+		return false;
+	}
+
+	/**
+	 * Set the timer to what comes next.
+	 */
+	void schedule() {
+		if (this.stopped) {
+			return;
+		}
+		long now = this.nodes.time.nanoTime();
+		long delay = this.deadline - now;
+		long early = 0;
+		if (this.retrying) {
+			delay = Math.min(delay, this.roundDueAt - now);
+		}
+		else if (renewsNext()) {
+			long period = periodNanos();
+			delay = this.lease.confirmedAt + period - now;
+			early = Math.min(period / EARLY_SHARE, MAX_EARLY_NANOS);
+			this.roundDueAt = now + delay - early;
+		}
+		else if (delay > MAX_EARLY_NANOS) {
+			// Most locks never reach their deadline. One that does sets its timer twice.
+			early = MAX_EARLY_NANOS;
+		}
+		Cancellable previous = this.timer;
+		this.timer = this.nodes.time.scheduleTogether(delay, early, this);
+		if (previous != null) {
+			previous.cancel();
 		}
 	}
 
+	private boolean renewsNext() {
+		return this.settings.autoExtend() && this.round == null && !endsByMaxHold();
+	}
+
 	/**
-	 * Watch the deadline, and extend if that was asked for.
+	 * The time between two extensions: a share of the ttl, or of the validity where a
+	 * large drift factor leaves less than that.
 	 */
-	void start() {
+	private long periodNanos() {
+		long period = (long) (this.ttl.toNanos() * this.extendAfter);
+		long validity = this.deadline - this.lease.confirmedAt;
+		return (period < validity) ? period : (long) (validity * this.extendAfter);
+	}
+
+	/**
+	 * The timer has fired. Nothing else watches the lock, so after an error it fires
+	 * again.
+	 */
+	@Override
+	public void run() {
 		synchronized (this.lock) {
-			if (this.lock.isHeld()) {
-				arm();
+			try {
+				if (checkHeld() && (this.retrying || renewsNext())
+						&& this.nodes.time.nanoTime() - this.roundDueAt >= 0) {
+					VotingRound failed = this.round;
+					sendRound((failed != null) ? failed.request.ttl() : this.ttl);
+				}
+				schedule();
+			}
+			catch (RuntimeException | Error ex) {
+				recover(ex);
 			}
 		}
 	}
 
+	private void recover(Throwable error) {
+		this.nodes.time.schedule(MIN_RETRY_NANOS, this);
+		if (!this.errorLogged) {
+			this.errorLogged = true;
+			logger.error("Watching the lock on {} failed; it is tried again until the lock ends",
+					this.lease.request.resources(), error);
+		}
+	}
+
 	/**
-	 * Set the one timer of the lock to what happens next.
+	 * Extend for the holder, after an extension that is under way.
+	 * @return completes with {@code false} if the lock is lost or released before
 	 */
-	@GuardedBy("lock")
-	private void arm() {
+	CompletableFuture<Boolean> extend(Duration wanted) {
+		synchronized (this.lock) {
+			if (!checkHeld()) {
+				return CompletableFuture.completedFuture(false);
+			}
+			CompletableFuture<Boolean> result = Objects.requireNonNullElseGet(this.outcome, CompletableFuture::new);
+			this.outcome = result;
+			if (isExtending()) {
+				return result.thenCompose((extended) -> extend(wanted));
+			}
+			sendRound(wanted);
+			schedule();
+			return result;
+		}
+	}
+
+	private void sendRound(Duration wanted) {
+		VotingRound previous = this.round;
+		VotingRound next = this.nodes.open(LockCommand.EXTEND, this.lease.request.withTtl(wanted), this.lease, this);
+		this.round = next;
+		try {
+			this.nodes.sendToAll(next);
+		}
+		catch (RuntimeException | Error ex) {
+			this.round = previous;
+			throw ex;
+		}
+		this.retrying = false;
+	}
+
+	/**
+	 * The timer decides, so that no other caller does it on its stack. The background
+	 * thread may confirm at once.
+	 */
+	@Override
+	public void voted(VotingRound voting, int node, Vote vote) {
+		if (voting != this.round) {
+			if (vote instanceof Vote.Missing && voting.isWon()) {
+				this.nodes.time.schedule(0, () -> heal(node));
+			}
+		}
+		else if (voting.isWon() && this.nodes.awaiter.isReader() && !Thread.holdsLock(this.lock)) {
+			decide(voting);
+		}
+		else if (voting.isDecided()) {
+			this.nodes.time.schedule(0, () -> decide(voting));
+		}
+	}
+
+	private void decide(VotingRound voting) {
+		synchronized (this.lock) {
+			try {
+				if (voting != this.round || this.retrying || !checkHeld()) {
+					return;
+				}
+				if (voting.isWon()) {
+					confirm(voting);
+				}
+				else {
+					retryOrLose(voting);
+				}
+				schedule();
+			}
+			catch (RuntimeException | Error ex) {
+				recover(ex);
+			}
+		}
+	}
+
+	private void confirm(VotingRound won) {
+		this.lease.confirmedAt = won.start;
+		this.ttl = won.request.ttl();
+		this.deadline = computeDeadline();
+		this.extensions++;
+		if (checkHeld()) {
+			this.round = null;
+			for (int node = 0; node < this.nodes.guards.size(); node++) {
+				if (won.voteOf(node) instanceof Vote.Missing) {
+					heal(node);
+				}
+			}
+			this.lock.extended();
+			complete(true);
+		}
+	}
+
+	private void retryOrLose(VotingRound failed) {
+		this.nodes.events.observe((observer) -> observer.extensionFailed(this.settings.name()));
+		if (failed.isGone()) {
+			this.lock.lose("its keys are gone from too many nodes (" + failed + ")", failed.lastError());
+			return;
+		}
+		long pause = Math.min(Backoff.jitteredDelayNanos(this.settings, this.nodes.random),
+				remainingNanos() / TRIES_PER_REMAINING_VALIDITY);
+		this.roundDueAt = this.nodes.time.nanoTime() + Math.max(pause, MIN_RETRY_NANOS);
+		this.retrying = true;
+		logger.debug("Extension of {} is tried again: {}", failed.request.resources(), failed);
+	}
+
+	private void heal(int node) {
+		synchronized (this.lock) {
+			if (!this.stopped) {
+				this.nodes.sendTo(node,
+						this.nodes.open(LockCommand.HEAL, this.lease.request.withTtl(this.ttl), this.lease,
+								(healing, index, vote) -> logger.debug("Set the keys of {} again: {}",
+										healing.request.resources(), healing)));
+			}
+		}
+	}
+
+	private void complete(boolean extended) {
+		CompletableFuture<Boolean> waitedFor = this.outcome;
+		if (waitedFor != null) {
+			this.outcome = null;
+			waitedFor.complete(extended);
+		}
+	}
+
+	/**
+	 * The lock is released or lost.
+	 */
+	void stop() {
+		this.stopped = true;
 		if (this.timer != null) {
 			this.timer.cancel();
 		}
-		this.timer = extendsNext()
-				? this.nodes.time().scheduleTogether(nanosUntilExtension(), earlyNanos(), this::timerFired)
-				: this.nodes.time().schedule(this.lock.remainingNanos(), this::timerFired);
-	}
-
-	@GuardedBy("lock")
-	private boolean extendsNext() {
-		return this.settings.autoExtend() && this.extension == null && !this.lock.endsByMaxHold();
-	}
-
-	@GuardedBy("lock")
-	private long nanosUntilExtension() {
-		return this.confirmedAt + this.periodNanos - this.nodes.time().nanoTime();
-	}
-
-	@GuardedBy("lock")
-	private long earlyNanos() {
-		return this.periodNanos / EARLY_SHARE;
+		complete(false);
 	}
 
 	/**
-	 * Nothing else watches this lock. So where an error comes in between, perhaps for
-	 * lack of memory, the timer goes off again soon.
+	 * The lock that is kept alive; called in its monitor.
 	 */
-	void timerFired() {
-		try {
-			extendOrWatch();
-		}
-		catch (RuntimeException | Error ex) {
-			this.nodes.time().schedule(AGAIN_NANOS, this::timerFired);
-			if (!this.failed) {
-				this.failed = true;
-				logger.error("Watching the lock on {} failed; it is tried again until the lock ends",
-						this.lock.request().resources(), ex);
-			}
-		}
-	}
+	interface Lock {
 
-	private void extendOrWatch() {
-		synchronized (this.lock) {
-			if (!this.lock.isHeld() || this.lock.endIfExpired()) {
-				return;
-			}
-			if (extendsNext() && nanosUntilExtension() <= earlyNanos()) {
-				begin(this.lock.request().ttl());
-			}
-			else {
-				arm();
-			}
-		}
-	}
+		void extended();
 
-	/**
-	 * The extension that is under way, which the next one has to wait for.
-	 * @return {@code null} if there is none
-	 */
-	@Nullable Extension underWay() {
-		synchronized (this.lock) {
-			return this.extension;
-		}
-	}
+		void lose(String how, @Nullable Throwable cause);
 
-	/**
-	 * Begin an extension; none may be under way.
-	 * @return whether the lock was extended
-	 */
-	CompletableFuture<Boolean> extend(Duration ttl) {
-		synchronized (this.lock) {
-			return begin(ttl).outcome();
-		}
-	}
-
-	@GuardedBy("lock")
-	private Extension begin(Duration ttl) {
-		Extension next = new Extension(this.lock, this.nodes, this.lock.request().withTtl(ttl), this.settings);
-		this.extension = next;
-		boolean begun = false;
-		try {
-			next.attempt();
-			begun = true;
-		}
-		finally {
-			if (!begun) {
-				this.extension = null;
-				next.cancel();
-			}
-		}
-		if (this.lock.isHeld()) {
-			arm();
-		}
-		return next;
-	}
-
-	/**
-	 * The extension is over, however it ended.
-	 */
-	void extensionEnded() {
-		synchronized (this.lock) {
-			this.extension = null;
-			if (this.lock.isHeld()) {
-				arm();
-			}
-		}
-	}
-
-	/**
-	 * When the last round began that a quorum granted.
-	 */
-	long confirmedAt() {
-		synchronized (this.lock) {
-			return this.confirmedAt;
-		}
-	}
-
-	/**
-	 * The lock is not held any more.
-	 */
-	void cancel() {
-		synchronized (this.lock) {
-			if (this.timer != null) {
-				this.timer.cancel();
-			}
-			if (this.extension != null) {
-				this.extension.cancel();
-			}
-		}
 	}
 
 }

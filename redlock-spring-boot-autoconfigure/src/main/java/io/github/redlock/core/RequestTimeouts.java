@@ -1,25 +1,21 @@
 package io.github.redlock.core;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.github.redlock.spi.CatchingUp;
+import io.github.redlock.spi.Connecting;
+import io.github.redlock.spi.LockNode;
+import io.github.redlock.spi.TimeSource;
+import io.github.redlock.spi.Vote;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import io.github.redlock.spi.CatchingUp;
-import io.github.redlock.spi.Connecting;
-import io.github.redlock.spi.LockCommand;
-import io.github.redlock.spi.LockNode;
-import io.github.redlock.spi.LockRequest;
-import io.github.redlock.spi.TimeSource;
-import io.github.redlock.spi.Vote;
 
 /**
  * The unanswered requests of one node. An answer that has not come within the command
@@ -27,7 +23,7 @@ import io.github.redlock.spi.Vote;
  * timeout, so it is the first to be due. While a connection is being opened the timeout
  * does not run.
  * <p>
- * Thread-safe. Calls its receiver on whatever thread has the answer.
+ * Thread-safe. Delivers votes outside its monitor.
  */
 final class RequestTimeouts {
 
@@ -57,20 +53,17 @@ final class RequestTimeouts {
 	 */
 	private volatile long connectingAt;
 
-	private final Receiver receiver;
+	@GuardedBy("this")
+	private final Queue<Request> unanswered = new ArrayDeque<>();
 
-	private final Queue<Request> unanswered = new ConcurrentLinkedQueue<>();
+	/** How many requests wait for an answer. */
+	volatile int size;
 
-	private final AtomicInteger size = new AtomicInteger();
+	/** The timer is set, or overdue requests are being given up. */
+	@GuardedBy("this")
+	private boolean watching;
 
-	/** The timer is set, or will be by the thread that has set this. */
-	private final AtomicBoolean watching = new AtomicBoolean();
-
-	/**
-	 * No request yet.
-	 * @param receiver told of answers and votes
-	 */
-	RequestTimeouts(LockNode node, TimeSource time, Duration timeout, Receiver receiver) {
+	RequestTimeouts(LockNode node, TimeSource time, Duration timeout) {
 		this.node = node.name();
 		this.time = time;
 		this.timeoutNanos = Nanos.of(timeout);
@@ -78,7 +71,7 @@ final class RequestTimeouts {
 		this.connecting = (node instanceof Connecting own) ? own : null;
 		this.connectNanos = (this.connecting != null) ? Nanos.of(this.connecting.connectTime()) : 0;
 		this.connectingAt = time.nanoTime() - this.timeoutNanos;
-		this.receiver = receiver;
+
 		if (this.connecting != null) {
 			this.connecting.onConnectingEnded(() -> this.connectingAt = time.nanoTime());
 		}
@@ -86,45 +79,58 @@ final class RequestTimeouts {
 
 	/**
 	 * A request is about to be sent.
-	 * @return where its answer goes
 	 */
-	Request expect(LockCommand command, LockRequest request, Consumer<Vote> sink) {
-		Request expected = new Request(command, request, sink, this.time.nanoTime());
-		this.unanswered.add(expected);
-		this.size.incrementAndGet();
-		if (!this.watching.get()) {
+	synchronized void add(Request request) {
+		request.sentAt = this.time.nanoTime();
+		this.unanswered.add(request);
+		this.size = this.unanswered.size();
+		if (!this.watching) {
 			watch();
 		}
-		return expected;
 	}
 
 	/**
-	 * How many requests wait for an answer.
+	 * Deliver the first vote on a request, be it the answer or the timeout. If an error
+	 * strikes this thread meanwhile, the timer delivers the vote again: an operation may
+	 * wait for it alone.
 	 */
-	int unanswered() {
-		return this.size.get();
+	void settle(Request request, Vote vote) {
+		synchronized (this) {
+			if (request.settled) {
+				return;
+			}
+			this.unanswered.remove(request);
+			this.size = this.unanswered.size();
+			request.settled = true;
+		}
+		try {
+			request.deliver(vote);
+		}
+		catch (RuntimeException | Error ex) {
+			this.time.schedule(0, () -> request.deliver(vote));
+			throw ex;
+		}
+	}
+
+	private synchronized @Nullable Request oldest() {
+		return this.unanswered.peek();
 	}
 
 	/**
 	 * Set the timer for the oldest request. Should that fail, the next request tries
 	 * again.
 	 */
-	private void watch() {
-		while (!this.unanswered.isEmpty() && this.watching.compareAndSet(false, true)) {
-			boolean set = false;
-			try {
-				Request oldest = this.unanswered.peek();
-				if (oldest != null) {
-					this.time.schedule(dueAt(oldest) - this.time.nanoTime(), this::catchUp);
-					set = true;
-				}
+	private synchronized void watch() {
+		Request oldest = oldest();
+		this.watching = oldest != null;
+		try {
+			if (oldest != null) {
+				this.time.schedule(dueAt(oldest) - this.time.nanoTime(), this::catchUp);
 			}
-			finally {
-				if (!set) {
-					// Else the timer has it, and may have gone off already.
-					this.watching.set(false);
-				}
-			}
+		}
+		catch (RuntimeException | Error ex) {
+			this.watching = false;
+			throw ex;
 		}
 	}
 
@@ -159,15 +165,14 @@ final class RequestTimeouts {
 			return;
 		}
 		try {
-			Request oldest = this.unanswered.peek();
+			Request oldest = oldest();
 			for (int i = 0; i < MAX_AT_ONCE && oldest != null && now - dueAt(oldest) >= 0; i++) {
-				oldest.settle(new Vote.Failed(Vote.Failed.Reason.TIMEOUT, new TimeoutException("no answer from node "
+				settle(oldest, new Vote.Failed(Vote.Failed.Reason.TIMEOUT, new TimeoutException("no answer from node "
 						+ this.node + " within " + Duration.ofNanos(this.timeoutNanos).toMillis() + " ms")));
-				oldest = this.unanswered.peek();
+				oldest = oldest();
 			}
 		}
 		finally {
-			this.watching.set(false);
 			watch();
 		}
 	}
@@ -178,90 +183,15 @@ final class RequestTimeouts {
 	}
 
 	/**
-	 * Told of answers and votes.
-	 */
-	interface Receiver {
-
-		/**
-		 * The node has answered, perhaps after the timeout.
-		 */
-		void answered(Request request, Vote vote);
-
-		/**
-		 * The vote on a request is known. Called once, and again if that throws.
-		 */
-		void settled(Request request, Vote vote);
-
-	}
-
-	/**
 	 * A request and its place among the unanswered ones.
 	 */
-	final class Request implements Consumer<Vote> {
+	abstract static class Request {
 
-		private final LockCommand command;
-
-		private final LockRequest request;
-
-		private final Consumer<Vote> sink;
-
-		private final long sentAt;
+		private long sentAt;
 
 		private boolean settled;
 
-		private Request(LockCommand command, LockRequest request, Consumer<Vote> sink, long sentAt) {
-			this.command = command;
-			this.request = request;
-			this.sink = sink;
-			this.sentAt = sentAt;
-		}
-
-		LockCommand command() {
-			return this.command;
-		}
-
-		LockRequest request() {
-			return this.request;
-		}
-
-		Consumer<Vote> sink() {
-			return this.sink;
-		}
-
-		long sentAt() {
-			return this.sentAt;
-		}
-
-		@Override
-		public void accept(Vote answer) {
-			RequestTimeouts.this.receiver.answered(this, answer);
-			settle(answer);
-		}
-
-		/**
-		 * The first vote counts. Should an error strike the thread that tells of it, the
-		 * timer does so once more: an operation may wait for this vote alone.
-		 */
-		private void settle(Vote vote) {
-			synchronized (this) {
-				if (this.settled) {
-					return;
-				}
-				this.settled = true;
-			}
-			RequestTimeouts.this.unanswered.remove(this);
-			RequestTimeouts.this.size.decrementAndGet();
-			boolean told = false;
-			try {
-				RequestTimeouts.this.receiver.settled(this, vote);
-				told = true;
-			}
-			finally {
-				if (!told) {
-					RequestTimeouts.this.time.schedule(0, () -> RequestTimeouts.this.receiver.settled(this, vote));
-				}
-			}
-		}
+		abstract void deliver(Vote vote);
 
 	}
 

@@ -1,19 +1,20 @@
 package io.github.redlock.core;
 
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import io.github.redlock.AsyncLockCallback;
 import io.github.redlock.LockCallback;
 import io.github.redlock.LockLostException;
+import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.RedlockException;
-import io.github.redlock.core.AcquireOutcome.Acquired;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the routines of callers under a lock, and releases it when they end, however they
@@ -38,7 +39,7 @@ final class Routines {
 			result = routine.call(lock, lock);
 		}
 		catch (Throwable ex) {
-			attach(lock.settle(), ex);
+			attach(lock.releaseAndWait(Duration.ZERO), ex);
 			throw ex;
 		}
 		lock.close();
@@ -56,23 +57,17 @@ final class Routines {
 	 * @param future told its result, once the lock is released; whoever cancels it
 	 * cancels the routine
 	 */
-	static <T> void start(AsyncLockCallback<T> routine, AcquireOutcome outcome, CompletableFuture<T> future) {
-		if (!(outcome instanceof Acquired acquired)) {
-			completeFrom(future, outcome::lockOrThrow);
-		}
-		else if (future.isDone()) {
-			acquired.lock().discard();
-		}
-		else {
-			start(routine, acquired.lock(), future);
-		}
-	}
-
-	private static void completeFrom(CompletableFuture<?> future, Runnable throwing) {
+	static <T> void start(AsyncLockCallback<T> routine, Acquisition ended, CompletableFuture<T> future) {
 		try {
-			throwing.run();
+			DefaultLockHandle lock = ended.lockOrThrow();
+			if (future.isDone()) {
+				lock.discard();
+			}
+			else {
+				start(routine, lock, future);
+			}
 		}
-		catch (RedlockException ex) {
+		catch (LockNotAcquiredException ex) {
 			future.completeExceptionally(ex);
 		}
 	}
@@ -85,10 +80,7 @@ final class Routines {
 		catch (Throwable ex) {
 			stage = CompletableFuture.failedFuture(ex);
 		}
-		stage.whenComplete((result, error) -> {
-			CompletionStage<ReleaseOutcome> release = lock.releaseWhereThereIsRoom();
-			release.thenAcceptAsync((released) -> end(future, result, error, lock.settled(released)), lock.userCode());
-		});
+		stage.handle((result, error) -> lock.releaseThen((problem) -> end(future, result, error, problem)));
 		cancelWith(future, stage);
 	}
 
@@ -105,19 +97,16 @@ final class Routines {
 		});
 	}
 
-	private static <T> void end(CompletableFuture<T> future, T result, @Nullable Throwable error,
+	private static <T> boolean end(CompletableFuture<T> future, T result, @Nullable Throwable error,
 			@Nullable RedlockException problem) {
 		if (error != null) {
-			Throwable cause = Waiting.cause(error);
+			Throwable cause = (error instanceof CompletionException && error.getCause() != null) ? error.getCause()
+					: error;
 			attach(problem, cause);
-			future.completeExceptionally(cause);
+			return future.completeExceptionally(cause);
 		}
-		else if (problem instanceof LockLostException lost) {
-			future.completeExceptionally(DefaultLockHandle.forCaller(lost));
-		}
-		else {
-			future.complete(result);
-		}
+		return (problem instanceof LockLostException lost)
+				? future.completeExceptionally(DefaultLockHandle.forCaller(lost)) : future.complete(result);
 	}
 
 }

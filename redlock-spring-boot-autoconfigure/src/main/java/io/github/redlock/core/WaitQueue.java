@@ -8,78 +8,75 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import org.jspecify.annotations.Nullable;
-
+import io.github.redlock.LockHandle;
 import io.github.redlock.spi.TimeSource.Cancellable;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The callers of this process that wait for the same resources: first come, first served.
  * Only the first waiter asks the nodes. It asks as soon as the resources may be free: a
  * holder of this process has released them, or the deciding node tells of a release by
- * another client. Such a notice may be lost, so the waiter also asks from time to time.
+ * another client. Such a notice may be lost, so the waiter also polls.
  * <p>
- * Where other clients wait too, they have a moment to ask before the first waiter does so
- * for what was released here. Without that they would never get it.
+ * Where other clients wait too, this process yields to them for a moment after each
+ * release of its own. Without that they would never get the lock.
  * <p>
  * Thread-safe. Calls no waiter in its monitor.
  */
 final class WaitQueue {
 
-	/** How long to listen after the last waiter: another one may come soon. */
-	static final long LINGER_NANOS = Duration.ofSeconds(1).toNanos();
+	static final long MAX_YIELD_NANOS = Duration.ofMillis(50).toNanos();
+
+	private static final long MIN_YIELD_NANOS = Duration.ofMillis(1).toNanos();
 
 	/**
 	 * Other clients need a round trip to hear of a release, one to ask the deciding node,
 	 * one for the other nodes, and one to spare.
 	 */
-	private static final int REST_ROUND_TRIPS = 4;
+	private static final int YIELD_ROUND_TRIPS = 4;
 
-	private static final long MIN_REST_NANOS = Duration.ofMillis(1).toNanos();
-
-	static final long MAX_REST_NANOS = Duration.ofMillis(50).toNanos();
+	/** How long an empty queue stays subscribed: another waiter may come soon. */
+	private static final long LINGER_NANOS = Duration.ofSeconds(1).toNanos();
 
 	private final NodeGroup nodes;
 
-	private final DecidingNode decidingNode;
+	private final List<String> resources;
 
-	private final List<String> key;
+	/** Counts the queues of this process that have a first waiter. */
+	private final AtomicInteger polling;
 
-	/** How many queues have a first waiter. */
-	private final AtomicInteger waitedFor;
+	private final Runnable onEnd;
 
-	private final Consumer<WaitQueue> onEnd;
-
-	/** In the order of their arrival. Any of them may leave. */
 	@GuardedBy("this")
-	private final Set<Waiter> waiting = new LinkedHashSet<>(2);
+	private final Set<Waiter> waiters = new LinkedHashSet<>(2);
 
 	private volatile @Nullable Waiter first;
 
 	/** The lock that this process won last, held or not. */
-	private volatile @Nullable ExtendableLock lastLock;
+	private volatile @Nullable LockHandle lastLock;
 
 	/** When that was, or when this queue began. */
-	private volatile long wonAt;
+	volatile long wonAt;
 
-	/** How often the resources may have become free. */
-	private final AtomicInteger releases = new AtomicInteger();
+	/** The resources may have become free since this process last asked for them. */
+	private volatile boolean released;
 
-	/** What that number was when somebody here asked the nodes for the last time. */
-	private volatile int releasesSeen;
+	private volatile boolean everReleased;
 
-	/** Whether the last release was told by a node: others have heard of it, too. */
+	/** Other clients have heard of that release too. */
 	private volatile boolean contended;
 
-	/** How many other clients heard of the last release here, negative if unknown. */
-	private volatile int rivals;
+	/**
+	 * How many other clients heard of this process's last release, negative if unknown.
+	 */
+	private volatile int remoteWaiters;
 
-	private volatile long restNanos;
+	/** How long to yield after the next release. */
+	private volatile long nextYieldNanos;
 
-	/** Until when other clients go first. */
-	private volatile long restUntil;
+	private volatile long yieldUntil;
 
 	/** By node. */
 	@GuardedBy("this")
@@ -89,218 +86,184 @@ final class WaitQueue {
 	private @Nullable Cancellable lingering;
 
 	@GuardedBy("this")
-	private long lastUsed;
+	private long emptySince;
 
 	@GuardedBy("this")
 	private boolean ended;
 
-	/**
-	 * Nobody waits yet.
-	 * @param key the resources, the same for any order of them
-	 * @param waitedFor counts the queues that have a first waiter
-	 * @param onEnd told when nobody can join this one any more
-	 */
-	WaitQueue(NodeGroup nodes, DecidingNode decidingNode, List<String> key, AtomicInteger waitedFor,
-			Consumer<WaitQueue> onEnd) {
+	WaitQueue(NodeGroup nodes, List<String> resources, AtomicInteger polling, Runnable onEnd) {
 		this.nodes = nodes;
-		this.decidingNode = decidingNode;
-		this.key = key;
-		this.waitedFor = waitedFor;
+		this.resources = resources;
+		this.polling = polling;
 		this.onEnd = onEnd;
-		this.restUntil = now();
-		this.wonAt = this.restUntil;
-	}
-
-	List<String> key() {
-		return this.key;
-	}
-
-	long wonAt() {
-		return this.wonAt;
-	}
-
-	private long now() {
-		return this.nodes.time().nanoTime();
+		this.yieldUntil = nodes.time.nanoTime();
+		this.wonAt = this.yieldUntil;
 	}
 
 	/**
-	 * Wait behind those who are here.
+	 * Add a waiter at the end, unless it is here already.
 	 * @return {@code false} if this queue has just ended
 	 */
 	synchronized boolean join(Waiter waiter) {
 		if (this.ended) {
 			return false;
 		}
-		this.waiting.add(waiter);
+		this.waiters.add(waiter);
 		if (this.first == null) {
 			this.first = waiter;
-			this.waitedFor.incrementAndGet();
+			this.polling.incrementAndGet();
 		}
 		return true;
 	}
 
 	/**
-	 * Leave, also if it has never joined.
-	 * @return who is the first now, to be woken; {@code null} if others were in front
+	 * Remove a caller, which need not have joined.
+	 * @return the first waiter; {@code null} if there is none, or the caller was behind
+	 * it
 	 */
 	synchronized @Nullable Waiter leave(Waiter waiter) {
-		if (!this.waiting.remove(waiter)) {
+		if (!this.waiters.remove(waiter)) {
 			return this.first;
 		}
-		if (!waiter.equals(this.first)) {
+		if (!isFirst(waiter)) {
 			return null;
 		}
-		this.first = this.waiting.isEmpty() ? null : this.waiting.iterator().next();
+		this.first = this.waiters.isEmpty() ? null : this.waiters.iterator().next();
 		if (this.first == null) {
-			this.waitedFor.decrementAndGet();
-			this.lastUsed = now();
-			if (this.lingering == null && !this.ended) {
-				this.lingering = this.nodes.time().scheduleForWaiter(LINGER_NANOS, this::endIfUnused);
+			this.polling.decrementAndGet();
+			this.emptySince = this.nodes.time.nanoTime();
+			if (this.lingering == null) {
+				endOrLinger();
 			}
 		}
 		return this.first;
+	}
+
+	/**
+	 * A caller leaves without the lock, and the next waiter takes its place.
+	 * @param withdrawn whether it has just withdrawn keys, so that the resources may be
+	 * free
+	 */
+	void giveUp(Waiter waiter, boolean withdrawn) {
+		if (withdrawn) {
+			markReleased();
+		}
+		Waiter next = leave(waiter);
+		if (next != null) {
+			next.wake();
+		}
 	}
 
 	boolean isFirst(Waiter waiter) {
 		return waiter.equals(this.first);
 	}
 
-	boolean isWaitedFor() {
+	boolean hasWaiters() {
 		return this.first != null;
 	}
 
 	/**
-	 * Whether a new caller has to wait: others are here, this process holds the lock, or
-	 * other clients go first.
+	 * Whether a new caller has to queue without asking the nodes.
 	 */
 	boolean isBusy() {
-		return isWaitedFor() || restNanos() > 0 || heldHereNanos() > 0;
+		return hasWaiters() || yieldNanos() > 0 || heldHereNanos() > 0;
 	}
 
 	/**
-	 * How long the lock that this process holds stays valid unless it is extended. Until
-	 * then, asking the nodes for it is in vain.
-	 * @return zero or less if it does not hold it
+	 * The remaining validity of the lock that this process holds, zero if it holds none.
 	 */
 	long heldHereNanos() {
-		ExtendableLock last = this.lastLock;
-		return (last != null && last.isHeld()) ? last.remainingNanos() : 0;
+		LockHandle last = this.lastLock;
+		return (last != null) ? last.remainingValidity().toNanos() : 0;
 	}
 
 	/**
 	 * How much longer other clients go first; zero or less if they do not.
 	 */
-	long restNanos() {
-		return this.restUntil - now();
+	long yieldNanos() {
+		return this.yieldUntil - this.nodes.time.nanoTime();
 	}
 
-	/**
-	 * Whether the resources may have become free since somebody here asked.
-	 */
 	boolean isReleased() {
-		return this.releases.get() != this.releasesSeen;
+		return this.released;
 	}
 
-	/**
-	 * Whether there ever was a release since this queue began.
-	 */
-	boolean wasReleased() {
-		return this.releases.get() != 0;
+	boolean wasEverReleased() {
+		return this.everReleased;
 	}
 
-	/**
-	 * Whether other clients compete for what was just released.
-	 */
 	boolean isContended() {
 		return this.contended;
 	}
 
-	/**
-	 * Whether other clients were told of the last release here.
-	 */
-	boolean hasRivals() {
-		return this.rivals > 0;
+	boolean hasRemoteWaiters() {
+		return this.remoteWaiters > 0;
+	}
+
+	void markReleased() {
+		this.everReleased = true;
+		this.released = true;
 	}
 
 	/**
-	 * Somebody here asks the nodes now.
+	 * This process asks the nodes now, or has won: earlier releases are used up.
 	 */
-	void asks() {
-		this.releasesSeen = this.releases.get();
+	void clearReleased() {
+		this.released = false;
 	}
 
-	/**
-	 * This process has the lock: whatever was released before was for it.
-	 */
-	void won(ExtendableLock lock) {
+	void won(LockHandle lock) {
 		this.lastLock = lock;
-		this.wonAt = now();
-		asks();
-	}
-
-	/**
-	 * What somebody here had asked for is released. The next waiter finds that out when
-	 * it is woken.
-	 */
-	void withdrawn() {
-		this.releases.incrementAndGet();
-	}
-
-	/**
-	 * The resources may be free.
-	 */
-	void released() {
-		this.releases.incrementAndGet();
-		Waiter first = this.first;
-		if (first != null) {
-			// Here and now: what it asks for follows the release on its way.
-			first.goOn();
-		}
+		this.wonAt = this.nodes.time.nanoTime();
+		clearReleased();
 	}
 
 	/**
 	 * A holder of this process has released the lock. Other clients go first now, unless
-	 * they have just had their chance.
-	 * @return whether there are any
+	 * they do already.
+	 * @return whether there may be any
 	 */
-	boolean letOthersGoFirst() {
-		this.contended = this.rivals != 0;
-		if (restNanos() <= 0) {
-			this.restUntil = now() + this.restNanos;
+	boolean beginYield() {
+		if (yieldNanos() <= 0) {
+			this.yieldUntil = this.nodes.time.nanoTime() + this.nextYieldNanos;
 		}
-		return this.contended;
+		return this.remoteWaiters != 0;
 	}
 
 	/**
-	 * Some of the resources may be free: a holder of this process has released them
-	 * together with others.
+	 * The resources may be free. The first waiter advances on this thread, so that its
+	 * attempt travels right behind the release.
 	 * @param contended whether other clients compete for them
-	 * @param restNanos how much longer these go first
+	 * @param yieldNanos how long these go first at least
 	 */
-	void released(boolean contended, long restNanos) {
+	void released(boolean contended, long yieldNanos) {
 		this.contended = contended;
-		if (restNanos > restNanos()) {
-			this.restUntil = now() + restNanos;
+		if (yieldNanos > Math.max(yieldNanos(), 0)) {
+			this.yieldUntil = this.nodes.time.nanoTime() + yieldNanos;
 		}
-		released();
+		markReleased();
+		Waiter head = this.first;
+		if (head != null) {
+			head.advance();
+		}
 	}
 
 	/**
-	 * The deciding node has told others of the release. They go first the next time.
-	 * @param clients how many, negative if it could not tell them
-	 * @param roundTripNanos how long that took
-	 * @param retryDelay how often others ask who are not told
+	 * The deciding node has answered a release of this process.
+	 * @param clients how many others it has notified, negative if it could not notify
+	 * them
+	 * @param retryDelay how often they poll then; half of it gives both sides the same
+	 * chance
 	 */
-	void rivalsTold(int clients, long roundTripNanos, Duration retryDelay) {
-		this.rivals = clients;
-		// Without notices, half of a pause gives the others and this process the same
-		// chance.
-		this.restNanos = (clients > 0) ? Math.min(REST_ROUND_TRIPS * roundTripNanos + MIN_REST_NANOS, MAX_REST_NANOS)
+	void noteRemoteWaiters(int clients, long roundTripNanos, Duration retryDelay) {
+		this.remoteWaiters = clients;
+		this.nextYieldNanos = (clients > 0)
+				? Math.min(YIELD_ROUND_TRIPS * roundTripNanos + MIN_YIELD_NANOS, MAX_YIELD_NANOS)
 				: (clients < 0) ? Nanos.of(retryDelay) / 2 : 0;
 	}
 
 	/**
-	 * Offer a lock to the first waiter, and to the next one if the first has just left.
+	 * Offer a lease to the first waiter, and to the next one if the first has just left.
 	 */
 	boolean handOver(Handover handover) {
 		Waiter refused = null;
@@ -314,68 +277,65 @@ final class WaitQueue {
 	}
 
 	/**
-	 * Listen to the deciding node, which may be another one than before.
+	 * Subscribe to the notices of the deciding node, which may be another one than
+	 * before.
 	 */
-	synchronized void listen() {
-		int index = this.decidingNode.index();
-		if (!this.ended && !this.subscriptions.containsKey(index)) {
-			List<Cancellable> subscriptions = new ArrayList<>(this.key.size());
-			this.subscriptions.put(index, subscriptions);
-			NodeGuard node = this.nodes.guards().get(index);
-			for (String resource : this.key) {
-				subscriptions.add(node.onRelease(resource, () -> heard(index)));
+	synchronized void subscribe() {
+		int node = this.nodes.decidingNode();
+		if (!this.ended && !this.subscriptions.containsKey(node)) {
+			List<Cancellable> added = new ArrayList<>(this.resources.size());
+			this.subscriptions.put(node, added);
+			for (String resource : this.resources) {
+				added.add(this.nodes.guards.get(node).subscribe(resource, () -> onNotice(node)));
 			}
 		}
 	}
 
 	/**
-	 * Whether, as far as is known, the deciding node tells of the next release.
+	 * Whether the deciding node will tell of the next release, as far as is known.
 	 */
-	boolean isTold() {
-		NodeGuard decidingNode = this.nodes.guards().get(this.decidingNode.index());
-		return this.key.stream().allMatch(decidingNode::isTelling);
+	boolean isSubscribed() {
+		return this.resources.stream().allMatch(this.nodes.guards.get(this.nodes.decidingNode())::isSubscribed);
 	}
 
 	/**
-	 * A node tells of a release. Other nodes than the deciding one count only while that
-	 * one tells of none. While this process holds the lock, the release was that of the
-	 * holder before.
+	 * Notices of other nodes count only while the deciding node sends none. While this
+	 * process holds the lock, a notice is that of the previous holder.
 	 */
-	private void heard(int index) {
+	private void onNotice(int node) {
 		synchronized (this) {
-			int decidingNode = this.decidingNode.index();
+			int deciding = this.nodes.decidingNode();
 			if (this.ended || heldHereNanos() > 0
-					|| (index != decidingNode && this.subscriptions.containsKey(decidingNode) && isTold())) {
+					|| (node != deciding && this.subscriptions.containsKey(deciding) && isSubscribed())) {
 				return;
 			}
 		}
-		this.contended = true;
-		released();
+		released(true, 0);
 	}
 
-	private synchronized void endIfUnused() {
+	private synchronized void endOrLinger() {
 		this.lingering = null;
-		if (this.ended || this.first != null) {
+		if (this.ended || hasWaiters()) {
 			return;
 		}
-		long left = this.lastUsed + LINGER_NANOS - now();
+		long left = this.emptySince + LINGER_NANOS - this.nodes.time.nanoTime();
 		if (left <= 0) {
 			end();
 		}
 		else {
-			this.lingering = this.nodes.time().scheduleForWaiter(left, this::endIfUnused);
+			this.lingering = this.nodes.time.scheduleForWaiter(left, this::endOrLinger);
 		}
 	}
 
 	/**
-	 * Listen no more. Who wants to join finds another queue.
+	 * Unsubscribe. The next waiter gets another queue.
 	 */
 	synchronized void end() {
 		if (this.ended) {
 			return;
 		}
-		// First: where this throws, others can still join.
-		this.onEnd.accept(this);
+		// First: if this throws, waiters can still join.
+		this.onEnd.run();
 		this.ended = true;
 		if (this.lingering != null) {
 			this.lingering.cancel();
@@ -384,22 +344,22 @@ final class WaitQueue {
 	}
 
 	/**
-	 * One that waits.
+	 * An acquisition in the queue.
 	 */
 	interface Waiter {
 
 		/**
-		 * Look whether it is time to ask the nodes.
+		 * Look, on this thread, whether it is time to ask the nodes.
 		 */
-		boolean goOn();
+		boolean advance();
 
 		/**
-		 * Have it do that on a thread of its own: this is the first waiter now.
+		 * Have the waiter's own thread, or the timer, call {@link #advance}.
 		 */
 		void wake();
 
 		/**
-		 * The holder before, in this process, offers its lock.
+		 * The previous holder, in this process, offers its lease.
 		 * @return whether this waiter has taken it, whatever went wrong then
 		 */
 		boolean takeOver(Handover handover);

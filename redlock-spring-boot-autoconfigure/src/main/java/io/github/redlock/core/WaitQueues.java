@@ -1,6 +1,5 @@
 package io.github.redlock.core;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -26,47 +25,42 @@ final class WaitQueues {
 
 	private final NodeGroup nodes;
 
-	private final DecidingNode decidingNode;
-
 	private final Map<List<String>, WaitQueue> queues = new ConcurrentHashMap<>();
 
 	/** The keys of queues for several resources, by each of these. */
 	private final Map<String, Set<List<String>>> severalWith = new ConcurrentHashMap<>();
 
-	private final AtomicInteger waitedFor = new AtomicInteger();
+	private final AtomicInteger polling = new AtomicInteger();
 
 	WaitQueues(NodeGroup nodes) {
 		this.nodes = nodes;
-		this.decidingNode = new DecidingNode(nodes.guards());
+
 	}
 
 	/**
 	 * The key of the queue for resources: the same for any order of them.
 	 */
-	static List<String> key(List<String> resources) {
+	private static List<String> key(List<String> resources) {
 		return (resources.size() == 1) ? resources : resources.stream().sorted().toList();
-	}
-
-	DecidingNode decidingNode() {
-		return this.decidingNode;
 	}
 
 	/**
 	 * How many queues have a first waiter, which asks the nodes from time to time.
 	 */
-	int countWaitedFor() {
-		return this.waitedFor.get();
+	int countPolling() {
+		return this.polling.get();
 	}
 
 	/**
 	 * The queue for resources.
 	 * @return {@code null} if nobody waits for them or has done so lately
 	 */
-	@Nullable WaitQueue find(List<String> key) {
-		return this.queues.isEmpty() ? null : this.queues.get(key);
+	@Nullable WaitQueue find(List<String> resources) {
+		return this.queues.isEmpty() ? null : this.queues.get(key(resources));
 	}
 
-	WaitQueue findOrCreate(List<String> key) {
+	WaitQueue findOrCreate(List<String> resources) {
+		List<String> key = key(resources);
 		return this.queues.computeIfAbsent(key, (absent) -> {
 			if (key.size() > 1) {
 				key.forEach((resource) -> this.severalWith.compute(resource, (each, present) -> {
@@ -75,12 +69,11 @@ final class WaitQueues {
 					return keys;
 				}));
 			}
-			return new WaitQueue(this.nodes, this.decidingNode, key, this.waitedFor, this::remove);
+			return new WaitQueue(this.nodes, key, this.polling, () -> remove(key));
 		});
 	}
 
-	private void remove(WaitQueue queue) {
-		List<String> key = queue.key();
+	private void remove(List<String> key) {
 		this.queues.computeIfPresent(key, (same, present) -> {
 			if (key.size() > 1) {
 				key.forEach((resource) -> this.severalWith.computeIfPresent(resource, (each, keys) -> {
@@ -93,46 +86,15 @@ final class WaitQueues {
 	}
 
 	/**
-	 * This process has won a lock that others of its callers may want.
+	 * The queue whose first waiter may take a lease over.
+	 * @return {@code null} if the lease has to be released
 	 */
-	void won(ExtendableLock lock) {
-		WaitQueue queue = find(key(lock.request().resources()));
-		if (queue != null) {
-			queue.won(lock);
-		}
-	}
-
-	/**
-	 * Whether a waiter for the same resources may have a lock without asking the nodes.
-	 * @param streak the holders so far
-	 */
-	boolean mayHandOver(List<String> resources, Streak streak) {
-		List<String> key = key(resources);
-		WaitQueue queue = find(key);
-		return queue != null && queue.isWaitedFor()
-				&& streak.mayGoOn(this.nodes.time().nanoTime(), !overlapping(key).isEmpty());
-	}
-
-	/**
-	 * Offer a lock to the first waiter for the same resources.
-	 * @return whether it has taken the lock; if not, the lock is to be released
-	 */
-	boolean handOver(Handover handover) {
-		WaitQueue queue = find(key(handover.request().resources()));
-		return queue != null && queue.handOver(handover);
-	}
-
-	/**
-	 * The deciding node has answered a release by this process.
-	 * @param rivals how many other clients it has told, negative if it could tell nobody
-	 * @param roundTripNanos how long that took
-	 * @param retryDelay how often clients ask that are not told
-	 */
-	void rivalsTold(List<String> resources, int rivals, long roundTripNanos, Duration retryDelay) {
-		WaitQueue queue = find(key(resources));
-		if (queue != null) {
-			queue.rivalsTold(rivals, roundTripNanos, retryDelay);
-		}
+	@Nullable WaitQueue findSuccessors(Lease lease) {
+		List<String> resources = lease.request.resources();
+		WaitQueue queue = find(resources);
+		boolean allowed = queue != null && queue.hasWaiters()
+				&& Handover.isAllowed(lease, !overlapping(resources).isEmpty(), this.nodes.time.nanoTime());
+		return allowed ? queue : null;
 	}
 
 	/**
@@ -141,40 +103,39 @@ final class WaitQueues {
 	 * had no lock for the longest time. Other clients go before all of them.
 	 */
 	void released(List<String> resources) {
-		List<String> key = key(resources);
-		WaitQueue queue = find(key);
-		boolean contended = queue != null && queue.letOthersGoFirst();
-		long rest = (queue != null) ? queue.restNanos() : 0;
-		List<WaitQueue> overlapping = overlapping(key);
+		WaitQueue queue = find(resources);
+		boolean contended = queue != null && queue.beginYield();
+		long yieldNanos = (queue != null) ? queue.yieldNanos() : 0;
+		List<WaitQueue> overlapping = overlapping(resources);
 		if (!overlapping.isEmpty()) {
-			long now = this.nodes.time().nanoTime();
+			long now = this.nodes.time.nanoTime();
 			overlapping.stream()
-				.sorted(Comparator.comparingLong((WaitQueue other) -> other.wonAt() - now))
+				.sorted(Comparator.comparingLong((WaitQueue other) -> other.wonAt - now))
 				.toList()
-				.forEach((other) -> other.released(contended, rest));
+				.forEach((other) -> other.released(contended, yieldNanos));
 		}
 		if (queue != null) {
-			queue.released();
+			queue.released(contended, 0);
 		}
 	}
 
 	/**
 	 * The queues with a waiter for other sets that have some of these resources.
 	 */
-	private List<WaitQueue> overlapping(List<String> key) {
+	private List<WaitQueue> overlapping(List<String> resources) {
 		if (this.severalWith.isEmpty()) {
 			return List.of();
 		}
 		Set<List<String>> keys = new LinkedHashSet<>();
-		for (String resource : key) {
+		for (String resource : resources) {
 			keys.add(List.of(resource));
 			keys.addAll(this.severalWith.getOrDefault(resource, Set.of()));
 		}
-		keys.remove(key);
+		keys.remove(key(resources));
 		List<WaitQueue> overlapping = new ArrayList<>();
 		for (List<String> each : keys) {
 			WaitQueue queue = this.queues.get(each);
-			if (queue != null && queue.isWaitedFor()) {
+			if (queue != null && queue.hasWaiters()) {
 				overlapping.add(queue);
 			}
 		}

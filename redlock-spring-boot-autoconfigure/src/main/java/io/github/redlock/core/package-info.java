@@ -50,7 +50,7 @@
  * <p>
  * {@code NodeGuard} stands before each node. {@code RequestTimeouts} gives up what is not
  * answered, {@code NodeHealth} decides whether the node votes and says so with the number
- * of {@code VotingNodes}, {@code KeptReleases} sends again what was not confirmed.
+ * of {@code VotingNodes}, {@code PendingReleases} sends again what was not confirmed.
  * Whatever concerns one node alone belongs here.
  *
  * <h2>Members</h2>

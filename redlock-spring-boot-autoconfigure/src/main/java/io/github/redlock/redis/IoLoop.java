@@ -19,11 +19,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
+import io.github.redlock.spi.Awaiter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import io.github.redlock.spi.Awaiter;
 
 /**
  * Input and output for the connections of one lock. One thread at a time leads: it writes
@@ -250,7 +249,7 @@ final class IoLoop implements Awaiter {
 		// An operation may begin another one, such as that of an observer.
 		boolean nested = isLedBy(current);
 		try {
-			while (!goOn(operation, current)) {
+			while (!advance(operation, current)) {
 				while (!operation.isReady()) {
 					if (Thread.interrupted()) {
 						throw new InterruptedException();
@@ -284,13 +283,13 @@ final class IoLoop implements Awaiter {
 		}
 	}
 
-	private boolean goOn(Operation operation, Thread current) {
+	private boolean advance(Operation operation, Thread current) {
 		if (VirtualThreads.isVirtual(current)) {
-			return operation.goOn();
+			return operation.advance();
 		}
 		this.beginning = current;
 		try {
-			return operation.goOn();
+			return operation.advance();
 		}
 		finally {
 			this.beginning = null;

@@ -4,6 +4,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * How a thread waits for the answers of nodes. It may do the input and output for them
  * meanwhile: then no other thread has to be woken for a request, nor for its answer.
@@ -68,6 +70,40 @@ public interface Awaiter {
 	}
 
 	/**
+	 * Like {@link #await(Operation)}, but an interrupt does not end the waiting. The
+	 * interrupt flag is set again afterwards.
+	 * @param operation what to do
+	 */
+	default void join(Operation operation) {
+		boolean interrupted = false;
+		try {
+			while (true) {
+				try {
+					await(operation);
+					return;
+				}
+				catch (InterruptedException ex) {
+					interrupted = true;
+				}
+			}
+		}
+		finally {
+			if (interrupted) {
+				Thread.currentThread().interrupt();
+			}
+		}
+	}
+
+	/**
+	 * Begin something and wait for its end, as {@link #join(Operation)} does.
+	 * @param beginning begins it, and does not block
+	 * @param <T> the type of its result
+	 */
+	default <T extends @Nullable Object> void join(Supplier<? extends CompletionStage<T>> beginning) {
+		join(new StageOperation<T>(this, beginning));
+	}
+
+	/**
 	 * What a thread does between its waits.
 	 */
 	interface Operation {
@@ -76,11 +112,11 @@ public interface Awaiter {
 		 * Go on as far as possible now, without blocking.
 		 * @return whether that was the end
 		 */
-		boolean goOn();
+		boolean advance();
 
 		/**
 		 * Whether there may be something to go on with. Cheap, because it is asked often.
-		 * @return {@code true} if something has happened since {@link #goOn} began
+		 * @return {@code true} if something has happened since {@link #advance} began
 		 */
 		boolean isReady();
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of its result
  */
-final class StageOperation<T> implements Awaiter.Operation {
+final class StageOperation<T extends @Nullable Object> implements Awaiter.Operation {
 
 	private final Awaiter awaiter;
 
@@ -28,7 +28,7 @@ final class StageOperation<T> implements Awaiter.Operation {
 	}
 
 	@Override
-	public boolean goOn() {
+	public boolean advance() {
 		if (this.begun == null) {
 			this.begun = this.beginning.get().toCompletableFuture();
 			CompletionStage<T> stage = this.begun;

@@ -64,7 +64,7 @@ public interface TimeSource extends Awaiter {
 
 	@Override
 	default void await(Operation operation) throws InterruptedException {
-		while (!operation.goOn()) {
+		while (!operation.advance()) {
 			while (!operation.isReady()) {
 				if (Thread.interrupted()) {
 					throw new InterruptedException();

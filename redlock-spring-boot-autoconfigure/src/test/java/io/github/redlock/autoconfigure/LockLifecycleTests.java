@@ -11,6 +11,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 import ch.qos.logback.classic.Level;
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockNotAcquiredException.Reason;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.aop.CurrentLock;
+import io.github.redlock.memory.InMemoryLocks;
+import io.github.redlock.testing.Warnings;
 import jakarta.annotation.PreDestroy;
 import org.junit.jupiter.api.Test;
 
@@ -26,16 +35,6 @@ import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
-
-import io.github.redlock.LockHandle;
-import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.LockNotAcquiredException.Reason;
-import io.github.redlock.LockOptions;
-import io.github.redlock.Redlock;
-import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.aop.CurrentLock;
-import io.github.redlock.memory.InMemoryLocks;
-import io.github.redlock.testing.Warnings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -155,7 +154,7 @@ class LockLifecycleTests {
 			return this.begun;
 		}
 
-		public CountDownLatch goOn() {
+		public CountDownLatch advance() {
 			return this.goOn;
 		}
 
@@ -196,7 +195,7 @@ class LockLifecycleTests {
 			assertThat(jobs.begun().await(20, TimeUnit.SECONDS)).isTrue();
 			Thread closer = closing(context.getSourceApplicationContext());
 			await().until(context.getSourceApplicationContext()::isClosed);
-			jobs.goOn().countDown();
+			jobs.advance().countDown();
 			closer.join(20_000);
 		});
 		assertThat(done).containsExactly("1 true", "2 true", "3 true", "4 true");

@@ -7,13 +7,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-
 import io.github.redlock.event.NodeDownEvent;
 import io.github.redlock.event.NodeErrorEvent;
 import io.github.redlock.event.NodeUpEvent;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -60,7 +59,7 @@ class RedlockEventPublisherTests {
 	}
 
 	@AfterEach
-	void goOn() {
+	void advance() {
 		this.slow.countDown();
 	}
 

@@ -3,11 +3,10 @@ package io.github.redlock.core;
 import java.time.Duration;
 import java.util.List;
 
-import org.junit.jupiter.api.Test;
-
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.testing.FakeLockNode;
 import io.github.redlock.testing.VirtualTime;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,18 +15,8 @@ class AcquisitionTests {
 	private final VirtualTime time = new VirtualTime();
 
 	private Acquisition acquisition() {
-		Quorum quorum = new Quorum(1);
-		EventDispatcher events = new EventDispatcher(List.of(), this.time);
-		NodeGuard guard = new NodeGuard(new FakeLockNode("node", this.time), this.time, Duration.ofMillis(200), events,
-				new VotingNodes("redlock", quorum));
-		NodeGroup nodes = new NodeGroup(List.of(guard), quorum, this.time, () -> 0, events, this.time);
-		LockSettings settings = new LockSettings("", null, 0, new RetrySchedule(Duration.ZERO, Duration.ZERO), 0.01,
-				true, Duration.ZERO, null, 1);
-		return new Acquisition(new Acquisition.Shared(nodes, new WaitQueues(nodes), new Admission(nodes, () -> true),
-				new Requests(() -> "v", null), (grant, own, attempts, caller) -> {
-					throw new IllegalStateException("no lock is made here");
-				}, (ended) -> {
-				}), List.of("a"), Duration.ofSeconds(10), settings, new Caller(Runnable::run, "caller"), null);
+		return new Acquisition(Parts.client(List.of(new FakeLockNode("node", this.time)), this.time), List.of("a"),
+				Duration.ofSeconds(10), Parts.retrying(Duration.ZERO, Duration.ZERO), null);
 	}
 
 	/**
@@ -37,10 +26,10 @@ class AcquisitionTests {
 	@Test
 	void threadSeesTheEndWhoeverHasLookedBefore() {
 		Acquisition acquisition = acquisition();
-		acquisition.goOn();
+		acquisition.advance();
 		assertThat(acquisition.isReady()).isFalse();
 		acquisition.abort(Reason.CLOSED, "as intended");
-		assertThat(acquisition.goOn()).as("the timer is late").isTrue();
+		assertThat(acquisition.advance()).as("the timer is late").isTrue();
 		assertThat(acquisition.isReady()).isTrue();
 	}
 

@@ -1,15 +1,13 @@
 package io.github.redlock.core;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-import org.junit.jupiter.api.Test;
-
 import io.github.redlock.spi.DescribedServer;
 import io.github.redlock.testing.FakeLockNode;
 import io.github.redlock.testing.VirtualTime;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -27,24 +25,16 @@ class DecidingNodeTests {
 	}
 
 	private int deciding(List<Server> nodes) {
-		return new DecidingNode(guards(nodes)).index();
-	}
-
-	private List<NodeGuard> guards(List<Server> nodes) {
-		EventDispatcher events = new EventDispatcher(List.of(), this.time);
-		VotingNodes voting = new VotingNodes("redlock", new Quorum(nodes.size()));
-		return nodes.stream()
-			.map((server) -> new NodeGuard(server, this.time, Duration.ofMillis(200), events, voting))
-			.toList();
+		return Parts.client(nodes, this.time).nodes().decidingNode();
 	}
 
 	/** While the list of nodes is changed. */
 	@Test
 	void isOneThatAllClientsUse() {
-		List<NodeGuard> guards = guards(this.servers);
-		assertThat(new DecidingNode(guards).index()).isZero();
-		guards.get(0).setCommon(false);
-		assertThat(new DecidingNode(guards).index()).isNotZero();
+		NodeGroup nodes = Parts.client(this.servers, this.time).nodes();
+		assertThat(nodes.decidingNode()).isZero();
+		nodes.guards.get(0).usedByAll = false;
+		assertThat(nodes.decidingNode()).isNotZero();
 	}
 
 	@Test

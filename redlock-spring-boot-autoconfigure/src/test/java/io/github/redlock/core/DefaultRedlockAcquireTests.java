@@ -8,12 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import io.github.redlock.ExecutionStats;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
@@ -25,6 +19,11 @@ import io.github.redlock.spi.Vote;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeCluster.Recorder;
 import io.github.redlock.testing.FakeLockNode;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -467,7 +466,7 @@ class DefaultRedlockAcquireTests {
 		cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofMinutes(5)));
 		LockHandle lock = redlock.acquire("a", TTL, LockOptions.builder().retryCount(-1).build());
 		assertThat(cluster.time().elapsed()).isBetween(Duration.ofMinutes(5), Duration.ofMinutes(5).plusMillis(300));
-		assertThat(lock.attempts()).as("the first and the last ones are kept").hasSize(1 + AttemptHistory.LAST_KEPT);
+		assertThat(lock.attempts()).as("the first and the last ones are kept").hasSize(Acquisition.MAX_HISTORY);
 	}
 
 	@ParameterizedTest
@@ -883,7 +882,7 @@ class DefaultRedlockAcquireTests {
 
 	@Test
 	void jitterIsAddedToTheDelay() {
-		RetrySchedule schedule = new RetrySchedule(ms(200), ms(100));
+		LockSettings settings = Parts.retrying(ms(200), ms(100));
 		RandomGenerator random = new RandomGenerator() {
 			@Override
 			public long nextLong() {
@@ -897,8 +896,8 @@ class DefaultRedlockAcquireTests {
 				return 70_000_000;
 			}
 		};
-		assertThat(schedule.nextPauseNanos(random)).isEqualTo(270_000_000);
-		assertThat(new RetrySchedule(ms(200), Duration.ZERO).nextPauseNanos(random)).isEqualTo(200_000_000);
+		assertThat(Backoff.jitteredDelayNanos(settings, random)).isEqualTo(270_000_000);
+		assertThat(Backoff.jitteredDelayNanos(Parts.retrying(ms(200), Duration.ZERO), random)).isEqualTo(200_000_000);
 	}
 
 	@Test

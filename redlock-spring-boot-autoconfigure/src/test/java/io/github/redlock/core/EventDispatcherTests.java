@@ -3,30 +3,27 @@ package io.github.redlock.core;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
+import io.github.redlock.RedlockListener;
+import io.github.redlock.testing.FakeCluster;
+import io.github.redlock.testing.FakeCluster.Recorder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.mockito.Mockito;
 import org.slf4j.LoggerFactory;
-
-import io.github.redlock.LockHandle;
-import io.github.redlock.LockLostException;
-import io.github.redlock.RedlockListener;
-import io.github.redlock.testing.FakeCluster;
-import io.github.redlock.testing.FakeCluster.Recorder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -65,7 +62,7 @@ class EventDispatcherTests {
 	}
 
 	private EventDispatcher dispatcher(RedlockListener... listeners) {
-		return new EventDispatcher(List.of(listeners), this.tasks::add);
+		return new EventDispatcher(List.of(listeners), this.tasks::add, List.of());
 	}
 
 	private LockHandle lock() {
@@ -90,10 +87,10 @@ class EventDispatcherTests {
 				throw new StackOverflowError();
 			}
 			this.tasks.add(task);
-		});
-		events.nodeDown("node0", loss());
+		}, List.of());
+		events.fire(EventKind.NODE_DOWN, (listener) -> listener.nodeDown("node0", loss()));
 		failing[0] = false;
-		events.nodeUp("node0");
+		events.fire(EventKind.NODE_UP, (listener) -> listener.nodeUp("node0"));
 		runAll();
 		assertThat(this.recorder.events()).containsExactly("nodeDown node0", "nodeUp node0");
 	}
@@ -102,8 +99,8 @@ class EventDispatcherTests {
 	void listenerThatBlocksDelaysNoOther() {
 		Recorder other = new Recorder();
 		EventDispatcher events = dispatcher(this.recorder, other);
-		events.nodeDown("node0", loss());
-		events.nodeUp("node0");
+		events.fire(EventKind.NODE_DOWN, (listener) -> listener.nodeDown("node0", loss()));
+		events.fire(EventKind.NODE_UP, (listener) -> listener.nodeUp("node0"));
 		// The first one does not return.
 		this.tasks.remove();
 		runAll();
@@ -115,15 +112,15 @@ class EventDispatcherTests {
 	void blockedListenerKeepsABoundedNumberOfEventsAndTheImportantOnes() {
 		LockHandle lock = lock();
 		EventDispatcher events = dispatcher(this.recorder);
-		events.lost(lock, loss());
-		events.nodeDown("node0", loss());
+		events.fire(EventKind.LOST, (listener) -> listener.lost(lock, loss()));
+		events.fire(EventKind.NODE_DOWN, (listener) -> listener.nodeDown("node0", loss()));
 		for (int i = 0; i < 2 * ListenerQueue.CAPACITY; i++) {
-			events.acquired(lock);
-			events.extended(lock, TTL);
-			events.released(lock, true);
+			events.fire(EventKind.ACQUIRED, (listener) -> listener.acquired(lock));
+			events.fire(EventKind.EXTENDED, (listener) -> listener.extended(lock, TTL));
+			events.fire(EventKind.RELEASED, (listener) -> listener.released(lock, true));
 		}
-		events.nodeError("node0", loss());
-		events.nodeUp("node0");
+		events.fire(EventKind.NODE_ERROR, (listener) -> listener.nodeError("node0", loss()));
+		events.fire(EventKind.NODE_UP, (listener) -> listener.nodeUp("node0"));
 		runAll();
 		assertThat(this.recorder.events()).hasSize(ListenerQueue.CAPACITY)
 			.startsWith("lost [a]", "nodeDown node0")
@@ -134,18 +131,18 @@ class EventDispatcherTests {
 	void failuresAreDroppedBeforeAlarmsAndAfterRoutine() {
 		LockHandle lock = lock();
 		EventDispatcher events = dispatcher(this.recorder);
-		events.acquired(lock);
-		events.acquireFailed(List.of("a"), () -> {
+		events.fire(EventKind.ACQUIRED, (listener) -> listener.acquired(lock));
+		events.fire(EventKind.ACQUIRE_FAILED, (listener) -> {
 			throw new IllegalStateException("dropped");
 		});
-		events.nodeError("first", loss());
+		events.fire(EventKind.NODE_ERROR, (listener) -> listener.nodeError("first", loss()));
 		fill(events, 3);
 		assertThat(this.recorder.events()).isEmpty();
-		events.nodeUp("takes the place of the routine");
-		events.nodeUp("takes the place of the failed acquisition");
-		events.nodeUp("takes the place of the node error");
-		events.nodeError("has no place", loss());
-		events.acquired(lock);
+		events.fire(EventKind.NODE_UP, (listener) -> listener.nodeUp("takes the place of the routine"));
+		events.fire(EventKind.NODE_UP, (listener) -> listener.nodeUp("takes the place of the failed acquisition"));
+		events.fire(EventKind.NODE_UP, (listener) -> listener.nodeUp("takes the place of the node error"));
+		events.fire(EventKind.NODE_ERROR, (listener) -> listener.nodeError("has no place", loss()));
+		events.fire(EventKind.ACQUIRED, (listener) -> listener.acquired(lock));
 		runAll();
 		assertThat(this.recorder.events()).hasSize(ListenerQueue.CAPACITY)
 			.startsWith("nodeDown 3")
@@ -153,14 +150,16 @@ class EventDispatcherTests {
 	}
 
 	private static void fill(EventDispatcher events, int from) {
-		IntStream.range(from, ListenerQueue.CAPACITY).forEach((i) -> events.nodeDown(String.valueOf(i), loss()));
+		IntStream.range(from, ListenerQueue.CAPACITY)
+			.forEach((i) -> events.fire(EventKind.NODE_DOWN,
+					(listener) -> listener.nodeDown(String.valueOf(i), loss())));
 	}
 
 	@Test
 	void amongAlarmsTheOldestIsDropped() {
 		EventDispatcher events = dispatcher(this.recorder);
 		fill(events, 0);
-		events.nodeUp("last");
+		events.fire(EventKind.NODE_UP, (listener) -> listener.nodeUp("last"));
 		runAll();
 		assertThat(this.recorder.events()).hasSize(ListenerQueue.CAPACITY)
 			.startsWith("nodeDown 1")
@@ -173,7 +172,8 @@ class EventDispatcherTests {
 		for (int round = 0; round < 2; round++) {
 			fill(events, 0);
 			assertThat(this.log.list).isEmpty();
-			IntStream.range(0, 5).forEach((i) -> events.nodeUp("node" + i));
+			IntStream.range(0, 5)
+				.forEach((i) -> events.fire(EventKind.NODE_UP, (listener) -> listener.nodeUp("node" + i)));
 			assertThat(this.log.list).extracting(ILoggingEvent::getLevel).containsExactly(Level.WARN);
 			runAll();
 			assertThat(this.log.list).hasSize(2);
@@ -194,13 +194,13 @@ class EventDispatcherTests {
 			}
 
 		});
-		events.acquired(lock);
-		events.acquireFailed(List.of("a"), () -> {
+		events.fire(EventKind.ACQUIRED, (listener) -> listener.acquired(lock));
+		events.fire(EventKind.ACQUIRE_FAILED, (listener) -> {
 			throw new AssertionError("nobody wants the exception");
 		});
-		events.nodeDown("node0", loss());
+		events.fire(EventKind.NODE_DOWN, (listener) -> listener.nodeDown("node0", loss()));
 		assertThat(this.tasks).isEmpty();
-		events.lost(lock, loss());
+		events.fire(EventKind.LOST, (listener) -> listener.lost(lock, loss()));
 		runAll();
 		assertThat(this.recorder.events()).containsExactly("lost [a]");
 	}

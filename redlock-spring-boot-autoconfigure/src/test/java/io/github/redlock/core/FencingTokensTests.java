@@ -3,15 +3,15 @@ package io.github.redlock.core;
 import java.time.Duration;
 import java.util.List;
 
-import org.junit.jupiter.api.Test;
-
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.spi.LockRequest;
 import io.github.redlock.testing.FakeCluster;
+import io.github.redlock.testing.FakeLockNode;
 import io.github.redlock.testing.VirtualTime;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -47,16 +47,16 @@ class FencingTokensTests {
 	@Test
 	void requestsThatReserveManyTokensDoNotRunAwayFromTheClock() {
 		VirtualTime time = new VirtualTime();
-		Requests requests = new Requests(() -> "value", new FencingTokens(time::wallClockMicros));
+		Client client = Parts.client(List.of(new FakeLockNode("node", time)), time);
 		long token = 0;
 		for (int i = 0; i < 1000; i++) {
-			LockRequest next = requests.next(List.of("a"), TTL, Streak.TOKENS);
+			LockRequest next = client.nextRequest(List.of("a"), TTL, Handover.TOKENS);
 			assertThat(next.firstToken()).isGreaterThan(token);
 			token = next.token();
 		}
 		assertThat(token - time.wallClockMicros()).isLessThan(3000);
 		time.advance(Duration.ofMillis(10));
-		assertThat(requests.next(List.of("a"), TTL, Streak.TOKENS).block()).isEqualTo(Streak.TOKENS);
+		assertThat(client.nextRequest(List.of("a"), TTL, Handover.TOKENS).block()).isEqualTo(Handover.TOKENS);
 	}
 
 	@Test
@@ -142,7 +142,7 @@ class FencingTokensTests {
 		this.cluster.nodes().forEach((node) -> node.fence("a", FencingTokens.MAX_TOKEN));
 		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> redlock.acquire("a", TTL, NO_WAIT))
 			.withMessageContaining("STALE")
-			.satisfies((ex) -> assertThat(ex.getAttempts()).hasSize(Patience.MAX_REPEATS_AT_ONCE + 1));
+			.satisfies((ex) -> assertThat(ex.getAttempts()).hasSize(Backoff.MAX_REPEATS_AT_ONCE + 1));
 		this.cluster.time().advance(Duration.ofMillis(1));
 		assertThat(this.cluster.holding("a")).isZero();
 	}

@@ -2,12 +2,11 @@ package io.github.redlock.core;
 
 import java.time.Duration;
 
+import io.github.redlock.LockOptions;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-
-import io.github.redlock.LockOptions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -17,7 +16,7 @@ class LockSettingsTests {
 
 	private static LockSettings settings(@Nullable Long waitMillis, int retryCount) {
 		return new LockSettings("", (waitMillis != null) ? Duration.ofMillis(waitMillis) : null, retryCount,
-				new RetrySchedule(Duration.ofMillis(200), Duration.ofMillis(50)), 0.01, true, Duration.ZERO, null, 1);
+				Duration.ofMillis(200), Duration.ofMillis(50), 0.01, true, Duration.ZERO, null, 1);
 	}
 
 	/** Times in milliseconds, -1 for ever. */
@@ -33,18 +32,16 @@ class LockSettingsTests {
 	void waitTimeCountsMoreThanRetries(@Nullable Long waitMillis, int retryCount, boolean mayWait, long patience) {
 		LockSettings settings = settings(waitMillis, retryCount);
 		assertThat(settings.mayWait()).isEqualTo(mayWait);
-		assertThat(settings.patienceNanos())
+		assertThat(settings.maxWaitNanos())
 			.isEqualTo((patience < 0) ? Nanos.FOREVER : Duration.ofMillis(patience).toNanos());
 	}
 
 	@Test
 	void endlessRetriesAreNoOverflow() {
-		assertThat(settings(null, Integer.MAX_VALUE).patienceNanos()).isPositive();
-		assertThat(
-				new LockSettings("", null, Integer.MAX_VALUE, new RetrySchedule(Duration.ofDays(3650), Duration.ZERO),
-						0.01, true, Duration.ZERO, null, 1)
-					.patienceNanos())
-			.isEqualTo(Nanos.FOREVER);
+		assertThat(settings(null, Integer.MAX_VALUE).maxWaitNanos()).isPositive();
+		assertThat(new LockSettings("", null, Integer.MAX_VALUE, Duration.ofDays(3650), Duration.ZERO, 0.01, true,
+				Duration.ZERO, null, 1)
+			.maxWaitNanos()).isEqualTo(Nanos.FOREVER);
 	}
 
 	@Test
@@ -68,7 +65,7 @@ class LockSettingsTests {
 
 	@Test
 	void lockCannotBeKeptForLongerThanItLives() {
-		LockSettings kept = new LockSettings("", null, 0, new RetrySchedule(Duration.ZERO, Duration.ZERO), 0.01, false,
+		LockSettings kept = new LockSettings("", null, 0, Duration.ZERO, Duration.ZERO, 0.01, false,
 				Duration.ofSeconds(10), null, 1);
 		assertThatNoException().isThrownBy(() -> kept.check(Duration.ofSeconds(10)));
 		assertThatIllegalArgumentException().isThrownBy(() -> kept.check(Duration.ofMillis(9999)))

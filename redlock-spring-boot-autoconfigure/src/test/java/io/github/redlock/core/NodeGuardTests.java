@@ -2,13 +2,12 @@ package io.github.redlock.core;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-
-import org.junit.jupiter.api.Test;
 
 import io.github.redlock.spi.LockCommand;
 import io.github.redlock.spi.LockRequest;
@@ -18,6 +17,7 @@ import io.github.redlock.testing.FakeCluster.Recorder;
 import io.github.redlock.testing.FakeLockNode;
 import io.github.redlock.testing.VirtualTime;
 import io.github.redlock.testing.Warnings;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -35,10 +35,23 @@ class NodeGuardTests {
 
 	private final Recorder recorder = new Recorder();
 
-	private final NodeGuard guard = new NodeGuard(this.node, this.time, TIMEOUT,
-			new EventDispatcher(List.of(this.recorder), this.time), new VotingNodes("redlock", new Quorum(3)));
+	private final NodeGuard guard = guard(this.node, this.time);
 
 	private final List<Vote> votes = new ArrayList<>();
+
+	private final Map<String, Lease> leases = new HashMap<>();
+
+	private NodeGuard guard(FakeLockNode node, TimeSource time) {
+		return new NodeGuard(node, 0, Parts.quorum(3), TIMEOUT, time,
+				new EventDispatcher(List.of(this.recorder), this.time, List.of()));
+	}
+
+	private void send(NodeGuard guard, LockCommand command, LockRequest request, Consumer<Vote> onVote) {
+		long now = this.time.nanoTime();
+		Lease lease = this.leases.computeIfAbsent(request.value(), (value) -> new Lease(request, now, 3));
+		guard.send(new VotingRound(Parts.quorum(3), command, request, lease, now,
+				(round, node, vote) -> onVote.accept(vote)));
+	}
 
 	private static LockRequest request(String resource, String value) {
 		return new LockRequest(List.of(resource), value, Duration.ofSeconds(10), LockRequest.NO_TOKEN);
@@ -49,7 +62,7 @@ class NodeGuardTests {
 	}
 
 	private void send(LockCommand command, String value) {
-		this.guard.send(command, request("a", value), this.votes::add);
+		send(this.guard, command, request("a", value), this.votes::add);
 	}
 
 	private Vote.Failed failure(int index) {
@@ -140,7 +153,7 @@ class NodeGuardTests {
 	/** The thread that reads the answer is a caller's, with a stack of its own depth. */
 	@Test
 	void voteWhoseDeliveryEndedInAnErrorIsDeliveredAgain() {
-		this.guard.send(LockCommand.ACQUIRE, request("a", "v1"), (vote) -> {
+		send(this.guard, LockCommand.ACQUIRE, request("a", "v1"), (vote) -> {
 			this.votes.add(vote);
 			if (this.votes.size() == 1) {
 				throw new StackOverflowError("as intended");
@@ -153,7 +166,7 @@ class NodeGuardTests {
 	@Test
 	void timeoutWhoseDeliveryEndedInAnErrorIsDeliveredAgain() {
 		this.node.freeze();
-		this.guard.send(LockCommand.ACQUIRE, request("a", "v1"), (vote) -> {
+		send(this.guard, LockCommand.ACQUIRE, request("a", "v1"), (vote) -> {
 			this.votes.add(vote);
 			if (this.votes.size() == 1) {
 				throw new OutOfMemoryError("as intended");
@@ -192,12 +205,11 @@ class NodeGuardTests {
 			}
 
 		};
-		NodeGuard guard = new NodeGuard(this.node, time, TIMEOUT, new EventDispatcher(List.of(), this.time),
-				new VotingNodes("redlock", new Quorum(1)));
-		guard.send(LockCommand.ACQUIRE, request("a", "v1"), this.votes::add);
+		NodeGuard guard = guard(this.node, time);
+		send(guard, LockCommand.ACQUIRE, request("a", "v1"), this.votes::add);
 		this.time.advance(ms(1));
 		this.node.freeze();
-		guard.send(LockCommand.ACQUIRE, request("b", "v2"), this.votes::add);
+		send(guard, LockCommand.ACQUIRE, request("b", "v2"), this.votes::add);
 		this.time.advance(TIMEOUT);
 		assertThat(this.votes).hasSize(2).allMatch(Vote.Failed.class::isInstance);
 	}
@@ -320,19 +332,19 @@ class NodeGuardTests {
 
 	@Test
 	void releasesThatAreKeptAreBounded() {
-		for (int i = 0; i < KeptReleases.MAX_KEPT + 1000; i++) {
-			this.guard.send(LockCommand.ACQUIRE, request("a" + i, "v" + i), this.votes::add);
+		for (int i = 0; i < PendingReleases.MAX_PENDING + 1000; i++) {
+			send(this.guard, LockCommand.ACQUIRE, request("a" + i, "v" + i), this.votes::add);
 		}
 		this.time.advance(ms(1));
 		this.node.refuse(true);
-		for (int i = 0; i < KeptReleases.MAX_KEPT + 1000; i++) {
-			this.guard.send(LockCommand.RELEASE, request("a" + i, "v" + i), this.votes::add);
+		for (int i = 0; i < PendingReleases.MAX_PENDING + 1000; i++) {
+			send(this.guard, LockCommand.RELEASE, request("a" + i, "v" + i), this.votes::add);
 		}
 		this.time.advance(Duration.ofSeconds(1));
 		this.node.refuse(false).log().clear();
 		this.time.advance(Duration.ofSeconds(3));
 		assertThat(this.node.log().stream().filter((entry) -> entry.startsWith("release")))
-			.hasSize(KeptReleases.MAX_KEPT);
+			.hasSize(PendingReleases.MAX_PENDING);
 		assertThat(this.node.valueOf("a999")).as("the oldest was dropped").isEqualTo("v999");
 		assertThat(this.node.valueOf("a1000")).isNull();
 	}
@@ -340,13 +352,13 @@ class NodeGuardTests {
 	/** A node that comes back is not flooded. */
 	@Test
 	void releasesThatAreKeptAreSentAgainAFewAtATime() {
-		for (int i = 0; i < 3 * KeptReleases.MAX_IN_FLIGHT; i++) {
-			this.guard.send(LockCommand.ACQUIRE, request("a" + i, "v" + i), this.votes::add);
+		for (int i = 0; i < 3 * PendingReleases.BATCH; i++) {
+			send(this.guard, LockCommand.ACQUIRE, request("a" + i, "v" + i), this.votes::add);
 		}
 		this.time.advance(ms(1));
 		this.node.refuse(true);
-		for (int i = 0; i < 3 * KeptReleases.MAX_IN_FLIGHT; i++) {
-			this.guard.send(LockCommand.RELEASE, request("a" + i, "v" + i), this.votes::add);
+		for (int i = 0; i < 3 * PendingReleases.BATCH; i++) {
+			send(this.guard, LockCommand.RELEASE, request("a" + i, "v" + i), this.votes::add);
 		}
 		this.time.advance(Duration.ofSeconds(1));
 		this.node.refuse(false).latency(ms(5), ms(5)).log().clear();
@@ -379,23 +391,22 @@ class NodeGuardTests {
 	void timerThatCannotBeSetIsSetByTheNextRequest() {
 		AtomicBoolean broken = new AtomicBoolean();
 		TimeSource fragile = new FragileTimeSource(this.time, broken::get);
-		NodeGuard guard = new NodeGuard(this.node, fragile, TIMEOUT,
-				new EventDispatcher(List.of(this.recorder), this.time), new VotingNodes("redlock", new Quorum(3)));
+		NodeGuard guard = guard(this.node, fragile);
 		broken.set(true);
-		assertThatThrownBy(() -> guard.send(LockCommand.ACQUIRE, request("a", "v1"), this.votes::add))
+		assertThatThrownBy(() -> send(guard, LockCommand.ACQUIRE, request("a", "v1"), this.votes::add))
 			.isInstanceOf(OutOfMemoryError.class);
 		broken.set(false);
 		this.node.freeze();
-		guard.send(LockCommand.ACQUIRE, request("a", "v2"), this.votes::add);
+		send(guard, LockCommand.ACQUIRE, request("a", "v2"), this.votes::add);
 		this.time.advance(TIMEOUT.multipliedBy(2));
 		assertThat(this.votes).hasSize(2);
 		broken.set(true);
-		guard.send(LockCommand.ACQUIRE, request("a", "v3"), this.votes::add);
+		send(guard, LockCommand.ACQUIRE, request("a", "v3"), this.votes::add);
 		broken.set(false);
 		this.node.thaw();
-		guard.send(LockCommand.ACQUIRE, request("a", "v4"), this.votes::add);
+		send(guard, LockCommand.ACQUIRE, request("a", "v4"), this.votes::add);
 		this.time.advance(Duration.ofSeconds(3));
-		guard.send(LockCommand.RELEASE, request("a", "v4"), this.votes::add);
+		send(guard, LockCommand.RELEASE, request("a", "v4"), this.votes::add);
 		this.time.advance(ms(1));
 		assertThat(this.votes.get(this.votes.size() - 1)).isNotInstanceOf(Vote.Failed.class);
 	}
@@ -416,26 +427,25 @@ class NodeGuardTests {
 			}
 		});
 		assertThat(warnings).hasSize(2).allMatch((warning) -> warning.contains("one vote is missing"));
-		assertThat(this.guard.isVotingNow()).isTrue();
+		assertThat(this.guard.health.isVoting()).isTrue();
 	}
 
 	@Test
 	void probeThatCannotBeSentIsNotTheLast() {
 		AtomicBoolean broken = new AtomicBoolean();
 		TimeSource fragile = new FragileTimeSource(this.time, broken::get);
-		NodeGuard guard = new NodeGuard(this.node, fragile, TIMEOUT,
-				new EventDispatcher(List.of(this.recorder), this.time), new VotingNodes("redlock", new Quorum(3)));
+		NodeGuard guard = guard(this.node, fragile);
 		this.node.refuse(true);
-		guard.send(LockCommand.ACQUIRE, request("a", "v1"), this.votes::add);
+		send(guard, LockCommand.ACQUIRE, request("a", "v1"), this.votes::add);
 		this.time.advance(Duration.ZERO);
-		guard.send(LockCommand.ACQUIRE, request("a", "v2"), this.votes::add);
+		send(guard, LockCommand.ACQUIRE, request("a", "v2"), this.votes::add);
 		broken.set(true);
 		this.time.advance(Duration.ofSeconds(1));
 		broken.set(false);
 		this.node.refuse(false);
-		guard.send(LockCommand.ACQUIRE, request("a", "v3"), this.votes::add);
+		send(guard, LockCommand.ACQUIRE, request("a", "v3"), this.votes::add);
 		this.time.advance(Duration.ofSeconds(3));
-		guard.send(LockCommand.ACQUIRE, request("a", "v4"), this.votes::add);
+		send(guard, LockCommand.ACQUIRE, request("a", "v4"), this.votes::add);
 		this.time.advance(ms(1));
 		assertThat(this.votes).hasSize(4).last().isInstanceOf(Vote.Granted.class);
 	}
@@ -459,10 +469,10 @@ class NodeGuardTests {
 
 	@Test
 	void nodeThatThrowsIsAVoteAgainst() {
-		NodeGuard throwing = new NodeGuard(answering(LockCommand.ACQUIRE, () -> {
+		NodeGuard throwing = guard(answering(LockCommand.ACQUIRE, () -> {
 			throw new IllegalStateException("broken implementation");
-		}), this.time, TIMEOUT, new EventDispatcher(List.of(), this.time), new VotingNodes("redlock", new Quorum(3)));
-		throwing.send(LockCommand.ACQUIRE, request("a", "v"), this.votes::add);
+		}), this.time);
+		send(throwing, LockCommand.ACQUIRE, request("a", "v"), this.votes::add);
 		assertThat(failure(0).error()).hasMessage("broken implementation");
 	}
 
@@ -522,12 +532,11 @@ class NodeGuardTests {
 	@Test
 	void flappingNodeIsNotAskedInATightLoop() {
 		this.node.loseReplies(true);
-		NodeGuard flapping = new NodeGuard(answering(LockCommand.ACQUIRE, () -> {
+		NodeGuard flapping = guard(answering(LockCommand.ACQUIRE, () -> {
 			return new Vote.Failed(Vote.Failed.Reason.UNREACHABLE, new IllegalStateException("reset"));
-		}), this.time, TIMEOUT, new EventDispatcher(List.of(this.recorder), this.time),
-				new VotingNodes("redlock", new Quorum(3)));
+		}), this.time);
 		for (int i = 0; i < 10_000; i++) {
-			flapping.send(LockCommand.ACQUIRE, request("a", "v" + i), this.votes::add);
+			send(flapping, LockCommand.ACQUIRE, request("a", "v" + i), this.votes::add);
 			this.time.advance(ms(1));
 		}
 		assertThat(this.recorder.events("nodeDown")).hasSizeBetween(5, 12);
@@ -563,10 +572,10 @@ class NodeGuardTests {
 		this.node.latency(Duration.ZERO, ms(10));
 		this.time.advance(ms(1));
 		assertThat(this.node.log()).containsExactly("probe");
-		this.guard.pause();
+		this.guard.health.pause();
 		this.time.advance(Duration.ofSeconds(1));
 		assertThat(this.node.log()).containsExactly("probe");
-		this.guard.send(LockCommand.ACQUIRE, request("b", "v2"), this.votes::add);
+		send(this.guard, LockCommand.ACQUIRE, request("b", "v2"), this.votes::add);
 		this.time.advance(Duration.ofSeconds(1));
 		assertThat(this.node.log()).contains("release [a]");
 		assertThat(this.node.valueOf("a")).isNull();
@@ -620,7 +629,7 @@ class NodeGuardTests {
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(ms(1));
 		this.node.loseReplies(true);
-		this.guard.send(LockCommand.EXTEND, request("a", "v1").withTtl(Duration.ofSeconds(60)), this.votes::add);
+		send(this.guard, LockCommand.EXTEND, request("a", "v1").withTtl(Duration.ofSeconds(60)), this.votes::add);
 		this.time.advance(ms(1));
 		this.node.refuse(true).loseReplies(false);
 		send(LockCommand.RELEASE, "v1");
@@ -639,11 +648,11 @@ class NodeGuardTests {
 		this.node.refuse(true);
 		send(LockCommand.EXTEND, "v1");
 		this.time.advance(ms(1));
-		this.guard.send(LockCommand.EXTEND, longer, this.votes::add);
+		send(this.guard, LockCommand.EXTEND, longer, this.votes::add);
 		assertThat(failure(2).reason()).isEqualTo(Vote.Failed.Reason.DOWN);
 		this.node.refuse(false);
 		this.time.advance(Duration.ofSeconds(1));
-		this.guard.send(LockCommand.EXTEND, longer, this.votes::add);
+		send(this.guard, LockCommand.EXTEND, longer, this.votes::add);
 		this.time.advance(ms(1));
 		assertThat(this.votes.get(3)).isInstanceOf(Vote.Granted.class);
 		this.node.refuse(true);
@@ -661,9 +670,9 @@ class NodeGuardTests {
 	@Test
 	void releaseIsKeptForTheTtlOfAnExtensionThatOvertookTheHealing() {
 		LockRequest longer = request("a", "v1").withTtl(Duration.ofSeconds(60));
-		this.guard.send(LockCommand.EXTEND, longer, this.votes::add);
+		send(this.guard, LockCommand.EXTEND, longer, this.votes::add);
 		send(LockCommand.HEAL, "v1");
-		this.guard.send(LockCommand.EXTEND, longer, this.votes::add);
+		send(this.guard, LockCommand.EXTEND, longer, this.votes::add);
 		this.time.advance(ms(1));
 		this.node.refuse(true);
 		send(LockCommand.RELEASE, "v1");
@@ -680,16 +689,15 @@ class NodeGuardTests {
 	@Test
 	void releaseThatKeepsFailingIsForgottenWhenTheKeyIsGoneAnyway() {
 		List<Duration> releases = new ArrayList<>();
-		NodeGuard picky = new NodeGuard(answering(LockCommand.RELEASE, () -> {
+		NodeGuard picky = guard(answering(LockCommand.RELEASE, () -> {
 			releases.add(NodeGuardTests.this.time.elapsed());
 			return new Vote.Failed(Vote.Failed.Reason.ERROR_REPLY, new IllegalStateException("WRONGTYPE"));
-		}), this.time, TIMEOUT, new EventDispatcher(List.of(this.recorder), this.time),
-				new VotingNodes("redlock", new Quorum(3)));
-		picky.send(LockCommand.ACQUIRE, request("a", "v1"), this.votes::add);
+		}), this.time);
+		send(picky, LockCommand.ACQUIRE, request("a", "v1"), this.votes::add);
 		for (int seconds : new int[] { 60, 20 }) {
-			picky.send(LockCommand.EXTEND, request("a", "v1").withTtl(Duration.ofSeconds(seconds)), this.votes::add);
+			send(picky, LockCommand.EXTEND, request("a", "v1").withTtl(Duration.ofSeconds(seconds)), this.votes::add);
 		}
-		picky.send(LockCommand.RELEASE, request("a", "v1"), this.votes::add);
+		send(picky, LockCommand.RELEASE, request("a", "v1"), this.votes::add);
 		this.time.advance(Duration.ofMinutes(5));
 		assertThat(releases).as("while the key may be there").hasSizeGreaterThan(3);
 		assertThat(releases.get(releases.size() - 1)).isBetween(Duration.ofSeconds(25), Duration.ofSeconds(60));
@@ -723,15 +731,14 @@ class NodeGuardTests {
 
 	@Test
 	void releaseThatAlwaysFailsIsNotSentInATightLoopHoweverMuchElseSucceeds() {
-		NodeGuard picky = new NodeGuard(answering(LockCommand.RELEASE, () -> {
+		NodeGuard picky = guard(answering(LockCommand.RELEASE, () -> {
 			return new Vote.Failed(Vote.Failed.Reason.ERROR_REPLY, new IllegalStateException("WRONGTYPE"));
-		}), this.time, TIMEOUT, new EventDispatcher(List.of(this.recorder), this.time),
-				new VotingNodes("redlock", new Quorum(3)));
-		picky.send(LockCommand.ACQUIRE, request("a", "v1"), this.votes::add);
+		}), this.time);
+		send(picky, LockCommand.ACQUIRE, request("a", "v1"), this.votes::add);
 		this.time.advance(ms(1));
-		picky.send(LockCommand.RELEASE, request("a", "v1"), this.votes::add);
+		send(picky, LockCommand.RELEASE, request("a", "v1"), this.votes::add);
 		for (int i = 0; i < 2000; i++) {
-			picky.send(LockCommand.EXTEND, request("a", "v1"), this.votes::add);
+			send(picky, LockCommand.EXTEND, request("a", "v1"), this.votes::add);
 			this.time.advance(ms(5));
 		}
 		assertThat(this.recorder.events("nodeError")).hasSizeBetween(3, 12);

@@ -4,12 +4,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-import org.junit.jupiter.api.Test;
-
 import io.github.redlock.spi.Vote;
 import io.github.redlock.spi.Vote.Failed.Reason;
 import io.github.redlock.testing.VirtualTime;
 import io.github.redlock.testing.Warnings;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,8 +21,8 @@ class NodeHealthTests {
 
 	private final List<String> probes = new ArrayList<>();
 
-	private final NodeHealth health = new NodeHealth("n1", this.time, new EventDispatcher(List.of(), Runnable::run),
-			new VotingNodes("redlock", new Quorum(3)), () -> this.probes.add("probe"));
+	private final NodeHealth health = new NodeHealth("n1", this.time,
+			new EventDispatcher(List.of(), Runnable::run, List.of()), Parts.quorum(3), () -> this.probes.add("probe"));
 
 	private void fail(Reason reason, String message, String cause) {
 		this.health
@@ -72,14 +71,14 @@ class NodeHealthTests {
 			fail(Reason.ERROR_REPLY, "odd", "odd");
 			this.health.answered();
 		}
-		assertThat(this.health.isVotingNow()).isTrue();
+		assertThat(this.health.isVoting()).isTrue();
 		fail(Reason.ERROR_REPLY, "odd", "odd");
 		fail(Reason.ERROR_REPLY, "odd", "odd");
 		fail(Reason.ERROR_REPLY, "odd", "odd");
-		assertThat(this.health.isVotingNow()).isFalse();
+		assertThat(this.health.isVoting()).isFalse();
 		this.health.probed(Vote.Granted.INSTANCE);
 		fail(Reason.ERROR_REPLY, "odd", "odd");
-		assertThat(this.health.isVotingNow()).as("the probe was answered").isTrue();
+		assertThat(this.health.isVoting()).as("the probe was answered").isTrue();
 	}
 
 	@Test
@@ -90,7 +89,7 @@ class NodeHealthTests {
 			fail(Reason.TIMEOUT, "slow", "slow");
 			this.health.probed(Vote.Granted.INSTANCE);
 		}
-		assertThat(this.health.isVotingNow()).isTrue();
+		assertThat(this.health.isVoting()).isTrue();
 	}
 
 	@Test

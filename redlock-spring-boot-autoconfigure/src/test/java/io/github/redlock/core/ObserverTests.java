@@ -5,8 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-import org.junit.jupiter.api.Test;
-
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
@@ -18,6 +16,7 @@ import io.github.redlock.RedlockStatus.WaiterStatus;
 import io.github.redlock.spi.Vote;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeCluster.Recorder;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -209,11 +208,11 @@ class ObserverTests {
 
 	@Test
 	void startIsOneLine() {
-		assertThat(new StartMessage(this.redlock.status()))
+		assertThat(DefaultRedlock.describe(this.redlock.status()))
 			.hasToString("orders: 3 nodes, quorum 2, all answer (node0, node1, node2)");
 		this.cluster.node(0).refuse(true);
 		this.redlock.acquire("a", TTL);
-		assertThat(new StartMessage(this.redlock.status()))
+		assertThat(DefaultRedlock.describe(this.redlock.status()))
 			.hasToString("orders: 3 nodes, quorum 2, 2 answer (node0 does not vote, node1, node2)");
 	}
 

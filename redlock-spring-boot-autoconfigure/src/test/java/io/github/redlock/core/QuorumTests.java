@@ -1,5 +1,6 @@
 package io.github.redlock.core;
 
+import io.github.redlock.spi.Vote;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -12,18 +13,21 @@ class QuorumTests {
 	@ParameterizedTest
 	@CsvSource({ "1, 1", "2, 2", "3, 2", "4, 3", "5, 3", "6, 4", "7, 4" })
 	void quorumIsMoreThanHalf(int membership, int size) {
-		Quorum quorum = new Quorum(membership);
-		assertThat(quorum.size()).isEqualTo(size);
-		assertThat(quorum.isReachedBy(size)).isTrue();
-		assertThat(quorum.isReachedBy(size - 1)).isFalse();
-		assertThat(quorum.isBlockedBy(membership - size)).isFalse();
-		assertThat(quorum.isBlockedBy(membership - size + 1)).isTrue();
+		assertThat(Parts.quorum(membership).size).isEqualTo(size);
+		VotingRound granted = Parts.round(membership, null);
+		VotingRound denied = Parts.round(membership, null);
+		for (int votes = 1; votes <= membership; votes++) {
+			granted.vote(votes - 1, Vote.Granted.INSTANCE, 0);
+			denied.vote(votes - 1, Vote.Missing.INSTANCE, 0);
+			assertThat(granted.isWon()).isEqualTo(votes >= size);
+			assertThat(denied.isDecided()).isEqualTo(votes > membership - size);
+		}
 		assertThat(2 * size).as("any two quorums share a node").isGreaterThan(membership);
 	}
 
 	@Test
 	void noNodesAreRefused() {
-		assertThatIllegalArgumentException().isThrownBy(() -> new Quorum(0)).withMessageContaining("nodes");
+		assertThatIllegalArgumentException().isThrownBy(() -> Parts.quorum(0)).withMessageContaining("nodes");
 	}
 
 }

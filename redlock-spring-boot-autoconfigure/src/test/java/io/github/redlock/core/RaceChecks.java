@@ -6,14 +6,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-
-import org.jetbrains.lincheck.Lincheck;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
@@ -25,6 +20,9 @@ import io.github.redlock.spi.LockNode;
 import io.github.redlock.spi.LockRequest;
 import io.github.redlock.spi.TimeSource;
 import io.github.redlock.spi.Vote;
+import org.jetbrains.lincheck.Lincheck;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 
 /**
  * The hand-written concurrent parts under a model checker: Lincheck runs each race again
@@ -76,7 +74,7 @@ class RaceChecks {
 			Fixture fixture = new Fixture();
 			DefaultLockHandle lock = fixture.hold();
 			CompletableFuture<LockHandle> extension = lock.extendAsync(Duration.ofSeconds(5));
-			together(lock::releaseOnce, () -> fixture.node.answer("extend", Vote.Missing.INSTANCE));
+			together(lock::discard, () -> fixture.node.answer("extend", Vote.Missing.INSTANCE));
 			fixture.checkNothingFollowsTheRelease();
 			check(!lock.isValid(), lock);
 			check(extension.isDone(), "the extension ends");
@@ -92,7 +90,7 @@ class RaceChecks {
 			DefaultLockHandle lock = fixture.hold();
 			lock.extendAsync(Duration.ofSeconds(5));
 			fixture.nodes.get(0).answer("extend", GRANTED);
-			together(lock::releaseOnce, () -> fixture.nodes.get(1).answer("extend", GRANTED),
+			together(lock::discard, () -> fixture.nodes.get(1).answer("extend", GRANTED),
 					() -> fixture.nodes.get(2).answer("extend", Vote.Missing.INSTANCE));
 			fixture.checkNothingFollowsTheRelease();
 		});
@@ -103,7 +101,7 @@ class RaceChecks {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture();
 			DefaultLockHandle lock = fixture.hold();
-			together(lock::releaseOnce, () -> fixture.time.passAndRun(Duration.ofSeconds(11)));
+			together(lock::discard, () -> fixture.time.passAndRun(Duration.ofSeconds(11)));
 			fixture.node.answerAll(GRANTED);
 			check(!lock.isValid(), lock);
 			fixture.checkEndedOnce();
@@ -115,7 +113,7 @@ class RaceChecks {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture();
 			DefaultLockHandle lock = fixture.hold();
-			together(lock::releaseOnce, lock::releaseOnce);
+			together(lock::discard, lock::discard);
 			fixture.node.answerAll(GRANTED);
 			fixture.checkEndedOnce();
 			check(fixture.node.count("release") == 1, fixture.node.log);
@@ -129,7 +127,7 @@ class RaceChecks {
 			Acquisition acquisition = fixture.acquire();
 			together(() -> acquisition.abort(Reason.INTERRUPTED, "test"),
 					() -> fixture.node.answer("acquire", GRANTED));
-			boolean granted = acquisition.outcome() instanceof AcquireOutcome.Acquired;
+			boolean granted = fixture.client.active().countHeld() == 1;
 			check(granted == (fixture.node.count("release") == 0), fixture.node.log);
 			check(fixture.node.log.peek().startsWith("acquire"), fixture.node.log);
 		});
@@ -143,7 +141,7 @@ class RaceChecks {
 			together(() -> acquisition.abort(Reason.INTERRUPTED, "test"),
 					() -> fixture.node.answer("acquire", new Vote.Held(Duration.ofSeconds(1))),
 					() -> fixture.time.passAndRun(Duration.ofSeconds(1)));
-			check(acquisition.outcome() != null, "the acquisition ends");
+			check(acquisition.advance(), "the acquisition ends");
 			check(fixture.node.count("release") >= fixture.node.count("acquire"), fixture.node.log);
 		});
 	}
@@ -159,7 +157,7 @@ class RaceChecks {
 			fixture.time.passAndRun(Duration.ZERO);
 			before.abort(Reason.INTERRUPTED, "test");
 			DefaultLockHandle lock = fixture.hold();
-			together(lock::releaseOnce, fixture::acquire);
+			together(lock::discard, fixture::acquire);
 			List<String> log = List.copyOf(fixture.node.log);
 			fixture.node.answer("acquire", held);
 			fixture.time.passAndRun(Duration.ofMillis(50));
@@ -176,7 +174,7 @@ class RaceChecks {
 			Acquisition acquisition = fixture.acquire();
 			DefaultLockHandle lock = fixture.hold();
 			together(active::close, () -> active.began(acquisition), () -> active.began(lock));
-			check(acquisition.outcome() != null, "the acquisition ends");
+			check(acquisition.advance(), "the acquisition ends");
 			check(!lock.isValid(), lock);
 			check(fixture.listener.lost.get() == 1, fixture.listener);
 		});
@@ -206,11 +204,11 @@ class RaceChecks {
 					heard.add(node);
 				}
 
-			}), Runnable::run);
+			}), Runnable::run, List.of());
 			together(() -> {
-				events.nodeUp("1");
-				events.nodeUp("2");
-			}, () -> events.nodeUp("3"));
+				events.fire(EventKind.NODE_UP, (listener) -> listener.nodeUp("1"));
+				events.fire(EventKind.NODE_UP, (listener) -> listener.nodeUp("2"));
+			}, () -> events.fire(EventKind.NODE_UP, (listener) -> listener.nodeUp("3")));
 			check(heard.size() == 3 && heard.indexOf("1") < heard.indexOf("2"), heard);
 		});
 	}
@@ -230,7 +228,7 @@ class RaceChecks {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture();
 			AtomicInteger votes = new AtomicInteger();
-			fixture.guards.get(0).send(LockCommand.ACQUIRE, REQUEST, (vote) -> votes.incrementAndGet());
+			fixture.send(LockCommand.ACQUIRE, (vote) -> votes.incrementAndGet());
 			together(() -> fixture.node.answer("acquire", GRANTED),
 					() -> fixture.time.passAndRun(Fixture.TIMEOUT.plusMillis(1)));
 			check(votes.get() == 1, votes);
@@ -242,14 +240,12 @@ class RaceChecks {
 	void releaseThatFailsWhileTheNodeComesBack() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture();
-			NodeGuard guard = fixture.guards.get(0);
-			guard.send(LockCommand.ACQUIRE, REQUEST, (vote) -> {
+			fixture.send(LockCommand.ACQUIRE, (vote) -> {
 			});
 			fixture.node.answer("acquire", LOST);
 			fixture.time.passAndRun(Duration.ofMillis(1));
-			together(() -> fixture.node.answer("probe", GRANTED),
-					() -> guard.send(LockCommand.RELEASE, REQUEST, (vote) -> {
-					}));
+			together(() -> fixture.node.answer("probe", GRANTED), () -> fixture.send(LockCommand.RELEASE, (vote) -> {
+			}));
 			for (int i = 0; i < 5; i++) {
 				fixture.time.passAndRun(Duration.ofSeconds(1));
 				fixture.node.answerAll(GRANTED);
@@ -263,10 +259,9 @@ class RaceChecks {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture();
 			AtomicInteger votes = new AtomicInteger();
-			NodeGuard guard = fixture.guards.get(0);
-			together(() -> guard.send(LockCommand.ACQUIRE, REQUEST, (vote) -> votes.incrementAndGet()),
+			together(() -> fixture.send(LockCommand.ACQUIRE, (vote) -> votes.incrementAndGet()),
 					() -> fixture.time.passAndRun(Fixture.TIMEOUT.plusMillis(1)),
-					() -> guard.send(LockCommand.EXTEND, REQUEST, (vote) -> votes.incrementAndGet()));
+					() -> fixture.send(LockCommand.EXTEND, (vote) -> votes.incrementAndGet()));
 			fixture.time.passAndRun(Fixture.TIMEOUT.plusMillis(1));
 			fixture.time.passAndRun(Fixture.TIMEOUT.plusMillis(1));
 			check(votes.get() == 2, votes);
@@ -278,7 +273,7 @@ class RaceChecks {
 	 */
 	private static final class Fixture {
 
-		private static final Duration TIMEOUT = Duration.ofMillis(200);
+		private static final Duration TIMEOUT = Parts.TIMEOUT;
 
 		private final Time time = new Time();
 
@@ -288,55 +283,44 @@ class RaceChecks {
 
 		private final Wire node;
 
-		private final List<NodeGuard> guards = new ArrayList<>();
+		private final Client client;
 
-		private final NodeGroup group;
+		private final LockSettings settings = new LockSettings("", Duration.ofSeconds(5), 0, Duration.ofMillis(100),
+				Duration.ZERO, 0.01, false, Duration.ZERO, null, 1);
 
-		private static final Caller CALLER = new Caller(Runnable::run, "caller");
-
-		private final LockSettings settings = new LockSettings("", Duration.ofSeconds(5), 0,
-				new RetrySchedule(Duration.ofMillis(100), Duration.ZERO), 0.01, false, Duration.ZERO, null, 1);
-
-		private final WaitQueues queues;
+		private final Lease lease;
 
 		private Fixture() {
 			this(1);
 		}
 
 		private Fixture(int size) {
-			EventDispatcher events = new EventDispatcher(List.of(this.listener), Runnable::run);
 			for (int i = 0; i < size; i++) {
-				Wire wire = new Wire();
-				this.nodes.add(wire);
-				this.guards
-					.add(new NodeGuard(wire, this.time, TIMEOUT, events, new VotingNodes("redlock", new Quorum(size))));
+				this.nodes.add(new Wire());
 			}
 			this.node = this.nodes.get(0);
-			this.group = new NodeGroup(this.guards, new Quorum(size), this.time, () -> 0, events, this.time);
-			this.queues = new WaitQueues(this.group);
+			this.client = Parts.client(this.nodes, this.time, this.listener);
+			this.lease = new Lease(REQUEST, 0, size);
+		}
+
+		private void send(LockCommand command, Consumer<Vote> onVote) {
+			NodeGroup group = this.client.nodes();
+			group.sendTo(0, group.open(command, REQUEST, this.lease, (round, node, vote) -> onVote.accept(vote)));
 		}
 
 		private DefaultLockHandle hold() {
-			long now = this.time.nanoTime();
-			Grant grant = new Grant(REQUEST, now, now, LockRequest.NO_TOKEN, Streak.begin(now));
-			DefaultLockHandle.Shared shared = new DefaultLockHandle.Shared(this.group, this.queues, 0.3, (ended) -> {
-			});
-			VotingRound round = this.group.open((voted, index, vote) -> {
-			});
-			DefaultLockHandle lock = new DefaultLockHandle(shared, grant, this.settings, List.of(round), CALLER);
+			VotingRound round = this.client.nodes().open(LockCommand.ACQUIRE, REQUEST, this.lease, null);
+			DefaultLockHandle lock = new DefaultLockHandle(this.client, round, REQUEST.resources(), REQUEST.ttl(),
+					round.start, this.settings, List.of(round), new Caller(Runnable::run));
 			lock.start();
 			return lock;
 		}
 
 		private Acquisition acquire() {
-			Acquisition.Shared shared = new Acquisition.Shared(this.group, this.queues,
-					new Admission(this.group, () -> true), new Requests(() -> "v", null),
-					(grant, settings, attempts, userCode) -> hold(), (ended) -> {
+			Acquisition acquisition = new Acquisition(this.client, List.of("a"), Duration.ofSeconds(10), this.settings,
+					(ended) -> {
 					});
-			Acquisition acquisition = new Acquisition(shared, List.of("a"), Duration.ofSeconds(10), this.settings,
-					CALLER, (outcome) -> {
-					});
-			acquisition.goOn();
+			acquisition.advance();
 			return acquisition;
 		}
 

@@ -4,13 +4,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import org.junit.jupiter.api.Test;
-
 import io.github.redlock.spi.LockRequest;
 import io.github.redlock.spi.TimeSource;
+import io.github.redlock.testing.FakeLockNode;
 import io.github.redlock.testing.VirtualTime;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
 
 /**
  * When a lock is extended, and what watches it.
@@ -19,57 +20,23 @@ class RenewalTests {
 
 	private static final Duration TTL = Duration.ofSeconds(9);
 
-	private static final LockSettings EXTENDED = new LockSettings("", null, 0,
-			new RetrySchedule(Duration.ZERO, Duration.ZERO), 0.01, true, Duration.ZERO, null, 1);
-
 	private final VirtualTime time = new VirtualTime();
 
 	/** Nothing else watches the lock. */
 	@Test
 	void timerThatEndsInAnErrorIsSetAgain() {
-		AtomicBoolean broken = new AtomicBoolean(true);
+		AtomicBoolean broken = new AtomicBoolean();
 		TimeSource fragile = new FragileTimeSource(this.time, () -> broken.getAndSet(false));
-		NodeGroup nodes = new NodeGroup(List.of(), new Quorum(1), fragile, () -> 0,
-				new EventDispatcher(List.of(), Runnable::run), this.time);
-		Held lock = new Held(new LockRequest(List.of("a"), "v", TTL, LockRequest.NO_TOKEN), true, 1);
-		Renewal renewal = new Renewal(lock, nodes, EXTENDED, 0.3, this.time.nanoTime(), TTL,
-				this.time.nanoTime() + TTL.toNanos());
-		renewal.timerFired();
-		assertThat(this.time.scheduled()).as("once more").isEqualTo(1);
+		Client client = Parts.client(List.of(new FakeLockNode("node", this.time)), fragile);
+		Lease lease = new Lease(new LockRequest(List.of("a"), "v", TTL, LockRequest.NO_TOKEN), this.time.nanoTime(), 1);
+		Renewal renewal = new Renewal(mock(Renewal.Lock.class), client, lease, TTL, lease.requestedAt,
+				Parts.retrying(Duration.ZERO, Duration.ZERO));
+		renewal.schedule();
+		broken.set(true);
+		renewal.run();
+		assertThat(this.time.scheduled()).as("the old timer, and once more").isEqualTo(2);
 		this.time.advance(Duration.ofMillis(10));
 		assertThat(this.time.scheduled()).as("the extension is due").isEqualTo(1);
-	}
-
-	private record Held(LockRequest request, boolean isHeld, long remainingNanos) implements ExtendableLock {
-
-		@Override
-		public String name() {
-			return "";
-		}
-
-		@Override
-		public boolean endIfExpired() {
-			return this.remainingNanos <= 0;
-		}
-
-		@Override
-		public boolean endsByMaxHold() {
-			return false;
-		}
-
-		@Override
-		public boolean extended(long start, LockRequest request) {
-			return true;
-		}
-
-		@Override
-		public void extensionEnded() {
-		}
-
-		@Override
-		public void lose(String how, Throwable cause) {
-		}
-
 	}
 
 }

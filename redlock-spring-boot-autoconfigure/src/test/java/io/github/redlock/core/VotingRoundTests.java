@@ -1,11 +1,14 @@
 package io.github.redlock.core;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-import org.junit.jupiter.api.Test;
-
+import io.github.redlock.spi.LockCommand;
+import io.github.redlock.spi.LockRequest;
 import io.github.redlock.spi.Vote;
+import io.github.redlock.testing.FakeCluster;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,13 +18,11 @@ class VotingRoundTests {
 
 	private final List<Integer> heard = new ArrayList<>();
 
-	private final VotingRound round = new VotingRound(new Quorum(3), List.of("n1", "n2", "n3"), 0,
-			(round, index, vote) -> this.heard.add(index));
+	private final VotingRound round = Parts.round(3, (round, index, vote) -> this.heard.add(index));
 
 	@Test
 	void ownerHearsOfEachVoteAfterItWasWrittenDown() {
-		VotingRound round = new VotingRound(new Quorum(3), List.of("n1", "n2", "n3"), 0,
-				(told, index, vote) -> assertThat(told.voteOf(index)).isSameAs(vote));
+		VotingRound round = Parts.round(3, (told, index, vote) -> assertThat(told.voteOf(index)).isSameAs(vote));
 		round.vote(2, Vote.Granted.INSTANCE, 1);
 		assertThat(round.isDecided()).isFalse();
 		round.vote(0, Vote.Granted.INSTANCE, 2);
@@ -40,10 +41,10 @@ class VotingRoundTests {
 
 	/** A lock keeps the votes on it, but not the acquisition that has won it. */
 	@Test
-	void votesComeInAfterTheOwnerWasLetGo() {
+	void votesComeInAfterTheOwnerWasDetached() {
 		this.round.vote(0, Vote.Granted.INSTANCE, 1);
 		this.round.vote(1, Vote.Granted.INSTANCE, 2);
-		this.round.letGo();
+		this.round.detach();
 		this.round.vote(2, HELD, 3);
 		assertThat(this.heard).containsExactly(0, 1);
 		assertThat(this.round.isComplete()).isTrue();
@@ -51,12 +52,16 @@ class VotingRoundTests {
 
 	@Test
 	void refusalOfTheOnlyNodeThatWasAskedDecides() {
-		this.round.vote(1, new Vote.Held(java.time.Duration.ofSeconds(2)), 1);
-		assertThat(this.round.isDecided()).isFalse();
-		this.round.refuse();
-		assertThat(this.round.isDecided()).isTrue();
-		assertThat(this.round.isWon()).isFalse();
-		assertThat(this.round.nanosUntilFree()).isEqualTo(2_000_000_000L);
+		FakeCluster cluster = new FakeCluster(3);
+		NodeGroup nodes = Parts.client(cluster.nodes(), cluster.time()).nodes();
+		Attempt attempt = new Attempt(nodes, LockCommand.ACQUIRE, LockRequest.NOTHING, true, (round, node, vote) -> {
+		});
+		assertThat(attempt.isRefused()).isFalse();
+		attempt.round.vote(nodes.decidingNode(), new Vote.Held(Duration.ofSeconds(2)), 1);
+		attempt.endHeadStartIfDue();
+		assertThat(attempt.isRefused()).isTrue();
+		assertThat(attempt.round.isWon()).isFalse();
+		assertThat(attempt.nanosUntilFree()).isEqualTo(2_000_000_000L);
 	}
 
 }

@@ -5,10 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
@@ -16,6 +12,9 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeCluster.Recorder;
 import io.github.redlock.testing.FakeLockNode;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -107,7 +106,7 @@ class WaitingTests {
 	}
 
 	@Test
-	void everyHolderOfAStreakIsToldOfItsOwnLock() {
+	void everyHolderOfALeaseIsToldOfItsOwnLock() {
 		LockHandle first = got(ask(EXTENDED));
 		handOverTo(first, List.of(ask(EXTENDED), ask(EXTENDED), ask(EXTENDED)));
 		assertThat(this.recorder.events("acquired")).hasSize(4);
@@ -164,7 +163,7 @@ class WaitingTests {
 	void streakEndsSoThatOtherProcessesGetTheirTurn() {
 		List<CompletableFuture<LockHandle>> waiting = new ArrayList<>();
 		LockHandle holder = got(ask(EXTENDED));
-		for (int i = 0; i < 2 * Streak.MAX_LENGTH; i++) {
+		for (int i = 0; i < 2 * Handover.MAX_HOLDERS; i++) {
 			waiting.add(ask(EXTENDED));
 		}
 		int released = 0;
@@ -182,7 +181,7 @@ class WaitingTests {
 	void streakOfShortHoldersLastsForTwoMilliseconds() {
 		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
 		List<CompletableFuture<LockHandle>> waiting = new ArrayList<>();
-		for (int i = 0; i < 3 * Streak.MAX_LENGTH; i++) {
+		for (int i = 0; i < 3 * Handover.MAX_HOLDERS; i++) {
 			waiting.add(ask(EXTENDED));
 		}
 		this.cluster.nodes().forEach((node) -> node.delete("a"));
@@ -194,7 +193,7 @@ class WaitingTests {
 			pass(Duration.ZERO);
 		}
 		assertThat(this.cluster.node(0).log()).isEmpty();
-		pass(Duration.ofNanos(Streak.MIN_NANOS));
+		pass(Duration.ofNanos(Handover.MIN_NANOS));
 		ask(EXTENDED);
 		release(got(waiting.get(waiting.size() - 1)));
 		assertThat(this.cluster.node(0).log()).contains("release [a]");
@@ -229,7 +228,7 @@ class WaitingTests {
 	}
 
 	@Test
-	void tokensOfAStreakAreCheckedFromTheirFirstOnASingleNodeToo() {
+	void tokensOfALeaseAreCheckedFromTheirFirstOnASingleNodeToo() {
 		FakeCluster single = new FakeCluster(1);
 		single.node(0).othersListening(1);
 		DefaultRedlock client = single.client();
@@ -265,7 +264,7 @@ class WaitingTests {
 	void streakEndsWithTimeToo() {
 		LockHandle holder = got(ask(EXTENDED));
 		CompletableFuture<LockHandle> second = ask(EXTENDED);
-		pass(Duration.ofNanos(Streak.MAX_NANOS));
+		pass(Duration.ofNanos(Handover.MAX_NANOS));
 		this.cluster.clearLogs();
 		release(holder);
 		assertThat(this.cluster.node(0).log()).contains("release [a]");
@@ -443,7 +442,7 @@ class WaitingTests {
 	/** The lock of a holder who has had it for so long that he does not hand it over. */
 	private LockHandle held() {
 		LockHandle held = got(ask(PLAIN));
-		pass(Duration.ofNanos(Streak.MAX_NANOS));
+		pass(Duration.ofNanos(Handover.MAX_NANOS));
 		return held;
 	}
 

@@ -10,13 +10,11 @@ final class Mutants {
 
 	private static final String ACQUISITION = "core/Acquisition.java";
 
-	private static final String EXTENSION = "core/Extension.java";
-
-	private static final String GUARD = "core/NodeGuard.java";
+	private static final String ATTEMPT = "core/Attempt.java";
 
 	private static final String HEALTH = "core/NodeHealth.java";
 
-	private static final String RELEASES = "core/KeptReleases.java";
+	private static final String RELEASES = "core/PendingReleases.java";
 
 	private static final String TIMEOUTS = "core/RequestTimeouts.java";
 
@@ -26,7 +24,7 @@ final class Mutants {
 
 	private static final String ROUTINES = "core/Routines.java";
 
-	private static final String PATIENCE = "core/Patience.java";
+	private static final String BACKOFF = "core/Backoff.java";
 
 	private static final String RENEWAL = "core/Renewal.java";
 
@@ -60,11 +58,9 @@ final class Mutants {
 	private static final String LEARN_CLOCK = "this.behind.accumulateAndGet(token - this.wallClockMicros.getAsLong(), Math::max);";
 
 	/** Without what they have learnt, tokens are far ahead of a clock that is behind. */
-	private static final String ALL_WANTED = "(wanted > 1 && this.tokens.isFarAhead()) ? 1 : wanted";
+	private static final String ALL_WANTED = "farAhead ? 1 : wanted";
 
 	private static final String STALE = "if fence >= first and not (fence == tonumber(token) and mine == n) then";
-
-	private static final String RELEASE_FAILED_ATTEMPT = "withdraw(((granted || deciding == null) && last) ? LockCommand.RELEASE : LockCommand.WITHDRAW);";
 
 	private Mutants() {
 	}
@@ -72,7 +68,7 @@ final class Mutants {
 	/** Found where several hold a resource together. */
 	static final List<Mutant> SHARING = List.of(
 			Mutant.of("a place that is taken is given away")
-				.likelyFoundBy(3)
+				.likelyFoundBy(18)
 				.edit(LUA_SHARE, "if taken[place] then", "if false then"),
 			Mutant.of("nodes count the holders instead of telling places apart")
 				.likelyFoundBy(327)
@@ -88,192 +84,133 @@ final class Mutants {
 				.likelyFoundBy(23)
 				.edit(LUA_SHARE, "redis.call('PEXPIRE', key, ttl, 'GT')", "redis.call('PEXPIRE', key, ttl)"),
 			Mutant.of("a release ends the locks of all")
-				.likelyFoundBy(4)
+				.likelyFoundBy(10)
 				.edit(LUA_SHARE, "if last[1] ~= 'shared' then", "if false then"),
 			Mutant.of("a place is given to others before its time is over")
 				.likelyFoundBy(20)
 				.edit(LUA_SHARE, "'GT', now + ttl, mine", "'GT', now + ttl / 2, mine"),
 			Mutant.of("an extension that comes late shortens the time of a place")
-				.likelyFoundBy(181)
+				.likelyFoundBy(205)
 				.edit(LUA_SHARE, "'GT', now + ttl, mine", "now + ttl, mine"),
 			Mutant.of("an extension asks for another place")
 				.likelyFoundBy(4)
 				.edit("spi/LockRequest.java", "this.permits, this.place);", "this.permits, this.place + 1);"),
 			Mutant.of("a lock that is shared is handed over to somebody who wants it alone")
-				.likelyFoundBy(7)
-				.edit(HANDLE, "!this.request.isExclusive() || !this.shared", "!this.shared"));
+				.likelyFoundBy(9)
+				.edit(HANDOVER, "request.isExclusive() && tokenLeft", "tokenLeft"));
 
 	static final List<Mutant> ALL = List.of(
 			// Validity
 			Mutant.of("validity counts from the last request instead of the first")
-				.likelyFoundBy(355)
-				.edit(ROUND, "private final long start;", "private long start;")
-				.edit(ROUND, "	void letGo() {\n",
-						"	void sent(long now) {\n		this.start = now;\n	}\n\n	void letGo() {\n")
-				.edit(GROUP, "			sendTo(i, command, request, round);\n		}\n	}\n",
-						"			sendTo(i, command, request, round);\n		}\n		round.sent(this.time.nanoTime());\n	}\n"),
+				.likelyFoundBy(88)
+				.edit(ROUND, "final long start;", "long start;")
+				.edit(GROUP, "sendToAllBut(-1, round);", "sendToAllBut(-1, round); round.start = this.time.nanoTime();")
+				.edit(ACQUISITION, "succeed(round, round.start);",
+						"round.lease.confirmedAt = round.start; succeed(round, round.start);"),
 			Mutant.of("validity counts from the decision")
 				.likelyFoundBy(5)
-				.edit(ACQUISITION, "acquired(new Grant(this.request, round.start(), round.start(),",
-						"acquired(new Grant(this.request, now, now,"),
+				.edit(ACQUISITION, "succeed(round, round.start);",
+						"round.lease.confirmedAt = now; succeed(round, now);"),
 			Mutant.of("an extension counts from its decision")
-				.edit(EXTENSION, "this.lock.extended(round.start()", "this.lock.extended(this.nodes.time().nanoTime()"),
+				.edit(RENEWAL, "= won.start;", "= this.nodes.time.nanoTime();"),
 			Mutant.of("success is not checked for the validity left")
 				.likelyFoundBy(41)
-				.edit(ACQUISITION, "round.isWon() && deadline - now > 0", "round.isWon()"),
+				.edit(ACQUISITION, "- now > 0", "- now != 0"),
 			Mutant.of("no drift")
 				.edit("core/Validity.java", "return (long) Math.ceil(ttl.toNanos() * driftFactor) + FIXED_DRIFT_NANOS;",
 						"return 0;"),
 			Mutant.of("the wall clock instead of the monotonic one")
-				.edit(GROUP, "	private static final Logger logger", """
-
-						NodeGroup {
-							TimeSource real = time;
-							time = new TimeSource() {
-								@Override
-								public long nanoTime() {
-									return real.wallClockMicros() * 1000;
-								}
-								@Override
-								public long wallClockMicros() {
-									return real.wallClockMicros();
-								}
-								@Override
-								public Cancellable schedule(long delayNanos, Runnable task) {
-									return real.schedule(delayNanos, task);
-								}
-								@Override
-								public <T> T await(java.util.concurrent.CompletionStage<T> stage)
-										throws InterruptedException, java.util.concurrent.ExecutionException {
-									return real.await(stage);
-								}
-							};
-						}
-
-						private static final Logger logger"""),
+				.edit(GROUP, "this.time = time;", "this.time = new TimeSource() {"
+						+ " public long nanoTime() { return time.wallClockMicros() * 1000; }"
+						+ " public long wallClockMicros() { return time.wallClockMicros(); }"
+						+ " public Cancellable schedule(long delay, Runnable task) { return time.schedule(delay, task); } };"),
 			Mutant.of("isValid does not read the clock")
 				.likelyFoundBy(1)
-				.edit(HANDLE, "return this.state == State.HELD && remainingNanos() > 0;",
-						"return this.state == State.HELD;"),
+				.edit(HANDLE, "this.state == State.HELD && this.renewal.remainingNanos() > 0",
+						"this.state == State.HELD"),
 			Mutant.of("an extension that comes late shortens the ttl")
 				.likelyFoundBy(6)
 				.edit(LUA_EXTEND, "if rest < tonumber(ttl) then", "if true then"),
 			// Quorum
 			Mutant.of("a quorum of N / 2")
-				.edit("core/Quorum.java", "return this.membership / 2 + 1;",
-						"return Math.max(this.membership / 2, 1);"),
+				.edit("core/Quorum.java", "return nodes / 2 + 1;", "return Math.max(nodes / 2, 1);"),
 			Mutant.of("a tie decides")
 				.likelyFoundBy(18)
-				.edit("core/Quorum.java", "return this.membership / 2 + 1;", "return (this.membership + 1) / 2;"),
+				.edit("core/Quorum.java", "return nodes / 2 + 1;", "return (nodes + 1) / 2;"),
 			Mutant.of("answers count instead of grants")
-				.edit(ROUND, "return this.quorum.isReachedBy(this.granted);",
-						"return this.quorum.isReachedBy(this.answered);"),
+				.edit(ROUND, "return this.granted >=", "return this.granted + this.denied >="),
 			// Clean-up after an attempt
-			Mutant.of("release only where granted").likelyFoundBy(1).edit(ACQUISITION, RELEASE_FAILED_ATTEMPT, """
-					this.unreleased = false;
-					for (int i = 0; i < this.shared.nodes.guards().size(); i++) {
-						if (round.voteOf(i) instanceof Vote.Granted) {
-							this.shared.nodes.guards().get(i).send(LockCommand.RELEASE, this.request, (vote) -> { });
-						}
-					}"""),
+			Mutant.of("release only where granted")
+				.likelyFoundBy(1)
+				.edit(ATTEMPT, "this.nodes.sendToAll(request);", "for (int i = 0; i < this.nodes.guards.size(); i++) {"
+						+ " if (request == this.round || this.round.voteOf(i) instanceof Vote.Granted) { this.nodes.sendTo(i, request); } }"),
 			Mutant.of("no release where the request failed")
 				.likelyFoundBy(54)
-				.edit(ACQUISITION, RELEASE_FAILED_ATTEMPT,
-						"""
-								this.unreleased = false;
-								for (int i = 0; i < this.shared.nodes.guards().size(); i++) {
-									if (!(round.voteOf(i) instanceof Vote.Failed)) {
-										this.shared.nodes.guards().get(i).send(LockCommand.RELEASE, this.request, (vote) -> { });
-									}
-								}"""),
+				.edit(ATTEMPT, "this.nodes.sendToAll(request);", "for (int i = 0; i < this.nodes.guards.size(); i++) {"
+						+ " if (request == this.round || !(this.round.voteOf(i) instanceof Vote.Failed)) { this.nodes.sendTo(i, request); } }"),
 			Mutant.of("late votes are ignored for the clean-up")
 				.likelyFoundBy(7)
-				.edit(ACQUISITION, RELEASE_FAILED_ATTEMPT,
-						"""
-								this.unreleased = false;
-								for (int i = 0; i < this.shared.nodes.guards().size(); i++) {
-									if (round.voteOf(i) != null) {
-										this.shared.nodes.guards().get(i).send(LockCommand.RELEASE, this.request, (vote) -> { });
-									}
-								}"""),
+				.edit(ATTEMPT, "this.nodes.sendToAll(request);", "for (int i = 0; i < this.nodes.guards.size(); i++) {"
+						+ " if (request == this.round || this.round.voteOf(i) != null) { this.nodes.sendTo(i, request); } }"),
 			Mutant.of("a retry keeps its own leftovers")
 				.likelyFoundBy(1)
-				.edit(ACQUISITION, RELEASE_FAILED_ATTEMPT, "this.unreleased = false;"),
-			Mutant.of("an attempt is decided while it is being sent").edit(ACQUISITION, "if (!sending && ", "if ("),
+				.edit(ACQUISITION, "attempt.withdraw(over", "Boolean.valueOf(over"),
+			Mutant.of("an attempt is decided while it is being sent")
+				.edit(ACQUISITION, "!Thread.holdsLock(this)", "true"),
 			Mutant.of("an aborted acquisition keeps its keys")
-				.likelyFoundBy(3)
-				.edit(ACQUISITION, "		try {\n			end(reason, why, null);",
-						"		try {\n			this.unreleased = false;\n			end(reason, why, null);"),
+				.likelyFoundBy(7)
+				.edit(ACQUISITION, "last.withdraw(true)", "true"),
 			Mutant.of("a lock that nobody takes is not released")
 				.likelyFoundBy(3)
-				.edit(REDLOCK, "if (!taken && outcome instanceof Acquired acquired) {",
-						"if (false && outcome instanceof Acquired acquired) {"),
+				.edit(REDLOCK, "ended.cancel(\"its future was completed\");", ""),
 			Mutant.of("one value for all attempts")
-				.edit(ACQUISITION, "private @Nullable LockRequest request;", """
-						private @Nullable LockRequest request;
-
-						private @Nullable String oneValue;
-						""")
-				.edit(ACQUISITION, "LockRequest request = this.shared.requests.next(",
-						"LockRequest next = this.shared.requests.next(")
-				.edit(ACQUISITION, ".sharing(this.settings.permits(), this.place);",
-						"""
-								.sharing(this.settings.permits(), this.place);
-								if (this.oneValue == null) {
-									this.oneValue = next.value();
-								}
-								LockRequest request = new LockRequest(this.resources, this.oneValue, this.ttl, next.token(), next.block());
-								"""),
+				.edit(ACQUISITION, "boolean probablyFree =",
+						"if (this.attempt != null) { request = new LockRequest(this.resources, this.attempt.round.request.value(),"
+								+ " this.ttl, request.token(), request.block()); } boolean probablyFree ="),
 			// Waiting
 			Mutant.of("the wait time does not end the waiting")
-				.edit(PATIENCE, "return now - this.startedAt >= this.settings.patienceNanos();", "return false;"),
+				.edit(BACKOFF, "return remainingNanos(now) <= 0;", "return false;"),
 			Mutant.of("an interrupt does not end the acquisition")
-				.edit(REDLOCK, "acquisition.abort(Reason.INTERRUPTED, \"the waiting thread was interrupted\");", ""),
+				.edit(REDLOCK, "acquisition.cancel(\"the waiting thread was interrupted\");", ""),
 			Mutant.of("an outage is taken for a held lock")
-				.edit(ACQUISITION, "round.isUnreachable() ? Reason.NO_QUORUM : Reason.HELD", "Reason.HELD"),
-			Mutant.of("nobody follows the first of a queue")
-				.likelyFoundBy(29)
-				.edit(ACQUISITION, "first.wake();", "first.hashCode();"),
-			Mutant.of("nobody is told of the votes")
-				.edit(ACQUISITION, "this.asked != ALL || round.isDecided()", "false"),
-			Mutant.of("who gives up stays in the queue").edit(ACQUISITION, "first = leaveQueue();", "first = null;"),
+				.edit(ACQUISITION, "outage = round.isUnreachable()", "outage = false"),
+			Mutant.of("nobody follows the first of a queue").likelyFoundBy(29).edit(QUEUE, "next.wake();", ""),
+			Mutant.of("nobody is told of the votes").edit(ROUND, "current.voted(this, node, vote);", ""),
+			Mutant.of("who gives up stays in the queue").edit(QUEUE, "next = leave(waiter);", "next = null;"),
 			Mutant.of("who is not the first waits for ever")
 				.likelyFoundBy(4)
-				.edit(ACQUISITION, "if (!this.patience.isEndless()) {", "if (false) {"),
+				.edit(ACQUISITION, "!this.backoff.isEndless()", "false"),
 			Mutant.of("who is woken for nothing asks again at once")
 				.likelyFoundBy(6)
-				.edit(QUEUE, "return this.releases.get() != this.releasesSeen;", "return true;"),
+				.edit(QUEUE, "return this.released;", "return true;"),
 			Mutant.of("the others are asked for somebody who has given up")
-				.likelyFoundBy(2)
-				.edit(ACQUISITION, "if (this.outcome != null) {\n			// Whoever",
-						"if (this.outcome != null && this.asked == ALL) {\n			// Whoever")
-				.edit(ACQUISITION, "while (more && this.outcome == null) {",
-						"while (more && (this.outcome == null || this.asked != ALL)) {")
-				.edit(ACQUISITION, "		endTimer();\n		WaitQueue known", "		WaitQueue known"),
+				.likelyFoundBy(40)
+				.edit(ACQUISITION, "next.send();",
+						"next.send(); this.nodes.time.schedule(next.headStartEnd() - next.round.start,"
+								+ " () -> { if (this.state == State.ENDED) { next.endHeadStartIfDue(); } });"),
 			Mutant.of("the first node decides alone")
-				.edit(ROUND, "return this.quorum.isReachedBy(this.granted);",
-						"return this.refused || this.quorum.isReachedBy(this.granted);"),
+				.edit(ACQUISITION, "if (round.isWon() && Validity",
+						"if ((round.isWon() || attempt.isRefused()) && Validity"),
 			// Hand-over
 			Mutant.of("a lock is handed over while an attempt is under way")
-				.likelyFoundBy(604)
-				.edit(ACQUISITION, "this.state != State.WAITING || handover.deadline()", "handover.deadline()"),
+				.likelyFoundBy(491)
+				.edit(ACQUISITION, "!waiting ||", "this.state == State.ENDED ||"),
 			Mutant.of("a lock that was handed over is valid for its holder before")
-				.edit(HANDLE, "			this.state = State.RELEASED;\n			try {",
-						"			this.state = (handover != null) ? State.HELD : State.RELEASED;\n			try {"),
+				.likelyFoundBy(3)
+				.edit(HANDLE, ": null;\n\t\t\tthis.state = State.RELEASING;",
+						": null; this.state = (successors != null) ? State.HELD : State.RELEASING;"),
 			Mutant.of("the validity of a lock begins anew when it is handed over")
-				.likelyFoundBy(554)
-				.edit(HANDOVER, "return new Grant(same, confirmedAt, now,", "return new Grant(same, now, now,"),
+				.likelyFoundBy(1083)
+				.edit(ACQUISITION, "succeed(votes, now);", "votes.lease.confirmedAt = now; succeed(votes, now);"),
 			Mutant.of("a lock is handed over with its token")
 				.likelyFoundBy(4)
-				.edit(HANDOVER, "? this.grant.token() + 1 :", "? this.grant.token() :"),
+				.edit(ACQUISITION, "votes.lease.handovers++;", ""),
 			Mutant.of("more tokens are given out than were reserved")
 				.likelyFoundBy(451)
-				.edit(HANDOVER, "this.grant.token() >= request.token()", "false"),
+				.edit(HANDOVER, "lease.token() < request.token()", "true"),
 			Mutant.of("a lock with a shorter ttl is handed over for a longer one")
 				.likelyFoundBy(392)
-				.edit(HANDOVER, "request.ttl().equals(ttl)", "true")
-				.edit(HANDOVER, "return new Grant(same, confirmedAt,",
-						"return new Grant(same.withTtl(ttl), confirmedAt,"),
+				.edit(HANDOVER, "this.ttl.equals(wantedTtl)", "true"),
 			// Tokens
 			Mutant.of("the fence is not raised")
 				.edit(LUA_ACQUIRE, "			redis.call('ZADD', KEYS[2], token, 't')\n", "")
@@ -284,19 +221,19 @@ final class Mutants {
 				.edit(LUA_ACQUIRE, STALE, "if fence > first then")
 				.edit(TOKENS, LEARN_CLOCK, ""),
 			Mutant.of("the token is not learnt from STALE")
-				.edit(ACQUISITION, "this.shared.requests.learn(round.highestToken());", ""),
+				.edit(ACQUISITION, "tokens.learn(attempt.highestToken());", ""),
 			Mutant.of("a token does not exceed its predecessor")
 				.edit(TOKENS, "Math.max(last + 1, now)", "now")
 				.edit(TOKENS, LEARN_CLOCK, ""),
 			Mutant.of("a block of tokens is not reserved")
 				.likelyFoundBy(490)
 				.edit(TOKENS, "now) + block - 1);", "now));")
-				.edit("core/Requests.java", ALL_WANTED, "wanted")
+				.edit(TOKENS, ALL_WANTED, "wanted")
 				.edit(TOKENS, LEARN_CLOCK, ""),
 			Mutant.of("the nodes look at the last token of a block")
 				.likelyFoundBy(1218)
 				.edit(LUA_ACQUIRE, "tonumber(ARGV[5] or token)", "tonumber(token)")
-				.edit("core/Requests.java", ALL_WANTED, "wanted")
+				.edit(TOKENS, ALL_WANTED, "wanted")
 				.edit(TOKENS, LEARN_CLOCK, ""),
 			Mutant.of("the nodes keep the first token of a block")
 				.likelyFoundBy(76)
@@ -323,73 +260,60 @@ final class Mutants {
 						end
 						return 0"""),
 			Mutant.of("a missing key counts as extended")
-				.likelyFoundBy(10)
+				.likelyFoundBy(9)
 				.edit(LUA_EXTEND, "if missing then\n	return 1", "if missing then\n	return 0"),
 			Mutant.of("healing goes on after the release")
-				.likelyFoundBy(141)
-				.edit(EXTENSION, "!this.healed[i] && this.lock.isHeld()", "!this.healed[i]"),
+				.likelyFoundBy(54)
+				.edit(RENEWAL, "if (!this.stopped)", "if (true)"),
 			Mutant.of("an extension begins after the deadline")
 				.likelyFoundBy(10)
-				.edit(EXTENSION, "if (this.outcome.isDone() || this.lock.endIfExpired()) {",
-						"if (this.outcome.isDone()) {")
-				.edit(RENEWAL,
-						"if (!this.lock.isHeld() || this.lock.endIfExpired()) {\n				return;\n			}\n			if (extendsNext()",
-						"if (!this.lock.isHeld()) {\n				return;\n			}\n			if (extendsNext()"),
+				.edit(RENEWAL, "if (checkHeld() && (", "if (!this.stopped && ("),
 			Mutant.of("an extension goes on while the lock is released")
-				.likelyFoundBy(6)
-				.edit(EXTENSION, "				this.pause.cancel();\n", "				this.pause.hashCode();\n")
-				.edit(EXTENSION, "if (this.outcome.isDone() || this.lock.endIfExpired()) {",
-						"if (this.request == null) {"),
-			Mutant.of("an extension is not tried again")
-				.likelyFoundBy(103)
-				.edit(EXTENSION, "this.pause = this.nodes.time().schedule(pauseNanos(), this::attempt);", ""),
+				.likelyFoundBy(14)
+				.edit(RENEWAL, "if (checkHeld() && (", "if ((checkHeld() || this.retrying) && (")
+				.edit(RENEWAL, "if (this.timer != null)", "if (this.timer != null && !this.retrying)"),
+			Mutant.of("an extension is not tried again").likelyFoundBy(103).edit(RENEWAL, "this.retrying = true;", ""),
 			Mutant.of("auto-extension never begins")
 				.likelyFoundBy(31)
-				.edit(RENEWAL, "this.timer = extendsNext()", "this.timer = false"),
+				.edit(RENEWAL, "return this.settings.autoExtend() &&", "return false &&"),
 			// Loss
 			Mutant.of("the loss is reported twice")
-				.edit(HANDLE, "this.shared.nodes.events().lost(this, error);",
-						"for (int i = 0; i < 2; i++) { this.shared.nodes.events().lost(this, error); }"),
-			Mutant.of("the loss is not reported").edit(HANDLE, "this.shared.nodes.events().lost(this, error);", ""),
+				.edit(HANDLE, "listener.lost(this, error)",
+						"{ listener.lost(this, error); listener.lost(this, error); }"),
+			Mutant.of("the loss is not reported").edit(HANDLE, "listener.lost(this, error)", "{ }"),
 			Mutant.of("what is left of a lost lock is not released")
 				.likelyFoundBy(913)
 				.edit(HANDLE, "		if (release) {", "		if (false) {"),
 			Mutant.of("the deadline is not watched")
 				.likelyFoundBy(10)
-				.edit(RENEWAL, ": this.nodes.time().schedule(this.lock.remainingNanos(), this::timerFired);",
-						": null;"),
+				.edit(RENEWAL, "early = MAX_EARLY_NANOS;", "return;"),
 			// Release
 			Mutant.of("the lock is valid until its release is confirmed")
-				.edit(HANDLE, "return this.state == State.HELD && remainingNanos() > 0;",
-						"return this.state != State.LOST && !this.released.isDone() && remainingNanos() > 0;"),
+				.edit(HANDLE, "this.state == State.HELD && this.renewal.remainingNanos() > 0",
+						"this.state != State.LOST && !this.releaseVotes.isDone() && this.renewal.remainingNanos() > 0"),
 			Mutant.of("a release always says that the lock was valid")
 				.likelyFoundBy(6)
-				.edit(HANDLE, "this.released.complete(new ReleaseOutcome(false, null));",
-						"this.released.complete(new ReleaseOutcome(true, null));"),
+				.edit(HANDLE, "return problem == null;", "return true;"),
 			Mutant.of("a key lives longer than was asked for")
 				.edit(LUA_EXTEND, "local value, ttl, token = ARGV[1], ARGV[2],",
 						"local value, ttl, token = ARGV[1], math.floor(ARGV[2] * 1.3),"),
 			Mutant.of("an asynchronous block never completes")
 				.likelyFoundBy(2)
-				.edit(ROUTINES, "			future.complete(result);\n", ""),
+				.edit(ROUTINES, "future.complete(result)", "true"),
 			Mutant.of("the stage of the loss never completes")
-				.edit(HANDLE, "this.caller.userCode().execute(() -> this.lost.lose(error));", ""),
+				.edit(HANDLE, "this.caller.execute(() -> this.lost.lose(error));", ""),
 			Mutant.of("a crash of the core is passed off as an outage")
 				.likelyFoundBy(1)
 				.edit(ACQUISITION, "		if (tie) {",
 						"		if (round.isUnreachable()) {\n			throw new NullPointerException();\n		}\n		if (tie) {"),
 			Mutant.of("a lost lock stays in use for ever")
 				.edit("core/ActiveLocks.java", "		this.held.remove(lock);\n", ""),
-			Mutant.of("the timer survives the release")
-				.likelyFoundBy(2)
-				.edit(RENEWAL,
-						"	void cancel() {\n		synchronized (this.lock) {\n			if (this.timer != null) {",
-						"	void cancel() {\n		synchronized (this.lock) {\n			if (false) {"),
+			Mutant.of("the timer survives the release").likelyFoundBy(2).edit(RENEWAL, "this.timer.cancel();", ""),
 			Mutant.of("a release deletes whatever is there")
 				.edit(LUA_RELEASE, "if current == ARGV[1] then", "if current then"),
 			Mutant.of("an exception of the body keeps the lock")
 				.likelyFoundBy(2)
-				.edit(ROUTINES, "attach(lock.settle(), ex);", "ex.getClass();"),
+				.edit(ROUTINES, "attach(lock.releaseAndWait(Duration.ZERO), ex);", ""),
 			Mutant.of("a key that holds another value is extended")
 				.likelyFoundBy(10)
 				.edit(LUA_EXTEND, "elseif current ~= value then", "elseif false then"),
@@ -397,24 +321,24 @@ final class Mutants {
 			// Nodes
 			Mutant.of("a release that was not confirmed is forgotten")
 				.likelyFoundBy(44)
-				.edit(RELEASES, "			this.kept.put(request.value(), known);\n", ""),
+				.edit(RELEASES, "this.pending.containsKey(lease)", "true"),
 			Mutant.of("a node that is silent is waited for")
 				.likelyFoundBy(6)
-				.edit(TIMEOUTS, "while (!this.unanswered.isEmpty() && ", "while (this.timeoutNanos < 0 && "),
+				.edit(TIMEOUTS, "if (!this.watching)", "if (false)"),
 			Mutant.of("what has arrived is given up unread")
-				.likelyFoundBy(524)
+				.likelyFoundBy(484)
 				.edit(TIMEOUTS, "if (this.catchingUp != null && ", "if (false && "),
 			Mutant.of("a node that is down stays down")
 				.likelyFoundBy(4)
 				.edit(HEALTH, "if (this.voting.compareAndSet(false, true)) {", "if (false) {"),
 			Mutant.of("releases behind an unknown script are not sent again, one by one")
-				.likelyFoundBy(44)
+				.likelyFoundBy(127)
 				.edit("redis/ScriptPipeline.java",
 						"this.unanswered.stream().filter(ScriptCall::isRelease).forEach(ScriptCall::repeat);", ""),
 			Mutant.of("a free resource is granted whatever the token")
 				.edit(LUA_ACQUIRE, "number < first then", "number < 2 ^ 53 then"),
 			Mutant.of("a release overtakes an acquisition that is sent again")
-				.likelyFoundBy(44)
+				.likelyFoundBy(127)
 				.edit("redis/ScriptPipeline.java", "if (repeated) {", "if (false) {"),
 			// Annotation
 			Mutant.of("re-entry counts across threads").edit("aop/CurrentLock.java", "HELD = new ThreadLocal<>();", """
@@ -452,10 +376,9 @@ final class Mutants {
 				.likelyFoundBy(12)
 				.edit(TRANSFER, "return onAll(behind,", "return onAll(List.of(),"),
 			Mutant.of("a new list has nothing to carry over")
-				.likelyFoundBy(2)
+				.likelyFoundBy(1)
 				.edit(LUA_ANNOUNCE, "answer[2] = answer[2] == '' and '+' .. list or 'none'", "answer[2] = list"),
 			Mutant.of("a list is not kept until its renewal")
-				.likelyFoundBy(0)
 				.edit(MEMBERSHIP, "		return life;", "		return this.settings.period().dividedBy(2);"),
 			Mutant.of("a client begins beside others that it does not exclude")
 				.likelyFoundBy(7)

@@ -275,7 +275,7 @@ final class SimulatedProcess implements TimeSource, Executor {
 
 	@Override
 	public void await(Operation operation) throws InterruptedException {
-		while (!operation.goOn()) {
+		while (!operation.advance()) {
 			Caller caller = this.world.current();
 			if (caller == null || caller.process() != this) {
 				this.world.fail("a thread that must not block waits in " + this.name);

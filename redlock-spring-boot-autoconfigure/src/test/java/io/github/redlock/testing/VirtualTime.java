@@ -64,7 +64,7 @@ public final class VirtualTime implements TimeSource, Executor {
 	@Override
 	public void await(Operation operation) throws InterruptedException {
 		long start = this.now;
-		while (!operation.goOn()) {
+		while (!operation.advance()) {
 			while (!operation.isReady()) {
 				if (Thread.interrupted()) {
 					throw new InterruptedException();

@@ -3,16 +3,16 @@ package io.github.redlock.core;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 
 import io.github.redlock.spi.LockCommand;
 import io.github.redlock.spi.LockRequest;
 import io.github.redlock.spi.Vote;
 import io.github.redlock.testing.VirtualTime;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,9 +20,9 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Releases that are sent again, answered one by one. What a node makes of them is in
  * {@link NodeGuardTests}.
  */
-class KeptReleasesTests {
+class PendingReleasesTests {
 
-	private static final int COUNT = KeptReleases.MAX_IN_FLIGHT + 50;
+	private static final int COUNT = PendingReleases.BATCH + 50;
 
 	private final VirtualTime time = new VirtualTime();
 
@@ -32,13 +32,15 @@ class KeptReleasesTests {
 
 	private final List<Sent> sent = new ArrayList<>();
 
-	private final KeptReleases releases = new KeptReleases("node", this.time, this::send, this.voting::get);
+	private final PendingReleases releases = new PendingReleases("node", 0, this.time, this::send, this.voting::get);
 
-	private void send(LockCommand command, LockRequest request, Consumer<Vote> onEnd) {
+	private CompletableFuture<Vote> send(LockCommand command, LockRequest request, Lease lease) {
 		if (this.broken.getAndSet(false)) {
 			throw new OutOfMemoryError("as intended");
 		}
-		this.sent.add(new Sent(request, onEnd));
+		CompletableFuture<Vote> vote = new CompletableFuture<>();
+		this.sent.add(new Sent(lease, vote::complete));
+		return vote;
 	}
 
 	@BeforeEach
@@ -46,14 +48,16 @@ class KeptReleasesTests {
 		for (int i = 0; i < COUNT; i++) {
 			LockRequest request = new LockRequest(List.of("a" + i), "v" + i, Duration.ofMinutes(1),
 					LockRequest.NO_TOKEN);
-			this.releases.owe(request);
-			this.releases.keep(LockCommand.RELEASE, request, this.time.nanoTime());
+			Lease lease = new Lease(request, this.time.nanoTime(), 1);
+			lease.keys[0] = Lease.Keys.REQUESTED;
+			this.releases
+				.add(new VotingRound(Parts.quorum(1), LockCommand.RELEASE, request, lease, lease.requestedAt, null));
 		}
 		this.voting.set(true);
 	}
 
 	private void confirm(Sent one) {
-		this.releases.confirmed(one.request.value());
+		one.lease.keys[0] = null;
 		one.onEnd.accept(Vote.Granted.INSTANCE);
 	}
 
@@ -67,16 +71,16 @@ class KeptReleasesTests {
 	@Test
 	void oneThatFailsKeepsNoneFromBeingSent() {
 		this.releases.resend();
-		assertThat(this.sent).hasSize(KeptReleases.MAX_IN_FLIGHT);
+		assertThat(this.sent).hasSize(PendingReleases.BATCH);
 		confirm(this.sent.remove(0));
 		Sent failing = this.sent.remove(0);
-		this.releases.keep(LockCommand.RELEASE, failing.request, this.time.nanoTime());
+		this.releases.resendLater();
 		failing.onEnd
 			.accept(new Vote.Failed(Vote.Failed.Reason.ERROR_REPLY, new IllegalStateException("TRYAGAIN later")));
 		this.time.advance(Duration.ofMillis(1));
 		confirmAll();
 		this.time.advance(Duration.ofSeconds(1));
-		assertThat(this.sent).as("the rest, and the one that failed").hasSize(COUNT - KeptReleases.MAX_IN_FLIGHT + 1);
+		assertThat(this.sent).as("the rest, and the one that failed").hasSize(COUNT - PendingReleases.BATCH + 1);
 		confirmAll();
 		assertThat(this.time.scheduled()).as("when nothing is left").isZero();
 	}
@@ -87,12 +91,12 @@ class KeptReleasesTests {
 		this.releases.resend();
 		confirmAll();
 		this.time.advance(Duration.ofSeconds(1));
-		assertThat(this.sent).as("the rest, and the one that failed").hasSize(COUNT - KeptReleases.MAX_IN_FLIGHT + 1);
+		assertThat(this.sent).as("the rest, and the one that failed").hasSize(COUNT - PendingReleases.BATCH + 1);
 		confirmAll();
 		assertThat(this.time.scheduled()).isZero();
 	}
 
-	private record Sent(LockRequest request, Consumer<Vote> onEnd) {
+	private record Sent(Lease lease, Consumer<Vote> onEnd) {
 	}
 
 }

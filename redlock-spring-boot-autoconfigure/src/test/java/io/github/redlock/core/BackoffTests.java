@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * How long a caller goes on trying; all times in milliseconds.
  */
-class PatienceTests {
+class BackoffTests {
 
 	private static final long START = Long.MAX_VALUE - ms(100);
 
@@ -25,10 +25,10 @@ class PatienceTests {
 	}
 
 	/** With pauses of 200 ms. */
-	private static Patience patience(Long waitMillis, int retryCount) {
+	private static Backoff backoff(Long waitMillis, int retryCount) {
 		Duration waitTime = (waitMillis != null) ? Duration.ofMillis(waitMillis) : null;
-		return new Patience(new LockSettings("", waitTime, retryCount,
-				new RetrySchedule(Duration.ofMillis(200), Duration.ZERO), 0.01, false, Duration.ZERO, null, 1), START);
+		return new Backoff(new LockSettings("", waitTime, retryCount, Duration.ofMillis(200), Duration.ZERO, 0.01,
+				false, Duration.ZERO, null, 1), START);
 	}
 
 	@ParameterizedTest
@@ -47,14 +47,14 @@ class PatienceTests {
 			""")
 	void waitTimeBoundsTheTimeAndElseTheRetriesDoUnlessAPauseWasCutShort(Long waitMillis, int retryCount, int retries,
 			boolean cutShort, long passed, boolean over) {
-		Patience patience = patience(waitMillis, retryCount);
+		Backoff backoff = backoff(waitMillis, retryCount);
 		for (int i = 0; i < retries; i++) {
-			patience.retryPauseNanos(0, false, 1, START, NO_JITTER);
+			backoff.retryPauseNanos(0, false, 1, START, NO_JITTER);
 		}
 		if (cutShort) {
-			patience.boundByTime();
+			backoff.boundByTime();
 		}
-		assertThat(patience.isOver(START + ms(passed))).isEqualTo(over);
+		assertThat(backoff.isOver(START + ms(passed))).isEqualTo(over);
 	}
 
 	@ParameterizedTest
@@ -69,41 +69,41 @@ class PatienceTests {
 			      1000,           0,    900, false,       100
 			      1000,          20,    900, false,        21
 			""")
-	void pauseEndsWithTheTtlOfTheHolderAndWithThePatience(Long waitMillis, long untilFree, long passed,
+	void pauseEndsWithTheTtlOfTheHolderAndWithTheWaitTime(Long waitMillis, long untilFree, long passed,
 			boolean cutShort, long pause) {
-		Patience patience = patience(waitMillis, 3);
+		Backoff backoff = backoff(waitMillis, 3);
 		if (cutShort) {
-			patience.boundByTime();
+			backoff.boundByTime();
 		}
-		assertThat(patience.retryPauseNanos(ms(untilFree), false, 1, START + ms(passed), NO_JITTER))
+		assertThat(backoff.retryPauseNanos(ms(untilFree), false, 1, START + ms(passed), NO_JITTER))
 			.isEqualTo(ms(pause));
 	}
 
 	@Test
 	void pausesAfterSplitVotesAreShortAndDouble() {
-		Patience patience = patience(null, 3);
+		Backoff backoff = backoff(null, 3);
 		long[] pauses = new long[4];
 		for (int i = 0; i < pauses.length; i++) {
-			patience.failed(true);
-			pauses[i] = patience.retryPauseNanos(0, false, 1, START, NO_JITTER);
+			backoff.failed(true);
+			pauses[i] = backoff.retryPauseNanos(0, false, 1, START, NO_JITTER);
 		}
 		assertThat(pauses).containsExactly(ms(1), ms(2), ms(4), ms(8));
-		assertThat(patience.isSplit()).isTrue();
-		assertThat(patience.isOver(START + ms(599))).as("the time is bounded, not the number").isFalse();
-		patience.failed(false);
-		assertThat(patience.isSplit()).isFalse();
-		assertThat(patience.retryPauseNanos(0, false, 1, START, NO_JITTER)).isEqualTo(ms(200));
+		assertThat(backoff.wantsHeadStart()).isTrue();
+		assertThat(backoff.isOver(START + ms(599))).as("the time is bounded, not the number").isFalse();
+		backoff.failed(false);
+		assertThat(backoff.wantsHeadStart()).isFalse();
+		assertThat(backoff.retryPauseNanos(0, false, 1, START, NO_JITTER)).isEqualTo(ms(200));
 	}
 
 	@Test
 	void callersOfACrowdAskLessOften() {
 		for (boolean told : new boolean[] { true, false }) {
-			assertThat(patience(600_000L, 3).retryPauseNanos(0, told, 200, START, NO_JITTER)).isEqualTo(ms(200));
-			assertThat(patience(600_000L, 3).retryPauseNanos(0, told, 5000, START, NO_JITTER)).isBetween(ms(5000),
+			assertThat(backoff(600_000L, 3).retryPauseNanos(0, told, 200, START, NO_JITTER)).isEqualTo(ms(200));
+			assertThat(backoff(600_000L, 3).retryPauseNanos(0, told, 5000, START, NO_JITTER)).isBetween(ms(5000),
 					ms(5050));
 		}
-		Patience patience = patience(600_000L, 3);
-		assertThat(patience.retryPauseNanos(ms(700), true, 10_000, START, NO_JITTER)).as("the ttl ends")
+		Backoff backoff = backoff(600_000L, 3);
+		assertThat(backoff.retryPauseNanos(ms(700), true, 10_000, START, NO_JITTER)).as("the ttl ends")
 			.isEqualTo(ms(701));
 	}
 
@@ -112,7 +112,7 @@ class PatienceTests {
 		long[] ends = new long[3];
 		for (int i = 0; i < ends.length; i++) {
 			long now = START - ms(2000) + i * ms(6);
-			ends[i] = now + patience(600_000L, 3).retryPauseNanos(0, true, 1000, now, NO_JITTER);
+			ends[i] = now + backoff(600_000L, 3).retryPauseNanos(0, true, 1000, now, NO_JITTER);
 		}
 		assertThat(Math.floorMod(ends[0], ms(50))).isZero();
 		assertThat(ends[2] - ends[0]).isIn(0L, ms(50));
@@ -120,32 +120,31 @@ class PatienceTests {
 
 	@Test
 	void longPauseEndsWithWhatTheRetriesWouldHaveTaken() {
-		Patience patience = patience(null, 3);
-		assertThat(patience.retryPauseNanos(0, true, 1, START, NO_JITTER)).isEqualTo(ms(200));
-		assertThat(patience.retryPauseNanos(0, true, 10_000, START + ms(300), NO_JITTER)).isEqualTo(ms(300));
-		assertThat(patience.isOver(START + ms(599))).isFalse();
-		assertThat(patience.isOver(START + ms(600))).isTrue();
+		Backoff backoff = backoff(null, 3);
+		assertThat(backoff.retryPauseNanos(0, true, 1, START, NO_JITTER)).isEqualTo(ms(200));
+		assertThat(backoff.retryPauseNanos(0, true, 10_000, START + ms(300), NO_JITTER)).isEqualTo(ms(300));
+		assertThat(backoff.isOver(START + ms(599))).isFalse();
+		assertThat(backoff.isOver(START + ms(600))).isTrue();
 	}
 
 	@Test
 	void staleAttemptsAreRepeatedAtOnceSeveralTimes() {
-		Patience patience = patience(null, 3);
+		Backoff backoff = backoff(null, 3);
 		for (int round = 0; round < 2; round++) {
-			for (int i = 0; i < Patience.MAX_REPEATS_AT_ONCE; i++) {
-				assertThat(patience.repeatsAtOnce(true)).isTrue();
+			for (int i = 0; i < Backoff.MAX_REPEATS_AT_ONCE; i++) {
+				assertThat(backoff.tryRepeatAtOnce()).isTrue();
 			}
-			assertThat(patience.repeatsAtOnce(false)).isFalse();
-			assertThat(patience.repeatsAtOnce(true)).as("once more before a pause").isFalse();
-			patience.retryPauseNanos(0, true, 1, START, NO_JITTER);
+			assertThat(backoff.tryRepeatAtOnce()).as("once more before a pause").isFalse();
+			backoff.retryPauseNanos(0, true, 1, START, NO_JITTER);
 		}
 	}
 
 	@Test
 	void unlimitedRetriesHaveNoEnd() {
-		assertThat(patience(null, -1).isEndless()).isTrue();
-		assertThat(patience(1000L, -1).isEndless()).isFalse();
-		assertThat(patience(null, 3).isEndless()).isFalse();
-		assertThat(patience(null, 3).remainingNanos(START + ms(150))).isEqualTo(ms(450));
+		assertThat(backoff(null, -1).isEndless()).isTrue();
+		assertThat(backoff(1000L, -1).isEndless()).isFalse();
+		assertThat(backoff(null, 3).isEndless()).isFalse();
+		assertThat(backoff(null, 3).remainingNanos(START + ms(150))).isEqualTo(ms(450));
 	}
 
 }
