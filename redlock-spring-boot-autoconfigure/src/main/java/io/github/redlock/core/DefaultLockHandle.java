@@ -19,6 +19,7 @@ import io.github.redlock.LockRules;
 import io.github.redlock.RedlockException;
 import io.github.redlock.RedlockObserver;
 import io.github.redlock.RedlockStatus.LockStatus;
+import io.github.redlock.spi.Awaiter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -308,7 +309,7 @@ final class DefaultLockHandle implements LockHandle, AbortSignal, Renewal.Lock, 
 	@Nullable RedlockException releaseAndWait(Duration keep) {
 		try {
 			StackReserve.check();
-			this.nodes.awaiter.join(() -> beginRelease(timeToKeep(keep)));
+			this.nodes.awaiter.join(new BlockingRelease(timeToKeep(keep)));
 			return endRelease();
 		}
 		catch (RuntimeException | Error ex) {
@@ -352,7 +353,7 @@ final class DefaultLockHandle implements LockHandle, AbortSignal, Renewal.Lock, 
 				this.nodes.time.schedule(0, this::endRelease);
 			}
 		});
-		beginRelease(keep);
+		beginRelease(keep, null);
 	}
 
 	/**
@@ -372,20 +373,21 @@ final class DefaultLockHandle implements LockHandle, AbortSignal, Renewal.Lock, 
 
 	/**
 	 * Make the lock invalid, then hand it over to a waiter of this process or tell the
-	 * nodes. Only the first call does anything.
-	 * @return completes when {@link #endRelease} can be called
+	 * nodes.
+	 * @param waiting the thread to wake when the votes are there, {@code null} for none
+	 * @return {@code false} if the lock was released or lost before
 	 */
-	private CompletionStage<@Nullable VotingRound> beginRelease(Duration keep) {
+	private boolean beginRelease(Duration keep, @Nullable Thread waiting) {
 		WaitQueues queues = this.client.queues();
 		Release release = new Release(this.client, this.votes.lease, keep, this.settings.retryDelay(),
-				this.releaseVotes);
+				this.releaseVotes, waiting);
 		WaitQueue successors;
 		synchronized (this) {
 			if (this.state != State.HELD || !this.renewal.checkHeld()) {
 				if (this.state == State.LOST) {
 					this.releaseVotes.complete(null);
 				}
-				return this.releaseVotes;
+				return false;
 			}
 			successors = (keep.isZero() && !this.renewal.isExtending()) ? queues.findSuccessors(this.votes.lease)
 					: null;
@@ -405,7 +407,7 @@ final class DefaultLockHandle implements LockHandle, AbortSignal, Renewal.Lock, 
 		if (!handedOver && keep.isZero()) {
 			queues.released(this.resources);
 		}
-		return this.releaseVotes;
+		return true;
 	}
 
 	private boolean handOverOrSend(WaitQueue successors, Release release) {
@@ -519,6 +521,39 @@ final class DefaultLockHandle implements LockHandle, AbortSignal, Renewal.Lock, 
 	public String toString() {
 		return "LockHandle[resources=" + this.resources + ", state=" + this.state + ", remainingValidity="
 				+ remainingValidity() + "]";
+	}
+
+	/**
+	 * Releases inside of the wait, so that the waiting thread can do the input and output
+	 * itself.
+	 */
+	private final class BlockingRelease implements Awaiter.Operation {
+
+		private final Duration keep;
+
+		private boolean begun;
+
+		private BlockingRelease(Duration keep) {
+			this.keep = keep;
+		}
+
+		@Override
+		public boolean advance() {
+			Thread thread = Thread.currentThread();
+			if (!this.begun && !beginRelease(this.keep, thread) && !isReady()) {
+				// Another thread has released the lock, and only that one would be woken.
+				CompletionStage<?> answered = DefaultLockHandle.this.releaseVotes;
+				answered.thenRun(() -> DefaultLockHandle.this.nodes.awaiter.wake(thread));
+			}
+			this.begun = true;
+			return isReady();
+		}
+
+		@Override
+		public boolean isReady() {
+			return DefaultLockHandle.this.releaseVotes.isDone();
+		}
+
 	}
 
 	private enum State {

@@ -94,6 +94,9 @@ public final class DefaultRedlock implements Redlock, AutoCloseable {
 
 	private final ShortTtls shortTtls;
 
+	/** The settings made last: most calls pass the same options, and share them. */
+	private volatile @Nullable Resolved resolved;
+
 	private final AtomicBoolean closed = new AtomicBoolean();
 
 	/**
@@ -294,8 +297,13 @@ public final class DefaultRedlock implements Redlock, AutoCloseable {
 	}
 
 	private LockSettings settings(LockOptions options, boolean autoExtendByDefault) {
-		return this.config.defaults.with(Objects.requireNonNull(options, "options must not be null"),
-				autoExtendByDefault);
+		Resolved last = this.resolved;
+		if (last == null || last.autoExtendByDefault != autoExtendByDefault || !last.options.equals(options)) {
+			last = new Resolved(Objects.requireNonNull(options, "options must not be null"), autoExtendByDefault,
+					this.config.defaults.with(options, autoExtendByDefault));
+			this.resolved = last;
+		}
+		return last.settings;
 	}
 
 	/**
@@ -438,6 +446,10 @@ public final class DefaultRedlock implements Redlock, AutoCloseable {
 	 */
 	record Config(String name, Duration defaultTtl, LockOptions defaultOptions, LockSettings defaults,
 			@Nullable UsingInterceptor interceptor, List<Runnable> onClose) {
+
+	}
+
+	private record Resolved(LockOptions options, boolean autoExtendByDefault, LockSettings settings) {
 
 	}
 

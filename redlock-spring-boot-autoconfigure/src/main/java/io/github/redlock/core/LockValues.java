@@ -1,6 +1,7 @@
 package io.github.redlock.core;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -46,7 +47,8 @@ final class LockValues implements Supplier<String> {
 
 	private long wallClockTimes;
 
-	private final String prefix;
+	/** The owner, and then the digits of the value that is being drawn. */
+	private final byte[] text;
 
 	private int used = this.pool.length;
 
@@ -69,7 +71,8 @@ final class LockValues implements Supplier<String> {
 		this.random = CompletableFuture.supplyAsync(generator,
 				(task) -> DaemonThreads.create("redlock-random", task).start());
 		String readable = owner.replaceAll("[^!-~]", "-");
-		this.prefix = readable.isEmpty() ? "" : readable.substring(0, Math.min(readable.length(), MAX_OWNER)) + ":";
+		String prefix = readable.isEmpty() ? "" : readable.substring(0, Math.min(readable.length(), MAX_OWNER)) + ":";
+		this.text = Arrays.copyOf(prefix.getBytes(StandardCharsets.US_ASCII), prefix.length() + 2 * BYTES);
 	}
 
 	/**
@@ -96,23 +99,25 @@ final class LockValues implements Supplier<String> {
 	}
 
 	@Override
-	public String get() {
-		String random;
-		synchronized (this) {
-			if (this.used == this.pool.length) {
-				this.random.join().nextBytes(this.pool);
-				this.used = 0;
-			}
-			this.monotonicTimes = (this.monotonicTimes + this.time.nanoTime()) * MULTIPLIER;
-			this.wallClockTimes = (this.wallClockTimes + this.time.wallClockMicros()) * MULTIPLIER;
-			HexFormat hex = HexFormat.of();
-			random = hex.toHexDigits(this.numbers.getLong(this.used) ^ this.monotonicTimes)
-				.concat(hex.toHexDigits(this.numbers.getLong(this.used + Long.BYTES) ^ this.wallClockTimes));
-			// What was given away is remembered nowhere.
-			Arrays.fill(this.pool, this.used, this.used + BYTES, (byte) 0);
-			this.used += BYTES;
+	public synchronized String get() {
+		if (this.used == this.pool.length) {
+			this.random.join().nextBytes(this.pool);
+			this.used = 0;
 		}
-		return this.prefix.isEmpty() ? random : this.prefix.concat(random);
+		this.monotonicTimes = (this.monotonicTimes + this.time.nanoTime()) * MULTIPLIER;
+		this.wallClockTimes = (this.wallClockTimes + this.time.wallClockMicros()) * MULTIPLIER;
+		putHex(this.numbers.getLong(this.used) ^ this.monotonicTimes, this.text.length - 2 * BYTES);
+		putHex(this.numbers.getLong(this.used + Long.BYTES) ^ this.wallClockTimes, this.text.length - BYTES);
+		// The stock keeps nothing that was given away.
+		Arrays.fill(this.pool, this.used, this.used + BYTES, (byte) 0);
+		this.used += BYTES;
+		return new String(this.text, StandardCharsets.ISO_8859_1);
+	}
+
+	private void putHex(long bits, int at) {
+		for (int i = 0; i < 2 * Long.BYTES; i++) {
+			this.text[at + i] = (byte) HexFormat.of().toLowHexDigit((int) (bits >>> (4 * i)));
+		}
 	}
 
 }

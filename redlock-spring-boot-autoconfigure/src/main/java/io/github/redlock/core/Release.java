@@ -29,18 +29,22 @@ final class Release implements VotingRound.Owner {
 	/** Completed when a quorum has answered, or cannot any more. */
 	private final CompletableFuture<@Nullable VotingRound> answered;
 
+	/** Woken then. */
+	private final @Nullable Thread waiting;
+
 	private volatile int decidingNode;
 
 	/** Of the first vote: that of the deciding node may be read long after it arrived. */
 	private volatile long roundTripNanos;
 
 	Release(Client client, Lease lease, Duration keep, Duration retryDelay,
-			CompletableFuture<@Nullable VotingRound> answered) {
+			CompletableFuture<@Nullable VotingRound> answered, @Nullable Thread waiting) {
 		this.client = client;
 		this.lease = lease;
 		this.keep = keep;
 		this.retryDelay = retryDelay;
 		this.answered = answered;
+		this.waiting = waiting;
 	}
 
 	/**
@@ -73,8 +77,8 @@ final class Release implements VotingRound.Owner {
 				queue.noteRemoteWaiters(granted.listeners(), this.roundTripNanos, this.retryDelay);
 			}
 		}
-		if (round.isAnswered()) {
-			this.answered.complete(round);
+		if (round.isAnswered() && this.answered.complete(round) && this.waiting != null) {
+			this.client.nodes().awaiter.wake(this.waiting);
 		}
 	}
 

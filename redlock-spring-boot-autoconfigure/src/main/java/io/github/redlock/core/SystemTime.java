@@ -1,16 +1,14 @@
 package io.github.redlock.core;
 
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
+import io.github.redlock.spi.TimeSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import io.github.redlock.spi.TimeSource;
 
 /**
  * The time of production: the clocks of the JVM, and two daemon threads for everything
@@ -28,6 +26,8 @@ public final class SystemTime implements TimeSource, AutoCloseable {
 
 	private final ScheduledThreadPoolExecutor waiters = thread("redlock-waiters");
 
+	private final TimerBatches batches = new TimerBatches(this, SystemTime::runSafely);
+
 	/**
 	 * Start no thread yet.
 	 */
@@ -43,15 +43,17 @@ public final class SystemTime implements TimeSource, AutoCloseable {
 	}
 
 	private static Cancellable schedule(ScheduledThreadPoolExecutor thread, long delayNanos, Runnable task) {
-		Future<?> scheduled = thread.schedule(() -> {
-			try {
-				task.run();
-			}
-			catch (Throwable ex) {
-				report(ex);
-			}
-		}, delayNanos, TimeUnit.NANOSECONDS);
+		Future<?> scheduled = thread.schedule(() -> runSafely(task), delayNanos, TimeUnit.NANOSECONDS);
 		return () -> scheduled.cancel(false);
+	}
+
+	private static void runSafely(Runnable task) {
+		try {
+			task.run();
+		}
+		catch (Throwable ex) {
+			report(ex);
+		}
 	}
 
 	/**
@@ -73,7 +75,8 @@ public final class SystemTime implements TimeSource, AutoCloseable {
 
 	@Override
 	public long wallClockMicros() {
-		return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+		Instant now = Instant.now();
+		return TimeUnit.SECONDS.toMicros(now.getEpochSecond()) + now.getNano() / 1000;
 	}
 
 	@Override
@@ -83,7 +86,8 @@ public final class SystemTime implements TimeSource, AutoCloseable {
 
 	@Override
 	public Cancellable scheduleTogether(long delayNanos, long earlyNanos, Runnable task) {
-		return schedule(this.timer, delayNanos - earlier(nanoTime() + delayNanos, earlyNanos), task);
+		long now = nanoTime();
+		return this.batches.add(now + delayNanos - earlier(now + delayNanos, earlyNanos), task);
 	}
 
 	/**

@@ -1,30 +1,22 @@
 package io.github.redlock.redis;
 
 import java.time.Duration;
-import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 
-import org.jspecify.annotations.Nullable;
-
 import io.github.redlock.spi.Awaiter;
-import io.github.redlock.spi.Connecting;
-import io.github.redlock.spi.DescribedServer;
-import io.github.redlock.spi.MembershipStore;
 import io.github.redlock.spi.NodeIo;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node reached over a channel of ours, in clear text or by TLS, whose input and output
  * are done by the threads that wait for answers. It connects with its first request.
  */
-final class ChannelLockNode extends ScriptLockNode implements NodeIo, Connecting, DescribedServer, MembershipStore {
+final class ChannelLockNode extends ServerNode implements NodeIo {
 
 	private final IoLoop io;
 
 	private final NodeChannel channel;
-
-	private final ServerIdentities identities;
-
-	private final Duration connectTime;
 
 	/**
 	 * Create a node.
@@ -34,33 +26,16 @@ final class ChannelLockNode extends ScriptLockNode implements NodeIo, Connecting
 	 * @param identities know which server it leads to
 	 * @param connectTime how long opening a connection may take
 	 */
-	ChannelLockNode(String name, ScriptCommands commands, IoLoop io, Connectors.Opener opener,
+	ChannelLockNode(String name, LockKeys keys, IoLoop io, Callable<NodeConnection> opener,
 			@Nullable ReleaseSubscription notices, ServerIdentities identities, Duration connectTime) {
-		super(name, commands, notices);
+		super(name, keys, notices, identities, connectTime);
 		this.io = io;
 		this.channel = io.add(name, opener);
-		this.identities = identities;
-		this.connectTime = connectTime;
-	}
-
-	@Override
-	public Optional<String> server() {
-		return this.identities.server(name());
-	}
-
-	@Override
-	public Optional<String> identity() {
-		return this.identities.runId(name());
 	}
 
 	@Override
 	void send(ScriptCall call) {
-		if (!this.channel.isOpen()) {
-			call.fail(NodeErrors.unreachable(new IllegalStateException("node " + name() + " is closed")));
-		}
-		else {
-			this.io.send(this.channel, call);
-		}
+		this.io.send(this.channel, call);
 	}
 
 	@Override
@@ -79,11 +54,6 @@ final class ChannelLockNode extends ScriptLockNode implements NodeIo, Connecting
 	}
 
 	@Override
-	public Duration connectTime() {
-		return this.connectTime;
-	}
-
-	@Override
 	public CompletionStage<Void> catchUp() {
 		return this.io.catchUp();
 	}
@@ -94,7 +64,7 @@ final class ChannelLockNode extends ScriptLockNode implements NodeIo, Connecting
 	 */
 	@Override
 	public Duration catchUpTime() {
-		return this.connectTime;
+		return connectTime();
 	}
 
 	@Override

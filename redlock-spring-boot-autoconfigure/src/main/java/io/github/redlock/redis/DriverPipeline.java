@@ -42,7 +42,7 @@ final class DriverPipeline implements AutoCloseable {
 	/**
 	 * Send all of them before the first answer is read, where the driver can.
 	 */
-	List<?> send(RedisConnection connection, List<ScriptCall> batch, boolean bySha) {
+	List<?> send(RedisConnection connection, List<DriverCommand> batch, boolean bySha) {
 		if (batch.size() > 1) {
 			if (connection instanceof LettuceConnection lettuce) {
 				return LettucePipeline.send(lettuce, batch, bySha);
@@ -59,10 +59,10 @@ final class DriverPipeline implements AutoCloseable {
 		return Arrays.asList(answers);
 	}
 
-	private static List<?> sendByPipeline(JedisConnection connection, List<ScriptCall> batch, boolean bySha) {
+	private static List<?> sendByPipeline(JedisConnection connection, List<DriverCommand> batch, boolean bySha) {
 		connection.openPipeline();
 		try {
-			batch.forEach((call) -> call.command().send(connection, bySha));
+			batch.forEach((call) -> call.send(connection, bySha));
 			return connection.closePipeline();
 		}
 		catch (RedisPipelineException ex) {
@@ -78,13 +78,14 @@ final class DriverPipeline implements AutoCloseable {
 	 * Jedis has no pipeline that Spring Data Redis can use with a cluster, but a
 	 * connection for each thread. What concerns one slot keeps its order.
 	 */
-	private List<?> sendByThreads(RedisConnection connection, List<ScriptCall> batch, boolean bySha) {
+	private List<?> sendByThreads(RedisConnection connection, List<DriverCommand> batch, boolean bySha) {
 		@Nullable Object[] answers = new Object[batch.size()];
 		CompletableFuture<?>[] threads = new CompletableFuture<?>[THREADS];
 		for (int i = 0; i < THREADS; i++) {
 			int thread = i;
-			threads[i] = CompletableFuture.runAsync(() -> sendOneByOne(connection, batch, bySha, answers,
-					(call) -> call.command().slot() % THREADS == thread), this.threads);
+			threads[i] = CompletableFuture.runAsync(
+					() -> sendOneByOne(connection, batch, bySha, answers, (call) -> call.slot() % THREADS == thread),
+					this.threads);
 		}
 		CompletableFuture.allOf(threads).join();
 		return Arrays.asList(answers);
@@ -94,13 +95,13 @@ final class DriverPipeline implements AutoCloseable {
 	 * Send some of them, each after the answer to the one before. Where one finds the
 	 * connection lost, the others would wait in vain for as long as that one.
 	 */
-	private static void sendOneByOne(RedisConnection connection, List<ScriptCall> batch, boolean bySha,
-			@Nullable Object[] answers, Predicate<ScriptCall> some) {
+	private static void sendOneByOne(RedisConnection connection, List<DriverCommand> batch, boolean bySha,
+			@Nullable Object[] answers, Predicate<DriverCommand> some) {
 		DataAccessException lost = null;
 		for (int i = 0; i < answers.length; i++) {
 			if (some.test(batch.get(i))) {
 				try {
-					answers[i] = (lost != null) ? lost : batch.get(i).command().send(connection, bySha);
+					answers[i] = (lost != null) ? lost : batch.get(i).send(connection, bySha);
 				}
 				catch (DataAccessException ex) {
 					answers[i] = ex;

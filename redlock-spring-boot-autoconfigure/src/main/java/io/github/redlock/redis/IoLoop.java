@@ -5,9 +5,11 @@ import java.io.UncheckedIOException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Queue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
@@ -15,10 +17,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.redlock.spi.Awaiter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,6 +40,9 @@ import org.slf4j.LoggerFactory;
  * A caller that reads an answer writes the vote down and wakes its owner, no more. Should
  * an error strike it nevertheless, perhaps because its stack ends, it is the error of
  * that caller. The connection that it was busy with is opened again by the next leader.
+ * <p>
+ * The file is long because every way to take the lead and to give it up must be read
+ * together.
  */
 final class IoLoop implements Awaiter {
 
@@ -92,7 +96,14 @@ final class IoLoop implements Awaiter {
 
 	private final Selector selector;
 
-	private final Connectors connectors = new Connectors();
+	private final CallEncoder encoder = new CallEncoder();
+
+	/** The calls for all channels that no leader has taken yet. */
+	@GuardedBy("this")
+	private final Queue<ScriptCall> queued = new ArrayDeque<>();
+
+	/** Those that the leader has taken, and is writing. */
+	private final Queue<ScriptCall> taken = new ArrayDeque<>();
 
 	private final Thread background = IoThreads.daemon(this::runInBackground, "redlock-io");
 
@@ -109,6 +120,9 @@ final class IoLoop implements Awaiter {
 
 	/** Copied when one is added: each turn of a leader goes through it several times. */
 	private volatile NodeChannel[] channels = {};
+
+	/** The same, in the order in which they are written to. */
+	private volatile NodeChannel[] writeOrder = {};
 
 	/** Who wants to know when everything that has arrived is read. */
 	private final Queue<CompletableFuture<Void>> catchingUp = new ConcurrentLinkedQueue<>();
@@ -161,11 +175,12 @@ final class IoLoop implements Awaiter {
 	 * @param name its name
 	 * @param opener opens a blocking connection, logged in and ready
 	 */
-	synchronized NodeChannel add(String name, Connectors.Opener opener) {
-		NodeChannel channel = new NodeChannel(name, this.connectors, opener, this::notice);
+	synchronized NodeChannel add(String name, Callable<NodeConnection> opener) {
+		NodeChannel channel = new NodeChannel(name, this.channels.length, this.encoder, opener, this::notice);
 		NodeChannel[] more = Arrays.copyOf(this.channels, this.channels.length + 1);
 		more[this.channels.length] = channel;
 		this.channels = more;
+		this.writeOrder = more;
 		return channel;
 	}
 
@@ -176,7 +191,7 @@ final class IoLoop implements Awaiter {
 	synchronized void sort(UnaryOperator<String> key) {
 		NodeChannel[] sorted = this.channels.clone();
 		Arrays.sort(sorted, Comparator.comparing((channel) -> key.apply(channel.name())));
-		this.channels = sorted;
+		this.writeOrder = sorted;
 	}
 
 	/**
@@ -185,15 +200,26 @@ final class IoLoop implements Awaiter {
 	 */
 	void send(NodeChannel channel, ScriptCall call) {
 		Thread current = Thread.currentThread();
-		boolean leading = isLedBy(current) || (this.beginning == current && tryToLead(current));
-		call.setPrompt(!leading);
-		channel.hand(call);
-		this.work = true;
-		if (channel.isClosed()) {
-			channel.refuse(call);
+		boolean leading = this.leader == current || (this.beginning == current && tryToLead(current));
+		call.needsReader = !leading;
+		call.channel = channel.index;
+		if (!enqueue(channel, call)) {
+			call.fail(NodeErrors.unreachable(channel.closedError()));
 		}
 		else if (!leading) {
 			notice();
+		}
+	}
+
+	private synchronized boolean enqueue(NodeChannel channel, ScriptCall call) {
+		boolean added = channel.isOpen() && this.queued.add(call);
+		this.work = true;
+		return added;
+	}
+
+	private synchronized void takeQueued() {
+		while (!this.queued.isEmpty()) {
+			this.taken.add(this.queued.remove());
 		}
 	}
 
@@ -258,7 +284,7 @@ final class IoLoop implements Awaiter {
 						LockSupport.parkNanos(this, MAX_SLEEP_NANOS);
 					}
 					else if (nested || isAnythingUnderWay()) {
-						turn(MAX_WAIT_MILLIS, operation::isReady);
+						turn(MAX_WAIT_MILLIS, operation);
 					}
 					else {
 						// The operation waits in a queue, or pauses.
@@ -317,7 +343,7 @@ final class IoLoop implements Awaiter {
 			if (this.work) {
 				write();
 			}
-			left = isPrompt();
+			left = needsLeader();
 		}
 		finally {
 			this.leader = left ? this.background : null;
@@ -355,11 +381,11 @@ final class IoLoop implements Awaiter {
 			do {
 				// A connection that is to be closed waits for answers and for the clock.
 				this.work = true;
-				turn(isPrompt() ? MAX_WAIT_MILLIS : this.idleCheck.toMillis(), () -> this.closed);
+				turn(needsLeader() ? MAX_WAIT_MILLIS : this.idleCheck.toMillis(), null);
 				checkConnections();
 				calm = isCrowded() ? 0 : calm + 1;
 			}
-			while (!this.closed && (this.work || isPrompt() || calm < CALM_TURNS));
+			while (!this.closed && (this.work || needsLeader() || calm < CALM_TURNS));
 		}
 		catch (Throwable ex) {
 			report(ex);
@@ -370,12 +396,7 @@ final class IoLoop implements Awaiter {
 	}
 
 	private static void report(Throwable error) {
-		try {
-			logger.error("The input and output of a lock failed unexpectedly; it goes on", error);
-		}
-		catch (Throwable ex) {
-			// There may not be memory left to say so.
-		}
+		IoThreads.report(logger, "The input and output of a lock failed unexpectedly; it goes on", error);
 	}
 
 	private boolean isAnythingUnderWay() {
@@ -384,15 +405,15 @@ final class IoLoop implements Awaiter {
 				return true;
 			}
 		}
-		return !this.catchingUp.isEmpty();
+		return this.work || !this.catchingUp.isEmpty();
 	}
 
 	/**
 	 * Whether anything is to be done for somebody who does not lead.
 	 */
-	private boolean isPrompt() {
+	private boolean needsLeader() {
 		for (NodeChannel channel : this.channels) {
-			if (channel.isPrompt()) {
+			if (channel.needsLeader()) {
 				return true;
 			}
 		}
@@ -413,16 +434,16 @@ final class IoLoop implements Awaiter {
 	/**
 	 * Write what was handed over, wait for input, and read what has arrived.
 	 * @param timeoutMillis how long to wait at most
-	 * @param enough whether to wait no longer
+	 * @param own the operation of a caller that leads; the wait ends when it is ready
 	 */
-	private void turn(long timeoutMillis, BooleanSupplier enough) {
+	private void turn(long timeoutMillis, @Nullable Operation own) {
 		boolean whole = false;
 		try {
 			if (this.work) {
 				write();
 			}
 			if (this.catchingUp.isEmpty()) {
-				select(timeoutMillis, enough);
+				select(timeoutMillis, own);
 			}
 			else {
 				readForThoseWhoWait();
@@ -462,7 +483,14 @@ final class IoLoop implements Awaiter {
 		}
 		this.writtenAt = now;
 		for (NodeChannel channel : this.channels) {
-			channel.work(this.selector, now);
+			channel.prepare(this.selector, now);
+		}
+		takeQueued();
+		for (ScriptCall call = this.taken.poll(); call != null; call = this.taken.poll()) {
+			this.channels[call.channel].write(call, now);
+		}
+		for (NodeChannel channel : this.writeOrder) {
+			channel.finish(now);
 		}
 	}
 
@@ -470,7 +498,7 @@ final class IoLoop implements Awaiter {
 	 * Read what has arrived. The end of a stream may be behind the last answer.
 	 */
 	private void readAll() {
-		for (int i = 0; i < MAX_READS && select(0, () -> true) > 0; i++) {
+		for (int i = 0; i < MAX_READS && select(0, null) > 0; i++) {
 			// Each look reads what there is.
 		}
 	}
@@ -489,15 +517,14 @@ final class IoLoop implements Awaiter {
 	 * Wait for input and take what has arrived.
 	 * @return how many connections were ready
 	 */
-	private int select(long timeoutMillis, BooleanSupplier enough) {
-		Consumer<SelectionKey> action = (key) -> ((NodeChannel) key.attachment()).ready(key, System.nanoTime());
+	private int select(long timeoutMillis, @Nullable Operation own) {
 		try {
 			if (timeoutMillis == 0) {
-				return this.selector.selectNow(action);
+				return this.selector.selectNow(IoLoop::read);
 			}
 			this.selecting = true;
-			int ready = (this.work || enough.getAsBoolean()) ? this.selector.selectNow(action)
-					: this.selector.select(action, timeoutMillis);
+			int ready = (this.work || ((own != null) ? own.isReady() : this.closed))
+					? this.selector.selectNow(IoLoop::read) : this.selector.select(IoLoop::read, timeoutMillis);
 			this.selecting = false;
 			return ready;
 		}
@@ -506,6 +533,10 @@ final class IoLoop implements Awaiter {
 			Arrays.asList(this.channels).forEach((channel) -> channel.cut(ex));
 			return 0;
 		}
+	}
+
+	private static void read(SelectionKey key) {
+		((NodeChannel) key.attachment()).ready(key, System.nanoTime());
 	}
 
 	/**
@@ -536,7 +567,6 @@ final class IoLoop implements Awaiter {
 		awaitShortly(done);
 		if (forGood && Arrays.stream(this.channels).noneMatch(NodeChannel::isOpen)) {
 			this.closed = true;
-			this.connectors.close();
 			LockSupport.unpark(this.background);
 			wakeUp();
 			awaitShortly(this.ended);
@@ -567,6 +597,7 @@ final class IoLoop implements Awaiter {
 			LockSupport.parkNanos(this, PAUSE_NANOS);
 		}
 		try {
+			write();
 			Arrays.asList(this.channels).forEach(NodeChannel::close);
 			this.selector.close();
 		}

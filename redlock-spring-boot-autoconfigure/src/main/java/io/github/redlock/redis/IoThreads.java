@@ -1,5 +1,7 @@
 package io.github.redlock.redis;
 
+import org.slf4j.Logger;
+
 /**
  * Makes the threads of this package. They live for longer than the call that happens to
  * start them, so they inherit nothing from its thread: neither inheritable thread-locals
@@ -28,6 +30,18 @@ final class IoThreads {
 		thread.setDaemon(true);
 		thread.setContextClassLoader(IoThreads.class.getClassLoader());
 		return thread;
+	}
+
+	/**
+	 * Log an error after which this thread has to go on.
+	 */
+	static void report(Logger logger, String message, Throwable error) {
+		try {
+			logger.error(message, error);
+		}
+		catch (RuntimeException | Error ex) {
+			// There may be neither memory nor stack left to say so.
+		}
 	}
 
 }

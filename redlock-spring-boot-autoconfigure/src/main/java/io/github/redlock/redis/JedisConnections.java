@@ -9,7 +9,6 @@ import java.net.UnknownHostException;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 
@@ -21,7 +20,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import redis.clients.jedis.Connection;
 import redis.clients.jedis.DefaultJedisClientConfig;
-import redis.clients.jedis.Jedis;
 import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.JedisSocketFactory;
 import redis.clients.jedis.Protocol;
@@ -47,25 +45,13 @@ final class JedisConnections {
 	}
 
 	/**
-	 * Open a connection of the driver to look at keys. It is closed when it is done with,
-	 * and not kept in a pool: its settings may be others next time.
-	 */
-	static KeyAccess openForInspection(RedisNodeSettings settings, Duration connectTimeout, Duration commandTimeout) {
-		Connection connection = open(settings, connectTimeout, login(settings).build());
-		// Well after the lock itself has given up on the answer: a slow answer is a vote
-		// against, and only a connection that stays silent is cut.
-		connection.setSoTimeout(Math.toIntExact(commandTimeout.multipliedBy(2).toMillis()));
-		return new Keys(new Jedis(connection));
-	}
-
-	/**
 	 * Have Jedis log in, over a channel that is ours.
 	 * @param node the name of the node
 	 * @param check looks at the server
 	 * @return the channel, in blocking mode; Jedis is done with it
 	 */
-	static Connectors.Connection open(String node, RedisNodeSettings settings, Duration connectTimeout,
-			ServerCheck check) throws IOException {
+	static NodeConnection open(String node, RedisNodeSettings settings, Duration connectTimeout, ServerCheck check)
+			throws IOException {
 		return connect(settings, connectTimeout, (channel) -> {
 			TlsSettings tls = settings.tls();
 			return (tls == null) ? logIn(node, settings, check, new ByteTransport.ClearText(channel), channel.socket())
@@ -73,7 +59,7 @@ final class JedisConnections {
 		});
 	}
 
-	private static Connectors.Connection logInEncrypted(String node, RedisNodeSettings settings, ServerCheck check,
+	private static NodeConnection logInEncrypted(String node, RedisNodeSettings settings, ServerCheck check,
 			TlsSettings tls, SocketChannel channel) throws IOException {
 		SSLEngine engine = tls.context().createSSLEngine(settings.host(), settings.port());
 		engine.setUseClientMode(true);
@@ -101,11 +87,11 @@ final class JedisConnections {
 		}
 	}
 
-	private static Connectors.Connection logIn(String node, RedisNodeSettings settings, ServerCheck check,
+	private static NodeConnection logIn(String node, RedisNodeSettings settings, ServerCheck check,
 			ByteTransport transport, Socket socket) {
 		Connection connection = new Connection(() -> socket, login(settings).build());
 		ServerCheck.Result result = check.check(node, () -> serverInfo(connection));
-		return new Connectors.Connection(transport, result.withheld(), !result.isAtLeast(6, 2));
+		return new NodeConnection(transport, result.withheld(), !result.isAtLeast(6, 2));
 	}
 
 	private static String serverInfo(Connection connection) {
@@ -130,14 +116,11 @@ final class JedisConnections {
 	 * Open a connection that will do nothing but listen.
 	 */
 	static Connection openForNotices(RedisNodeSettings settings, Duration connectTimeout) {
-		return open(settings, connectTimeout, login(settings)
+		JedisClientConfig config = login(settings)
 			// A connection that was cut somewhere on the way looks like one on which
 			// nothing happens: begin anew once in a while.
 			.blockingSocketTimeoutMillis(Math.toIntExact(SILENCE.toMillis()))
-			.build());
-	}
-
-	private static Connection open(RedisNodeSettings settings, Duration connectTimeout, JedisClientConfig config) {
+			.build();
 		try {
 			return connect(settings, connectTimeout, (channel) -> {
 				TlsSettings tls = settings.tls();
@@ -232,41 +215,6 @@ final class JedisConnections {
 			channel.close();
 			throw ex;
 		}
-	}
-
-	/**
-	 * Keys as Jedis reaches them.
-	 *
-	 * @param jedis used for nothing else
-	 */
-	private record Keys(Jedis jedis) implements KeyAccess {
-
-		@Override
-		public byte @Nullable [] get(byte[] key) {
-			return this.jedis.get(key);
-		}
-
-		@Override
-		public Collection<byte[]> members(byte[] key) {
-			return this.jedis.zrange(key, 0, -1);
-		}
-
-		@Override
-		public long remainingMillis(byte[] key) {
-			return this.jedis.pttl(key);
-		}
-
-		@Override
-		public void delete(byte[] key, byte[] channel) {
-			this.jedis.del(key);
-			this.jedis.publish(channel, new byte[0]);
-		}
-
-		@Override
-		public void close() {
-			this.jedis.close();
-		}
-
 	}
 
 	/**

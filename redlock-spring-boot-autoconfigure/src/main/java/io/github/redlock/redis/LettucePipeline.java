@@ -1,7 +1,6 @@
 package io.github.redlock.redis;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -36,12 +35,12 @@ final class LettucePipeline {
 	 * Send commands, and wait for the answers.
 	 * @return the answers, some of which may be exceptions of Spring
 	 */
-	static List<@Nullable Object> send(LettuceConnection connection, List<ScriptCall> batch, boolean bySha) {
+	static List<@Nullable Object> send(LettuceConnection connection, List<DriverCommand> batch, boolean bySha) {
 		@SuppressWarnings("unchecked")
 		RedisScriptingAsyncCommands<byte[], byte[]> commands = (RedisScriptingAsyncCommands<byte[], byte[]>) connection
 			.getNativeConnection();
 		List<CompletableFuture<Object>> sent = new ArrayList<>(batch.size());
-		batch.forEach((call) -> sent.add(send(commands, call.command(), bySha).toCompletableFuture()));
+		batch.forEach((call) -> sent.add(send(commands, call, bySha).toCompletableFuture()));
 		await(CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new)));
 		List<@Nullable Object> answers = new ArrayList<>(batch.size());
 		sent.forEach((answer) -> answers.add(answerOf(answer)));
@@ -49,11 +48,10 @@ final class LettucePipeline {
 	}
 
 	private static CompletionStage<Object> send(RedisScriptingAsyncCommands<byte[], byte[]> commands,
-			ScriptCommand command, boolean bySha) {
-		LockScript script = command.script();
-		byte[][] keysAndArgs = command.keysAndArgs();
-		byte[][] keys = Arrays.copyOf(keysAndArgs, command.keyCount());
-		byte[][] args = Arrays.copyOfRange(keysAndArgs, keys.length, keysAndArgs.length);
+			DriverCommand command, boolean bySha) {
+		LockScript script = command.call().script();
+		byte[][] keys = command.keys().toArray(byte[][]::new);
+		byte[][] args = command.arguments().toArray(byte[][]::new);
 		ScriptOutputType type = ScriptOutputType.valueOf(script.returnType().name());
 		return bySha ? commands.evalsha(script.sha(), type, keys, args)
 				: commands.eval(script.text(), type, keys, args);

@@ -1,7 +1,10 @@
 package io.github.redlock.redis;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+
+import io.github.redlock.spi.Vote;
 
 /**
  * What one node says of a resource.
@@ -16,13 +19,26 @@ import java.util.Optional;
 public record LockKeyReport(String node, State state, Optional<String> owner, Optional<Duration> remaining,
 		Optional<String> error) {
 
-	static LockKeyReport free(String node) {
-		return new LockKeyReport(node, State.FREE, Optional.empty(), Optional.empty(), Optional.empty());
-	}
-
-	static LockKeyReport failed(String node, Throwable error) {
-		return new LockKeyReport(node, State.UNKNOWN, Optional.empty(), Optional.empty(),
-				Optional.of(String.valueOf(error)));
+	/**
+	 * Read an answer of inspect.lua. Of a value only the part before the random one is
+	 * shown.
+	 */
+	static LockKeyReport of(String node, Object answer) {
+		List<String> texts = QueryCall.texts(answer);
+		if (texts.isEmpty()) {
+			Vote.Failed failure = (answer instanceof Vote.Failed failed) ? failed : NodeErrors.notAVote(answer);
+			return new LockKeyReport(node, State.UNKNOWN, Optional.empty(), Optional.empty(),
+					Optional.of(String.valueOf(failure.error())));
+		}
+		boolean held = texts.size() > 1;
+		long millis = Long.parseLong(texts.get(0));
+		Optional<String> owners = texts.stream()
+			.skip(1)
+			.filter((value) -> value.lastIndexOf(':') > 0)
+			.map((value) -> value.substring(0, value.lastIndexOf(':')))
+			.reduce((first, second) -> first + ", " + second);
+		return new LockKeyReport(node, held ? State.HELD : State.FREE, owners,
+				(held && millis >= 0) ? Optional.of(Duration.ofMillis(millis)) : Optional.empty(), Optional.empty());
 	}
 
 	/**

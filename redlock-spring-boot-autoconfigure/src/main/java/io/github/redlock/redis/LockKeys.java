@@ -27,9 +27,9 @@ final class LockKeys {
 	/** More different lists than anybody uses at a time. */
 	private static final int PLACES = 16;
 
-	private static final String RELEASED = "released:";
+	final String prefix;
 
-	private final String prefix;
+	final String channelPrefix;
 
 	/**
 	 * Create names.
@@ -37,6 +37,7 @@ final class LockKeys {
 	 */
 	LockKeys(String prefix) {
 		this.prefix = prefix;
+		this.channelPrefix = prefix.concat("released:");
 	}
 
 	String lockKey(String resource) {
@@ -47,7 +48,7 @@ final class LockKeys {
 	 * Where releases of the resource are told of.
 	 */
 	String channel(String resource) {
-		return this.prefix + RELEASED + resource;
+		return this.channelPrefix.concat(resource);
 	}
 
 	/**
@@ -65,6 +66,14 @@ final class LockKeys {
 	String fenceKey(String resource) {
 		String hashed = (this.prefix.indexOf('{') >= 0) ? resource : lockKey(resource);
 		return fenceKey(ClusterSlotHashUtil.calculateSlot(bytes(hashed)));
+	}
+
+	/**
+	 * The fences of resources, each of them once.
+	 */
+	List<String> fenceKeys(List<String> resources) {
+		return (resources.size() == 1) ? List.of(fenceKey(resources.get(0)))
+				: resources.stream().map(this::fenceKey).distinct().toList();
 	}
 
 	/**

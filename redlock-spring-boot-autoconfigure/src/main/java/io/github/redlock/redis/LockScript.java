@@ -39,7 +39,9 @@ enum LockScript {
 
 	ANNOUNCE("announce.lua"),
 
-	FENCE("fence.lua");
+	FENCE("fence.lua"),
+
+	INSPECT("inspect.lua");
 
 	private final String resource;
 
@@ -51,7 +53,11 @@ enum LockScript {
 	 * What drivers are to make of the answer.
 	 */
 	ReturnType returnType() {
-		return (this == ANNOUNCE) ? ReturnType.MULTI : ReturnType.INTEGER;
+		return (this == ANNOUNCE || this == INSPECT) ? ReturnType.MULTI : ReturnType.INTEGER;
+	}
+
+	boolean isRelease() {
+		return this == RELEASE || this == RELEASE_LATER || this == UNSHARE;
 	}
 
 	/**

@@ -7,30 +7,33 @@ import java.net.StandardSocketOptions;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 
+import io.github.redlock.spi.Vote;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import io.github.redlock.spi.Vote;
-
 /**
  * The one connection to one node, non-blocking: what is written and what arrives.
  * <p>
- * Any thread may hand over a command, and ask what is known. Everything else belongs to
- * the thread that leads ({@link IoLoop}), one at a time, each of which sees what the last
- * one did. Where a leader has thrown in the middle of something, the next one replaces
- * the connection, because commands and answers may no longer belong together.
+ * Unless a method says otherwise, it belongs to the thread that leads ({@link IoLoop}),
+ * one at a time, each of which sees what the last one did. Where a leader has thrown in
+ * the middle of something, the next one replaces the connection, because commands and
+ * answers may no longer belong together.
  * <p>
  * A connection that ends while nothing is on its way is opened again ahead of the next
  * command, once. A command that was not written when the end was seen waits for the next
  * connection; one that was written has an unknown fate and fails.
+ * <p>
+ * The file is long because opening, writing, reading and closing change the same few
+ * fields.
  */
 final class NodeChannel {
 
@@ -38,14 +41,18 @@ final class NodeChannel {
 
 	private final String name;
 
-	private final Connectors connectors;
+	/** Its position among the channels of its loop. */
+	final int index;
 
-	private final Connectors.Opener opener;
+	private final CallEncoder encoder;
+
+	private final Callable<NodeConnection> opener;
 
 	/** Told when there is something to do here. */
 	private final Runnable onWork;
 
-	private final Queue<ScriptCall> handed = new ConcurrentLinkedQueue<>();
+	/** Calls that wait for a connection. */
+	private final Queue<ScriptCall> waiting = new ArrayDeque<>();
 
 	private final ScriptPipeline pipeline = new ScriptPipeline();
 
@@ -57,42 +64,48 @@ final class NodeChannel {
 	private final List<Runnable> connectingEnded = new CopyOnWriteArrayList<>();
 
 	/** The connection in use, {@code null} if there is none. */
-	private Connectors.@Nullable Connection connection;
+	private @Nullable NodeConnection connection;
 
 	private @Nullable SelectionKey key;
 
 	/** A leader is at work here, or has thrown while it was. */
-	private boolean inside;
+	private boolean dirty;
 
 	/** Nothing was written to the connection yet, and nothing has arrived. */
 	private boolean unused;
 
 	/** An answer is on its way that no caller reads for itself. */
-	private boolean prompt;
+	private boolean needsReader;
 
 	/** When something has arrived last, or the connection was opened. */
 	private long heardAt;
 
+	/** The time of the turn that took the connection over. */
+	private long attachedAt;
+
 	private volatile boolean connecting;
 
 	/** What the opening of a connection has led to. */
-	private final AtomicReference<Connectors.@Nullable Connection> opened = new AtomicReference<>();
+	private final AtomicReference<@Nullable NodeConnection> opened = new AtomicReference<>();
 
 	private volatile @Nullable Throwable failure;
 
 	private volatile @Nullable Closing closing;
 
+	/** What that was before this turn took its calls: closing must come behind them. */
+	private @Nullable Closing closingSeen;
+
 	private volatile boolean closed;
 
 	/**
 	 * Create a channel that is not connected.
-	 * @param connectors have its connections opened
-	 * @param opener opens one
+	 * @param opener opens a connection; may block, but not for ever
 	 * @param onWork told when there is something to do here, on any thread
 	 */
-	NodeChannel(String name, Connectors connectors, Connectors.Opener opener, Runnable onWork) {
+	NodeChannel(String name, int index, CallEncoder encoder, Callable<NodeConnection> opener, Runnable onWork) {
 		this.name = name;
-		this.connectors = connectors;
+		this.index = index;
+		this.encoder = encoder;
 		this.opener = opener;
 		this.onWork = onWork;
 	}
@@ -102,24 +115,17 @@ final class NodeChannel {
 	}
 
 	/**
-	 * Hand over a command, in order.
-	 */
-	void hand(ScriptCall call) {
-		this.handed.add(call);
-	}
-
-	/**
 	 * Whether anything is on its way or to be sent.
 	 */
 	boolean isBusy() {
-		return !this.handed.isEmpty() || this.pipeline.size() > 0 || this.connecting;
+		return !this.waiting.isEmpty() || this.pipeline.size() > 0 || this.connecting;
 	}
 
 	/**
 	 * Whether somebody has to lead for this node.
 	 */
-	boolean isPrompt() {
-		return this.prompt || this.inside || this.closing != null;
+	boolean needsLeader() {
+		return this.needsReader || this.dirty || this.closing != null;
 	}
 
 	/**
@@ -130,17 +136,18 @@ final class NodeChannel {
 	}
 
 	/**
-	 * Do what there is to do without waiting: take a new connection over, write what was
-	 * handed over, and close.
+	 * Before anything is written: replace a connection that an error has left in an
+	 * unknown state, and take a new one over.
 	 */
-	void work(Selector selector, long now) {
-		if (this.inside) {
+	void prepare(Selector selector, long now) {
+		if (this.dirty) {
 			logger.error("The connection to node {} is broken by an error and opened again", this.name);
 			cut(new IOException(
 					"an error ended what was done for node " + this.name + "; its connection is opened again"));
 		}
-		this.inside = true;
-		Connectors.Connection next = this.opened.getAndSet(null);
+		this.dirty = true;
+		this.closingSeen = this.closing;
+		NodeConnection next = this.opened.getAndSet(null);
 		if (next != null) {
 			attach(next, selector, now);
 		}
@@ -148,68 +155,101 @@ final class NodeChannel {
 		if (error != null) {
 			connectingEnds();
 			this.failure = null;
-			failHanded(NodeErrors.unreachable(error));
+			failWaiting(NodeErrors.unreachable(error));
 		}
-		if (!this.handed.isEmpty()) {
-			write(now);
+		while (!this.waiting.isEmpty() && tryToWrite(this.waiting.element(), now)) {
+			this.waiting.remove();
 		}
-		flush();
-		Closing end = this.closing;
-		if (end != null && (isBusy() ? end.forGood && now - end.until >= 0 : true)) {
-			close(end);
-		}
-		this.inside = false;
+		this.dirty = false;
 	}
 
-	private void write(long now) {
-		Connectors.Connection current = this.connection;
-		for (ScriptCall next = this.handed.peek(); next != null && current != null; next = this.handed.peek()) {
-			Vote.Failed withheld = current.withheld();
-			if (withheld != null && next.isProbe() && !this.unused) {
-				// The next connection is checked anew.
-				cut(new IOException("the connection to node " + this.name + " was replaced"));
-				current = null;
-				continue;
-			}
-			this.handed.remove();
-			if (withheld != null && next.isVote()) {
-				next.fail(withheld);
-				continue;
-			}
-			next.written(now, current.scriptsOnly());
-			this.prompt |= next.isPrompt();
-			this.pipeline.sent(next);
-			next.writeTo(this.out);
+	/**
+	 * Put a call into the output buffer, or keep it until there is a connection.
+	 */
+	void write(ScriptCall call, long now) {
+		this.dirty = true;
+		if (!this.waiting.isEmpty() || !tryToWrite(call, now)) {
+			this.waiting.add(call);
 		}
+		this.dirty = false;
+	}
+
+	private boolean tryToWrite(ScriptCall call, long now) {
+		NodeConnection current = this.connection;
 		if (current == null) {
+			return false;
+		}
+		Vote.Failed withheld = current.withheld();
+		if (withheld != null && call.script() == LockScript.PROBE && now != this.attachedAt) {
+			// The server is checked anew with the next connection.
+			cut(new IOException("the connection to node " + this.name + " was replaced"));
+			return false;
+		}
+		if (withheld != null && call.isVote()) {
+			call.fail(withheld);
+			return true;
+		}
+		if (call instanceof VoteCall voting && !current.scriptsOnly()) {
+			voting.allowPlainCommands();
+		}
+		call.writtenAt = now;
+		this.unused = false;
+		this.needsReader |= call.needsReader;
+		this.pipeline.sent(call);
+		this.encoder.write(call, this.out);
+		return true;
+	}
+
+	/**
+	 * After the calls of a turn: send them, connect if they need that, or close.
+	 */
+	void finish(long now) {
+		this.dirty = true;
+		if (!this.waiting.isEmpty()) {
 			connect();
 		}
-		else {
-			this.unused = false;
+		flush();
+		Closing end = this.closingSeen;
+		if (end != null && (!isBusy() || (end.forGood && now - end.until >= 0))) {
+			close(end);
 		}
+		this.dirty = false;
 	}
 
-	private IllegalStateException closedError() {
+	IllegalStateException closedError() {
 		return new IllegalStateException("node " + this.name + " is closed");
 	}
 
 	private void connect() {
 		if (!isOpen()) {
-			failHanded(NodeErrors.unreachable(closedError()));
+			failWaiting(NodeErrors.unreachable(closedError()));
 		}
 		else if (!this.connecting) {
 			this.connecting = true;
-			this.connectors.open(this.opener, (connection) -> {
-				this.opened.set(connection);
-				if (this.closed) {
-					closeOpened();
-				}
+			try {
+				IoThreads.daemon(this::open, "redlock-connect").start();
+			}
+			catch (RuntimeException | Error ex) {
+				this.failure = ex;
 				this.onWork.run();
-			}, (error) -> {
-				this.failure = error;
-				this.onWork.run();
-			});
+			}
 		}
+	}
+
+	/**
+	 * On a thread of its own, because it blocks.
+	 */
+	private void open() {
+		try {
+			this.opened.set(this.opener.call());
+			if (this.closed) {
+				closeOpened();
+			}
+		}
+		catch (Throwable ex) {
+			this.failure = ex;
+		}
+		this.onWork.run();
 	}
 
 	private void connectingEnds() {
@@ -217,7 +257,7 @@ final class NodeChannel {
 		this.connectingEnded.forEach(Runnable::run);
 	}
 
-	private void attach(Connectors.Connection next, Selector selector, long now) {
+	private void attach(NodeConnection next, Selector selector, long now) {
 		connectingEnds();
 		try {
 			SocketChannel socket = next.transport().socket();
@@ -226,6 +266,7 @@ final class NodeChannel {
 			this.key = socket.register(selector, SelectionKey.OP_READ, this);
 			this.connection = next;
 			this.unused = true;
+			this.attachedAt = now;
 			this.heardAt = now;
 			if (next.transport().hasMore()) {
 				read(now);
@@ -238,7 +279,7 @@ final class NodeChannel {
 	}
 
 	private void flush() {
-		Connectors.Connection current = this.connection;
+		NodeConnection current = this.connection;
 		SelectionKey used = this.key;
 		if (current == null || used == null || (this.out.isEmpty() && !current.transport().hasUnsent())) {
 			return;
@@ -260,20 +301,20 @@ final class NodeChannel {
 	 * @param now the time by the monotonic clock
 	 */
 	void ready(SelectionKey selected, long now) {
-		if (this.inside) {
+		if (this.dirty) {
 			// It is replaced as soon as somebody works here.
 			return;
 		}
-		this.inside = true;
+		this.dirty = true;
 		if (selected.isValid() && selected.isReadable()) {
 			read(now);
 		}
 		flush();
-		this.inside = false;
+		this.dirty = false;
 	}
 
 	private void read(long now) {
-		Connectors.Connection current = this.connection;
+		NodeConnection current = this.connection;
 		if (current == null) {
 			return;
 		}
@@ -288,7 +329,7 @@ final class NodeChannel {
 				misplaced = takeReplies(misplaced);
 			}
 			while (misplaced == null && current.transport().hasMore());
-			this.prompt &= this.pipeline.size() > 0;
+			this.needsReader &= this.pipeline.size() > 0;
 			if (misplaced != null) {
 				// The next connection may lead to another server.
 				cut(misplaced);
@@ -319,8 +360,7 @@ final class NodeChannel {
 			ScriptCall again = this.pipeline.answered(reply);
 			if (again != null) {
 				this.pipeline.sent(again);
-				again.setSentWithText();
-				again.writeTo(this.out);
+				this.encoder.write(again, this.out);
 			}
 			reply = this.replies.next();
 		}
@@ -358,10 +398,10 @@ final class NodeChannel {
 	 * longer be told apart. The next command opens another one.
 	 */
 	void cut(Throwable error) {
-		Connectors.Connection current = this.connection;
+		NodeConnection current = this.connection;
 		this.connection = null;
 		this.key = null;
-		this.prompt = false;
+		this.needsReader = false;
 		this.out.clear();
 		if (current != null) {
 			close(current.transport());
@@ -370,15 +410,11 @@ final class NodeChannel {
 	}
 
 	/**
-	 * Fail what has been handed over so far. Who hears of it may hand over more, which
-	 * has a connection of its own to wait for.
+	 * Fail the calls that wait for a connection.
 	 */
-	private void failHanded(Vote.Failed failed) {
-		for (int left = this.handed.size(); left > 0; left--) {
-			ScriptCall next = this.handed.poll();
-			if (next != null) {
-				next.fail(failed);
-			}
+	private void failWaiting(Vote.Failed failed) {
+		while (!this.waiting.isEmpty()) {
+			this.waiting.remove().fail(failed);
 		}
 	}
 
@@ -392,7 +428,7 @@ final class NodeChannel {
 	}
 
 	private void closeOpened() {
-		Connectors.Connection late = this.opened.getAndSet(null);
+		NodeConnection late = this.opened.getAndSet(null);
 		if (late != null) {
 			close(late.transport());
 		}
@@ -407,7 +443,7 @@ final class NodeChannel {
 	 * @param idle how long nothing may arrive
 	 */
 	void check(long now, long late, long idle) {
-		if (this.connection == null || this.inside) {
+		if (this.connection == null || this.dirty) {
 			return;
 		}
 		long silent = now - this.heardAt;
@@ -415,10 +451,9 @@ final class NodeChannel {
 			cut(new SocketTimeoutException("node " + this.name + " does not answer; its connection was cut"));
 		}
 		else if (silent >= idle && !isBusy() && isOpen()) {
-			ScriptCall ping = new ScriptCall(ScriptCommand.PING, (vote) -> {
-			});
-			ping.setPrompt(true);
-			hand(ping);
+			ScriptCall ping = new QueryCall(LockScript.PING, List.of());
+			ping.needsReader = true;
+			write(ping, now);
 			this.onWork.run();
 		}
 	}
@@ -444,7 +479,7 @@ final class NodeChannel {
 	 * Close the connection in order: what was written last is not to be thrown away.
 	 */
 	private void close(Closing end) {
-		Connectors.Connection current = this.connection;
+		NodeConnection current = this.connection;
 		if (current != null) {
 			try {
 				current.transport().socket().setOption(StandardSocketOptions.SO_LINGER, -1);
@@ -459,7 +494,7 @@ final class NodeChannel {
 		this.closing = null;
 		if (end.forGood) {
 			closeOpened();
-			failHanded(NodeErrors.unreachable(closedError()));
+			failWaiting(NodeErrors.unreachable(closedError()));
 		}
 		end.done.complete(null);
 	}
@@ -475,25 +510,11 @@ final class NodeChannel {
 	}
 
 	/**
-	 * Fail a command that was handed over after the end. Any thread, and only its own
-	 * commands: those of others may be handed over inside monitors.
-	 */
-	void refuse(ScriptCall call) {
-		if (this.handed.remove(call)) {
-			call.fail(NodeErrors.unreachable(closedError()));
-		}
-	}
-
-	/**
 	 * Whether it has not begun to close for good.
 	 */
 	boolean isOpen() {
 		Closing begun = this.closing;
 		return !this.closed && (begun == null || !begun.forGood);
-	}
-
-	boolean isClosed() {
-		return this.closed;
 	}
 
 	@Override

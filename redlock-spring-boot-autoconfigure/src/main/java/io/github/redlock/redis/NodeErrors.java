@@ -4,13 +4,13 @@ import java.io.IOException;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 
+import io.github.redlock.spi.Vote;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.dao.NonTransientDataAccessResourceException;
 import org.springframework.dao.QueryTimeoutException;
 import org.springframework.data.redis.RedisConnectionFailureException;
-
-import io.github.redlock.spi.Vote;
 
 /**
  * Reads the errors of Redis that need an answer or an explanation.
@@ -30,13 +30,6 @@ final class NodeErrors {
 	 */
 	static boolean isNoScript(Object answer) {
 		return answer instanceof Throwable error && mentions(error, "NOSCRIPT");
-	}
-
-	/**
-	 * Whether a key has another type than the command needs.
-	 */
-	static boolean isWrongType(Throwable error) {
-		return mentions(error, "WRONGTYPE");
 	}
 
 	/**
@@ -86,7 +79,7 @@ final class NodeErrors {
 							+ " atomically. A name with a closing brace outside a hash tag cannot be used there.",
 					error));
 		}
-		if (isWrongType(error) || mentions(error, "REDLOCK ")) {
+		if (mentions(error, "WRONGTYPE") || mentions(error, "REDLOCK ")) {
 			return new Vote.Failed(Vote.Failed.Reason.REFUSED, error);
 		}
 		ServerTrouble trouble = ServerTrouble.of(error);
@@ -100,6 +93,14 @@ final class NodeErrors {
 		}
 		return new Vote.Failed(
 				isConnectionLost(error) ? Vote.Failed.Reason.UNREACHABLE : Vote.Failed.Reason.ERROR_REPLY, error);
+	}
+
+	/**
+	 * The vote for an error reply, or for an answer that makes no sense.
+	 */
+	static Vote.Failed notAVote(@Nullable Object answer) {
+		return toVote((answer instanceof Throwable error) ? error
+				: new IllegalStateException("the node answered with something that is no vote: " + answer));
 	}
 
 	/**

@@ -3,35 +3,26 @@ package io.github.redlock.redis;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
-import java.util.ArrayDeque;
-import java.util.Deque;
 
 /**
- * Bytes on their way into a socket: a buffer for what fits, and a queue for the rest. Not
- * thread-safe.
+ * Bytes on their way into a socket. The buffer grows as needed, until the connection
+ * ends. Not thread-safe.
  */
 final class OutgoingBytes {
 
-	private static final int CAPACITY = 32 * 1024;
+	private final ByteBuffer initial = ByteBuffer.allocateDirect(32 * 1024);
 
-	private final ByteBuffer buffer = ByteBuffer.allocateDirect(CAPACITY);
+	private ByteBuffer buffer = this.initial;
 
-	private final Deque<ByteBuffer> backlog = new ArrayDeque<>();
-
-	/**
-	 * Add bytes, which must not change after this.
-	 */
-	void add(byte[] bytes) {
-		if (this.backlog.isEmpty() && bytes.length <= this.buffer.remaining()) {
-			this.buffer.put(bytes);
+	void add(byte[] bytes, int length) {
+		if (length > this.buffer.remaining()) {
+			this.buffer = ByteBuffer.allocateDirect(2 * this.buffer.position() + length).put(this.buffer.flip());
 		}
-		else {
-			this.backlog.add(ByteBuffer.wrap(bytes));
-		}
+		this.buffer.put(bytes, 0, length);
 	}
 
 	boolean isEmpty() {
-		return this.buffer.position() == 0 && this.backlog.isEmpty();
+		return this.buffer.position() == 0;
 	}
 
 	/**
@@ -39,33 +30,12 @@ final class OutgoingBytes {
 	 * @return whether that was everything
 	 */
 	boolean writeTo(WritableByteChannel channel) throws IOException {
-		boolean accepted = true;
-		while (accepted && !isEmpty()) {
-			fillFromBacklog();
-			this.buffer.flip();
-			int size = this.buffer.remaining();
-			accepted = channel.write(this.buffer) == size;
-			this.buffer.compact();
-		}
-		return accepted;
-	}
-
-	private void fillFromBacklog() {
-		ByteBuffer first = this.backlog.peek();
-		while (first != null && this.buffer.hasRemaining()) {
-			int length = Math.min(first.remaining(), this.buffer.remaining());
-			this.buffer.put(first.slice(first.position(), length));
-			first.position(first.position() + length);
-			if (!first.hasRemaining()) {
-				this.backlog.remove();
-				first = this.backlog.peek();
-			}
-		}
+		channel.write(this.buffer.flip());
+		return this.buffer.compact().position() == 0;
 	}
 
 	void clear() {
-		this.buffer.clear();
-		this.backlog.clear();
+		this.buffer = this.initial.clear();
 	}
 
 }

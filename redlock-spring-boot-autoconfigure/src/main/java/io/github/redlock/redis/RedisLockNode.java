@@ -3,7 +3,6 @@ package io.github.redlock.redis;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -13,18 +12,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
+import io.github.redlock.spi.Vote;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.data.redis.connection.RedisClusterConnection;
 import org.springframework.data.redis.connection.RedisConnection;
-
-import io.github.redlock.spi.CatchingUp;
-import io.github.redlock.spi.Connecting;
-import io.github.redlock.spi.DescribedServer;
-import io.github.redlock.spi.MembershipStore;
-import io.github.redlock.spi.Vote;
 
 /**
  * A node reached through one connection factory, whatever its driver.
@@ -39,7 +33,7 @@ import io.github.redlock.spi.Vote;
  * tried first, and replaced if it is dead, before anything that counts is written to it.
  * Once in a while it is used anyway, because a firewall forgets connections.
  */
-final class RedisLockNode extends ScriptLockNode implements Connecting, CatchingUp, DescribedServer, MembershipStore {
+final class RedisLockNode extends ServerNode {
 
 	/** A connection that was not used for this long is tried before it is used. */
 	static final Duration IDLE = Duration.ofMillis(200);
@@ -79,8 +73,6 @@ final class RedisLockNode extends ScriptLockNode implements Connecting, Catching
 	/** What takes the place of the votes of the server behind the connection. */
 	private Vote.@Nullable Failed withheld;
 
-	private final Duration connectTime;
-
 	private volatile boolean cluster;
 
 	private volatile boolean connecting;
@@ -95,10 +87,9 @@ final class RedisLockNode extends ScriptLockNode implements Connecting, Catching
 	 * @param connectTime how long opening a connection may take
 	 * @param notices hears of releases
 	 */
-	RedisLockNode(String name, Supplier<RedisConnection> opener, ScriptCommands commands, @Nullable ServerCheck check,
+	RedisLockNode(String name, Supplier<RedisConnection> opener, LockKeys keys, @Nullable ServerCheck check,
 			Duration connectTime, @Nullable ReleaseSubscription notices) {
-		super(name, commands, notices);
-		this.connectTime = connectTime;
+		super(name, keys, notices, (check != null) ? check.identities() : new ServerIdentities(), connectTime);
 		this.opener = opener;
 		this.check = check;
 		this.pipeline = new DriverPipeline(name);
@@ -219,7 +210,7 @@ final class RedisLockNode extends ScriptLockNode implements Connecting, Catching
 			next = withoutVotes(calls);
 			for (boolean bySha = true; !next.isEmpty(); bySha = false) {
 				next.forEach(sent::sent);
-				List<?> answers = this.pipeline.send(connection, next, bySha);
+				List<?> answers = this.pipeline.send(connection, next.stream().map(DriverCommand::of).toList(), bySha);
 				if (answers.stream().anyMatch(NodeErrors::endsConnection)) {
 					disconnect();
 				}
@@ -248,7 +239,6 @@ final class RedisLockNode extends ScriptLockNode implements Connecting, Catching
 		for (Object answer : answers) {
 			ScriptCall call = sent.answered((answer != null) ? answer : ReplyReader.NULL);
 			if (call != null) {
-				call.setSentWithText();
 				again.add(call);
 			}
 		}
@@ -276,7 +266,7 @@ final class RedisLockNode extends ScriptLockNode implements Connecting, Catching
 	 * A server that must not vote is connected to anew by each probe, and checked again.
 	 */
 	private RedisConnection connect(List<ScriptCall> calls) {
-		boolean probe = calls.stream().anyMatch(ScriptCall::isProbe);
+		boolean probe = calls.stream().anyMatch((call) -> call.script() == LockScript.PROBE);
 		if (probe && this.withheld != null) {
 			disconnect();
 		}
@@ -305,9 +295,7 @@ final class RedisLockNode extends ScriptLockNode implements Connecting, Catching
 		finally {
 			this.connecting = false;
 			this.connectingEnded.forEach(Runnable::run);
-			if (this.check != null) {
-				this.check.identities().tried(name());
-			}
+			this.identities.tried(name());
 		}
 	}
 
@@ -320,16 +308,6 @@ final class RedisLockNode extends ScriptLockNode implements Connecting, Catching
 	}
 
 	@Override
-	public Optional<String> server() {
-		return (this.check != null) ? this.check.identities().server(name()) : Optional.empty();
-	}
-
-	@Override
-	public Optional<String> identity() {
-		return (this.check != null) ? this.check.identities().runId(name()) : Optional.empty();
-	}
-
-	@Override
 	public boolean isConnecting() {
 		return this.connecting;
 	}
@@ -337,11 +315,6 @@ final class RedisLockNode extends ScriptLockNode implements Connecting, Catching
 	@Override
 	public void onConnectingEnded(Runnable listener) {
 		this.connectingEnded.add(listener);
-	}
-
-	@Override
-	public Duration connectTime() {
-		return this.connectTime;
 	}
 
 	/**
@@ -433,13 +406,18 @@ final class RedisLockNode extends ScriptLockNode implements Connecting, Catching
 	/**
 	 * What is done when everything in front of it was sent and answered, or has failed.
 	 */
-	private static final class Mark extends ScriptCall {
+	private static final class Mark extends QueryCall {
 
 		private final Runnable action;
 
 		private Mark(Runnable action) {
-			super(ScriptCommand.PING, (vote) -> action.run());
+			super(LockScript.PING, List.of());
 			this.action = action;
+		}
+
+		@Override
+		void fail(Vote.Failed failure) {
+			this.action.run();
 		}
 
 	}

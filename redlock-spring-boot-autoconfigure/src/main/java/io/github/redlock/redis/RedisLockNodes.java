@@ -5,17 +5,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
+import io.github.redlock.spi.LockNode;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.data.redis.connection.RedisConnection;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
-
-import io.github.redlock.spi.LockNode;
 
 /**
  * The nodes of one lock. Their connections are deliberately not made by beans: Spring
@@ -32,13 +32,9 @@ public final class RedisLockNodes implements AutoCloseable {
 	/** Of a connection factory of somebody else. */
 	private static final Duration UNKNOWN_CONNECT_TIME = Duration.ofSeconds(2);
 
-	private static final int COMMANDS_OF_AN_INSPECTION = 4;
+	private final LockKeys keys;
 
-	private final ScriptCommands commands;
-
-	private final LockKeyInspector inspector;
-
-	private final List<LockNode> nodes = new ArrayList<>();
+	private final List<ServerNode> nodes = new ArrayList<>();
 
 	private final List<LazyConnectionFactory> factories = new ArrayList<>();
 
@@ -67,9 +63,8 @@ public final class RedisLockNodes implements AutoCloseable {
 	 * zero for at once
 	 */
 	public RedisLockNodes(String keyPrefix, Duration restartQuarantine) {
-		this.commands = new ScriptCommands(keyPrefix);
-		IoThreads.daemon(this.commands::prepare, "redlock-commands").start();
-		this.inspector = new LockKeyInspector(keyPrefix);
+		this.keys = new LockKeys(keyPrefix);
+		IoThreads.daemon(this::prepare, "redlock-commands").start();
 		RestartQuarantine quarantine = new RestartQuarantine(restartQuarantine);
 		this.check = new ServerCheck(quarantine, this.identities, false);
 		this.standaloneCheck = new ServerCheck(quarantine, this.identities, true);
@@ -100,8 +95,7 @@ public final class RedisLockNodes implements AutoCloseable {
 	 */
 	public void add(String name, RedisConnectionFactory connectionFactory) {
 		this.identities.expect(name);
-		this.inspector.add(name, () -> new KeyAccess.OfDriver(connectionFactory.getConnection()), UNKNOWN_CONNECT_TIME);
-		this.nodes.add(new RedisLockNode(name, connectionFactory::getConnection, this.commands, this.check,
+		this.nodes.add(new RedisLockNode(name, connectionFactory::getConnection, this.keys, this.check,
 				UNKNOWN_CONNECT_TIME, notices(name, connectionFactory::getConnection)));
 	}
 
@@ -121,11 +115,10 @@ public final class RedisLockNodes implements AutoCloseable {
 			boolean standalone, Duration connectTime) {
 		LazyConnectionFactory factory = new LazyConnectionFactory(connectionFactory);
 		this.factories.add(factory);
-		this.inspector.add(name, () -> new KeyAccess.OfDriver(factory.get()), connectTime);
 		if (singleServer) {
 			this.identities.expect(name);
 		}
-		this.nodes.add(new RedisLockNode(name, factory, this.commands,
+		this.nodes.add(new RedisLockNode(name, factory, this.keys,
 				standalone ? this.standaloneCheck : singleServer ? this.check : null, connectTime,
 				notices(name, factory)));
 	}
@@ -168,15 +161,11 @@ public final class RedisLockNodes implements AutoCloseable {
 		ReleaseSubscription notices = new ReleaseSubscription(name,
 				() -> new JedisNotices(JedisConnections.openForNotices(current.get(), connectTimeout)),
 				this.noticesExecutor);
-		Supplier<KeyAccess> opener = () -> JedisConnections.openForInspection(current.get(), connectTimeout,
-				commandTimeout);
-		this.inspector.add(name, opener, connectTime.plus(commandTimeout.multipliedBy(COMMANDS_OF_AN_INSPECTION)));
-		this.nodes.add(new ChannelLockNode(name, this.commands, io(commandTimeout),
+		this.nodes.add(new ChannelLockNode(name, this.keys, io(commandTimeout),
 				() -> open(name, current.get(), connectTimeout), notices, this.identities, connectTime));
 	}
 
-	private Connectors.Connection open(String name, RedisNodeSettings settings, Duration connectTimeout)
-			throws IOException {
+	private NodeConnection open(String name, RedisNodeSettings settings, Duration connectTimeout) throws IOException {
 		try {
 			return JedisConnections.open(name, settings, connectTimeout, this.standaloneCheck);
 		}
@@ -199,13 +188,13 @@ public final class RedisLockNodes implements AutoCloseable {
 	}
 
 	/**
-	 * Ask all nodes who has a resource, each on a connection that is opened for that.
-	 * Blocks for a few round trips, or for the timeouts of a node that is down.
+	 * Ask all nodes who has a resource. Blocks for a round trip, or for the connect
+	 * timeouts of a node that is down.
 	 * @param resource the name of the resource
 	 * @return what each node says, in their order
 	 */
 	public List<LockKeyReport> inspect(String resource) {
-		return this.inspector.inspect(resource);
+		return inspect(resource, false);
 	}
 
 	/**
@@ -217,7 +206,22 @@ public final class RedisLockNodes implements AutoCloseable {
 	 * @return what was on each node before
 	 */
 	public List<LockKeyReport> free(String resource) {
-		return this.inspector.free(resource);
+		return inspect(resource, true);
+	}
+
+	private List<LockKeyReport> inspect(String resource, boolean free) {
+		List<CompletableFuture<LockKeyReport>> reports = this.nodes.stream()
+			.map((node) -> node.inspect(resource, free))
+			.toList();
+		return reports.stream().map(CompletableFuture::join).toList();
+	}
+
+	/**
+	 * Load the scripts and compute the names of the fences, so that the first lock need
+	 * not.
+	 */
+	private void prepare() {
+		new QueryCall(LockScript.FENCE, List.of(this.keys.fenceKey(0))).encode(new CommandBuffer());
 	}
 
 	private IoLoop io(Duration commandTimeout) {
@@ -234,9 +238,7 @@ public final class RedisLockNodes implements AutoCloseable {
 	 * snapshot is taken, for instance. The next request to a node opens another one.
 	 */
 	public void disconnect() {
-		for (LockNode node : this.nodes) {
-			((ScriptLockNode) node).closeConnection();
-		}
+		this.nodes.forEach(ServerNode::closeConnection);
 	}
 
 	/**

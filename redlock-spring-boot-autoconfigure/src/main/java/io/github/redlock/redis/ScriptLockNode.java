@@ -1,16 +1,12 @@
 package io.github.redlock.redis;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-
-import org.jspecify.annotations.Nullable;
-
-import org.springframework.data.redis.connection.ClusterSlotHashUtil;
 
 import io.github.redlock.spi.DescribedServer;
 import io.github.redlock.spi.LockCommand;
@@ -20,6 +16,9 @@ import io.github.redlock.spi.MembershipStore;
 import io.github.redlock.spi.ReleaseNotices;
 import io.github.redlock.spi.TimeSource.Cancellable;
 import io.github.redlock.spi.Vote;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.data.redis.connection.ClusterSlotHashUtil;
 
 /**
  * A node that is asked by scripts. How a call gets there is left to the transport.
@@ -36,7 +35,7 @@ abstract class ScriptLockNode implements LockNode, ReleaseNotices {
 
 	private final String name;
 
-	private final ScriptCommands commands;
+	final LockKeys keys;
 
 	private final @Nullable ReleaseSubscription notices;
 
@@ -44,9 +43,9 @@ abstract class ScriptLockNode implements LockNode, ReleaseNotices {
 	 * Create a node.
 	 * @param notices hears of releases
 	 */
-	ScriptLockNode(String name, ScriptCommands commands, @Nullable ReleaseSubscription notices) {
+	ScriptLockNode(String name, LockKeys keys, @Nullable ReleaseSubscription notices) {
 		this.name = name;
-		this.commands = commands;
+		this.keys = keys;
 		this.notices = notices;
 	}
 
@@ -54,17 +53,6 @@ abstract class ScriptLockNode implements LockNode, ReleaseNotices {
 	 * Send a call, after those that were handed over before.
 	 */
 	abstract void send(ScriptCall call);
-
-	/**
-	 * Close the connection when what was sent is answered, or after a short time. The
-	 * next call opens another one.
-	 */
-	void closeConnection() {
-	}
-
-	ScriptCommands commands() {
-		return this.commands;
-	}
 
 	@Override
 	public void send(LockCommand command, LockRequest request, Consumer<Vote> callback) {
@@ -77,7 +65,7 @@ abstract class ScriptLockNode implements LockNode, ReleaseNotices {
 	}
 
 	private void call(LockCommand command, LockRequest request, Consumer<Vote> callback) {
-		send(new ScriptCall(this.commands.of(command, request), callback));
+		send(new VoteCall(this.keys, command, request, callback));
 	}
 
 	/**
@@ -124,7 +112,7 @@ abstract class ScriptLockNode implements LockNode, ReleaseNotices {
 	}
 
 	private boolean isListeningTo(List<String> resources, ReleaseSubscription notices) {
-		return resources.stream().map(this.commands::channel).allMatch(notices::isListeningTo);
+		return resources.stream().map(this.keys::channel).allMatch(notices::isListeningTo);
 	}
 
 	private static Vote withoutOurselves(Vote vote) {
@@ -134,22 +122,27 @@ abstract class ScriptLockNode implements LockNode, ReleaseNotices {
 
 	@Override
 	public Cancellable onRelease(String resource, Runnable listener) {
-		return (this.notices != null) ? this.notices.add(this.commands.channel(resource), listener) : () -> {
+		return (this.notices != null) ? this.notices.add(this.keys.channel(resource), listener) : () -> {
 		};
 	}
 
 	@Override
 	public boolean isTelling(String resource) {
-		return this.notices != null && this.notices.isListeningTo(this.commands.channel(resource));
+		return this.notices != null && this.notices.isListeningTo(this.keys.channel(resource));
 	}
 
 	/**
 	 * See {@link io.github.redlock.spi.MembershipStore#exchange}.
 	 */
 	public CompletionStage<MembershipStore.Answer> exchange(MembershipStore.Entry entry) {
-		return question(this.commands.announce(entry)).thenApply((answer) -> {
-			List<String> texts = (answer instanceof List<?> list) ? list.stream().map(ScriptLockNode::text).toList()
-					: List.of();
+		QueryCall call = new QueryCall(LockScript.ANNOUNCE, this.keys.membershipKeys(entry.group()), entry.identity(),
+				entry.list(), entry.names(), Long.toString(entry.life().toMillis()), entry.carried(), entry.client(),
+				entry.ends() ? "1" : "0");
+		return query(call).thenApply((answer) -> {
+			if (answer instanceof Vote.Failed failed && failed.isUnanswered()) {
+				throw new CompletionException(failed.error());
+			}
+			List<String> texts = QueryCall.texts(answer);
 			if (texts.size() < 2) {
 				return new MembershipStore.Answer("", MembershipStore.Fences.WAIT, List.of());
 			}
@@ -177,10 +170,6 @@ abstract class ScriptLockNode implements LockNode, ReleaseNotices {
 				Duration.ofMillis((long) Double.parseDouble(parts[RECORD - 1])))) : Optional.empty();
 	}
 
-	private static String text(Object element) {
-		return (element instanceof byte[] bytes) ? new String(bytes, StandardCharsets.UTF_8) : String.valueOf(element);
-	}
-
 	/**
 	 * See {@link io.github.redlock.spi.MembershipStore#fences}.
 	 */
@@ -192,13 +181,18 @@ abstract class ScriptLockNode implements LockNode, ReleaseNotices {
 	 * See {@link io.github.redlock.spi.MembershipStore#raiseFence}.
 	 */
 	public CompletionStage<Long> raiseFence(int number, long token) {
-		return question(this.commands.fence(number, token)).thenApply(Long.class::cast);
+		return query(new QueryCall(LockScript.FENCE, List.of(this.keys.fenceKey(number)), Long.toString(token)))
+			.thenApply((answer) -> {
+				if (answer instanceof Vote.Failed failed) {
+					throw new CompletionException(failed.error());
+				}
+				return (Long) answer;
+			});
 	}
 
-	private CompletableFuture<Object> question(ScriptCommand command) {
-		CompletableFuture<Object> answer = new CompletableFuture<>();
-		send(new ScriptQuestion(command, answer));
-		return answer;
+	CompletableFuture<Object> query(QueryCall call) {
+		send(call);
+		return call.answer;
 	}
 
 	/**

@@ -3,9 +3,8 @@ package io.github.redlock.redis;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-import org.jspecify.annotations.Nullable;
-
 import io.github.redlock.spi.Vote;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The commands on their way over one connection, which answers them in their order, and
@@ -31,7 +30,7 @@ final class ScriptPipeline {
 	 */
 	boolean isWaitingSince(long time) {
 		ScriptCall oldest = this.unanswered.peek();
-		return oldest != null && oldest.writtenAt() - time < 0;
+		return oldest != null && oldest.writtenAt - time < 0;
 	}
 
 	/**
@@ -51,21 +50,24 @@ final class ScriptPipeline {
 		if (call == null) {
 			throw new IllegalStateException("the node answers without having been asked: " + answer);
 		}
-		if (call.takeFirstOfTwo(answer)) {
+		VoteCall voting = (call instanceof VoteCall each) ? each : null;
+		if (voting != null && voting.keepsFirstOfTwo(answer)) {
 			return null;
 		}
 		this.unanswered.remove();
-		boolean repeated = call.takeRepeat();
-		if (NodeErrors.isNoScript(answer) && call.canBeSentWithText()) {
-			this.unanswered.stream().filter(ScriptCall::isRelease).forEach(ScriptCall::repeat);
-			return call;
+		if (NodeErrors.isNoScript(answer) && !call.withText && (voting == null || !voting.isPlain())) {
+			this.unanswered.forEach((later) -> later.repeat = later.script().isRelease());
 		}
-		if (repeated) {
-			call.keep(answer);
-			return call;
+		else if (voting != null && call.repeat) {
+			voting.keepIfReleased(answer);
 		}
-		call.complete(answer);
-		return null;
+		else {
+			call.complete(answer);
+			return null;
+		}
+		call.repeat = false;
+		call.withText = true;
+		return call;
 	}
 
 	/**

@@ -3,8 +3,8 @@ package io.github.redlock.redis;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -27,7 +27,7 @@ final class ServerIdentities {
 	private static final Logger logger = LoggerFactory.getLogger(ServerIdentities.class);
 
 	/** The run_id of the server behind each node, by the name of the node. */
-	private final Map<String, String> serverOf = new ConcurrentHashMap<>();
+	private final Map<String, Optional<String>> serverOf = new ConcurrentHashMap<>();
 
 	/** Name and version of the server behind each node, by the name of the node. */
 	private final Map<String, String> described = new ConcurrentHashMap<>();
@@ -76,7 +76,7 @@ final class ServerIdentities {
 	 * The run_id of the server behind a node, as far as it has told.
 	 */
 	Optional<String> runId(String node) {
-		return Optional.ofNullable(this.serverOf.get(node));
+		return this.serverOf.getOrDefault(node, Optional.empty());
 	}
 
 	/**
@@ -124,13 +124,13 @@ final class ServerIdentities {
 	 * The node that leads to the server, {@code null} if that is this one.
 	 */
 	private synchronized @Nullable String claim(String node, String runId) {
-		for (Map.Entry<String, String> entry : this.serverOf.entrySet()) {
-			if (entry.getValue().equals(runId) && !entry.getKey().equals(node)) {
+		for (Map.Entry<String, Optional<String>> entry : this.serverOf.entrySet()) {
+			if (entry.getValue().equals(Optional.of(runId)) && !entry.getKey().equals(node)) {
 				this.serverOf.remove(node);
 				return entry.getKey();
 			}
 		}
-		this.serverOf.put(node, runId);
+		this.serverOf.put(node, Optional.of(runId));
 		return null;
 	}
 

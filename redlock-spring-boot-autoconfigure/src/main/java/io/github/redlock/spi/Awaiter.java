@@ -4,8 +4,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 
-import org.jspecify.annotations.Nullable;
-
 /**
  * How a thread waits for the answers of nodes. It may do the input and output for them
  * meanwhile: then no other thread has to be woken for a request, nor for its answer.
@@ -92,15 +90,6 @@ public interface Awaiter {
 				Thread.currentThread().interrupt();
 			}
 		}
-	}
-
-	/**
-	 * Begin something and wait for its end, as {@link #join(Operation)} does.
-	 * @param beginning begins it, and does not block
-	 * @param <T> the type of its result
-	 */
-	default <T extends @Nullable Object> void join(Supplier<? extends CompletionStage<T>> beginning) {
-		join(new StageOperation<T>(this, beginning));
 	}
 
 	/**

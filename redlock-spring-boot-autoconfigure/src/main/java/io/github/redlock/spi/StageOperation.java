@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of its result
  */
-final class StageOperation<T extends @Nullable Object> implements Awaiter.Operation {
+final class StageOperation<T> implements Awaiter.Operation {
 
 	private final Awaiter awaiter;
 

@@ -14,12 +14,23 @@ import java.util.List;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
 
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.aop.CurrentLock;
+import io.github.redlock.event.LockAcquiredEvent;
+import io.github.redlock.event.LockReleasedEvent;
+import io.github.redlock.event.QuorumLostEvent;
+import io.github.redlock.event.QuorumRegainedEvent;
+import io.github.redlock.testing.RedisServers;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
-import org.junit.jupiter.api.AfterEach;
 import org.assertj.core.api.ThrowingConsumer;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,18 +44,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
 import org.springframework.util.function.ThrowingFunction;
-
-import io.github.redlock.LockHandle;
-import io.github.redlock.LockLostException;
-import io.github.redlock.LockOptions;
-import io.github.redlock.Redlock;
-import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.aop.CurrentLock;
-import io.github.redlock.event.LockAcquiredEvent;
-import io.github.redlock.event.LockReleasedEvent;
-import io.github.redlock.event.QuorumLostEvent;
-import io.github.redlock.event.QuorumRegainedEvent;
-import io.github.redlock.testing.RedisServers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -267,6 +266,15 @@ class OperatorViewIT {
 		start();
 		this.servers.server(2).kill();
 		assertThat(get(keys("a"))).contains("UNKNOWN", "FREE");
+	}
+
+	@Test
+	void nodeThatHangsIsSaidToHang() throws Exception {
+		start();
+		assertThat(get(keys("a"))).doesNotContain("UNKNOWN");
+		this.servers.server(2).freeze();
+		assertThat(get(keys("a"))).contains("UNKNOWN", "FREE", "TimeoutException");
+		this.servers.server(2).thaw();
 	}
 
 	@Tag("long")

@@ -10,14 +10,13 @@ import java.util.function.BiFunction;
 
 import javax.net.ssl.SSLContext;
 
+import io.github.redlock.testing.RedisServer;
+import io.github.redlock.testing.RedisServers;
+import io.github.redlock.testing.TlsServers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-
-import io.github.redlock.testing.RedisServer;
-import io.github.redlock.testing.RedisServers;
-import io.github.redlock.testing.TlsServers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,8 +29,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 class ErrorInjectionIT {
 
 	private static final Set<String> TRANSPORT = Set.of("IoLoop", "NodeChannel", "OutgoingBytes", "ScriptPipeline",
-			"ReplyReader", "ScriptCall", "ScriptCommand", "CommandBytes", "ChannelLockNode", "ScriptLockNode",
-			"Connectors", "ByteTransport", "TlsTransport");
+			"ReplyReader", "ScriptCall", "VoteCall", "CallEncoder", "CommandBuffer", "ChannelLockNode",
+			"ScriptLockNode", "NodeConnection", "ByteTransport", "TlsTransport");
 
 	/** A caller passes other call sites where it leads than where another one does. */
 	private static final int RUNS_WITHOUT_ANOTHER_SITE = 5;

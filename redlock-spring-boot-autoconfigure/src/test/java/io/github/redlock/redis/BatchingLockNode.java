@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
 
-import org.springframework.data.redis.connection.ClusterSlotHashUtil;
-import org.springframework.data.redis.connection.RedisConnection;
-
 import io.github.redlock.spi.LockCommand;
 import io.github.redlock.spi.LockRequest;
 import io.github.redlock.spi.Vote;
+
+import org.springframework.data.redis.connection.ClusterSlotHashUtil;
+import org.springframework.data.redis.connection.RedisConnection;
 
 /**
  * What {@link RedisLockNode} does, without its thread and its blocking connection:
@@ -30,7 +30,7 @@ public abstract class BatchingLockNode extends ScriptLockNode {
 	private Pipe pipe = new Pipe();
 
 	protected BatchingLockNode(String name, String keyPrefix, boolean pipelining) {
-		super(name, new ScriptCommands(keyPrefix), null);
+		super(name, new LockKeys(keyPrefix), null);
 		this.pipelining = pipelining;
 	}
 
@@ -80,15 +80,12 @@ public abstract class BatchingLockNode extends ScriptLockNode {
 			super.send(command, request, callback);
 			return;
 		}
-		ScriptCall call = new ScriptCall(commands().of(LockCommand.ACQUIRE_FREE, request), callback);
-		call.written(0, false);
+		VoteCall call = new VoteCall(this.keys, LockCommand.ACQUIRE_FREE, request, callback);
+		call.allowPlainCommands();
 		send(new Single(call, new Message(List.of(call), true, request)));
 	}
 
 	private void write(ScriptCall call, boolean bySha) {
-		if (!bySha) {
-			call.setSentWithText();
-		}
 		send(new Single(call, new Message(List.of(call), bySha, null)));
 	}
 

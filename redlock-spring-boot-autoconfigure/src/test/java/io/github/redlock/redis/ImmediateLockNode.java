@@ -12,7 +12,7 @@ public final class ImmediateLockNode extends ScriptLockNode {
 	private final RedisConnection connection;
 
 	public ImmediateLockNode(String name, ScriptedRedis server) {
-		super(name, new ScriptCommands(""), null);
+		super(name, new LockKeys(""), null);
 		this.connection = connectionTo(server);
 	}
 
@@ -25,7 +25,7 @@ public final class ImmediateLockNode extends ScriptLockNode {
 	/** The answer of a server, an error included. */
 	static Object answer(ScriptCall call, RedisConnection connection, boolean bySha) {
 		try {
-			return call.command().send(connection, bySha);
+			return DriverCommand.of(call).send(connection, bySha);
 		}
 		catch (RuntimeException ex) {
 			return ex;

@@ -24,10 +24,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
+import io.github.redlock.spi.LockCommand;
+import io.github.redlock.spi.LockRequest;
+import io.github.redlock.spi.Vote;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -36,10 +38,6 @@ import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.hamcrest.Matchers.equalTo;
-
-import io.github.redlock.spi.LockCommand;
-import io.github.redlock.spi.LockRequest;
-import io.github.redlock.spi.Vote;
 
 /**
  * Who does the input and output, on real sockets.
@@ -53,7 +51,7 @@ class IoLoopTests {
 
 	private final IoLoop io = new IoLoop(Duration.ofMillis(200));
 
-	private final ScriptCommands commands = new ScriptCommands("");
+	private final LockKeys keys = new LockKeys("");
 
 	private final NodeChannel channel = this.io.add("node", this.server::open);
 
@@ -96,15 +94,13 @@ class IoLoopTests {
 	}
 
 	private ScriptCall call(String resource, Consumer<Vote> callback) {
-		return new ScriptCall(
-				this.commands.of(LockCommand.RELEASE,
-						new LockRequest(List.of(resource), "value", Duration.ofSeconds(1), LockRequest.NO_TOKEN)),
-				callback);
+		return new VoteCall(this.keys, LockCommand.RELEASE,
+				new LockRequest(List.of(resource), "value", Duration.ofSeconds(1), LockRequest.NO_TOKEN), callback);
 	}
 
 	private CompletableFuture<Vote> probe(NodeChannel channel) {
 		CompletableFuture<Vote> vote = new CompletableFuture<>();
-		this.io.send(channel, new ScriptCall(this.commands.of(LockCommand.PROBE, LockRequest.NOTHING), vote::complete));
+		this.io.send(channel, new VoteCall(this.keys, LockCommand.PROBE, LockRequest.NOTHING, vote::complete));
 		return vote;
 	}
 
@@ -258,7 +254,7 @@ class IoLoopTests {
 	@Test
 	void whatATransportHoldsBackIsReadAndWritten() throws Exception {
 		NodeChannel slow = this.io.add("slow",
-				() -> new Connectors.Connection(new HoldingTransport(this.server.open().transport().socket())));
+				() -> new NodeConnection(new HoldingTransport(this.server.open().transport().socket()), null, false));
 		try {
 			List<CompletableFuture<Vote>> votes = new ArrayList<>();
 			for (int i = 0; i < 100; i++) {
@@ -400,12 +396,12 @@ class IoLoopTests {
 		NodeChannel late = slow.add("late", () -> {
 			connecting.countDown();
 			Awaitility.await().until(() -> closed.getCount() == 0);
-			Connectors.Connection connection = this.server.open();
+			NodeConnection connection = this.server.open();
 			opened.complete(connection.transport().socket());
 			return connection;
 		});
 		CompletableFuture<Vote> vote = new CompletableFuture<>();
-		slow.send(late, new ScriptCall(ScriptCommand.PING, vote::complete));
+		slow.send(late, call("a", vote::complete));
 		connecting.await();
 		slow.close(late, true);
 		isLost(vote.get(20, TimeUnit.SECONDS));
@@ -655,9 +651,11 @@ class IoLoopTests {
 			thread.start();
 		}
 
-		private Connectors.Connection open() throws IOException {
-			return new Connectors.Connection(new ByteTransport.ClearText(SocketChannel
-				.open(new InetSocketAddress(this.listener.getInetAddress(), this.listener.getLocalPort()))));
+		private NodeConnection open() throws IOException {
+			return new NodeConnection(
+					new ByteTransport.ClearText(SocketChannel
+						.open(new InetSocketAddress(this.listener.getInetAddress(), this.listener.getLocalPort()))),
+					null, false);
 		}
 
 		private void accept() {

@@ -1,17 +1,15 @@
 package io.github.redlock.redis;
 
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
+import io.github.redlock.spi.LockCommand;
+import io.github.redlock.spi.LockRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import redis.clients.jedis.util.JedisClusterCRC16;
-
-import io.github.redlock.spi.LockCommand;
-import io.github.redlock.spi.LockRequest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -55,9 +53,11 @@ class LockKeysTests {
 	}
 
 	private static List<String> keys(boolean fenced, String... resources) {
-		ScriptCommand command = new ScriptCommands("p:").of(LockCommand.ACQUIRE,
-				new LockRequest(List.of(resources), "v", Duration.ofSeconds(1), fenced ? 1 : LockRequest.NO_TOKEN));
-		return Arrays.stream(command.keysAndArgs()).map(String::new).limit(command.keyCount()).toList();
+		VoteCall call = new VoteCall(new LockKeys("p:"), LockCommand.ACQUIRE,
+				new LockRequest(List.of(resources), "v", Duration.ofSeconds(1), fenced ? 1 : LockRequest.NO_TOKEN),
+				(vote) -> {
+				});
+		return DriverCommand.of(call).keys().stream().map(String::new).toList();
 	}
 
 }

@@ -10,6 +10,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
+import io.github.redlock.spi.LockCommand;
+import io.github.redlock.spi.LockRequest;
+import io.github.redlock.spi.Vote;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -19,10 +22,6 @@ import org.springframework.data.redis.RedisConnectionFailureException;
 import org.springframework.data.redis.connection.RedisConnection;
 import org.springframework.data.redis.connection.RedisScriptingCommands;
 import org.springframework.data.redis.connection.RedisServerCommands;
-
-import io.github.redlock.spi.LockCommand;
-import io.github.redlock.spi.LockRequest;
-import io.github.redlock.spi.Vote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -43,7 +42,7 @@ class RedisLockNodeTests {
 
 	private final CountDownLatch goOn = new CountDownLatch(1);
 
-	private final RedisLockNode node = new RedisLockNode("node", this::connection, new ScriptCommands(""), null,
+	private final RedisLockNode node = new RedisLockNode("node", this::connection, new LockKeys(""), null,
 			Duration.ofSeconds(1), null);
 
 	private RedisConnection connection() {
@@ -121,7 +120,7 @@ class RedisLockNodeTests {
 			RedisConnection connection = mock(RedisConnection.class);
 			given(connection.scriptingCommands()).willReturn(scripts);
 			return connection;
-		}, new ScriptCommands(""), null, Duration.ofSeconds(1), null);
+		}, new LockKeys(""), null, Duration.ofSeconds(1), null);
 		assertThat(shaken.ask(LockCommand.RELEASE, REQUEST)).succeedsWithin(Duration.ofSeconds(20))
 			.isInstanceOf(Vote.Failed.class);
 		assertThat(shaken.ask(LockCommand.RELEASE, REQUEST)).succeedsWithin(Duration.ofSeconds(20))
@@ -140,7 +139,7 @@ class RedisLockNodeTests {
 		RedisConnection connection = mock(RedisConnection.class);
 		given(connection.serverCommands()).willReturn(server);
 		given(connection.scriptingCommands()).willReturn(mock(RedisScriptingCommands.class, (invocation) -> 0L));
-		RedisLockNode restarted = new RedisLockNode("restarted", () -> connection, new ScriptCommands(""),
+		RedisLockNode restarted = new RedisLockNode("restarted", () -> connection, new LockKeys(""),
 				new ServerCheck(new RestartQuarantine(Duration.ofSeconds(60)), new ServerIdentities(), false),
 				Duration.ofSeconds(1), null);
 		assertThat(restarted.ask(LockCommand.ACQUIRE, REQUEST)).succeedsWithin(Duration.ofSeconds(20))
@@ -171,7 +170,7 @@ class RedisLockNodeTests {
 		given(connection.scriptingCommands()).willReturn(mock(RedisScriptingCommands.class, (invocation) -> {
 			throw new InvalidDataAccessApiUsageException("NOSCRIPT No matching script.");
 		}));
-		RedisLockNode forgetful = new RedisLockNode("forgetful", () -> connection, new ScriptCommands(""),
+		RedisLockNode forgetful = new RedisLockNode("forgetful", () -> connection, new LockKeys(""),
 				new ServerCheck(new RestartQuarantine(Duration.ZERO), new ServerIdentities(), false),
 				Duration.ofSeconds(1), null);
 		assertThat(forgetful.ask(LockCommand.ACQUIRE, REQUEST)).succeedsWithin(Duration.ofSeconds(20))

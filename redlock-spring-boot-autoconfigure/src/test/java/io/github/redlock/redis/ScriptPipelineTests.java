@@ -6,15 +6,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 
+import io.github.redlock.spi.LockCommand;
+import io.github.redlock.spi.LockRequest;
+import io.github.redlock.spi.Vote;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
-
-import io.github.redlock.spi.LockCommand;
-import io.github.redlock.spi.LockRequest;
-import io.github.redlock.spi.Vote;
 
 class ScriptPipelineTests {
 
@@ -22,14 +21,13 @@ class ScriptPipelineTests {
 
 	private final ScriptPipeline pipeline = new ScriptPipeline();
 
-	private final ScriptCommands commands = new ScriptCommands("");
+	private final LockKeys keys = new LockKeys("");
 
 	private final Map<ScriptCall, Vote> votes = new HashMap<>();
 
 	private ScriptCall sent(LockCommand script) {
 		AtomicReference<ScriptCall> self = new AtomicReference<>();
-		ScriptCall call = new ScriptCall(
-				this.commands.of(script, new LockRequest(List.of("a"), "v", Duration.ofSeconds(1), 1)),
+		VoteCall call = new VoteCall(this.keys, script, new LockRequest(List.of("a"), "v", Duration.ofSeconds(1), 1),
 				(vote) -> this.votes.put(self.get(), vote));
 		self.set(call);
 		this.pipeline.sent(call);
@@ -39,7 +37,6 @@ class ScriptPipelineTests {
 	private ScriptCall answer(Object answer) {
 		ScriptCall again = this.pipeline.answered(answer);
 		if (again != null) {
-			again.setSentWithText();
 			this.pipeline.sent(again);
 		}
 		return again;

@@ -22,14 +22,13 @@ import javax.net.ssl.SSLEngineResult.Status;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 
+import io.github.redlock.testing.TlsServers;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import io.github.redlock.testing.TlsServers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -119,7 +118,7 @@ class TlsTransportTests {
 
 	private static boolean say(TlsTransport transport, byte[] bytes) throws IOException {
 		OutgoingBytes outgoing = new OutgoingBytes();
-		outgoing.add(bytes);
+		outgoing.add(bytes, bytes.length);
 		return transport.write(outgoing);
 	}
 
@@ -143,7 +142,7 @@ class TlsTransportTests {
 		this.client.handshake();
 		byte[] sent = bytes(20_000);
 		OutgoingBytes outgoing = new OutgoingBytes();
-		outgoing.add(sent);
+		outgoing.add(sent, sent.length);
 		while (!this.client.write(outgoing) || this.serverWire.hasIncoming()) {
 			serverTurn();
 		}
@@ -195,7 +194,7 @@ class TlsTransportTests {
 		connect();
 		byte[] sent = bytes(1_000_000);
 		OutgoingBytes outgoing = new OutgoingBytes();
-		outgoing.add(sent);
+		outgoing.add(sent, sent.length);
 		this.clientWire.perWrite = 5_000;
 		assertThat(this.client.write(outgoing)).isFalse();
 		assertThat(this.client.hasUnsent()).isTrue();
@@ -230,7 +229,7 @@ class TlsTransportTests {
 		for (int i = 0; i < 3; i++) {
 			this.serverEngine.beginHandshake();
 			OutgoingBytes outgoing = new OutgoingBytes();
-			outgoing.add(bytes("answered" + i));
+			outgoing.add(bytes("answered" + i), bytes("answered" + i).length);
 			this.server.write(outgoing);
 			ByteArrayOutputStream heard = new ByteArrayOutputStream();
 			heard.write(hear(this.client, LARGEST_RECORD));

@@ -120,10 +120,10 @@ final class Mutants {
 				.edit("core/Validity.java", "return (long) Math.ceil(ttl.toNanos() * driftFactor) + FIXED_DRIFT_NANOS;",
 						"return 0;"),
 			Mutant.of("the wall clock instead of the monotonic one")
-				.edit(GROUP, "this.time = time;", "this.time = new TimeSource() {"
-						+ " public long nanoTime() { return time.wallClockMicros() * 1000; }"
-						+ " public long wallClockMicros() { return time.wallClockMicros(); }"
-						+ " public Cancellable schedule(long delay, Runnable task) { return time.schedule(delay, task); } };"),
+				.edit(GROUP, "this.time = time;", "TimeSource real = time; this.time = time = new TimeSource() {"
+						+ " public long nanoTime() { return real.wallClockMicros() * 1000; }"
+						+ " public long wallClockMicros() { return real.wallClockMicros(); }"
+						+ " public Cancellable schedule(long delay, Runnable task) { return real.schedule(delay, task); } };"),
 			Mutant.of("isValid does not read the clock")
 				.likelyFoundBy(1)
 				.edit(HANDLE, "this.state == State.HELD && this.renewal.remainingNanos() > 0",
@@ -237,15 +237,12 @@ final class Mutants {
 				.edit(TOKENS, LEARN_CLOCK, ""),
 			Mutant.of("the nodes keep the first token of a block")
 				.likelyFoundBy(76)
-				.edit("redis/ScriptCommands.java", "arguments.add(Long.toString(request.token()));",
-						"arguments.add(Long.toString(request.firstToken()));"),
+				.edit("redis/VoteCall.java", "out.add(this.request.token())", "out.add(this.request.firstToken())"),
 			// Key and fence without a script
 			Mutant.of("a key counts without its fence")
-				.edit("redis/ScriptCall.java",
-						"this.command.token() == LockRequest.NO_TOKEN || Long.valueOf(1).equals(raised)",
-						"Long.valueOf(1) != raised"),
+				.edit("redis/VoteCall.java", "Long.valueOf(1).equals(raised)", "true"),
 			Mutant.of("a key that somebody else holds counts")
-				.edit("redis/ScriptCall.java", "return Vote.Held.FOR_UNKNOWN_TIME;", "return Vote.Granted.INSTANCE;"),
+				.edit("redis/VoteCall.java", "Vote.Held.FOR_UNKNOWN_TIME", "Vote.Granted.INSTANCE"),
 			// Extension
 			Mutant.of("healing inside the extension").likelyFoundBy(10).edit(LUA_EXTEND, "if missing then\n", """
 					if missing then
@@ -333,13 +330,12 @@ final class Mutants {
 				.edit(HEALTH, "if (this.voting.compareAndSet(false, true)) {", "if (false) {"),
 			Mutant.of("releases behind an unknown script are not sent again, one by one")
 				.likelyFoundBy(127)
-				.edit("redis/ScriptPipeline.java",
-						"this.unanswered.stream().filter(ScriptCall::isRelease).forEach(ScriptCall::repeat);", ""),
+				.edit("redis/ScriptPipeline.java", "later.script().isRelease()", "false"),
 			Mutant.of("a free resource is granted whatever the token")
 				.edit(LUA_ACQUIRE, "number < first then", "number < 2 ^ 53 then"),
 			Mutant.of("a release overtakes an acquisition that is sent again")
 				.likelyFoundBy(127)
-				.edit("redis/ScriptPipeline.java", "if (repeated) {", "if (false) {"),
+				.edit("redis/ScriptPipeline.java", "&& call.repeat", "&& false"),
 			// Annotation
 			Mutant.of("re-entry counts across threads").edit("aop/CurrentLock.java", "HELD = new ThreadLocal<>();", """
 					HELD = new ThreadLocal<>() {

@@ -261,6 +261,11 @@ final class SimulatedProcess implements TimeSource, Executor {
 		};
 	}
 
+	@Override
+	public Cancellable scheduleTogether(long delayNanos, long earlyNanos, Runnable task) {
+		return schedule(delayNanos - Math.floorMod(this.world.now(), earlyNanos + 1), task);
+	}
+
 	/** Another thread of this process takes the task, now or in a moment. */
 	@Override
 	public void execute(Runnable task) {

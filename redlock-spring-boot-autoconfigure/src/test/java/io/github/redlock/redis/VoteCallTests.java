@@ -8,38 +8,39 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-import org.junit.jupiter.api.Test;
-import redis.clients.jedis.exceptions.JedisDataException;
-
 import io.github.redlock.spi.LockCommand;
 import io.github.redlock.spi.LockRequest;
 import io.github.redlock.spi.Vote;
+import org.junit.jupiter.api.Test;
+import redis.clients.jedis.exceptions.JedisDataException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * An acquisition without its script: what is sent, and what two answers mean.
  */
-class ScriptCallTests {
+class VoteCallTests {
 
 	private static final LockRequest REQUEST = new LockRequest(List.of("a"), "v1", Duration.ofSeconds(10), 100);
 
 	private static final LockRequest WITHOUT_TOKEN = new LockRequest(List.of("a"), "v1", Duration.ofSeconds(10),
 			LockRequest.NO_TOKEN);
 
-	private final ScriptCommands commands = new ScriptCommands("p:");
+	private final LockKeys keys = new LockKeys("p:");
 
 	private final CompletableFuture<Vote> vote = new CompletableFuture<>();
 
-	private ScriptCall free(LockRequest request) {
-		return new ScriptCall(this.commands.of(LockCommand.ACQUIRE_FREE, request), this.vote::complete);
+	private VoteCall free(LockRequest request) {
+		return new VoteCall(this.keys, LockCommand.ACQUIRE_FREE, request, this.vote::complete);
 	}
 
 	private String written(LockRequest request, boolean scriptsOnly) throws IOException {
-		ScriptCall call = free(request);
-		call.written(0, scriptsOnly);
+		VoteCall call = free(request);
+		if (!scriptsOnly) {
+			call.allowPlainCommands();
+		}
 		OutgoingBytes out = new OutgoingBytes();
-		call.writeTo(out);
+		new CallEncoder().write(call, out);
 		ByteArrayOutputStream written = new ByteArrayOutputStream();
 		out.writeTo(Channels.newChannel(written));
 		return written.toString(StandardCharsets.UTF_8);
@@ -47,8 +48,8 @@ class ScriptCallTests {
 
 	private Vote vote(LockRequest request, Object... answers) {
 		CompletableFuture<Vote> vote = new CompletableFuture<>();
-		ScriptCall call = new ScriptCall(this.commands.of(LockCommand.ACQUIRE_FREE, request), vote::complete);
-		call.written(0, false);
+		VoteCall call = new VoteCall(this.keys, LockCommand.ACQUIRE_FREE, request, vote::complete);
+		call.allowPlainCommands();
 		ScriptPipeline pipeline = new ScriptPipeline();
 		pipeline.sent(call);
 		for (Object answer : answers) {
@@ -98,8 +99,8 @@ class ScriptCallTests {
 	/** What is left behind is for the release to clear. */
 	@Test
 	void connectionThatBreaksBetweenTheAnswersLeavesNoVote() {
-		ScriptCall call = free(REQUEST);
-		call.written(0, false);
+		VoteCall call = free(REQUEST);
+		call.allowPlainCommands();
 		ScriptPipeline pipeline = new ScriptPipeline();
 		pipeline.sent(call);
 		pipeline.answered("OK");
