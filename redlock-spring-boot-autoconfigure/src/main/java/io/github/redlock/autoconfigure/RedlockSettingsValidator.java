@@ -7,15 +7,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import io.github.redlock.LockRules;
 import io.github.redlock.LockRules.Violation;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Sentinel;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks what can be known at start-up, and names the property, its value and the remedy.
@@ -58,7 +57,7 @@ final class RedlockSettingsValidator {
 	}
 
 	/**
-	 * Check the nodes of one lock together.
+	 * Check the nodes of one client together.
 	 * @param property where they are listed
 	 */
 	static void check(String property, List<Node> nodes) {

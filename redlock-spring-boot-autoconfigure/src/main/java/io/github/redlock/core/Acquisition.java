@@ -29,10 +29,10 @@ import org.slf4j.LoggerFactory;
  * over.
  *
  * <pre>
- * NEW --&gt; ASKING --&gt; the lock
- *  |       ^   |---&gt; FAILING --&gt; LockNotAcquiredException
- *  |       |   v
- *  +-----&gt; QUEUED --&gt; the lock, handed over by a holder of this process
+ * free:        NEW, ASKING, ENDED
+ * held:        NEW, ASKING, QUEUED, PAUSING, ASKING, ... ENDED
+ * handed over: NEW, QUEUED, ENDED
+ * time is up:  ... ASKING, FAILING, ENDED
  * </pre>
  *
  * It never blocks: {@link #advance} looks at votes, queue and clock, and goes as far as
@@ -154,13 +154,13 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 			case QUEUED, PAUSING -> waitInQueue(Objects.requireNonNull(this.queue));
 			case TIED -> askWhenDue(true);
 			case FAILING -> failWhenAnswered(Objects.requireNonNull(this.attempt).round);
-			case HELD_BACK, ENDED -> {
+			case AWAITING_ADMISSION, ENDED -> {
 			}
 		}
 	}
 
 	/**
-	 * Ask at once, unless this process holds the lock or others are to go first.
+	 * Join the queue for these resources if there is a busy one; otherwise ask the nodes.
 	 */
 	private void begin() {
 		WaitQueue existing = findQueue();
@@ -182,14 +182,14 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 			sendAttempt(contended);
 		}
 		else {
-			this.state = State.HELD_BACK;
+			this.state = State.AWAITING_ADMISSION;
 			this.client.admission().add(() -> admitted(contended));
 		}
 	}
 
 	private synchronized void admitted(boolean contended) {
 		try {
-			if (this.state == State.HELD_BACK) {
+			if (this.state == State.AWAITING_ADMISSION) {
 				sendAttempt(contended);
 			}
 		}
@@ -221,14 +221,14 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	}
 
 	/**
-	 * A vote has arrived. The reading thread may be another caller, with little room on
-	 * its stack, so it only wakes this one.
+	 * A vote has arrived. The background thread advances a round that is not won, while
+	 * the caller sleeps on. Any other thread may have little room on its stack, and only
+	 * wakes the caller.
 	 */
 	@Override
 	public void voted(VotingRound round, int node, Vote vote) {
 		if (round.isDecided() || Objects.requireNonNull(this.attempt).isInHeadStart()) {
-			if (!round.isWon() && !Thread.holdsLock(this) && this.nodes.awaiter.isReader()) {
-				// The background thread can send what follows while the caller sleeps on.
+			if (!round.isWon() && !Thread.holdsLock(this) && this.nodes.awaiter.isBackgroundThread()) {
 				advance();
 			}
 			else {
@@ -244,7 +244,7 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	private void countVotes(Attempt attempt) {
 		attempt.endHeadStartIfDue();
 		VotingRound round = attempt.round;
-		if (attempt.isInHeadStart() ? !attempt.isRefused() : !round.isDecided()) {
+		if (attempt.isInHeadStart() ? !attempt.isDeniedInHeadStart() : !round.isDecided()) {
 			return;
 		}
 		long now = this.nodes.time.nanoTime();
@@ -264,33 +264,35 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	 */
 	private void retryOrGiveUp(Attempt attempt, long now) {
 		VotingRound round = attempt.round;
-		Vote deciding = round.voteOf(this.nodes.decidingNode());
-		boolean over = this.backoff.isOver(now);
-		if (over && deciding == null && !round.isWon() && !attempt.isRefused()) {
+		Vote decidingVote = round.voteOf(this.nodes.decidingNode());
+		boolean lastAttempt = this.backoff.isOver(now);
+		if (lastAttempt && decidingVote == null && !round.isWon() && !attempt.isDeniedInHeadStart()) {
 			return;
 		}
 		logger.debug("Attempt {} to lock {} failed: {}", this.attempts, this.resources, round);
-		boolean split = deciding instanceof Vote.Granted && !round.isWon();
-		boolean tie = over && split && !round.isUnreachable() && this.backoff.tryBreakTie();
+		boolean split = decidingVote instanceof Vote.Granted && !round.isWon();
+		boolean tie = lastAttempt && split && !round.isUnreachable() && this.backoff.tryBreakTie();
 		learnFrom(attempt, split);
 		// Other clients may have been refused for our key, and need a notice if we leave.
-		attempt.withdraw(over && !tie && (deciding == null || deciding instanceof Vote.Granted));
+		boolean notifyWaiters = lastAttempt && !tie && (decidingVote == null || decidingVote instanceof Vote.Granted);
+		attempt.withdraw(notifyWaiters);
+		// SET NX does not say for how long the resource is held; the script does.
+		boolean needsTtl = !lastAttempt && attempt.isHeldForUnknownTime();
 		if (tie) {
 			this.state = State.TIED;
 			this.askAt = now + this.backoff.tiePauseNanos();
 		}
-		else if ((attempt.isCorrectable() || (!over && attempt.isHeldForUnknownTime()))
-				&& this.backoff.tryRepeatAtOnce()) {
-			ask(attempt.isRefused() || attempt.freePlace() > 0);
+		else if ((attempt.isCorrectable() || needsTtl) && this.backoff.tryRepeatAtOnce()) {
+			ask(attempt.isDeniedInHeadStart() || attempt.freePlace() > 0);
 		}
-		else if (!over) {
+		else if (!lastAttempt) {
 			WaitQueue joined = enqueue();
 			if (joined.isFirst(this) && !joined.isReleased()) {
 				pause(joined, attempt.nanosUntilFree());
 			}
 		}
-		else if (attempt.isRefused()) {
-			// Only one node was asked; ask all, so that the failure can show every vote.
+		else if (attempt.isDeniedInHeadStart()) {
+			// Only one node said no. Ask all once more: a quorum may still grant.
 			ask(false);
 		}
 		else {
@@ -658,7 +660,7 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 		NEW,
 
 		/** {@link Admission} holds the next attempt back. */
-		HELD_BACK,
+		AWAITING_ADMISSION,
 
 		/** An attempt is under way. */
 		ASKING,

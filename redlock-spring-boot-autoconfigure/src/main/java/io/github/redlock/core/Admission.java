@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
  * It counts the requests that are unanswered, not the attempts that are under way: each
  * of these requests ends, by its answer or its timeout, however its attempt ends.
  * <p>
- * Thread-safe.
+ * After a start, attempts also wait here for the first membership check. Thread-safe.
  */
 final class Admission {
 
@@ -26,7 +26,7 @@ final class Admission {
 
 	private final NodeGroup nodes;
 
-	private final BooleanSupplier known;
+	private final BooleanSupplier membershipChecked;
 
 	private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
 
@@ -35,11 +35,12 @@ final class Admission {
 
 	/**
 	 * Nobody waits yet.
-	 * @param known whether it is known if this client may take locks
+	 * @param membershipChecked whether {@code Membership} has checked who else uses the
+	 * nodes
 	 */
-	Admission(NodeGroup nodes, BooleanSupplier known) {
+	Admission(NodeGroup nodes, BooleanSupplier membershipChecked) {
 		this.nodes = nodes;
-		this.known = known;
+		this.membershipChecked = membershipChecked;
 		this.timer = new CoalescingTimer(nodes.time::scheduleForWaiter, this::look);
 	}
 
@@ -63,14 +64,18 @@ final class Admission {
 	 * waiting, and neither does a quorum that does not vote: such an attempt fails soon.
 	 */
 	private boolean isQuorumReady() {
-		if (!this.known.getAsBoolean()) {
+		if (!this.membershipChecked.getAsBoolean()) {
 			return false;
 		}
+		int voting = 0;
 		int ready = 0;
 		for (NodeGuard guard : this.nodes.guards) {
-			ready += (guard.timeouts.size < MAX_UNANSWERED && guard.health.isVoting()) ? 1 : 0;
+			if (guard.health.isVoting()) {
+				voting++;
+				ready += (guard.timeouts.size < MAX_UNANSWERED) ? 1 : 0;
+			}
 		}
-		return ready >= this.nodes.quorum.size || !this.nodes.quorum.isVoting();
+		return ready >= this.nodes.quorum.size || voting < this.nodes.quorum.size;
 	}
 
 	/**

@@ -76,7 +76,7 @@ final class Attempt {
 	void endHeadStartIfDue() {
 		int first = this.asked;
 		if (first != ALL && (this.round.voteOf(first) != null || this.nodes.time.nanoTime() - headStartEnd() >= 0)
-				&& !isRefused()) {
+				&& !isDeniedInHeadStart()) {
 			this.asked = ALL;
 			this.nodes.sendToAllBut(first, this.round);
 		}
@@ -85,7 +85,7 @@ final class Attempt {
 	/**
 	 * Whether the deciding node was asked alone and said no.
 	 */
-	boolean isRefused() {
+	boolean isDeniedInHeadStart() {
 		Vote vote = (this.asked != ALL) ? this.round.voteOf(this.asked) : null;
 		return vote instanceof Vote.Held || vote instanceof Vote.Stale || vote instanceof Vote.Taken;
 	}
@@ -155,7 +155,7 @@ final class Attempt {
 					: (vote instanceof Vote.Held held) ? Nanos.of(held.remaining()) : 0;
 		}
 		Arrays.sort(free);
-		return free[isRefused() ? 0 : this.nodes.quorum.size - 1];
+		return free[isDeniedInHeadStart() ? 0 : this.nodes.quorum.size - 1];
 	}
 
 }

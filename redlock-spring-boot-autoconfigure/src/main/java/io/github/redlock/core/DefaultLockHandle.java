@@ -279,14 +279,17 @@ final class DefaultLockHandle implements LockHandle, AbortSignal, Renewal.Lock, 
 
 	@Override
 	public boolean release(Duration rest) {
-		return wasValid(releaseAndWait(LockRules.require("rest", rest, LockRules::holdAtLeast)));
+		return wasValidOrThrow(releaseAndWait(LockRules.require("rest", rest, LockRules::holdAtLeast)));
 	}
 
 	@Override
 	public CompletableFuture<Boolean> releaseAsync() {
-		return releaseThen(DefaultLockHandle::wasValid);
+		return releaseThen(DefaultLockHandle::wasValidOrThrow);
 	}
 
+	/**
+	 * An unconfirmed release is reported to listeners and the log, and not thrown.
+	 */
 	@Override
 	public void close() {
 		if (releaseAndWait(Duration.ZERO) instanceof LockLostException first) {
@@ -294,7 +297,7 @@ final class DefaultLockHandle implements LockHandle, AbortSignal, Renewal.Lock, 
 		}
 	}
 
-	private static boolean wasValid(@Nullable RedlockException problem) {
+	private static boolean wasValidOrThrow(@Nullable RedlockException problem) {
 		if (problem instanceof LockReleaseException first) {
 			throw new LockReleaseException(first.getResources(), first.getAttempt(), String.valueOf(first.getMessage()),
 					first);
@@ -314,7 +317,7 @@ final class DefaultLockHandle implements LockHandle, AbortSignal, Renewal.Lock, 
 		}
 		catch (RuntimeException | Error ex) {
 			// The caller gets its error, but the lock must not be renewed for ever.
-			releaseOnAnotherThread(keep);
+			releaseOnAnotherThread(keep, new CompletableFuture<>());
 			throw ex;
 		}
 	}
@@ -325,35 +328,54 @@ final class DefaultLockHandle implements LockHandle, AbortSignal, Renewal.Lock, 
 	 * executor
 	 */
 	<T> CompletableFuture<T> releaseThen(Function<@Nullable RedlockException, T> next) {
+		CompletableFuture<Void> ended = new CompletableFuture<>();
 		try {
 			StackReserve.check();
-			releaseInBackground(timeToKeep(Duration.ZERO));
+			releaseInBackground(timeToKeep(Duration.ZERO), ended);
 		}
 		catch (StackOverflowError ex) {
-			releaseOnAnotherThread(Duration.ZERO);
+			releaseOnAnotherThread(Duration.ZERO, ended);
 		}
-		return this.releaseVotes.thenApplyAsync((round) -> next.apply(endRelease()), this.caller);
+		return ended.thenApplyAsync((nothing) -> next.apply(endRelease()), this.caller);
 	}
 
 	/**
 	 * Release a lock that no caller ever had, without waiting.
 	 */
 	void discard() {
-		releaseInBackground(Duration.ZERO);
+		releaseInBackground(Duration.ZERO, new CompletableFuture<>());
 	}
 
-	private void releaseOnAnotherThread(Duration keep) {
-		this.caller.execute(() -> releaseInBackground(timeToKeep(keep)));
+	private void releaseOnAnotherThread(Duration keep, CompletableFuture<Void> ended) {
+		this.caller.execute(() -> releaseInBackground(timeToKeep(keep), ended));
 	}
 
-	private void releaseInBackground(Duration keep) {
-		CompletionStage<@Nullable VotingRound> answered = this.releaseVotes;
-		answered.thenAccept((round) -> {
-			if (round != null) {
-				this.nodes.time.schedule(0, this::endRelease);
+	/**
+	 * No thread waits, so the timer ends the release: the thread that reads the votes
+	 * must not call the user's executor.
+	 */
+	private void releaseInBackground(Duration keep, CompletableFuture<Void> ended) {
+		Runnable end = () -> {
+			try {
+				endRelease();
 			}
-		});
-		beginRelease(keep, null);
+			finally {
+				ended.complete(null);
+			}
+		};
+		try {
+			beginRelease(keep, null);
+		}
+		finally {
+			CompletionStage<?> answered = this.releaseVotes;
+			if (this.releaseVotes.isDone()) {
+				// Not by the timer: the client may be closed.
+				end.run();
+			}
+			else {
+				answered.thenRun(() -> this.nodes.time.schedule(0, end));
+			}
+		}
 	}
 
 	/**
@@ -404,7 +426,8 @@ final class DefaultLockHandle implements LockHandle, AbortSignal, Renewal.Lock, 
 		}
 		// Outside the monitor: these enter that of a waiter.
 		boolean handedOver = successors != null && handOverOrSend(successors, release);
-		if (!handedOver && keep.isZero()) {
+		if (!handedOver) {
+			// Also if the keys stay: the first waiter has to find out for how long.
 			queues.released(this.resources);
 		}
 		return true;

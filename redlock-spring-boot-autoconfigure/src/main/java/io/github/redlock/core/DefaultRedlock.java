@@ -75,6 +75,8 @@ import org.slf4j.LoggerFactory;
  * <p>
  * "Distributed Locks with Redis" (redis.io); Gray and Cheriton, "Leases" (1989);
  * Kleppmann, "How to do distributed locking" (2016), for fencing tokens.
+ * <p>
+ * The file is long because it has this overview, and every form of a call.
  *
  * @since 0.1.0
  */

@@ -8,10 +8,11 @@ import io.github.redlock.spi.LockRequest;
  * A lease that its holder has given up, and that a waiter of the same process may take
  * over without asking a node. Meanwhile it is valid for nobody.
  * <p>
- * So that other processes get their turn, a lease is released after {@value #MAX_HOLDERS}
- * holders or a tenth of a second, but not within its first two milliseconds. Passing a
- * lock to another process takes about half a millisecond; where holders need it for
- * microseconds, it would be idle for most of the time.
+ * While its tokens last, a lease may be handed over any number of times in its first two
+ * milliseconds. After that, hand-overs stop at {@value #MAX_HOLDERS} holders or a tenth
+ * of a second, so that other processes get their turn. Passing a lock to another process
+ * takes about half a millisecond; where holders need it for microseconds, it would be
+ * idle for most of the time.
  *
  * @param votes the round that won the lease
  * @param ttl the ttl that the nodes confirmed last

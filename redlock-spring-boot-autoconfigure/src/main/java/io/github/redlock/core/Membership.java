@@ -179,7 +179,7 @@ final class Membership {
 	 * Whether it is known if this client may take locks. The first one waits for that.
 	 */
 	boolean isJudged() {
-		return this.judged;
+		return this.judged || this.closed;
 	}
 
 	/**

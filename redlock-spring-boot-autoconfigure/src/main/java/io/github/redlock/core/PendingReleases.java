@@ -114,7 +114,10 @@ final class PendingReleases {
 	 */
 	void resend() {
 		List<Pending> batch = nextBatch();
-		if (!batch.isEmpty()) {
+		if (batch.isEmpty()) {
+			return;
+		}
+		try {
 			CompletionStage<Void> votes = CompletableFuture
 				.allOf(batch.stream().map(this::send).toArray(CompletableFuture<?>[]::new));
 			votes.whenComplete((nothing, error) -> {
@@ -125,6 +128,11 @@ final class PendingReleases {
 					resendLater();
 				}
 			});
+		}
+		catch (RuntimeException | Error ex) {
+			endBatch(batch);
+			resendLater();
+			throw ex;
 		}
 	}
 

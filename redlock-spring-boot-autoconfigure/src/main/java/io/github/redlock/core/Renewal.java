@@ -238,8 +238,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	}
 
 	/**
-	 * The timer decides, so that no other caller does it on its stack. The background
-	 * thread may confirm at once.
+	 * The timer decides: the reading thread must not wait for the monitor of the lock.
 	 */
 	@Override
 	public void voted(VotingRound voting, int node, Vote vote) {
@@ -248,11 +247,8 @@ final class Renewal implements VotingRound.Owner, Runnable {
 				this.nodes.time.schedule(0, () -> heal(node));
 			}
 		}
-		else if (voting.isWon() && this.nodes.awaiter.isReader() && !Thread.holdsLock(this.lock)) {
-			decide(voting);
-		}
 		else if (voting.isDecided()) {
-			this.nodes.time.schedule(0, () -> decide(voting));
+			this.nodes.time.scheduleTogether(0, MAX_EARLY_NANOS, () -> decide(voting));
 		}
 	}
 

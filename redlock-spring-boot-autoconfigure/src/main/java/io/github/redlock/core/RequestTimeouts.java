@@ -2,7 +2,7 @@ package io.github.redlock.core;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Queue;
+import java.util.Deque;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -54,7 +54,7 @@ final class RequestTimeouts {
 	private volatile long connectingAt;
 
 	@GuardedBy("this")
-	private final Queue<Request> unanswered = new ArrayDeque<>();
+	private final Deque<Request> unanswered = new ArrayDeque<>();
 
 	/** How many requests wait for an answer. */
 	volatile int size;
@@ -82,7 +82,15 @@ final class RequestTimeouts {
 	 */
 	synchronized void add(Request request) {
 		request.sentAt = this.time.nanoTime();
-		this.unanswered.add(request);
+		try {
+			this.unanswered.add(request);
+		}
+		catch (OutOfMemoryError ex) {
+			// A deque that fails to grow keeps the element, and then takes itself for
+			// empty.
+			this.unanswered.pollLast();
+			throw ex;
+		}
 		this.size = this.unanswered.size();
 		if (!this.watching) {
 			watch();

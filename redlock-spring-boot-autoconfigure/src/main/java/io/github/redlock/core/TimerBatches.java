@@ -44,7 +44,8 @@ final class TimerBatches {
 
 	private final class Batch {
 
-		private final long at;
+		/** Boxed once, so that running the batch needs no memory. */
+		private final Long at;
 
 		/** Closes the ring of entries, and is none itself. */
 		private final Entry head = new Entry(() -> {
@@ -52,7 +53,7 @@ final class TimerBatches {
 
 		private final Cancellable timer;
 
-		private Batch(long at) {
+		private Batch(Long at) {
 			this.at = at;
 			this.timer = TimerBatches.this.time.schedule(at - TimerBatches.this.time.nanoTime(), this::run);
 		}

@@ -111,7 +111,6 @@ final class WaitQueues {
 			long now = this.nodes.time.nanoTime();
 			overlapping.stream()
 				.sorted(Comparator.comparingLong((WaitQueue other) -> other.wonAt - now))
-				.toList()
 				.forEach((other) -> other.released(contended, yieldNanos));
 		}
 		if (queue != null) {
@@ -123,7 +122,7 @@ final class WaitQueues {
 	 * The queues with a waiter for other sets that have some of these resources.
 	 */
 	private List<WaitQueue> overlapping(List<String> resources) {
-		if (this.severalWith.isEmpty()) {
+		if (resources.size() == 1 && this.severalWith.isEmpty()) {
 			return List.of();
 		}
 		Set<List<String>> keys = new LinkedHashSet<>();

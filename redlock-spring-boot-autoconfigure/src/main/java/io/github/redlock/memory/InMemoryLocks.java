@@ -59,7 +59,7 @@ public final class InMemoryLocks {
 	}
 
 	/**
-	 * Make the nodes of one lock.
+	 * Make the nodes of one client.
 	 * @return three nodes that nobody else uses
 	 */
 	public List<LockNode> newNodes() {

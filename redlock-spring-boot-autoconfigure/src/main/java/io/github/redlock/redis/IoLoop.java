@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -26,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Input and output for the connections of one lock. One thread at a time leads: it writes
- * what was handed over, waits for input, and reads the answers for all.
+ * Input and output for the connections of one client. One thread at a time leads: it
+ * writes what was handed over, waits for input, and reads the answers for all.
  * <p>
  * A caller that finds nobody leading leads until its own operation has ended: it has then
  * woken nobody and was woken by nobody. Where several callers wait, and for what no
@@ -100,10 +101,10 @@ final class IoLoop implements Awaiter {
 
 	/** The calls for all channels that no leader has taken yet. */
 	@GuardedBy("this")
-	private final Queue<ScriptCall> queued = new ArrayDeque<>();
+	private Deque<ScriptCall> queued = new ArrayDeque<>();
 
 	/** Those that the leader has taken, and is writing. */
-	private final Queue<ScriptCall> taken = new ArrayDeque<>();
+	private Deque<ScriptCall> taken = new ArrayDeque<>();
 
 	private final Thread background = IoThreads.daemon(this::runInBackground, "redlock-io");
 
@@ -116,7 +117,7 @@ final class IoLoop implements Awaiter {
 	 * A thread that will wait for the answers to what it sends now. Where several begin
 	 * at once, it is the last one, or none.
 	 */
-	private volatile @Nullable Thread beginning;
+	private volatile @Nullable Thread leadCandidate;
 
 	/** Copied when one is added: each turn of a leader goes through it several times. */
 	private volatile NodeChannel[] channels = {};
@@ -139,7 +140,7 @@ final class IoLoop implements Awaiter {
 	private volatile boolean ledByCaller;
 
 	/** The background thread is to lead as soon as nobody else does. */
-	private volatile boolean called;
+	private volatile boolean backgroundRequested;
 
 	private volatile boolean closed;
 
@@ -176,7 +177,7 @@ final class IoLoop implements Awaiter {
 	 * @param opener opens a blocking connection, logged in and ready
 	 */
 	synchronized NodeChannel add(String name, Callable<NodeConnection> opener) {
-		NodeChannel channel = new NodeChannel(name, this.channels.length, this.encoder, opener, this::notice);
+		NodeChannel channel = new NodeChannel(name, this.channels.length, this.encoder, opener, this::signalWork);
 		NodeChannel[] more = Arrays.copyOf(this.channels, this.channels.length + 1);
 		more[this.channels.length] = channel;
 		this.channels = more;
@@ -200,26 +201,43 @@ final class IoLoop implements Awaiter {
 	 */
 	void send(NodeChannel channel, ScriptCall call) {
 		Thread current = Thread.currentThread();
-		boolean leading = this.leader == current || (this.beginning == current && tryToLead(current));
+		boolean leading = this.leader == current || (this.leadCandidate == current && tryToLead(current));
 		call.needsReader = !leading;
 		call.channel = channel.index;
 		if (!enqueue(channel, call)) {
 			call.fail(NodeErrors.unreachable(channel.closedError()));
 		}
 		else if (!leading) {
-			notice();
+			signalWork();
 		}
 	}
 
 	private synchronized boolean enqueue(NodeChannel channel, ScriptCall call) {
-		boolean added = channel.isOpen() && this.queued.add(call);
+		if (!channel.isOpen()) {
+			return false;
+		}
+		try {
+			this.queued.add(call);
+		}
+		catch (OutOfMemoryError ex) {
+			// A deque that fails to grow keeps the element, and then takes itself for
+			// empty.
+			this.queued.pollLast();
+			throw ex;
+		}
 		this.work = true;
-		return added;
+		return true;
 	}
 
 	private synchronized void takeQueued() {
-		while (!this.queued.isEmpty()) {
-			this.taken.add(this.queued.remove());
+		Deque<ScriptCall> spare = this.taken;
+		if (spare.isEmpty()) {
+			this.taken = this.queued;
+			this.queued = spare;
+		}
+		else {
+			// An error ended the last turn. Its calls go first, and another turn follows.
+			this.work = true;
 		}
 	}
 
@@ -230,10 +248,10 @@ final class IoLoop implements Awaiter {
 	/**
 	 * There is something to do: see to it that a thread notices. Any thread.
 	 */
-	private void notice() {
+	private void signalWork() {
 		this.work = true;
 		if (this.leader != null) {
-			wakeUp();
+			wakeSelector();
 		}
 		else {
 			callBackground();
@@ -241,14 +259,14 @@ final class IoLoop implements Awaiter {
 	}
 
 	private void callBackground() {
-		this.called = true;
+		this.backgroundRequested = true;
 		// Else it would not sleep the next time.
-		if (!isReader()) {
+		if (!isBackgroundThread()) {
 			LockSupport.unpark(this.background);
 		}
 	}
 
-	private void wakeUp() {
+	private void wakeSelector() {
 		if (this.selecting) {
 			this.selector.wakeup();
 		}
@@ -259,13 +277,13 @@ final class IoLoop implements Awaiter {
 		if (Thread.currentThread() != thread) {
 			LockSupport.unpark(thread);
 			if (isLedBy(thread)) {
-				wakeUp();
+				wakeSelector();
 			}
 		}
 	}
 
 	@Override
-	public boolean isReader() {
+	public boolean isBackgroundThread() {
 		return Thread.currentThread() == this.background;
 	}
 
@@ -313,12 +331,12 @@ final class IoLoop implements Awaiter {
 		if (VirtualThreads.isVirtual(current)) {
 			return operation.advance();
 		}
-		this.beginning = current;
+		this.leadCandidate = current;
 		try {
 			return operation.advance();
 		}
 		finally {
-			this.beginning = null;
+			this.leadCandidate = null;
 		}
 	}
 
@@ -355,13 +373,13 @@ final class IoLoop implements Awaiter {
 
 	private void runInBackground() {
 		while (!this.closed) {
-			boolean needed = this.called || !this.ledByCaller;
-			this.called = false;
+			boolean needed = this.backgroundRequested || !this.ledByCaller;
+			this.backgroundRequested = false;
 			this.ledByCaller = false;
 			if (isLedBy(this.background) || (needed && tryToLead(this.background))) {
 				leadInBackground();
 			}
-			if (!this.called && !this.closed) {
+			if (!this.backgroundRequested && !this.closed) {
 				LockSupport.parkNanos(this, PAUSE_NANOS);
 			}
 			// An interrupt means nothing to this thread; with the flag set it would never
@@ -463,7 +481,7 @@ final class IoLoop implements Awaiter {
 		checkConnections();
 		long lately = System.nanoTime() - this.timeoutNanos / 2;
 		for (NodeChannel channel : this.channels) {
-			channel.excuse(lately);
+			channel.restartTimeoutsIfWrittenAfter(lately);
 		}
 		for (CompletableFuture<Void> next = this.catchingUp.peek(); next != null; next = this.catchingUp.peek()) {
 			next.complete(null);
@@ -478,19 +496,21 @@ final class IoLoop implements Awaiter {
 	private void write() {
 		this.work = false;
 		long now = System.nanoTime();
-		if (now - this.writtenAt > IN_USE_NANOS) {
-			readAll();
-		}
-		this.writtenAt = now;
 		for (NodeChannel channel : this.channels) {
-			channel.prepare(this.selector, now);
+			channel.beginTurn(this.selector, now);
 		}
 		takeQueued();
+		if (!this.taken.isEmpty()) {
+			if (now - this.writtenAt > IN_USE_NANOS) {
+				readAll();
+			}
+			this.writtenAt = now;
+		}
 		for (ScriptCall call = this.taken.poll(); call != null; call = this.taken.poll()) {
-			this.channels[call.channel].write(call, now);
+			this.channels[call.channel].buffer(call, now);
 		}
 		for (NodeChannel channel : this.writeOrder) {
-			channel.finish(now);
+			channel.flushAndEndTurn(now);
 		}
 	}
 
@@ -550,7 +570,7 @@ final class IoLoop implements Awaiter {
 			caughtUp.complete(null);
 		}
 		else {
-			notice();
+			signalWork();
 		}
 		return caughtUp;
 	}
@@ -563,12 +583,12 @@ final class IoLoop implements Awaiter {
 	 */
 	void close(NodeChannel channel, boolean forGood) {
 		CompletableFuture<Void> done = channel.beginClosing(forGood, System.nanoTime() + LAST_ANSWERS.toNanos());
-		notice();
+		signalWork();
 		awaitShortly(done);
 		if (forGood && Arrays.stream(this.channels).noneMatch(NodeChannel::isOpen)) {
 			this.closed = true;
 			LockSupport.unpark(this.background);
-			wakeUp();
+			wakeSelector();
 			awaitShortly(this.ended);
 		}
 	}
@@ -593,7 +613,7 @@ final class IoLoop implements Awaiter {
 	 */
 	private void end() {
 		while (!isLedBy(this.background) && !tryToLead(this.background)) {
-			wakeUp();
+			wakeSelector();
 			LockSupport.parkNanos(this, PAUSE_NANOS);
 		}
 		try {

@@ -30,10 +30,10 @@ public record LockKeyReport(String node, State state, Optional<String> owner, Op
 			return new LockKeyReport(node, State.UNKNOWN, Optional.empty(), Optional.empty(),
 					Optional.of(String.valueOf(failure.error())));
 		}
-		boolean held = texts.size() > 1;
+		boolean held = texts.size() > 2;
 		long millis = Long.parseLong(texts.get(0));
 		Optional<String> owners = texts.stream()
-			.skip(1)
+			.skip(2)
 			.filter((value) -> value.lastIndexOf(':') > 0)
 			.map((value) -> value.substring(0, value.lastIndexOf(':')))
 			.reduce((first, second) -> first + ", " + second);

@@ -7,11 +7,11 @@ import java.net.StandardSocketOptions;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
-import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -52,7 +52,7 @@ final class NodeChannel {
 	private final Runnable onWork;
 
 	/** Calls that wait for a connection. */
-	private final Queue<ScriptCall> waiting = new ArrayDeque<>();
+	private final Deque<ScriptCall> waiting = new ConcurrentLinkedDeque<>();
 
 	private final ScriptPipeline pipeline = new ScriptPipeline();
 
@@ -60,7 +60,10 @@ final class NodeChannel {
 
 	private final OutgoingBytes out = new OutgoingBytes();
 
-	/** Told when no connection is being opened any more, and by {@link #excuse}. */
+	/**
+	 * Told when no connection is being opened any more, and by
+	 * {@link #restartTimeoutsIfWrittenAfter}.
+	 */
 	private final List<Runnable> connectingEnded = new CopyOnWriteArrayList<>();
 
 	/** The connection in use, {@code null} if there is none. */
@@ -90,7 +93,7 @@ final class NodeChannel {
 
 	private volatile @Nullable Throwable failure;
 
-	private volatile @Nullable Closing closing;
+	private final AtomicReference<@Nullable Closing> closing = new AtomicReference<>();
 
 	/** What that was before this turn took its calls: closing must come behind them. */
 	private @Nullable Closing closingSeen;
@@ -125,7 +128,7 @@ final class NodeChannel {
 	 * Whether somebody has to lead for this node.
 	 */
 	boolean needsLeader() {
-		return this.needsReader || this.dirty || this.closing != null;
+		return this.needsReader || this.dirty || this.closing.get() != null;
 	}
 
 	/**
@@ -139,14 +142,14 @@ final class NodeChannel {
 	 * Before anything is written: replace a connection that an error has left in an
 	 * unknown state, and take a new one over.
 	 */
-	void prepare(Selector selector, long now) {
+	void beginTurn(Selector selector, long now) {
 		if (this.dirty) {
 			logger.error("The connection to node {} is broken by an error and opened again", this.name);
 			cut(new IOException(
 					"an error ended what was done for node " + this.name + "; its connection is opened again"));
 		}
 		this.dirty = true;
-		this.closingSeen = this.closing;
+		this.closingSeen = this.closing.get();
 		NodeConnection next = this.opened.getAndSet(null);
 		if (next != null) {
 			attach(next, selector, now);
@@ -157,8 +160,11 @@ final class NodeChannel {
 			this.failure = null;
 			failWaiting(NodeErrors.unreachable(error));
 		}
-		while (!this.waiting.isEmpty() && tryToWrite(this.waiting.element(), now)) {
-			this.waiting.remove();
+		for (ScriptCall call = this.waiting.poll(); call != null; call = this.waiting.poll()) {
+			if (!tryToBuffer(call, now)) {
+				this.waiting.addFirst(call);
+				break;
+			}
 		}
 		this.dirty = false;
 	}
@@ -166,15 +172,15 @@ final class NodeChannel {
 	/**
 	 * Put a call into the output buffer, or keep it until there is a connection.
 	 */
-	void write(ScriptCall call, long now) {
+	void buffer(ScriptCall call, long now) {
 		this.dirty = true;
-		if (!this.waiting.isEmpty() || !tryToWrite(call, now)) {
+		if (!this.waiting.isEmpty() || !tryToBuffer(call, now)) {
 			this.waiting.add(call);
 		}
 		this.dirty = false;
 	}
 
-	private boolean tryToWrite(ScriptCall call, long now) {
+	private boolean tryToBuffer(ScriptCall call, long now) {
 		NodeConnection current = this.connection;
 		if (current == null) {
 			return false;
@@ -203,7 +209,7 @@ final class NodeChannel {
 	/**
 	 * After the calls of a turn: send them, connect if they need that, or close.
 	 */
-	void finish(long now) {
+	void flushAndEndTurn(long now) {
 		this.dirty = true;
 		if (!this.waiting.isEmpty()) {
 			connect();
@@ -326,7 +332,7 @@ final class NodeChannel {
 					throw new EOFException("node " + this.name + " closed the connection");
 				}
 				this.heardAt = now;
-				misplaced = takeReplies(misplaced);
+				misplaced = takeReplies();
 			}
 			while (misplaced == null && current.transport().hasMore());
 			this.needsReader &= this.pipeline.size() > 0;
@@ -350,8 +356,8 @@ final class NodeChannel {
 	 * Take the replies that are complete.
 	 * @return one that shows that this connection leads to the wrong server, if any does
 	 */
-	private @Nullable Throwable takeReplies(@Nullable Throwable before) {
-		Throwable misplaced = before;
+	private @Nullable Throwable takeReplies() {
+		Throwable misplaced = null;
 		Object reply = this.replies.next();
 		while (!ReplyReader.INCOMPLETE.equals(reply)) {
 			if (NodeErrors.isMisplaced(reply)) {
@@ -387,7 +393,7 @@ final class NodeChannel {
 	 * command was written after that time: it had waited for this process, and the node
 	 * is not late. Called when everything that has arrived was read.
 	 */
-	void excuse(long time) {
+	void restartTimeoutsIfWrittenAfter(long time) {
 		if (!this.pipeline.isWaitingSince(time)) {
 			this.connectingEnded.forEach(Runnable::run);
 		}
@@ -453,7 +459,7 @@ final class NodeChannel {
 		else if (silent >= idle && !isBusy() && isOpen()) {
 			ScriptCall ping = new QueryCall(LockScript.PING, List.of());
 			ping.needsReader = true;
-			write(ping, now);
+			buffer(ping, now);
 			this.onWork.run();
 		}
 	}
@@ -470,7 +476,8 @@ final class NodeChannel {
 			begun.done.complete(null);
 		}
 		else {
-			this.closing = begun;
+			// A pause must not replace the final closing.
+			this.closing.updateAndGet((earlier) -> (earlier != null && earlier.forGood) ? earlier : begun);
 		}
 		return begun.done;
 	}
@@ -489,9 +496,11 @@ final class NodeChannel {
 				logger.debug("A connection to be closed is broken already", ex);
 			}
 		}
-		this.closed = end.forGood;
+		if (end.forGood) {
+			this.closed = true;
+		}
 		cut(end.forGood ? closedError() : new IOException("the connection to node " + this.name + " was not needed"));
-		this.closing = null;
+		this.closing.compareAndSet(end, null);
 		if (end.forGood) {
 			closeOpened();
 			failWaiting(NodeErrors.unreachable(closedError()));
@@ -503,7 +512,7 @@ final class NodeChannel {
 	 * Close for good, at once.
 	 */
 	void close() {
-		Closing begun = this.closing;
+		Closing begun = this.closing.get();
 		if (!this.closed) {
 			close((begun != null && begun.forGood) ? begun : new Closing(true, 0, new CompletableFuture<>()));
 		}
@@ -513,7 +522,7 @@ final class NodeChannel {
 	 * Whether it has not begun to close for good.
 	 */
 	boolean isOpen() {
-		Closing begun = this.closing;
+		Closing begun = this.closing.get();
 		return !this.closed && (begun == null || !begun.forGood);
 	}
 

@@ -32,6 +32,8 @@ import org.springframework.data.redis.connection.RedisConnection;
  * A driver does not tell when an idle connection ends. So a connection that was idle is
  * tried first, and replaced if it is dead, before anything that counts is written to it.
  * Once in a while it is used anyway, because a firewall forgets connections.
+ * <p>
+ * The file is long because one thread owns the queue, the connection and its checks.
  */
 final class RedisLockNode extends ServerNode {
 

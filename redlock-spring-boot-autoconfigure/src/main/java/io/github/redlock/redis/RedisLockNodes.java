@@ -18,7 +18,7 @@ import org.springframework.data.redis.connection.RedisConnection;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 
 /**
- * The nodes of one lock. Their connections are deliberately not made by beans: Spring
+ * The nodes of one client. Their connections are deliberately not made by beans: Spring
  * Boot configures an application's own Redis connection only as long as there is no other
  * bean of type {@link RedisConnectionFactory}.
  *
@@ -189,7 +189,7 @@ public final class RedisLockNodes implements AutoCloseable {
 
 	/**
 	 * Ask all nodes who has a resource. Blocks for a round trip, or for the connect
-	 * timeouts of a node that is down.
+	 * timeouts of a node that is down; an interrupt does not end that.
 	 * @param resource the name of the resource
 	 * @return what each node says, in their order
 	 */

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which server is behind each node of one lock. Two names may lead to the same server,
+ * Which server is behind each node of one client. Two names may lead to the same server,
  * which would have two votes then, and be a quorum alone. A server has a random
  * {@code run_id} from its start to its end; each new connection tells it.
  * <p>

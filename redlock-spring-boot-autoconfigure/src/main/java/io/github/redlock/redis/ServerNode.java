@@ -11,6 +11,7 @@ import io.github.redlock.spi.CatchingUp;
 import io.github.redlock.spi.Connecting;
 import io.github.redlock.spi.DescribedServer;
 import io.github.redlock.spi.MembershipStore;
+import io.github.redlock.spi.Vote;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,17 +53,23 @@ abstract class ServerNode extends ScriptLockNode implements Connecting, Catching
 
 	/**
 	 * Ask who holds a resource.
-	 * @param free whether to delete its key, too
-	 * @return completes within the connect time
+	 * @param free whether to end the lock of these holders, by a second call
+	 * @return completes within the connect time for each call
 	 */
 	CompletableFuture<LockKeyReport> inspect(String resource, boolean free) {
-		List<String> key = List.of(this.keys.lockKey(resource));
+		return runInspect(resource).thenCompose((seen) -> {
+			List<String> texts = QueryCall.texts(seen);
+			return (!free || texts.isEmpty()) ? CompletableFuture.completedFuture(seen)
+					: runInspect(resource, this.keys.channel(resource), texts.get(1))
+						.thenApply((answer) -> (answer instanceof Vote.Failed) ? answer : seen);
+		}).thenApply((answer) -> LockKeyReport.of(name(), answer));
+	}
+
+	private CompletableFuture<Object> runInspect(String resource, String... arguments) {
 		long millis = this.connectTime.toMillis();
-		return query(free ? new QueryCall(LockScript.INSPECT, key, this.keys.channel(resource))
-				: new QueryCall(LockScript.INSPECT, key))
-			.completeOnTimeout(NodeErrors.unreachable(new TimeoutException("no answer within " + millis + " ms")),
-					millis, TimeUnit.MILLISECONDS)
-			.thenApply((answer) -> LockKeyReport.of(name(), answer));
+		Vote silent = NodeErrors.unreachable(new TimeoutException("no answer within " + millis + " ms"));
+		return query(new QueryCall(LockScript.INSPECT, List.of(this.keys.lockKey(resource)), arguments))
+			.completeOnTimeout(silent, millis, TimeUnit.MILLISECONDS);
 	}
 
 }

@@ -34,7 +34,7 @@ public interface Awaiter {
 	 * on with the operations of others then, which saves waking their threads.
 	 * @return by default {@code false}
 	 */
-	default boolean isReader() {
+	default boolean isBackgroundThread() {
 		return false;
 	}
 

@@ -43,7 +43,7 @@ import java.util.function.Consumer;
 public interface LockNode extends AutoCloseable {
 
 	/**
-	 * The name used in statistics, events and logs; unique among the nodes of one lock.
+	 * The name used in statistics, events and logs; unique among the nodes of one client.
 	 * @return the name, for instance {@code redis1.example.com:6379}
 	 */
 	String name();

@@ -9,7 +9,8 @@ package io.github.redlock.spi;
 public interface NodeIo extends CatchingUp {
 
 	/**
-	 * How a thread should wait for answers of this node. Nodes of one lock may share it.
+	 * How a thread should wait for answers of this node. Nodes of one client may share
+	 * it.
 	 * @return the way to wait
 	 */
 	Awaiter awaiter();

@@ -30,8 +30,7 @@ public sealed interface Vote extends Serializable {
 	}
 
 	/**
-	 * At least one key holds a value that is not ours. Nothing was changed, except by a
-	 * release, which deletes those keys that are ours, and by
+	 * At least one key holds a value that is not ours. Nothing was changed, except by
 	 * {@link LockCommand#ACQUIRE_FREE}, which may raise the fence.
 	 *
 	 * @param remaining the largest remaining time to live among the foreign keys, never
@@ -76,7 +75,7 @@ public sealed interface Vote extends Serializable {
 	}
 
 	/**
-	 * At least one key is not there (and none holds a foreign value). Nothing was
+	 * At least one key is absent or, for a release, holds a foreign value. Nothing was
 	 * changed, except by a release, which deletes those keys that are ours.
 	 */
 	record Missing() implements Vote {

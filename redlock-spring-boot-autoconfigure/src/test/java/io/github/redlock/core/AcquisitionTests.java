@@ -2,8 +2,12 @@ package io.github.redlock.core;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
+import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException.Reason;
+import io.github.redlock.LockOptions;
+import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeLockNode;
 import io.github.redlock.testing.VirtualTime;
 import org.junit.jupiter.api.Test;
@@ -31,6 +35,29 @@ class AcquisitionTests {
 		acquisition.abort(Reason.CLOSED, "as intended");
 		assertThat(acquisition.advance()).as("the timer is late").isTrue();
 		assertThat(acquisition.isReady()).isTrue();
+	}
+
+	/**
+	 * A waiter without a limit has no timer while it is behind others, and these nodes
+	 * send no notices.
+	 */
+	@Test
+	void waiterBehindALockThatIsKeptAfterItsReleaseNeedsNoNotice() {
+		FakeCluster cluster = new FakeCluster(3);
+		DefaultRedlock redlock = cluster.client();
+		Duration ttl = Duration.ofSeconds(10);
+		LockOptions endless = LockOptions.builder().retryCount(-1).build();
+		LockHandle holder = redlock.acquire("a", ttl);
+		CompletableFuture<LockHandle> first = redlock.acquireAsync(List.of("a"), ttl, endless);
+		CompletableFuture<LockHandle> second = redlock.acquireAsync(List.of("a"), ttl, endless);
+		cluster.time().advance(Duration.ofMillis(1));
+		holder.release();
+		cluster.time().advance(Duration.ofMillis(1));
+		first.getNow(null).release(Duration.ofSeconds(1));
+		cluster.time().advance(Duration.ofSeconds(1));
+		assertThat(second).isNotDone();
+		cluster.time().advance(Duration.ofMillis(50));
+		assertThat(second).isCompleted();
 	}
 
 }

@@ -5,12 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.testing.FakeCluster;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -115,6 +114,14 @@ class AdmissionTests {
 		List<CompletableFuture<LockHandle>> crowd = askAll();
 		pass(Duration.ofSeconds(6));
 		assertThat(crowd).allMatch(CompletableFuture::isCompletedExceptionally);
+	}
+
+	@Test
+	void closingLeavesNoTimerForAttemptsThatWereHeldBack() {
+		askAll();
+		this.redlock.close();
+		pass(Duration.ofSeconds(1));
+		assertThat(this.cluster.time().scheduled()).isZero();
 	}
 
 }

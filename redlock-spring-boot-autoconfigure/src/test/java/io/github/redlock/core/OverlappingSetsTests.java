@@ -6,13 +6,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeLockNode;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -155,6 +154,19 @@ class OverlappingSetsTests {
 		larger.join().releaseAsync();
 		run(Duration.ofMillis(500));
 		assertThat(locks(busy)).isGreaterThan(locks + 100);
+	}
+
+	/**
+	 * These nodes send no notices.
+	 */
+	@Test
+	void releaseOfASetReachesTheWaiterForOneOfItsResources() {
+		LockHandle both = this.redlock.acquire(List.of("a", "b"), TTL, WAITING);
+		CompletableFuture<LockHandle> one = this.redlock.acquireAsync(List.of("a"), TTL, WAITING);
+		this.cluster.time().advance(WORK);
+		both.release();
+		this.cluster.time().advance(WORK);
+		assertThat(one).isCompleted();
 	}
 
 }

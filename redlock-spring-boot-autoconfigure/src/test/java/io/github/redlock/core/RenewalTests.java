@@ -2,10 +2,13 @@ package io.github.redlock.core;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import io.github.redlock.LockHandle;
 import io.github.redlock.spi.LockRequest;
 import io.github.redlock.spi.TimeSource;
+import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeLockNode;
 import io.github.redlock.testing.VirtualTime;
 import org.junit.jupiter.api.Test;
@@ -37,6 +40,24 @@ class RenewalTests {
 		assertThat(this.time.scheduled()).as("the old timer, and once more").isEqualTo(2);
 		this.time.advance(Duration.ofMillis(10));
 		assertThat(this.time.scheduled()).as("the extension is due").isEqualTo(1);
+	}
+
+	/**
+	 * The process stands still between the votes and their evaluation.
+	 */
+	@Test
+	void extensionThatIsDecidedAfterTheDeadlineRevivesNothing() {
+		FakeCluster cluster = new FakeCluster(3);
+		LockHandle lock = cluster.client().acquire("a", TTL);
+		cluster.nodes().forEach(FakeLockNode::leaveUnread);
+		CompletableFuture<LockHandle> extension = lock.extendAsync(TTL.multipliedBy(10));
+		cluster.time().advance(Duration.ZERO);
+		cluster.nodes().forEach(FakeLockNode::catchUp);
+		cluster.time().pause(TTL);
+		assertThat(lock.isValid()).isFalse();
+		cluster.time().advance(Duration.ZERO);
+		assertThat(lock.isValid()).isFalse();
+		assertThat(extension).isCompletedExceptionally();
 	}
 
 }

@@ -56,10 +56,10 @@ class VotingRoundTests {
 		NodeGroup nodes = Parts.client(cluster.nodes(), cluster.time()).nodes();
 		Attempt attempt = new Attempt(nodes, LockCommand.ACQUIRE, LockRequest.NOTHING, true, (round, node, vote) -> {
 		});
-		assertThat(attempt.isRefused()).isFalse();
+		assertThat(attempt.isDeniedInHeadStart()).isFalse();
 		attempt.round.vote(nodes.decidingNode(), new Vote.Held(Duration.ofSeconds(2)), 1);
 		attempt.endHeadStartIfDue();
-		assertThat(attempt.isRefused()).isTrue();
+		assertThat(attempt.isDeniedInHeadStart()).isTrue();
 		assertThat(attempt.round.isWon()).isFalse();
 		assertThat(attempt.nanosUntilFree()).isEqualTo(2_000_000_000L);
 	}

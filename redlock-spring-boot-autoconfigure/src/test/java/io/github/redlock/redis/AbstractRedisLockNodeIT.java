@@ -1,18 +1,24 @@
 package io.github.redlock.redis;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
+import io.github.redlock.spi.LockCommand;
+import io.github.redlock.spi.LockNode;
+import io.github.redlock.spi.LockNodeContract;
+import io.github.redlock.spi.LockRequest;
+import io.github.redlock.spi.Vote;
+import io.github.redlock.testing.RedisServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 
-import io.github.redlock.spi.LockNode;
-import io.github.redlock.spi.LockNodeContract;
-import io.github.redlock.spi.Vote;
-import io.github.redlock.testing.RedisServer;
+import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * A node with a real Redis behind it.
@@ -103,6 +109,31 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 	@Override
 	protected void deleteFence(String resource) {
 		this.jedis.del(new LockKeys("redlock:").fenceKey(resource));
+	}
+
+	@Test
+	void operatorSeesAndFreesAnyValueWithoutLoadingIt() {
+		this.jedis.set("redlock:a", "owner:" + "x".repeat(ReplyReader.MAX_REPLY));
+		assertThat(this.nodes.inspect("a").get(0).owner()).hasValue("owner");
+		assertThat(this.nodes.free("a").get(0).state()).isEqualTo(LockKeyReport.State.HELD);
+		assertThat(this.nodes.inspect("a").get(0).state()).isEqualTo(LockKeyReport.State.FREE);
+	}
+
+	@Test
+	void orderToFreeThatArrivesLateSparesTheNextHolder() {
+		ServerNode node = (ServerNode) node();
+		LockRequest first = new LockRequest(List.of("a"), "v1", TTL, 1);
+		await(node.ask(LockCommand.ACQUIRE, first));
+		// Both scripts are known after this, so that no command is sent twice.
+		await(node.ask(LockCommand.RELEASE, new LockRequest(List.of("b"), "v0", TTL, 1)));
+		this.nodes.inspect("a");
+		server.freeze();
+		CompletableFuture<LockKeyReport> freed = node.inspect("a", true);
+		node.ask(LockCommand.RELEASE, first);
+		CompletableFuture<Vote> next = node.ask(LockCommand.ACQUIRE, new LockRequest(List.of("a"), "v2", TTL, 2));
+		server.thaw();
+		CompletableFuture.allOf(freed, next).join();
+		assertThat(valueOf("a")).isEqualTo("v2");
 	}
 
 }

@@ -524,6 +524,19 @@ class IoLoopTests {
 	}
 
 	@Test
+	void closingForAPauseDoesNotUndoTheFinalOne() {
+		NodeChannel idle = new NodeChannel("idle", 0, new CallEncoder(), this.server::open, () -> {
+		});
+		idle.beginClosing(false, 0);
+		idle.beginTurn(null, 0);
+		idle.beginClosing(true, 0);
+		idle.flushAndEndTurn(0);
+		assertThat(idle.isOpen()).isFalse();
+		idle.beginClosing(false, 0);
+		assertThat(idle.isOpen()).isFalse();
+	}
+
+	@Test
 	void closingWithASilentNodeFailsWhatIsUnanswered() throws Exception {
 		await();
 		this.server.answers = (usual) -> "";

@@ -78,7 +78,7 @@ final class Mutants {
 			Mutant.of("who wants it alone overlooks those who share it")
 				.edit(LUA_ACQUIRE, "return #redis.call('ZRANGE', key, 0, 1) > 1 and current", "return false"),
 			Mutant.of("a place that was lost is extended")
-				.likelyFoundBy(15)
+				.likelyFoundBy(21)
 				.edit(LUA_SHARE, "(what == 'EXTEND' or what == 'RELEASE')", "what == 'RELEASE'"),
 			Mutant.of("the key lives as long as the last one who joined")
 				.likelyFoundBy(23)
@@ -93,7 +93,7 @@ final class Mutants {
 				.likelyFoundBy(205)
 				.edit(LUA_SHARE, "'GT', now + ttl, mine", "now + ttl, mine"),
 			Mutant.of("an extension asks for another place")
-				.likelyFoundBy(4)
+				.likelyFoundBy(101)
 				.edit("spi/LockRequest.java", "this.permits, this.place);", "this.permits, this.place + 1);"),
 			Mutant.of("a lock that is shared is handed over to somebody who wants it alone")
 				.likelyFoundBy(9)
@@ -102,7 +102,7 @@ final class Mutants {
 	static final List<Mutant> ALL = List.of(
 			// Validity
 			Mutant.of("validity counts from the last request instead of the first")
-				.likelyFoundBy(88)
+				.likelyFoundBy(45)
 				.edit(ROUND, "final long start;", "long start;")
 				.edit(GROUP, "sendToAllBut(-1, round);", "sendToAllBut(-1, round); round.start = this.time.nanoTime();")
 				.edit(ACQUISITION, "succeed(round, round.start);",
@@ -154,7 +154,7 @@ final class Mutants {
 						+ " if (request == this.round || this.round.voteOf(i) != null) { this.nodes.sendTo(i, request); } }"),
 			Mutant.of("a retry keeps its own leftovers")
 				.likelyFoundBy(1)
-				.edit(ACQUISITION, "attempt.withdraw(over", "Boolean.valueOf(over"),
+				.edit(ACQUISITION, "attempt.withdraw(notifyWaiters);", ""),
 			Mutant.of("an attempt is decided while it is being sent")
 				.edit(ACQUISITION, "!Thread.holdsLock(this)", "true"),
 			Mutant.of("an aborted acquisition keeps its keys")
@@ -176,6 +176,10 @@ final class Mutants {
 				.edit(ACQUISITION, "outage = round.isUnreachable()", "outage = false"),
 			Mutant.of("nobody follows the first of a queue").likelyFoundBy(29).edit(QUEUE, "next.wake();", ""),
 			Mutant.of("nobody is told of the votes").edit(ROUND, "current.voted(this, node, vote);", ""),
+			Mutant.of("who waits behind others does not end")
+				.likelyFoundBy(4)
+				.edit(ACQUISITION, "if (this.backoff.remainingNanos(now) > 0) {",
+						"if (this.backoff.remainingNanos(now) <= 0) { return; } else if (true) {"),
 			Mutant.of("who gives up stays in the queue").edit(QUEUE, "next = leave(waiter);", "next = null;"),
 			Mutant.of("who is not the first waits for ever")
 				.likelyFoundBy(4)
@@ -190,17 +194,17 @@ final class Mutants {
 								+ " () -> { if (this.state == State.ENDED) { next.endHeadStartIfDue(); } });"),
 			Mutant.of("the first node decides alone")
 				.edit(ACQUISITION, "if (round.isWon() && Validity",
-						"if ((round.isWon() || attempt.isRefused()) && Validity"),
+						"if ((round.isWon() || attempt.isDeniedInHeadStart()) && Validity"),
 			// Hand-over
 			Mutant.of("a lock is handed over while an attempt is under way")
 				.likelyFoundBy(491)
 				.edit(ACQUISITION, "!waiting ||", "this.state == State.ENDED ||"),
 			Mutant.of("a lock that was handed over is valid for its holder before")
-				.likelyFoundBy(3)
+				.likelyFoundBy(4)
 				.edit(HANDLE, ": null;\n\t\t\tthis.state = State.RELEASING;",
 						": null; this.state = (successors != null) ? State.HELD : State.RELEASING;"),
 			Mutant.of("the validity of a lock begins anew when it is handed over")
-				.likelyFoundBy(1083)
+				.likelyFoundBy(820)
 				.edit(ACQUISITION, "succeed(votes, now);", "votes.lease.confirmedAt = now; succeed(votes, now);"),
 			Mutant.of("a lock is handed over with its token")
 				.likelyFoundBy(4)
@@ -323,18 +327,18 @@ final class Mutants {
 				.likelyFoundBy(6)
 				.edit(TIMEOUTS, "if (!this.watching)", "if (false)"),
 			Mutant.of("what has arrived is given up unread")
-				.likelyFoundBy(484)
+				.likelyFoundBy(443)
 				.edit(TIMEOUTS, "if (this.catchingUp != null && ", "if (false && "),
 			Mutant.of("a node that is down stays down")
 				.likelyFoundBy(4)
 				.edit(HEALTH, "if (this.voting.compareAndSet(false, true)) {", "if (false) {"),
 			Mutant.of("releases behind an unknown script are not sent again, one by one")
-				.likelyFoundBy(127)
+				.likelyFoundBy(189)
 				.edit("redis/ScriptPipeline.java", "later.script().isRelease()", "false"),
 			Mutant.of("a free resource is granted whatever the token")
 				.edit(LUA_ACQUIRE, "number < first then", "number < 2 ^ 53 then"),
 			Mutant.of("a release overtakes an acquisition that is sent again")
-				.likelyFoundBy(127)
+				.likelyFoundBy(189)
 				.edit("redis/ScriptPipeline.java", "&& call.repeat", "&& false"),
 			// Annotation
 			Mutant.of("re-entry counts across threads").edit("aop/CurrentLock.java", "HELD = new ThreadLocal<>();", """
@@ -372,7 +376,7 @@ final class Mutants {
 				.likelyFoundBy(12)
 				.edit(TRANSFER, "return onAll(behind,", "return onAll(List.of(),"),
 			Mutant.of("a new list has nothing to carry over")
-				.likelyFoundBy(1)
+				.likelyFoundBy(3)
 				.edit(LUA_ANNOUNCE, "answer[2] = answer[2] == '' and '+' .. list or 'none'", "answer[2] = list"),
 			Mutant.of("a list is not kept until its renewal")
 				.edit(MEMBERSHIP, "		return life;", "		return this.settings.period().dividedBy(2);"),

@@ -274,7 +274,7 @@ final class SimulatedProcess implements TimeSource, Executor {
 
 	/** Both happen: the thread that reads a vote waits for a lock itself, or does not. */
 	@Override
-	public boolean isReader() {
+	public boolean isBackgroundThread() {
 		return this.random.nextBoolean();
 	}
 
