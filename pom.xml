@@ -153,6 +153,8 @@
 						<compilerArgs>
 							<!-- All of them; "processing" alone speaks of processors, not of code: it wants one for each annotation. -->
 							<arg>-Xlint:all,-processing</arg>
+							<!-- Else the JVM generates classes for each concatenation while an application starts. -->
+							<arg>-XDstringConcat=inline</arg>
 							<arg>-XDcompilePolicy=simple</arg>
 							<arg>--should-stop=ifError=FLOW</arg>
 							<arg>-XDaddTypeAnnotationsToSymbol=true</arg>
