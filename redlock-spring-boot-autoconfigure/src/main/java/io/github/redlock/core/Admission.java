@@ -9,8 +9,8 @@ import java.util.function.BooleanSupplier;
  * Keeps attempts to lock from flooding the nodes. Where {@value #MAX_UNANSWERED} requests
  * of this client wait for an answer of so many nodes that the others are no quorum,
  * further attempts wait here, first come, first served. So what holders ask for,
- * extensions and releases, which nobody holds up, finds a short queue at each node,
- * whatever the number of callers.
+ * extensions and releases, finds a short queue at each node, whatever the number of
+ * callers.
  * <p>
  * It counts the requests that are unanswered, not the attempts that are under way: each
  * of these requests ends, by its answer or its timeout, however its attempt ends.
@@ -64,18 +64,27 @@ final class Admission {
 	 * waiting, and neither does a quorum that does not vote: such an attempt fails soon.
 	 */
 	private boolean isQuorumReady() {
-		if (!this.membershipChecked.getAsBoolean()) {
-			return false;
-		}
+		return this.membershipChecked.getAsBoolean() && hasRoom(this.nodes, MAX_UNANSWERED);
+	}
+
+	/**
+	 * The same for an automatic extension. Its bound is higher, so that attempts cannot
+	 * crowd it out.
+	 */
+	static boolean hasRoomForExtension(NodeGroup nodes) {
+		return hasRoom(nodes, 2 * MAX_UNANSWERED);
+	}
+
+	private static boolean hasRoom(NodeGroup nodes, int bound) {
 		int voting = 0;
 		int ready = 0;
-		for (NodeGuard guard : this.nodes.guards) {
+		for (NodeGuard guard : nodes.guards) {
 			if (guard.health.isVoting()) {
 				voting++;
-				ready += (guard.timeouts.size < MAX_UNANSWERED) ? 1 : 0;
+				ready += (guard.timeouts.size < bound) ? 1 : 0;
 			}
 		}
-		return ready >= this.nodes.quorum.size || voting < this.nodes.quorum.size;
+		return ready >= nodes.quorum.size || voting < nodes.quorum.size;
 	}
 
 	/**

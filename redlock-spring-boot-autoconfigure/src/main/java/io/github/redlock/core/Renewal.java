@@ -183,6 +183,10 @@ final class Renewal implements VotingRound.Owner, Runnable {
 			try {
 				if (checkHeld() && (this.retrying || renewsNext())
 						&& this.nodes.time.nanoTime() - this.roundDueAt >= 0) {
+					if (shouldWaitForRoom()) {
+						this.timer = this.nodes.time.scheduleTogether(2 * MAX_EARLY_NANOS, MAX_EARLY_NANOS, this);
+						return;
+					}
 					VotingRound failed = this.round;
 					sendRound((failed != null) ? failed.request.ttl() : this.ttl);
 				}
@@ -192,6 +196,16 @@ final class Renewal implements VotingRound.Owner, Runnable {
 				recover(ex);
 			}
 		}
+	}
+
+	/**
+	 * Many locks that were taken together are due together, and would make healthy nodes
+	 * miss their timeouts. So an extension waits for busy nodes, as long as a third of
+	 * the ttl is left after that.
+	 */
+	private boolean shouldWaitForRoom() {
+		return !Admission.hasRoomForExtension(this.nodes)
+				&& remainingNanos() - 2 * MAX_EARLY_NANOS > this.ttl.toNanos() / 3;
 	}
 
 	private void recover(Throwable error) {

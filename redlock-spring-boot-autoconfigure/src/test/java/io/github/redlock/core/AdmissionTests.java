@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
@@ -122,6 +123,20 @@ class AdmissionTests {
 		this.redlock.close();
 		pass(Duration.ofSeconds(1));
 		assertThat(this.cluster.time().scheduled()).isZero();
+	}
+
+	@Test
+	void extensionsThatAreDueTogetherDoNotFloodTheNodes() {
+		LockOptions extended = LockOptions.builder().autoExtend(true).build();
+		List<LockHandle> locks = IntStream.range(0, CROWD)
+			.mapToObj((i) -> this.redlock.acquire("a" + i, TTL, extended))
+			.toList();
+		this.cluster.nodes().forEach((node) -> node.latency(WAY, WAY));
+		this.cluster.clearLogs();
+		pass(TTL.dividedBy(3).plus(WAY));
+		assertThat(this.cluster.node(0).log()).hasSize(2 * Admission.MAX_UNANSWERED);
+		pass(Duration.ofMillis(200));
+		assertThat(locks).allMatch((lock) -> lock.remainingValidity().compareTo(TTL.minusSeconds(1)) > 0);
 	}
 
 }
