@@ -35,6 +35,9 @@ final class Backoff {
 	 */
 	private static final long NANOS_PER_POLL = Duration.ofMillis(1).toNanos();
 
+	/** Beyond the budget, one poll in so many asks all nodes; else every second one. */
+	private static final int POLLS_PER_FULL_POLL = 8;
+
 	/** Pauses that the budget stretches end at multiples of this, to travel together. */
 	private static final long ALIGNMENT_NANOS = Duration.ofMillis(50).toNanos();
 
@@ -57,8 +60,8 @@ final class Backoff {
 	private int splits;
 
 	/**
-	 * The next poll asks the deciding node first. Never twice running: that node may be
-	 * the only one that has missed a release.
+	 * The next poll asks the deciding node first. Not always: that node may be the only
+	 * one that has missed a release.
 	 */
 	private boolean cheapPoll;
 
@@ -122,7 +125,14 @@ final class Backoff {
 			this.cheapPoll = subscribed && !this.cheapPoll;
 			long budgeted = polling * NANOS_PER_POLL;
 			if (budgeted > pause) {
+				// The start time keeps the waiters of a crowd out of step.
+				this.cheapPoll = subscribed
+						&& (this.retries + Long.hashCode(this.startedAt / MIN_PAUSE_NANOS)) % POLLS_PER_FULL_POLL != 0;
 				this.boundedByTime = true;
+				if (!this.settings.retryJitter().isZero()) {
+					// Else waiters that came together would poll together for ever.
+					budgeted = Math.max(pause, budgeted / 2 + random.nextLong(budgeted));
+				}
 				pause = budgeted + ALIGNMENT_NANOS - Math.floorMod(now + budgeted, ALIGNMENT_NANOS);
 			}
 		}

@@ -1,8 +1,11 @@
 package io.github.redlock.core;
 
 import java.time.Duration;
+import java.util.Random;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
+import io.github.redlock.LockOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -145,6 +148,28 @@ class BackoffTests {
 		assertThat(backoff(1000L, -1).isEndless()).isFalse();
 		assertThat(backoff(null, 3).isEndless()).isFalse();
 		assertThat(backoff(null, 3).remainingNanos(START + ms(150))).isEqualTo(ms(450));
+	}
+
+	@Test
+	void waitersOfACrowdMostlyPollOneNode() {
+		Backoff backoff = backoff(600_000L, 3);
+		int full = 0;
+		for (int i = 0; i < 16; i++) {
+			backoff.retryPauseNanos(0, true, 10_000, START, NO_JITTER);
+			full += backoff.wantsHeadStart() ? 0 : 1;
+		}
+		assertThat(full).as("polls of all nodes").isEqualTo(2);
+	}
+
+	@Test
+	void pollsOfACrowdAreSpreadByJitter() {
+		LockSettings settings = Parts.retrying(Duration.ofMillis(200), Duration.ofMillis(100))
+			.with(LockOptions.builder().retryCount(-1).build(), false);
+		Random random = new Random(1);
+		assertThat(IntStream.range(0, 100)
+			.mapToLong((i) -> new Backoff(settings, START).retryPauseNanos(0, true, 10_000, START, random)))
+			.anyMatch((pause) -> pause < ms(6000))
+			.anyMatch((pause) -> pause > ms(14_000));
 	}
 
 }
