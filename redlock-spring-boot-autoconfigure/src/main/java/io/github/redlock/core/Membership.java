@@ -252,7 +252,7 @@ final class Membership {
 		}
 		try {
 			// Who has not answered by now is not waited for.
-			judge(this.question);
+			judge(question, false);
 			if (this.question.judged) {
 				ask();
 			}
@@ -304,7 +304,12 @@ final class Membership {
 				}
 				question.answers.set(index, answered);
 				if (question.missing.decrementAndGet() == 0) {
-					this.nodes.time.schedule(0, () -> judge(question));
+					this.nodes.time.schedule(0, () -> judge(question, false));
+				}
+				else if (answered != null && question.answered.incrementAndGet() == this.nodes.quorum.size
+						&& !this.judged) {
+					// The first lock does not wait for a minority that hangs.
+					this.nodes.time.schedule(Nanos.of(this.nodes.commandTimeout), () -> judge(question, true));
 				}
 			});
 		}
@@ -353,8 +358,9 @@ final class Membership {
 
 	/**
 	 * Find out what the answers to a question mean, once.
+	 * @param early whether nodes that have not answered may still be connecting
 	 */
-	private synchronized void judge(Question question) {
+	private synchronized void judge(Question question, boolean early) {
 		if (question.judged || this.closed || !question.equals(this.question)) {
 			return;
 		}
@@ -384,7 +390,7 @@ final class Membership {
 		boolean known = quorum || !this.nodes.quorum.isVoting() || ++this.looks > LOOKS_AT_FIRST;
 		boolean proven = conflicting != null && conflicting.renewals >= RENEWALS_OF_A_REFUSAL;
 		if (known && (this.judged || conflicting == null || proven)) {
-			admit(conflict);
+			admit(conflict, early);
 			this.judged = true;
 		}
 		report(proven ? conflict : null, whyUnfinished(question, answers, reached));
@@ -447,7 +453,7 @@ final class Membership {
 	 * Let nodes vote of which it is known who else uses them.
 	 */
 	@GuardedBy("this")
-	private void admit(@Nullable String conflict) {
+	private void admit(@Nullable String conflict, boolean early) {
 		RuntimeException reason = (conflict != null)
 				? new IllegalStateException("clients with other nodes are at work", new IllegalStateException(conflict))
 				: new IllegalStateException("it has not said yet who else uses it");
@@ -455,7 +461,7 @@ final class Membership {
 			if (!this.admitted[i]) {
 				boolean known = this.missed[i] == 0 || this.stores.get(i) == null;
 				this.admitted[i] = !this.settings.refusing() || (known && conflict == null);
-				this.nodes.guards.get(i).bar(this.admitted[i] ? null : reason);
+				this.nodes.guards.get(i).bar(this.admitted[i] ? null : reason, early && conflict == null);
 			}
 		}
 	}
@@ -544,6 +550,8 @@ final class Membership {
 		private final AtomicReferenceArray<@Nullable Answer> answers;
 
 		private final AtomicInteger missing;
+
+		private final AtomicInteger answered = new AtomicInteger();
 
 		/** The list that was written with it, empty for none. */
 		private final String list;

@@ -68,6 +68,9 @@ final class NodeGuard {
 	/** Why the node is not to vote for this client, though it could. */
 	private volatile Vote.@Nullable Failed barred;
 
+	/** The same for a node that may only be slow to connect, and is not marked down. */
+	private volatile Vote.@Nullable Failed skipped;
+
 	/** Of the last {@link #check}. */
 	private volatile @Nullable Duration roundTrip;
 
@@ -87,11 +90,12 @@ final class NodeGuard {
 	 */
 	void send(VotingRound round) {
 		noteTtl(round.lease, round.request.ttl());
-		if (!this.health.isActive() && !resume()) {
+		Vote.Failed skip = this.skipped;
+		if ((!this.health.isActive() && !resume()) || skip != null) {
 			if (RELEASING.contains(round.command)) {
 				this.releases.add(round);
 			}
-			round.vote(this.index, this.health.notAsked(), this.time.nanoTime());
+			round.vote(this.index, (skip != null) ? skip : this.health.notAsked(), this.time.nanoTime());
 			return;
 		}
 		if (SETTING.contains(round.command) && round.lease.keys[this.index] == null) {
@@ -215,15 +219,17 @@ final class NodeGuard {
 	}
 
 	/**
-	 * Keep the node from voting, or let it vote again after its next probe.
+	 * Keep the node from voting, or let it vote again.
 	 * @param reason why it must not vote, {@code null} if it may
+	 * @param quietly whether to leave it out without marking it down
 	 */
-	void bar(@Nullable RuntimeException reason) {
-		Vote.Failed failure = (reason != null) ? new Vote.Failed(Vote.Failed.Reason.UNABLE, reason) : null;
+	void bar(@Nullable RuntimeException reason, boolean quietly) {
+		Vote.Failed failure = (reason != null && !quietly) ? new Vote.Failed(Vote.Failed.Reason.UNABLE, reason) : null;
 		this.barred = failure;
 		if (failure != null && this.health.isVoting()) {
 			this.health.failed(failure);
 		}
+		this.skipped = (reason != null && quietly) ? new Vote.Failed(Vote.Failed.Reason.DOWN, reason) : null;
 	}
 
 	/**
