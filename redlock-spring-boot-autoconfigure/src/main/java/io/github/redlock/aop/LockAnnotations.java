@@ -1,12 +1,17 @@
 package io.github.redlock.aop;
 
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+
+import io.github.redlock.annotation.DistributedLock;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.MethodIntrospector;
@@ -15,10 +20,9 @@ import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ConcurrentReferenceHashMap;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.ReflectionUtils.MethodFilter;
-
-import io.github.redlock.annotation.DistributedLock;
 
 /**
  * Finds {@link DistributedLock}, wherever it may stand.
@@ -29,6 +33,8 @@ final class LockAnnotations {
 		.of("aop", "beans", "boot", "context", "core", "data", "http", "scheduling", "security", "transaction", "web")
 		.map((name) -> "org.springframework." + name + ".")
 		.toList();
+
+	private static final Map<Class<?>, Boolean> OCCURS = new ConcurrentReferenceHashMap<>();
 
 	private LockAnnotations() {
 	}
@@ -44,10 +50,32 @@ final class LockAnnotations {
 	}
 
 	/**
+	 * Whether the annotation stands anywhere in a class or above it. Only such a class is
+	 * searched method by method, which takes much longer.
+	 */
+	private static boolean occursIn(Class<?> type) {
+		return OCCURS.computeIfAbsent(type, LockAnnotations::occursInOrAbove);
+	}
+
+	private static boolean occursInOrAbove(@Nullable Class<?> type) {
+		if (type == null || !AnnotationUtils.isCandidateClass(type, DistributedLock.class)) {
+			return false;
+		}
+		return isAnnotated(type)
+				|| Stream.of(ReflectionUtils.getDeclaredMethods(type)).anyMatch(LockAnnotations::isAnnotated)
+				|| occursInOrAbove(type.getSuperclass())
+				|| Stream.of(type.getInterfaces()).anyMatch(LockAnnotations::occursInOrAbove);
+	}
+
+	private static boolean isAnnotated(AnnotatedElement element) {
+		return MergedAnnotations.from(element).isPresent(DistributedLock.class);
+	}
+
+	/**
 	 * The methods of a class to which an annotation applies.
 	 */
 	static Set<Method> lockedMethods(Class<?> type) {
-		return isCandidate(type)
+		return (isCandidate(type) && occursIn(type))
 				? MethodIntrospector.selectMethods(type, (MethodFilter) (method) -> find(method, type).isPresent())
 				: Set.of();
 	}
@@ -57,6 +85,9 @@ final class LockAnnotations {
 	 * for a public method, that of its class.
 	 */
 	static Optional<MergedAnnotation<DistributedLock>> find(Method method, Class<?> targetClass) {
+		if (!occursIn(targetClass) && !occursIn(method.getDeclaringClass())) {
+			return Optional.empty();
+		}
 		Method specific = specific(method, targetClass);
 		// A superclass that does not have the interface may provide its method.
 		Stream<Method> declared = ClassUtils.getAllInterfacesForClassAsSet(targetClass)

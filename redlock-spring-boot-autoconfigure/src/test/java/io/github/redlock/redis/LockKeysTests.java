@@ -1,7 +1,9 @@
 package io.github.redlock.redis;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 import io.github.redlock.spi.LockCommand;
@@ -40,6 +42,18 @@ class LockKeysTests {
 			"a, redlock:fence:{49954}" })
 	void namesOfFencesNeverChange(String resource, String fence) {
 		assertThat(new LockKeys("redlock:").fenceKey(resource)).isEqualTo(fence);
+	}
+
+	@Test
+	void tagOfEachFenceIsTheSmallestNumberThatLeadsToItsSlot() {
+		LockKeys keys = new LockKeys("");
+		Set<Integer> seen = new HashSet<>();
+		for (int number = 1; seen.size() < 16_384; number++) {
+			int slot = JedisClusterCRC16.getSlot(Integer.toString(number));
+			if (seen.add(slot)) {
+				assertThat(keys.fenceKey(slot)).isEqualTo("fence:{" + number + "}");
+			}
+		}
 	}
 
 	@Test
