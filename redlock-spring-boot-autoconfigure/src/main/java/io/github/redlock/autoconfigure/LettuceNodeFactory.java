@@ -3,6 +3,8 @@ package io.github.redlock.autoconfigure;
 import java.time.Duration;
 import java.util.Optional;
 
+import io.github.redlock.autoconfigure.RedlockConnectionDetails.Cluster;
+import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.ClientOptions.DisconnectedBehavior;
 import io.lettuce.core.SocketOptions;
@@ -17,9 +19,6 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration.LettuceClientConfigurationBuilder;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
-
-import io.github.redlock.autoconfigure.RedlockConnectionDetails.Cluster;
-import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
 
 /**
  * Connections of Lettuce to any kind of node. A class of its own, so that an application
@@ -70,7 +69,10 @@ final class LettuceNodeFactory {
 			.disconnectedBehavior(cluster ? DisconnectedBehavior.ACCEPT_COMMANDS : DisconnectedBehavior.REJECT_COMMANDS)
 			.autoReconnect(cluster)
 			.socketOptions(SocketOptions.builder().connectTimeout(connectTimeout).build())
-			.timeoutOptions(TimeoutOptions.enabled());
+			// Lettuce's timer takes a pause of this process for silence of the server.
+			// Only a
+			// cluster needs it, for the commands that it keeps.
+			.timeoutOptions(cluster ? TimeoutOptions.enabled() : TimeoutOptions.create());
 		SslBundle bundle = node.sslBundle();
 		if (bundle != null) {
 			options.sslOptions(ssl(bundle));

@@ -252,7 +252,7 @@ final class Membership {
 		}
 		try {
 			// Who has not answered by now is not waited for.
-			judge(question, false);
+			judge(this.question, false);
 			if (this.question.judged) {
 				ask();
 			}

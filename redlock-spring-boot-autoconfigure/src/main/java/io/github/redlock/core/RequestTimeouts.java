@@ -152,6 +152,12 @@ final class RequestTimeouts {
 		if (this.connecting != null && this.connecting.isConnecting()) {
 			this.connectingAt = now;
 		}
+		Request oldest = oldest();
+		if (oldest == null || now - dueAt(oldest) < 0) {
+			// The request for which the timer was set has its answer.
+			watch();
+			return;
+		}
 		AtomicBoolean done = new AtomicBoolean();
 		try {
 			CompletionStage<Void> caughtUp = (this.catchingUp != null) ? this.catchingUp.catchUp() : null;

@@ -43,10 +43,10 @@ final class DriverPipeline implements AutoCloseable {
 	 * Send all of them before the first answer is read, where the driver can.
 	 */
 	List<?> send(RedisConnection connection, List<DriverCommand> batch, boolean bySha) {
+		if (connection instanceof LettuceConnection lettuce) {
+			return LettucePipeline.send(lettuce, batch, bySha);
+		}
 		if (batch.size() > 1) {
-			if (connection instanceof LettuceConnection lettuce) {
-				return LettucePipeline.send(lettuce, batch, bySha);
-			}
 			if (connection instanceof JedisClusterConnection cluster) {
 				return sendByThreads(cluster, batch, bySha);
 			}

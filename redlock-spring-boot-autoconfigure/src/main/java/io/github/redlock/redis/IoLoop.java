@@ -476,15 +476,20 @@ final class IoLoop implements Awaiter {
 		}
 	}
 
+	/**
+	 * The clock and the queue are read before the sockets: this process may pause at any
+	 * moment, and what arrives meanwhile is not late.
+	 */
 	private void readForThoseWhoWait() {
+		int waiting = this.catchingUp.size();
+		long lately = System.nanoTime() - this.timeoutNanos / 2;
 		readAll();
 		checkConnections();
-		long lately = System.nanoTime() - this.timeoutNanos / 2;
 		for (NodeChannel channel : this.channels) {
 			channel.restartTimeoutsIfWrittenAfter(lately);
 		}
-		for (CompletableFuture<Void> next = this.catchingUp.peek(); next != null; next = this.catchingUp.peek()) {
-			next.complete(null);
+		for (int i = 0; i < waiting; i++) {
+			this.catchingUp.element().complete(null);
 			this.catchingUp.poll();
 		}
 	}
@@ -512,6 +517,13 @@ final class IoLoop implements Awaiter {
 		for (NodeChannel channel : this.writeOrder) {
 			channel.flushAndEndTurn(now);
 		}
+		long end = System.nanoTime();
+		if (end - now > this.timeoutNanos / 4) {
+			// This process has paused, and the nodes may have got the commands only now.
+			for (NodeChannel channel : this.channels) {
+				channel.correctWriteTime(now, end);
+			}
+		}
 	}
 
 	/**
@@ -528,8 +540,13 @@ final class IoLoop implements Awaiter {
 	 */
 	private void checkConnections() {
 		long now = System.nanoTime();
+		long longAgo = now - 2 * this.timeoutNanos;
 		for (NodeChannel channel : this.channels) {
-			channel.check(now, 2 * this.timeoutNanos, this.idleCheck.toNanos());
+			if (channel.owesAnswerSince(longAgo)) {
+				// This process may have paused, with the answer in its socket.
+				readAll();
+			}
+			channel.check(now, longAgo, this.idleCheck.toNanos());
 		}
 	}
 

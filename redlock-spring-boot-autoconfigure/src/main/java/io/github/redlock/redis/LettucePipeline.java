@@ -1,5 +1,6 @@
 package io.github.redlock.redis;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -9,6 +10,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
+import io.lettuce.core.AbstractRedisAsyncCommands;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.api.async.RedisScriptingAsyncCommands;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +27,11 @@ import org.springframework.data.redis.connection.lettuce.LettuceExceptionConvert
  */
 final class LettucePipeline {
 
-	/** Lettuce gives up before, unless its timeouts are switched off. */
-	private static final long MAX_SECONDS = 10;
+	/** For a connection of the application that has no timeout. */
+	private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
+
+	/** The timeout is waited for in parts: a pause of this process uses up only one. */
+	private static final int PARTS = 8;
 
 	private LettucePipeline() {
 	}
@@ -41,7 +46,7 @@ final class LettucePipeline {
 			.getNativeConnection();
 		List<CompletableFuture<Object>> sent = new ArrayList<>(batch.size());
 		batch.forEach((call) -> sent.add(send(commands, call, bySha).toCompletableFuture()));
-		await(CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new)));
+		await(CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new)), timeoutOf(commands));
 		List<@Nullable Object> answers = new ArrayList<>(batch.size());
 		sent.forEach((answer) -> answers.add(answerOf(answer)));
 		return answers;
@@ -57,19 +62,26 @@ final class LettucePipeline {
 				: commands.eval(script.text(), type, keys, args);
 	}
 
-	/**
-	 * Wait until all are answered or have failed, or for as long as is reasonable.
-	 */
-	private static void await(Future<?> all) {
-		try {
-			all.get(MAX_SECONDS, TimeUnit.SECONDS);
+	/** Wait until all are answered or have failed, or the timeout is over. */
+	private static void await(Future<?> all, Duration timeout) {
+		for (int part = 0; part < PARTS && !all.isDone(); part++) {
+			try {
+				all.get(timeout.toNanos() / PARTS, TimeUnit.NANOSECONDS);
+			}
+			catch (ExecutionException | TimeoutException ex) {
+				// Each answer tells for itself.
+			}
+			catch (InterruptedException ex) {
+				Thread.currentThread().interrupt();
+				return;
+			}
 		}
-		catch (ExecutionException | TimeoutException ex) {
-			// Each answer tells for itself.
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-		}
+	}
+
+	private static Duration timeoutOf(RedisScriptingAsyncCommands<?, ?> commands) {
+		Duration timeout = (commands instanceof AbstractRedisAsyncCommands<?, ?> known)
+				? known.getConnection().getTimeout() : DEFAULT_TIMEOUT;
+		return timeout.isZero() ? DEFAULT_TIMEOUT : timeout;
 	}
 
 	private static @Nullable Object answerOf(CompletableFuture<Object> sent) {

@@ -445,23 +445,32 @@ final class NodeChannel {
 	 * use one that was silent for long: a firewall may have forgotten it, which would
 	 * otherwise be found out by the next lock.
 	 * @param now the time by the monotonic clock
-	 * @param late how long an answer may take
+	 * @param longAgo a command that was written before this should have its answer
 	 * @param idle how long nothing may arrive
 	 */
-	void check(long now, long late, long idle) {
+	void check(long now, long longAgo, long idle) {
 		if (this.connection == null || this.dirty) {
 			return;
 		}
-		long silent = now - this.heardAt;
-		if (silent >= late && this.pipeline.isWaitingSince(now - late)) {
+		if (owesAnswerSince(longAgo)) {
 			cut(new SocketTimeoutException("node " + this.name + " does not answer; its connection was cut"));
 		}
-		else if (silent >= idle && !isBusy() && isOpen()) {
+		else if (now - this.heardAt >= idle && !isBusy() && isOpen()) {
 			ScriptCall ping = new QueryCall(LockScript.PING, List.of());
 			ping.needsReader = true;
 			buffer(ping, now);
 			this.onWork.run();
 		}
+	}
+
+	/** Whether a command was written before that time, and nothing has arrived since. */
+	boolean owesAnswerSince(long time) {
+		return this.heardAt - time <= 0 && this.pipeline.isWaitingSince(time);
+	}
+
+	/** The commands of a turn were written much later than the turn began. */
+	void correctWriteTime(long assumed, long actual) {
+		this.pipeline.correctWriteTime(assumed, actual);
 	}
 
 	/**

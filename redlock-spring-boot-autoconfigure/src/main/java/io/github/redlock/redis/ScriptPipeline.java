@@ -33,6 +33,14 @@ final class ScriptPipeline {
 		return oldest != null && oldest.writtenAt - time < 0;
 	}
 
+	void correctWriteTime(long assumed, long actual) {
+		for (ScriptCall call : this.unanswered) {
+			if (call.writtenAt == assumed) {
+				call.writtenAt = actual;
+			}
+		}
+	}
+
 	/**
 	 * The next answer has arrived.
 	 * <p>

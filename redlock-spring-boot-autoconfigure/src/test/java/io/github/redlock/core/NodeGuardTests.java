@@ -140,6 +140,18 @@ class NodeGuardTests {
 	}
 
 	@Test
+	void timerOfAnAnsweredRequestDoesNotShortenTheWaitForTheNext() {
+		send(LockCommand.ACQUIRE, "v1");
+		this.time.advance(TIMEOUT.dividedBy(2));
+		this.node.leaveUnread().neverCatchUp();
+		send(LockCommand.RELEASE, "v1");
+		this.time.advance(TIMEOUT.multipliedBy(2).minusNanos(1));
+		assertThat(this.votes).hasSize(1);
+		this.time.advance(Duration.ofNanos(1));
+		assertThat(failure(1).reason()).isEqualTo(Vote.Failed.Reason.TIMEOUT);
+	}
+
+	@Test
 	void slowProcessIsWaitedForAsLongAsTheNodeSays() {
 		Duration catchUpTime = TIMEOUT.multipliedBy(5);
 		this.node.leaveUnread().neverCatchUp().catchUpTime(catchUpTime);

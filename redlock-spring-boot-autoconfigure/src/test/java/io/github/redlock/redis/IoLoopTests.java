@@ -498,6 +498,56 @@ class IoLoopTests {
 		Awaitility.await().until(() -> !isExcused(this.io, this.channel));
 	}
 
+	@Test
+	void pauseOfTheLeaderWhileItReadsCutsNoConnection() throws Exception {
+		await();
+		// The first answer comes when both commands are there, the second one in the
+		// pause.
+		this.server.answers = (usual) -> (this.server.commands.get() == 3) ? usual : "";
+		this.io.send(this.channel, call("a", (vote) -> {
+			this.server.write(GRANTED);
+			pauseForTwoTimeouts();
+		}));
+		assertThat(send().get(20, TimeUnit.SECONDS)).isInstanceOf(Vote.Granted.class);
+	}
+
+	@Test
+	void pauseOfTheLeaderBeforeItWritesCutsNoConnection() throws Exception {
+		await();
+		this.server.answers = (usual) -> "";
+		CompletableFuture<Boolean> givenUp = new CompletableFuture<>();
+		QueryCall call = new QueryCall(LockScript.PING, List.of()) {
+			@Override
+			void encode(CommandBuffer out) {
+				pauseForTwoTimeouts();
+				IoLoopTests.this.io.catchUp().thenRun(() -> givenUp.complete(this.answer.isDone()));
+				super.encode(out);
+			}
+		};
+		this.io.send(this.channel, call);
+		assertThat(givenUp.get(20, TimeUnit.SECONDS)).isFalse();
+	}
+
+	@Test
+	void catchingUpThatIsAskedForAfterTheReadingReadsAgain() throws Exception {
+		IoLoop patient = new IoLoop(Duration.ofMinutes(1));
+		NodeChannel node = connected(patient);
+		AtomicInteger readings = new AtomicInteger();
+		CompletableFuture<Integer> readingsBeforeTheSecond = new CompletableFuture<>();
+		node.onConnectingEnded(() -> {
+			if (readings.incrementAndGet() == 1) {
+				patient.catchUp().thenRun(() -> readingsBeforeTheSecond.complete(readings.get()));
+			}
+		});
+		patient.catchUp().get(20, TimeUnit.SECONDS);
+		assertThat(readingsBeforeTheSecond.get(20, TimeUnit.SECONDS)).isEqualTo(2);
+	}
+
+	/** As a garbage collection does. */
+	private static void pauseForTwoTimeouts() {
+		Awaitility.await().pollDelay(Duration.ofMillis(410)).until(() -> true);
+	}
+
 	private static void awaitUninterruptibly(CountDownLatch latch) {
 		try {
 			latch.await();

@@ -1,0 +1,116 @@
+package io.github.redlock.integration;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.github.redlock.Redlock;
+import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.testing.RedisServers;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * A busy process is stopped for longer than two command timeouts, as by a garbage
+ * collection. Its nodes are healthy, so its calls succeed when it goes on.
+ */
+@Tag("long")
+@Timeout(120)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "It has no signal that stops a process")
+class PausedProcessIT {
+
+	private static final int THREADS = 32;
+
+	private static final int PAUSES = 20;
+
+	@ParameterizedTest
+	@ValueSource(strings = { "jedis", "lettuce" })
+	void pauseIsNotTakenForSilenceOfTheNodes(String driver, @TempDir Path directory) throws Exception {
+		try (RedisServers servers = new RedisServers(3)) {
+			List<String> command = new ArrayList<>(List.of(
+					Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp",
+					System.getProperty("java.class.path"), Client.class.getName(), "redlock.client-type=" + driver));
+			command.addAll(List.of(servers.properties()));
+			Path output = directory.resolve("output");
+			Process process = new ProcessBuilder(command).redirectErrorStream(true)
+				.redirectOutput(output.toFile())
+				.start();
+			try {
+				process.waitFor();
+				// A busy machine may hold up the servers too, but hardly twice.
+				assertThat(Files.readAllLines(output)).containsAnyOf("pauses with failures: 0",
+						"pauses with failures: 1");
+			}
+			finally {
+				process.destroyForcibly();
+			}
+		}
+	}
+
+	/** Locks free resources, and has itself stopped now and then. */
+	static final class Client {
+
+		private static final AtomicInteger calls = new AtomicInteger();
+
+		private static final AtomicInteger failures = new AtomicInteger();
+
+		public static void main(String[] properties) {
+			new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
+				.withPropertyValues(properties)
+				.run((context) -> {
+					for (int i = 0; i < THREADS; i++) {
+						Thread thread = new Thread(() -> lockForEver(context.getBean(Redlock.class)));
+						thread.setDaemon(true);
+						thread.start();
+					}
+					awaitMoreLocks();
+					int spoilt = 0;
+					for (int i = 0; i < PAUSES; i++) {
+						int before = failures.get();
+						assertThat(new ProcessBuilder("sh", "-c", "kill -STOP $0 && sleep 0.5 && kill -CONT $0",
+								String.valueOf(ProcessHandle.current().pid()))
+							.start()
+							.waitFor()).isZero();
+						awaitMoreLocks();
+						spoilt += (failures.get() > before) ? 1 : 0;
+					}
+					System.out.println("pauses with failures: " + spoilt);
+					System.exit(0);
+				});
+		}
+
+		private static void awaitMoreLocks() {
+			int wanted = calls.get() - failures.get() + 10 * THREADS;
+			await().atMost(Duration.ofSeconds(30)).until(() -> calls.get() - failures.get() > wanted);
+		}
+
+		private static void lockForEver(Redlock redlock) {
+			while (true) {
+				try {
+					redlock.tryAcquire("free-" + calls.incrementAndGet(), Duration.ofSeconds(30))
+						.orElseThrow()
+						.release();
+				}
+				catch (RuntimeException ex) {
+					failures.incrementAndGet();
+				}
+			}
+		}
+
+	}
+
+}
