@@ -4,13 +4,13 @@ import java.lang.reflect.Method;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-import io.github.redlock.Redlock;
-import io.github.redlock.annotation.DistributedLock;
-
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.Ordered;
+
+import io.github.redlock.Redlock;
+import io.github.redlock.annotation.DistributedLock;
 
 /**
  * Puts the lock around every method that has {@link DistributedLock}. Its order places it

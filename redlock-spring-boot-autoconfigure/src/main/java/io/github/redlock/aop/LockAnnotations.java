@@ -54,17 +54,17 @@ final class LockAnnotations {
 	 * searched method by method, which takes much longer.
 	 */
 	private static boolean occursIn(Class<?> type) {
-		return OCCURS.computeIfAbsent(type, LockAnnotations::occursInOrAbove);
+		return OCCURS.computeIfAbsent(type, LockAnnotations::searchHierarchy);
 	}
 
-	private static boolean occursInOrAbove(@Nullable Class<?> type) {
+	private static boolean searchHierarchy(@Nullable Class<?> type) {
 		if (type == null || !AnnotationUtils.isCandidateClass(type, DistributedLock.class)) {
 			return false;
 		}
 		return isAnnotated(type)
 				|| Stream.of(ReflectionUtils.getDeclaredMethods(type)).anyMatch(LockAnnotations::isAnnotated)
-				|| occursInOrAbove(type.getSuperclass())
-				|| Stream.of(type.getInterfaces()).anyMatch(LockAnnotations::occursInOrAbove);
+				|| searchHierarchy(type.getSuperclass())
+				|| Stream.of(type.getInterfaces()).anyMatch(LockAnnotations::searchHierarchy);
 	}
 
 	private static boolean isAnnotated(AnnotatedElement element) {

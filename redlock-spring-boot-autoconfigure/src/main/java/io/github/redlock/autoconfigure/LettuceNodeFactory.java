@@ -70,8 +70,7 @@ final class LettuceNodeFactory {
 			.autoReconnect(cluster)
 			.socketOptions(SocketOptions.builder().connectTimeout(connectTimeout).build())
 			// Lettuce's timer takes a pause of this process for silence of the server.
-			// Only a
-			// cluster needs it, for the commands that it keeps.
+			// Only a cluster needs it, for the commands that it keeps.
 			.timeoutOptions(cluster ? TimeoutOptions.enabled() : TimeoutOptions.create());
 		SslBundle bundle = node.sslBundle();
 		if (bundle != null) {

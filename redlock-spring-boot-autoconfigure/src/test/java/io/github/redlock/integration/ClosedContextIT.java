@@ -14,6 +14,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.core.DefaultRedlock;
+import io.github.redlock.testing.Jvm;
+import io.github.redlock.testing.RedisServer;
+import io.github.redlock.testing.RedisServers;
+import io.github.redlock.testing.Warnings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,15 +35,6 @@ import redis.clients.jedis.Jedis;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.support.DefaultLifecycleProcessor;
-
-import io.github.redlock.LockHandle;
-import io.github.redlock.LockOptions;
-import io.github.redlock.Redlock;
-import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.testing.RedisServer;
-import io.github.redlock.testing.RedisServers;
-import io.github.redlock.testing.Warnings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -186,11 +186,8 @@ class ClosedContextIT {
 	@Tag("long")
 	@Test
 	void restartsLeaveNoClassLoaderBehind() throws Exception {
-		List<String> command = new ArrayList<>(
-				List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m",
-						// Caches of Spring keep classes softly.
-						"-XX:SoftRefLRUPolicyMSPerMB=0", "-cp", System.getProperty("java.class.path"),
-						Restarts.class.getName()));
+		// Caches of Spring keep classes softly.
+		List<String> command = Jvm.command(Restarts.class, "-Xmx256m", "-XX:SoftRefLRUPolicyMSPerMB=0");
 		command.addAll(Arrays.asList(this.servers.properties()));
 		Path output = Files.createTempFile("redlock-restarts", ".log");
 		Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start();

@@ -6,19 +6,20 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import io.github.redlock.redis.RedisLockNodes;
+import io.github.redlock.redis.RedisNodeSettings;
+import io.github.redlock.spi.LockCommand;
+import io.github.redlock.spi.LockRequest;
+import io.github.redlock.testing.Jvm;
+import io.github.redlock.testing.RedisServer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-
-import io.github.redlock.spi.LockRequest;
-import io.github.redlock.spi.LockCommand;
-import io.github.redlock.redis.RedisLockNodes;
-import io.github.redlock.redis.RedisNodeSettings;
-import io.github.redlock.testing.RedisServer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -36,11 +37,9 @@ class HostAddressesIT {
 				"127.0.0.2 redis.example\n127.0.0.1 redis.example\n");
 		try (RedisServer server = new RedisServer();
 				ServerSocket silent = new ServerSocket(server.port(), 50, InetAddress.getByName("127.0.0.2"))) {
-			Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-					"-Djdk.net.hosts.file=" + hosts, "-cp", System.getProperty("java.class.path"),
-					Client.class.getName(), String.valueOf(server.port()))
-				.redirectErrorStream(true)
-				.start();
+			List<String> command = Jvm.command(Client.class, "-Djdk.net.hosts.file=" + hosts);
+			command.add(String.valueOf(server.port()));
+			Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
 			String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 			assertThat(output).contains("first address /127.0.0.2").contains("Granted");
 			assertThat(silent.isBound()).isTrue();

@@ -3,12 +3,12 @@ package io.github.redlock.integration;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.testing.Jvm;
 import io.github.redlock.testing.RedisServers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -41,9 +41,8 @@ class PausedProcessIT {
 	@ValueSource(strings = { "jedis", "lettuce" })
 	void pauseIsNotTakenForSilenceOfTheNodes(String driver, @TempDir Path directory) throws Exception {
 		try (RedisServers servers = new RedisServers(3)) {
-			List<String> command = new ArrayList<>(List.of(
-					Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp",
-					System.getProperty("java.class.path"), Client.class.getName(), "redlock.client-type=" + driver));
+			List<String> command = Jvm.command(Client.class);
+			command.add("redlock.client-type=" + driver);
 			command.addAll(List.of(servers.properties()));
 			Path output = directory.resolve("output");
 			Process process = new ProcessBuilder(command).redirectErrorStream(true)
