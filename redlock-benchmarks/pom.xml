@@ -20,6 +20,9 @@
 		<!-- Which parts to run, all if empty; see CONTRIBUTING. -->
 		<benchmarks.only/>
 		<benchmarks.rounds>3</benchmarks.rounds>
+		<!-- Microseconds added to each round trip, and the appendfsync policy or "off". -->
+		<benchmarks.rtt>500</benchmarks.rtt>
+		<benchmarks.fsync>always</benchmarks.fsync>
 		<benchmarks.skip>false</benchmarks.skip>
 		<!-- Of the JVMs that are measured. -->
 		<benchmarks.java>${java.home}/bin/java</benchmarks.java>
@@ -103,6 +106,8 @@
 							<skip>${benchmarks.skip}</skip>
 							<executable>${benchmarks.java}</executable>
 							<arguments>
+								<argument>-Dbenchmarks.rtt=${benchmarks.rtt}</argument>
+								<argument>-Dbenchmarks.fsync=${benchmarks.fsync}</argument>
 								<argument>-classpath</argument>
 								<classpath/>
 								<argument>io.github.redlock.benchmarks.Benchmarks</argument>

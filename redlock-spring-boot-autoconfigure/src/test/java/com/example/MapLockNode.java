@@ -40,7 +40,7 @@ class MapLockNode implements LockNode {
 
 	private synchronized Vote answer(LockCommand command, LockRequest request) {
 		return switch (command) {
-			case ACQUIRE, ACQUIRE_FREE -> first(held(request), stale(request), () -> set(request));
+			case ACQUIRE -> first(held(request), stale(request), () -> set(request));
 			case EXTEND -> first(held(request), missing(request), () -> set(request));
 			case HEAL -> first(held(request), null, () -> set(request));
 			case RELEASE, WITHDRAW -> change(request, this.keys::remove);

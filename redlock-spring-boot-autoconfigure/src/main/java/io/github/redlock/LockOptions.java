@@ -154,6 +154,14 @@ public final class LockOptions {
 	}
 
 	/**
+	 * Return whether a release returns without waiting for the nodes.
+	 * @return the setting, if set
+	 */
+	public Optional<Boolean> asyncRelease() {
+		return Optional.ofNullable(this.settings.asyncRelease);
+	}
+
+	/**
 	 * Whether the other options have the same settings, with the same values.
 	 */
 	@Override
@@ -194,6 +202,8 @@ public final class LockOptions {
 
 		private @Nullable Integer permits;
 
+		private @Nullable Boolean asyncRelease;
+
 		private Builder() {
 		}
 
@@ -209,12 +219,13 @@ public final class LockOptions {
 			this.holdAtLeast = other.holdAtLeast;
 			this.maxHold = other.maxHold;
 			this.permits = other.permits;
+			this.asyncRelease = other.asyncRelease;
 		}
 
 		private @Nullable Object[] all() {
 			return new @Nullable Object[] { this.name, this.waitTime, this.retryCount, this.retryDelay,
 					this.retryJitter, this.driftFactor, this.interruptible, this.autoExtend, this.holdAtLeast,
-					this.maxHold, this.permits };
+					this.maxHold, this.permits, this.asyncRelease };
 		}
 
 		/**
@@ -357,6 +368,26 @@ public final class LockOptions {
 		 */
 		public Builder permits(int permits) {
 			this.permits = LockRules.require("permits", permits, LockRules::permits);
+			return this;
+		}
+
+		/**
+		 * Set whether a release returns without waiting for the nodes to acknowledge it,
+		 * which saves one round trip. This applies to every way of releasing the lock,
+		 * including the future of {@link LockHandle#releaseAsync()}. The same
+		 * {@link Redlock} can reacquire the resource immediately, and closing it flushes
+		 * pending releases.
+		 * <p>
+		 * A loss that is already known is still reported to the caller. A loss that only
+		 * the release reveals, and a release that reaches no quorum, are only logged and
+		 * reported to {@link RedlockListener listeners}. Another instance may briefly
+		 * still see the lock as held.
+		 * @param asyncRelease {@code true} to not wait; defaults to
+		 * {@code redlock.async-release}, which is {@code false}
+		 * @return this builder
+		 */
+		public Builder asyncRelease(boolean asyncRelease) {
+			this.asyncRelease = asyncRelease;
 			return this;
 		}
 

@@ -11,12 +11,10 @@ import java.util.List;
  * its own later events. A listener of several {@link Redlock}s is called by each of them,
  * perhaps at the same time. What it throws is logged and ignored.
  * <p>
- * At most 10,000 events wait for a listener. Where one more comes, the oldest of the
- * least important ones is dropped: first of acquisitions, extensions and confirmed
- * releases, then of failed acquisitions and node errors, and only then of losses,
- * unconfirmed releases, and nodes that are down or up or a quorum no more. The log has a
- * warning when that begins, and the number of dropped events once the listener has caught
- * up. A method that a listener does not override costs nothing.
+ * While 10,000 events are queued for a listener, new events are dropped, except for
+ * {@link #lost lock losses}. The log has a warning when that begins, and the number of
+ * dropped events once the listener has caught up. A method that a listener does not
+ * override costs nothing.
  *
  * @since 0.1.0
  */

@@ -49,7 +49,7 @@ class ArchitectureTests {
 	@Test
 	void coreKnowsNeitherSpringNorRedis() {
 		only(ROOT + ".core", "java..", "org.jspecify..", "com.google.errorprone.annotations..", "org.slf4j..", ROOT,
-				ROOT + ".spi", ROOT + ".core");
+				ROOT + ".internal.concurrent", ROOT + ".spi", ROOT + ".core");
 	}
 
 	@Test
@@ -134,9 +134,9 @@ class ArchitectureTests {
 
 	/** A thread made elsewhere would inherit from whoever happens to need it first. */
 	@Test
-	void threadsOfTheCoreAreMadeInOnePlace() {
+	void threadsAreCreatedInOnePlace() {
 		noClasses().that()
-			.resideInAPackage(ROOT + ".core")
+			.resideInAPackage(ROOT + "..")
 			.and()
 			.doNotHaveSimpleName("DaemonThreads")
 			.should()
@@ -154,15 +154,13 @@ class ArchitectureTests {
 						.isTrue());
 	}
 
-	/** The clock of the machine is read in one place, but for timers and sockets. */
+	/** The clock of the machine is read in one place. */
 	@Test
 	void timeComesFromTheTimeSource() {
 		noClasses().that()
 			.resideInAPackage(ROOT + "..")
 			.and()
 			.doNotHaveSimpleName("SystemTime")
-			.and()
-			.doNotHaveSimpleName("IoLoop")
 			.should()
 			.callMethod(System.class, "nanoTime")
 			.orShould()

@@ -9,15 +9,16 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-
 import io.github.redlock.core.DefaultRedlock;
 import io.github.redlock.core.RedlockBuilder;
 import io.github.redlock.redis.RedisLockNodes;
-import io.github.redlock.redis.RedisNodeSettings;
 import io.github.redlock.testing.RedisServer;
 import io.github.redlock.testing.RedisServers;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+
+import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -44,8 +45,12 @@ abstract class AbstractMigrationIT {
 		Duration ttl = Duration.ofSeconds(3);
 		RedisLockNodes nodes = new RedisLockNodes("redlock:");
 		for (int port : ports) {
-			nodes.add(new RedisNodeSettings("node-" + port, "localhost", port, null, null, 0, null),
-					Duration.ofSeconds(1), Duration.ofMillis(200));
+			nodes.add("node-" + port, () -> {
+				JedisConnectionFactory factory = new JedisConnectionFactory(
+						new RedisStandaloneConfiguration("localhost", port));
+				factory.afterPropertiesSet();
+				return factory;
+			});
 		}
 		DefaultRedlock redlock = new RedlockBuilder().nodes(nodes.nodes()).defaultTtl(ttl).build();
 		redlock.acquire("warm-up").close();

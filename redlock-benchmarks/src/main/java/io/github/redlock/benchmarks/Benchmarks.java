@@ -35,7 +35,7 @@ final class Benchmarks {
 	private static final List<String> UNCONTENDED = List.of("redlock", "redlock-without-tokens", "redisson-redlock",
 			"redisson-rlock", "spring-integration-spin", "shedlock", "jedis");
 
-	private static final List<String> ENCRYPTED = List.of("redlock", "redlock-tls", "redlock-tls-driver");
+	private static final List<String> ENCRYPTED = List.of("redlock", "redlock-tls");
 
 	private static final List<String> CONTENDED = List.of("redlock", "redisson-redlock", "redisson-rlock",
 			"spring-integration-spin", "spring-integration-pubsub");
@@ -72,8 +72,8 @@ final class Benchmarks {
 		}
 		return "# Benchmarks\n\n" + LocalDate.now(ZoneOffset.UTC) + ", " + Runtime.getRuntime().availableProcessors()
 				+ " processors for clients and servers together, " + System.getProperty("os.name") + " "
-				+ System.getProperty("os.arch") + ", Java " + Runtime.version() + ", Redis " + redis + " on loopback, "
-				+ "Spring Boot " + SpringBootVersion.getVersion() + ", Redisson "
+				+ System.getProperty("os.arch") + ", Java " + Runtime.version() + ", Redis " + redis + " ("
+				+ Nodes.CONDITIONS + "), " + "Spring Boot " + SpringBootVersion.getVersion() + ", Redisson "
 				+ org.redisson.Version.class.getPackage().getImplementationVersion()
 				+ ".\n\nMedian [least..most] of the rounds. Only what stands in one table can be compared.\n";
 	}

@@ -40,8 +40,7 @@ interface Contender extends AutoCloseable {
 			case "redlock" -> new RedlockContender(ports, ttl, true);
 			case "redlock-without-tokens" -> new RedlockContender(ports, ttl, false);
 			case "redlock-shared" -> new RedlockContender(ports, ttl, LockOptions.SHARED);
-			case "redlock-tls" -> TlsContender.create(ports, ttl, false);
-			case "redlock-tls-driver" -> TlsContender.create(ports, ttl, true);
+			case "redlock-tls" -> new RedlockContender(RedlockContender.nodes(ports, true), ttl, true, 1);
 			case "redisson-redlock" -> new RedissonContender(ports, ttl);
 			case "redisson-rlock" -> new RedissonContender(ports.subList(0, 1), ttl);
 			case "spring-integration-spin" -> new SpringIntegrationContender(ports.get(0), false, ttl);

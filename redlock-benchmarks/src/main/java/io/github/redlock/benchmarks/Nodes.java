@@ -4,20 +4,34 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
 import redis.clients.jedis.Jedis;
 import redis.embedded.RedisServer;
 import redis.embedded.RedisServerBuilder;
 
+import org.springframework.util.FileSystemUtils;
+
 /**
- * Independent Redis servers without persistence, on this machine.
+ * Independent Redis servers on this machine, by default with network delay and fsync.
  */
 final class Nodes implements AutoCloseable {
 
 	static final String HOST = "127.0.0.1";
+
+	private static final int DELAY_MICROS = Integer.getInteger("benchmarks.rtt", 500);
+
+	private static final String FSYNC = System.getProperty("benchmarks.fsync", "always");
+	static final String CONDITIONS = DELAY_MICROS + " us added to each round trip, appendfsync " + FSYNC;
+
+	private final List<DelayProxy> proxies = new ArrayList<>();
+
+	private final List<Path> directories = new ArrayList<>();
 
 	private final List<RedisServer> servers = new ArrayList<>();
 
@@ -42,19 +56,42 @@ final class Nodes implements AutoCloseable {
 		for (int i = 0; i < count; i++) {
 			int port = freePort();
 			RedisServerBuilder builder = RedisServer.builder().port(port).setting("save \"\"");
+			if (!FSYNC.equals("off")) {
+				builder.setting("appendonly yes").setting("appendfsync " + FSYNC).setting("dir " + newDirectory());
+			}
 			if (tls) {
 				int tlsPort = freePort();
-				this.tlsPorts.add(tlsPort);
+				this.tlsPorts.add(delayed(tlsPort));
 				Certificate.OWN.settings(tlsPort).forEach(builder::setting);
 			}
 			RedisServer server = builder.build();
 			server.start();
 			this.servers.add(server);
-			this.ports.add(port);
+			this.ports.add(delayed(port));
 			try (Jedis jedis = connect(i)) {
 				this.pids.add(Long.valueOf(field(jedis.info("server"), "process_id")));
 			}
 		}
+	}
+
+	private Path newDirectory() {
+		try {
+			Path directory = Files.createTempDirectory("redlock-benchmark");
+			this.directories.add(directory);
+			return directory;
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+	private int delayed(int port) {
+		if (DELAY_MICROS == 0) {
+			return port;
+		}
+		DelayProxy proxy = new DelayProxy(port, TimeUnit.MICROSECONDS.toNanos(DELAY_MICROS));
+		this.proxies.add(proxy);
+		return proxy.port();
 	}
 
 	private static int freePort() {
@@ -157,6 +194,8 @@ final class Nodes implements AutoCloseable {
 			signal(i, "CONT");
 			this.servers.get(i).stop();
 		}
+		this.proxies.forEach(DelayProxy::close);
+		this.directories.forEach((directory) -> FileSystemUtils.deleteRecursively(directory.toFile()));
 	}
 
 }

@@ -3,15 +3,17 @@ package io.github.redlock.benchmarks;
 import java.time.Duration;
 import java.util.List;
 
-import org.jspecify.annotations.Nullable;
-
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.core.DefaultRedlock;
 import io.github.redlock.core.RedlockBuilder;
 import io.github.redlock.redis.RedisLockNodes;
-import io.github.redlock.redis.RedisNodeSettings;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 
 /**
  * The lock of this project. It is extended automatically, as under the annotation.
@@ -27,14 +29,14 @@ final class RedlockContender implements Contender {
 	private final LockOptions options;
 
 	RedlockContender(List<Integer> ports, Duration ttl, boolean fencing) {
-		this(nodes(ports), ttl, fencing, 1);
+		this(nodes(ports, false), ttl, fencing, 1);
 	}
 
 	/**
 	 * A lock for so many holders. If that is not one, all callers want the same resource.
 	 */
 	RedlockContender(List<Integer> ports, Duration ttl, int permits) {
-		this(nodes(ports), ttl, true, permits);
+		this(nodes(ports, false), ttl, true, permits);
 	}
 
 	RedlockContender(RedisLockNodes nodes, Duration ttl, boolean fencing, int permits) {
@@ -44,11 +46,20 @@ final class RedlockContender implements Contender {
 		this.redlock = new RedlockBuilder().nodes(this.nodes.nodes()).defaultTtl(ttl).fencing(fencing).build();
 	}
 
-	private static RedisLockNodes nodes(List<Integer> ports) {
+	static RedisLockNodes nodes(List<Integer> ports, boolean tls) {
+		JedisClientConfiguration client = tls ? JedisClientConfiguration.builder()
+			.useSsl()
+			.sslSocketFactory(Certificate.OWN.trusting().getSocketFactory())
+			.build() : JedisClientConfiguration.defaultConfiguration();
 		RedisLockNodes nodes = new RedisLockNodes("redlock:");
 		for (int port : ports) {
-			nodes.add(new RedisNodeSettings(Nodes.HOST + ":" + port, Nodes.HOST, port, null, null, 0, null),
-					Duration.ofSeconds(1), Duration.ofMillis(200));
+			nodes.add(Nodes.HOST + ":" + port, () -> {
+				JedisConnectionFactory factory = new JedisConnectionFactory(
+						new RedisStandaloneConfiguration(Nodes.HOST, port), client);
+				factory.setUseUnifiedJedis(false);
+				factory.afterPropertiesSet();
+				return factory;
+			});
 		}
 		return nodes;
 	}

@@ -9,16 +9,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 
+import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import org.springframework.boot.ssl.SslBundle;
-import org.springframework.boot.ssl.SslOptions;
-
-import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
-import io.github.redlock.redis.RedisNodeSettings;
-import io.github.redlock.redis.TlsSettings;
 
 /**
  * What the connection details say of each node at the moment when a connection to it is
@@ -38,7 +32,7 @@ final class CurrentNodeSettings {
 
 	private final Set<String> names;
 
-	private final Map<String, Known> known = new ConcurrentHashMap<>();
+	private final Map<String, Node> known = new ConcurrentHashMap<>();
 
 	/** The last problem that was warned of, until there is none or another one. */
 	private final AtomicReference<@Nullable String> problem = new AtomicReference<>();
@@ -53,28 +47,25 @@ final class CurrentNodeSettings {
 		this.property = property;
 		this.connectionDetails = connectionDetails;
 		this.names = names(nodes);
-		nodes.forEach((node) -> this.known.put(node.name(), Known.of(node, null)));
-	}
-
-	/**
-	 * What was last known, without asking the details.
-	 */
-	RedisNodeSettings known(String name) {
-		return Objects.requireNonNull(this.known.get(name), name).settings();
+		nodes.forEach((node) -> this.known.put(node.name(), node));
 	}
 
 	/**
 	 * What a connection is opened with now.
 	 * @param name the name of a node that the details named at start-up
 	 */
-	RedisNodeSettings get(String name) {
-		Known last = Objects.requireNonNull(this.known.get(name), name);
-		Known current = current(last);
+	Node get(String name) {
+		Node last = Objects.requireNonNull(this.known.get(name), name);
+		Node current = current(last);
+		if (current.database() != last.database() || (current.sslBundle() == null) != (last.sslBundle() == null)) {
+			throw new IllegalStateException("The database or the use of TLS has changed for node " + name
+					+ "; restart the application to apply this change");
+		}
 		this.known.put(name, current);
-		return current.settings();
+		return current;
 	}
 
-	private Known current(Known last) {
+	private Node current(Node last) {
 		List<Node> nodes;
 		try {
 			nodes = this.connectionDetails.getNodes();
@@ -91,11 +82,7 @@ final class CurrentNodeSettings {
 					"Nodes that are gone keep their last settings; restart the application to add or remove nodes",
 					null);
 		}
-		return nodes.stream()
-			.filter((node) -> node.name().equals(last.node().name()))
-			.findFirst()
-			.map((node) -> Known.of(node, last))
-			.orElse(last);
+		return nodes.stream().filter((node) -> node.name().equals(last.name())).findFirst().orElse(last);
 	}
 
 	/**
@@ -110,40 +97,6 @@ final class CurrentNodeSettings {
 
 	private static Set<String> names(List<Node> nodes) {
 		return nodes.stream().map(Node::name).collect(Collectors.toCollection(LinkedHashSet::new));
-	}
-
-	/**
-	 * What a bundle says of TLS.
-	 */
-	static TlsSettings tls(SslBundle bundle) {
-		SslOptions options = bundle.getOptions();
-		return new TlsSettings(bundle.createSslContext(), list(options.getEnabledProtocols()),
-				list(options.getCiphers()));
-	}
-
-	private static @Nullable List<String> list(String @Nullable [] names) {
-		return (names != null) ? List.of(names) : null;
-	}
-
-	/**
-	 * What was last known of a node.
-	 *
-	 * @param node what the details said
-	 * @param settings what was made of it; the TLS context is made anew only for another
-	 * bundle
-	 */
-	private record Known(Node node, RedisNodeSettings settings) {
-
-		private static Known of(Node node, @Nullable Known last) {
-			SslBundle bundle = node.sslBundle();
-			TlsSettings tls = (last != null) ? last.settings.tls() : null;
-			if (last == null || !Objects.equals(bundle, last.node.sslBundle())) {
-				tls = (bundle != null) ? tls(bundle) : null;
-			}
-			return new Known(node, new RedisNodeSettings(node.name(), node.host(), node.port(), node.username(),
-					node.password(), node.database(), tls));
-		}
-
 	}
 
 }

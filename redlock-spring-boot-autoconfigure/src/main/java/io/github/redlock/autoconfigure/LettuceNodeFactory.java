@@ -2,6 +2,8 @@ package io.github.redlock.autoconfigure;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Cluster;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
@@ -12,8 +14,8 @@ import io.lettuce.core.SslOptions;
 import io.lettuce.core.TimeoutOptions;
 import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
+import io.lettuce.core.resource.ClientResources;
 
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
@@ -32,28 +34,30 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
  * it would refuse that very command. So it keeps commands there, for as long as they may
  * take anyway.
  */
-final class LettuceNodeFactory {
+final class LettuceNodeFactory implements AutoCloseable {
 
 	/** How often to ask a cluster who has which slots, besides after each redirection. */
 	private static final Duration REFRESH = Duration.ofSeconds(2);
 
-	private LettuceNodeFactory() {
-	}
+	/** Shared by all connections. Its I/O threads run only while a factory exists. */
+	private final ClientResources resources = ClientResources.create();
 
 	/**
 	 * Make a factory that is ready for use. May ask servers; blocks.
 	 */
-	static RedisConnectionFactory create(String set, Node node, Duration connectTimeout, Duration readTimeout,
-			ObjectProvider<RedlockLettuceClientCustomizer> customizers) {
+	RedisConnectionFactory create(Node node, Duration connectTimeout,
+			Consumer<LettuceClientConfigurationBuilder> customizer) {
 		LettuceClientConfigurationBuilder builder = LettuceClientConfiguration.builder()
 			.clientName("redlock")
-			.commandTimeout(readTimeout)
+			.clientResources(this.resources)
+			// Applies to the handshake. Lock commands have their own timeout.
+			.commandTimeout(connectTimeout)
 			.shutdownQuietPeriod(Duration.ZERO)
 			.clientOptions(options(node, connectTimeout));
 		if (node.sslBundle() != null) {
 			builder.useSsl();
 		}
-		customizers.orderedStream().forEach((customizer) -> customizer.customize(set, node.name(), builder));
+		customizer.accept(builder);
 		LettuceConnectionFactory factory = new LettuceConnectionFactory(NodeTopology.of(node), builder.build());
 		factory.setShareNativeConnection(false);
 		factory.afterPropertiesSet();
@@ -69,9 +73,8 @@ final class LettuceNodeFactory {
 			.disconnectedBehavior(cluster ? DisconnectedBehavior.ACCEPT_COMMANDS : DisconnectedBehavior.REJECT_COMMANDS)
 			.autoReconnect(cluster)
 			.socketOptions(SocketOptions.builder().connectTimeout(connectTimeout).build())
-			// Lettuce's timer takes a pause of this process for silence of the server.
-			// Only a cluster needs it, for the commands that it keeps.
-			.timeoutOptions(cluster ? TimeoutOptions.enabled() : TimeoutOptions.create());
+			// Lettuce's timer would mistake a process pause for a silent server.
+			.timeoutOptions(TimeoutOptions.create());
 		SslBundle bundle = node.sslBundle();
 		if (bundle != null) {
 			options.sslOptions(ssl(bundle));
@@ -87,6 +90,11 @@ final class LettuceNodeFactory {
 		Optional.ofNullable(bundle.getOptions().getCiphers()).ifPresent(options::cipherSuites);
 		Optional.ofNullable(bundle.getOptions().getEnabledProtocols()).ifPresent(options::protocols);
 		return options.build();
+	}
+
+	@Override
+	public void close() {
+		this.resources.shutdown(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
 	}
 
 }

@@ -20,8 +20,8 @@ public interface RedlockConnectionDetails extends ConnectionDetails {
 	 * The nodes. Asked at start-up, and again before each connection is opened: user,
 	 * password, host, port and SSL bundle may change, and the next connection uses what
 	 * is said then. Which nodes there are, by name, may not, nor their database and
-	 * whether they use TLS; that needs a restart. So does any change where the
-	 * connections are Spring Data's: with Sentinel, a cluster or Lettuce.
+	 * whether they use TLS; that needs a restart. This applies to every driver and
+	 * topology.
 	 * <p>
 	 * Must be thread-safe. It may block, but the node that is to be connected does not
 	 * vote meanwhile. If it throws, the connection is opened with what was said before.
@@ -85,7 +85,7 @@ public interface RedlockConnectionDetails extends ConnectionDetails {
 
 	/**
 	 * A server of Sentinel, which knows the master. Host and port of the node are those
-	 * of the first server of Sentinel. Its settings are read once, at start-up.
+	 * of the first server of Sentinel.
 	 *
 	 * @param master the name of the master
 	 * @param nodes the servers of Sentinel, the first one included
@@ -107,7 +107,7 @@ public interface RedlockConnectionDetails extends ConnectionDetails {
 
 	/**
 	 * A server of a Redis Cluster, which has one vote as a whole. Host and port of the
-	 * node are those of the first server. Its settings are read once, at start-up.
+	 * node are those of the first server.
 	 *
 	 * @param nodes some servers of the cluster, the first one included
 	 */

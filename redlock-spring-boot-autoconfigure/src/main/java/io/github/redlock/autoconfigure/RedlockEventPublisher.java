@@ -34,9 +34,8 @@ import io.github.redlock.event.QuorumRegainedEvent;
  * published: a slow {@code @EventListener} delays the next event of its set, and nothing
  * of another one. Events of one set keep their order.
  * <p>
- * Until everybody who listens is there, at most {@value #MAX_EARLY} events of a set are
- * kept. Where one more comes, an old one is dropped: one of a failure, as long as there
- * are any, and else of a loss, an unconfirmed release or a node that is down or up.
+ * Until the listeners are registered, {@value #MAX_EARLY} events per set are buffered.
+ * Further events are dropped, except for lock losses.
  */
 final class RedlockEventPublisher implements RedlockListener {
 
@@ -98,9 +97,10 @@ final class RedlockEventPublisher implements RedlockListener {
 
 	private void publish(Object event) {
 		synchronized (this) {
-			this.waiting.add(event);
-			if (this.waiting.size() > MAX_EARLY) {
-				this.waiting.remove(leastImportant());
+			if (this.waiting.size() < MAX_EARLY || event instanceof LockLostEvent) {
+				this.waiting.add(event);
+			}
+			else {
 				this.dropped++;
 			}
 		}
@@ -135,16 +135,6 @@ final class RedlockEventPublisher implements RedlockListener {
 
 	private synchronized void setPublishing(boolean publishing) {
 		this.publishing = publishing;
-	}
-
-	/**
-	 * The oldest one that the caller hears of anyway, or that a quorum made harmless.
-	 */
-	private Object leastImportant() {
-		return this.waiting.stream()
-			.filter((event) -> event instanceof NodeErrorEvent || event instanceof LockNotAcquiredEvent)
-			.findFirst()
-			.orElseGet(this.waiting::element);
 	}
 
 	@Override

@@ -4,7 +4,24 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 
+import io.github.redlock.LockOptions;
+import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.RedlockListener;
+import io.github.redlock.RedlockObserver;
+import io.github.redlock.actuate.RedlockSet;
+import io.github.redlock.aop.ObservedUsing;
+import io.github.redlock.autoconfigure.RedlockConnectionDetails.Cluster;
+import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
+import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
+import io.github.redlock.autoconfigure.RedlockProperties.NodeSet;
+import io.github.redlock.autoconfigure.RedlockProperties.OnConflictingNodes;
+import io.github.redlock.core.DefaultRedlock;
+import io.github.redlock.core.RedlockBuilder;
+import io.github.redlock.memory.InMemoryLocks;
+import io.github.redlock.redis.RedisLockNodes;
+import io.github.redlock.spi.LockNode;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,24 +34,6 @@ import org.springframework.core.env.Environment;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
-
-import io.github.redlock.LockOptions;
-import io.github.redlock.RedlockConfigurationException;
-import io.github.redlock.RedlockListener;
-import io.github.redlock.RedlockObserver;
-import io.github.redlock.actuate.RedlockSet;
-import io.github.redlock.aop.ObservedUsing;
-import io.github.redlock.autoconfigure.RedlockConnectionDetails.Cluster;
-import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
-import io.github.redlock.autoconfigure.RedlockConnectionDetails.Server;
-import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
-import io.github.redlock.autoconfigure.RedlockProperties.NodeSet;
-import io.github.redlock.autoconfigure.RedlockProperties.OnConflictingNodes;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.core.RedlockBuilder;
-import io.github.redlock.memory.InMemoryLocks;
-import io.github.redlock.redis.RedisLockNodes;
-import io.github.redlock.spi.LockNode;
 
 /**
  * Makes locks as the properties say, for one set of nodes or another, and closes their
@@ -58,6 +57,8 @@ final class RedlockFactory implements AutoCloseable {
 	private final List<RedisLockNodes> made = new CopyOnWriteArrayList<>();
 
 	private final List<RedlockSet> sets = new CopyOnWriteArrayList<>();
+
+	private final List<Runnable> onClose = new CopyOnWriteArrayList<>();
 
 	private final RedlockProperties properties;
 
@@ -152,25 +153,19 @@ final class RedlockFactory implements AutoCloseable {
 			logger.warn("redlock.restart-quarantine does not hold for a Redis Cluster in {}: its masters vote as soon"
 					+ " as they run. Let them persist (appendfsync always).", property);
 		}
-		ClientType clientType = clientType(property);
+		Function<Node, RedisConnectionFactory> driver = driver(set, clientType(property));
 		RedisLockNodes nodes = newNodes(keyPrefix);
 		CurrentNodeSettings settings = new CurrentNodeSettings(property, connectionDetails, configured);
 		for (Node node : configured) {
-			if (clientType == ClientType.JEDIS && node.topology() instanceof Server) {
-				nodes.add(settings.known(node.name()), () -> settings.get(node.name()),
-						this.properties.connectTimeout(), this.properties.commandTimeout());
-			}
-			else {
-				nodes.add(node.name(), () -> connect(set, node, clientType), !(node.topology() instanceof Cluster),
-						node.topology() instanceof Server, this.properties.connectTimeout().multipliedBy(2));
-			}
+			nodes.add(node.name(), () -> driver.apply(settings.get(node.name())));
 		}
 		return nodes;
 	}
 
 	private RedisLockNodes newNodes(@Nullable String keyPrefix) {
 		RedisLockNodes nodes = new RedisLockNodes((keyPrefix != null) ? keyPrefix : this.properties.keyPrefix(),
-				this.properties.restartQuarantine());
+				this.properties.restartQuarantine(), this.properties.connectTimeout(),
+				this.properties.commandTimeout());
 		this.made.add(nodes);
 		return nodes;
 	}
@@ -191,17 +186,26 @@ final class RedlockFactory implements AutoCloseable {
 	}
 
 	/**
-	 * A factory of Spring Data Redis. A command is given up by its caller first; the
-	 * driver's own timeout ends a connection that stays silent.
+	 * Return a function that creates connection factories. The customizers are resolved
+	 * now, because the function runs on I/O threads while the context starts and closes.
 	 */
-	private RedisConnectionFactory connect(String set, Node node, ClientType clientType) {
+	private Function<Node, RedisConnectionFactory> driver(String set, ClientType clientType) {
 		Duration connectTimeout = this.properties.connectTimeout();
-		Duration readTimeout = this.properties.commandTimeout().multipliedBy(2);
-		return (clientType == ClientType.LETTUCE)
-				? LettuceNodeFactory.create(set, node, connectTimeout, readTimeout,
-						this.beanFactory.getBeanProvider(RedlockLettuceClientCustomizer.class))
-				: JedisNodeFactory.create(set, node, connectTimeout, readTimeout,
-						this.beanFactory.getBeanProvider(RedlockJedisClientCustomizer.class));
+		if (clientType == ClientType.JEDIS) {
+			var customizers = this.beanFactory.getBeanProvider(RedlockJedisClientCustomizer.class)
+				.orderedStream()
+				.toList();
+			return (node) -> JedisNodeFactory.create(node, connectTimeout,
+					this.properties.commandTimeout().multipliedBy(2),
+					(builder) -> customizers.forEach((each) -> each.customize(set, node.name(), builder)));
+		}
+		var customizers = this.beanFactory.getBeanProvider(RedlockLettuceClientCustomizer.class)
+			.orderedStream()
+			.toList();
+		LettuceNodeFactory lettuce = new LettuceNodeFactory();
+		this.onClose.add(lettuce::close);
+		return (node) -> lettuce.create(node, connectTimeout,
+				(builder) -> customizers.forEach((each) -> each.customize(set, node.name(), builder)));
 	}
 
 	/**
@@ -314,6 +318,7 @@ final class RedlockFactory implements AutoCloseable {
 			.retryDelay(this.properties.retry().delay())
 			.retryJitter(this.properties.retry().jitter())
 			.driftFactor(this.properties.driftFactor())
+			.asyncRelease(this.properties.asyncRelease())
 			.autoExtend(this.properties.autoExtend().enabled());
 		Optional.ofNullable(this.properties.waitTime()).ifPresent(options::waitTime);
 		Optional.ofNullable(this.properties.maxHold()).ifPresent(options::maxHold);
@@ -323,6 +328,7 @@ final class RedlockFactory implements AutoCloseable {
 	@Override
 	public void close() {
 		this.made.forEach(RedisLockNodes::close);
+		this.onClose.forEach(Runnable::run);
 	}
 
 }

@@ -3,10 +3,8 @@ package io.github.redlock.autoconfigure;
 import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
 
 /**
- * Changes how Jedis connects to a node, when everything else has been set. It is called
- * for each node that is reached through a connection factory of Spring Data Redis: a
- * master that Sentinel manages, or a Redis Cluster. Single servers have connections of
- * our own.
+ * Customizes the Jedis client of a node after the properties have been applied. It is
+ * called on an I/O thread each time a connection is opened, and must be thread-safe.
  *
  * @since 0.1.0
  */

@@ -40,6 +40,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * part: the application, in containers with the name of the pod, and the process number.
  * @param lockEvents Whether every lock that is acquired or released is an application
  * event too. What goes wrong always is.
+ * @param asyncRelease Whether a release returns without waiting for the nodes, which
+ * saves one round trip. A loss that only the release reveals is then reported as an event
+ * instead of an exception.
  * @param releaseHeldOnClose Whether locks that are still held at the end of a context are
  * released, although their holders may still be at work and may then have others beside
  * them.
@@ -67,7 +70,7 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 		@DefaultValue("1s") Duration connectTimeout, @DefaultValue("200ms") Duration commandTimeout,
 		@DefaultValue("0s") Duration restartQuarantine, @Nullable ClientType clientType,
 		@DefaultValue("true") boolean ownerInValues, @DefaultValue("false") boolean lockEvents,
-		@DefaultValue("false") boolean releaseHeldOnClose,
+		@DefaultValue("false") boolean asyncRelease, @DefaultValue("false") boolean releaseHeldOnClose,
 		@DefaultValue("refuse") OnConflictingNodes onConflictingNodes, @Nullable Duration maxHold,
 		@DefaultValue Map<String, NodeSet> sets, @DefaultValue Map<String, Credentials> credentials,
 		@DefaultValue Annotation annotation, @DefaultValue Web web, @DefaultValue Metrics metrics,
@@ -127,7 +130,7 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	 */
 	public enum ClientType {
 
-		/** Jedis, with input and output of our own for the commands of the lock. */
+		/** Jedis. */
 		JEDIS,
 
 		/** Lettuce. */

@@ -7,6 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
+import javax.net.ssl.SSLParameters;
+
 import io.github.redlock.LockRules;
 import io.github.redlock.LockRules.Violation;
 import io.github.redlock.RedlockConfigurationException;
@@ -15,6 +17,8 @@ import io.github.redlock.autoconfigure.RedlockConnectionDetails.Sentinel;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import org.springframework.boot.ssl.SslBundle;
 
 /**
  * Checks what can be known at start-up, and names the property, its value and the remedy.
@@ -70,6 +74,7 @@ final class RedlockSettingsValidator {
 								+ " twice, so that one server would have two votes.",
 						"List each independent Redis once.");
 			}
+			checkSsl(node);
 			if (!names.add(node.name())) {
 				throw new RedlockConfigurationException(property + " has the name " + node.name() + " twice.",
 						"Give each node a name of its own, or none.");
@@ -94,6 +99,23 @@ final class RedlockSettingsValidator {
 		String master = (node.topology() instanceof Sentinel sentinel) ? sentinel.master() + "@" : "";
 		String host = node.host().toLowerCase(Locale.ROOT);
 		return master + (THIS_MACHINE.contains(host) ? "localhost" : host) + ":" + node.port();
+	}
+
+	private static void checkSsl(Node node) {
+		SslBundle bundle = node.sslBundle();
+		try {
+			if (bundle != null) {
+				bundle.createSslContext()
+					.createSSLEngine()
+					.setSSLParameters(new SSLParameters(bundle.getOptions().getCiphers(),
+							bundle.getOptions().getEnabledProtocols()));
+			}
+		}
+		catch (IllegalArgumentException ex) {
+			throw new RedlockConfigurationException(
+					"The SSL bundle of node " + node.name() + " is invalid: " + ex.getMessage() + ".",
+					"Use protocols and ciphers that this JVM supports.", ex);
+		}
 	}
 
 }

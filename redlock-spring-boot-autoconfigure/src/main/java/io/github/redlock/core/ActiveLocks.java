@@ -13,8 +13,6 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.RedlockStatus.LockStatus;
 import io.github.redlock.RedlockStatus.WaiterStatus;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The acquisitions that wait and the locks that are held, so that closing leaves no
@@ -25,8 +23,6 @@ import org.slf4j.LoggerFactory;
  * at the flag, against setting the flag first and then looking at the sets, misses none.
  */
 final class ActiveLocks {
-
-	private static final Logger logger = LoggerFactory.getLogger(ActiveLocks.class);
 
 	private final Set<Waiter> waiting = ConcurrentHashMap.newKeySet();
 
@@ -162,26 +158,10 @@ final class ActiveLocks {
 		private void check() {
 			if (!this.futures.isEmpty() && this.isOver.getAsBoolean()) {
 				// One by one: another may be added meanwhile.
-				CompletableFuture<Void> next = this.futures.poll();
-				while (next != null && complete(next)) {
-					next = this.futures.poll();
+				for (var next = this.futures.poll(); next != null; next = this.futures.poll()) {
+					CompletableFuture<Void> future = next;
+					ActiveLocks.this.executor.execute(() -> future.complete(null));
 				}
-			}
-		}
-
-		/**
-		 * Complete it, but not here: the caller may be inside the monitor of a lock.
-		 * @return {@code false} if that failed; the next check tries again
-		 */
-		private boolean complete(CompletableFuture<Void> future) {
-			try {
-				ActiveLocks.this.executor.execute(() -> future.complete(null));
-				return true;
-			}
-			catch (Throwable ex) {
-				this.futures.add(future);
-				logger.warn("Who waits until no lock is in use is told later than it is true", ex);
-				return false;
 			}
 		}
 

@@ -38,10 +38,10 @@ final class Attempt {
 	 * Read the clock, and send nothing yet.
 	 * @param contended whether other clients probably hold the resource or ask for it too
 	 */
-	Attempt(NodeGroup nodes, LockCommand command, LockRequest request, boolean contended, VotingRound.Owner owner) {
+	Attempt(NodeGroup nodes, LockRequest request, boolean contended, VotingRound.Owner owner) {
 		this.nodes = nodes;
 		Lease lease = new Lease(request, nodes.time.nanoTime(), nodes.guards.size());
-		this.round = new VotingRound(nodes.quorum, command, request, lease, lease.requestedAt, owner);
+		this.round = new VotingRound(nodes.quorum, LockCommand.ACQUIRE, request, lease, lease.requestedAt, owner);
 		this.asked = (contended && nodes.guards.size() > 1) ? nodes.decidingNode() : ALL;
 	}
 
@@ -135,13 +135,6 @@ final class Attempt {
 	boolean isCorrectable() {
 		int against = this.round.votesOf(Vote.Held.class).size() + this.round.votesOf(Vote.Failed.class).size();
 		return against <= this.nodes.quorum.tolerated && (highestToken() > 0 || freePlace() > 0);
-	}
-
-	/**
-	 * Whether a node did not say for how long somebody else holds the resource.
-	 */
-	boolean isHeldForUnknownTime() {
-		return this.round.votesOf(Vote.Held.class).contains(Vote.Held.FOR_UNKNOWN_TIME);
 	}
 
 	/**

@@ -17,10 +17,9 @@ import java.util.random.RandomGenerator;
 final class Backoff {
 
 	/**
-	 * How often an attempt is repeated at once, with a larger token, for another place,
-	 * or to learn the remaining ttl. Each repetition has learnt every token seen so far;
-	 * more are needed only while other clients keep issuing tokens from a clock that is
-	 * ahead.
+	 * How often an attempt is repeated at once, with a larger token or another permit
+	 * index. Each repetition has learnt every token seen so far; more are needed only
+	 * while other clients keep issuing tokens from a clock that is ahead.
 	 */
 	static final int MAX_REPEATS_AT_ONCE = 5;
 

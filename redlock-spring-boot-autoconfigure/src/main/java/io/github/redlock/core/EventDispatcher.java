@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -14,17 +16,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells listeners and observers what happens. Each listener has a {@link ListenerQueue}
- * of its own, away from the threads that keep locks alive; an event that no listener does
- * anything with is not queued at all. Observers only measure, and are called at once.
+ * Notifies listeners and observers. Each listener receives its events in order on the
+ * callback executor, so a blocked listener delays neither a lock nor another listener.
+ * Observers only record measurements and are called directly.
  * <p>
- * Thread-safe. May be called in the monitor of a lock.
+ * Thread-safe. May be called while holding the monitor of a lock.
  */
 final class EventDispatcher {
 
+	/** The number of undelivered events per listener above which only losses are kept. */
+	static final int CAPACITY = 10_000;
+
 	private static final Logger logger = LoggerFactory.getLogger(EventDispatcher.class);
 
-	private final Map<EventKind, List<ListenerQueue>> queues = new EnumMap<>(EventKind.class);
+	private final Map<EventKind, List<Recipient>> recipients = new EnumMap<>(EventKind.class);
 
 	private final List<RedlockObserver> observers;
 
@@ -33,17 +38,17 @@ final class EventDispatcher {
 	EventDispatcher(List<RedlockListener> listeners, Executor executor, List<RedlockObserver> observers) {
 		this.observers = observers;
 		for (RedlockListener listener : listeners) {
-			ListenerQueue queue = new ListenerQueue(listener, executor);
+			Recipient recipient = new Recipient(listener, executor);
 			for (EventKind kind : EventKind.heardBy(listener)) {
-				this.queues.computeIfAbsent(kind, (first) -> new ArrayList<>()).add(queue);
+				this.recipients.computeIfAbsent(kind, (first) -> new ArrayList<>()).add(recipient);
 			}
 		}
 	}
 
 	void fire(EventKind kind, Consumer<RedlockListener> event) {
-		List<ListenerQueue> interested = this.queues.get(kind);
+		List<Recipient> interested = this.recipients.get(kind);
 		if (interested != null) {
-			interested.forEach((queue) -> queue.add(kind.importance(), event));
+			interested.forEach((recipient) -> recipient.submit(kind, event));
 		}
 	}
 
@@ -65,6 +70,58 @@ final class EventDispatcher {
 				}
 			}
 		}
+	}
+
+	private static final class Recipient {
+
+		private final RedlockListener listener;
+
+		private final Executor executor;
+
+		/** Completes when the most recently submitted event has been delivered. */
+		private CompletionStage<?> last = CompletableFuture.completedFuture(true);
+
+		private int pending;
+
+		private long dropped;
+
+		private Recipient(RedlockListener listener, Executor executor) {
+			this.listener = listener;
+			this.executor = executor;
+		}
+
+		private synchronized void submit(EventKind kind, Consumer<RedlockListener> event) {
+			if (this.pending < CAPACITY || kind == EventKind.LOST) {
+				this.pending++;
+				this.last = this.last.thenRunAsync(() -> deliver(event), this.executor);
+			}
+			else if (++this.dropped == 1) {
+				logger.warn(
+						"Listener {} is {} events behind. New events other than lock losses are dropped until it catches up."
+								+ " Move slow work to another thread",
+						name(), CAPACITY);
+			}
+		}
+
+		private void deliver(Consumer<RedlockListener> event) {
+			try {
+				event.accept(this.listener);
+			}
+			catch (Throwable ex) {
+				logger.warn("Listener {} failed; the lock is not affected", name(), ex);
+			}
+			synchronized (this) {
+				if (--this.pending == 0 && this.dropped > 0) {
+					logger.info("Listener {} has caught up; {} events were dropped", name(), this.dropped);
+					this.dropped = 0;
+				}
+			}
+		}
+
+		private String name() {
+			return this.listener.getClass().getName();
+		}
+
 	}
 
 }

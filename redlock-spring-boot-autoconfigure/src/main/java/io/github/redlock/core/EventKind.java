@@ -12,52 +12,45 @@ import io.github.redlock.RedlockListener;
 enum EventKind {
 
 	/** See {@link RedlockListener#acquired}. */
-	ACQUIRED(Importance.ROUTINE, "acquired"),
+	ACQUIRED("acquired"),
 
 	/** See {@link RedlockListener#acquireFailed}. */
-	ACQUIRE_FAILED(Importance.FAILURE, "acquireFailed"),
+	ACQUIRE_FAILED("acquireFailed"),
 
 	/** See {@link RedlockListener#extended}. */
-	EXTENDED(Importance.ROUTINE, "extended"),
+	EXTENDED("extended"),
 
 	/** See {@link RedlockListener#lost}. */
-	LOST(Importance.ALARM, "lost"),
+	LOST("lost"),
 
 	/** See {@link RedlockListener#released}. */
-	RELEASED(Importance.ROUTINE, "released"),
+	RELEASED("released"),
 
 	/** See {@link RedlockListener#releaseFailed}. */
-	RELEASE_FAILED(Importance.ALARM, "releaseFailed"),
+	RELEASE_FAILED("releaseFailed"),
 
 	/** See {@link RedlockListener#nodeError}. */
-	NODE_ERROR(Importance.FAILURE, "nodeError"),
+	NODE_ERROR("nodeError"),
 
 	/** See {@link RedlockListener#nodeDown}. */
-	NODE_DOWN(Importance.ALARM, "nodeDown"),
+	NODE_DOWN("nodeDown"),
 
 	/** See {@link RedlockListener#nodeUp}. */
-	NODE_UP(Importance.ALARM, "nodeUp"),
+	NODE_UP("nodeUp"),
 
 	/** See {@link RedlockListener#quorumLost}. */
-	QUORUM_LOST(Importance.ALARM, "quorumLost"),
+	QUORUM_LOST("quorumLost"),
 
 	/** See {@link RedlockListener#quorumRegained}. */
-	QUORUM_REGAINED(Importance.ALARM, "quorumRegained"),
+	QUORUM_REGAINED("quorumRegained"),
 
 	/** See {@link RedlockListener#nodesConflict}. */
-	NODES_CONFLICT(Importance.ALARM, "nodesConflict");
-
-	private final Importance importance;
+	NODES_CONFLICT("nodesConflict");
 
 	private final String method;
 
-	EventKind(Importance importance, String method) {
-		this.importance = importance;
+	EventKind(String method) {
 		this.method = method;
-	}
-
-	Importance importance() {
-		return this.importance;
 	}
 
 	/**
@@ -91,22 +84,6 @@ enum EventKind {
 		catch (ReflectiveOperationException | RuntimeException | Error ex) {
 			return true;
 		}
-	}
-
-	/**
-	 * What is dropped first where a listener does not keep up, in this order.
-	 */
-	enum Importance {
-
-		/** All is well. */
-		ROUTINE,
-
-		/** The caller hears of it anyway, or a quorum made it harmless. */
-		FAILURE,
-
-		/** Somebody has to know. */
-		ALARM
-
 	}
 
 }

@@ -19,9 +19,11 @@ import org.jspecify.annotations.Nullable;
  * @param holdAtLeast how long the nodes keep the lock even if it is released earlier
  * @param maxHold when the lock ends however often it is extended, {@code null} for never
  * @param permits how many may hold the resource at the same time
+ * @param asyncRelease whether a release returns without waiting for the nodes
  */
 record LockSettings(String name, @Nullable Duration waitTime, int retryCount, Duration retryDelay, Duration retryJitter,
-		double driftFactor, boolean autoExtend, Duration holdAtLeast, @Nullable Duration maxHold, int permits) {
+		double driftFactor, boolean autoExtend, Duration holdAtLeast, @Nullable Duration maxHold, int permits,
+		boolean asyncRelease) {
 
 	/**
 	 * Put per-call options on top of these settings. A wait time, wherever it was set,
@@ -33,7 +35,7 @@ record LockSettings(String name, @Nullable Duration waitTime, int retryCount, Du
 				options.retryJitter().orElse(this.retryJitter), options.driftFactor().orElse(this.driftFactor),
 				options.autoExtend().orElse(autoExtendByDefault && this.autoExtend),
 				options.holdAtLeast().orElse(this.holdAtLeast), options.maxHold().orElse(this.maxHold),
-				options.permits().orElse(this.permits));
+				options.permits().orElse(this.permits), options.asyncRelease().orElse(this.asyncRelease));
 	}
 
 	/**
@@ -90,7 +92,7 @@ record LockSettings(String name, @Nullable Duration waitTime, int retryCount, Du
 	 */
 	LockSettings once() {
 		return new LockSettings(this.name, Duration.ZERO, 0, this.retryDelay, this.retryJitter, this.driftFactor,
-				this.autoExtend, this.holdAtLeast, this.maxHold, this.permits);
+				this.autoExtend, this.holdAtLeast, this.maxHold, this.permits, this.asyncRelease);
 	}
 
 }

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
+import io.github.redlock.internal.concurrent.DaemonThreads;
 import io.github.redlock.spi.TimeSource;
 
 /**

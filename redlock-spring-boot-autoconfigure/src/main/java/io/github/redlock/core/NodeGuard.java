@@ -33,8 +33,7 @@ import org.slf4j.LoggerFactory;
 final class NodeGuard {
 
 	/** These may leave keys on the node. */
-	private static final Set<LockCommand> SETTING = EnumSet.of(LockCommand.ACQUIRE, LockCommand.ACQUIRE_FREE,
-			LockCommand.HEAL);
+	private static final Set<LockCommand> SETTING = EnumSet.of(LockCommand.ACQUIRE, LockCommand.HEAL);
 
 	/** These end a lease, and have to arrive for certain. */
 	private static final Set<LockCommand> RELEASING = EnumSet.of(LockCommand.RELEASE, LockCommand.RELEASE_LATER,

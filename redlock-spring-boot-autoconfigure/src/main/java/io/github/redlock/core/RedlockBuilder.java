@@ -1,5 +1,6 @@
 package io.github.redlock.core;
 
+import java.util.concurrent.FutureTask;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -232,9 +233,8 @@ public final class RedlockBuilder {
 
 	/**
 	 * Where listeners, dependent actions of futures and asynchronous routines run. They
-	 * may block, so it must not be bounded to fewer threads than that takes. What the
-	 * executor refuses, or would run on the calling thread, runs on daemon threads of the
-	 * lock's own ({@code redlock-fallback-1}).
+	 * may block, so it must not be bounded to fewer threads than that takes. A task that
+	 * the executor rejects runs on the default pool.
 	 * @param executor default: a pool of daemon threads that grows as needed
 	 * @return this
 	 */
@@ -266,7 +266,7 @@ public final class RedlockBuilder {
 
 	private LockSettings settings() {
 		LockSettings defaults = new LockSettings("", null, 3, Duration.ofMillis(200), Duration.ofMillis(100),
-				DRIFT_FACTOR, true, Duration.ZERO, null, 1);
+				DRIFT_FACTOR, true, Duration.ZERO, null, 1, false);
 		return defaults.with(this.options, true);
 	}
 
@@ -281,7 +281,7 @@ public final class RedlockBuilder {
 		defaults.check(this.defaultTtl);
 		List<Runnable> onClose = new ArrayList<>();
 		TimeSource time = (this.time != null) ? this.time : ownTime(onClose);
-		Executor callbacks = callbackExecutor(this.callbackExecutor, time, onClose);
+		Executor callbacks = (this.callbackExecutor != null) ? submittingFrom(time, this.callbackExecutor) : time;
 		EventDispatcher events = new EventDispatcher(this.listeners, new Caller(callbacks),
 				this.observers.stream().map((each) -> each.forClient(this.name)).toList());
 		NodeGroup group = new NodeGroup(this.name, this.nodes, this.commandTimeout, time, this.random, events);
@@ -306,10 +306,20 @@ public final class RedlockBuilder {
 		return time;
 	}
 
-	private static Executor callbackExecutor(@Nullable Executor given, TimeSource time, List<Runnable> onClose) {
-		CallbackExecutor own = (given != null) ? CallbackExecutor.fallback(time) : new CallbackExecutor(time);
-		onClose.add(own::close);
-		return (given != null) ? new GivenExecutor(given, own) : own;
+	/**
+	 * Submit tasks from a callback thread, because a custom executor may block, reject a
+	 * task or run it on the submitting thread.
+	 */
+	private static Executor submittingFrom(Executor callbacks, Executor custom) {
+		return (task) -> callbacks.execute(() -> {
+			Runnable once = new FutureTask<>(task, true);
+			try {
+				custom.execute(once);
+			}
+			catch (RuntimeException | Error ex) {
+				once.run();
+			}
+		});
 	}
 
 }

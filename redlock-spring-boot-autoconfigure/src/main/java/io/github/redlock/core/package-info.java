@@ -51,11 +51,9 @@
  *
  * <h2>Time and threads</h2>
  * <p>
- * {@code SystemTime} is the clock and the timer. {@code CallbackExecutor} runs user code,
- * also what the user's own executor does not take ({@code GivenExecutor}).
- * {@code EventDispatcher} tells observers and listeners. {@code DaemonThreads} makes
- * threads, {@code StackReserve} looks whether a caller's stack has room. All rooms use
- * them.
+ * {@code SystemTime} provides the clock, the timers and the threads for user code.
+ * {@code EventDispatcher} tells observers and listeners. {@code StackReserve} looks
+ * whether a caller's stack has room. All rooms use them.
  */
 @NullMarked
 package io.github.redlock.core;

@@ -78,7 +78,7 @@ final class InMemoryLockNode implements LockNode {
 			this.closed.values().removeIf((until) -> until - this.nanoTime.getAsLong() <= 0);
 		}
 		return switch (command) {
-			case ACQUIRE, ACQUIRE_FREE -> acquire(request);
+			case ACQUIRE -> acquire(request);
 			case EXTEND -> extend(request);
 			case HEAL -> unlessHeld(request, () -> set(request));
 			case RELEASE, WITHDRAW -> release(request, (resource) -> live(resource).remove(request.value()));

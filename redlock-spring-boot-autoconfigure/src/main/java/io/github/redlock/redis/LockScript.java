@@ -33,7 +33,7 @@ enum LockScript {
 	/** Releases; the answers mean something else. */
 	UNSHARE("share.lua"),
 
-	PING("ping.lua"),
+	INFO("info.lua"),
 
 	PROBE("probe.lua"),
 
@@ -53,7 +53,7 @@ enum LockScript {
 	 * What drivers are to make of the answer.
 	 */
 	ReturnType returnType() {
-		return (this == ANNOUNCE || this == INSPECT) ? ReturnType.MULTI : ReturnType.INTEGER;
+		return (this == ANNOUNCE || this == INSPECT || this == INFO) ? ReturnType.MULTI : ReturnType.INTEGER;
 	}
 
 	boolean isRelease() {

@@ -1,387 +1,223 @@
 package io.github.redlock.redis;
 
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
+import io.github.redlock.internal.concurrent.DaemonThreads;
+import io.github.redlock.spi.TimeSource.Cancellable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
-import io.github.redlock.spi.TimeSource.Cancellable;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.data.redis.RedisConnectionFailureException;
+import org.springframework.data.redis.connection.Message;
 
 /**
- * Hears of releases on one node: one connection and one thread that reads from it, while
- * anybody listens.
+ * Receives release notifications from one node through the driver's pub/sub API. While
+ * there are listeners, a background thread keeps the subscribed channels up to date and
+ * reconnects after a failure. Notifications are best effort, because waiters also poll.
  * <p>
- * A connection that breaks is opened again after a pause. Whoever listens meanwhile asks
- * the nodes from time to time, as if there were no notices; a server that refuses them
- * costs nothing else.
- * <p>
- * Thread-safe. Nobody who calls it waits for input or output.
+ * Thread-safe. Callers never wait for I/O.
  */
 final class ReleaseSubscription implements AutoCloseable {
 
-	static final Duration FIRST_PAUSE = Duration.ofMillis(500);
+	private static final long HEARTBEAT_MILLIS = 1000;
 
-	/** Where there is no connection: about as often as a node that is down is probed. */
-	static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
+	private static final int MAX_MISSED_HEARTBEATS = 3;
 
-	/** Where the server refuses. */
-	static final Duration LONGEST_PAUSE_IF_REFUSED = Duration.ofSeconds(30);
+	private static final long RETRY_MILLIS = 500;
+
+	private static final long MAX_RETRY_MILLIS = 30_000;
 
 	private static final Logger logger = LoggerFactory.getLogger(ReleaseSubscription.class);
 
-	private final String node;
+	private final NodeConnector connector;
 
-	private final Supplier<? extends NoticesConnection> opener;
+	/**
+	 * A channel without messages. It keeps the driver in subscriber mode while other
+	 * channels come and go, and subscribing to it again serves as a heartbeat.
+	 */
+	private final String heartbeatChannel;
 
-	private final Executor executor;
+	private final Map<String, List<Runnable>> listeners = new ConcurrentHashMap<>();
 
-	private final Map<String, List<Listener>> listeners = new HashMap<>();
+	private final Semaphore wakeUp = new Semaphore(0);
 
-	/** Channels whose listeners are the first ones, or were the last ones. */
-	private final Set<String> changed = new HashSet<>();
+	private final CountDownLatch closed = new CountDownLatch(1);
 
-	/** Changed in the monitor, like the rest. */
+	/** The current or last failed session, or {@code null} if no thread is running. */
 	private volatile @Nullable Session session;
 
-	private long pauseMillis;
-
-	/** The log has said that the user lacks a right. */
-	private boolean missingRightSaid;
-
-	/** Nothing was heard since the last connection failed. */
 	private volatile boolean broken;
 
-	private boolean closed;
+	private int denials;
 
-	/** An update is about to begin. */
-	private final AtomicBoolean updating = new AtomicBoolean();
-
-	/**
-	 * Connect nothing yet.
-	 * @param node its name
-	 * @param opener opens a connection, logged in and ready; may block
-	 * @param executor where subscribing may block, one task at a time
-	 */
-	ReleaseSubscription(String node, Supplier<? extends NoticesConnection> opener, Executor executor) {
-		this.node = node;
-		this.opener = opener;
-		this.executor = executor;
+	ReleaseSubscription(NodeConnector connector, String heartbeatChannel) {
+		this.connector = connector;
+		this.heartbeatChannel = heartbeatChannel;
 	}
 
-	/**
-	 * Listen to a channel.
-	 * @return ends it
-	 */
-	Cancellable add(String channel, Runnable action) {
-		Listener listener = new Listener(action);
-		boolean first;
-		synchronized (this) {
-			List<Listener> all = this.listeners.computeIfAbsent(channel, (key) -> new ArrayList<>(1));
-			first = all.isEmpty();
-			all.add(listener);
-			this.changed.add(channel);
-		}
-		if (first) {
-			updateSoon();
+	/** Add a listener. It is also called whenever a notification may have been missed. */
+	synchronized Cancellable add(String channel, Runnable listener) {
+		this.listeners.computeIfAbsent(channel, (key) -> new CopyOnWriteArrayList<>()).add(listener);
+		this.wakeUp.release();
+		if (this.session == null) {
+			this.session = new Session();
+			DaemonThreads.create("redlock-subscribe-" + this.connector.node(), this::run).start();
 		}
 		return () -> remove(channel, listener);
 	}
 
-	private void remove(String channel, Listener listener) {
-		boolean last = false;
-		synchronized (this) {
-			List<Listener> all = this.listeners.get(channel);
-			if (all != null && all.remove(listener) && all.isEmpty()) {
-				this.listeners.remove(channel);
-				this.changed.add(channel);
-				last = true;
-			}
-		}
-		if (last) {
-			updateSoon();
-		}
+	private synchronized void remove(String channel, Runnable listener) {
+		this.listeners.computeIfPresent(channel, (key, all) -> (all.remove(listener) && all.isEmpty()) ? null : all);
+		this.wakeUp.release();
 	}
 
-	/**
-	 * Whether what is told of on this channel comes back to us.
-	 */
 	boolean isListeningTo(String channel) {
 		Session current = this.session;
-		return current != null && current.active.contains(channel);
+		return current != null && current.failure == null && current.confirmed.contains(channel);
 	}
 
-	/**
-	 * Whether anything is listened to, or may be.
-	 */
 	boolean isListening() {
 		return this.session != null;
 	}
 
-	/**
-	 * Whether this server does not let us listen, and so perhaps nobody.
-	 */
+	/** Return whether the last attempt to subscribe failed. */
 	boolean isBroken() {
 		return this.broken;
 	}
 
-	private void updateSoon() {
-		if (!this.updating.compareAndSet(false, true)) {
-			return;
-		}
+	private boolean isNeeded() {
+		return !this.listeners.isEmpty() && this.closed.getCount() > 0;
+	}
+
+	private synchronized @Nullable Session nextSession() {
+		this.session = isNeeded() ? new Session() : null;
+		return this.session;
+	}
+
+	private void run() {
 		try {
-			this.executor.execute(() -> {
-				this.updating.set(false);
-				update();
-			});
-		}
-		catch (RuntimeException | OutOfMemoryError ex) {
-			this.updating.set(false);
-			logger.debug("No notices of releases from node {} for now", this.node, ex);
-		}
-	}
-
-	/**
-	 * Subscribe to what is listened to, and to nothing else.
-	 */
-	private void update() {
-		Session current;
-		Set<String> more = new LinkedHashSet<>();
-		Set<String> less = new LinkedHashSet<>();
-		synchronized (this) {
-			current = this.session;
-			if (current != null && current.over) {
-				// The next one will subscribe to all there are.
-				this.changed.clear();
-			}
-			if (this.closed || (current != null && !current.isReady())) {
-				// It will be, as soon as the first answer is there, or there will be a
-				// new one.
-				return;
-			}
-			if (current != null) {
-				for (String channel : this.changed) {
-					(this.listeners.containsKey(channel) ? more : less).add(channel);
-				}
-			}
-			else if (!this.listeners.isEmpty()) {
-				Session next = new Session(Set.copyOf(this.listeners.keySet()));
-				IoThreads.daemon(next, "redlock-notices-" + this.node).start();
-				this.session = next;
-			}
-			this.changed.clear();
-		}
-		if (current != null) {
-			current.update(more, less);
-		}
-	}
-
-	private void tell(String channel) {
-		List<Listener> told;
-		synchronized (this) {
-			told = List.copyOf(this.listeners.getOrDefault(channel, List.of()));
-		}
-		for (Listener listener : told) {
-			try {
-				listener.action.run();
-			}
-			catch (RuntimeException | Error ex) {
-				logger.error("A notice of a release could not be passed on; the next ones are", ex);
-			}
-		}
-	}
-
-	private void works() {
-		synchronized (this) {
-			this.pauseMillis = 0;
-			this.broken = false;
-		}
-		updateSoon();
-	}
-
-	private void ended(Session ended, @Nullable Throwable error) {
-		synchronized (this) {
-			if (error != null && !this.closed) {
-				report(error);
-				this.broken = true;
-				Duration longest = (ServerTrouble.of(error) != null) ? LONGEST_PAUSE_IF_REFUSED : LONGEST_PAUSE;
-				this.pauseMillis = Math.min(Math.max(this.pauseMillis * 2, FIRST_PAUSE.toMillis()), longest.toMillis());
-				ended.pause(this.pauseMillis);
-			}
-			this.session = null;
-		}
-		updateSoon();
-	}
-
-	private void report(Throwable error) {
-		if (ServerTrouble.of(error) == ServerTrouble.NOPERM && !this.missingRightSaid) {
-			this.missingRightSaid = true;
-			logger.warn(
-					"Redis node {} does not let its user listen for releases, so waiters ask it from time to time: {}",
-					this.node, error.getMessage());
-			return;
-		}
-		logger.debug("No notices of releases from node {}; waiters ask it from time to time instead", this.node, error);
-	}
-
-	/**
-	 * End it. What is listened to is not heard of any more. Closing twice is harmless.
-	 */
-	@Override
-	public void close() {
-		Session current;
-		synchronized (this) {
-			this.closed = true;
-			this.listeners.clear();
-			current = this.session;
-			notifyAll();
-		}
-		if (current != null) {
-			current.cut();
-		}
-	}
-
-	/**
-	 * Somebody who listens. Not a record: one may listen twice.
-	 */
-	private static final class Listener {
-
-		private final Runnable action;
-
-		private Listener(Runnable action) {
-			this.action = action;
-		}
-
-	}
-
-	/**
-	 * One connection.
-	 */
-	private final class Session implements NoticesConnection.Listener, Runnable {
-
-		private final Set<String> asked;
-
-		private final Set<String> active = ConcurrentHashMap.newKeySet();
-
-		private volatile @Nullable NoticesConnection connection;
-
-		/** Channels can be added and removed. */
-		private volatile boolean ready;
-
-		private volatile boolean over;
-
-		private Session(Set<String> wanted) {
-			this.asked = new HashSet<>(wanted);
-		}
-
-		@Override
-		public void run() {
-			Set<String> first = Set.copyOf(this.asked);
-			Throwable error = null;
-			try (NoticesConnection opened = ReleaseSubscription.this.opener.get()) {
-				this.connection = opened;
-				if (!isClosed()) {
-					opened.listen(this, first);
-				}
-			}
-			catch (RuntimeException | Error ex) {
-				error = ex;
-			}
-			finally {
-				this.over = true;
-				this.active.clear();
-				ended(this, error);
-			}
-		}
-
-		private boolean isClosed() {
-			synchronized (ReleaseSubscription.this) {
-				return ReleaseSubscription.this.closed;
-			}
-		}
-
-		/**
-		 * Called in the monitor, by its own thread.
-		 */
-		private void pause(long millis) {
-			try {
-				ReleaseSubscription.this.wait(millis);
-			}
-			catch (InterruptedException ex) {
-				Thread.currentThread().interrupt();
-			}
-		}
-
-		/**
-		 * Whether the first answer is there, and the last one is not.
-		 */
-		private boolean isReady() {
-			return this.ready && !this.over;
-		}
-
-		private void update(Set<String> more, Set<String> less) {
-			more.removeIf((channel) -> !this.asked.add(channel));
-			less.removeIf((channel) -> !this.asked.remove(channel));
-			NoticesConnection current = this.connection;
-			if (current == null) {
-				return;
-			}
-			try {
-				if (!more.isEmpty()) {
-					current.subscribe(more);
-				}
-				if (!less.isEmpty()) {
-					this.active.removeAll(less);
-					current.unsubscribe(less);
-				}
-			}
-			catch (RuntimeException ex) {
-				cut();
-			}
-		}
-
-		private void cut() {
-			NoticesConnection current = this.connection;
-			if (current != null) {
-				try {
-					current.end();
+			for (Session next = this.session; next != null; next = nextSession()) {
+				try (DriverConnection connection = this.connector.openForSubscription()) {
+					next.maintain(connection);
 				}
 				catch (RuntimeException ex) {
-					logger.debug("Closing a connection to node {} failed", ReleaseSubscription.this.node, ex);
+					next.onFailure(ex);
+					backOff(ex);
+				}
+			}
+		}
+		catch (InterruptedException ex) {
+			this.session = null;
+			Thread.currentThread().interrupt();
+		}
+	}
+
+	private void backOff(RuntimeException error) throws InterruptedException {
+		this.broken = true;
+		boolean denied = ServerTrouble.of(error) == ServerTrouble.NOPERM;
+		logger.atLevel((denied && this.denials++ == 0) ? Level.WARN : Level.DEBUG)
+			.log("Cannot subscribe to release notifications on Redis node {}; waiters poll instead: {}",
+					this.connector.node(), NestedExceptionUtils.getMostSpecificCause(error).getMessage());
+		this.closed.await(denied ? Math.min(this.denials * RETRY_MILLIS, MAX_RETRY_MILLIS) : RETRY_MILLIS,
+				TimeUnit.MILLISECONDS);
+	}
+
+	@Override
+	public void close() {
+		this.closed.countDown();
+		this.wakeUp.release();
+	}
+
+	/** The state of one connection. */
+	private final class Session implements DriverConnection.Listener {
+
+		private Set<String> requested = Set.of();
+
+		private final Set<String> confirmed = ConcurrentHashMap.newKeySet();
+
+		private final AtomicInteger missedHeartbeats = new AtomicInteger();
+
+		private volatile @Nullable RuntimeException failure;
+
+		private void maintain(DriverConnection connection) throws InterruptedException {
+			String heartbeat = ReleaseSubscription.this.heartbeatChannel;
+			connection.listen(heartbeat, this);
+			while (isNeeded()) {
+				if (!ReleaseSubscription.this.wakeUp.tryAcquire(HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS)) {
+					if (this.missedHeartbeats.incrementAndGet() > MAX_MISSED_HEARTBEATS) {
+						throw new RedisConnectionFailureException("The subscription does not respond");
+					}
+					connection.subscribe(List.of(heartbeat));
+				}
+				ReleaseSubscription.this.wakeUp.drainPermits();
+				if (this.failure != null) {
+					throw this.failure;
+				}
+				if (this.confirmed.contains(heartbeat)) {
+					updateChannels(connection);
 				}
 			}
 		}
 
-		@Override
-		public void subscribed(String channel) {
-			this.active.add(channel);
-			if (!this.ready) {
-				this.ready = true;
-				works();
+		private void updateChannels(DriverConnection connection) {
+			Set<String> wanted = new HashSet<>(ReleaseSubscription.this.listeners.keySet());
+			List<String> added = wanted.stream().filter(Predicate.not(this.requested::contains)).toList();
+			List<String> removed = this.requested.stream().filter(Predicate.not(wanted::contains)).toList();
+			this.requested = wanted;
+			if (!added.isEmpty()) {
+				connection.subscribe(added);
 			}
-			// Something may have been missed before.
-			tell(channel);
+			if (!removed.isEmpty()) {
+				connection.unsubscribe(removed);
+			}
 		}
 
 		@Override
-		public void unsubscribed(String channel) {
-			this.active.remove(channel);
+		public void onChannelSubscribed(byte[] channel, long count) {
+			this.missedHeartbeats.set(0);
+			ReleaseSubscription.this.broken = false;
+			if (this.confirmed.add(text(channel)) && this.confirmed.size() == 1) {
+				ReleaseSubscription.this.wakeUp.release();
+			}
+			notifyListeners(channel);
 		}
 
 		@Override
-		public void released(String channel) {
-			tell(channel);
+		public void onChannelUnsubscribed(byte[] channel, long count) {
+			this.confirmed.remove(text(channel));
+		}
+
+		@Override
+		public void onMessage(Message message, byte @Nullable [] pattern) {
+			notifyListeners(message.getChannel());
+		}
+
+		@Override
+		public void onFailure(RuntimeException error) {
+			this.failure = error;
+			ReleaseSubscription.this.wakeUp.release();
+		}
+
+		private void notifyListeners(byte[] channel) {
+			ReleaseSubscription.this.listeners.getOrDefault(text(channel), List.of()).forEach(Runnable::run);
+		}
+
+		private static String text(byte[] channel) {
+			return new String(channel, StandardCharsets.UTF_8);
 		}
 
 	}

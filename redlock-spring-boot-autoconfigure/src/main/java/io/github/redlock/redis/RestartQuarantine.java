@@ -58,4 +58,8 @@ final class RestartQuarantine {
 						new IllegalStateException("now for " + uptime.group(1) + " s"));
 	}
 
+	boolean isEnabled() {
+		return this.seconds > 0;
+	}
+
 }

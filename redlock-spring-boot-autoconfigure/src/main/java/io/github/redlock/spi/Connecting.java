@@ -19,12 +19,11 @@ public interface Connecting {
 	boolean isConnecting();
 
 	/**
-	 * Tell when an attempt to open a connection has ended, whatever its result, or when
-	 * requests have waited because this process had no time to write them. The listener
-	 * is called by any thread, does not block and throws nothing.
-	 * @param listener called from now on, beside other listeners
+	 * Register a listener that is called whenever the node starts to send queued
+	 * requests. Their command timeout starts then.
+	 * @param listener called on any thread; must not block or throw
 	 */
-	void onConnectingEnded(Runnable listener);
+	void onProgress(Runnable listener);
 
 	/**
 	 * How long a request waits for that at most, so that nobody waits without an end.

@@ -19,15 +19,6 @@ public enum LockCommand {
 	ACQUIRE,
 
 	/**
-	 * The same with a single token, for a resource that is probably free, in whatever way
-	 * costs the node least. It need not be atomic: a node that does not grant it may have
-	 * set the lock key or raised the fence nevertheless. Whoever asks therefore withdraws
-	 * what was not granted, as after every attempt that fails. A node that does not say
-	 * for how long somebody else has it answers {@link Vote.Held#FOR_UNKNOWN_TIME}.
-	 */
-	ACQUIRE_FREE,
-
-	/**
 	 * Give every lock key the request's time to live again, and set a fence that is not
 	 * there, if all of them hold the value. Nothing is set otherwise. No time to live is
 	 * ever made shorter: the request may be an old one that arrives late, after a longer

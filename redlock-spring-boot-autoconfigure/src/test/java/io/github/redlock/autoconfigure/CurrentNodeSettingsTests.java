@@ -1,21 +1,24 @@
 package io.github.redlock.autoconfigure;
 
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
+import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
+import io.github.redlock.testing.Warnings;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslOptions;
 import org.springframework.boot.ssl.SslStoreBundle;
-
-import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
-import io.github.redlock.redis.RedisNodeSettings;
-import io.github.redlock.testing.Warnings;
 
 import static org.assertj.core.api.Assertions.as;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /**
  * What connections are opened with when the connection details change.
@@ -47,8 +50,7 @@ class CurrentNodeSettingsTests {
 		assertThat(settings.get("a").password()).isEqualTo("one");
 		say(node("b", "other"), new Node("a", "moved.invalid", 7000, "somebody", "two", 0, null));
 		assertThat(Warnings.during(() -> {
-			assertThat(settings.get("a"))
-				.isEqualTo(new RedisNodeSettings("a", "moved.invalid", 7000, "somebody", "two", 0, null));
+			assertThat(settings.get("a")).isEqualTo(new Node("a", "moved.invalid", 7000, "somebody", "two", 0, null));
 			assertThat(settings.get("b").password()).isEqualTo("other");
 		})).isEmpty();
 	}
@@ -105,14 +107,21 @@ class CurrentNodeSettingsTests {
 	}
 
 	@Test
-	void contextIsMadeAnewForAnotherBundleOnly() {
-		SslBundle first = SslBundle.of(SslStoreBundle.NONE);
-		CurrentNodeSettings settings = settings(node("a", "one", first));
-		RedisNodeSettings before = settings.get("a");
-		say(node("a", "two", first));
-		assertThat(settings.get("a").tls()).isNotNull().isSameAs(before.tls());
-		say(node("a", "two", SslBundle.of(SslStoreBundle.NONE)));
-		assertThat(settings.get("a").tls()).isNotNull().isNotSameAs(before.tls());
+	void rejectsChangeOfDatabaseOrTls() {
+		CurrentNodeSettings settings = settings(node("a", "one"));
+		for (Node changed : List.of(node("a", "one", SslBundle.of(SslStoreBundle.NONE)),
+				new Node("a", "a.invalid", 6379, "user", "one", 1, null))) {
+			say(changed);
+			assertThatIllegalStateException().isThrownBy(() -> settings.get("a")).withMessageContaining("restart");
+		}
+	}
+
+	@Test
+	void rejectsUnsupportedTlsProtocolAtStartup() {
+		Node node = node("a", "one", SslBundle.of(SslStoreBundle.NONE, null, SslOptions.of(null, Set.of("TLSv9"))));
+		assertThatExceptionOfType(RedlockConfigurationException.class)
+			.isThrownBy(() -> RedlockSettingsValidator.check("redlock.nodes", List.of(node)))
+			.withMessageContaining("TLSv9");
 	}
 
 }

@@ -122,8 +122,7 @@ class NodeSetTests {
 	@Test
 	void annotationPicksALockByQualifierOrBeanName() {
 		this.runner.withPropertyValues("redlock.mode=in-memory", "redlock.sets.billing.key-prefix=x")
-			.withBean("otherLock", Redlock.class,
-					() -> new FakeCluster(3).client((builder) -> builder.callbackExecutor(Runnable::run)),
+			.withBean("otherLock", Redlock.class, () -> new FakeCluster(3).client(),
 					(definition) -> ((org.springframework.beans.factory.support.AbstractBeanDefinition) definition)
 						.setDefaultCandidate(false))
 			.withBean(Service.class)

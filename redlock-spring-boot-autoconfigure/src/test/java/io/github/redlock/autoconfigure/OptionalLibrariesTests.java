@@ -107,9 +107,7 @@ class OptionalLibrariesTests {
 
 	@Test
 	void lockOfTheApplicationIsUnknown() {
-		this.runner
-			.withBean(Redlock.class,
-					() -> new FakeCluster(3).client((builder) -> builder.callbackExecutor(Runnable::run)))
+		this.runner.withBean(Redlock.class, () -> new FakeCluster(3).client())
 			.run((context) -> assertThat(
 					context.getBean("redlockHealthContributor", HealthIndicator.class).health().getStatus())
 				.isEqualTo(Status.UNKNOWN));

@@ -477,7 +477,7 @@ class RedlockAutoConfigurationTests {
 
 		@Bean
 		DefaultRedlock own() {
-			return new FakeCluster(3).client((builder) -> builder.callbackExecutor(Runnable::run));
+			return new FakeCluster(3).client();
 		}
 
 	}

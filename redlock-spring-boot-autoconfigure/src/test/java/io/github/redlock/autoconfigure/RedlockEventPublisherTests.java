@@ -7,6 +7,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
+import io.github.redlock.event.LockLostEvent;
 import io.github.redlock.event.NodeDownEvent;
 import io.github.redlock.event.NodeErrorEvent;
 import io.github.redlock.event.NodeUpEvent;
@@ -115,15 +116,15 @@ class RedlockEventPublisherTests {
 	}
 
 	@Test
-	void earlyEventsAreBoundedAndTheImportantOnesAreKept() {
+	void earlyEventsAreBoundedExceptForLosses() {
 		this.first.nodeDown("down", ERROR);
 		IntStream.range(0, 3 * RedlockEventPublisher.MAX_EARLY).forEach((i) -> this.first.nodeError("node" + i, ERROR));
-		this.first.nodeUp("up");
+		this.first.lost(null, null);
 		this.publisher.start();
 		List<Object> events = new ArrayList<>(this.published);
-		assertThat(events).hasSize(RedlockEventPublisher.MAX_EARLY)
+		assertThat(events).hasSize(RedlockEventPublisher.MAX_EARLY + 1)
 			.startsWith(new NodeDownEvent("down", ERROR))
-			.endsWith(new NodeErrorEvent("node2999", ERROR), new NodeUpEvent("up"));
+			.endsWith(new LockLostEvent(null, null));
 	}
 
 	@Test

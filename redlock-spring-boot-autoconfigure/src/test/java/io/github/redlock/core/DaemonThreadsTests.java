@@ -7,10 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
+import io.github.redlock.internal.concurrent.DaemonThreads;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-
-import io.github.redlock.testing.VirtualTime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -61,8 +60,9 @@ class DaemonThreadsTests {
 
 	@Test
 	void threadOfCallbacksInheritsNothing() throws Exception {
-		CallbackExecutor executor = new CallbackExecutor(new VirtualTime());
+		SystemTime executor = new SystemTime();
 		Seen seen = startedByAStranger((result) -> executor.execute(() -> result.complete(Seen.here())));
+		executor.close();
 		checkInheritsNothing(seen);
 		assertThat(seen.thread().getName()).isEqualTo("redlock-callback-1");
 	}

@@ -42,7 +42,7 @@ class EventDispatcherTests {
 	/** What the executor was given and has not run. */
 	private final Deque<Runnable> tasks = new ArrayDeque<>();
 
-	private final Logger logger = (Logger) LoggerFactory.getLogger(ListenerQueue.class);
+	private final Logger logger = (Logger) LoggerFactory.getLogger(EventDispatcher.class);
 
 	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
@@ -80,22 +80,6 @@ class EventDispatcherTests {
 	}
 
 	@Test
-	void errorOfTheExecutorSilencesNobody() {
-		boolean[] failing = { true };
-		EventDispatcher events = new EventDispatcher(List.of(this.recorder), (task) -> {
-			if (failing[0]) {
-				throw new StackOverflowError();
-			}
-			this.tasks.add(task);
-		}, List.of());
-		events.fire(EventKind.NODE_DOWN, (listener) -> listener.nodeDown("node0", loss()));
-		failing[0] = false;
-		events.fire(EventKind.NODE_UP, (listener) -> listener.nodeUp("node0"));
-		runAll();
-		assertThat(this.recorder.events()).containsExactly("nodeDown node0", "nodeUp node0");
-	}
-
-	@Test
 	void listenerThatBlocksDelaysNoOther() {
 		Recorder other = new Recorder();
 		EventDispatcher events = dispatcher(this.recorder, other);
@@ -108,69 +92,30 @@ class EventDispatcherTests {
 		assertThat(other.events()).containsExactly("nodeDown node0", "nodeUp node0");
 	}
 
-	@Test
-	void blockedListenerKeepsABoundedNumberOfEventsAndTheImportantOnes() {
-		LockHandle lock = lock();
-		EventDispatcher events = dispatcher(this.recorder);
-		events.fire(EventKind.LOST, (listener) -> listener.lost(lock, loss()));
-		events.fire(EventKind.NODE_DOWN, (listener) -> listener.nodeDown("node0", loss()));
-		for (int i = 0; i < 2 * ListenerQueue.CAPACITY; i++) {
-			events.fire(EventKind.ACQUIRED, (listener) -> listener.acquired(lock));
-			events.fire(EventKind.EXTENDED, (listener) -> listener.extended(lock, TTL));
-			events.fire(EventKind.RELEASED, (listener) -> listener.released(lock, true));
-		}
-		events.fire(EventKind.NODE_ERROR, (listener) -> listener.nodeError("node0", loss()));
-		events.fire(EventKind.NODE_UP, (listener) -> listener.nodeUp("node0"));
-		runAll();
-		assertThat(this.recorder.events()).hasSize(ListenerQueue.CAPACITY)
-			.startsWith("lost [a]", "nodeDown node0")
-			.endsWith("released [a] true", "nodeError node0", "nodeUp node0");
-	}
-
-	@Test
-	void failuresAreDroppedBeforeAlarmsAndAfterRoutine() {
-		LockHandle lock = lock();
-		EventDispatcher events = dispatcher(this.recorder);
-		events.fire(EventKind.ACQUIRED, (listener) -> listener.acquired(lock));
-		events.fire(EventKind.ACQUIRE_FAILED, (listener) -> {
-			throw new IllegalStateException("dropped");
-		});
-		events.fire(EventKind.NODE_ERROR, (listener) -> listener.nodeError("first", loss()));
-		fill(events, 3);
-		assertThat(this.recorder.events()).isEmpty();
-		events.fire(EventKind.NODE_UP, (listener) -> listener.nodeUp("takes the place of the routine"));
-		events.fire(EventKind.NODE_UP, (listener) -> listener.nodeUp("takes the place of the failed acquisition"));
-		events.fire(EventKind.NODE_UP, (listener) -> listener.nodeUp("takes the place of the node error"));
-		events.fire(EventKind.NODE_ERROR, (listener) -> listener.nodeError("has no place", loss()));
-		events.fire(EventKind.ACQUIRED, (listener) -> listener.acquired(lock));
-		runAll();
-		assertThat(this.recorder.events()).hasSize(ListenerQueue.CAPACITY)
-			.startsWith("nodeDown 3")
-			.allMatch((event) -> event.startsWith("nodeDown") || event.startsWith("nodeUp takes the place"));
-	}
-
-	private static void fill(EventDispatcher events, int from) {
-		IntStream.range(from, ListenerQueue.CAPACITY)
+	private static void fill(EventDispatcher events) {
+		IntStream.range(0, EventDispatcher.CAPACITY)
 			.forEach((i) -> events.fire(EventKind.NODE_DOWN,
 					(listener) -> listener.nodeDown(String.valueOf(i), loss())));
 	}
 
 	@Test
-	void amongAlarmsTheOldestIsDropped() {
+	void fullQueueDropsEverythingExceptLosses() {
+		LockHandle lock = lock();
 		EventDispatcher events = dispatcher(this.recorder);
-		fill(events, 0);
-		events.fire(EventKind.NODE_UP, (listener) -> listener.nodeUp("last"));
+		fill(events);
+		events.fire(EventKind.ACQUIRED, (listener) -> listener.acquired(lock));
+		events.fire(EventKind.LOST, (listener) -> listener.lost(lock, loss()));
 		runAll();
-		assertThat(this.recorder.events()).hasSize(ListenerQueue.CAPACITY)
-			.startsWith("nodeDown 1")
-			.endsWith("nodeUp last");
+		assertThat(this.recorder.events()).hasSize(EventDispatcher.CAPACITY + 1)
+			.startsWith("nodeDown 0")
+			.endsWith("lost [a]");
 	}
 
 	@Test
 	void whatIsDroppedIsSaidWhenItBeginsAndCountedAtTheEnd() {
 		EventDispatcher events = dispatcher(this.recorder);
 		for (int round = 0; round < 2; round++) {
-			fill(events, 0);
+			fill(events);
 			assertThat(this.log.list).isEmpty();
 			IntStream.range(0, 5)
 				.forEach((i) -> events.fire(EventKind.NODE_UP, (listener) -> listener.nodeUp("node" + i)));

@@ -3,14 +3,6 @@ package io.github.redlock.core;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-
-import org.assertj.core.api.InstanceOfAssertFactories;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
@@ -20,6 +12,11 @@ import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeCluster.Recorder;
 import io.github.redlock.testing.FakeLockNode;
 import io.github.redlock.testing.Warnings;
+import org.assertj.core.api.InstanceOfAssertFactories;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -71,20 +68,6 @@ class LockReleaseTests {
 		assertThat(this.cluster.holding("a")).isEqualTo(3);
 		advance(ms(20));
 		assertThat(release).isCompletedWithValue(true);
-	}
-
-	/** Whoever releases it after that, as the end of a block, must not wait for ever. */
-	@Test
-	void releaseThatAnErrorEndsIsSentAgain() {
-		AtomicBoolean broken = new AtomicBoolean();
-		DefaultRedlock fragile = this.cluster.client(
-				(builder) -> builder.time(new FragileTimeSource(this.cluster.time(), () -> broken.getAndSet(false))));
-		LockHandle lock = fragile.acquire("a", TTL);
-		advance(Duration.ofSeconds(1));
-		broken.set(true);
-		assertThatExceptionOfType(OutOfMemoryError.class).isThrownBy(lock::release);
-		assertThat(lock.release()).isTrue();
-		assertThat(this.cluster.holding("a")).isZero();
 	}
 
 	@Test

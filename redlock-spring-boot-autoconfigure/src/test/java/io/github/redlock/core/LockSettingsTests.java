@@ -16,7 +16,7 @@ class LockSettingsTests {
 
 	private static LockSettings settings(@Nullable Long waitMillis, int retryCount) {
 		return new LockSettings("", (waitMillis != null) ? Duration.ofMillis(waitMillis) : null, retryCount,
-				Duration.ofMillis(200), Duration.ofMillis(50), 0.01, true, Duration.ZERO, null, 1);
+				Duration.ofMillis(200), Duration.ofMillis(50), 0.01, true, Duration.ZERO, null, 1, false);
 	}
 
 	/** Times in milliseconds, -1 for ever. */
@@ -40,7 +40,7 @@ class LockSettingsTests {
 	void endlessRetriesAreNoOverflow() {
 		assertThat(settings(null, Integer.MAX_VALUE).maxWaitNanos()).isPositive();
 		assertThat(new LockSettings("", null, Integer.MAX_VALUE, Duration.ofDays(3650), Duration.ZERO, 0.01, true,
-				Duration.ZERO, null, 1)
+				Duration.ZERO, null, 1, false)
 			.maxWaitNanos()).isEqualTo(Nanos.FOREVER);
 	}
 
@@ -66,7 +66,7 @@ class LockSettingsTests {
 	@Test
 	void lockCannotBeKeptForLongerThanItLives() {
 		LockSettings kept = new LockSettings("", null, 0, Duration.ZERO, Duration.ZERO, 0.01, false,
-				Duration.ofSeconds(10), null, 1);
+				Duration.ofSeconds(10), null, 1, false);
 		assertThatNoException().isThrownBy(() -> kept.check(Duration.ofSeconds(10)));
 		assertThatIllegalArgumentException().isThrownBy(() -> kept.check(Duration.ofMillis(9999)))
 			.withMessageContaining("holdAtLeast");

@@ -12,21 +12,20 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockOptions;
+import io.github.redlock.RedlockListener;
+import io.github.redlock.RedlockStatus.MembershipStatus;
+import io.github.redlock.autoconfigure.TestConnections;
+import io.github.redlock.redis.RedisLockNodes;
+import io.github.redlock.testing.RedisServers;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import redis.clients.jedis.Jedis;
-
-import io.github.redlock.LockHandle;
-import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.LockOptions;
-import io.github.redlock.RedlockListener;
-import io.github.redlock.RedlockStatus.MembershipStatus;
-import io.github.redlock.redis.RedisLockNodes;
-import io.github.redlock.redis.RedisNodeSettings;
-import io.github.redlock.testing.RedisServers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -74,8 +73,7 @@ class MembershipIT {
 	private RedisLockNodes nodes(String keyPrefix, String name, int database, Integer... servers) {
 		RedisLockNodes nodes = new RedisLockNodes(keyPrefix);
 		for (int i : servers) {
-			nodes.add(new RedisNodeSettings(name + i, "127.0.0.1", this.servers.server(i - 1).port(), null, null,
-					database, null), Duration.ofSeconds(1), Duration.ofMillis(200));
+			nodes.add(name + i, TestConnections.to(this.servers.server(i - 1).port(), null, null, database, null));
 		}
 		return nodes;
 	}

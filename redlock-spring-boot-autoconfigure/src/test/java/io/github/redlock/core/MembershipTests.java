@@ -31,11 +31,7 @@ class MembershipTests {
 	void slowNodeNeitherHoldsUpTheFirstLockNorVotesOnIt() {
 		this.nodes.get(0).answer();
 		this.nodes.get(1).answer();
-		DefaultRedlock redlock = new RedlockBuilder().nodes(this.nodes)
-			.time(this.time)
-			.callbackExecutor(this.time)
-			.listener(this.recorder)
-			.build();
+		DefaultRedlock redlock = new RedlockBuilder().nodes(this.nodes).time(this.time).listener(this.recorder).build();
 		redlock.acquire("first", TTL);
 		assertThat(this.time.elapsed()).isLessThan(Parts.TIMEOUT.plusMillis(5));
 		Store slow = this.nodes.get(2);

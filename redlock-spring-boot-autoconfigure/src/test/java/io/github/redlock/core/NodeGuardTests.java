@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -20,7 +19,6 @@ import io.github.redlock.testing.Warnings;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /**
  * Timeouts, marking down, probing and repeated releases of one node.
@@ -119,111 +117,27 @@ class NodeGuardTests {
 		assertThat(failure(0).reason()).isEqualTo(Vote.Failed.Reason.TIMEOUT);
 	}
 
-	/** As after a pause of this process. */
 	@Test
-	void answerThatHasArrivedIsNotGivenUp() {
+	void processPauseDoesNotCountTowardTimeout() {
 		this.node.leaveUnread();
 		send(LockCommand.ACQUIRE, "v1");
-		this.time.advance(TIMEOUT);
+		this.time.pause(Duration.ofMinutes(1));
+		this.time.advance(TIMEOUT.dividedBy(2));
+		this.node.deliverUnread();
 		assertThat(this.votes).singleElement().isInstanceOf(Vote.Granted.class);
 		assertThat(this.recorder.events()).isEmpty();
-	}
-
-	@Test
-	void nobodyWaitsForMoreThanAnotherTimeoutUntilAnswersAreRead() {
-		this.node.leaveUnread().neverCatchUp();
-		send(LockCommand.ACQUIRE, "v1");
-		this.time.advance(TIMEOUT.multipliedBy(2).minusNanos(1));
-		assertThat(this.votes).isEmpty();
-		this.time.advance(Duration.ofNanos(1));
-		assertThat(failure(0).reason()).isEqualTo(Vote.Failed.Reason.TIMEOUT);
 	}
 
 	@Test
 	void timerOfAnAnsweredRequestDoesNotShortenTheWaitForTheNext() {
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(TIMEOUT.dividedBy(2));
-		this.node.leaveUnread().neverCatchUp();
+		this.node.leaveUnread();
 		send(LockCommand.RELEASE, "v1");
-		this.time.advance(TIMEOUT.multipliedBy(2).minusNanos(1));
+		this.time.advance(TIMEOUT.minusNanos(1));
 		assertThat(this.votes).hasSize(1);
 		this.time.advance(Duration.ofNanos(1));
 		assertThat(failure(1).reason()).isEqualTo(Vote.Failed.Reason.TIMEOUT);
-	}
-
-	@Test
-	void slowProcessIsWaitedForAsLongAsTheNodeSays() {
-		Duration catchUpTime = TIMEOUT.multipliedBy(5);
-		this.node.leaveUnread().neverCatchUp().catchUpTime(catchUpTime);
-		send(LockCommand.ACQUIRE, "v1");
-		this.time.advance(TIMEOUT.plus(catchUpTime).minusNanos(1));
-		assertThat(this.votes).isEmpty();
-		this.time.advance(Duration.ofNanos(1));
-		assertThat(failure(0).reason()).isEqualTo(Vote.Failed.Reason.TIMEOUT);
-	}
-
-	/** The thread that reads the answer is a caller's, with a stack of its own depth. */
-	@Test
-	void voteWhoseDeliveryEndedInAnErrorIsDeliveredAgain() {
-		send(this.guard, LockCommand.ACQUIRE, request("a", "v1"), (vote) -> {
-			this.votes.add(vote);
-			if (this.votes.size() == 1) {
-				throw new StackOverflowError("as intended");
-			}
-		});
-		this.time.advance(TIMEOUT.multipliedBy(3));
-		assertThat(this.votes).hasSize(2).allMatch(Vote.Granted.class::isInstance);
-	}
-
-	@Test
-	void timeoutWhoseDeliveryEndedInAnErrorIsDeliveredAgain() {
-		this.node.freeze();
-		send(this.guard, LockCommand.ACQUIRE, request("a", "v1"), (vote) -> {
-			this.votes.add(vote);
-			if (this.votes.size() == 1) {
-				throw new OutOfMemoryError("as intended");
-			}
-		});
-		assertThatThrownBy(() -> this.time.advance(TIMEOUT)).isInstanceOf(OutOfMemoryError.class);
-		this.time.advance(TIMEOUT.multipliedBy(3));
-		assertThat(this.votes).hasSize(2).allMatch(Vote.Failed.class::isInstance);
-	}
-
-	/** The thread that sets the timer may stand still until that has gone off. */
-	@Test
-	void timerThatGoesOffWhileItIsSetDoesNotEndTheTimeouts() {
-		AtomicBoolean early = new AtomicBoolean(true);
-		TimeSource time = new TimeSource() {
-
-			@Override
-			public long nanoTime() {
-				return NodeGuardTests.this.time.nanoTime();
-			}
-
-			@Override
-			public long wallClockMicros() {
-				return NodeGuardTests.this.time.wallClockMicros();
-			}
-
-			@Override
-			public Cancellable schedule(long delayNanos, Runnable task) {
-				if (early.getAndSet(false)) {
-					NodeGuardTests.this.time.advance(Duration.ofNanos(delayNanos));
-					task.run();
-					return () -> {
-					};
-				}
-				return NodeGuardTests.this.time.schedule(delayNanos, task);
-			}
-
-		};
-		NodeGuard guard = guard(this.node, time);
-		send(guard, LockCommand.ACQUIRE, request("a", "v1"), this.votes::add);
-		this.time.advance(ms(1));
-		this.node.freeze();
-		send(guard, LockCommand.ACQUIRE, request("b", "v2"), this.votes::add);
-		this.time.advance(TIMEOUT);
-		assertThat(this.votes).hasSize(2).allMatch(Vote.Failed.class::isInstance);
 	}
 
 	@Test
@@ -398,31 +312,6 @@ class NodeGuardTests {
 		assertThat(this.node.log()).containsExactly("probe");
 	}
 
-	/** A source of time that fails once must not end all timeouts and probes. */
-	@Test
-	void timerThatCannotBeSetIsSetByTheNextRequest() {
-		AtomicBoolean broken = new AtomicBoolean();
-		TimeSource fragile = new FragileTimeSource(this.time, broken::get);
-		NodeGuard guard = guard(this.node, fragile);
-		broken.set(true);
-		assertThatThrownBy(() -> send(guard, LockCommand.ACQUIRE, request("a", "v1"), this.votes::add))
-			.isInstanceOf(OutOfMemoryError.class);
-		broken.set(false);
-		this.node.freeze();
-		send(guard, LockCommand.ACQUIRE, request("a", "v2"), this.votes::add);
-		this.time.advance(TIMEOUT.multipliedBy(2));
-		assertThat(this.votes).hasSize(2);
-		broken.set(true);
-		send(guard, LockCommand.ACQUIRE, request("a", "v3"), this.votes::add);
-		broken.set(false);
-		this.node.thaw();
-		send(guard, LockCommand.ACQUIRE, request("a", "v4"), this.votes::add);
-		this.time.advance(Duration.ofSeconds(3));
-		send(guard, LockCommand.RELEASE, request("a", "v4"), this.votes::add);
-		this.time.advance(ms(1));
-		assertThat(this.votes.get(this.votes.size() - 1)).isNotInstanceOf(Vote.Failed.class);
-	}
-
 	/** Locks are granted by the others, until one of these fails too. */
 	@Test
 	void voteThatIsAlwaysMissingIsSaidOnce() {
@@ -440,26 +329,6 @@ class NodeGuardTests {
 		});
 		assertThat(warnings).hasSize(2).allMatch((warning) -> warning.contains("one vote is missing"));
 		assertThat(this.guard.health.isVoting()).isTrue();
-	}
-
-	@Test
-	void probeThatCannotBeSentIsNotTheLast() {
-		AtomicBoolean broken = new AtomicBoolean();
-		TimeSource fragile = new FragileTimeSource(this.time, broken::get);
-		NodeGuard guard = guard(this.node, fragile);
-		this.node.refuse(true);
-		send(guard, LockCommand.ACQUIRE, request("a", "v1"), this.votes::add);
-		this.time.advance(Duration.ZERO);
-		send(guard, LockCommand.ACQUIRE, request("a", "v2"), this.votes::add);
-		broken.set(true);
-		this.time.advance(Duration.ofSeconds(1));
-		broken.set(false);
-		this.node.refuse(false);
-		send(guard, LockCommand.ACQUIRE, request("a", "v3"), this.votes::add);
-		this.time.advance(Duration.ofSeconds(3));
-		send(guard, LockCommand.ACQUIRE, request("a", "v4"), this.votes::add);
-		this.time.advance(ms(1));
-		assertThat(this.votes).hasSize(4).last().isInstanceOf(Vote.Granted.class);
 	}
 
 	/** A node that answers one command by itself. */

@@ -30,7 +30,7 @@ final class Parts {
 	}
 
 	static LockSettings retrying(Duration delay, Duration jitter) {
-		return new LockSettings("", null, 0, delay, jitter, 0.01, true, Duration.ZERO, null, 1);
+		return new LockSettings("", null, 0, delay, jitter, 0.01, true, Duration.ZERO, null, 1, false);
 	}
 
 	/**

@@ -28,16 +28,11 @@ class PendingReleasesTests {
 
 	private final AtomicBoolean voting = new AtomicBoolean();
 
-	private final AtomicBoolean broken = new AtomicBoolean();
-
 	private final List<Sent> sent = new ArrayList<>();
 
 	private final PendingReleases releases = new PendingReleases("node", 0, this.time, this::send, this.voting::get);
 
 	private CompletableFuture<Vote> send(LockCommand command, LockRequest request, Lease lease) {
-		if (this.broken.getAndSet(false)) {
-			throw new OutOfMemoryError("as intended");
-		}
 		CompletableFuture<Vote> vote = new CompletableFuture<>();
 		this.sent.add(new Sent(lease, vote::complete));
 		return vote;
@@ -83,17 +78,6 @@ class PendingReleasesTests {
 		assertThat(this.sent).as("the rest, and the one that failed").hasSize(COUNT - PendingReleases.BATCH + 1);
 		confirmAll();
 		assertThat(this.time.scheduled()).as("when nothing is left").isZero();
-	}
-
-	@Test
-	void errorWhileTheyAreSentLosesNone() {
-		this.broken.set(true);
-		this.releases.resend();
-		confirmAll();
-		this.time.advance(Duration.ofSeconds(1));
-		assertThat(this.sent).as("the rest, and the one that failed").hasSize(COUNT - PendingReleases.BATCH + 1);
-		confirmAll();
-		assertThat(this.time.scheduled()).isZero();
 	}
 
 	private record Sent(Lease lease, Consumer<Vote> onEnd) {

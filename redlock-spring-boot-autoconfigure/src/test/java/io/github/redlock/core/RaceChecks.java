@@ -286,7 +286,7 @@ class RaceChecks {
 		private final Client client;
 
 		private final LockSettings settings = new LockSettings("", Duration.ofSeconds(5), 0, Duration.ofMillis(100),
-				Duration.ZERO, 0.01, false, Duration.ZERO, null, 1);
+				Duration.ZERO, 0.01, false, Duration.ZERO, null, 1, false);
 
 		private final Lease lease;
 
@@ -400,7 +400,7 @@ class RaceChecks {
 		@Override
 		public void send(LockCommand command, LockRequest request, Consumer<Vote> callback) {
 			String name = switch (command) {
-				case ACQUIRE, ACQUIRE_FREE -> "acquire";
+				case ACQUIRE -> "acquire";
 				case RELEASE, WITHDRAW -> "release";
 				default -> command.name().toLowerCase(Locale.ROOT);
 			};
@@ -431,6 +431,11 @@ class RaceChecks {
 		@Override
 		public long wallClockMicros() {
 			return 7;
+		}
+
+		@Override
+		public void execute(Runnable task) {
+			task.run();
 		}
 
 		@Override

@@ -44,7 +44,6 @@ class RedlockBuilderTests {
 		.values(() -> "value" + this.values.incrementAndGet())
 		.interceptor(new Counting())
 		.time(this.time)
-		.callbackExecutor(this.time)
 		.random(() -> 0)
 		.build();
 

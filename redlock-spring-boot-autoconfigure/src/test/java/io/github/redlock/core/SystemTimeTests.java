@@ -2,14 +2,10 @@ package io.github.redlock.core;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 
 import io.github.redlock.spi.TimeSource.Cancellable;
-import io.github.redlock.testing.VirtualTime;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -59,48 +55,6 @@ class SystemTimeTests {
 		}
 	}
 
-	/** Else each would be sent by itself, with a call of the system for each. */
-	@Test
-	void tasksThatMayComeEarlierRunAtTheSameTime() {
-		for (long at : new long[] { 1000, 1001, 1099 }) {
-			assertThat(at - SystemTime.earlier(at, 100)).isEqualTo(1000);
-		}
-		assertThat(-1 - SystemTime.earlier(-1, 100)).as("the clock may begin below zero").isEqualTo(-100);
-		assertThat(SystemTime.earlier(1001, 0)).as("may not be early").isZero();
-	}
-
-	@Test
-	void tasksThatAreDueTogetherShareATimerAndAreCancelledOneByOne() {
-		VirtualTime virtual = new VirtualTime();
-		TimerBatches batches = new TimerBatches(virtual, Runnable::run);
-		long at = virtual.nanoTime() + 10;
-		List<Integer> ran = new ArrayList<>();
-		List<Cancellable> tasks = IntStream.range(0, 3).mapToObj((i) -> batches.add(at, () -> ran.add(i))).toList();
-		assertThat(virtual.scheduled()).isOne();
-		tasks.get(1).cancel();
-		tasks.get(1).cancel();
-		virtual.advance(Duration.ofNanos(10));
-		batches.add(at, () -> ran.add(3));
-		tasks.get(0).cancel();
-		virtual.advance(Duration.ZERO);
-		assertThat(ran).as("the last one came when its batch was over").containsExactly(0, 2, 3);
-	}
-
-	/**
-	 * Locks with a ttl of days, released at once.
-	 */
-	@Test
-	void cancelledTasksLeaveAtMostOneTimerBehind() {
-		VirtualTime virtual = new VirtualTime();
-		TimerBatches batches = new TimerBatches(virtual, Runnable::run);
-		for (int i = 0; i < 100; i += 2) {
-			Cancellable first = batches.add(virtual.nanoTime() + i, Thread::onSpinWait);
-			batches.add(virtual.nanoTime() + i + 1, Thread::onSpinWait).cancel();
-			first.cancel();
-		}
-		assertThat(virtual.scheduled()).isOne();
-	}
-
 	@Test
 	void nothingRunsAfterTheEnd() throws Exception {
 		CompletableFuture<Void> busy = new CompletableFuture<>();
@@ -128,6 +82,17 @@ class SystemTimeTests {
 		this.time.schedule(1, () -> first.complete("other"));
 		busy.complete(null);
 		assertThat(first.get(1, TimeUnit.MINUTES)).isEqualTo("other");
+	}
+
+	@Test
+	void blockedCallbacksDoNotDelayOthersEvenAfterClose() {
+		CompletableFuture<Boolean> last = new CompletableFuture<>();
+		for (int i = 0; i < 100; i++) {
+			this.time.execute(last::join);
+		}
+		this.time.close();
+		this.time.execute(() -> last.complete(true));
+		assertThat(last).succeedsWithin(Duration.ofSeconds(20));
 	}
 
 }

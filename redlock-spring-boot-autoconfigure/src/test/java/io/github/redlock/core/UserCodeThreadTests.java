@@ -241,6 +241,7 @@ class UserCodeThreadTests {
 	}
 
 	private DefaultRedlock client(Unwilling unwilling, Consumer<RedlockBuilder> customizer) {
+		this.cluster.time().setCallbacks((task) -> new Thread(task, "callback").start());
 		DefaultRedlock redlock = this.cluster.client((builder) -> {
 			builder.callbackExecutor(unwilling.executor());
 			customizer.accept(builder);
@@ -252,7 +253,7 @@ class UserCodeThreadTests {
 	private void checkRanOnce() throws InterruptedException {
 		Thread thread = this.ranOn.poll(20, TimeUnit.SECONDS);
 		assertThat(thread).isNotNull().isNotSameAs(Thread.currentThread());
-		assertThat(thread.getName()).matches("redlock-fallback-\\d+|given");
+		assertThat(thread.getName()).matches("callback|given");
 		assertThat(this.ranOn).isEmpty();
 	}
 

@@ -385,7 +385,6 @@ class UsingTests {
 	void closingClosesTheNodes() {
 		List<String> closed = new ArrayList<>();
 		DefaultRedlock redlock = new RedlockBuilder().time(this.cluster.time())
-			.callbackExecutor(this.cluster.time())
 			.nodes(List.of(new FakeLockNode("node", this.cluster.time()) {
 				@Override
 				public void close() {

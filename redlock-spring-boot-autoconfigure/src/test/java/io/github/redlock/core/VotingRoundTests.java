@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.github.redlock.spi.LockCommand;
 import io.github.redlock.spi.LockRequest;
 import io.github.redlock.spi.Vote;
 import io.github.redlock.testing.FakeCluster;
@@ -14,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class VotingRoundTests {
 
-	private static final Vote HELD = Vote.Held.FOR_UNKNOWN_TIME;
+	private static final Vote HELD = new Vote.Held(Duration.ofSeconds(1));
 
 	private final List<Integer> heard = new ArrayList<>();
 
@@ -54,7 +53,7 @@ class VotingRoundTests {
 	void refusalOfTheOnlyNodeThatWasAskedDecides() {
 		FakeCluster cluster = new FakeCluster(3);
 		NodeGroup nodes = Parts.client(cluster.nodes(), cluster.time()).nodes();
-		Attempt attempt = new Attempt(nodes, LockCommand.ACQUIRE, LockRequest.NOTHING, true, (round, node, vote) -> {
+		Attempt attempt = new Attempt(nodes, LockRequest.NOTHING, true, (round, node, vote) -> {
 		});
 		assertThat(attempt.isDeniedInHeadStart()).isFalse();
 		attempt.round.vote(nodes.decidingNode(), new Vote.Held(Duration.ofSeconds(2)), 1);

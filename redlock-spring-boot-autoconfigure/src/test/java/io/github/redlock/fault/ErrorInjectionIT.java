@@ -1,22 +1,16 @@
 package io.github.redlock.fault;
 
-import java.nio.file.Path;
-import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BiFunction;
-
-import javax.net.ssl.SSLContext;
+import java.util.function.Function;
 
 import io.github.redlock.testing.RedisServer;
 import io.github.redlock.testing.RedisServers;
-import io.github.redlock.testing.TlsServers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,11 +22,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("long")
 class ErrorInjectionIT {
 
-	private static final Set<String> TRANSPORT = Set.of("IoLoop", "NodeChannel", "OutgoingBytes", "ScriptPipeline",
-			"ReplyReader", "ScriptCall", "VoteCall", "CallEncoder", "CommandBuffer", "ChannelLockNode",
-			"ScriptLockNode", "NodeConnection", "ByteTransport", "TlsTransport");
+	private static final Set<String> TRANSPORT = Set.of("NodeDispatcher", "RedisLockNode", "ScriptLockNode",
+			"ScriptCall", "VoteCall");
 
-	/** A caller passes other call sites where it leads than where another one does. */
 	private static final int RUNS_WITHOUT_ANOTHER_SITE = 5;
 
 	private static boolean isTransport(String className) {
@@ -46,40 +38,24 @@ class ErrorInjectionIT {
 	@Timeout(600)
 	void errorInOneCallerReachesNobodyElse() throws Exception {
 		try (RedisServers servers = new RedisServers(3)) {
-			injectErrors(servers.servers(), null);
+			injectErrors(servers.servers());
 		}
 	}
 
-	@Test
-	@Timeout(600)
-	void errorInOneCallerReachesNobodyElseOverTls(@TempDir Path directory) throws Exception {
-		TlsServers tls = new TlsServers(directory);
-		KeyStore keyStore = tls.certificateFor("ip:127.0.0.1");
-		try (RedisServer first = tls.start(keyStore);
-				RedisServer second = tls.start(keyStore);
-				RedisServer third = tls.start(keyStore)) {
-			injectErrors(List.of(first, second, third), TlsServers.trusting(keyStore));
-		}
-	}
-
-	private static void injectErrors(List<RedisServer> servers, SSLContext tls) throws Exception {
+	private static void injectErrors(List<RedisServer> servers) throws Exception {
 		FaultClassLoader loader = new FaultClassLoader(ErrorInjectionIT::isTransport);
 		Set<Object> sites = new LinkedHashSet<>();
 		int runsWithoutAnother = 0;
 		while (runsWithoutAnother < RUNS_WITHOUT_ANOTHER_SITE) {
-			boolean another = sites.addAll((List<?>) run(loader, servers, tls, -1, true));
-			another |= sites.addAll((List<?>) run(loader, servers, tls, -1, false));
+			boolean another = sites.addAll((List<?>) run(loader, servers, -1, true));
+			another |= sites.addAll((List<?>) run(loader, servers, -1, false));
 			runsWithoutAnother = another ? 0 : runsWithoutAnother + 1;
 		}
-		assertThat(isAnyIn(loader, sites, "TlsTransport")).isEqualTo(tls != null);
-		if (tls != null) {
-			// The others are the same in clear text.
-			sites.removeIf((site) -> !loader.describe((Integer) site).contains("TlsTransport"));
-		}
+		assertThat(sites).isNotEmpty();
 		List<String> violations = new ArrayList<>();
 		for (Object site : sites) {
 			for (boolean alone : new boolean[] { true, false }) {
-				Object result = run(loader, servers, tls, (Integer) site, alone);
+				Object result = run(loader, servers, (Integer) site, alone);
 				if (!"".equals(result)) {
 					violations.add(loader.describe((Integer) site) + ": " + result);
 				}
@@ -88,21 +64,16 @@ class ErrorInjectionIT {
 		assertThat(violations).isEmpty();
 	}
 
-	private static boolean isAnyIn(FaultClassLoader loader, Set<Object> sites, String place) {
-		return sites.stream().anyMatch((site) -> loader.describe((Integer) site).contains(place));
-	}
-
 	@SuppressWarnings("unchecked")
-	private static Object run(FaultClassLoader loader, List<RedisServer> servers, SSLContext tls, int site,
-			boolean alone) throws Exception {
+	private static Object run(FaultClassLoader loader, List<RedisServer> servers, int site, boolean alone)
+			throws Exception {
 		List<Integer> arguments = new ArrayList<>();
 		servers.forEach((server) -> arguments.add(server.port()));
 		arguments.add(site);
 		arguments.add(alone ? 1 : 0);
-		return ((BiFunction<List<Integer>, SSLContext, Object>) loader
-			.loadClass("io.github.redlock.fault.FaultScenario")
+		return ((Function<List<Integer>, Object>) loader.loadClass("io.github.redlock.fault.FaultScenario")
 			.getConstructor()
-			.newInstance()).apply(arguments, tls);
+			.newInstance()).apply(arguments);
 	}
 
 }

@@ -11,29 +11,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiFunction;
-
-import javax.net.ssl.SSLContext;
-
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionTimeoutException;
-import redis.clients.jedis.Jedis;
+import java.util.function.Function;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockException;
+import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.core.DefaultRedlock;
 import io.github.redlock.core.RedlockBuilder;
 import io.github.redlock.redis.RedisLockNodes;
-import io.github.redlock.redis.RedisNodeSettings;
-import io.github.redlock.redis.TlsSettings;
 import io.github.redlock.testing.TlsServers;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
+import redis.clients.jedis.Jedis;
 
 /**
  * One caller in which an error is thrown somewhere in the transport, beside an innocent
  * one. Loaded by a {@link FaultClassLoader}; takes and returns types of the JDK.
  */
-public final class FaultScenario implements BiFunction<List<Integer>, SSLContext, Object> {
+public final class FaultScenario implements Function<List<Integer>, Object> {
 
 	private static final Duration TTL = Duration.ofMillis(700);
 
@@ -46,21 +42,17 @@ public final class FaultScenario implements BiFunction<List<Integer>, SSLContext
 	/**
 	 * Run it.
 	 * @param ports those of the servers, then the call site, or -1 to find out which
-	 * there are, and 1 if the innocent caller begins only later: the other one then leads
-	 * @param tls for encrypted nodes, {@code null} for clear text
+	 * there are, and 1 if the innocent caller begins only later
 	 * @return the call sites, or what was wrong
 	 */
 	@Override
-	public Object apply(List<Integer> ports, SSLContext tls) {
+	public Object apply(List<Integer> ports) {
 		int site = ports.get(ports.size() - 2);
 		boolean alone = ports.get(ports.size() - 1) == 1;
 		RedisLockNodes nodes = new RedisLockNodes("redlock:");
 		for (int port : ports.subList(0, ports.size() - 2)) {
-			nodes.add(
-					new RedisNodeSettings("node" + port, "127.0.0.1", port, null, null, 0,
-							(tls != null) ? new TlsSettings(tls) : null),
-					Duration.ofSeconds(1), Duration.ofMillis(200));
-			this.servers.add(TlsServers.connect(port, tls));
+			nodes.add("node" + port, TestConnections.to(port));
+			this.servers.add(TlsServers.connect(port, null));
 		}
 		try (DefaultRedlock redlock = new RedlockBuilder().nodes(nodes.nodes()).build()) {
 			return run(redlock, site, alone);

@@ -13,23 +13,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import org.junit.jupiter.api.Timeout;
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockOptions;
+import io.github.redlock.RedlockException;
+import io.github.redlock.autoconfigure.TestConnections;
+import io.github.redlock.core.DefaultRedlock;
+import io.github.redlock.core.RedlockBuilder;
+import io.github.redlock.redis.RedisLockNodes;
+import io.github.redlock.testing.RedisServer;
+import io.github.redlock.testing.TlsServers;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
-
-import io.github.redlock.LockHandle;
-import io.github.redlock.LockOptions;
-import io.github.redlock.RedlockException;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.core.RedlockBuilder;
-import io.github.redlock.redis.RedisLockNodes;
-import io.github.redlock.redis.RedisNodeSettings;
-import io.github.redlock.redis.TlsSettings;
-import io.github.redlock.testing.RedisServer;
-import io.github.redlock.testing.TlsServers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -68,10 +66,8 @@ class StackOverflowIT {
 			int tlsPort = TlsServers.freePort();
 			RedisServer server = tls.startBeside(tlsPort, keyStore);
 			this.servers.add(server);
-			this.nodes.add(
-					new RedisNodeSettings("node" + i, "127.0.0.1", encrypted ? tlsPort : server.port(), null, null, 0,
-							encrypted ? new TlsSettings(TlsServers.trusting(keyStore)) : null),
-					Duration.ofSeconds(1), Duration.ofMillis(200));
+			this.nodes.add("node" + i, TestConnections.to(encrypted ? tlsPort : server.port(), null, null, 0,
+					encrypted ? TestConnections.trusting(keyStore) : null));
 		}
 		this.redlock = new RedlockBuilder().nodes(this.nodes.nodes()).build();
 	}

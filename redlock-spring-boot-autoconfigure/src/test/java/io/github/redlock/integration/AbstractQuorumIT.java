@@ -1,17 +1,15 @@
 package io.github.redlock.integration;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-import org.junit.jupiter.api.AfterEach;
-
+import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.core.DefaultRedlock;
 import io.github.redlock.core.RedlockBuilder;
 import io.github.redlock.redis.RedisLockNodes;
-import io.github.redlock.redis.RedisNodeSettings;
 import io.github.redlock.testing.RedisServers;
+import org.junit.jupiter.api.AfterEach;
 
 /**
  * Clients on real Redis servers, without Spring.
@@ -34,9 +32,7 @@ abstract class AbstractQuorumIT {
 	protected DefaultRedlock client(Consumer<RedlockBuilder> customizer) {
 		RedisLockNodes nodes = new RedisLockNodes("redlock:");
 		for (int i = 0; i < this.servers.servers().size(); i++) {
-			nodes.add(
-					new RedisNodeSettings("node" + i, "127.0.0.1", this.servers.server(i).port(), null, null, 0, null),
-					Duration.ofSeconds(1), Duration.ofMillis(200));
+			nodes.add("node" + i, TestConnections.to(this.servers.server(i).port()));
 		}
 		RedlockBuilder builder = new RedlockBuilder().nodes(nodes.nodes());
 		customizer.accept(builder);

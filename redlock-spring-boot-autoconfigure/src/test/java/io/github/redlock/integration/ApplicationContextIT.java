@@ -301,9 +301,9 @@ class ApplicationContextIT {
 				redlock.acquire("cycle", TTL).release();
 			}
 			assertThat(Thread.getAllStackTraces().keySet().stream().map(Thread::getName))
-				.filteredOn((name) -> name.startsWith("redlock-io") || name.startsWith("redlock-timer"))
-				.as("the timer and the input and output in the background")
-				.hasSize(2);
+				.filteredOn((name) -> name.startsWith("redlock-node-") || name.startsWith("redlock-timer"))
+				.as("the timer and one thread per node")
+				.hasSize(1 + this.servers.servers().size());
 		});
 	}
 

@@ -6,6 +6,21 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockOptions;
+import io.github.redlock.RedlockStatus.NodeStatus;
+import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
+import io.github.redlock.autoconfigure.TestConnections;
+import io.github.redlock.core.DefaultRedlock;
+import io.github.redlock.redis.RedisLockNodes;
+import io.github.redlock.spi.LockCommand;
+import io.github.redlock.spi.LockRequest;
+import io.github.redlock.spi.Vote;
+import io.github.redlock.testing.Opened;
+import io.github.redlock.testing.RedisSentinel;
+import io.github.redlock.testing.RedisServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -15,23 +30,6 @@ import redis.clients.jedis.Jedis;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-
-import io.github.redlock.spi.LockRequest;
-import io.github.redlock.spi.LockCommand;
-import io.github.redlock.LockHandle;
-import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.LockOptions;
-import io.github.redlock.RedlockStatus.NodeStatus;
-import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.redis.RedisLockNodes;
-import io.github.redlock.redis.RedisNodeSettings;
-import io.github.redlock.spi.Vote;
-import io.github.redlock.testing.Opened;
-import io.github.redlock.testing.RedisCluster;
-import io.github.redlock.testing.RedisSentinel;
-import io.github.redlock.testing.RedisServer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -102,12 +100,13 @@ class LeastRightsIT {
 				"+zscore");
 		assertThat(all).containsAll(needed);
 		for (String right : needed) {
-			try (Jedis jedis = server.connect(); RedisLockNodes nodes = new RedisLockNodes("redlock:")) {
+			try (Jedis jedis = server.connect();
+					RedisLockNodes nodes = new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(5),
+							Duration.ofSeconds(5))) {
 				jedis.scriptFlush();
 				jedis.aclDelUser("locker");
 				jedis.aclSetUser("locker", all.stream().filter((each) -> !each.equals(right)).toArray(String[]::new));
-				nodes.add(new RedisNodeSettings("node", "127.0.0.1", server.port(), "locker", "secret", 0, null),
-						Duration.ofSeconds(5), Duration.ofSeconds(5));
+				nodes.add("node", TestConnections.to(server.port(), "locker", "secret", 0, null));
 				assertThat(nodes.nodes().get(0).ask(LockCommand.PROBE, LockRequest.NOTHING).get())
 					.as("without %s", right)
 					.isInstanceOf(Vote.Failed.class);

@@ -193,7 +193,7 @@ class NodeFailureIT extends AbstractQuorumIT {
 		start(3);
 		DefaultRedlock redlock = client();
 		redlock.acquire("a", TTL).release();
-		await().until(() -> this.servers.holding("redlock:a") == 0);
+		redlock.probe().join();
 		for (int i = 0; i < 3; i++) {
 			try (Jedis jedis = this.servers.server(i).connect()) {
 				jedis.configResetStat();
@@ -204,7 +204,8 @@ class NodeFailureIT extends AbstractQuorumIT {
 		}
 		redlock.acquire("a", TTL).release();
 		await().until(() -> this.servers.holding("redlock:a") == 0);
-		assertThat(IntStream.range(0, 3).mapToObj(this::scriptsSent)).containsExactly(1L, 0L, 0L);
+		await().untilAsserted(
+				() -> assertThat(IntStream.range(0, 3).mapToObj(this::scriptsSent)).containsExactly(2L, 0L, 0L));
 	}
 
 	private long scriptsSent(int server) {

@@ -10,18 +10,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
+import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.core.DefaultRedlock;
 import io.github.redlock.core.RedlockBuilder;
 import io.github.redlock.redis.RedisLockNodes;
-import io.github.redlock.redis.RedisNodeSettings;
 import io.github.redlock.testing.RedisServers;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
@@ -51,11 +50,9 @@ class NodeRedlockIT {
 			.isTrue();
 		this.servers = new RedisServers(3);
 		this.servers.servers().forEach((server) -> server.permit("~*", "&*", "+exists"));
-		this.nodes = new RedisLockNodes("");
+		this.nodes = new RedisLockNodes("", Duration.ZERO, Duration.ofSeconds(1), Duration.ofSeconds(1));
 		this.servers.servers()
-			.forEach((server) -> this.nodes.add(
-					new RedisNodeSettings("node" + server.port(), "127.0.0.1", server.port(), null, null, 0, null),
-					Duration.ofSeconds(1), Duration.ofSeconds(1)));
+			.forEach((server) -> this.nodes.add("node" + server.port(), TestConnections.to(server.port())));
 		this.redlock = new RedlockBuilder().nodes(this.nodes.nodes()).commandTimeout(Duration.ofSeconds(1)).build();
 		ProcessBuilder builder = new ProcessBuilder(List.of("node",
 				Path.of("src/test/resources/node-redlock.js").toAbsolutePath().toString(),

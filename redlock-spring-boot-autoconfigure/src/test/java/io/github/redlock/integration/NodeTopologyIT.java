@@ -3,16 +3,7 @@ package io.github.redlock.integration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
-import redis.clients.jedis.Jedis;
-
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import java.util.stream.IntStream;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
@@ -28,6 +19,15 @@ import io.github.redlock.testing.Opened;
 import io.github.redlock.testing.RedisCluster;
 import io.github.redlock.testing.RedisSentinel;
 import io.github.redlock.testing.RedisServer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import redis.clients.jedis.Jedis;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -212,6 +212,21 @@ class NodeTopologyIT {
 		runner(client, server(0, first)).withPropertyValues(server(1, second))
 			.withPropertyValues("redlock.nodes[2].sentinel.master=x", "redlock.nodes[2].sentinel.nodes=127.0.0.1:1")
 			.run((context) -> assertThat(context.getBean(DefaultRedlock.class).acquire("a", TTL).release()).isTrue());
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void shutdownFlushesAsynchronousReleases(ClientType client) {
+		RedisServer server = this.opened.add(new RedisServer());
+		runner(client, server(0, server)).withPropertyValues("redlock.async-release=true", "redlock.command-timeout=5s")
+			.run((context) -> {
+				DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
+				List<LockHandle> locks = IntStream.range(0, 300).mapToObj((i) -> redlock.acquire("r" + i)).toList();
+				server.freeze();
+				assertThat(locks).allMatch(LockHandle::release);
+				server.thaw();
+			});
+		assertThat(this.opened.add(server.connect()).keys("redlock:r*")).isEmpty();
 	}
 
 }

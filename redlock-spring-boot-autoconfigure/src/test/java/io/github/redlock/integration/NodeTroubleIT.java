@@ -10,6 +10,19 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.github.redlock.ExecutionStats;
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockOptions;
+import io.github.redlock.autoconfigure.TestConnections;
+import io.github.redlock.core.DefaultRedlock;
+import io.github.redlock.core.RedlockBuilder;
+import io.github.redlock.redis.RedisLockNodes;
+import io.github.redlock.spi.Vote;
+import io.github.redlock.testing.FakeCluster.Recorder;
+import io.github.redlock.testing.Proxy;
+import io.github.redlock.testing.RedisServer;
+import io.github.redlock.testing.RedisServers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -21,20 +34,6 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.args.ClientType;
 import redis.clients.jedis.params.ClientKillParams;
 import redis.clients.jedis.resps.AccessControlLogEntry;
-
-import io.github.redlock.ExecutionStats;
-import io.github.redlock.LockHandle;
-import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.LockOptions;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.core.RedlockBuilder;
-import io.github.redlock.redis.RedisLockNodes;
-import io.github.redlock.redis.RedisNodeSettings;
-import io.github.redlock.spi.Vote;
-import io.github.redlock.testing.FakeCluster.Recorder;
-import io.github.redlock.testing.Proxy;
-import io.github.redlock.testing.RedisServer;
-import io.github.redlock.testing.RedisServers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -94,8 +93,7 @@ class NodeTroubleIT extends AbstractQuorumIT {
 		for (int i = 0; i < size; i++) {
 			Proxy proxy = new Proxy(this.servers.server(i).port());
 			this.proxies.add(proxy);
-			nodes.add(new RedisNodeSettings("node" + i, "127.0.0.1", proxy.port(), null, null, 0, null),
-					Duration.ofSeconds(1), Duration.ofMillis(200));
+			nodes.add("node" + i, TestConnections.to(proxy.port()));
 		}
 		return opened(new RedlockBuilder().nodes(nodes.nodes()).listener(this.recorder).build(), nodes);
 	}
@@ -118,8 +116,8 @@ class NodeTroubleIT extends AbstractQuorumIT {
 		this.servers.server(0).freeze();
 		await().untilAsserted(() -> {
 			redlock.acquire("a", TTL).close();
-			assertThat(redlock.status().nodes().get(0).error()).hasValueSatisfying(
-					(error) -> assertThat(error).contains("accepted the connection and did not answer"));
+			assertThat(redlock.status().nodes().get(0).error())
+				.hasValueSatisfying((error) -> assertThat(error).contains("Read timed out"));
 		});
 		assertThat(logged(Level.WARN)).isNotEmpty()
 			.allSatisfy((line) -> assertThat(line).contains("does not answer").doesNotContainIgnoringCase("tls"));
@@ -360,15 +358,14 @@ class NodeTroubleIT extends AbstractQuorumIT {
 		// Refused, and tried again twice.
 		on(0, (jedis) -> await()
 			.until(() -> jedis.aclLog().stream().mapToLong(AccessControlLogEntry::getCount).sum() >= 3));
-		assertThat(logged(Level.WARN)).singleElement().asString().contains("listen", "subscribe");
+		assertThat(logged(Level.WARN)).singleElement().asString().contains("release notifications", "NOPERM");
 	}
 
 	private DefaultRedlock quarantining(Duration quarantine) {
-		RedisLockNodes nodes = new RedisLockNodes("redlock:", quarantine);
+		RedisLockNodes nodes = new RedisLockNodes("redlock:", quarantine, Duration.ofSeconds(1),
+				Duration.ofMillis(200));
 		for (int i = 0; i < 3; i++) {
-			nodes.add(
-					new RedisNodeSettings("node" + i, "127.0.0.1", this.servers.server(i).port(), null, null, 0, null),
-					Duration.ofSeconds(1), Duration.ofMillis(200));
+			nodes.add("node" + i, TestConnections.to(this.servers.server(i).port()));
 		}
 		return opened(new RedlockBuilder().nodes(nodes.nodes()).listener(this.recorder).build(), nodes);
 	}

@@ -5,27 +5,26 @@ import java.util.ArrayList;
 import java.util.List;
 
 import ch.qos.logback.classic.Level;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import redis.clients.jedis.Jedis;
-
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.core.DefaultRedlock;
 import io.github.redlock.core.RedlockBuilder;
 import io.github.redlock.redis.RedisLockNodes;
-import io.github.redlock.redis.RedisNodeSettings;
 import io.github.redlock.testing.Proxy;
 import io.github.redlock.testing.RedisServer;
 import io.github.redlock.testing.RedisServers;
 import io.github.redlock.testing.Warnings;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import redis.clients.jedis.Jedis;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -84,10 +83,10 @@ class SharedServerIT {
 		Proxy second = anotherNameOf(this.servers.server(0));
 		Proxy third = anotherNameOf(this.servers.server(1));
 		List<String> log = Warnings.during(Level.ERROR, () -> {
-			RedisLockNodes nodes = new RedisLockNodes("redlock:");
+			RedisLockNodes nodes = new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(2),
+					Duration.ofSeconds(2));
 			for (int port : new int[] { this.servers.server(0).port(), second.port(), third.port() }) {
-				nodes.add(new RedisNodeSettings("127.0.0.1:" + port, "127.0.0.1", port, null, null, 0, null),
-						Duration.ofSeconds(2), Duration.ofSeconds(2));
+				nodes.add("127.0.0.1:" + port, TestConnections.to(port));
 			}
 			try (DefaultRedlock redlock = new RedlockBuilder().nodes(nodes.nodes()).build()) {
 				assertThat(nodes.findSharedServer(Duration.ofSeconds(20))).isPresent();
@@ -108,24 +107,6 @@ class SharedServerIT {
 		assertThat(log).hasSizeGreaterThanOrEqualTo(1)
 			.anySatisfy((line) -> assertThat(line).contains("leads to the same server as node",
 					"List each independent Redis server once"));
-	}
-
-	/** The settings of two nodes may have one name: what counts is that of the node. */
-	@Test
-	void serverHasOneVoteWhateverTheNamesOfItsSettings() {
-		RedisLockNodes nodes = new RedisLockNodes("redlock:");
-		int port = this.servers.server(0).port();
-		for (String name : List.of("first", "second")) {
-			nodes.add(new RedisNodeSettings(name, "127.0.0.1", port, null, null, 0, null),
-					() -> new RedisNodeSettings("settings", "127.0.0.1", port, null, null, 0, null),
-					Duration.ofSeconds(2), Duration.ofSeconds(2));
-		}
-		try (DefaultRedlock redlock = new RedlockBuilder().nodes(nodes.nodes()).build()) {
-			assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> redlock.tryAcquire("a", TTL))
-				.withMessageContaining("it is the same server as node");
-			assertThat(nodes.findSharedServer(Duration.ofSeconds(20))).isPresent();
-		}
-		nodes.close();
 	}
 
 	@Test

@@ -16,10 +16,10 @@ import java.util.stream.Collectors;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
+import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.core.DefaultRedlock;
 import io.github.redlock.core.RedlockBuilder;
 import io.github.redlock.redis.RedisLockNodes;
-import io.github.redlock.redis.RedisNodeSettings;
 import io.github.redlock.testing.Jvm;
 import io.github.redlock.testing.RedisServers;
 import org.junit.jupiter.api.Tag;
@@ -140,8 +140,7 @@ class TwoProcessesIT {
 	static DefaultRedlock connect(String ports) throws IOException {
 		RedisLockNodes nodes = new RedisLockNodes("redlock:");
 		for (String port : ports.split(",")) {
-			nodes.add(new RedisNodeSettings("127.0.0.1:" + port, "127.0.0.1", Integer.parseInt(port), null, null, 0,
-					null), Duration.ofSeconds(1), Duration.ofMillis(200));
+			nodes.add("127.0.0.1:" + port, TestConnections.to(Integer.parseInt(port)));
 		}
 		DefaultRedlock redlock = new RedlockBuilder().nodes(nodes.nodes()).build();
 		redlock.acquire("ready-" + ProcessHandle.current().pid()).release();

@@ -11,12 +11,15 @@ import io.github.redlock.spi.LockNodeContract;
 import io.github.redlock.spi.LockRequest;
 import io.github.redlock.spi.Vote;
 import io.github.redlock.testing.RedisServer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.args.ClientType;
+import redis.clients.jedis.params.ClientKillParams;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -52,7 +55,7 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 	void connectNode() {
 		this.jedis = server.connect();
 		this.jedis.flushAll();
-		this.nodes = new RedisLockNodes("redlock:");
+		this.nodes = new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(5), Duration.ofSeconds(5));
 		connect(this.nodes, server.port());
 	}
 
@@ -113,7 +116,7 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 
 	@Test
 	void operatorSeesAndFreesAnyValueWithoutLoadingIt() {
-		this.jedis.set("redlock:a", "owner:" + "x".repeat(ReplyReader.MAX_REPLY));
+		this.jedis.set("redlock:a", "owner:" + "x".repeat(1 << 20));
 		assertThat(this.nodes.inspect("a").get(0).owner()).hasValue("owner");
 		assertThat(this.nodes.free("a").get(0).state()).isEqualTo(LockKeyReport.State.HELD);
 		assertThat(this.nodes.inspect("a").get(0).state()).isEqualTo(LockKeyReport.State.FREE);
@@ -121,7 +124,7 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 
 	@Test
 	void orderToFreeThatArrivesLateSparesTheNextHolder() {
-		ServerNode node = (ServerNode) node();
+		RedisLockNode node = (RedisLockNode) node();
 		LockRequest first = new LockRequest(List.of("a"), "v1", TTL, 1);
 		await(node.ask(LockCommand.ACQUIRE, first));
 		// Both scripts are known after this, so that no command is sent twice.
@@ -134,6 +137,34 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 		server.thaw();
 		CompletableFuture.allOf(freed, next).join();
 		assertThat(valueOf("a")).isEqualTo("v2");
+	}
+
+	@Test
+	void sendsOnlyTheScriptAfterIdleTime() {
+		await(node().ask(LockCommand.PROBE, LockRequest.NOTHING));
+		this.jedis.configResetStat();
+		Awaitility.await()
+			.during(Duration.ofMillis(300))
+			.until(() -> !this.jedis.info("commandstats").contains("cmdstat_eval"));
+		this.jedis.configResetStat();
+		await(node().ask(LockCommand.PROBE, LockRequest.NOTHING));
+		assertThat(this.jedis.info("commandstats")).contains("cmdstat_evalsha:calls=1,")
+			.doesNotContain("cmdstat_ping", "cmdstat_info");
+	}
+
+	@Test
+	void retriesOnNewConnectionWhenIdleConnectionWasClosed() {
+		await(node().ask(LockCommand.PROBE, LockRequest.NOTHING));
+		this.jedis.clientKill(new ClientKillParams().type(ClientType.NORMAL));
+		assertThat(await(node().ask(LockCommand.ACQUIRE, new LockRequest(List.of("a"), "v1", TTL, 1))))
+			.isInstanceOf(Vote.Granted.class);
+	}
+
+	@Test
+	void scriptErrorContainsServerMessage() {
+		this.jedis.set(new LockKeys("redlock:").fenceKey("a"), "text");
+		Vote vote = await(node().ask(LockCommand.ACQUIRE, new LockRequest(List.of("a"), "v1", TTL, 1)));
+		assertThat(((Vote.Failed) vote).error()).hasMessageContaining("does not hold a fencing token");
 	}
 
 }

@@ -17,20 +17,21 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.springframework.data.redis.connection.ReturnType;
-
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.LockReleaseException;
+import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.core.DefaultRedlock;
 import io.github.redlock.core.RedlockBuilder;
 import io.github.redlock.testing.Garbage;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import org.springframework.data.redis.connection.ReturnType;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -66,11 +67,10 @@ class BadReplyTests {
 			try (Server first = new Server(garbage.random().nextLong(), 0);
 					Server second = new Server(garbage.random().nextLong(), garbage.anyOf(List.of(0.0, 0.5, 1.0)));
 					Server third = new Server(garbage.random().nextLong(), garbage.anyOf(List.of(0.5, 1.0)));
-					RedisLockNodes nodes = new RedisLockNodes("")) {
+					RedisLockNodes nodes = new RedisLockNodes("", Duration.ZERO, Duration.ofMillis(500),
+							Duration.ofMillis(80))) {
 				List<Server> servers = List.of(first, second, third);
-				servers.forEach((server) -> nodes.add(
-						new RedisNodeSettings("node" + server.port(), "127.0.0.1", server.port(), null, null, 0, null),
-						Duration.ofMillis(500), Duration.ofMillis(80)));
+				servers.forEach((server) -> nodes.add("node" + server.port(), TestConnections.to(server.port())));
 				run(nodes, servers, granted, refused);
 			}
 		});

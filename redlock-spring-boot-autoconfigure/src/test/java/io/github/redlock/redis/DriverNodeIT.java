@@ -10,8 +10,22 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
+import io.github.redlock.spi.LockCommand;
+import io.github.redlock.spi.LockNode;
+import io.github.redlock.spi.LockRequest;
+import io.github.redlock.spi.MembershipStore;
+import io.github.redlock.spi.MembershipStore.Answer;
+import io.github.redlock.spi.MembershipStore.Entry;
+import io.github.redlock.spi.MembershipStore.Fences;
+import io.github.redlock.spi.ReleaseNotices;
+import io.github.redlock.spi.TimeSource.Cancellable;
+import io.github.redlock.spi.Vote;
+import io.github.redlock.testing.Opened;
+import io.github.redlock.testing.RedisCluster;
+import io.github.redlock.testing.RedisServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -27,20 +41,7 @@ import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
-
-import io.github.redlock.spi.LockCommand;
-import io.github.redlock.spi.LockNode;
-import io.github.redlock.spi.LockRequest;
-import io.github.redlock.spi.MembershipStore;
-import io.github.redlock.spi.MembershipStore.Answer;
-import io.github.redlock.spi.MembershipStore.Entry;
-import io.github.redlock.spi.MembershipStore.Fences;
-import io.github.redlock.spi.ReleaseNotices;
-import io.github.redlock.spi.TimeSource.Cancellable;
-import io.github.redlock.spi.Vote;
-import io.github.redlock.testing.Opened;
-import io.github.redlock.testing.RedisCluster;
-import io.github.redlock.testing.RedisServer;
+import org.springframework.data.redis.core.StringRedisTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -79,7 +80,8 @@ class DriverNodeIT {
 				? new RedisClusterConfiguration(List.of("127.0.0.1:" + cluster.server(0).port()))
 				: new RedisStandaloneConfiguration("127.0.0.1", server.port()));
 		this.opened.add(((DisposableBean) factory)::destroy);
-		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:"));
+		RedisLockNodes nodes = this.opened
+			.add(new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(5), Duration.ofSeconds(5)));
 		nodes.add("driver", factory);
 		return nodes.nodes().get(0);
 	}
@@ -178,6 +180,39 @@ class DriverNodeIT {
 			}
 		}
 		assertThat(told.await(20, TimeUnit.SECONDS)).as("something may have been missed").isTrue();
+	}
+
+	@Tag("long")
+	@ParameterizedTest
+	@EnumSource(names = { "JEDIS", "LETTUCE" })
+	void unsubscribesAfterLongWait(Driver driver) throws Exception {
+		ReleaseNotices notices = (ReleaseNotices) node(driver);
+		Cancellable subscription = notices.onRelease("f", () -> {
+		});
+		await().during(Duration.ofSeconds(7)).atMost(Duration.ofSeconds(20)).until(() -> notices.isTelling("f"));
+		subscription.cancel();
+		await().until(() -> listeners() == 0);
+	}
+
+	@Tag("long")
+	@ParameterizedTest
+	@EnumSource(names = { "JEDIS", "LETTUCE" })
+	void quarantinesRestartedServerBehindApplicationFactory(Driver driver) {
+		RedisServer restarted = this.opened.add(new RedisServer());
+		RedisConnectionFactory factory = driver
+			.connect(new RedisStandaloneConfiguration("127.0.0.1", restarted.port()));
+		this.opened.add(((DisposableBean) factory)::destroy);
+		Duration twoSeconds = Duration.ofSeconds(2);
+		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", twoSeconds, twoSeconds, twoSeconds));
+		nodes.add("driver", factory);
+		LockNode node = nodes.nodes().get(0);
+		await().until(() -> node.ask(LockCommand.PROBE, LockRequest.NOTHING).join() instanceof Vote.Granted);
+		restarted.kill();
+		restarted.start();
+		// The application reconnects first, so the node sees no connection error.
+		await().ignoreExceptions().until(() -> new StringRedisTemplate(factory).opsForValue().get("redlock:g") == null);
+		assertThat(node.ask(LockCommand.ACQUIRE, request("g")).join()).isInstanceOfSatisfying(Vote.Failed.class,
+				(vote) -> assertThat(vote.reason()).isEqualTo(Vote.Failed.Reason.QUARANTINED));
 	}
 
 	/** What clients tell each other of their nodes. */

@@ -1,31 +1,21 @@
 package io.github.redlock.redis;
 
-import java.lang.reflect.Proxy;
-
-import org.springframework.data.redis.connection.RedisConnection;
-
 /**
  * A {@link ScriptedRedis} whose answers are there at once.
  */
 public final class ImmediateLockNode extends ScriptLockNode {
 
-	private final RedisConnection connection;
+	private final ScriptedRedis server;
 
 	public ImmediateLockNode(String name, ScriptedRedis server) {
 		super(name, new LockKeys(""), null);
-		this.connection = connectionTo(server);
-	}
-
-	/** A connection that does nothing but run scripts. */
-	static RedisConnection connectionTo(ScriptedRedis server) {
-		return (RedisConnection) Proxy.newProxyInstance(ImmediateLockNode.class.getClassLoader(),
-				new Class<?>[] { RedisConnection.class }, (proxy, method, args) -> server);
+		this.server = server;
 	}
 
 	/** The answer of a server, an error included. */
-	static Object answer(ScriptCall call, RedisConnection connection, boolean bySha) {
+	static Object answer(ScriptCall call, ScriptedRedis server) {
 		try {
-			return DriverCommand.of(call).send(connection, bySha);
+			return call.execute(server);
 		}
 		catch (RuntimeException ex) {
 			return ex;
@@ -43,7 +33,8 @@ public final class ImmediateLockNode extends ScriptLockNode {
 
 	@Override
 	void send(ScriptCall call) {
-		call.complete(answer(call, this.connection, false));
+		call.withSource = true;
+		call.complete(answer(call, this.server));
 	}
 
 	@Override

@@ -71,7 +71,7 @@ class LockKeysTests {
 				new LockRequest(List.of(resources), "v", Duration.ofSeconds(1), fenced ? 1 : LockRequest.NO_TOKEN),
 				(vote) -> {
 				});
-		return DriverCommand.of(call).keys().stream().map(String::new).toList();
+		return call.keys();
 	}
 
 }

@@ -4,16 +4,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
-import io.github.redlock.spi.LockCommand;
 import io.github.redlock.NodeVote;
+import io.github.redlock.autoconfigure.TestConnections;
+import io.github.redlock.spi.LockCommand;
 import io.github.redlock.spi.LockNode;
 import io.github.redlock.spi.LockRequest;
 import io.github.redlock.spi.Vote;
 import io.github.redlock.testing.RedisServer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,8 +25,7 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 
 	@Override
 	protected void connect(RedisLockNodes nodes, int port) {
-		nodes.add(new RedisNodeSettings("real", "127.0.0.1", port, null, null, 0, null), Duration.ofSeconds(1),
-				Duration.ofSeconds(5));
+		nodes.add("real", TestConnections.to(port));
 	}
 
 	private static LockRequest request(String value, String resource) {
@@ -67,9 +66,9 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 	@Test
 	void restartedServerIsReconnectedTo() {
 		RedisServer own = new RedisServer();
-		RedisLockNodes ownNodes = new RedisLockNodes("redlock:");
-		ownNodes.add(new RedisNodeSettings("own", "127.0.0.1", own.port(), null, null, 0, null), Duration.ofSeconds(1),
+		RedisLockNodes ownNodes = new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(1),
 				Duration.ofSeconds(5));
+		ownNodes.add("own", TestConnections.to(own.port()));
 		LockNode node = ownNodes.nodes().get(0);
 		assertThat(await(node.ask(LockCommand.PROBE, LockRequest.NOTHING))).isInstanceOf(Vote.Granted.class);
 		own.kill();
@@ -85,11 +84,10 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 	@Test
 	void wrongPasswordIsReportedWithItsReasonAndTheRemedy() {
 		RedisServer own = new RedisServer().permit("resetpass", ">secret");
-		RedisLockNodes ownNodes = new RedisLockNodes("redlock:");
-		ownNodes.add(new RedisNodeSettings("right", "127.0.0.1", own.port(), null, "secret", 3, null),
-				Duration.ofSeconds(1), Duration.ofSeconds(5));
-		ownNodes.add(new RedisNodeSettings("wrong", "127.0.0.1", own.port(), null, "guess", 0, null),
-				Duration.ofSeconds(1), Duration.ofSeconds(5));
+		RedisLockNodes ownNodes = new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(1),
+				Duration.ofSeconds(5));
+		ownNodes.add("right", TestConnections.to(own.port(), null, "secret", 3, null));
+		ownNodes.add("wrong", TestConnections.to(own.port(), null, "guess", 0, null));
 		assertThat(await(ownNodes.nodes().get(0).ask(LockCommand.PROBE, LockRequest.NOTHING)))
 			.isInstanceOf(Vote.Granted.class);
 		Vote wrong = await(ownNodes.nodes().get(1).ask(LockCommand.PROBE, LockRequest.NOTHING));

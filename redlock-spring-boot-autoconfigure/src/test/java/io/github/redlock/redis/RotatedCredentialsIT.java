@@ -5,18 +5,38 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.KeyStore;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.autoconfigure.RedlockConnectionDetails;
+import io.github.redlock.autoconfigure.RedlockConnectionDetails.Address;
+import io.github.redlock.autoconfigure.RedlockConnectionDetails.Cluster;
+import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
+import io.github.redlock.autoconfigure.RedlockConnectionDetails.Sentinel;
+import io.github.redlock.autoconfigure.RedlockConnectionDetails.Server;
+import io.github.redlock.autoconfigure.RedlockConnectionDetails.Topology;
+import io.github.redlock.testing.Opened;
+import io.github.redlock.testing.RedisCluster;
+import io.github.redlock.testing.RedisSentinel;
+import io.github.redlock.testing.RedisServer;
+import io.github.redlock.testing.TlsServers;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.args.ClientType;
@@ -26,20 +46,9 @@ import redis.clients.jedis.params.SetParams;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.ssl.SslBundle;
-import org.springframework.boot.ssl.SslStoreBundle;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-import io.github.redlock.LockHandle;
-import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.LockOptions;
-import io.github.redlock.Redlock;
-import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-import io.github.redlock.autoconfigure.RedlockConnectionDetails;
-import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
-import io.github.redlock.testing.Opened;
-import io.github.redlock.testing.RedisServer;
-import io.github.redlock.testing.TlsServers;
-
+import static io.github.redlock.autoconfigure.TestConnections.trusting;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -76,10 +85,6 @@ class RotatedCredentialsIT {
 		this.current.set(new Node("rotating", "127.0.0.1", server.port(), user, password, 0, bundle));
 	}
 
-	private static SslBundle trusting(KeyStore keyStore) throws Exception {
-		return SslBundle.of(SslStoreBundle.of(null, null, TlsServers.trustStore(keyStore)));
-	}
-
 	private static Jedis administrator(RedisServer server, SslBundle bundle) {
 		return TlsServers.connect(server.port(), (bundle != null) ? bundle.createSslContext() : null);
 	}
@@ -114,6 +119,45 @@ class RotatedCredentialsIT {
 			assertLocks(redlock);
 			assertHearsOfReleases(redlock, administrator, "app");
 		});
+	}
+
+	@Tag("long")
+	@ParameterizedTest
+	@CsvSource({ "lettuce,server", "jedis,sentinel", "lettuce,sentinel", "jedis,cluster", "lettuce,cluster" })
+	void usesRotatedPasswordWithEveryDriverAndTopology(String driver, String kind) {
+		List<RedisServer> servers = new ArrayList<>();
+		Topology topology = start(kind, servers);
+		Consumer<String> rotate = (password) -> {
+			this.current
+				.set(new Node("rotating", "127.0.0.1", servers.get(0).port(), "app", password, 0, null, topology));
+			for (RedisServer server : servers) {
+				try (Jedis jedis = server.connect()) {
+					jedis.aclSetUser("app", "on", "resetpass", ">" + password, "~*", "&*", "+@all");
+					jedis.clientKill(new ClientKillParams().user("app"));
+				}
+			}
+		};
+		rotate.accept("one");
+		this.runner.withPropertyValues("redlock.client-type=" + driver).run((context) -> {
+			LockHandle lock = context.getBean(Redlock.class).acquire("a", TTL, PATIENT);
+			rotate.accept("two");
+			assertThat(lock.extend().release()).isTrue();
+		});
+	}
+
+	private Topology start(String kind, List<RedisServer> servers) {
+		if (kind.equals("sentinel")) {
+			RedisSentinel sentinel = this.opened.add(new RedisSentinel());
+			servers.add(sentinel.first());
+			return new Sentinel(RedisSentinel.MASTER, List.of(new Address("127.0.0.1", sentinel.port())), null, null);
+		}
+		if (kind.equals("cluster")) {
+			RedisCluster cluster = this.opened.add(new RedisCluster());
+			servers.addAll(List.of(cluster.server(0), cluster.server(1), cluster.server(2)));
+			return new Cluster(List.of(new Address("127.0.0.1", cluster.server(0).port())));
+		}
+		servers.add(this.opened.add(new RedisServer()));
+		return new Server();
 	}
 
 	/** The connection for notices uses what holds now, too. */
@@ -190,7 +234,7 @@ class RotatedCredentialsIT {
 				administrator.configSet("tls-ca-cert-file", tls().certificateFile(after).toString());
 				cutConnections(administrator);
 				assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> redlock.acquire("a", TTL))
-					.withMessageContaining("certificate of the client");
+					.withMessageContaining("RedisConnectionFailureException");
 				Files.move(tls().keyFile(after), file, StandardCopyOption.ATOMIC_MOVE);
 				assertLocks(redlock);
 				assertHearsOfReleases(redlock, administrator, "default");

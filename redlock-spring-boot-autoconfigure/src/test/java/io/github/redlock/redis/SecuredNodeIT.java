@@ -5,33 +5,34 @@ import java.security.KeyStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-import javax.net.ssl.SSLContext;
-
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.autoconfigure.TestConnections;
+import io.github.redlock.core.DefaultRedlock;
+import io.github.redlock.core.RedlockBuilder;
+import io.github.redlock.spi.LockCommand;
+import io.github.redlock.spi.LockNode;
+import io.github.redlock.spi.LockRequest;
+import io.github.redlock.spi.Vote;
+import io.github.redlock.testing.Opened;
+import io.github.redlock.testing.Proxy;
+import io.github.redlock.testing.RedisServer;
+import io.github.redlock.testing.TlsServers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 
-import io.github.redlock.spi.LockRequest;
-import io.github.redlock.spi.LockCommand;
-import io.github.redlock.LockHandle;
-import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.core.RedlockBuilder;
-import io.github.redlock.spi.LockNode;
-import io.github.redlock.spi.Vote;
-import io.github.redlock.testing.Opened;
-import io.github.redlock.testing.Proxy;
-import io.github.redlock.testing.RedisServer;
-import io.github.redlock.testing.TlsServers;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslOptions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -51,10 +52,10 @@ class SecuredNodeIT {
 		return new TlsServers(this.directory);
 	}
 
-	private LockNode node(RedisServer server, String user, String password, SSLContext ssl) {
-		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:"));
-		nodes.add(new RedisNodeSettings("secured", "127.0.0.1", server.port(), user, password, 0,
-				(ssl != null) ? new TlsSettings(ssl) : null), Duration.ofSeconds(5), Duration.ofSeconds(5));
+	private LockNode node(RedisServer server, String user, String password, SslBundle ssl) {
+		RedisLockNodes nodes = this.opened
+			.add(new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(5), Duration.ofSeconds(5)));
+		nodes.add("secured", TestConnections.to(server.port(), user, password, 0, ssl));
 		return nodes.nodes().get(0);
 	}
 
@@ -63,10 +64,10 @@ class SecuredNodeIT {
 		return ((Vote.Failed) vote).error();
 	}
 
-	private LockNode node(int port, TlsSettings tls) {
-		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:"));
-		nodes.add(new RedisNodeSettings("secured", "127.0.0.1", port, null, null, 0, tls), CONNECT_TIMEOUT,
-				Duration.ofMillis(200));
+	private LockNode node(int port, SslBundle tls) {
+		RedisLockNodes nodes = this.opened
+			.add(new RedisLockNodes("redlock:", Duration.ZERO, CONNECT_TIMEOUT, Duration.ofMillis(200)));
+		nodes.add("secured", TestConnections.to(port, null, null, 0, tls));
 		return nodes.nodes().get(0);
 	}
 
@@ -79,7 +80,7 @@ class SecuredNodeIT {
 		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
 		RedisServer server = this.opened.add(tls().start(keyStore));
 		DefaultRedlock redlock = this.opened
-			.add(new RedlockBuilder().nodes(List.of(node(server, null, null, TlsServers.trusting(keyStore))))
+			.add(new RedlockBuilder().nodes(List.of(node(server, null, null, TestConnections.trusting(keyStore))))
 				.commandTimeout(Duration.ofSeconds(5))
 				.build());
 		LockHandle lock = redlock.acquire("a", Duration.ofSeconds(30));
@@ -92,11 +93,11 @@ class SecuredNodeIT {
 	void encryptedConnectionThatEndedWhileIdleCostsNothing() throws Exception {
 		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
 		RedisServer server = this.opened.add(tls().start(keyStore));
-		SSLContext ssl = TlsServers.trusting(keyStore);
+		SslBundle ssl = TestConnections.trusting(keyStore);
 		DefaultRedlock redlock = this.opened.add(new RedlockBuilder().nodes(List.of(node(server, null, null, ssl)))
 			.commandTimeout(Duration.ofSeconds(5))
 			.build());
-		try (Jedis jedis = TlsServers.connect(server.port(), ssl)) {
+		try (Jedis jedis = TlsServers.connect(server.port(), ssl.createSslContext())) {
 			jedis.configSet("timeout", "1");
 			redlock.acquire("a", Duration.ofSeconds(30)).close();
 			await().until(() -> !jedis.clientList().contains("name=redlock "));
@@ -109,7 +110,7 @@ class SecuredNodeIT {
 	void restartedServerIsConnectedToAgain() throws Exception {
 		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
 		RedisServer server = this.opened.add(tls().start(keyStore));
-		LockNode node = node(server.port(), new TlsSettings(TlsServers.trusting(keyStore)));
+		LockNode node = node(server.port(), TestConnections.trusting(keyStore));
 		for (int i = 0; i < 3; i++) {
 			assertThat(ping(node)).isInstanceOf(Vote.Granted.class);
 			server.kill();
@@ -126,8 +127,7 @@ class SecuredNodeIT {
 		RedisServer server = this.opened.add(tls().start(keyStore));
 		Proxy proxy = this.opened.add(new Proxy(server.port()));
 		DefaultRedlock redlock = this.opened
-			.add(new RedlockBuilder().nodes(List.of(node(proxy.port(), new TlsSettings(TlsServers.trusting(keyStore)))))
-				.build());
+			.add(new RedlockBuilder().nodes(List.of(node(proxy.port(), TestConnections.trusting(keyStore)))).build());
 		redlock.acquire("a", Duration.ofSeconds(30)).close();
 		proxy.swallow();
 		assertThatExceptionOfType(LockNotAcquiredException.class)
@@ -142,7 +142,7 @@ class SecuredNodeIT {
 	void certificateOfAnotherHostIsRefused() throws Exception {
 		KeyStore keyStore = tls().certificateFor("dns:another.example.com");
 		RedisServer server = this.opened.add(tls().start(keyStore));
-		Vote vote = ping(node(server, null, null, TlsServers.trusting(keyStore)));
+		Vote vote = ping(node(server, null, null, TestConnections.trusting(keyStore)));
 		assertThat(vote).isInstanceOf(Vote.Failed.class);
 		assertThat(((Vote.Failed) vote).error()).hasStackTraceContaining("CertificateException");
 	}
@@ -150,40 +150,23 @@ class SecuredNodeIT {
 	@Test
 	void certificateThatIsNotTrustedIsRefused() throws Exception {
 		RedisServer server = this.opened.add(tls().start(tls().certificateFor("ip:127.0.0.1")));
-		Vote vote = ping(node(server, null, null, SSLContext.getDefault()));
+		Vote vote = ping(node(server, null, null, SslBundle.systemDefault()));
 		assertThat(vote).isInstanceOf(Vote.Failed.class);
 	}
 
 	@Test
 	void versionsAndCiphersOfTheBundleHold() throws Exception {
 		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
-		SSLContext context = TlsServers.trusting(keyStore);
+		SslBundle context = TestConnections.trusting(keyStore);
 		RedisServer old = this.opened.add(tls().start(keyStore, "--tls-protocols", "TLSv1.2"));
-		assertThat(ping(node(old.port(), new TlsSettings(context)))).isInstanceOf(Vote.Granted.class);
-		assertThat(error(ping(node(old.port(), new TlsSettings(context, List.of("TLSv1.3"), null)))))
-			.hasMessageContaining("no version of TLS or cipher in common");
-		assertThat(error(ping(
-				node(old.port(), new TlsSettings(context, null, List.of("TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"))))))
+		assertThat(ping(node(old.port(), context))).isInstanceOf(Vote.Granted.class);
+		assertThat(error(ping(node(old.port(), restrict(context, Set.of("TLSv1.3"), null)))))
+			.hasMessageContaining("protocol_version");
+		assertThat(error(
+				ping(node(old.port(), restrict(context, null, Set.of("TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"))))))
 			.isNotNull();
-		TlsSettings one = new TlsSettings(context, List.of("TLSv1.2"),
-				List.of("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"));
+		SslBundle one = restrict(context, Set.of("TLSv1.2"), Set.of("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"));
 		assertThat(ping(node(old.port(), one))).isInstanceOf(Vote.Granted.class);
-		assertThatIllegalArgumentException().isThrownBy(() -> new TlsSettings(context, List.of("TLSv9"), null))
-			.withMessageContainingAll("TLSv9", "TLSv1.3");
-	}
-
-	@Test
-	void failedHandshakeSaysWhatToDo() throws Exception {
-		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
-		TlsSettings settings = new TlsSettings(TlsServers.trusting(keyStore));
-		RedisServer plain = this.opened.add(new RedisServer());
-		assertThat(error(ping(node(plain.port(), settings))))
-			.hasMessageContaining("the server speaks clear text on this port");
-		RedisServer tls = this.opened.add(tls().start(keyStore));
-		assertThat(error(ping(node(tls.port(), null))))
-			.hasMessageContaining("the server speaks TLS on this port; set ssl.enabled=true");
-		RedisServer strict = this.opened.add(tls().start(keyStore, "--tls-auth-clients", "yes"));
-		assertThat(error(ping(node(strict.port(), settings)))).hasMessageContaining("certificate of the client");
 	}
 
 	@Test
@@ -199,8 +182,8 @@ class SecuredNodeIT {
 	@Test
 	void firstAttemptWaitsForTheHandshake() throws Exception {
 		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
-		TlsSettings settings = new TlsSettings(TlsServers.trusting(keyStore));
-		for (TlsSettings tls : new TlsSettings[] { settings, null }) {
+		SslBundle settings = TestConnections.trusting(keyStore);
+		for (SslBundle tls : new SslBundle[] { settings, null }) {
 			RedisServer server = this.opened.add((tls != null) ? tls().start(keyStore) : new RedisServer());
 			Proxy proxy = this.opened.add(new Proxy(server.port()));
 			proxy.hold();
@@ -243,6 +226,10 @@ class SecuredNodeIT {
 		assertThat(vote).isInstanceOf(Vote.Failed.class);
 		assertThat(((Vote.Failed) vote).reason()).isEqualTo(Vote.Failed.Reason.UNABLE);
 		assertThat(((Vote.Failed) vote).error()).hasStackTraceContaining("NOPERM");
+	}
+
+	private static SslBundle restrict(SslBundle bundle, Set<String> protocols, Set<String> ciphers) {
+		return SslBundle.of(bundle.getStores(), bundle.getKey(), SslOptions.of(ciphers, protocols));
 	}
 
 }

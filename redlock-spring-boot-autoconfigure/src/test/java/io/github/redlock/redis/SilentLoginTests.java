@@ -6,14 +6,14 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
+import io.github.redlock.autoconfigure.TestConnections;
+import io.github.redlock.spi.LockCommand;
+import io.github.redlock.spi.LockRequest;
+import io.github.redlock.spi.Vote;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import static org.assertj.core.api.Assertions.assertThat;
-
-import io.github.redlock.spi.LockRequest;
-import io.github.redlock.spi.LockCommand;
-import io.github.redlock.spi.Vote;
 
 /**
  * A node whose host accepts connections and says nothing.
@@ -24,10 +24,10 @@ class SilentLoginTests {
 	@Timeout(60)
 	void silentNodeIsGivenUpAndTriedAgain() throws Exception {
 		try (ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-				RedisLockNodes nodes = new RedisLockNodes("")) {
+				RedisLockNodes nodes = new RedisLockNodes("", Duration.ZERO, Duration.ofSeconds(1),
+						Duration.ofMillis(50))) {
 			listener.setSoTimeout(20_000);
-			nodes.add(new RedisNodeSettings("silent", "127.0.0.1", listener.getLocalPort(), null, "secret", 0, null),
-					Duration.ofSeconds(1), Duration.ofMillis(50));
+			nodes.add("silent", TestConnections.to(listener.getLocalPort(), null, "secret", 0, null));
 			for (int i = 0; i < 2; i++) {
 				assertUnreachable(
 						nodes.nodes().get(0).ask(LockCommand.PROBE, LockRequest.NOTHING).get(20, TimeUnit.SECONDS));

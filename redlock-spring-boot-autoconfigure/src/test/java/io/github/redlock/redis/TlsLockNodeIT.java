@@ -2,23 +2,22 @@ package io.github.redlock.redis;
 
 import java.nio.file.Path;
 import java.security.KeyStore;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-import javax.net.ssl.SSLContext;
-
+import io.github.redlock.autoconfigure.TestConnections;
+import io.github.redlock.spi.LockCommand;
+import io.github.redlock.spi.LockRequest;
+import io.github.redlock.spi.Vote;
+import io.github.redlock.testing.TlsServers;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import io.github.redlock.spi.LockCommand;
-import io.github.redlock.spi.LockRequest;
-import io.github.redlock.spi.Vote;
-import io.github.redlock.testing.TlsServers;
+import org.springframework.boot.ssl.SslBundle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,22 +28,21 @@ class TlsLockNodeIT extends RedisLockNodeIT {
 
 	private static int tlsPort;
 
-	private static SSLContext trusting;
+	private static SslBundle trusting;
 
 	@BeforeAll
 	static void startServerWithTls(@TempDir Path directory) throws Exception {
 		server.close();
 		TlsServers tls = new TlsServers(directory);
 		KeyStore keyStore = tls.certificateFor("ip:127.0.0.1");
-		trusting = TlsServers.trusting(keyStore);
+		trusting = TestConnections.trusting(keyStore);
 		tlsPort = TlsServers.freePort();
 		server = tls.startBeside(tlsPort, keyStore);
 	}
 
 	@Override
 	protected void connect(RedisLockNodes nodes, int port) {
-		nodes.add(new RedisNodeSettings("encrypted", "127.0.0.1", tlsPort, null, null, 0, new TlsSettings(trusting)),
-				Duration.ofSeconds(5), Duration.ofSeconds(5));
+		nodes.add("encrypted", TestConnections.to(tlsPort, null, null, 0, trusting));
 	}
 
 	private static LockRequest request(String resource) {
@@ -86,14 +84,6 @@ class TlsLockNodeIT extends RedisLockNodeIT {
 		for (CompletionStage<Vote> vote : votes) {
 			assertThat(vote.toCompletableFuture().get(20, TimeUnit.SECONDS)).isEqualTo(Vote.Missing.INSTANCE);
 		}
-	}
-
-	@Test
-	void callersDriveTheChannel() {
-		assertThat(node()).isInstanceOf(ChannelLockNode.class);
-		await(node().ask(LockCommand.PROBE, LockRequest.NOTHING));
-		assertThat(Thread.getAllStackTraces().keySet())
-			.noneMatch((thread) -> thread.getName().startsWith("redlock-node-"));
 	}
 
 }

@@ -263,8 +263,7 @@ final class ChangeSimulation {
 	private static final class Member extends Link implements MembershipStore {
 
 		private Member(World world, Oracle oracle, SimulatedProcess process, SimulatedServer server, Random random) {
-			super(world, oracle, process, server, random, LATENCY.toNanos(), COMMAND_TIMEOUT.multipliedBy(2), true, 0,
-					0, Duration.ZERO);
+			super(world, oracle, process, server, random, LATENCY.toNanos(), COMMAND_TIMEOUT.multipliedBy(2), 0, 0);
 		}
 
 		/** Those of the resources. */

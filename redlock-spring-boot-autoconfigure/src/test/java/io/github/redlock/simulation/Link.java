@@ -1,35 +1,29 @@
 package io.github.redlock.simulation;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-import org.springframework.data.redis.RedisConnectionFailureException;
-
 import io.github.redlock.redis.BatchingLockNode;
-import io.github.redlock.spi.Awaiter;
 import io.github.redlock.spi.LockCommand;
 import io.github.redlock.spi.LockRequest;
-import io.github.redlock.spi.NodeIo;
 import io.github.redlock.spi.TimeSource.Cancellable;
 import io.github.redlock.spi.Vote;
+
+import org.springframework.data.redis.RedisConnectionFailureException;
 
 /**
  * What one process has of one server: connections, one after the other. A connection
  * keeps the order of its messages; what was sent on one that broke may be lost, or arrive
  * while its successor is in use.
  */
-class Link extends BatchingLockNode implements NodeIo {
+class Link extends BatchingLockNode {
 
 	private static final long MAX_LATE_NANOS = Duration.ofSeconds(3).toNanos();
 
@@ -50,11 +44,6 @@ class Link extends BatchingLockNode implements NodeIo {
 	private final double lateness;
 
 	private final List<Runnable> stuck = new ArrayList<>();
-
-	/** Zero where answers are read as soon as they arrive. */
-	private final long longestUnreadNanos;
-
-	private final Queue<Runnable> unread = new ArrayDeque<>();
 
 	private final Set<String> released = new HashSet<>();
 
@@ -83,8 +72,8 @@ class Link extends BatchingLockNode implements NodeIo {
 	 * @param longestUnread how long an answer may lie there until somebody reads it
 	 */
 	Link(World world, Oracle oracle, SimulatedProcess process, SimulatedServer server, Random random, long latencyNanos,
-			Duration readTimeout, boolean pipelining, double duplicates, double lateness, Duration longestUnread) {
-		super(server.toString(), "", pipelining);
+			Duration readTimeout, double duplicates, double lateness) {
+		super(server.toString(), "");
 		this.world = world;
 		this.oracle = oracle;
 		this.process = process;
@@ -93,16 +82,15 @@ class Link extends BatchingLockNode implements NodeIo {
 		this.usualLatencyNanos = latencyNanos;
 		this.latencyNanos = latencyNanos;
 		this.readTimeoutNanos = readTimeout.toNanos();
-		this.duplicates = pipelining ? 0 : duplicates;
+		this.duplicates = duplicates;
 		this.lateness = lateness;
-		this.longestUnreadNanos = longestUnread.toNanos();
 	}
 
 	@Override
 	public void send(LockCommand command, LockRequest request, Consumer<Vote> callback) {
 		Consumer<Vote> heard = callback;
 		switch (command) {
-			case ACQUIRE, ACQUIRE_FREE, EXTEND -> {
+			case ACQUIRE, EXTEND -> {
 				this.oracle.asksFor(request.value(), request.ttl());
 				checkNotReleased(command.name(), request);
 			}
@@ -195,53 +183,13 @@ class Link extends BatchingLockNode implements NodeIo {
 		}
 		if (this.connection == null) {
 			this.connection = new Connection();
-			connectionOpened();
 			this.server.opened(this.connection);
 		}
-		flight.written();
 		this.connection.send(flight);
 	}
 
 	private static RuntimeException unreachable(String message) {
 		return new RedisConnectionFailureException(message);
-	}
-
-	/**
-	 * Some other thread of the process reads, or nobody for a while. A script that is not
-	 * known has to be sent again in time.
-	 */
-	private void readSoon(List<Object> answers) {
-		if (this.longestUnreadNanos > 0 && answers.stream().noneMatch(Throwable.class::isInstance)
-				&& this.random.nextBoolean()) {
-			this.process.schedule((long) (this.random.nextDouble() * this.longestUnreadNanos), this::read);
-		}
-		else {
-			read();
-		}
-	}
-
-	private void read() {
-		for (Runnable next = this.unread.poll(); next != null; next = this.unread.poll()) {
-			next.run();
-		}
-	}
-
-	@Override
-	public CompletionStage<Void> catchUp() {
-		if (this.longestUnreadNanos == 0) {
-			return CompletableFuture.completedFuture(null);
-		}
-		CompletableFuture<Void> caughtUp = new CompletableFuture<>();
-		this.process.schedule(0, () -> {
-			this.process.links().forEach(Link::read);
-			caughtUp.complete(null);
-		});
-		return caughtUp;
-	}
-
-	@Override
-	public Awaiter awaiter() {
-		return this.process;
 	}
 
 	/** The connection breaks. */
@@ -313,11 +261,6 @@ class Link extends BatchingLockNode implements NodeIo {
 
 		private long strayDelay;
 
-		/** The first of two commands is done, the second is not. */
-		private boolean halfDone;
-
-		private final Queue<Runnable> behind = new ArrayDeque<>();
-
 		private void send(Flight flight) {
 			this.flight = flight;
 			Message message = flight.message();
@@ -344,16 +287,9 @@ class Link extends BatchingLockNode implements NodeIo {
 
 		private void execute(Flight flight, Message message) {
 			SimulatedServer server = Link.this.server;
-			if (this.halfDone) {
-				this.behind.add(() -> execute(flight, message));
-				return;
-			}
 			if (!this.open) {
 				if (this.strayAllowed) {
 					server.executeOutOfOrder(() -> message.executeOn(server.redis()));
-					if (message.isTwoCommands()) {
-						server.executeOutOfOrder(() -> message.raiseFence(server.redis()));
-					}
 				}
 				return;
 			}
@@ -365,24 +301,7 @@ class Link extends BatchingLockNode implements NodeIo {
 			else {
 				answers.addAll(message.executeOn(server.redis()));
 			}
-			if (message.isTwoCommands()) {
-				this.halfDone = true;
-				// Commands of other connections may be carried out before the second one.
-				Link.this.world.schedule(latency() / 2,
-						() -> server.receive(this, () -> executeSecond(flight, message, answers)));
-			}
-			else {
-				reply(flight, message, answers);
-			}
-		}
-
-		private void executeSecond(Flight flight, Message message, List<Object> answers) {
-			answers.add(message.raiseFence(Link.this.server.redis()));
-			this.halfDone = false;
 			reply(flight, message, answers);
-			while (!this.halfDone && !this.behind.isEmpty()) {
-				this.behind.remove().run();
-			}
 		}
 
 		private void reply(Flight flight, Message message, List<Object> answers) {
@@ -390,12 +309,7 @@ class Link extends BatchingLockNode implements NodeIo {
 			this.lastReply = Math.max(this.lastReply, world.now() + latency());
 			world.schedule(this.lastReply - world.now(), () -> pass(() -> Link.this.process.run(() -> {
 				if (this.open) {
-					Link.this.unread.add(() -> {
-						if (this.open) {
-							flight.arrived(message, answers);
-						}
-					});
-					readSoon(answers);
+					flight.arrived(message, answers);
 				}
 			})));
 		}

@@ -122,6 +122,7 @@ final class Mutants {
 			Mutant.of("the wall clock instead of the monotonic one")
 				.edit(GROUP, "this.time = time;", "TimeSource real = time; this.time = time = new TimeSource() {"
 						+ " public long nanoTime() { return real.wallClockMicros() * 1000; }"
+						+ " public void execute(Runnable task) { real.execute(task); }"
 						+ " public long wallClockMicros() { return real.wallClockMicros(); }"
 						+ " public Cancellable schedule(long delay, Runnable task) { return real.schedule(delay, task); } };"),
 			Mutant.of("isValid does not read the clock")
@@ -156,7 +157,7 @@ final class Mutants {
 				.likelyFoundBy(1)
 				.edit(ACQUISITION, "attempt.withdraw(notifyWaiters);", ""),
 			Mutant.of("an attempt is decided while it is being sent")
-				.edit(ACQUISITION, "!Thread.holdsLock(this)", "true"),
+				.edit(ACQUISITION, "isInHeadStart()) {\n\t\t\twake();", "isInHeadStart()) { advance();"),
 			Mutant.of("an aborted acquisition keeps its keys")
 				.likelyFoundBy(7)
 				.edit(ACQUISITION, "last.withdraw(true)", "true"),
@@ -164,9 +165,9 @@ final class Mutants {
 				.likelyFoundBy(3)
 				.edit(REDLOCK, "ended.cancel(\"its future was completed\");", ""),
 			Mutant.of("one value for all attempts")
-				.edit(ACQUISITION, "boolean probablyFree =",
+				.edit(ACQUISITION, "Attempt next =",
 						"if (this.attempt != null) { request = new LockRequest(this.resources, this.attempt.round.request.value(),"
-								+ " this.ttl, request.token(), request.block()); } boolean probablyFree ="),
+								+ " this.ttl, request.token(), request.block()); } Attempt next ="),
 			// Waiting
 			Mutant.of("the wait time does not end the waiting")
 				.edit(BACKOFF, "return remainingNanos(now) <= 0;", "return false;"),
@@ -241,12 +242,7 @@ final class Mutants {
 				.edit(TOKENS, LEARN_CLOCK, ""),
 			Mutant.of("the nodes keep the first token of a block")
 				.likelyFoundBy(76)
-				.edit("redis/VoteCall.java", "out.add(this.request.token())", "out.add(this.request.firstToken())"),
-			// Key and fence without a script
-			Mutant.of("a key counts without its fence")
-				.edit("redis/VoteCall.java", "Long.valueOf(1).equals(raised)", "true"),
-			Mutant.of("a key that somebody else holds counts")
-				.edit("redis/VoteCall.java", "Vote.Held.FOR_UNKNOWN_TIME", "Vote.Granted.INSTANCE"),
+				.edit("redis/VoteCall.java", "this.request.token()", "this.request.firstToken()"),
 			// Extension
 			Mutant.of("healing inside the extension").likelyFoundBy(10).edit(LUA_EXTEND, "if missing then\n", """
 					if missing then
@@ -287,11 +283,11 @@ final class Mutants {
 				.edit(HANDLE, "		if (release) {", "		if (false) {"),
 			Mutant.of("the deadline is not watched")
 				.likelyFoundBy(10)
-				.edit(RENEWAL, "early = MAX_EARLY_NANOS;", "return;"),
+				.edit(RENEWAL, "long delay = this.deadline - now;", "long delay = Nanos.FOREVER;"),
 			// Release
 			Mutant.of("the lock is valid until its release is confirmed")
 				.edit(HANDLE, "this.state == State.HELD && this.renewal.remainingNanos() > 0",
-						"this.state != State.LOST && !this.releaseVotes.isDone() && this.renewal.remainingNanos() > 0"),
+						"this.state != State.LOST && !this.released.isDone() && this.renewal.remainingNanos() > 0"),
 			Mutant.of("a release always says that the lock was valid")
 				.likelyFoundBy(6)
 				.edit(HANDLE, "return problem == null;", "return true;"),
@@ -325,21 +321,20 @@ final class Mutants {
 				.edit(RELEASES, "this.pending.containsKey(lease)", "true"),
 			Mutant.of("a node that is silent is waited for")
 				.likelyFoundBy(6)
-				.edit(TIMEOUTS, "if (!this.watching)", "if (false)"),
-			Mutant.of("what has arrived is given up unread")
-				.likelyFoundBy(443)
-				.edit(TIMEOUTS, "if (this.catchingUp != null && ", "if (false && "),
+				.edit(TIMEOUTS, "if (!this.ticking)", "if (false)"),
 			Mutant.of("a node that is down stays down")
 				.likelyFoundBy(4)
 				.edit(HEALTH, "if (this.voting.compareAndSet(false, true)) {", "if (false) {"),
 			Mutant.of("releases behind an unknown script are not sent again, one by one")
 				.likelyFoundBy(189)
-				.edit("redis/ScriptPipeline.java", "later.script().isRelease()", "false"),
+				.edit("redis/Batch.java", "this.calls.size());",
+						"this.calls.size()).stream().map((call) -> (call.script.isRelease() && !NodeErrors.isNoScript(this.replies.get(this.calls.indexOf(call)))) ? this.calls.get(this.firstPending) : call).toList();"),
 			Mutant.of("a free resource is granted whatever the token")
 				.edit(LUA_ACQUIRE, "number < first then", "number < 2 ^ 53 then"),
 			Mutant.of("a release overtakes an acquisition that is sent again")
 				.likelyFoundBy(189)
-				.edit("redis/ScriptPipeline.java", "&& call.repeat", "&& false"),
+				.edit("redis/Batch.java", "Set<LockScript> loaded",
+						"Collections.reverse(pending()); Collections.reverse(this.replies.subList(this.firstPending, this.replies.size())); Set<LockScript> loaded"),
 			// Annotation
 			Mutant.of("re-entry counts across threads").edit("aop/CurrentLock.java", "HELD = new ThreadLocal<>();", """
 					HELD = new ThreadLocal<>() {

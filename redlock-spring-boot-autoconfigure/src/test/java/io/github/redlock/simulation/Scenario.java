@@ -200,17 +200,6 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 		return this.faults.stream().allMatch(Fault::isHarmless);
 	}
 
-	/**
-	 * How long an answer may have arrived before somebody reads it. Longer than it is
-	 * waited for, and no reason for anything to fail where the ttl allows for it.
-	 */
-	Duration longestUnread() {
-		boolean allowed = this.ttls.stream()
-			.allMatch((ttl) -> ttl.compareTo(this.commandTimeout.multipliedBy(TIMEOUTS_PER_LONG_TTL)) >= 0);
-		return (isCalm() && allowed && random(this.seed, "reading", 0).nextBoolean())
-				? this.commandTimeout.multipliedBy(3).dividedBy(2) : Duration.ZERO;
-	}
-
 	int quorum() {
 		return this.nodes / 2 + 1;
 	}

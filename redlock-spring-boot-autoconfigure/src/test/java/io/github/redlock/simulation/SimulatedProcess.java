@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 
 import io.github.redlock.core.DefaultRedlock;
@@ -17,7 +16,7 @@ import io.github.redlock.spi.TimeSource;
  * A process: clocks of its own, pauses at any point, callers, and a connection to each
  * server.
  */
-final class SimulatedProcess implements TimeSource, Executor {
+final class SimulatedProcess implements TimeSource {
 
 	private final World world;
 
@@ -92,16 +91,11 @@ final class SimulatedProcess implements TimeSource, Executor {
 	/** What makes its client; the oracle is told of each attempt and each event. */
 	RedlockBuilder builder(Oracle oracle) {
 		int[] attempt = new int[1];
-		return new RedlockBuilder().nodes(this.links)
-			.time(this)
-			.callbackExecutor(this)
-			.random(this.random)
-			.values(() -> {
-				String value = this + "-" + attempt[0]++;
-				oracle.attempt(this, value);
-				return value;
-			})
-			.listener(oracle.listener(this));
+		return new RedlockBuilder().nodes(this.links).time(this).random(this.random).values(() -> {
+			String value = this + "-" + attempt[0]++;
+			oracle.attempt(this, value);
+			return value;
+		}).listener(oracle.listener(this));
 	}
 
 	DefaultRedlock redlock() {
@@ -261,21 +255,10 @@ final class SimulatedProcess implements TimeSource, Executor {
 		};
 	}
 
-	@Override
-	public Cancellable scheduleTogether(long delayNanos, long earlyNanos, Runnable task) {
-		return schedule(delayNanos - Math.floorMod(this.world.now(), earlyNanos + 1), task);
-	}
-
 	/** Another thread of this process takes the task, now or in a moment. */
 	@Override
 	public void execute(Runnable task) {
 		this.world.schedule((long) (this.random.nextDouble() * this.threadDelayNanos), () -> run(task));
-	}
-
-	/** Both happen: the thread that reads a vote waits for a lock itself, or does not. */
-	@Override
-	public boolean isBackgroundThread() {
-		return this.random.nextBoolean();
 	}
 
 	@Override

@@ -51,7 +51,6 @@ public final class FakeCluster {
 	public DefaultRedlock client(Consumer<RedlockBuilder> customizer) {
 		RedlockBuilder builder = new RedlockBuilder().nodes(this.nodes)
 			.time(this.time)
-			.callbackExecutor(this.time)
 			.random(new Random(42))
 			.commandTimeout(COMMAND_TIMEOUT);
 		customizer.accept(builder);

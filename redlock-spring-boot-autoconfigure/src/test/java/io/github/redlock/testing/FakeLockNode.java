@@ -10,23 +10,19 @@ import java.util.function.Supplier;
 
 import io.github.redlock.redis.ImmediateLockNode;
 import io.github.redlock.redis.ScriptedRedis;
-import io.github.redlock.spi.Awaiter;
 import io.github.redlock.spi.Connecting;
 import io.github.redlock.spi.LockCommand;
 import io.github.redlock.spi.LockNode;
 import io.github.redlock.spi.LockRequest;
-import io.github.redlock.spi.NodeIo;
 import io.github.redlock.spi.ReleaseNotices;
 import io.github.redlock.spi.TimeSource.Cancellable;
 import io.github.redlock.spi.Vote;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * A node in virtual time that runs the scripts of real nodes, and fails as told. The
  * contract test holds it to the behaviour of a real Redis.
  */
-public class FakeLockNode implements LockNode, Connecting, ReleaseNotices, NodeIo {
+public class FakeLockNode implements LockNode, Connecting, ReleaseNotices {
 
 	private static final long WALL_CLOCK_MILLIS = 1_700_000_000_000L;
 
@@ -72,13 +68,7 @@ public class FakeLockNode implements LockNode, Connecting, ReleaseNotices, NodeI
 
 	private boolean leavingUnread;
 
-	private boolean hidingTimes;
-
 	private final List<Runnable> unread = new ArrayList<>();
-
-	private CompletableFuture<Void> caughtUp = CompletableFuture.completedFuture(null);
-
-	private Duration catchUpTime = Duration.ZERO;
 
 	private Vote.Failed error;
 
@@ -137,29 +127,9 @@ public class FakeLockNode implements LockNode, Connecting, ReleaseNotices, NodeI
 		return this;
 	}
 
-	/** Nobody ever reads again. */
-	public FakeLockNode neverCatchUp() {
-		this.caughtUp = new CompletableFuture<>();
-		return this;
-	}
-
-	public FakeLockNode catchUpTime(Duration time) {
-		this.catchUpTime = time;
-		return this;
-	}
-
-	@Override
-	public Duration catchUpTime() {
-		return this.catchUpTime;
-	}
-
-	@Override
-	public CompletionStage<Void> catchUp() {
-		if (this.caughtUp.isDone()) {
-			this.unread.forEach(Runnable::run);
-			this.unread.clear();
-		}
-		return this.caughtUp;
+	public void deliverUnread() {
+		this.unread.forEach(Runnable::run);
+		this.unread.clear();
 	}
 
 	/** Every request is answered with an error. */
@@ -189,18 +159,13 @@ public class FakeLockNode implements LockNode, Connecting, ReleaseNotices, NodeI
 	}
 
 	@Override
-	public void onConnectingEnded(Runnable listener) {
+	public void onProgress(Runnable listener) {
 		this.connectingEnded.add(listener);
 	}
 
 	@Override
 	public Duration connectTime() {
 		return Duration.ofSeconds(1);
-	}
-
-	@Override
-	public Awaiter awaiter() {
-		return this.time;
 	}
 
 	/** Somebody sets the clock of the node. */
@@ -310,7 +275,6 @@ public class FakeLockNode implements LockNode, Connecting, ReleaseNotices, NodeI
 	public void send(LockCommand command, LockRequest request, Consumer<Vote> callback) {
 		CompletionStage<Vote> vote = switch (command) {
 			case ACQUIRE -> acquire(request);
-			case ACQUIRE_FREE -> acquireFree(request);
 			case EXTEND -> extend(request);
 			case HEAL -> submit("heal " + request.resources(), command, request);
 			case RELEASE -> release(request, request.resources());
@@ -326,18 +290,6 @@ public class FakeLockNode implements LockNode, Connecting, ReleaseNotices, NodeI
 		this.acquisitionError = null;
 		throwIfAny(error);
 		return submit("acquire " + request.resources(), LockCommand.ACQUIRE, request);
-	}
-
-	/** A first attempt does not learn for how long somebody else holds the resource. */
-	public FakeLockNode hideTimes() {
-		this.hidingTimes = true;
-		return this;
-	}
-
-	private CompletionStage<Vote> acquireFree(LockRequest request) {
-		assertThat(request.block()).as("tokens of a request that need not be atomic").isOne();
-		return acquire(request)
-			.thenApply((vote) -> (this.hidingTimes && vote instanceof Vote.Held) ? Vote.Held.FOR_UNKNOWN_TIME : vote);
 	}
 
 	private CompletionStage<Vote> extend(LockRequest request) {

@@ -18,7 +18,7 @@ public final class RedisSentinel implements AutoCloseable {
 
 	public static final String MASTER = "lockmaster";
 
-	private final RedisServer first = new RedisServer();
+	private final RedisServer first = new RedisServer("--repl-diskless-sync-delay", "0");
 
 	private final RedisServer second = new RedisServer("--replicaof", "127.0.0.1 " + this.first.port());
 
@@ -29,6 +29,9 @@ public final class RedisSentinel implements AutoCloseable {
 	private final Process process;
 
 	public RedisSentinel() {
+		try (Jedis replica = this.second.connect()) {
+			await().until(() -> replica.info("replication").contains("master_link_status:up"));
+		}
 		try {
 			this.directory = Files.createTempDirectory("redlock-sentinel");
 			Path configuration = Files.writeString(this.directory.resolve("sentinel.conf"), """
@@ -89,6 +92,21 @@ public final class RedisSentinel implements AutoCloseable {
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
+		}
+	}
+
+	/** Start a planned failover, which leaves the first server running. */
+	public void failOver() {
+		try (Jedis jedis = new Jedis("127.0.0.1", this.port)) {
+			jedis.sentinelFailover(MASTER);
+		}
+	}
+
+	/** Wait until Sentinel reports the second server as the master. */
+	public void awaitPromotion() {
+		try (Jedis jedis = new Jedis("127.0.0.1", this.port)) {
+			await().atMost(Duration.ofSeconds(30))
+				.until(() -> jedis.sentinelGetMasterAddrByName(MASTER).contains(String.valueOf(this.second.port())));
 		}
 	}
 

@@ -11,7 +11,7 @@ import io.github.redlock.spi.TimeSource;
  * Time that passes only when a test says so, or when the code under test waits. One
  * thread, so every run is the same.
  */
-public final class VirtualTime implements TimeSource, Executor {
+public final class VirtualTime implements TimeSource {
 
 	/** Close to an overflow, so that comparisons by {@code <} would be found out. */
 	private static final long ORIGIN = Long.MAX_VALUE - Duration.ofSeconds(5).toNanos();
@@ -27,6 +27,8 @@ public final class VirtualTime implements TimeSource, Executor {
 	private long wallClockOffsetMicros = 1_700_000_000_000_000L;
 
 	private long count;
+
+	private Executor callbacks = (action) -> schedule(0, action);
 
 	@Override
 	public long nanoTime() {
@@ -53,7 +55,7 @@ public final class VirtualTime implements TimeSource, Executor {
 	/** Callbacks run as events of their own, not inside whoever triggers them. */
 	@Override
 	public void execute(Runnable action) {
-		schedule(0, action);
+		this.callbacks.execute(action);
 	}
 
 	/**
@@ -115,6 +117,11 @@ public final class VirtualTime implements TimeSource, Executor {
 		}
 		task.action.run();
 		return true;
+	}
+
+	/** Run user code on another executor instead of in virtual time. */
+	public void setCallbacks(Executor callbacks) {
+		this.callbacks = callbacks;
 	}
 
 	private static final class Task {

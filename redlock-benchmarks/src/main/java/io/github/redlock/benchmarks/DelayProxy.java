@@ -1,0 +1,91 @@
+package io.github.redlock.benchmarks;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.Arrays;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * A TCP proxy that delays each reply without limiting the number of replies in flight.
+ */
+final class DelayProxy implements AutoCloseable {
+
+	private final ExecutorService readers = Executors.newCachedThreadPool();
+
+	private final ServerSocket listener;
+
+	DelayProxy(int target, long delayNanos) {
+		try {
+			this.listener = new ServerSocket(0, 200, InetAddress.getLoopbackAddress());
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+		this.readers.execute(() -> {
+			while (!this.listener.isClosed()) {
+				untilDisconnected(() -> {
+					Socket client = this.listener.accept();
+					this.readers.execute(() -> untilDisconnected(() -> serve(client, target, delayNanos)));
+				});
+			}
+		});
+	}
+
+	int port() {
+		return this.listener.getLocalPort();
+	}
+
+	private void serve(Socket client, int target, long delayNanos) throws IOException {
+		ExecutorService writer = Executors.newSingleThreadExecutor();
+		try (client; Socket server = new Socket(InetAddress.getLoopbackAddress(), target)) {
+			client.setTcpNoDelay(true);
+			server.setTcpNoDelay(true);
+			this.readers.execute(() -> untilDisconnected(() -> {
+				try (server) {
+					client.getInputStream().transferTo(server.getOutputStream());
+				}
+			}));
+			byte[] buffer = new byte[65_536];
+			for (int length; (length = server.getInputStream().read(buffer)) >= 0;) {
+				byte[] reply = Arrays.copyOf(buffer, length);
+				long due = System.nanoTime() + delayNanos;
+				writer.execute(() -> untilDisconnected(() -> {
+					while (due - System.nanoTime() > 0) {
+						LockSupport.parkNanos(due - System.nanoTime());
+					}
+					client.getOutputStream().write(reply);
+				}));
+			}
+		}
+		finally {
+			writer.shutdown();
+		}
+	}
+
+	private static void untilDisconnected(Transfer transfer) {
+		try {
+			transfer.run();
+		}
+		catch (IOException ex) {
+			// One side has closed its socket, which ends the transfer.
+		}
+	}
+
+	@Override
+	public void close() {
+		untilDisconnected(this.listener::close);
+		this.readers.shutdown();
+	}
+
+	private interface Transfer {
+
+		void run() throws IOException;
+
+	}
+
+}

@@ -1,0 +1,53 @@
+package io.github.redlock.internal.concurrent;
+
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Creates all threads of this library. They are daemons and inherit no thread-locals,
+ * class loader or thread group from the calling thread, which may belong to a short-lived
+ * request.
+ */
+public final class DaemonThreads {
+
+	private static final ThreadGroup GROUP = rootGroup();
+
+	private DaemonThreads() {
+	}
+
+	private static ThreadGroup rootGroup() {
+		ThreadGroup group = Thread.currentThread().getThreadGroup();
+		while (group.getParent() != null) {
+			group = group.getParent();
+		}
+		return group;
+	}
+
+	/**
+	 * Create a thread without starting it.
+	 * @param name the thread name
+	 * @param task the task to run
+	 * @return the thread
+	 */
+	public static Thread create(String name, Runnable task) {
+		Thread thread = new Thread(GROUP, task, name, 0, false);
+		thread.setDaemon(true);
+		thread.setContextClassLoader(DaemonThreads.class.getClassLoader());
+		return thread;
+	}
+
+	/**
+	 * Create a pool that starts a thread whenever none is idle, so that a blocked task
+	 * never delays another task. Idle threads end after ten seconds.
+	 * @param prefix the prefix of the numbered thread names
+	 * @return the pool
+	 */
+	public static ThreadPoolExecutor cachedPool(String prefix) {
+		AtomicInteger number = new AtomicInteger();
+		return new ThreadPoolExecutor(0, Integer.MAX_VALUE, 10, TimeUnit.SECONDS, new SynchronousQueue<>(),
+				(task) -> create(prefix + number.incrementAndGet(), task));
+	}
+
+}

@@ -1,2 +1,0 @@
--- Keeps a connection alive, and shows whether it still is.
-return 0

@@ -1,0 +1,72 @@
+package io.github.redlock.redis;
+
+import java.time.Duration;
+import java.util.Set;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.Redlock;
+import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.testing.Opened;
+import io.github.redlock.testing.RedisSentinel;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import redis.clients.jedis.Jedis;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.data.redis.connection.RedisSentinelConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+
+import static org.awaitility.Awaitility.await;
+
+/** Tests for Sentinel failovers with configured nodes and the application's factory. */
+@Tag("long")
+class SentinelNodeIT {
+
+	@RegisterExtension
+	private final Opened opened = new Opened();
+
+	@ParameterizedTest
+	@CsvSource({ "jedis,false,true", "jedis,true,true", "jedis,true,false", "lettuce,false,true", "lettuce,false,false",
+			"lettuce,true,true", "lettuce,true,false" })
+	void locksOnNewMasterAfterFailover(String driver, boolean applicationFactory, boolean planned) {
+		RedisSentinel sentinel = this.opened.add(new RedisSentinel());
+		runner(sentinel, driver, applicationFactory).run((context) -> {
+			Redlock redlock = context.getBean(Redlock.class);
+			await().ignoreExceptions().until(() -> redlock.acquire("before").release());
+			if (planned) {
+				sentinel.failOver();
+			}
+			else {
+				sentinel.first().freeze();
+			}
+			sentinel.awaitPromotion();
+			Jedis master = this.opened.add(sentinel.second().connect());
+			// Sentinel demotes the former master only after about ten seconds.
+			await().atMost(Duration.ofSeconds(planned ? 4 : 10)).ignoreExceptions().until(() -> {
+				try (LockHandle lock = redlock.acquire("after")) {
+					return lock.value().equals(master.get("redlock:after"));
+				}
+			});
+		});
+	}
+
+	private static ApplicationContextRunner runner(RedisSentinel sentinel, String driver, boolean applicationFactory) {
+		ApplicationContextRunner runner = new ApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class));
+		String address = "127.0.0.1:" + sentinel.port();
+		if (!applicationFactory) {
+			return runner.withPropertyValues("redlock.client-type=" + driver,
+					"redlock.nodes[0].sentinel.master=" + RedisSentinel.MASTER,
+					"redlock.nodes[0].sentinel.nodes=" + address);
+		}
+		RedisSentinelConfiguration servers = new RedisSentinelConfiguration(RedisSentinel.MASTER, Set.of(address));
+		return runner.withBean(RedisConnectionFactory.class, () -> driver.equals("jedis")
+				? new JedisConnectionFactory(servers) : new LettuceConnectionFactory(servers));
+	}
+
+}
