@@ -112,7 +112,7 @@ public interface RedlockListener {
 	/**
 	 * Other clients are at work whose nodes do not go together with those of this one, so
 	 * that both could hold the same lock.
-	 * @param problem both lists of nodes, and the steps that lead from one to the other
+	 * @param problem a description that names both node lists
 	 */
 	default void nodesConflict(String problem) {
 	}

@@ -157,7 +157,9 @@ final class RedlockFactory implements AutoCloseable {
 		RedisLockNodes nodes = newNodes(keyPrefix);
 		CurrentNodeSettings settings = new CurrentNodeSettings(property, connectionDetails, configured);
 		for (Node node : configured) {
-			nodes.add(node.name(), () -> driver.apply(settings.get(node.name())));
+			String address = RedlockSettingsValidator.address(node)
+					+ ((node.database() != 0) ? "/" + node.database() : "");
+			nodes.add(node.name(), address, () -> driver.apply(settings.get(node.name())));
 		}
 		return nodes;
 	}
@@ -270,8 +272,19 @@ final class RedlockFactory implements AutoCloseable {
 		if (this.inMemoryLocks != null) {
 			this.inMemoryLocks.register(redlock);
 		}
+		awaitNodeListCheck(redlock);
 		this.sets.add(name.equals(PRIMARY) ? 0 : this.sets.size(), new RedlockSet(name, redlock, redisNodes));
 		return redlock;
+	}
+
+	private static void awaitNodeListCheck(DefaultRedlock redlock) {
+		redlock.startupConflict().toCompletableFuture().join().ifPresent((conflict) -> {
+			redlock.close();
+			throw new RedlockConfigurationException(conflict + ".",
+					"Correct the node list, and add or remove only one node per rolling update. Give unrelated"
+							+ " applications different values of redlock.key-prefix. To start anyway, set"
+							+ " redlock.on-conflicting-nodes=warn.");
+		});
 	}
 
 	private DefaultRedlock build(String name, List<? extends LockNode> nodes) {
@@ -283,7 +296,7 @@ final class RedlockFactory implements AutoCloseable {
 			.extendAfter(this.properties.autoExtend().after())
 			.fencing(this.properties.fencing().enabled())
 			.releaseHeldOnClose(this.properties.releaseHeldOnClose())
-			.refuseConflicts(this.properties.onConflictingNodes() == OnConflictingNodes.REFUSE)
+			.failOnConflict(this.properties.onConflictingNodes() == OnConflictingNodes.FAIL)
 			.interceptor(new ObservedUsing(SingletonSupplier.of(this::observations)))
 			.defaults(defaults());
 		this.listeners.orderedStream().map(RedlockFactory::ofOneSet).forEach(builder::listener);

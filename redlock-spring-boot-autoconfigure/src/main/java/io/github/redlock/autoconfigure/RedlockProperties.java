@@ -46,9 +46,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param releaseHeldOnClose Whether locks that are still held at the end of a context are
  * released, although their holders may still be at work and may then have others beside
  * them.
- * @param onConflictingNodes What happens at the start if other applications are at work
- * whose nodes do not go together with these, so that both could hold the same lock: no
- * locks are taken until they have ended, or there is only an alarm.
+ * @param onConflictingNodes Whether to fail the startup or only raise an alarm if a
+ * running instance has an incompatible node list.
  * @param maxHold The longest that a lock is held: auto-extension ends there, and the lock
  * is lost. Without limit if not set.
  * @param sets Further sets of nodes by name. Each makes a Redlock bean with that name as
@@ -71,7 +70,7 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 		@DefaultValue("0s") Duration restartQuarantine, @Nullable ClientType clientType,
 		@DefaultValue("true") boolean ownerInValues, @DefaultValue("false") boolean lockEvents,
 		@DefaultValue("false") boolean asyncRelease, @DefaultValue("false") boolean releaseHeldOnClose,
-		@DefaultValue("refuse") OnConflictingNodes onConflictingNodes, @Nullable Duration maxHold,
+		@DefaultValue("fail") OnConflictingNodes onConflictingNodes, @Nullable Duration maxHold,
 		@DefaultValue Map<String, NodeSet> sets, @DefaultValue Map<String, Credentials> credentials,
 		@DefaultValue Annotation annotation, @DefaultValue Web web, @DefaultValue Metrics metrics,
 		@DefaultValue Retry retry, @DefaultValue AutoExtend autoExtend, @DefaultValue Fencing fencing) {
@@ -117,8 +116,8 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	 */
 	public enum OnConflictingNodes {
 
-		/** No locks are taken until they have ended. */
-		REFUSE,
+		/** The application fails to start. */
+		FAIL,
 
 		/** There is an alarm, and locks may have two holders. */
 		WARN

@@ -95,7 +95,7 @@ final class RedlockSettingsValidator {
 	 * would make the start depend on the name service. Sentinel servers may manage
 	 * several masters.
 	 */
-	private static String address(Node node) {
+	static String address(Node node) {
 		String master = (node.topology() instanceof Sentinel sentinel) ? sentinel.master() + "@" : "";
 		String host = node.host().toLowerCase(Locale.ROOT);
 		return master + (THIS_MACHINE.contains(host) ? "localhost" : host) + ":" + node.port();

@@ -1,5 +1,6 @@
 package io.github.redlock.core;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -38,6 +39,9 @@ final class ActiveLocks {
 
 	private volatile boolean closed;
 
+	volatile KeyListener keyListener = (remaining, released) -> {
+	};
+
 	/**
 	 * Begin with nothing.
 	 * @param executor tells who waits for the end
@@ -70,6 +74,7 @@ final class ActiveLocks {
 
 	void began(Holder lock) {
 		this.held.add(lock);
+		this.keyListener.keysRemain(lock.remainingValidity(), false);
 		if (this.closed) {
 			lock.abandon(this.releaseOnClose);
 		}
@@ -164,6 +169,13 @@ final class ActiveLocks {
 				}
 			}
 		}
+
+	}
+
+	/** Notified of how long the keys of a lock will exclude other holders. */
+	interface KeyListener {
+
+		void keysRemain(Duration remaining, boolean released);
 
 	}
 

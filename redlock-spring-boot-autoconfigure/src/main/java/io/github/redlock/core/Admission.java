@@ -3,7 +3,6 @@ package io.github.redlock.core;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.BooleanSupplier;
 
 /**
  * Keeps attempts to lock from flooding the nodes. Where {@value #MAX_UNANSWERED} requests
@@ -15,7 +14,7 @@ import java.util.function.BooleanSupplier;
  * It counts the requests that are unanswered, not the attempts that are under way: each
  * of these requests ends, by its answer or its timeout, however its attempt ends.
  * <p>
- * After a start, attempts also wait here for the first membership check. Thread-safe.
+ * Thread-safe.
  */
 final class Admission {
 
@@ -26,21 +25,13 @@ final class Admission {
 
 	private final NodeGroup nodes;
 
-	private final BooleanSupplier membershipChecked;
-
 	private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
 
 	/** Lets waiting attempts through. */
 	private final CoalescingTimer timer;
 
-	/**
-	 * Nobody waits yet.
-	 * @param membershipChecked whether {@code Membership} has checked who else uses the
-	 * nodes
-	 */
-	Admission(NodeGroup nodes, BooleanSupplier membershipChecked) {
+	Admission(NodeGroup nodes) {
 		this.nodes = nodes;
-		this.membershipChecked = membershipChecked;
 		this.timer = new CoalescingTimer(nodes.time::scheduleForWaiter, this::look);
 	}
 
@@ -64,7 +55,7 @@ final class Admission {
 	 * waiting, and neither does a quorum that does not vote: such an attempt fails soon.
 	 */
 	private boolean isQuorumReady() {
-		return this.membershipChecked.getAsBoolean() && hasRoom(this.nodes, MAX_UNANSWERED);
+		return hasRoom(this.nodes, MAX_UNANSWERED);
 	}
 
 	/**

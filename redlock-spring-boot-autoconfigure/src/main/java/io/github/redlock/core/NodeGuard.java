@@ -2,7 +2,6 @@ package io.github.redlock.core;
 
 import java.time.Duration;
 import java.util.EnumSet;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -55,21 +54,6 @@ final class NodeGuard {
 
 	private final TimeSource time;
 
-	/** Whether all clients that are at work use the node, as far as is known. */
-	volatile boolean usedByAll = true;
-
-	/** The longest time that the node was asked to keep a key. */
-	volatile Duration longestTtl = Duration.ZERO;
-
-	volatile Runnable onLongerTtl = () -> {
-	};
-
-	/** Why the node is not to vote for this client, though it could. */
-	private volatile Vote.@Nullable Failed barred;
-
-	/** The same for a node that may only be slow to connect, and is not marked down. */
-	private volatile Vote.@Nullable Failed skipped;
-
 	/** Of the last {@link #check}. */
 	private volatile @Nullable Duration roundTrip;
 
@@ -88,31 +72,20 @@ final class NodeGuard {
 	 * silent.
 	 */
 	void send(VotingRound round) {
-		noteTtl(round.lease, round.request.ttl());
-		Vote.Failed skip = this.skipped;
-		if ((!this.health.isActive() && !resume()) || skip != null) {
+		if (round.request.ttl().compareTo(round.lease.longestTtl) > 0) {
+			round.lease.longestTtl = round.request.ttl();
+		}
+		if (!this.health.isActive() && !resume()) {
 			if (RELEASING.contains(round.command)) {
 				this.releases.add(round);
 			}
-			round.vote(this.index, (skip != null) ? skip : this.health.notAsked(), this.time.nanoTime());
+			round.vote(this.index, this.health.notAsked(), this.time.nanoTime());
 			return;
 		}
 		if (SETTING.contains(round.command) && round.lease.keys[this.index] == null) {
 			round.lease.keys[this.index] = Lease.Keys.REQUESTED;
 		}
 		dispatch(round);
-	}
-
-	private void noteTtl(Lease lease, Duration ttl) {
-		if (ttl.compareTo(lease.longestTtl) > 0) {
-			lease.longestTtl = ttl;
-		}
-		if (ttl.compareTo(this.longestTtl) > 0) {
-			synchronized (this) {
-				this.longestTtl = (ttl.compareTo(this.longestTtl) > 0) ? ttl : this.longestTtl;
-			}
-			this.onLongerTtl.run();
-		}
 	}
 
 	/**
@@ -171,8 +144,7 @@ final class NodeGuard {
 	 * Find out whether a node that has failed is back.
 	 */
 	private void probe() {
-		sendProbe((answer) -> {
-			Vote vote = Objects.requireNonNullElse(this.barred, answer);
+		sendProbe((vote) -> {
 			if (vote instanceof Vote.Failed) {
 				this.releases.purge();
 			}
@@ -218,20 +190,6 @@ final class NodeGuard {
 	}
 
 	/**
-	 * Keep the node from voting, or let it vote again.
-	 * @param reason why it must not vote, {@code null} if it may
-	 * @param quietly whether to leave it out without marking it down
-	 */
-	void bar(@Nullable RuntimeException reason, boolean quietly) {
-		Vote.Failed failure = (reason != null && !quietly) ? new Vote.Failed(Vote.Failed.Reason.UNABLE, reason) : null;
-		this.barred = failure;
-		if (failure != null && this.health.isVoting()) {
-			this.health.failed(failure);
-		}
-		this.skipped = (reason != null && quietly) ? new Vote.Failed(Vote.Failed.Reason.DOWN, reason) : null;
-	}
-
-	/**
 	 * Whether this node makes a better deciding node than the other one.
 	 */
 	boolean outranks(NodeGuard other) {
@@ -239,7 +197,7 @@ final class NodeGuard {
 		if (otherFails != this.health.isFailing()) {
 			return otherFails;
 		}
-		return (other.usedByAll != this.usedByAll) ? this.usedByAll : identity().compareTo(other.identity()) > 0;
+		return identity().compareTo(other.identity()) > 0;
 	}
 
 	private String identity() {

@@ -52,7 +52,7 @@ public final class RedlockBuilder {
 
 	private boolean releaseHeldOnClose = false;
 
-	private boolean refuseConflicts = true;
+	private boolean failOnConflict;
 
 	private Duration membershipPeriod = Membership.PERIOD;
 
@@ -202,14 +202,15 @@ public final class RedlockBuilder {
 	}
 
 	/**
-	 * What a client does at its start if others are at work whose nodes do not go
-	 * together with its own, so that both could hold the same lock: take no locks until
-	 * these have ended, or raise an alarm only, as it does later.
-	 * @param refuseConflicts default {@code true}
-	 * @return this
+	 * Set whether an incompatible node list found at startup is reported through
+	 * {@link DefaultRedlock#startupConflict()} instead of as an alarm. If enabled, the
+	 * caller must wait for that result before using the lock.
+	 * @param failOnConflict {@code false} by default; the auto-configuration sets it from
+	 * {@code redlock.on-conflicting-nodes}
+	 * @return this builder
 	 */
-	public RedlockBuilder refuseConflicts(boolean refuseConflicts) {
-		this.refuseConflicts = refuseConflicts;
+	public RedlockBuilder failOnConflict(boolean failOnConflict) {
+		this.failOnConflict = failOnConflict;
 		return this;
 	}
 
@@ -288,10 +289,9 @@ public final class RedlockBuilder {
 		Supplier<String> values = (this.values != null) ? this.values : new LockValues(this.owner, time);
 		ActiveLocks active = new ActiveLocks(callbacks, this.releaseHeldOnClose);
 		Membership membership = new Membership(this.name, group,
-				new Membership.Settings(this.membershipPeriod, this.refuseConflicts, this.fencing),
-				() -> active.countHeld() + active.countWaiting() > 0);
-		Client client = new Client(group, new WaitQueues(group), active, new Admission(group, membership::isJudged),
-				values, this.fencing ? new FencingTokens(time::wallClockMicros) : null, this.extendAfter, callbacks);
+				new Membership.Settings(this.membershipPeriod, this.failOnConflict, this.fencing), active);
+		Client client = new Client(group, new WaitQueues(group), active, new Admission(group), values,
+				this.fencing ? new FencingTokens(time::wallClockMicros) : null, this.extendAfter, callbacks);
 		DefaultRedlock redlock = new DefaultRedlock(client, membership, new DefaultRedlock.Config(this.name,
 				this.defaultTtl, defaults.over(this.options), defaults, this.interceptor, onClose));
 		if (values instanceof LockValues own) {

@@ -45,9 +45,9 @@
  *
  * <h2>Members</h2>
  * <p>
- * {@code Membership} lets the list of nodes be changed while clients are at work. It
- * compares the {@code Members} that each of them has, and {@code FenceTransfer} carries
- * the fences over. Locks only ask it whether they may begin.
+ * {@code Membership} exchanges a {@code Heartbeat} with each {@code Peer} to detect
+ * incompatible node lists. {@code FenceSync} and {@code FenceTransfer} copy the fencing
+ * counters after a change. Lock calls do not depend on any of them.
  *
  * <h2>Time and threads</h2>
  * <p>

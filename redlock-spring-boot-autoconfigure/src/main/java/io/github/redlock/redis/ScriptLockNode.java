@@ -2,17 +2,14 @@ package io.github.redlock.redis;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-import io.github.redlock.spi.DescribedServer;
 import io.github.redlock.spi.LockCommand;
 import io.github.redlock.spi.LockNode;
 import io.github.redlock.spi.LockRequest;
-import io.github.redlock.spi.MembershipStore;
 import io.github.redlock.spi.ReleaseNotices;
 import io.github.redlock.spi.TimeSource.Cancellable;
 import io.github.redlock.spi.Vote;
@@ -24,12 +21,6 @@ import org.springframework.data.redis.connection.ClusterSlotHashUtil;
  * A node that is asked by scripts. How a call gets there is left to the transport.
  */
 abstract class ScriptLockNode implements LockNode, ReleaseNotices {
-
-	/** So much of a run_id is enough. */
-	private static final int RUN_ID = 12;
-
-	/** The parts of a list of nodes, see announce.lua. */
-	private static final int RECORD = 3;
 
 	private static final Vote UNHEARD = new Vote.Granted(Vote.Granted.UNKNOWN);
 
@@ -131,43 +122,12 @@ abstract class ScriptLockNode implements LockNode, ReleaseNotices {
 		return this.notices != null && this.notices.isListeningTo(this.keys.channel(resource));
 	}
 
-	/**
-	 * See {@link io.github.redlock.spi.MembershipStore#exchange}.
-	 */
-	public CompletionStage<MembershipStore.Answer> exchange(MembershipStore.Entry entry) {
-		QueryCall call = new QueryCall(LockScript.ANNOUNCE, this.keys.membershipKeys(entry.group()), entry.identity(),
-				entry.list(), entry.names(), Long.toString(entry.life().toMillis()), entry.carried(), entry.client(),
-				entry.ends() ? "1" : "0");
-		return query(call).thenApply((answer) -> {
-			if (answer instanceof Vote.Failed failed && failed.isUnanswered()) {
-				throw new CompletionException(failed.error());
-			}
-			List<String> texts = QueryCall.texts(answer);
-			if (texts.size() < 2) {
-				return new MembershipStore.Answer("", MembershipStore.Fences.WAIT, List.of());
-			}
-			// Only now: the server is known with the connection.
-			String server = (this instanceof DescribedServer described) ? described.identity().orElse("") : "";
-			return new MembershipStore.Answer(
-					texts.get(0) + '.' + server.substring(0, Math.min(server.length(), RUN_ID)),
-					fences(texts.get(1), entry.list()),
-					texts.stream().skip(2).flatMap((record) -> other(record).stream()).toList());
-		});
-	}
-
-	private static MembershipStore.Fences fences(String answer, String list) {
-		return answer.equals("none") ? MembershipStore.Fences.YOURS
-				: answer.equals(list) ? MembershipStore.Fences.CARRIED
-						: answer.equals('+' + list) ? MembershipStore.Fences.FIRST : MembershipStore.Fences.WAIT;
-	}
-
-	/**
-	 * What is in a place, unless somebody else's key is there.
-	 */
-	private static Optional<MembershipStore.Other> other(String record) {
-		String[] parts = record.split("\\|", -1);
-		return (parts.length == RECORD) ? Optional.of(new MembershipStore.Other(parts[0], parts[1],
-				Duration.ofMillis((long) Double.parseDouble(parts[RECORD - 1])))) : Optional.empty();
+	/** See {@link io.github.redlock.spi.MembershipStore#exchange}. */
+	public CompletionStage<List<String>> exchange(String group, String instance, String record, Duration lifetime,
+			String marker) {
+		return queryOrFail(new QueryCall(LockScript.ANNOUNCE, this.keys.membershipKeys(group), instance, record,
+				Long.toString(lifetime.toMillis()), marker))
+			.thenApply(QueryCall::texts);
 	}
 
 	/**
@@ -181,13 +141,17 @@ abstract class ScriptLockNode implements LockNode, ReleaseNotices {
 	 * See {@link io.github.redlock.spi.MembershipStore#raiseFence}.
 	 */
 	public CompletionStage<Long> raiseFence(int number, long token) {
-		return query(new QueryCall(LockScript.FENCE, List.of(this.keys.fenceKey(number)), Long.toString(token)))
-			.thenApply((answer) -> {
-				if (answer instanceof Vote.Failed failed) {
-					throw new CompletionException(failed.error());
-				}
-				return (Long) answer;
-			});
+		return queryOrFail(new QueryCall(LockScript.FENCE, List.of(this.keys.fenceKey(number)), Long.toString(token)))
+			.thenApply(Long.class::cast);
+	}
+
+	private CompletionStage<Object> queryOrFail(QueryCall call) {
+		return query(call).thenApply((reply) -> {
+			if (reply instanceof Vote.Failed failed) {
+				throw new CompletionException(failed.error());
+			}
+			return reply;
+		});
 	}
 
 	CompletableFuture<Object> query(QueryCall call) {

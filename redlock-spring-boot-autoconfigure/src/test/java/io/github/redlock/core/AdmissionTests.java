@@ -139,4 +139,13 @@ class AdmissionTests {
 		assertThat(locks).allMatch((lock) -> lock.remainingValidity().compareTo(TTL.minusSeconds(1)) > 0);
 	}
 
+	@Test
+	void waitTimeBoundsWaitingForAdmission() {
+		askAll();
+		this.cluster.nodes().forEach((node) -> node.connecting(true).freeze());
+		CompletableFuture<?> late = this.redlock.tryAcquireAsync("late", TTL);
+		pass(FakeCluster.COMMAND_TIMEOUT);
+		assertThat(late).isCompletedExceptionally();
+	}
+
 }

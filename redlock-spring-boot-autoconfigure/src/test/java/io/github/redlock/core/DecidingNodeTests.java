@@ -28,15 +28,6 @@ class DecidingNodeTests {
 		return Parts.client(nodes, this.time).nodes().decidingNode();
 	}
 
-	/** While the list of nodes is changed. */
-	@Test
-	void isOneThatAllClientsUse() {
-		NodeGroup nodes = Parts.client(this.servers, this.time).nodes();
-		assertThat(nodes.decidingNode()).isZero();
-		nodes.guards.get(0).usedByAll = false;
-		assertThat(nodes.decidingNode()).isNotZero();
-	}
-
 	@Test
 	void isTheSameServerUnderAnyNameAndInAnyOrder() {
 		assertThat(deciding(this.servers)).isZero();

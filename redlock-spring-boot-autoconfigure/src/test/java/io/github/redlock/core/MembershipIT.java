@@ -15,8 +15,11 @@ import java.util.stream.IntStream;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
+import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.RedlockListener;
 import io.github.redlock.RedlockStatus.MembershipStatus;
+import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.autoconfigure.RedlockBuilderCustomizer;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.redis.RedisLockNodes;
 import io.github.redlock.testing.RedisServers;
@@ -24,11 +27,12 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import redis.clients.jedis.Jedis;
 
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
  * Clients whose lists of nodes differ, on real servers. They tell each other ten times as
@@ -223,36 +227,27 @@ class MembershipIT {
 	}
 
 	@Test
-	void clientTakesNoLocksBesideOthersThatItDoesNotExclude() {
-		DefaultRedlock old = client(1, 2, 3);
-		old.acquire("a", TTL).release();
-		Awaitility.await().until(() -> membership(old).unfinished().isEmpty());
-		DefaultRedlock other = client(1, 2, 4);
-		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> other.acquire("a", TTL))
-			.satisfies((ex) -> assertThat(ex.getReason()).isEqualTo(LockNotAcquiredException.Reason.NO_QUORUM))
-			.withStackTraceContaining("clients with the nodes [s1, s2, s3]")
-			.withStackTraceContaining("-> [s1, s2, s4]");
-		assertThat(other.status().voting()).isZero();
-		assertThat(membership(other).conflict()).isPresent();
-		Awaitility.await().until(() -> this.conflicts.size() == 1);
-		old.acquire("a", TTL).release();
-		old.close();
-		Awaitility.await()
-			.atMost(PERIOD.multipliedBy(5))
-			.untilAsserted(() -> assertThat(other.status().voting()).isEqualTo(3));
-		other.acquire("a", TTL).release();
-		assertThat(membership(other).conflict()).isEmpty();
+	void incompatibleAddressesFailStartupEvenWithEqualNodeNames() {
+		application(1, 2, 3).run((running) -> {
+			application(1, 2, 4).run((wrong) -> assertThat(wrong.getStartupFailure()).rootCause()
+				.isInstanceOf(RedlockConfigurationException.class)
+				.hasMessageContaining("is incompatible with"));
+			assertThat(membership(running.getBean(DefaultRedlock.class)).conflict()).isEmpty();
+			application(1, 2, 4).withPropertyValues("redlock.on-conflicting-nodes=warn")
+				.run((warned) -> assertThat(warned).hasNotFailed());
+		});
 	}
 
-	/** As in a restart of the only instance. */
-	@Test
-	@Timeout(20)
-	void clientThatHasEndedIsNotWaitedFor() {
-		DefaultRedlock old = client((builder) -> builder.membershipPeriod(Duration.ofMinutes(1)), 1, 2, 3);
-		old.acquire("a", TTL).release();
-		old.close();
-		client((builder) -> builder.membershipPeriod(Duration.ofMinutes(1)), 4, 5, 1).acquire("a", TTL).release();
-		assertThat(this.conflicts).isEmpty();
+	private ApplicationContextRunner application(int... servers) {
+		ApplicationContextRunner runner = new ApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
+			.withBean(RedlockBuilderCustomizer.class,
+					() -> (builder) -> builder.membershipPeriod(PERIOD.multipliedBy(4)));
+		for (int i = 0; i < servers.length; i++) {
+			runner = runner.withPropertyValues("redlock.nodes[" + i + "].name=n" + i,
+					"redlock.nodes[" + i + "].url=redis://127.0.0.1:" + this.servers.server(servers[i] - 1).port());
+		}
+		return runner;
 	}
 
 	@Test
@@ -261,8 +256,8 @@ class MembershipIT {
 		for (Integer[][] lists : new Integer[][][] { { { 1, 2, 3 }, { 1, 2, 4 } }, { { 1 }, { 1, 2, 3 } },
 				{ { 1, 2, 3 }, { 1, 2, 3, 4, 5 } } }) {
 			this.conflicts.clear();
-			DefaultRedlock one = client((builder) -> builder.refuseConflicts(false), lists[0]);
-			DefaultRedlock other = client((builder) -> builder.refuseConflicts(false), lists[1]);
+			DefaultRedlock one = client(lists[0]);
+			DefaultRedlock other = client(lists[1]);
 			other.acquire("a", TTL).release();
 			Awaitility.await().atMost(PERIOD.multipliedBy(6)).until(() -> this.conflicts.size() == 2);
 			assertThat(one.status().voting()).isEqualTo(lists[0].length);

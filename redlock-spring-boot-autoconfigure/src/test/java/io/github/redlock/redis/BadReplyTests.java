@@ -197,7 +197,7 @@ class BadReplyTests {
 		private synchronized String reply(List<byte[]> command) {
 			String name = new String(command.get(0), StandardCharsets.US_ASCII);
 			if (name.equals("HELLO")) {
-				return "-ERR unknown command\r\n";
+				return "*6\r\n+server\r\n+redis\r\n+version\r\n+7.0.0\r\n+proto\r\n:2\r\n";
 			}
 			if (!name.startsWith("EVAL")) {
 				return "+OK\r\n";

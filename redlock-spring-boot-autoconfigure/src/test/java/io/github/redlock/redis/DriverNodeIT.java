@@ -14,9 +14,6 @@ import io.github.redlock.spi.LockCommand;
 import io.github.redlock.spi.LockNode;
 import io.github.redlock.spi.LockRequest;
 import io.github.redlock.spi.MembershipStore;
-import io.github.redlock.spi.MembershipStore.Answer;
-import io.github.redlock.spi.MembershipStore.Entry;
-import io.github.redlock.spi.MembershipStore.Fences;
 import io.github.redlock.spi.ReleaseNotices;
 import io.github.redlock.spi.TimeSource.Cancellable;
 import io.github.redlock.spi.Vote;
@@ -215,29 +212,19 @@ class DriverNodeIT {
 				(vote) -> assertThat(vote.reason()).isEqualTo(Vote.Failed.Reason.QUARANTINED));
 	}
 
-	/** What clients tell each other of their nodes. */
 	@ParameterizedTest
 	@EnumSource
-	void clientsTellEachOtherWhichNodesTheyUse(Driver driver) throws Exception {
+	void storesHeartbeatsAndFencingCounters(Driver driver) throws Exception {
 		MembershipStore one = (MembershipStore) node(driver);
 		MembershipStore other = (MembershipStore) node(driver);
 		Duration life = Duration.ofSeconds(10);
 		String group = driver.name();
-		Answer first = one.exchange(new Entry(group, "1", "a,b", "names", life, "", "one", false))
-			.toCompletableFuture()
-			.join();
-		assertThat(first.fences()).isEqualTo(Fences.FIRST);
-		assertThat(first.others()).isEmpty();
-		Answer second = other.exchange(new Entry(group, "2", "a,c", "others", life, "", "two", false))
-			.toCompletableFuture()
-			.join();
-		assertThat(second.identity()).isEqualTo(first.identity());
-		assertThat(second.fences()).isEqualTo(Fences.WAIT);
-		assertThat(second.others()).singleElement().satisfies((each) -> {
-			assertThat(each.list()).isEqualTo("a,b");
-			assertThat(each.names()).isEqualTo("names");
-			assertThat(each.age()).isLessThan(life);
-		});
+		assertThat(one.exchange(group, "one", "a,b", life, "marker").toCompletableFuture().join())
+			.containsExactly("marker");
+		assertThat(other.exchange(group, "two", "a,c", life, "").toCompletableFuture().join()).hasSize(2)
+			.last()
+			.asString()
+			.matches("\\d+\\|one\\|a,b");
 		int last = one.fences() - 1;
 		long before = one.raiseFence(last, 0).toCompletableFuture().join();
 		assertThat(one.raiseFence(last, before + 7).toCompletableFuture()).succeedsWithin(life).isEqualTo(before + 7);

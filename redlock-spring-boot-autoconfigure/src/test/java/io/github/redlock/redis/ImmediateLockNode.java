@@ -3,7 +3,7 @@ package io.github.redlock.redis;
 /**
  * A {@link ScriptedRedis} whose answers are there at once.
  */
-public final class ImmediateLockNode extends ScriptLockNode {
+public class ImmediateLockNode extends ScriptLockNode {
 
 	private final ScriptedRedis server;
 

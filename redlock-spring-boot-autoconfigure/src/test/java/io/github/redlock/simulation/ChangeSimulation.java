@@ -7,6 +7,7 @@ import java.util.EnumSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
 
@@ -59,7 +60,7 @@ final class ChangeSimulation {
 
 	private final int[][] lists;
 
-	/** Whether steps are left out, and the product has to see to it. */
+	/** Whether instances with an incompatible list try to start. */
 	private final boolean careless;
 
 	private final Oracle oracle;
@@ -81,7 +82,7 @@ final class ChangeSimulation {
 		for (int[] list : this.lists) {
 			smallest = Math.min(smallest, list.length);
 		}
-		Scenario scenario = new Scenario(seed, smallest, 3, List.of("a", "b", "c"), List.of(TTL), !this.careless,
+		Scenario scenario = new Scenario(seed, smallest, 3, List.of("a", "b", "c"), List.of(TTL), true,
 				EnumSet.of(Fault.PARTITION, Fault.KILL), LATENCY, COMMAND_TIMEOUT, Duration.ofMillis(1), 0, new int[7],
 				0, 0, Duration.ZERO, 0);
 		for (int i = 0; i < 5; i++) {
@@ -112,10 +113,10 @@ final class ChangeSimulation {
 		}
 		pass(10);
 		for (int step = 1; step < this.lists.length && !this.world.failed(); step++) {
-			if (this.careless && step + 1 < this.lists.length && this.random.nextBoolean()) {
-				step++;
+			if (this.careless) {
+				startWithIncompatibleList(this.lists[step - 1]);
 			}
-			int left = this.careless ? 0 : this.random.nextInt(3);
+			int left = this.random.nextInt(3);
 			restart(0, this.processes.size() - left, this.lists[step]);
 			if (left > 0 && isFinishedWithin(30)) {
 				// The others are forgotten, because the product says that there are none.
@@ -131,6 +132,23 @@ final class ChangeSimulation {
 		this.processes.forEach(this::lockOnce);
 		pass(5);
 		return this.world.failure();
+	}
+
+	/**
+	 * While all nodes are reachable, an instance with an incompatible list must not
+	 * start.
+	 */
+	private void startWithIncompatibleList(int[] current) {
+		if (current.length >= 3) {
+			long check = Duration.ofSeconds(16).toNanos();
+			this.world.runUntil(this.world.now() + check);
+			SimulatedProcess wrong = start(new int[] { current[0] }, 0);
+			this.world.runUntil(this.world.now() + check);
+			if (wrong.redlock().startupConflict().toCompletableFuture().getNow(Optional.empty()).isEmpty()) {
+				this.world.fail("undetected: an instance has started with an incompatible list");
+			}
+			wrong.end();
+		}
 	}
 
 	/** Lock what nobody else locks for a long time, without one of the nodes. */
@@ -216,17 +234,10 @@ final class ChangeSimulation {
 
 			@Override
 			public void nodesConflict(String problem) {
-				if (!ChangeSimulation.this.careless) {
-					ChangeSimulation.this.world.fail("false alarm: " + problem);
-				}
+				ChangeSimulation.this.world.fail("false alarm: " + problem);
 			}
 
-		})
-			.refuseConflicts(this.careless)
-			// Tokens need steps that are finished.
-			.fencing(!this.careless)
-			.commandTimeout(COMMAND_TIMEOUT)
-			.build());
+		}).failOnConflict(true).commandTimeout(COMMAND_TIMEOUT).build());
 		return process;
 	}
 
@@ -264,6 +275,11 @@ final class ChangeSimulation {
 
 		private Member(World world, Oracle oracle, SimulatedProcess process, SimulatedServer server, Random random) {
 			super(world, oracle, process, server, random, LATENCY.toNanos(), COMMAND_TIMEOUT.multipliedBy(2), 0, 0);
+		}
+
+		@Override
+		public String address() {
+			return name();
 		}
 
 		/** Those of the resources. */

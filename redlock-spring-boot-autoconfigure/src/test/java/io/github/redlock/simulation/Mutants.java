@@ -34,7 +34,7 @@ final class Mutants {
 
 	private static final String QUEUE = "core/WaitQueue.java";
 
-	private static final String MEMBERS = "core/Members.java";
+	private static final String PEER = "core/Peer.java";
 
 	private static final String MEMBERSHIP = "core/Membership.java";
 
@@ -358,11 +358,9 @@ final class Mutants {
 	static final List<Mutant> CHANGES = List.of(
 			Mutant.of("lists go together of which two quorums are apart")
 				.likelyFoundBy(7)
-				.edit(MEMBERS, "> size + otherSize", ">= size + otherSize"),
+				.edit(PEER, "> size + addresses", ">= size + addresses"),
 			Mutant.of("a change ends while others have the old list")
-				.edit(MEMBERSHIP, "if (!this.others.isEmpty()) {", "if (this.others.size() > 9) {")
-				.edit(LUA_ANNOUNCE, "and (#answer > 2 or not redis.call(", "and (not redis.call(")
-				.edit(LUA_ANNOUNCE, " and #answer == 2 then", " then"),
+				.edit(MEMBERSHIP, "if (different.isPresent())", "if (false)"),
 			Mutant.of("fences are read from one node")
 				.likelyFoundBy(12)
 				.edit(TRANSFER, "tokens.stream().mapToLong(Long::longValue).max().orElse(0)",
@@ -372,18 +370,15 @@ final class Mutants {
 				.edit(TRANSFER, "return onAll(behind,", "return onAll(List.of(),"),
 			Mutant.of("a new list has nothing to carry over")
 				.likelyFoundBy(3)
-				.edit(LUA_ANNOUNCE, "answer[2] = answer[2] == '' and '+' .. list or 'none'", "answer[2] = list"),
+				.edit("core/FenceSync.java", "allMatch(String::isEmpty)", "allMatch((marker) -> true)"),
 			Mutant.of("a list is not kept until its renewal")
-				.edit(MEMBERSHIP, "		return life;", "		return this.settings.period().dividedBy(2);"),
+				.edit(LUA_ANNOUNCE, "tonumber(ARGV[3])", "math.min(tonumber(ARGV[3]), 2000)"),
 			Mutant.of("a client begins beside others that it does not exclude")
 				.likelyFoundBy(7)
-				.edit(MEMBERSHIP, "(known && conflict == null)", "known"),
-			Mutant.of("who is late with a renewal has ended")
+				.edit(MEMBERSHIP, "this.suspects.isEmpty()", "true"),
+			Mutant.of("who is late with a renewal has ended").likelyFoundBy(7).edit(MEMBERSHIP, "* 5 / 2", "/ 5"),
+			Mutant.of("an instance that is still starting raises an alarm")
 				.likelyFoundBy(7)
-				.edit(MEMBERSHIP, "(2 * LOOKS_AT_FIRST + 2) / LOOKS_AT_FIRST", "1 / LOOKS_AT_FIRST"),
-			Mutant.of("nobody uses a node that does not answer")
-				.likelyFoundBy(28)
-				.edit(MEMBERSHIP, "boolean complete = answers.size() == this.stores.size();",
-						"boolean complete = true;"));
+				.edit(MEMBERSHIP, "peer.heartbeat().state() == State.RUNNING", "true"));
 
 }

@@ -7,9 +7,11 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * An address that leads to a server, like a load balancer or a name that follows a
@@ -22,6 +24,10 @@ public final class Proxy implements AutoCloseable {
 	private final Queue<Link> links = new ConcurrentLinkedQueue<>();
 
 	private volatile int target;
+
+	private volatile long delayNanos;
+
+	private volatile boolean blackHole;
 
 	private volatile CountDownLatch held = new CountDownLatch(0);
 
@@ -63,6 +69,24 @@ public final class Proxy implements AutoCloseable {
 		this.links.forEach((link) -> link.swallowing = true);
 	}
 
+	/** Drop all traffic, also on new connections. Affected connections never recover. */
+	public void blackHole(boolean enabled) {
+		this.blackHole = enabled;
+		if (enabled) {
+			swallow();
+		}
+	}
+
+	/** Delay the traffic in each direction. */
+	public void delay(Duration oneWay) {
+		this.delayNanos = oneWay.toNanos();
+	}
+
+	/** Close all current connections. */
+	public void cut() {
+		this.links.forEach(Link::close);
+	}
+
 	private static void start(Runnable work) {
 		Thread thread = new Thread(work, "test-proxy");
 		thread.setDaemon(true);
@@ -72,19 +96,28 @@ public final class Proxy implements AutoCloseable {
 	private void accept() {
 		try {
 			while (true) {
-				Socket client = this.listener.accept();
-				Socket server = new Socket(InetAddress.getLoopbackAddress(), this.target);
-				server.setTcpNoDelay(true);
-				client.setTcpNoDelay(true);
-				Link link = new Link(client, server);
-				this.links.add(link);
-				CountDownLatch held = this.held;
-				start(() -> link.copyAfter(held, client, server));
-				start(() -> link.copy(server, client));
+				connect(this.listener.accept());
 			}
 		}
 		catch (IOException ex) {
 			// Closed.
+		}
+	}
+
+	private void connect(Socket client) throws IOException {
+		try {
+			Socket server = new Socket(InetAddress.getLoopbackAddress(), this.target);
+			server.setTcpNoDelay(true);
+			client.setTcpNoDelay(true);
+			Link link = new Link(client, server);
+			link.swallowing = this.blackHole;
+			this.links.add(link);
+			CountDownLatch held = this.held;
+			start(() -> link.copyAfter(held, client, server));
+			start(() -> link.copy(server, client));
+		}
+		catch (IOException ex) {
+			client.close();
 		}
 	}
 
@@ -99,7 +132,7 @@ public final class Proxy implements AutoCloseable {
 		this.links.forEach(Link::close);
 	}
 
-	private static final class Link {
+	private final class Link {
 
 		private final Socket client;
 
@@ -128,6 +161,7 @@ public final class Proxy implements AutoCloseable {
 				InputStream in = from.getInputStream();
 				OutputStream out = to.getOutputStream();
 				for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
+					LockSupport.parkNanos(Proxy.this.delayNanos);
 					if (!this.swallowing) {
 						out.write(buffer, 0, n);
 					}
@@ -140,6 +174,7 @@ public final class Proxy implements AutoCloseable {
 		}
 
 		private void close() {
+			Proxy.this.links.remove(this);
 			try {
 				this.client.close();
 				this.server.close();

@@ -1,0 +1,210 @@
+package io.github.redlock.chaos;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.github.redlock.chaos.Event.Type;
+
+/** Checks a chaos history for violations of safety and availability. */
+final class HistoryChecker {
+
+	static final int NODES = 5;
+
+	/**
+	 * Above the default, because all processes share the CPUs and the disk of one host.
+	 */
+	static final Duration COMMAND_TIMEOUT = Duration.ofMillis(500);
+
+	/** The time to detect a recovered node: a pending connect plus the probe backoff. */
+	static final Duration RECOVERY = Duration.ofSeconds(4);
+
+	/** The longest attempt: connecting, the handshake and one command. */
+	private static final long ATTEMPT_NANOS = COMMAND_TIMEOUT.plusSeconds(2).toNanos();
+
+	/** Faults after which a node must keep responding in time. */
+	private static final Set<String> HARMLESS = Set.of("DELAY", "FLUSH_SCRIPTS");
+
+	private final Map<Type, List<Event>> byType;
+
+	private final Collection<Call> calls;
+
+	private final List<String> violations = new ArrayList<>();
+
+	private long longestOverrun;
+
+	HistoryChecker(List<Event> history) {
+		this.byType = history.stream().collect(Collectors.groupingBy(Event::type));
+		Map<String, Call> calls = new LinkedHashMap<>();
+		history.stream()
+			.filter((event) -> event.call() != 0)
+			.forEach((event) -> calls.computeIfAbsent(event.source() + "/" + event.call(),
+					(key) -> new Call(new EnumMap<>(Type.class))).events
+				.put(event.type(), event));
+		this.calls = calls.values();
+	}
+
+	/** Return the violations. Each starts with its kind, followed by a colon. */
+	List<String> check() {
+		for (List<Call> holders : this.calls.stream()
+			.filter((call) -> call.has(Type.VALID))
+			.sorted(Comparator.comparingLong((call) -> call.time(Type.GRANTED)))
+			.collect(Collectors.groupingBy((call) -> call.get(Type.CALL).text()))
+			.values()) {
+			checkExclusion(holders);
+			checkTokens(holders);
+		}
+		for (Call call : this.calls) {
+			checkDuration(call);
+			checkQuorum(call);
+			checkLoss(call);
+		}
+		all(Type.QUORUM_ALARM)
+			.forEach((alarm) -> require(faultyNodes(alarm.source(), alarm.time(), alarm.time()) > NODES / 2,
+					"false alarm", alarm));
+		Map.of(Type.CONFLICT_ALARM, "false alarm", Type.LEFTOVER, "leftover key", Type.LEAK, "leak", Type.ERROR,
+				"error")
+			.forEach((type, kind) -> all(type).forEach((event) -> require(false, kind, event)));
+		return this.violations;
+	}
+
+	private void checkExclusion(List<Call> holders) {
+		List<Call> current = new ArrayList<>();
+		for (Call next : holders) {
+			current.removeIf((earlier) -> earlier.time(Type.VALID) < next.time(Type.GRANTED));
+			current.add(next);
+			long permits = current.stream()
+				.mapToLong((holder) -> holder.get(Type.GRANTED).number())
+				.min()
+				.orElseThrow();
+			require(current.size() <= permits, (permits == 1) ? "overlapping holders" : "too many permits", current);
+		}
+	}
+
+	private void checkTokens(List<Call> holders) {
+		List<Event> tokens = holders.stream().map((holder) -> holder.get(Type.TOKEN)).filter(Objects::nonNull).toList();
+		for (int i = 1; i < tokens.size(); i++) {
+			require(tokens.get(i).number() > tokens.get(i - 1).number(), "token order", tokens.subList(i - 1, i + 1));
+		}
+	}
+
+	private void checkDuration(Call call) {
+		long overrun = runningTime(call.source(), call.time(Type.CALL), endOf(call, Type.GRANTED, Type.REJECTED))
+				- call.get(Type.CALL).number();
+		this.longestOverrun = Math.max(this.longestOverrun, overrun);
+		require(overrun <= ATTEMPT_NANOS, "blocked call", call);
+		if (call.has(Type.VALID)) {
+			require(runningTime(call.source(), call.time(Type.VALID), endOf(call, Type.RELEASED)) <= ATTEMPT_NANOS,
+					"blocked release", call);
+		}
+	}
+
+	private void checkQuorum(Call call) {
+		for (Event event : call.events.values()) {
+			if (event.text().startsWith("NO_QUORUM")) {
+				require(faultyNodes(call.source(), call.time(Type.CALL), event.time()) > NODES / 2, "no quorum", call);
+			}
+		}
+	}
+
+	private void checkLoss(Call call) {
+		String released = call.has(Type.RELEASED) ? call.get(Type.RELEASED).text() : "";
+		if (call.has(Type.INVALID) || released.equals("false")) {
+			long noticed = endOf(call, Type.INVALID, Type.RELEASED);
+			require(!released.equals("true")
+					&& runningTime(call.source(), noticed, endOf(call, Type.LOST)) <= ATTEMPT_NANOS, "silent loss",
+					call);
+		}
+		if (call.has(Type.LOST)) {
+			long from = call.time(Type.CALL);
+			long to = call.time(Type.LOST);
+			// A lock that was won on a bare quorum can be lost with a single node.
+			require(runningTime(call.source(), from, to) < to - from || faultyNodes(call.source(), from, to) > 0,
+					"false alarm", call);
+		}
+	}
+
+	/**
+	 * Return the time of the first of these events that occurred, or the end of the
+	 * process.
+	 */
+	private long endOf(Call call, Type... types) {
+		return Stream
+			.concat(Stream.of(types).filter(call::has).map(call::get),
+					all(Type.ENDED).stream().filter((end) -> end.source().equals(call.source())))
+			.mapToLong(Event::time)
+			.findFirst()
+			.orElse(Long.MAX_VALUE);
+	}
+
+	private long runningTime(String process, long from, long to) {
+		return to - from
+				- all(Type.PAUSED).stream()
+					.filter((pause) -> pause.source().equals(process))
+					.mapToLong((pause) -> Math.max(Math.min(to, pause.number()) - Math.max(from, pause.time()), 0))
+					.sum();
+	}
+
+	/**
+	 * Count the nodes that the process could regard as unavailable during the interval.
+	 */
+	private long faultyNodes(String process, long from, long to) {
+		return all(Type.NODE_FAULT).stream()
+			.filter((fault) -> !HARMLESS.contains(fault.text()) && fault.time() <= to
+					&& runningTime(process, fault.number(), from) <= RECOVERY.toNanos())
+			.map(Event::source)
+			.distinct()
+			.count();
+	}
+
+	List<Event> all(Type type) {
+		return this.byType.getOrDefault(type, List.of());
+	}
+
+	private void require(boolean condition, String kind, Object evidence) {
+		if (!condition) {
+			this.violations.add(kind + ": " + evidence);
+		}
+	}
+
+	String summary() {
+		return "%d calls, %d granted, rejected %s, %d lost; node faults %s, %d application pauses, ends %s; longest overrun of a wait time %d ms"
+			.formatted(this.calls.size(), all(Type.GRANTED).size(), count(Type.REJECTED), all(Type.LOST).size(),
+					count(Type.NODE_FAULT), all(Type.PAUSED).size(), count(Type.ENDED),
+					this.longestOverrun / 1_000_000);
+	}
+
+	private Map<String, Long> count(Type type) {
+		return all(type).stream()
+			.collect(Collectors.groupingBy((event) -> event.text().split(" ")[0], Collectors.counting()));
+	}
+
+	/** The last event of each type that belongs to one lock call. */
+	private record Call(Map<Type, Event> events) {
+		boolean has(Type type) {
+			return this.events.containsKey(type);
+		}
+
+		Event get(Type type) {
+			return this.events.get(type);
+		}
+
+		long time(Type type) {
+			return get(type).time();
+		}
+
+		String source() {
+			return get(Type.CALL).source();
+		}
+	}
+
+}
