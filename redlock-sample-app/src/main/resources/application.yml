@@ -10,6 +10,9 @@ spring:
   profiles:
     group:
       join: nodes
+server:
+  # The demo can kill processes and has no authentication.
+  address: 127.0.0.1
 redlock:
   lock-events: ${sample.demo.enabled}
   retry:

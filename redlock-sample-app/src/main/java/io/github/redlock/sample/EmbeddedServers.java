@@ -20,6 +20,11 @@ import io.github.redlock.autoconfigure.RedlockConnectionDetails;
 @ConditionalOnBooleanProperty(name = "sample.embedded.enabled", matchIfMissing = true)
 class EmbeddedServers {
 
+	static {
+		// H2 listens on all interfaces unless this is set before it is first used.
+		System.setProperty("h2.bindAddress", "127.0.0.1");
+	}
+
 	@Bean(initMethod = "start", destroyMethod = "stop")
 	Server databaseServer(EmbeddedProperties properties) throws SQLException {
 		return Server.createTcpServer("-tcpPort", String.valueOf(properties.databasePort()), "-ifNotExists");

@@ -1,6 +1,8 @@
 package io.github.redlock.sample;
 
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -13,6 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -35,10 +39,13 @@ class TicketShopIT {
 
 	private static List<Integer> redisPorts;
 
+	private static int databasePort;
+
 	@BeforeAll
 	static void startBoth() throws IOException {
 		ShopPorts ports = ShopPorts.free(3);
 		redisPorts = ports.redis();
+		databasePort = ports.database();
 		first = new SpringApplicationBuilder(TicketShopApplication.class).run(ports.ofFirst("--server.port=0"));
 		second = new SpringApplicationBuilder(TicketShopApplication.class)
 			.run(ports.ofAnother("--server.port=0", "--spring.profiles.active=nodes"));
@@ -134,6 +141,15 @@ class TicketShopIT {
 	void nonsenseIsRefused() throws Exception {
 		assertThat(post(first, "/shows/opera/seats?to=opera&count=1").statusCode()).isEqualTo(400);
 		assertThat(post(first, "/shows/opera/seats?to=musical&count=-1").statusCode()).isEqualTo(400);
+	}
+
+	/** On Linux, a server that listens on all interfaces also accepts 127.0.0.2. */
+	@Test
+	@EnabledOnOs(OS.LINUX)
+	void listensOnlyOnLoopbackAddress() {
+		for (int port : List.of(uri(first, "/").getPort(), uri(second, "/").getPort(), databasePort)) {
+			assertThatExceptionOfType(ConnectException.class).isThrownBy(() -> new Socket("127.0.0.2", port).close());
+		}
 	}
 
 }
