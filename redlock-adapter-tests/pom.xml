@@ -70,6 +70,11 @@
 			</exclusions>
 		</dependency>
 		<dependency>
+			<groupId>org.springframework.kafka</groupId>
+			<artifactId>spring-kafka</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
 			<groupId>org.signal</groupId>
 			<artifactId>embedded-redis</artifactId>
 			<scope>test</scope>
