@@ -51,6 +51,8 @@ public class RedlockLock implements Lock {
 
 	private static final Duration WITHOUT_END = Duration.ofSeconds(Long.MAX_VALUE);
 
+	private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(2);
+
 	/** What this thread has locked, the last one first. */
 	private static final ThreadLocal<@Nullable Deque<Hold>> HOLDS = new ThreadLocal<>();
 
@@ -61,6 +63,9 @@ public class RedlockLock implements Lock {
 	private final Duration ttl;
 
 	private final LockOptions options;
+
+	/** Whether reentry confirms and extends the lock on the nodes. */
+	private final boolean confirmReentry;
 
 	/**
 	 * A lock with the defaults of the {@link Redlock}. Locks nothing yet.
@@ -80,6 +85,11 @@ public class RedlockLock implements Lock {
 	 * ends the waiting are said by the methods of {@link Lock}
 	 */
 	public RedlockLock(Redlock redlock, String resource, Duration ttl, LockOptions options) {
+		this(redlock, resource, ttl, options, false);
+	}
+
+	RedlockLock(Redlock redlock, String resource, Duration ttl, LockOptions options, boolean confirmReentry) {
+		this.confirmReentry = confirmReentry;
 		this.redlock = redlock;
 		this.resource = resource;
 		this.ttl = ttl;
@@ -88,7 +98,7 @@ public class RedlockLock implements Lock {
 	}
 
 	RedlockLock withTtl(Duration ttl) {
-		return new RedlockLock(this.redlock, this.resource, ttl, this.options);
+		return new RedlockLock(this.redlock, this.resource, ttl, this.options, this.confirmReentry);
 	}
 
 	/**
@@ -188,6 +198,9 @@ public class RedlockLock implements Lock {
 			LockRules.require("permits",
 					this.options.permits().or(() -> this.redlock.defaultOptions().permits()).orElse(1),
 					(permits) -> LockRules.permits(permits, lock));
+			if (this.confirmReentry) {
+				Extensions.extend(lock, lock.ttl(), CONFIRMATION_TIMEOUT);
+			}
 			checkHeld(lock);
 		}
 		return lock;

@@ -3,15 +3,6 @@ package io.github.redlock.adapter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-
-import net.javacrumbs.shedlock.core.AbstractSimpleLock;
-import net.javacrumbs.shedlock.core.ClockProvider;
-import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
-import net.javacrumbs.shedlock.core.LockConfiguration;
-import net.javacrumbs.shedlock.core.SimpleLock;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
@@ -19,6 +10,11 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.LockReleaseException;
 import io.github.redlock.Redlock;
 import io.github.redlock.aop.CurrentLock;
+import net.javacrumbs.shedlock.core.AbstractSimpleLock;
+import net.javacrumbs.shedlock.core.ClockProvider;
+import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
 
 /**
  * ShedLock's provider of locks, so that {@code @SchedulerLock} has a quorum behind it:
@@ -28,7 +24,8 @@ import io.github.redlock.aop.CurrentLock;
  * may take longer needs ShedLock's {@code KeepAliveLockProvider} around this one. If the
  * lock was lost before the job ended, the log says so, and there is an event. Where too
  * few nodes answer, the job fails with a {@link LockNotAcquiredException} instead of
- * being skipped.
+ * being skipped. An extension that no quorum confirms within five seconds throws a
+ * {@link io.github.redlock.RedlockException}, and the lock keeps its previous validity.
  * <p>
  * A lock belongs to the thread that took it until it is unlocked, by any thread: ShedLock
  * runs the job there. Whoever takes one by hand has to unlock it.
@@ -42,7 +39,8 @@ public final class RedlockLockProvider implements ExtensibleLockProvider {
 	/** A shorter lock could be over before it is won. */
 	private static final Duration SHORTEST = Duration.ofMillis(50);
 
-	private static final Duration PATIENCE = Duration.ofSeconds(1);
+	/** Bounded, because ShedLock does not let a job unlock during an extension. */
+	private static final Duration EXTENSION_TIMEOUT = Duration.ofSeconds(5);
 
 	private static final LockOptions NOT_EXTENDED = LockOptions.builder()
 		.autoExtend(false)
@@ -114,28 +112,11 @@ public final class RedlockLockProvider implements ExtensibleLockProvider {
 		protected Optional<SimpleLock> doExtend(LockConfiguration next) {
 			boolean expired = this.lock.remainingValidity()
 				.compareTo(this.lock.ttl().minus(this.lockConfiguration.getLockAtMostFor())) <= 0;
-			if (!expired && extend(ttl(next))) {
+			if (!expired && Extensions.extend(this.lock, ttl(next), EXTENSION_TIMEOUT)) {
 				return Optional.of(new JobLock(next, this.lock, this.leave));
 			}
 			release(Duration.ZERO);
 			return Optional.empty();
-		}
-
-		/**
-		 * Extend. While too few nodes answer, that is tried until the lock ends; the job
-		 * may be over before, and ShedLock does not let it unlock until this returns.
-		 */
-		private boolean extend(Duration ttl) {
-			try {
-				this.lock.extendAsync(ttl).get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-			}
-			catch (InterruptedException ex) {
-				Thread.currentThread().interrupt();
-			}
-			catch (TimeoutException | ExecutionException ex) {
-				// Whether it is lost is asked below.
-			}
-			return this.lock.isValid();
 		}
 
 	}

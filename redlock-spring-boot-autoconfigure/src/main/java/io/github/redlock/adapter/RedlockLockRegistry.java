@@ -4,11 +4,12 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+
 import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.util.ClassUtils;
-
-import io.github.redlock.Redlock;
 
 /**
  * Spring Integration's registry of locks, for leader election, aggregators and whatever
@@ -18,6 +19,10 @@ import io.github.redlock.Redlock;
  * that is held is evicted, and there is nothing to renew. With Spring Integration 7 they
  * are {@link DistributedLock}s as well; their time to live is how long a lock stays if
  * its process ends, and does not end it otherwise.
+ * <p>
+ * Reentering a lock confirms and extends it on the nodes, because leader election uses
+ * reentry as its heartbeat. It throws a {@link io.github.redlock.RedlockException} if the
+ * lock was lost or no quorum responds within two seconds.
  * <p>
  * Thread-safe.
  *
@@ -57,7 +62,8 @@ public final class RedlockLockRegistry implements LockRegistry<Lock> {
 					+ ClassUtils.getDescriptiveType(lockKey));
 		}
 		String resource = this.name + ':' + key;
-		return DISTRIBUTED_LOCKS ? new WithTtl(this.redlock, resource) : new RedlockLock(this.redlock, resource);
+		return DISTRIBUTED_LOCKS ? new WithTtl(this.redlock, resource)
+				: new RedlockLock(this.redlock, resource, this.redlock.defaultTtl(), LockOptions.defaults(), true);
 	}
 
 	/**
@@ -66,7 +72,7 @@ public final class RedlockLockRegistry implements LockRegistry<Lock> {
 	private static final class WithTtl extends RedlockLock implements DistributedLock {
 
 		private WithTtl(Redlock redlock, String resource) {
-			super(redlock, resource);
+			super(redlock, resource, redlock.defaultTtl(), LockOptions.defaults(), true);
 		}
 
 		@Override

@@ -3,16 +3,19 @@ package io.github.redlock.adapter;
 import java.time.Duration;
 import java.time.Instant;
 
-import net.javacrumbs.shedlock.core.LockConfiguration;
-import net.javacrumbs.shedlock.core.SimpleLock;
-import org.junit.jupiter.api.Test;
-
 import io.github.redlock.LockOptions;
+import io.github.redlock.RedlockException;
 import io.github.redlock.aop.CurrentLock;
 import io.github.redlock.core.DefaultRedlock;
 import io.github.redlock.testing.FakeCluster;
+import io.github.redlock.testing.FakeLockNode;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** What ShedLock's own test for providers does not know. */
 class RedlockLockProviderTests {
@@ -29,6 +32,21 @@ class RedlockLockProviderTests {
 			assertThat(CurrentLock.get().isValid()).isTrue();
 			lock.unlock();
 		}
+	}
+
+	@Test
+	@Tag("long")
+	void extensionWithoutQuorumFailsAndKeepsLock() {
+		FakeCluster cluster = new FakeCluster(3);
+		SimpleLock lock = new RedlockLockProvider(cluster.client())
+			.lock(new LockConfiguration(Instant.now(), "job", Duration.ofMinutes(1), Duration.ZERO))
+			.orElseThrow();
+		cluster.nodes().forEach(FakeLockNode::freeze);
+		assertThatExceptionOfType(RedlockException.class)
+			.isThrownBy(() -> lock.extend(Duration.ofHours(1), Duration.ZERO))
+			.withMessageContaining("no quorum");
+		assertThat(CurrentLock.get().isValid()).isTrue();
+		lock.unlock();
 	}
 
 }

@@ -1,0 +1,38 @@
+package io.github.redlock.adapter;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
+
+import io.github.redlock.LockLostException;
+import io.github.redlock.LockOptions;
+import io.github.redlock.core.DefaultRedlock;
+import io.github.redlock.core.RedlockBuilder;
+import io.github.redlock.memory.InMemoryLocks;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** Tests for {@link RedlockLockRegistry}. */
+class RedlockLockRegistryTests {
+
+	@Test
+	void reentryExtendsLockAndDetectsDeletedKeys() {
+		AtomicLong nodeClock = new AtomicLong();
+		try (DefaultRedlock redlock = new RedlockBuilder().nodes(new InMemoryLocks(nodeClock::get).newNodes())
+			.defaults(LockOptions.builder().autoExtend(false).build())
+			.build()) {
+			Lock lock = new RedlockLockRegistry(redlock, "shop").obtain("leader");
+			lock.lock();
+			for (int heartbeat = 0; heartbeat < 3; heartbeat++) {
+				nodeClock.addAndGet(redlock.defaultTtl().toNanos() / 2);
+				assertThat(lock.tryLock()).isTrue();
+				lock.unlock();
+			}
+			nodeClock.addAndGet(redlock.defaultTtl().toNanos());
+			assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::tryLock);
+			assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::unlock);
+		}
+	}
+
+}
