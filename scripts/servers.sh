@@ -7,6 +7,7 @@
 #
 # For each server there is then <folder>/<name>/redis-server, which goes into -Dredis.server. Needs apt-get and
 # dpkg-deb (Debian, Ubuntu), not root. Packages are verified by apt against the Debian keyring.
+# Redis 6.2 and 8.8 come from conda-forge and need micromamba.
 set -euo pipefail
 
 mirror=${DEBIAN_MIRROR:-http://deb.debian.org/debian}
@@ -57,3 +58,13 @@ report() {
 fetch redis-8 trixie redis
 fetch valkey-8 trixie valkey
 fetch valkey-9 sid valkey
+
+# Debian has neither of these versions.
+for version in 6.2 8.8; do
+	name=redis-$version
+	if [[ ! -x $folder/$name/redis-server ]]; then
+		micromamba create --quiet --yes --prefix "$folder/$name" --channel conda-forge "redis-server=$version"
+		ln -s bin/redis-server "$folder/$name/redis-server"
+	fi
+	report "$name"
+done

@@ -147,11 +147,11 @@ public interface LockHandle extends AutoCloseable {
 	 * {@link LockOptions.Builder#holdAtLeast holdAtLeast} the nodes keep the resource
 	 * locked until that time is over.
 	 * <p>
-	 * Blocks until a quorum has answered, at most one command timeout, and returns at
-	 * once if the lock is known to be lost. An interrupt does not cut it short; the
-	 * interrupt flag stays set. Releasing twice is harmless and gives the same answer
-	 * again. With {@link LockOptions.Builder#asyncRelease asyncRelease}, this method does
-	 * not wait and reports only a loss that is already known.
+	 * Blocks until a quorum agrees or all nodes have responded, at most one command
+	 * timeout, and returns at once if the lock is known to be lost. An interrupt does not
+	 * cut it short; the interrupt flag stays set. Releasing twice is harmless and gives
+	 * the same answer again. With {@link LockOptions.Builder#asyncRelease asyncRelease},
+	 * this method does not wait and reports only a loss that is already known.
 	 * @return {@code true} if the lock was valid until now; {@code false} if it had been
 	 * lost before, which is never an error here
 	 * @throws LockReleaseException if too few nodes confirmed; see there

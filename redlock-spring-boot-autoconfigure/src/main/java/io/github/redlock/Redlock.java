@@ -64,7 +64,8 @@ public interface Redlock {
 	 * together.
 	 * @param ttl the ttl
 	 * @param options what differs from the defaults
-	 * @throws IllegalArgumentException if they would be refused
+	 * @throws IllegalArgumentException if they would be rejected, or if the TTL exceeds a
+	 * nonzero restart quarantine, which a lock call only warns about
 	 */
 	void check(Duration ttl, LockOptions options);
 

@@ -74,9 +74,10 @@ public record RedlockStatus(String name, int quorum, List<NodeStatus> nodes, Lis
 	 * @param error that failure in words
 	 * @param roundTrip how long the last probe took, if one was answered
 	 * @param server name and version of the server, if known
+	 * @param warnings the unsafe server settings found when connecting
 	 */
 	public record NodeStatus(String name, boolean isVoting, Duration unchangedFor, Optional<Vote.Failed.Reason> reason,
-			Optional<String> error, Optional<Duration> roundTrip, Optional<String> server) {
+			Optional<String> error, Optional<Duration> roundTrip, Optional<String> server, List<String> warnings) {
 	}
 
 	/**

@@ -72,6 +72,9 @@ public record SetHealth(boolean isUp, Map<String, Object> details) {
 			node.roundTrip().ifPresent((time) -> details.put("roundTripMillis", time.toNanos() / NANOS_PER_MILLI));
 			node.reason().ifPresent((reason) -> details.put("failure", reason.name()));
 			node.error().ifPresent((error) -> details.put("error", error));
+			if (!node.warnings().isEmpty()) {
+				details.put("warnings", node.warnings());
+			}
 			nodes.put(node.name(), details);
 		}
 		return nodes;

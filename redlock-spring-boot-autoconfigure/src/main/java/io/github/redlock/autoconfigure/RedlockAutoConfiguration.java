@@ -2,6 +2,15 @@ package io.github.redlock.autoconfigure;
 
 import java.util.List;
 
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockListener;
+import io.github.redlock.RedlockObserver;
+import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
+import io.github.redlock.autoconfigure.RedlockProperties.Mode;
+import io.github.redlock.core.DefaultRedlock;
+import io.github.redlock.core.SystemTime;
+import io.github.redlock.memory.InMemoryLocks;
+import io.github.redlock.redis.RedisLockNodes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,7 +23,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -24,16 +32,6 @@ import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
-
-import io.github.redlock.Redlock;
-import io.github.redlock.RedlockListener;
-import io.github.redlock.RedlockObserver;
-import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
-import io.github.redlock.autoconfigure.RedlockProperties.Mode;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.core.SystemTime;
-import io.github.redlock.memory.InMemoryLocks;
-import io.github.redlock.redis.RedisLockNodes;
 
 /**
  * Auto-configuration of the nodes and the {@link Redlock} bean. It backs off if the
@@ -71,6 +69,7 @@ public final class RedlockAutoConfiguration {
 	RedlockFactory redlockFactory(RedlockProperties properties, ObjectProvider<RedlockListener> listeners,
 			ObjectProvider<RedlockObserver> observers, ObjectProvider<RedlockBuilderCustomizer> customizers,
 			ObjectProvider<InMemoryLocks> inMemoryLocks, Environment environment, BeanFactory beanFactory) {
+		RedlockSettingsValidator.checkUnits(environment);
 		RedlockSettingsValidator.check(properties);
 		return new RedlockFactory(properties, listeners, observers, customizers, environment, beanFactory,
 				inMemoryLocks.getIfAvailable());

@@ -1,6 +1,7 @@
 package io.github.redlock.autoconfigure;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -29,6 +30,7 @@ import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.core.env.Environment;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
@@ -53,6 +55,8 @@ final class RedlockFactory implements AutoCloseable {
 
 	/** How long the start waits for connections that are being opened. */
 	private static final Duration FIRST_CONNECTIONS = Duration.ofMillis(300);
+
+	private static final Duration MAX_CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
 	private final List<RedisLockNodes> made = new CopyOnWriteArrayList<>();
 
@@ -287,6 +291,17 @@ final class RedlockFactory implements AutoCloseable {
 		});
 	}
 
+	/**
+	 * Executors interrupt their tasks only after the shutdown phases have timed out.
+	 * Those tasks then need some more time to release their locks.
+	 */
+	private Duration closeTimeout() {
+		Duration phase = Binder.get(this.environment)
+			.bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
+			.orElseGet(() -> MAX_CLOSE_TIMEOUT);
+		return Collections.min(List.of(MAX_CLOSE_TIMEOUT, phase.abs()));
+	}
+
 	private DefaultRedlock build(String name, List<? extends LockNode> nodes) {
 		RedlockBuilder builder = new RedlockBuilder().nodes(nodes)
 			.name(name)
@@ -296,6 +311,7 @@ final class RedlockFactory implements AutoCloseable {
 			.extendAfter(this.properties.autoExtend().after())
 			.fencing(this.properties.fencing().enabled())
 			.releaseHeldOnClose(this.properties.releaseHeldOnClose())
+			.closeTimeout((this.inMemoryLocks != null) ? Duration.ZERO : closeTimeout())
 			.failOnConflict(this.properties.onConflictingNodes() == OnConflictingNodes.FAIL)
 			.interceptor(new ObservedUsing(SingletonSupplier.of(this::observations)))
 			.defaults(defaults());

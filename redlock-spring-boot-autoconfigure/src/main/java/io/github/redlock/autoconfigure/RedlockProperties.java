@@ -32,8 +32,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param connectTimeout How long to wait for a connection to a node.
  * @param commandTimeout How long to wait for the answer of a node. Far below the ttl.
  * @param restartQuarantine How long a server must have been running before it votes. A
- * server that was restarted without its data may have forgotten who holds its locks; the
- * longest ttl in use is long enough. Zero for at once.
+ * server that was restarted without its data may have forgotten who holds its locks; a
+ * nonzero value must be at least the longest configured or annotated TTL. Zero disables
+ * the quarantine.
  * @param clientType The driver for the nodes. By default Jedis, or Lettuce where only
  * that is there.
  * @param ownerInValues Whether the value of a lock names its owner in front of its random

@@ -1,8 +1,10 @@
 package io.github.redlock.autoconfigure;
 
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -18,7 +20,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundle;
+import org.springframework.core.env.Environment;
 
 /**
  * Checks what can be known at start-up, and names the property, its value and the remedy.
@@ -29,7 +33,28 @@ final class RedlockSettingsValidator {
 
 	private static final Set<String> THIS_MACHINE = Set.of("localhost", "127.0.0.1", "::1", "0:0:0:0:0:0:0:1");
 
+	private static final Map<String, Integer> MIN_WITHOUT_UNIT = Map.of("ttl", 1000, "max-hold", 1000,
+			"restart-quarantine", 1000, "wait-time", 100, "connect-timeout", 100, "command-timeout", 100, "retry.delay",
+			10, "retry.jitter", 10);
+
 	private RedlockSettingsValidator() {
+	}
+
+	/**
+	 * Reject small numbers without a unit. They mean milliseconds, but suggest seconds.
+	 */
+	static void checkUnits(Environment environment) {
+		MIN_WITHOUT_UNIT.forEach((name, minimum) -> {
+			String text = Binder.get(environment)
+				.bind("redlock." + name, Object.class)
+				.map(Object::toString)
+				.orElseGet(() -> "");
+			if (text.matches("[1-9]\\d{0,2}") && Integer.parseInt(text) < minimum) {
+				throw new RedlockConfigurationException(
+						"redlock." + name + " = " + text + " has no unit and would mean " + text + " milliseconds.",
+						"Add the unit: " + text + "s or " + text + "ms.");
+			}
+		});
 	}
 
 	static void check(RedlockProperties properties) {
@@ -49,6 +74,13 @@ final class RedlockSettingsValidator {
 		require("redlock.max-hold", properties.maxHold(), LockRules::maxHold);
 		require("redlock.drift-factor", properties.driftFactor(), LockRules::driftFactor);
 		require("redlock.auto-extend.after", properties.autoExtend().after(), LockRules::extendAfter);
+		Duration quarantine = properties.restartQuarantine();
+		if (!quarantine.isZero() && quarantine.compareTo(properties.ttl()) < 0) {
+			throw new RedlockConfigurationException(
+					"redlock.restart-quarantine = " + quarantine.toMillis() + "ms is shorter than redlock.ttl = "
+							+ properties.ttl().toMillis() + "ms, so a restarted node could grant a lock twice.",
+					"Set the quarantine to at least the longest TTL in use.");
+		}
 	}
 
 	private static <T> void require(String property, @Nullable T value, Function<T, Optional<Violation>> rule) {

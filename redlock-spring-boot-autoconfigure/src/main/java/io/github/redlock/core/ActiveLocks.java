@@ -7,7 +7,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
 import io.github.redlock.LockHandle;
@@ -128,11 +131,27 @@ final class ActiveLocks {
 	}
 
 	/**
-	 * End everything that waits, and give up everything that is held.
+	 * Fail all waiting callers, and wait up to the timeout for held locks to be released.
 	 */
-	void close() {
+	void drain(Duration timeout) {
 		this.closed = true;
 		this.waiting.forEach(ActiveLocks::end);
+		try {
+			if (!timeout.isZero() && !isEmpty(this.held)) {
+				whenReleased().get(Nanos.of(timeout), TimeUnit.NANOSECONDS);
+			}
+		}
+		catch (ExecutionException | TimeoutException ex) {
+			// The remaining locks are reported as lost when they are abandoned.
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+	/** Fail all waiting callers and abandon all held locks. */
+	void close() {
+		drain(Duration.ZERO);
 		this.held.forEach((lock) -> lock.abandon(this.releaseOnClose));
 	}
 

@@ -1,5 +1,6 @@
 package io.github.redlock.core;
 
+import java.util.BitSet;
 import java.util.Arrays;
 import java.util.List;
 
@@ -24,7 +25,13 @@ final class Attempt {
 	/** The head start lasts a tenth of the command timeout. */
 	private static final int HEAD_STARTS_PER_TIMEOUT = 10;
 
-	final VotingRound round;
+	/** The first round, or the second one if the token had to be raised. */
+	volatile VotingRound round;
+
+	private final VotingRound firstRound;
+
+	/** The nodes whose first vote has been carried into the second round. */
+	private final BitSet followedUp = new BitSet(0);
 
 	private final NodeGroup nodes;
 
@@ -42,6 +49,7 @@ final class Attempt {
 		this.nodes = nodes;
 		Lease lease = new Lease(request, nodes.time.nanoTime(), nodes.guards.size());
 		this.round = new VotingRound(nodes.quorum, LockCommand.ACQUIRE, request, lease, lease.requestedAt, owner);
+		this.firstRound = this.round;
 		this.asked = (contended && nodes.guards.size() > 1) ? nodes.decidingNode() : ALL;
 	}
 
@@ -87,7 +95,7 @@ final class Attempt {
 	 */
 	boolean isDeniedInHeadStart() {
 		Vote vote = (this.asked != ALL) ? this.round.voteOf(this.asked) : null;
-		return vote instanceof Vote.Held || vote instanceof Vote.Stale || vote instanceof Vote.Taken;
+		return vote instanceof Vote.Held || vote instanceof Vote.Taken;
 	}
 
 	/**
@@ -111,7 +119,7 @@ final class Attempt {
 	 */
 	long highestToken() {
 		long highest = 0;
-		for (Vote.Stale stale : this.round.votesOf(Vote.Stale.class)) {
+		for (Vote.Stale stale : this.firstRound.votesOf(Vote.Stale.class)) {
 			highest = Math.max(highest, stale.highest());
 		}
 		return highest;
@@ -127,6 +135,54 @@ final class Attempt {
 		}
 		List<Vote.Taken> others = this.round.votesOf(Vote.Taken.class);
 		return others.isEmpty() ? 0 : others.get(0).free();
+	}
+
+	/** Return whether a quorum has set the keys but rejected the token as too low. */
+	boolean needsHigherToken() {
+		return this.round == this.firstRound && this.round.isReserved() && !this.round.isWon();
+	}
+
+	/**
+	 * Start a second round that stores a higher token while the keys are held. Unlike a
+	 * new attempt, it cannot be overtaken by clients that lock other resources with the
+	 * same fencing counter. Validity still counts from the first round.
+	 */
+	void raiseToken(FencingTokens tokens, VotingRound.Owner owner) {
+		LockRequest request = this.round.request;
+		Lease lease = this.round.lease;
+		tokens.learn(highestToken());
+		lease.request = new LockRequest(request.resources(), request.value(), request.ttl(),
+				tokens.next(request.block()), request.block());
+		this.round = new VotingRound(this.nodes.quorum, LockCommand.EXTEND, lease.request, lease, this.round.start,
+				owner);
+	}
+
+	/**
+	 * Send the second round to each node that has set the keys. A node counts only if its
+	 * counter was below the new token at that time.
+	 */
+	void continueSecondRound() {
+		for (int node = 0; this.round != this.firstRound && node < this.nodes.guards.size(); node++) {
+			Vote vote = this.firstRound.voteOf(node);
+			if (vote == null || this.followedUp.get(node)) {
+				continue;
+			}
+			this.followedUp.set(node);
+			boolean accepts = vote instanceof Vote.Granted
+					|| (vote instanceof Vote.Stale stale && stale.highest() < this.round.request.firstToken());
+			if (accepts && !this.withdrawn) {
+				this.nodes.sendTo(node, this.round);
+			}
+			else {
+				this.round.vote(node, (accepts || vote instanceof Vote.Stale) ? Vote.Missing.INSTANCE : vote,
+						this.nodes.time.nanoTime());
+			}
+		}
+	}
+
+	void detach() {
+		this.firstRound.detach();
+		this.round.detach();
 	}
 
 	/**

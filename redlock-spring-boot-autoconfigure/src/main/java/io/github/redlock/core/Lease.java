@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Lease {
 
-	/** What the attempt asked for. */
-	final LockRequest request;
+	/** The request of the attempt. Its token can be raised before the lock is granted. */
+	volatile LockRequest request;
 
 	/** When the attempt began, by the monotonic clock. */
 	final long requestedAt;

@@ -2,6 +2,7 @@ package io.github.redlock.core;
 
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -115,7 +116,7 @@ final class NodeGuard {
 	}
 
 	private void failed(VotingRound round, Vote.Failed failure) {
-		this.health.failed(failure);
+		this.health.failed(failure, round.command == LockCommand.PROBE);
 		if (RELEASING.contains(round.command)) {
 			this.releases.add(round);
 		}
@@ -148,7 +149,7 @@ final class NodeGuard {
 			if (vote instanceof Vote.Failed) {
 				this.releases.purge();
 			}
-			else if (!this.health.isPaused()) {
+			else if (!this.health.isPaused() && !this.health.isVoting()) {
 				// Before the node votes again, so that new requests come behind these.
 				this.releases.resend();
 			}
@@ -165,7 +166,7 @@ final class NodeGuard {
 	void start(Runnable onEnd) {
 		sendToNode(LockCommand.PROBE, LockRequest.NOTHING, (vote) -> {
 			if (vote instanceof Vote.Failed failure) {
-				this.health.failed(failure);
+				this.health.failed(failure, true);
 			}
 			onEnd.run();
 		});
@@ -202,7 +203,13 @@ final class NodeGuard {
 
 	private String identity() {
 		String name = this.quorum.nodes.get(this.index);
-		return (this.node instanceof DescribedServer server) ? server.identity().orElse(name) : name;
+		try {
+			return (this.node instanceof DescribedServer server) ? server.identity().orElse(name) : name;
+		}
+		catch (RuntimeException | Error ex) {
+			// A faulty node must not prevent a release on the other nodes.
+			return name;
+		}
 	}
 
 	/**
@@ -234,7 +241,8 @@ final class NodeGuard {
 		return new NodeStatus(this.node.name(), this.health.isVoting(), this.health.unchangedFor(),
 				failure.map(Vote.Failed::reason), failure.map((each) -> String.valueOf(each.error())),
 				Optional.ofNullable(this.roundTrip),
-				(this.node instanceof DescribedServer described) ? described.server() : Optional.empty());
+				(this.node instanceof DescribedServer described) ? described.server() : Optional.empty(),
+				(this.node instanceof DescribedServer described) ? described.warnings() : List.of());
 	}
 
 	/**

@@ -54,6 +54,8 @@ public final class RedlockBuilder {
 
 	private boolean failOnConflict;
 
+	private Duration closeTimeout = Duration.ZERO;
+
 	private Duration membershipPeriod = Membership.PERIOD;
 
 	private @Nullable UsingInterceptor interceptor;
@@ -215,6 +217,17 @@ public final class RedlockBuilder {
 	}
 
 	/**
+	 * Set how long {@link DefaultRedlock#close()} waits for held locks to be released.
+	 * @param closeTimeout zero or more; zero by default, and up to 5s with the
+	 * auto-configuration
+	 * @return this builder
+	 */
+	public RedlockBuilder closeTimeout(Duration closeTimeout) {
+		this.closeTimeout = LockRules.require("closeTimeout", closeTimeout, LockRules::retryPause);
+		return this;
+	}
+
+	/**
 	 * How often clients tell each other which nodes they use. The same for all clients.
 	 */
 	RedlockBuilder membershipPeriod(Duration period) {
@@ -286,6 +299,7 @@ public final class RedlockBuilder {
 		EventDispatcher events = new EventDispatcher(this.listeners, new Caller(callbacks),
 				this.observers.stream().map((each) -> each.forClient(this.name)).toList());
 		NodeGroup group = new NodeGroup(this.name, this.nodes, this.commandTimeout, time, this.random, events);
+		group.ttls.rejectIfAboveQuarantine(this.defaultTtl);
 		Supplier<String> values = (this.values != null) ? this.values : new LockValues(this.owner, time);
 		ActiveLocks active = new ActiveLocks(callbacks, this.releaseHeldOnClose);
 		Membership membership = new Membership(this.name, group,
@@ -293,7 +307,7 @@ public final class RedlockBuilder {
 		Client client = new Client(group, new WaitQueues(group), active, new Admission(group), values,
 				this.fencing ? new FencingTokens(time::wallClockMicros) : null, this.extendAfter, callbacks);
 		DefaultRedlock redlock = new DefaultRedlock(client, membership, new DefaultRedlock.Config(this.name,
-				this.defaultTtl, defaults.over(this.options), defaults, this.interceptor, onClose));
+				this.defaultTtl, defaults.over(this.options), defaults, this.interceptor, onClose, this.closeTimeout));
 		if (values instanceof LockValues own) {
 			own.prepare();
 		}

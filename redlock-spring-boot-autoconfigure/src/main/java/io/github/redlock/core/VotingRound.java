@@ -47,6 +47,9 @@ final class VotingRound implements ExecutionStats {
 
 	private volatile int failed;
 
+	/** Nodes that set the keys but need a higher fencing token. */
+	private volatile int stale;
+
 	VotingRound(Quorum quorum, LockCommand command, LockRequest request, Lease lease, long start,
 			@Nullable Owner owner) {
 		this.quorum = quorum;
@@ -73,6 +76,9 @@ final class VotingRound implements ExecutionStats {
 				else if (vote instanceof Vote.Failed) {
 					this.failed++;
 				}
+				else if (vote instanceof Vote.Stale) {
+					this.stale++;
+				}
 				else {
 					this.denied++;
 				}
@@ -82,6 +88,11 @@ final class VotingRound implements ExecutionStats {
 		if (current != null) {
 			current.voted(this, node, vote);
 		}
+	}
+
+	/** Notify another owner of the remaining votes. */
+	void attach(Owner next) {
+		this.owner = next;
 	}
 
 	/**
@@ -98,11 +109,21 @@ final class VotingRound implements ExecutionStats {
 		return this.granted >= this.quorum.size;
 	}
 
+	/** Whether a quorum has set the keys, even if it needs a higher fencing token. */
+	boolean isReserved() {
+		return this.granted + this.stale >= this.quorum.size;
+	}
+
+	/** Whether the outstanding votes cannot change the outcome of a release. */
+	synchronized boolean isSettled() {
+		return isWon() || isGone() || isUnreachable() || this.granted + this.denied + this.failed == this.votes.length;
+	}
+
 	/**
 	 * Whether a quorum has granted the request, or cannot any more.
 	 */
 	boolean isDecided() {
-		return isWon() || this.denied + this.failed > this.quorum.tolerated;
+		return isReserved() || this.denied + this.failed > this.quorum.tolerated;
 	}
 
 	/**
@@ -116,7 +137,7 @@ final class VotingRound implements ExecutionStats {
 	 * Whether a quorum has answered, yes or no, or cannot any more.
 	 */
 	boolean isAnswered() {
-		return this.granted + this.denied >= this.quorum.size || isUnreachable();
+		return this.granted + this.stale + this.denied >= this.quorum.size || isUnreachable();
 	}
 
 	/**

@@ -57,12 +57,18 @@ class DriverConnection implements AutoCloseable {
 		}
 	}
 
-	/** Return the output of INFO. */
-	String info() {
-		StringBuilder text = new StringBuilder();
-		Objects.requireNonNullElseGet(this.connection.serverCommands().info("server"), Properties::new)
-			.forEach((key, value) -> text.append(key).append(':').append(value).append('\n'));
-		return text.toString();
+	/** Return the lines of INFO, or the exception if it fails. */
+	Object info() {
+		try {
+			return Objects.requireNonNullElseGet(this.connection.serverCommands().info(), Properties::new)
+				.entrySet()
+				.stream()
+				.map((field) -> field.getKey() + ":" + field.getValue())
+				.toList();
+		}
+		catch (DataAccessException ex) {
+			return ex;
+		}
 	}
 
 	final boolean isCluster() {

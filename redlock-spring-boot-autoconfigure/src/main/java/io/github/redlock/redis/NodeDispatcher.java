@@ -37,6 +37,8 @@ final class NodeDispatcher {
 
 	private final String node;
 
+	private final String probeKey;
+
 	private final ServerCheck check;
 
 	private final BlockingQueue<ScriptCall> queue = new LinkedBlockingQueue<>(MAX_QUEUED);
@@ -62,8 +64,9 @@ final class NodeDispatcher {
 	/** Replaces the votes of a server that has failed its check. */
 	private Vote.@Nullable Failed rejection;
 
-	NodeDispatcher(String node, Supplier<DriverConnection> opener, ServerCheck check) {
+	NodeDispatcher(String node, String probeKey, Supplier<DriverConnection> opener, ServerCheck check) {
 		this.node = node;
+		this.probeKey = probeKey;
 		this.opener = opener;
 		this.check = check;
 		this.thread = DaemonThreads.create("redlock-node-" + node, this::run);
@@ -164,17 +167,28 @@ final class NodeDispatcher {
 		if (this.cluster || !this.check.quarantine().isEnabled() || !open.reconnectsSilently()) {
 			return open.execute(calls);
 		}
-		ScriptCall info = new QueryCall(LockScript.INFO, List.of());
-		info.withSource = true;
-		List<?> replies = open.execute(Stream.concat(calls.stream(), Stream.of(info)).toList());
-		Object reply = replies.get(calls.size());
-		this.rejection = this.check.check(this.node, () -> {
-			if (reply instanceof Throwable error) {
-				throw new RedisSystemException("INFO failed", error);
-			}
-			return String.join("", QueryCall.texts(reply));
-		});
+		List<?> replies = open.execute(Stream.concat(calls.stream(), Stream.of(infoCall("server"))).toList());
+		if (this.rejection == null) {
+			this.rejection = this.check.checkIdentity(this.node, parseInfo(replies.get(calls.size())));
+		}
 		return replies.subList(0, calls.size());
+	}
+
+	private ScriptCall infoCall(String section) {
+		ScriptCall call = new QueryCall(LockScript.INFO, List.of(this.probeKey), section);
+		call.withSource = true;
+		return call;
+	}
+
+	/**
+	 * Treat a denied INFO as missing information. Any other known error fails the
+	 * connection, because the server would otherwise be used without having been checked.
+	 */
+	private static ServerInfo parseInfo(@Nullable Object reply) {
+		if (reply instanceof Throwable error && (NodeErrors.endsConnection(error) || NodeErrors.isTemporary(error))) {
+			throw new RedisSystemException("INFO failed", error);
+		}
+		return ServerInfo.parse(String.join("\n", QueryCall.texts(reply)));
 	}
 
 	private DriverConnection connect() {
@@ -184,7 +198,8 @@ final class NodeDispatcher {
 			DriverConnection opened = this.opener.get();
 			this.connection = opened;
 			this.cluster = opened.isCluster();
-			this.rejection = this.cluster ? null : this.check.check(this.node, opened::info);
+			Object info = this.cluster ? opened.execute(List.of(infoCall("default"))).get(0) : opened.info();
+			this.rejection = this.check.check(this.node, parseInfo(info), this.cluster);
 			return opened;
 		}
 		finally {

@@ -1,8 +1,7 @@
 package io.github.redlock.redis;
 
 import java.time.Duration;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Optional;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RestartQuarantine {
 
-	private static final Pattern UPTIME = Pattern.compile("(?m)^uptime_in_seconds:(\\d+)\\s*$");
+	final Duration duration;
 
 	private final long seconds;
 
@@ -27,35 +26,30 @@ final class RestartQuarantine {
 	 * tells its age
 	 */
 	RestartQuarantine(Duration quarantine) {
+		this.duration = quarantine;
 		this.seconds = quarantine.plusSeconds(1).minusNanos(1).toSeconds();
 	}
 
 	/**
 	 * Look how long the server behind a new connection has been running.
-	 * @param info what it says in the section "server" of INFO
-	 * @param refusal why it says nothing, {@code null} if it does
 	 * @return why it does not vote, {@code null} if it does
 	 */
-	@Nullable Throwable check(String info, @Nullable Throwable refusal) {
+	@Nullable Throwable check(ServerInfo info) {
 		if (this.seconds == 0) {
 			return null;
 		}
-		if (refusal != null) {
+		Optional<String> uptime = info.get("uptime_in_seconds");
+		if (uptime.isEmpty()) {
 			return new IllegalStateException("it does not tell how long it has been running, and"
-					+ " redlock.restart-quarantine is set; grant its user the right to INFO", refusal);
-		}
-		Matcher uptime = UPTIME.matcher(info);
-		if (!uptime.find()) {
-			return new IllegalStateException("it does not tell how long it has been running, and"
-					+ " redlock.restart-quarantine is set; set it to 0 if this server is to vote");
+					+ " redlock.restart-quarantine is set; grant the INFO permission, or set the quarantine to 0");
 		}
 		// Both ends of the uptime are rounded down: it may be a second less.
-		long left = this.seconds + 1 - Long.parseLong(uptime.group(1));
+		long left = this.seconds + 1 - Long.parseLong(uptime.get());
 		return (left <= 0) ? null
 				: new IllegalStateException(
 						"it was restarted recently and may have forgotten locks; it votes when it has been running for "
 								+ this.seconds + " s (redlock.restart-quarantine)",
-						new IllegalStateException("now for " + uptime.group(1) + " s"));
+						new IllegalStateException("now for " + uptime.get() + " s"));
 	}
 
 	boolean isEnabled() {

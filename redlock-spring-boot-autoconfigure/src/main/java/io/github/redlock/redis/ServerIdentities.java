@@ -1,5 +1,6 @@
 package io.github.redlock.redis;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -32,7 +33,7 @@ final class ServerIdentities {
 	/** Name and version of the server behind each node, by the name of the node. */
 	private final Map<String, String> described = new ConcurrentHashMap<>();
 
-	private final Set<String> unchecked = ConcurrentHashMap.newKeySet();
+	private final Map<String, List<String>> warnings = new ConcurrentHashMap<>();
 
 	private final Set<String> said = ConcurrentHashMap.newKeySet();
 
@@ -58,11 +59,17 @@ final class ServerIdentities {
 	}
 
 	/**
-	 * What a connection leads to.
-	 * @param server name and version
+	 * Record the product and warnings of a node, and log the warnings if they changed.
 	 */
-	void describe(String node, String server) {
-		this.described.put(node, server);
+	void describe(String node, Optional<String> product, List<String> found) {
+		product.ifPresent((server) -> this.described.put(node, server));
+		if (!found.equals(this.warnings.put(node, found)) && !found.isEmpty()) {
+			logger.warn("Redis node {} may be unsafe for locks: {}", node, String.join("; ", found));
+		}
+	}
+
+	List<String> warnings(String node) {
+		return this.warnings.getOrDefault(node, List.of());
 	}
 
 	/**
@@ -81,18 +88,9 @@ final class ServerIdentities {
 
 	/**
 	 * A connection leads to this server.
-	 * @param runId its run_id, {@code null} if it does not tell
 	 * @return why the node does not vote, {@code null} if it does
 	 */
-	@Nullable Throwable check(String node, @Nullable String runId) {
-		if (runId == null) {
-			if (this.unchecked.add(node)) {
-				logger
-					.info("It could not be checked whether node {} is another server than the other nodes: it does not"
-							+ " tell its run_id. Its user needs the right to INFO for that.", node);
-			}
-			return null;
-		}
+	@Nullable Throwable check(String node, String runId) {
 		String other = claim(node, runId);
 		if (other == null) {
 			return null;

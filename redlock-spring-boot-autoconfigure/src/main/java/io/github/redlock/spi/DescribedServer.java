@@ -1,5 +1,7 @@
 package io.github.redlock.spi;
 
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -22,6 +24,22 @@ public interface DescribedServer {
 	 */
 	default Optional<String> identity() {
 		return Optional.empty();
+	}
+
+	/**
+	 * Return the unsafe settings found on the server. Thread-safe; never blocks.
+	 * @return one description per finding, including the fix
+	 */
+	default List<String> warnings() {
+		return List.of();
+	}
+
+	/**
+	 * Return the minimum uptime of the server before it is used.
+	 * @return the restart quarantine, or zero if there is none
+	 */
+	default Duration restartQuarantine() {
+		return Duration.ZERO;
 	}
 
 }

@@ -11,19 +11,19 @@ public enum LockCommand {
 	/**
 	 * Set every lock key to the value if all of them are free (or already hold this very
 	 * value) and the first token is larger than every stored fence; the fences then hold
-	 * the last one. A repeated request is granted again, and makes no time to live
-	 * shorter. Several resources may share a fence; a fence is never forgotten. Answered
-	 * by {@link Vote.Granted}, {@link Vote.Held} or {@link Vote.Stale}, and with
+	 * the last one. A repeated request is granted or stale, and never shortens a TTL.
+	 * Several resources may share a fence; a fence is never forgotten. Answered by
+	 * {@link Vote.Granted}, {@link Vote.Held} or {@link Vote.Stale}, and with
 	 * {@link LockRequest#permits() permits} by {@link Vote.Taken}.
 	 */
 	ACQUIRE,
 
 	/**
-	 * Give every lock key the request's time to live again, and set a fence that is not
-	 * there, if all of them hold the value. Nothing is set otherwise. No time to live is
-	 * ever made shorter: the request may be an old one that arrives late, after a longer
-	 * one was counted on. Answered by {@link Vote.Granted}, {@link Vote.Missing} or
-	 * {@link Vote.Held}.
+	 * Give every lock key the request's time to live again, and raise the fencing
+	 * counters to at least the token, if all of them hold the value. Nothing is set
+	 * otherwise. No time to live is ever made shorter: the request may be an old one that
+	 * arrives late, after a longer one was counted on. Answered by {@link Vote.Granted},
+	 * {@link Vote.Missing} or {@link Vote.Held}.
 	 */
 	EXTEND,
 

@@ -46,8 +46,10 @@ public sealed interface Vote extends Serializable {
 	}
 
 	/**
-	 * The keys are free, but the node has already granted this fencing token or a larger
-	 * one. Nothing was changed. Only an acquisition can get this answer.
+	 * The keys were free, but the fencing counter is not below the token. The node should
+	 * set the keys anyway, so that the client can store a higher token with
+	 * {@link LockCommand#EXTEND}. Otherwise, the client has to start a new attempt. Only
+	 * an acquisition can get this answer.
 	 *
 	 * @param highest the highest fencing token the node has stored
 	 */

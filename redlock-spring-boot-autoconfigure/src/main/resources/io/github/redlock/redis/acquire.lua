@@ -2,7 +2,8 @@
 -- KEYS: the lock keys, then (with fencing) the fence keys of their slots, each of them once
 -- ARGV: value, ttl in ms [, token, number of lock keys [, the first token, where a block up to token is reserved]]
 -- Answers 0 GRANTED; -(1 + ms) HELD by another value for that long; a positive number STALE, the highest fence.
--- The same value found again counts as free, so a repeated request is granted again. A time to live only grows then:
+-- STALE also sets the keys, so that the client can store a higher token with extend.lua.
+-- The same value counts as free, so a request can be repeated. The TTL only grows then:
 -- the repetition may arrive late, after an extension was counted on.
 local value, ttl, token = ARGV[1], ARGV[2], ARGV[3]
 local n = token and tonumber(ARGV[4]) or #KEYS
@@ -39,11 +40,10 @@ local function left(key)
 	local ms = redis.call('PTTL', key)
 	return ms < 0 and 2 ^ 40 or ms
 end
-local mine, ours, held, fence = 0, {}, -1, -1
+local ours, held, fence = {}, -1, -1
 for i = 1, n do
 	local current = get(KEYS[i])
 	if current == value then
-		mine = mine + 1
 		ours[KEYS[i]] = true
 	elseif current then
 		held = math.max(held, left(KEYS[i]))
@@ -66,9 +66,6 @@ if token then
 			fence = math.max(fence, number)
 		end
 	end
-	if fence >= first and not (fence == tonumber(token) and mine == n) then
-		return fence
-	end
 end
 for i = 1, n do
 	if not ours[KEYS[i]] then
@@ -76,6 +73,9 @@ for i = 1, n do
 	elseif redis.call('PTTL', KEYS[i]) < tonumber(ttl) then
 		redis.call('PEXPIRE', KEYS[i], ttl)
 	end
+end
+if token and fence >= first then
+	return fence
 end
 for i = n + 1, #KEYS do
 	redis.call('ZADD', KEYS[i], token, 't')

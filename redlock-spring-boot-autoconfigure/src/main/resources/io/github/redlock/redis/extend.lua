@@ -41,8 +41,8 @@ for i = 1, n do
 	end
 end
 for i = n + 1, #KEYS do
-	-- A fence that was lost alone (evicted, deleted by hand) comes back with our token.
-	if not redis.call('ZSCORE', KEYS[i], 't') then
+	-- Store a token that was raised after STALE, or restore a counter that was lost.
+	if tonumber(redis.call('ZSCORE', KEYS[i], 't') or 0) < tonumber(token) then
 		redis.call('ZADD', KEYS[i], token, 't')
 	end
 end

@@ -1,3 +1,4 @@
--- Identify the server that runs the current batch, for connections that the driver can reopen without notice.
--- Returns an array with the "server" section of INFO.
-return { redis.call('INFO', 'server') }
+-- Describe the server that runs this script: the server of the current batch, or one shard of a cluster.
+-- KEYS: any key, for routing
+-- ARGV: the INFO section
+return { redis.call('INFO', ARGV[1]) }

@@ -88,7 +88,11 @@ if what ~= 'ACQUIRE' or place > 0 or closed < 0 then
 		return -(1 + left)
 	end
 end
--- A time to live only grows.
-redis.call('ZADD', key, 'GT', now + ttl, mine)
-redis.call('PEXPIRE', key, ttl, 'GT')
+-- A TTL only grows. Redis 6.0 has no GT option for these commands.
+if tonumber(redis.call('ZSCORE', key, mine) or 0) < now + ttl then
+	redis.call('ZADD', key, now + ttl, mine)
+end
+if redis.call('PTTL', key) < ttl then
+	redis.call('PEXPIRE', key, ttl)
+end
 return 0

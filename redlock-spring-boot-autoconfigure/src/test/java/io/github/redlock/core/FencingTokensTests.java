@@ -141,7 +141,7 @@ class FencingTokensTests {
 		Redlock redlock = this.cluster.client();
 		this.cluster.nodes().forEach((node) -> node.fence("a", FencingTokens.MAX_TOKEN));
 		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> redlock.acquire("a", TTL, NO_WAIT))
-			.withMessageContaining("STALE")
+			.satisfies((ex) -> assertThat(ex.getAttempts().toString()).contains("STALE"))
 			.satisfies((ex) -> assertThat(ex.getAttempts()).hasSize(Backoff.MAX_REPEATS_AT_ONCE + 1));
 		this.cluster.time().advance(Duration.ofMillis(1));
 		assertThat(this.cluster.holding("a")).isZero();

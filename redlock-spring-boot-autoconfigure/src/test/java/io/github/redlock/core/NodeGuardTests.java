@@ -17,6 +17,8 @@ import io.github.redlock.testing.FakeLockNode;
 import io.github.redlock.testing.VirtualTime;
 import io.github.redlock.testing.Warnings;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -202,16 +204,11 @@ class NodeGuardTests {
 	}
 
 	@Test
-	void unknownErrorIsAVoteAgainstAndOnlyManyRunningAreAReasonNotToVote() {
+	void unknownErrorMarksNodeUnavailableIfProbeAlsoFails() {
 		this.node.failWith(new IllegalStateException("ERR something new"));
 		send(LockCommand.EXTEND, "v1");
-		send(LockCommand.EXTEND, "v2");
 		this.time.advance(ms(1));
-		assertThat(this.votes).hasSize(2)
-			.allSatisfy((vote) -> assertThat(((Vote.Failed) vote).reason()).isEqualTo(Vote.Failed.Reason.ERROR_REPLY));
-		assertThat(this.recorder.events()).containsExactly("nodeError node", "nodeError node");
-		send(LockCommand.EXTEND, "v3");
-		this.time.advance(ms(1));
+		assertThat(failure(0).reason()).isEqualTo(Vote.Failed.Reason.ERROR_REPLY);
 		assertThat(this.recorder.events("nodeDown")).hasSize(1);
 	}
 
@@ -312,23 +309,19 @@ class NodeGuardTests {
 		assertThat(this.node.log()).containsExactly("probe");
 	}
 
-	/** Locks are granted by the others, until one of these fails too. */
-	@Test
-	void voteThatIsAlwaysMissingIsSaidOnce() {
-		List<String> warnings = Warnings.during(() -> {
-			for (Vote.Failed.Reason reason : List.of(Vote.Failed.Reason.REFUSED, Vote.Failed.Reason.ERROR_REPLY)) {
-				for (int i = 0; i < 5; i++) {
-					this.node.failWith(reason, new IllegalStateException("WRONGTYPE of " + reason));
-					send(LockCommand.EXTEND, "v");
-					this.time.advance(Duration.ZERO);
-					this.node.failWith(null);
-					send(LockCommand.RELEASE, "v");
-					this.time.advance(Duration.ZERO);
-				}
+	@ParameterizedTest
+	@EnumSource(names = { "REFUSED", "ERROR_REPLY" })
+	void repeatedRequestErrorIsLoggedOnceAndKeepsNodeAvailable(Vote.Failed.Reason reason) {
+		NodeGuard guard = guard(
+				answering(LockCommand.EXTEND, () -> new Vote.Failed(reason, new IllegalStateException("ERR"))),
+				this.time);
+		assertThat(Warnings.during(() -> {
+			for (int i = 0; i < 5; i++) {
+				send(guard, LockCommand.EXTEND, request("a", "v"), this.votes::add);
+				this.time.advance(ms(1));
 			}
-		});
-		assertThat(warnings).hasSize(2).allMatch((warning) -> warning.contains("one vote is missing"));
-		assertThat(this.guard.health.isVoting()).isTrue();
+		})).singleElement().asString().contains("one vote is missing");
+		assertThat(this.recorder.events("nodeDown")).isEmpty();
 	}
 
 	/** A node that answers one command by itself. */

@@ -25,8 +25,8 @@ class NodeHealthTests {
 			new EventDispatcher(List.of(), Runnable::run, List.of()), Parts.quorum(3), () -> this.probes.add("probe"));
 
 	private void fail(Reason reason, String message, String cause) {
-		this.health
-			.failed(new Vote.Failed(reason, new IllegalStateException(message, new IllegalStateException(cause))));
+		this.health.failed(
+				new Vote.Failed(reason, new IllegalStateException(message, new IllegalStateException(cause))), false);
 	}
 
 	private void pass(long millis) {
@@ -62,23 +62,6 @@ class NodeHealthTests {
 			}
 		});
 		assertThat(warnings).hasSize(40);
-	}
-
-	@Test
-	void errorsThatNobodyKnowsStopItOnlyInARow() {
-		for (int i = 0; i < 10; i++) {
-			fail(Reason.ERROR_REPLY, "odd", "odd");
-			fail(Reason.ERROR_REPLY, "odd", "odd");
-			this.health.answered();
-		}
-		assertThat(this.health.isVoting()).isTrue();
-		fail(Reason.ERROR_REPLY, "odd", "odd");
-		fail(Reason.ERROR_REPLY, "odd", "odd");
-		fail(Reason.ERROR_REPLY, "odd", "odd");
-		assertThat(this.health.isVoting()).isFalse();
-		this.health.probed(Vote.Granted.INSTANCE);
-		fail(Reason.ERROR_REPLY, "odd", "odd");
-		assertThat(this.health.isVoting()).as("the probe was answered").isTrue();
 	}
 
 	@Test

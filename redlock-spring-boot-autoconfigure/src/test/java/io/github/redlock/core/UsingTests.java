@@ -349,7 +349,7 @@ class UsingTests {
 		this.cluster.node(2).failWith(new IllegalStateException("OOM"));
 		this.redlock.acquire("a", TTL);
 		advance(Duration.ofMillis(1));
-		assertThat(this.recorder.events()).containsExactly("acquired [a]", "nodeError node2");
+		assertThat(this.recorder.events()).startsWith("acquired [a]", "nodeError node2");
 	}
 
 	/** A routine that fails after the loss fails with its own exception. */

@@ -130,23 +130,24 @@ class NodeTopologyIT {
 	@EnumSource
 	void serverThatWasRestartedVotesAgainWhenItsQuarantineIsOver(ClientType client) {
 		RedisServer server = this.opened.add(new RedisServer());
-		runner(client, server(0, server)).withPropertyValues("redlock.restart-quarantine=2s").run((context) -> {
-			DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
-			await().atMost(Duration.ofSeconds(20))
-				.ignoreExceptions()
-				.until(() -> redlock.tryAcquire("before", TTL).isPresent());
-			server.kill();
-			server.start();
-			await().atMost(Duration.ofSeconds(20))
-				.ignoreExceptions()
-				.until(() -> redlock.tryAcquire("before", TTL).isPresent());
-			try (Jedis jedis = server.connect()) {
-				assertThat(jedis.info("server").lines()).filteredOn((line) -> line.startsWith("uptime_in_seconds:"))
-					.singleElement()
-					.satisfies((line) -> assertThat(Integer.parseInt(line.substring(line.indexOf(':') + 1)))
-						.isGreaterThanOrEqualTo(2));
-			}
-		});
+		runner(client, server(0, server)).withPropertyValues("redlock.restart-quarantine=2s", "redlock.ttl=2s")
+			.run((context) -> {
+				DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
+				await().atMost(Duration.ofSeconds(20))
+					.ignoreExceptions()
+					.until(() -> redlock.tryAcquire("before", TTL).isPresent());
+				server.kill();
+				server.start();
+				await().atMost(Duration.ofSeconds(20))
+					.ignoreExceptions()
+					.until(() -> redlock.tryAcquire("before", TTL).isPresent());
+				try (Jedis jedis = server.connect()) {
+					assertThat(jedis.info("server").lines()).filteredOn((line) -> line.startsWith("uptime_in_seconds:"))
+						.singleElement()
+						.satisfies((line) -> assertThat(Integer.parseInt(line.substring(line.indexOf(':') + 1)))
+							.isGreaterThanOrEqualTo(2));
+				}
+			});
 	}
 
 	@ParameterizedTest

@@ -119,7 +119,7 @@ class NodeTroubleIT extends AbstractQuorumIT {
 			assertThat(redlock.status().nodes().get(0).error())
 				.hasValueSatisfying((error) -> assertThat(error).contains("Read timed out"));
 		});
-		assertThat(logged(Level.WARN)).isNotEmpty()
+		assertThat(availabilityWarnings()).isNotEmpty()
 			.allSatisfy((line) -> assertThat(line).contains("does not answer").doesNotContainIgnoringCase("tls"));
 		this.servers.server(0).thaw();
 		await().untilAsserted(() -> assertThat(redlock.status().nodes().get(0).isVoting()).isTrue());
@@ -140,6 +140,12 @@ class NodeTroubleIT extends AbstractQuorumIT {
 		await().atMost(Duration.ofSeconds(10))
 			.ignoreExceptions()
 			.untilAsserted(() -> redlock.acquire("a", TTL).close());
+	}
+
+	private List<String> availabilityWarnings() {
+		return logged(Level.WARN).stream()
+			.filter((line) -> !line.contains("may be unsafe") && !line.contains("refuses a request"))
+			.toList();
 	}
 
 	enum Trouble {
@@ -221,7 +227,7 @@ class NodeTroubleIT extends AbstractQuorumIT {
 		for (int i = 0; i < 20; i++) {
 			redlock.acquire("a", TTL).close();
 		}
-		assertThat(logged(Level.WARN)).singleElement()
+		assertThat(availabilityWarnings()).singleElement()
 			.asString()
 			.contains("node0 does not vote", trouble.remedy, "2 of 3 nodes left, quorum 2");
 		assertThat(this.recorder.events("nodeUp")).isEmpty();
@@ -250,10 +256,8 @@ class NodeTroubleIT extends AbstractQuorumIT {
 		DefaultRedlock redlock = listening();
 		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> redlock.acquire("a", TTL))
 			.satisfies((ex) -> assertThat(ex.toString() + ex.getAttempts()).doesNotContainPattern("[0-9a-f]{32}"));
-		assertThat(logged(Level.WARN)).singleElement()
-			.asString()
-			.contains("does not know a command")
-			.doesNotContainPattern("[0-9a-f]{32}");
+		assertThat(availabilityWarnings()).singleElement().asString().contains("does not know a command");
+		assertThat(logged(Level.WARN).toString()).doesNotContainPattern("[0-9a-f]{32}");
 	}
 
 	/** [81] */
@@ -358,7 +362,7 @@ class NodeTroubleIT extends AbstractQuorumIT {
 		// Refused, and tried again twice.
 		on(0, (jedis) -> await()
 			.until(() -> jedis.aclLog().stream().mapToLong(AccessControlLogEntry::getCount).sum() >= 3));
-		assertThat(logged(Level.WARN)).singleElement().asString().contains("release notifications", "NOPERM");
+		assertThat(availabilityWarnings()).singleElement().asString().contains("release notifications", "NOPERM");
 	}
 
 	private DefaultRedlock quarantining(Duration quarantine) {
@@ -391,7 +395,7 @@ class NodeTroubleIT extends AbstractQuorumIT {
 		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> other.acquire("a", TTL))
 			.satisfies((ex) -> assertThat(ex.getReason()).isEqualTo(LockNotAcquiredException.Reason.NO_QUORUM));
 		assertThat(this.servers.holding("redlock:a")).isEqualTo(1);
-		assertThat(logged(Level.WARN))
+		assertThat(availabilityWarnings())
 			.anySatisfy((message) -> assertThat(message).contains("was restarted", "redlock.restart-quarantine"));
 		assertThat(held.isValid()).isTrue();
 		// Whether it counts as lost depends on which nodes answer first: two have

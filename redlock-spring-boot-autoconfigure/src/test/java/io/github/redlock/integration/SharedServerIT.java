@@ -121,7 +121,7 @@ class SharedServerIT {
 					.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
 					.withPropertyValues(this.servers.properties())
 					.run((context) -> assertThat(context.getBean(Redlock.class).acquire("a", TTL).release()).isTrue()));
-		assertThat(log).filteredOn((line) -> line.contains("could not be checked")).isNotEmpty();
+		assertThat(log).filteredOn((line) -> line.contains("no run_id")).isNotEmpty();
 	}
 
 }

@@ -41,7 +41,7 @@ class NodeDispatcherTests {
 
 	private final AtomicInteger closedConnections = new AtomicInteger();
 
-	private final NodeDispatcher dispatcher = new NodeDispatcher("node", this::open,
+	private final NodeDispatcher dispatcher = new NodeDispatcher("node", "probe", this::open,
 			new ServerCheck(new RestartQuarantine(Duration.ZERO), new ServerIdentities(), false));
 
 	/** Keep the dispatcher busy, so that the calls of a test form one batch. */

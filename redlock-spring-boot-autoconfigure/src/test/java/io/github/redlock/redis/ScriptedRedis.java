@@ -299,7 +299,10 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 				yield LuaValue.valueOf((this.data.remove(key) != null) ? 1 : 0);
 			}
 			case "PEXPIRE" -> {
-				if (entry == null || (args.narg() > 3 && entry.when - this.now >= args.arg(3).tolong())) {
+				if (args.narg() > 3) {
+					throw new IllegalArgumentException("PEXPIRE has no options in Redis 6.0");
+				}
+				if (entry == null) {
 					yield LuaValue.ZERO;
 				}
 				if (entry.members == null) {
@@ -367,11 +370,9 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 	/** Somebody holds a key together with others. */
 	private LuaValue join(String key, Entry entry, Varargs args) {
 		Entry set = (entry != null) ? entry : new Entry(null, Long.MAX_VALUE, new HashMap<>());
-		boolean growing = text(args.arg(3)).equals("GT");
-		for (int i = growing ? 4 : 3; i < args.narg(); i += 2) {
+		for (int i = 3; i < args.narg(); i += 2) {
 			String member = text(args.arg(i + 1));
-			long score = growing ? Math.max(args.arg(i).tolong(), set.members.getOrDefault(member, 0L))
-					: args.arg(i).tolong();
+			long score = args.arg(i).checklong();
 			if (member.contains(":") && !Long.valueOf(score).equals(set.members.get(member))) {
 				this.witness.written(key, set.members.containsKey(member) ? this.caller : null, this.caller,
 						score - this.now);

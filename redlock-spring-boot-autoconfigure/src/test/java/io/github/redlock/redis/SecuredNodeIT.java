@@ -224,7 +224,7 @@ class SecuredNodeIT {
 			.ask(LockCommand.ACQUIRE, new LockRequest(List.of("a"), "v", Duration.ofSeconds(30), 1))
 			.join();
 		assertThat(vote).isInstanceOf(Vote.Failed.class);
-		assertThat(((Vote.Failed) vote).reason()).isEqualTo(Vote.Failed.Reason.UNABLE);
+		assertThat(((Vote.Failed) vote).reason()).isEqualTo(Vote.Failed.Reason.ERROR_REPLY);
 		assertThat(((Vote.Failed) vote).error()).hasStackTraceContaining("NOPERM");
 	}
 

@@ -60,7 +60,7 @@ final class Mutants {
 	/** Without what they have learnt, tokens are far ahead of a clock that is behind. */
 	private static final String ALL_WANTED = "farAhead ? 1 : wanted";
 
-	private static final String STALE = "if fence >= first and not (fence == tonumber(token) and mine == n) then";
+	private static final String STALE = "if token and fence >= first then";
 
 	private Mutants() {
 	}
@@ -82,16 +82,17 @@ final class Mutants {
 				.edit(LUA_SHARE, "(what == 'EXTEND' or what == 'RELEASE')", "what == 'RELEASE'"),
 			Mutant.of("the key lives as long as the last one who joined")
 				.likelyFoundBy(23)
-				.edit(LUA_SHARE, "redis.call('PEXPIRE', key, ttl, 'GT')", "redis.call('PEXPIRE', key, ttl)"),
+				.edit(LUA_SHARE, "redis.call('PTTL', key) < ttl", "true"),
 			Mutant.of("a release ends the locks of all")
 				.likelyFoundBy(10)
 				.edit(LUA_SHARE, "if last[1] ~= 'shared' then", "if false then"),
 			Mutant.of("a place is given to others before its time is over")
 				.likelyFoundBy(20)
-				.edit(LUA_SHARE, "'GT', now + ttl, mine", "'GT', now + ttl / 2, mine"),
+				.edit(LUA_SHARE, "now + ttl then\n\tredis.call('ZADD', key, now + ttl",
+						"now + ttl then redis.call('ZADD', key, now + ttl / 2"),
 			Mutant.of("an extension that comes late shortens the time of a place")
 				.likelyFoundBy(205)
-				.edit(LUA_SHARE, "'GT', now + ttl, mine", "now + ttl, mine"),
+				.edit(LUA_SHARE, "< now + ttl then", "~= now + ttl then"),
 			Mutant.of("an extension asks for another place")
 				.likelyFoundBy(101)
 				.edit("spi/LockRequest.java", "this.permits, this.place);", "this.permits, this.place + 1);"),
@@ -223,10 +224,12 @@ final class Mutants {
 			Mutant.of("the fence is not read").edit(LUA_ACQUIRE, STALE, "if false then"),
 			Mutant.of("a token equal to the fence is accepted")
 				.likelyFoundBy(16)
-				.edit(LUA_ACQUIRE, STALE, "if fence > first then")
+				.edit(LUA_ACQUIRE, STALE, "if token and fence > first then")
 				.edit(TOKENS, LEARN_CLOCK, ""),
 			Mutant.of("the token is not learnt from STALE")
-				.edit(ACQUISITION, "tokens.learn(attempt.highestToken());", ""),
+				.edit(ACQUISITION, "tokens.learn(attempt.highestToken());", "")
+				.edit(ATTEMPT, "tokens.learn(highestToken());", ""),
+			Mutant.of("the second round does not store its token").edit(LUA_EXTEND, "< tonumber(token)", "== 0"),
 			Mutant.of("a token does not exceed its predecessor")
 				.edit(TOKENS, "Math.max(last + 1, now)", "now")
 				.edit(TOKENS, LEARN_CLOCK, ""),
@@ -261,7 +264,7 @@ final class Mutants {
 				.edit(LUA_EXTEND, "if missing then\n	return 1", "if missing then\n	return 0"),
 			Mutant.of("healing goes on after the release")
 				.likelyFoundBy(54)
-				.edit(RENEWAL, "if (!this.stopped)", "if (true)"),
+				.edit(RENEWAL, "(this.stopped || remainingNanos() <= 0)", "(remainingNanos() <= 0)"),
 			Mutant.of("an extension begins after the deadline")
 				.likelyFoundBy(10)
 				.edit(RENEWAL, "if (checkHeld() && (", "if (!this.stopped && ("),

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.params.MigrateParams;
@@ -55,7 +56,7 @@ public final class RedisCluster implements AutoCloseable {
 
 	private void assign(int index, int first, int last) {
 		try (Jedis jedis = server(index).connect()) {
-			jedis.clusterAddSlotsRange(first, last);
+			jedis.clusterAddSlots(IntStream.rangeClosed(first, last).toArray());
 		}
 	}
 

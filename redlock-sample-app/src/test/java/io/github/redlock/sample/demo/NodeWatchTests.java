@@ -23,7 +23,7 @@ class NodeWatchTests {
 
 	private NodeView view(boolean voting, Duration roundTrip) {
 		NodeStatus node = new NodeStatus("a:1", voting, Duration.ofSeconds(7), Optional.empty(),
-				Optional.of("connection refused"), Optional.of(roundTrip), Optional.of("Redis 7.0.15"));
+				Optional.of("connection refused"), Optional.of(roundTrip), Optional.of("Redis 7.0.15"), List.of());
 		return this.watch
 			.nodes(new RedlockStatus("redlock", 1, List.of(node), List.of(), List.of(),
 					new RedlockStatus.MembershipStatus(Optional.empty(), Optional.empty())))

@@ -1,0 +1,135 @@
+package io.github.redlock.integration;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import io.github.redlock.actuate.RedlockSet;
+import io.github.redlock.actuate.SetHealth;
+import io.github.redlock.adapter.RedlockLockProvider;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
+import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.core.DefaultRedlock;
+import io.github.redlock.testing.Opened;
+import io.github.redlock.testing.RedisServer;
+import io.github.redlock.testing.Warnings;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
+
+/** Tests for the handling of unsafe or restricted deployments. */
+class DeploymentChecksIT {
+
+	@RegisterExtension
+	private final Opened opened = new Opened();
+
+	private final RedisServer server = this.opened
+		.add(new RedisServer("--maxmemory", "50mb", "--maxmemory-policy", "volatile-lru"));
+
+	private final ApplicationContextRunner runner = new ApplicationContextRunner()
+		.withConfiguration(
+				AutoConfigurations.of(RedlockAutoConfiguration.class, DistributedLockAutoConfiguration.class))
+		.withPropertyValues("redlock.nodes=127.0.0.1:" + this.server.port(), "redlock.command-timeout=2s");
+
+	@ParameterizedTest
+	@ValueSource(strings = { "jedis", "lettuce" })
+	void reportsUnsafeSettingsInHealthDetails(String driver) {
+		this.runner.withPropertyValues("redlock.client-type=" + driver).run((context) -> {
+			SetHealth health = SetHealth.of(new RedlockSet("redlock", context.getBean(DefaultRedlock.class), null));
+			assertThat(health.isUp()).isTrue();
+			assertThat(health.details().toString()).contains("volatile-lru", "appendonly").doesNotContain("run_id");
+		});
+	}
+
+	@Test
+	void requestSpecificErrorsDoNotMarkNodeUnavailable() {
+		this.opened.add(this.server.connect()).aclSetUser("app", "on", ">secret", "+@all", "-time", "~redlock:[^x]*");
+		this.runner.withPropertyValues("redlock.nodes=redis://app:secret@127.0.0.1:" + this.server.port())
+			.run((context) -> {
+				DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
+				for (int i = 0; i < 5; i++) {
+					assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> redlock.tryAcquire("x"));
+					assertThat(redlock.nodes().voting()).isOne();
+					assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> redlock
+						.tryAcquire(List.of("pool"), redlock.defaultTtl(), LockOptions.builder().permits(2).build()));
+					assertThat(redlock.tryAcquire("other").orElseThrow().release()).isTrue();
+				}
+			});
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "ttl=30", "max-hold=600", "restart-quarantine=20", "wait-time=10", "connect-timeout=5",
+			"command-timeout=2", "retry.delay=1", "retry.jitter=1" })
+	void rejectsSmallDurationWithoutUnit(String property) {
+		this.runner.withPropertyValues("redlock." + property)
+			.run((context) -> assertThat(context).getFailure()
+				.hasStackTraceContaining(property.replace("=", " = ") + " has no unit"));
+	}
+
+	@Test
+	void rejectsQuarantineBelowConfiguredOrAnnotatedTtl() {
+		this.runner.withPropertyValues("redlock.restart-quarantine=20s")
+			.run((context) -> assertThat(context).getFailure()
+				.hasStackTraceContaining("20000ms is shorter than redlock.ttl"));
+		this.runner.withPropertyValues("redlock.restart-quarantine=30s")
+			.withBean(Job.class)
+			.run((context) -> assertThat(context).getFailure()
+				.hasStackTraceContaining("TTL 60000ms exceeds redlock.restart-quarantine"));
+	}
+
+	@Test
+	void warnsWhenProgrammaticDurationExceedsQuarantine() {
+		this.runner.withPropertyValues("redlock.restart-quarantine=1s", "redlock.ttl=1s").run((context) -> {
+			LockOptions options = LockOptions.builder()
+				.waitTime(Duration.ofSeconds(20))
+				.holdAtLeast(Duration.ofSeconds(7))
+				.build();
+			assertThat(String.join("\n",
+					Warnings.during(() -> context.getBean(Redlock.class)
+						.acquire("a", Duration.ofSeconds(8), options)
+						.extend(Duration.ofSeconds(9))
+						.release(Duration.ofSeconds(10)))))
+				.contains("holdAtLeast 7000ms exceeds", "TTL 8000ms exceeds", "TTL 9000ms exceeds",
+						"holdAtLeast 10000ms exceeds");
+		});
+	}
+
+	@Test
+	void lockReleasedLateInShutdownLeavesNoKey() {
+		this.runner.run((context) -> {
+			DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
+			SimpleLock lock = new RedlockLockProvider(redlock)
+				.lock(new LockConfiguration(Instant.now(), "job", Duration.ofHours(1), Duration.ZERO))
+				.orElseThrow();
+			Thread closing = new Thread(redlock::close);
+			closing.start();
+			await().until(() -> closing.getState() != Thread.State.RUNNABLE);
+			lock.unlock();
+			closing.join();
+			assertThat(this.opened.add(this.server.connect()).exists("redlock:job")).isFalse();
+		});
+	}
+
+	static class Job {
+
+		@DistributedLock(name = "job", ttl = 60_000)
+		public void run() {
+		}
+
+	}
+
+}
