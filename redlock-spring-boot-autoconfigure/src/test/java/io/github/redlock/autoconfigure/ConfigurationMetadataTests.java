@@ -32,7 +32,7 @@ class ConfigurationMetadataTests {
 					"redlock.restart-quarantine", "redlock.retry.count", "redlock.retry.delay", "redlock.retry.jitter",
 					"redlock.auto-extend.enabled", "redlock.auto-extend.after", "redlock.fencing.enabled",
 					"redlock.client-type", "redlock.owner-in-values", "redlock.lock-events", "redlock.metrics.enabled",
-					"management.health.redlock.enabled", "management.endpoint.redlock.access",
+					"redlock.async-release", "management.health.redlock.enabled", "management.endpoint.redlock.access",
 					"management.endpoint.redlock.cache.time-to-live");
 		for (Map<String, Object> property : properties) {
 			assertThat((String) property.get("description")).as("description of %s", property).isNotBlank();
