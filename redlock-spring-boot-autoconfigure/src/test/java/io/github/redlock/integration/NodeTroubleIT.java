@@ -73,7 +73,7 @@ class NodeTroubleIT extends AbstractQuorumIT {
 			.stream()
 			.filter((event) -> event.getLevel() == level)
 			.map(ILoggingEvent::getFormattedMessage)
-			.filter((message) -> message.startsWith("Redis node "))
+			.filter((message) -> message.contains("Redis node "))
 			.toList();
 	}
 

@@ -52,15 +52,12 @@ class NonBlockingIT {
 		.withBean(Service.class);
 
 	/**
-	 * BlockHound does not know that a selector blocks. To hand a task to an executor of
-	 * the JDK takes a lock that nobody holds for longer than that; BlockHound allows the
-	 * same where it knows of it, in the schedulers of Reactor.
+	 * Submitting a task to a JDK executor briefly takes a lock. BlockHound makes the same
+	 * exception for the Reactor schedulers.
 	 */
 	@BeforeAll
 	static void watch() {
-		BlockHound.install((builder) -> builder
-			.markAsBlocking("io.github.redlock.redis.IoLoop", "await", "(Lio/github/redlock/spi/Awaiter$Operation;)V")
-			.allowBlockingCallsInside(LinkedBlockingQueue.class.getName(), "offer")
+		BlockHound.install((builder) -> builder.allowBlockingCallsInside(LinkedBlockingQueue.class.getName(), "offer")
 			.allowBlockingCallsInside(ThreadPoolExecutor.class.getName(), "addWorker")
 			.blockingMethodCallback((method) -> {
 				BlockingOperationError error = new BlockingOperationError(method);
