@@ -111,7 +111,7 @@ public final class RedlockLockProvider implements ExtensibleLockProvider {
 		@Override
 		protected Optional<SimpleLock> doExtend(LockConfiguration next) {
 			boolean expired = this.lock.remainingValidity()
-				.compareTo(this.lock.ttl().minus(this.lockConfiguration.getLockAtMostFor())) <= 0;
+				.compareTo(ttl(this.lockConfiguration).minus(this.lockConfiguration.getLockAtMostFor())) <= 0;
 			if (!expired && Extensions.extend(this.lock, ttl(next), EXTENSION_TIMEOUT)) {
 				return Optional.of(new JobLock(next, this.lock, this.leave));
 			}

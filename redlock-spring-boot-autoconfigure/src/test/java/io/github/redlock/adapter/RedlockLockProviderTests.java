@@ -2,11 +2,15 @@ package io.github.redlock.adapter;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 
+import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockException;
 import io.github.redlock.aop.CurrentLock;
 import io.github.redlock.core.DefaultRedlock;
+import io.github.redlock.core.RedlockBuilder;
+import io.github.redlock.memory.InMemoryLocks;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeLockNode;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -31,6 +35,21 @@ class RedlockLockProviderTests {
 			cluster.time().advance(Duration.ofMinutes(50));
 			assertThat(CurrentLock.get().isValid()).isTrue();
 			lock.unlock();
+		}
+	}
+
+	/** An extension that has timed out can still succeed in the background. */
+	@Test
+	void extendsLockWhoseTtlIsLongerThanShedLockKnows() {
+		try (DefaultRedlock redlock = new RedlockBuilder().nodes(new InMemoryLocks(System::nanoTime).newNodes())
+			.build()) {
+			SimpleLock lock = new RedlockLockProvider(redlock)
+				.lock(new LockConfiguration(Instant.now(), "job", Duration.ofSeconds(30), Duration.ZERO))
+				.orElseThrow();
+			LockHandle handle = CurrentLock.get().extend(Duration.ofHours(1));
+			Optional<SimpleLock> extended = lock.extend(Duration.ofHours(1), Duration.ZERO);
+			assertThat(handle.isValid()).isTrue();
+			extended.orElseThrow().unlock();
 		}
 	}
 
