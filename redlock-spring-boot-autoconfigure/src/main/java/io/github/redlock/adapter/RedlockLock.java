@@ -143,7 +143,7 @@ public class RedlockLock implements Lock {
 	 */
 	@Override
 	public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
-		return enterInterruptibly(Duration.of(Math.max(time, 0), unit.toChronoUnit()));
+		return enterInterruptibly(Duration.ofNanos(unit.toNanos(Math.max(time, 0))));
 	}
 
 	private boolean enterInterruptibly(Duration waitTime) throws InterruptedException {

@@ -119,6 +119,13 @@ class RedlockLockTests {
 	}
 
 	@Test
+	void acceptsLongestWaitTimeInAnyUnit() throws InterruptedException {
+		this.cluster.client().acquire("a", seconds(5));
+		assertThat(this.lock.tryLock(Long.MAX_VALUE, TimeUnit.DAYS)).isTrue();
+		this.lock.unlock();
+	}
+
+	@Test
 	void interruptEndsOnlyTheWaitingThatCanBeInterrupted() {
 		this.cluster.nodes().forEach((node) -> node.hold("a", "theirs", seconds(5)));
 		this.cluster.time().schedule(seconds(1).toNanos(), () -> Thread.currentThread().interrupt());
