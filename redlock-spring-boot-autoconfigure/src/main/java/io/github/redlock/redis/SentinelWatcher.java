@@ -90,6 +90,8 @@ final class SentinelWatcher implements Runnable {
 			failed.close();
 		}
 		catch (RuntimeException ex) {
+			// Only a new connection to the node picks up rotated credentials.
+			this.changed = NodeErrors.isMisplaced(ex);
 			logger.debug("No Sentinel of master '{}' is reachable; retrying", this.master, ex);
 		}
 	}
