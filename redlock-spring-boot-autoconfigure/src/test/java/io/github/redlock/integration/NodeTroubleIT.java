@@ -371,7 +371,8 @@ class NodeTroubleIT extends AbstractQuorumIT {
 		for (int i = 0; i < 3; i++) {
 			nodes.add("node" + i, TestConnections.to(this.servers.server(i).port()));
 		}
-		return opened(new RedlockBuilder().nodes(nodes.nodes()).listener(this.recorder).build(), nodes);
+		return opened(new RedlockBuilder().nodes(nodes.nodes()).defaultTtl(quarantine).listener(this.recorder).build(),
+				nodes);
 	}
 
 	/** [35] */

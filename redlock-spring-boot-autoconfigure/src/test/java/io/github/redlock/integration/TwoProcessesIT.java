@@ -143,7 +143,7 @@ class TwoProcessesIT {
 			nodes.add("127.0.0.1:" + port, TestConnections.to(Integer.parseInt(port)));
 		}
 		DefaultRedlock redlock = new RedlockBuilder().nodes(nodes.nodes()).build();
-		redlock.acquire("ready-" + ProcessHandle.current().pid()).release();
+		redlock.acquire("ready-" + ProcessHandle.current().pid(), redlock.defaultTtl(), Competitor.OPTIONS).close();
 		System.out.println("ready");
 		new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
 		return redlock;
