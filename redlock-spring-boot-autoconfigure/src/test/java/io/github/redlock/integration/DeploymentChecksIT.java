@@ -1,5 +1,8 @@
 package io.github.redlock.integration;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -21,6 +24,7 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -122,6 +126,20 @@ class DeploymentChecksIT {
 			closing.join();
 			assertThat(this.opened.add(this.server.connect()).exists("redlock:job")).isFalse();
 		});
+	}
+
+	@Test
+	void lockSurvivesRestartWithDocumentedDefaultUser(@TempDir Path data) throws IOException {
+		String rules = Files.readString(Path.of("..", "docs", "operations.md"))
+			.replaceAll("(?s).*\\nuser default ([^\\r\\n]*).*", "$1");
+		RedisServer persistent = this.opened
+			.add(new RedisServer("--appendonly", "yes", "--appendfsync", "always", "--dir", data.toString()));
+		this.runner
+			.withPropertyValues("redlock.nodes=127.0.0.1:" + persistent.port(),
+					"spring.lifecycle.timeout-per-shutdown-phase=1ms")
+			.run((context) -> context.getBean(Redlock.class).acquire("a").extend(Duration.ofMinutes(10)));
+		persistent.restartWithDefaultUser(rules.split(" "));
+		assertThat(this.opened.add(persistent.connect()).ttl("redlock:a")).isGreaterThan(300);
 	}
 
 	static class Job {

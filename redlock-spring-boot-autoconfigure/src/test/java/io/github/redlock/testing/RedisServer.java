@@ -52,6 +52,8 @@ public final class RedisServer implements AutoCloseable {
 
 	private Process process;
 
+	private List<String> defaultUser;
+
 	public RedisServer(String... arguments) {
 		this(freePort(), arguments);
 	}
@@ -59,6 +61,13 @@ public final class RedisServer implements AutoCloseable {
 	private RedisServer(int port, String... arguments) {
 		this.port = port;
 		this.arguments = List.of(arguments);
+		this.defaultUser = new ArrayList<>(List.of("on", "nopass"));
+		this.defaultUser
+			.addAll(documentedRights(this.arguments.contains("--cluster-enabled") ? "clusterlocker" : "locker"));
+		if (this.arguments.contains("--appendonly")) {
+			// Redis 7.0 replays the AOF with the permissions of the default user.
+			this.defaultUser.add("+pexpireat");
+		}
 		start();
 	}
 
@@ -91,8 +100,8 @@ public final class RedisServer implements AutoCloseable {
 				"--bind", "127.0.0.1", "--save", "", "--appendonly", "no", "--dir", EXECUTABLE.getParent().toString()));
 		command.addAll(this.arguments);
 		command.addAll(List.of("--masteruser", ADMINISTRATOR, "--masterauth", ADMINISTRATOR, "--user", ADMINISTRATOR,
-				"on", ">" + ADMINISTRATOR, "~*", "&*", "+@all", "--user", "default", "on", "nopass"));
-		command.addAll(documentedRights(this.arguments.contains("--cluster-enabled") ? "clusterlocker" : "locker"));
+				"on", ">" + ADMINISTRATOR, "~*", "&*", "+@all", "--user", "default"));
+		command.addAll(this.defaultUser);
 		try {
 			this.process = new ProcessBuilder(command).redirectErrorStream(true).start();
 			BufferedReader output = this.process.inputReader(StandardCharsets.UTF_8);
@@ -112,6 +121,13 @@ public final class RedisServer implements AutoCloseable {
 		}
 		Runtime.getRuntime().addShutdownHook(new Thread(this.process::destroyForcibly));
 		return this;
+	}
+
+	/** Kill the server and start it with other ACL rules for the default user. */
+	public void restartWithDefaultUser(String... rules) {
+		this.defaultUser = List.of(rules);
+		kill();
+		start();
 	}
 
 	/** The process dies at once, as with a power failure. */
