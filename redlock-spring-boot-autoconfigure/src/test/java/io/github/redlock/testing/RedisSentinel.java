@@ -20,7 +20,7 @@ public final class RedisSentinel implements AutoCloseable {
 
 	private final RedisServer first = new RedisServer("--repl-diskless-sync-delay", "0");
 
-	private final RedisServer second = new RedisServer("--replicaof", "127.0.0.1 " + this.first.port());
+	private final RedisServer second = new RedisServer("--replicaof", "127.0.0.1", String.valueOf(this.first.port()));
 
 	private final int port = RedisServer.freePort();
 

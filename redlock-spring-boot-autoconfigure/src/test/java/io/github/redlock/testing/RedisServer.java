@@ -232,6 +232,8 @@ public final class RedisServer implements AutoCloseable {
 			List<String> refused = jedis.aclLog()
 				.stream()
 				.filter((entry) -> entry.getUsername().equals("default") && !entry.getReason().equals("auth"))
+				// Redis 6.2 denies the optional CLIENT SETNAME and CLIENT SETINFO.
+				.filter((entry) -> !entry.getObject().equals("client"))
 				.filter((entry) -> !documented.contains("+" + entry.getObject()))
 				.map(Object::toString)
 				.toList();
