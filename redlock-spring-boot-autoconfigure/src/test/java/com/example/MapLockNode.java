@@ -43,7 +43,7 @@ class MapLockNode implements LockNode {
 			case ACQUIRE -> first(held(request), stale(request), () -> set(request));
 			case EXTEND -> first(held(request), missing(request), () -> set(request));
 			case HEAL -> first(held(request), null, () -> set(request));
-			case RELEASE, WITHDRAW -> change(request, this.keys::remove);
+			case RELEASE, ROLLBACK -> change(request, this.keys::remove);
 			case RELEASE_LATER -> change(request, (resource) -> hold(resource, request.value(), request.ttl()));
 			case PROBE -> Vote.Granted.INSTANCE;
 		};
@@ -63,7 +63,7 @@ class MapLockNode implements LockNode {
 			.filter((resource) -> valueOf(resource) != null && !request.value().equals(valueOf(resource)))
 			.map(this::ttlOf)
 			.max(Duration::compareTo)
-			.map(Vote.Held::new)
+			.map((remaining) -> new Vote.Held(remaining, 0, ""))
 			.orElse(null);
 	}
 

@@ -89,7 +89,7 @@ class LockingTests {
 	}
 
 	private long subscribers() {
-		return this.shops.subscribers("redlock:released:a");
+		return this.shops.subscribers("redlock:waiters:*");
 	}
 
 	private void excludes(int nodes) throws Exception {

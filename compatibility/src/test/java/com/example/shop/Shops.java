@@ -47,10 +47,10 @@ final class Shops implements AutoCloseable {
 	}
 
 	/** How many clients listen to a channel. */
-	long subscribers(String channel) {
+	long subscribers(String channelPattern) {
 		return this.servers.servers().stream().mapToLong((server) -> {
 			try (Jedis jedis = server.connect()) {
-				return jedis.pubsubNumSub(channel).get(channel);
+				return jedis.pubsubChannels(channelPattern).size();
 			}
 		}).sum();
 	}

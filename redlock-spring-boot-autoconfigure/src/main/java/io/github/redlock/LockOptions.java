@@ -32,6 +32,12 @@ public final class LockOptions {
 	 */
 	public static final int SHARED = Integer.MAX_VALUE;
 
+	/**
+	 * The largest number of permits of a semaphore. Each node keeps one bit per permit.
+	 * The number of readers is not limited.
+	 */
+	public static final int MAX_PERMITS = 10_000;
+
 	private static final LockOptions DEFAULTS = builder().build();
 
 	/** Nobody else has it, so that it does not change any more. */
@@ -363,7 +369,8 @@ public final class LockOptions {
 		 * them holds.
 		 * <p>
 		 * Goes with a single resource. Such a lock has no fencing token.
-		 * @param permits positive; 1, the default, for a lock that one caller holds alone
+		 * @param permits from 1 (the default, an exclusive lock) to
+		 * {@value LockOptions#MAX_PERMITS}, or {@link LockOptions#SHARED}
 		 * @return this
 		 */
 		public Builder permits(int permits) {

@@ -28,6 +28,9 @@ public final class LockRules {
 	/** How the names of fence keys begin, after the prefix of all keys. */
 	private static final String FENCE = "fence:{";
 
+	/** The start of the names of queue keys, after the key prefix. */
+	private static final String QUEUE = "lock-queue:{";
+
 	private LockRules() {
 	}
 
@@ -129,11 +132,16 @@ public final class LockRules {
 	}
 
 	/**
-	 * A number of permits is positive.
+	 * Check that a number of permits is from 1 to {@value LockOptions#MAX_PERMITS}, or
+	 * {@link LockOptions#SHARED}.
 	 * @param permits the value
 	 * @return what is wrong, if anything is
 	 */
 	public static Optional<Violation> permits(int permits) {
+		if (permits > LockOptions.MAX_PERMITS && permits != LockOptions.SHARED) {
+			return violation("exceeds the maximum of " + LockOptions.MAX_PERMITS,
+					"Use fewer permits, or LockOptions.SHARED for no limit");
+		}
 		return (permits < 1) ? violation("is not positive", "Use 1 for a lock that one caller holds alone")
 				: Optional.empty();
 	}
@@ -199,8 +207,9 @@ public final class LockRules {
 		if (resource == null || resource.isBlank()) {
 			return violation("is null or blank", "Name what to lock");
 		}
-		if (resource.startsWith(FENCE)) {
-			return violation("begins with " + FENCE + ", where nodes keep fencing tokens", "Add or change a letter");
+		if (resource.startsWith(FENCE) || resource.startsWith(QUEUE)) {
+			return violation("begins with " + FENCE + " or " + QUEUE + ", which are reserved for internal keys",
+					"Use another name");
 		}
 		return isText(resource) ? Optional.empty() : violation(
 				"has half of a surrogate pair and could be taken for another resource", "Encode binary data");

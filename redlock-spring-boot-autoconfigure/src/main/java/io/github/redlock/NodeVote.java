@@ -33,7 +33,7 @@ public record NodeVote(String node, Vote vote, Duration latency) implements Seri
 			return "STALE (fence at " + stale.highest() + ")";
 		}
 		if (vote instanceof Vote.Taken taken) {
-			return "TAKEN (place " + taken.free() + " is free)";
+			return "TAKEN (" + taken.bitmap().bitCount() + " permits in use)";
 		}
 		if (vote instanceof Vote.Failed failed) {
 			return "FAILED (" + failed.reason() + ": " + failed.error() + ")";

@@ -19,6 +19,8 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 /** Each rule at its bounds. */
 class LockRulesTests {
 
+	private static final String RESERVED = "begins with fence:{ or lock-queue:{, which are reserved for internal keys";
+
 	private static Duration nanos(long nanos) {
 		return Duration.ofNanos(nanos);
 	}
@@ -67,7 +69,8 @@ class LockRulesTests {
 				arguments(LockRules.keyPrefix("\ud800"), "has half of a surrogate pair and has no form in UTF-8"),
 				arguments(LockRules.resource("a b"), null), arguments(LockRules.resource(null), "is null or blank"),
 				arguments(LockRules.resource(" "), "is null or blank"),
-				arguments(LockRules.resource("fence:{a"), "begins with fence:{, where nodes keep fencing tokens"),
+				arguments(LockRules.resource("fence:{a"), RESERVED),
+				arguments(LockRules.resource("lock-queue:{a"), RESERVED),
 				arguments(LockRules.resource("a:fence"), null), arguments(LockRules.resource("\ud83d\udcb0"), null),
 				arguments(LockRules.resource("\ud83d"),
 						"has half of a surrogate pair and could be taken for another resource"),

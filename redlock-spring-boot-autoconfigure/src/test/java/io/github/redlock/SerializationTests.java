@@ -6,16 +6,16 @@ import java.io.IOException;
 import java.io.NotSerializableException;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
-
-import org.junit.jupiter.api.Test;
 
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.core.DefaultRedlock;
 import io.github.redlock.spi.Vote;
 import io.github.redlock.testing.FakeCluster;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -182,7 +182,8 @@ class SerializationTests {
 
 	@Test
 	void voteOfEveryKindIsSerialized() throws Exception {
-		for (Vote vote : List.of(new Vote.Granted(3), new Vote.Held(TTL), new Vote.Stale(7), Vote.Missing.INSTANCE)) {
+		for (Vote vote : List.of(new Vote.Granted(3), new Vote.Held(TTL, 0, ""), new Vote.Taken(BigInteger.TWO, 0),
+				new Vote.Stale(7), Vote.Missing.INSTANCE)) {
 			NodeVote original = new NodeVote("node", vote, Duration.ofMillis(3));
 			assertThat(roundTrip(original)).isEqualTo(original);
 		}

@@ -123,10 +123,10 @@ public @interface DistributedLock {
 	String ttlString() default "";
 
 	/**
-	 * How long to wait for the lock, in {@link #timeUnit()}. Zero makes exactly one
-	 * attempt; callers who come at the same moment may then split the votes of the nodes
-	 * and all be refused. By default {@code redlock.wait-time} holds, or, where that is
-	 * not set, the retry settings. Excludes {@link #waitTimeString()}.
+	 * How long to wait for the lock, in {@link #timeUnit()}. With zero, the caller does
+	 * not wait for a holder; of several simultaneous callers, one acquires a free lock.
+	 * By default {@code redlock.wait-time} holds, or, where that is not set, the retry
+	 * settings. Excludes {@link #waitTimeString()}.
 	 * @return the wait time
 	 */
 	long waitTime() default UNSET;

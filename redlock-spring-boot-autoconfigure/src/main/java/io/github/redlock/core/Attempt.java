@@ -1,29 +1,24 @@
 package io.github.redlock.core;
 
-import java.util.BitSet;
+import java.math.BigInteger;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 
 import io.github.redlock.spi.LockCommand;
 import io.github.redlock.spi.LockRequest;
 import io.github.redlock.spi.Vote;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One try to win a lease: asks the nodes, interprets their votes, and withdraws if it
- * fails.
- * <p>
- * Where clients compete, the deciding node gets a head start: it is asked alone, so that
- * the competitors do not split the votes. If it refuses, the attempt has failed. If it
- * grants, fails or is slow, the other nodes are asked too.
- * <p>
- * Used in the monitor of its acquisition.
+ * One attempt to win a lease. It sends the request, interprets the votes, and undoes a
+ * partial grant. Guarded by the monitor of its {@link Acquisition}, except for
+ * {@link #recordNotification}.
  */
 final class Attempt {
-
-	private static final int ALL = -1;
-
-	/** The head start lasts a tenth of the command timeout. */
-	private static final int HEAD_STARTS_PER_TIMEOUT = 10;
 
 	/** The first round, or the second one if the token had to be raised. */
 	volatile VotingRound round;
@@ -35,106 +30,118 @@ final class Attempt {
 
 	private final NodeGroup nodes;
 
-	/** The only node that was asked so far, or {@link #ALL}. */
-	private volatile int asked;
+	/** One bit for each node that has sent a notification since this attempt began. */
+	private final AtomicLong notifiedBy = new AtomicLong();
 
-	/** The keys were withdrawn. */
-	private boolean withdrawn;
+	private volatile int suggestedIndex;
 
-	/**
-	 * Read the clock, and send nothing yet.
-	 * @param contended whether other clients probably hold the resource or ask for it too
-	 */
-	Attempt(NodeGroup nodes, LockRequest request, boolean contended, VotingRound.Owner owner) {
+	private boolean rolledBack;
+
+	private boolean released;
+
+	/** Read the clock, but send nothing yet. */
+	Attempt(NodeGroup nodes, LockRequest request, VotingRound.Owner owner) {
 		this.nodes = nodes;
 		Lease lease = new Lease(request, nodes.time.nanoTime(), nodes.guards.size());
 		this.round = new VotingRound(nodes.quorum, LockCommand.ACQUIRE, request, lease, lease.requestedAt, owner);
 		this.firstRound = this.round;
-		this.asked = (contended && nodes.guards.size() > 1) ? nodes.decidingNode() : ALL;
-	}
-
-	void send() {
-		send(this.round);
-	}
-
-	private void send(VotingRound request) {
-		if (this.asked == ALL) {
-			this.nodes.sendToAll(request);
-		}
-		else {
-			this.nodes.sendTo(this.asked, request);
-		}
 	}
 
 	/**
-	 * Whether only the deciding node was asked so far. Any thread.
+	 * Undo the grants and stay in the queue. Nodes that failed or have not responded are
+	 * included, because they may have set the keys.
 	 */
-	boolean isInHeadStart() {
-		return this.asked != ALL;
-	}
-
-	long headStartEnd() {
-		return this.round.start + this.nodes.commandTimeout.toNanos() / HEAD_STARTS_PER_TIMEOUT;
-	}
-
-	/**
-	 * Ask the other nodes if the deciding node has granted or failed, or its head start
-	 * is over.
-	 */
-	void endHeadStartIfDue() {
-		int first = this.asked;
-		if (first != ALL && (this.round.voteOf(first) != null || this.nodes.time.nanoTime() - headStartEnd() >= 0)
-				&& !isDeniedInHeadStart()) {
-			this.asked = ALL;
-			this.nodes.sendToAllBut(first, this.round);
+	void rollBack() {
+		VotingRound rollback = this.nodes.open(LockCommand.ROLLBACK, this.round.request, this.round.lease, null);
+		for (int node = 0; node < this.nodes.guards.size(); node++) {
+			if (!isRejection(this.firstRound.voteOf(node))) {
+				this.nodes.sendTo(node, rollback);
+			}
 		}
+		this.rolledBack = true;
 	}
 
-	/**
-	 * Whether the deciding node was asked alone and said no.
-	 */
-	boolean isDeniedInHeadStart() {
-		Vote vote = (this.asked != ALL) ? this.round.voteOf(this.asked) : null;
+	/** Undo the grants and leave the queue on all nodes. Has no effect if repeated. */
+	void release() {
+		if (this.round.request.ticket() != null && !this.released) {
+			this.nodes.releaseInBackground(this.round.lease);
+		}
+		else if (!this.released && !this.rolledBack) {
+			rollBack();
+		}
+		this.released = true;
+	}
+
+	private static boolean isRejection(@Nullable Vote vote) {
 		return vote instanceof Vote.Held || vote instanceof Vote.Taken;
 	}
 
-	/**
-	 * Delete the keys on every node that was asked, also on those that failed or have not
-	 * answered: they may have set them.
-	 * @param notify whether waiters of other clients get a release notice
-	 * @return {@code false} if that was done before
-	 */
-	boolean withdraw(boolean notify) {
-		if (this.withdrawn) {
-			return false;
+	void recordNotification(int node, int index) {
+		if (index > 0 && index <= this.round.request.permits()) {
+			this.suggestedIndex = index;
 		}
-		send(this.nodes.open(notify ? LockCommand.RELEASE : LockCommand.WITHDRAW, this.round.request, this.round.lease,
-				null));
-		this.withdrawn = true;
-		return true;
+		this.notifiedBy.accumulateAndGet(1L << node, (nodes, added) -> nodes | added);
 	}
 
-	/**
-	 * The highest fencing token that a node has reported, 0 if none has.
-	 */
+	/** Return whether a node that rejected this attempt has since asked for a retry. */
+	boolean isNotified() {
+		long notified = this.notifiedBy.get();
+		return notified != 0 && IntStream.range(0, this.nodes.guards.size())
+			.anyMatch((node) -> (notified & (1L << node)) != 0 && isRejection(this.firstRound.voteOf(node)));
+	}
+
+	/** Return whether a quorum reports the same holder, so the vote was not split. */
+	boolean hasOtherWinner() {
+		List<String> holders = this.firstRound.votesOf(Vote.Held.class).stream().map(Vote.Held::holder).toList();
+		return holders.stream()
+			.anyMatch(
+					(holder) -> !holder.isEmpty() && Collections.frequency(holders, holder) >= this.nodes.quorum.size);
+	}
+
+	/** Return the number of nodes on which it was this caller's turn. */
+	int countEligible() {
+		return count(Vote.Granted.class) + count(Vote.Stale.class) + count(Vote.Taken.class);
+	}
+
+	private int count(Class<? extends Vote> kind) {
+		return this.firstRound.votesOf(kind).size();
+	}
+
+	/** Return the highest fencing counter that a node has reported, or 0. */
 	long highestToken() {
-		long highest = 0;
-		for (Vote.Stale stale : this.firstRound.votesOf(Vote.Stale.class)) {
-			highest = Math.max(highest, stale.highest());
-		}
-		return highest;
+		return this.firstRound.votesOf(Vote.Stale.class).stream().mapToLong(Vote.Stale::highest).max().orElse(0);
+	}
+
+	/** Return whether a higher token or another permit index could win a quorum. */
+	boolean isCorrectable() {
+		return countEligible() >= this.nodes.quorum.size
+				&& (highestToken() > 0 || pickFreeIndex(this.round.votesOf(Vote.Taken.class)) > 0);
 	}
 
 	/**
-	 * Of a lock with permits: the free place that a node has named, preferably the
-	 * deciding one; 0 if none has.
+	 * Return the permit index for the next attempt. If no index is free on all nodes that
+	 * reported theirs, the waiter relies on a random one of them.
 	 */
-	int freePlace() {
-		if (this.round.voteOf(this.nodes.decidingNode()) instanceof Vote.Taken taken) {
-			return taken.free();
+	int nextIndex() {
+		int index = this.round.request.index();
+		if (index > 0 && this.suggestedIndex > 0 && this.suggestedIndex != index) {
+			return this.suggestedIndex;
 		}
-		List<Vote.Taken> others = this.round.votesOf(Vote.Taken.class);
-		return others.isEmpty() ? 0 : others.get(0).free();
+		List<Vote.Taken> votes = this.round.votesOf(Vote.Taken.class);
+		int free = pickFreeIndex(votes);
+		if (free == 0 && !votes.isEmpty()) {
+			free = pickFreeIndex(List.of(votes.get(this.nodes.random.nextInt(votes.size()))));
+		}
+		return (free > 0) ? free : index;
+	}
+
+	/** Return a random index that is free according to all votes, or 0. */
+	private int pickFreeIndex(List<Vote.Taken> votes) {
+		BigInteger taken = votes.stream().map(Vote.Taken::bitmap).reduce(BigInteger.ZERO, BigInteger::or);
+		int[] free = IntStream.rangeClosed(1, votes.isEmpty() ? 0 : this.round.request.permits())
+			.filter((index) -> !taken.testBit(index))
+			.toArray();
+		return (free.length > 0) ? free[this.nodes.random.nextInt(free.length)] : 0;
 	}
 
 	/** Return whether a quorum has set the keys but rejected the token as too low. */
@@ -151,8 +158,7 @@ final class Attempt {
 		LockRequest request = this.round.request;
 		Lease lease = this.round.lease;
 		tokens.learn(highestToken());
-		lease.request = new LockRequest(request.resources(), request.value(), request.ttl(),
-				tokens.next(request.block()), request.block());
+		lease.request = request.withTokens(tokens.next(request.block()), request.block());
 		this.round = new VotingRound(this.nodes.quorum, LockCommand.EXTEND, lease.request, lease, this.round.start,
 				owner);
 	}
@@ -168,13 +174,12 @@ final class Attempt {
 				continue;
 			}
 			this.followedUp.set(node);
-			boolean accepts = vote instanceof Vote.Granted
-					|| (vote instanceof Vote.Stale stale && stale.highest() < this.round.request.firstToken());
-			if (accepts && !this.withdrawn) {
+			if (vote instanceof Vote.Granted
+					|| (vote instanceof Vote.Stale stale && stale.highest() < this.round.request.firstToken())) {
 				this.nodes.sendTo(node, this.round);
 			}
 			else {
-				this.round.vote(node, (accepts || vote instanceof Vote.Stale) ? Vote.Missing.INSTANCE : vote,
+				this.round.vote(node, (vote instanceof Vote.Stale) ? Vote.Missing.INSTANCE : vote,
 						this.nodes.time.nanoTime());
 			}
 		}
@@ -185,17 +190,7 @@ final class Attempt {
 		this.round.detach();
 	}
 
-	/**
-	 * Whether a larger token or another place could have won a quorum.
-	 */
-	boolean isCorrectable() {
-		int against = this.round.votesOf(Vote.Held.class).size() + this.round.votesOf(Vote.Failed.class).size();
-		return against <= this.nodes.quorum.tolerated && (highestToken() > 0 || freePlace() > 0);
-	}
-
-	/**
-	 * When a quorum will be free if nobody extends or releases, as far as the votes tell.
-	 */
+	/** Return when a quorum will be free if no holder extends or releases the lock. */
 	long nanosUntilFree() {
 		long[] free = new long[this.nodes.guards.size()];
 		for (int i = 0; i < free.length; i++) {
@@ -204,7 +199,7 @@ final class Attempt {
 					: (vote instanceof Vote.Held held) ? Nanos.of(held.remaining()) : 0;
 		}
 		Arrays.sort(free);
-		return free[isDeniedInHeadStart() ? 0 : this.nodes.quorum.size - 1];
+		return free[this.nodes.quorum.size - 1];
 	}
 
 }

@@ -4,44 +4,41 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * How long one caller goes on trying, and how long it pauses between attempts; arithmetic
- * only, in nanoseconds.
+ * Computes how long one caller keeps trying and how long it pauses between attempts, in
+ * nanoseconds.
  * <p>
- * A wait time bounds the time. Without one, the number of retries is bounded, as long as
- * each of them has had its full pause. Once a pause was cut short, or the caller waited
- * in a queue without trying, that number says nothing about the time that has passed; the
- * time is bounded then by what the retries would have taken.
+ * A wait time limits the time. Without one, the retry count limits the number of
+ * attempts. After a pause has been shortened, or the caller has waited behind other
+ * callers, that number is meaningless, and the limit is the time that the retries would
+ * have taken.
  * <p>
  * Not thread-safe.
  */
 final class Backoff {
 
-	/**
-	 * How often an attempt is repeated at once, with a larger token or another permit
-	 * index. Each repetition has learnt every token seen so far; more are needed only
-	 * while other clients keep issuing tokens from a clock that is ahead.
-	 */
-	static final int MAX_REPEATS_AT_ONCE = 5;
+	/** Limits consecutive attempts with a higher token or another permit index. */
+	static final int MAX_CORRECTIONS = 5;
 
-	/** With their pauses, 31 ms: time enough for the other callers to withdraw. */
-	private static final int MAX_TIES = 5;
+	/** How long callers without a wait time can take to resolve a split vote. */
+	static final long MIN_GRACE_NANOS = Duration.ofMillis(50).toNanos();
+
+	/** A split vote, two attempts with a ticket, and one round trip to spare. */
+	private static final int GRACE_ROUND_TRIPS = 4;
 
 	/** Keeps a retry delay of zero from turning into a busy loop. */
 	private static final long MIN_PAUSE_NANOS = Duration.ofMillis(1).toNanos();
 
-	/**
-	 * The poll budget: a process asks 1000 times a second, however many waiters it has.
-	 */
+	/** A client polls about 1,000 times per second at most, over all of its waiters. */
 	private static final long NANOS_PER_POLL = Duration.ofMillis(1).toNanos();
 
-	/** Beyond the budget, one poll in so many asks all nodes; else every second one. */
-	private static final int POLLS_PER_FULL_POLL = 8;
-
-	/** Pauses that the budget stretches end at multiples of this, to travel together. */
+	/** Stretched pauses end at multiples of this time, so that polls share a batch. */
 	private static final long ALIGNMENT_NANOS = Duration.ofMillis(50).toNanos();
 
-	/** Enough for more than half an hour. */
-	private static final int MAX_DOUBLINGS = 21;
+	private static final int POLLS_PER_ENTRY_LIFETIME = 3;
+
+	private static final long MIN_ENTRY_LIFETIME_NANOS = Duration.ofMillis(500).toNanos();
+
+	private static final long MAX_ENTRY_LIFETIME_NANOS = Duration.ofHours(1).toNanos();
 
 	final long startedAt;
 
@@ -51,18 +48,11 @@ final class Backoff {
 
 	private int retries;
 
-	private int repeatsAtOnce;
+	private int corrections;
 
-	private int ties;
+	private long graceNanos;
 
-	/** Consecutive attempts that the deciding node granted and the quorum did not. */
-	private int splits;
-
-	/**
-	 * The next poll asks the deciding node first. Not always: that node may be the only
-	 * one that has missed a release.
-	 */
-	private boolean cheapPoll;
+	private boolean inGrace;
 
 	Backoff(LockSettings settings, long startedAt) {
 		this.settings = settings;
@@ -71,8 +61,8 @@ final class Backoff {
 	}
 
 	/**
-	 * The retry delay, made longer or shorter by up to the jitter, so that clients do not
-	 * stay in step ("Distributed Locks with Redis", section "Retry on Failure").
+	 * Return the retry delay plus or minus a random jitter, so that clients do not retry
+	 * in step ("Distributed Locks with Redis", section "Retry on Failure").
 	 */
 	static long jitteredDelayNanos(LockSettings settings, RandomGenerator random) {
 		long jitter = Nanos.of(settings.retryJitter());
@@ -80,107 +70,74 @@ final class Backoff {
 		return Math.max(Nanos.of(settings.retryDelay()) + offset, MIN_PAUSE_NANOS);
 	}
 
-	/**
-	 * Whether an attempt that fails now is the last one.
-	 */
+	/** Return whether an attempt that fails now is the last one. */
 	boolean isOver(long now) {
-		if (this.boundedByTime) {
-			return remainingNanos(now) <= 0;
-		}
-		return this.settings.retryCount() >= 0 && this.retries >= this.settings.retryCount();
-	}
-
-	boolean isEndless() {
-		return this.settings.maxWaitNanos() >= Nanos.FOREVER;
+		return this.boundedByTime ? remainingNanos(now) <= 0
+				: this.settings.retryCount() >= 0 && this.retries >= this.settings.retryCount();
 	}
 
 	long remainingNanos(long now) {
-		return this.settings.maxWaitNanos() - (now - this.startedAt);
+		return Math.max(this.settings.maxWaitNanos(), this.inGrace ? this.graceNanos : 0) - (now - this.startedAt);
 	}
 
-	/**
-	 * Bound the time from now on: a pause was cut short, or there was none.
-	 */
+	/** Limit the time instead of the number of attempts from now on. */
 	void boundByTime() {
 		this.boundedByTime = true;
-		this.cheapPoll = false;
 	}
 
 	/**
-	 * Count a retry, and compute the pause before it.
-	 * @param nanosUntilFree when a quorum will be free; zero or less if unknown
-	 * @param subscribed whether a release notice can end the pause
-	 * @param polling how many waiters of this process poll the nodes
+	 * Return when the grace period ends. Its length is fixed by the first call.
+	 * @param roundTripNanos how long the nodes took to respond
 	 */
-	long retryPauseNanos(long nanosUntilFree, boolean subscribed, int polling, long now, RandomGenerator random) {
-		this.retries++;
-		this.repeatsAtOnce = 0;
-		long pause = jitteredDelayNanos(this.settings, random);
-		if (this.splits > 0) {
-			this.boundedByTime = true;
-			pause = Math.min(pause, doubling(this.splits));
+	long graceEnd(long roundTripNanos, Duration commandTimeout) {
+		if (this.graceNanos == 0) {
+			this.graceNanos = Math.max(Math.min(GRACE_ROUND_TRIPS * roundTripNanos, Nanos.of(commandTimeout)),
+					MIN_GRACE_NANOS);
 		}
-		else {
-			this.cheapPoll = subscribed && !this.cheapPoll;
-			long budgeted = polling * NANOS_PER_POLL;
-			if (budgeted > pause) {
-				// The start time keeps the waiters of a crowd out of step.
-				this.cheapPoll = subscribed
-						&& (this.retries + Long.hashCode(this.startedAt / MIN_PAUSE_NANOS)) % POLLS_PER_FULL_POLL != 0;
-				this.boundedByTime = true;
-				if (!this.settings.retryJitter().isZero()) {
-					// Else waiters that came together would poll together for ever.
-					budgeted = Math.max(pause, budgeted / 2 + random.nextLong(budgeted));
-				}
-				pause = budgeted + ALIGNMENT_NANOS - Math.floorMod(now + budgeted, ALIGNMENT_NANOS);
+		return this.startedAt + this.graceNanos;
+	}
+
+	/** Keep waiting until the end of the grace period. */
+	void useGrace() {
+		this.inGrace = true;
+		boundByTime();
+	}
+
+	/** Count an immediate correction, and return whether it is within the limit. */
+	boolean tryCorrection() {
+		return ++this.corrections <= MAX_CORRECTIONS;
+	}
+
+	/**
+	 * Count a retry and return the pause before it.
+	 * @param nanosUntilFree when a quorum will be free, or zero if unknown
+	 * @param polling the number of waiters of this client that poll the nodes
+	 */
+	long nextPauseNanos(long nanosUntilFree, int polling, long now, RandomGenerator random) {
+		this.retries++;
+		this.corrections = 0;
+		long pause = jitteredDelayNanos(this.settings, random);
+		long budgeted = polling * NANOS_PER_POLL;
+		if (budgeted > pause) {
+			boundByTime();
+			if (!this.settings.retryJitter().isZero()) {
+				budgeted = Math.max(pause, budgeted / 2 + random.nextLong(budgeted));
 			}
+			pause = budgeted + ALIGNMENT_NANOS - Math.floorMod(now + budgeted, ALIGNMENT_NANOS);
 		}
 		if (nanosUntilFree > 0 && nanosUntilFree < pause) {
-			// Redis expires with a precision of a millisecond.
+			// Redis expires keys with a precision of one millisecond.
 			pause = nanosUntilFree + MIN_PAUSE_NANOS;
 		}
 		return this.boundedByTime ? Math.min(pause, remainingNanos(now)) : pause;
 	}
 
-	/**
-	 * Whether the deciding node gets a head start after that pause.
-	 */
-	boolean wantsHeadStart() {
-		return this.splits > 0 || this.cheapPoll;
-	}
-
-	/**
-	 * An attempt has failed.
-	 * @param split whether the deciding node granted it after a release. That release is
-	 * probably still on its way to the other nodes, so the next pauses are 1, 2, 4, ...
-	 * ms
-	 */
-	void failed(boolean split) {
-		this.splits = split ? this.splits + 1 : 0;
-	}
-
-	/**
-	 * Count a repetition without a pause, which is no retry.
-	 * @return {@code false} if there have been too many
-	 */
-	boolean tryRepeatAtOnce() {
-		return ++this.repeatsAtOnce <= MAX_REPEATS_AT_ONCE;
-	}
-
-	/**
-	 * Count a repetition of the last attempt, after callers have split the votes.
-	 * @return {@code false} if there have been too many
-	 */
-	boolean tryBreakTie() {
-		return ++this.ties <= MAX_TIES;
-	}
-
-	long tiePauseNanos() {
-		return doubling(this.ties);
-	}
-
-	private static long doubling(int count) {
-		return MIN_PAUSE_NANOS << Math.min(count - 1, MAX_DOUBLINGS);
+	/** Return how long the nodes should keep this caller in a queue between its polls. */
+	Duration entryLifetime(int polling) {
+		long interval = Math.max(Math.max(Nanos.of(this.settings.retryDelay()), Nanos.of(this.settings.retryJitter())),
+				polling * NANOS_PER_POLL);
+		return Duration.ofNanos(Math.min(Math.max(POLLS_PER_ENTRY_LIFETIME * interval, MIN_ENTRY_LIFETIME_NANOS),
+				MAX_ENTRY_LIFETIME_NANOS));
 	}
 
 }

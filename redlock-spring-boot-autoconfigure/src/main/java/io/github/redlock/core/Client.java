@@ -1,11 +1,8 @@
 package io.github.redlock.core;
 
-import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-import io.github.redlock.spi.LockRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,17 +19,5 @@ import org.jspecify.annotations.Nullable;
  */
 record Client(NodeGroup nodes, WaitQueues queues, ActiveLocks active, Admission admission, Supplier<String> values,
 		@Nullable FencingTokens tokens, double extendAfter, Executor callbacks) {
-
-	/**
-	 * The request of one attempt, with a fresh value.
-	 * @param wantedTokens how many fencing tokens to reserve, if possible
-	 */
-	LockRequest nextRequest(List<String> resources, Duration ttl, int wantedTokens) {
-		if (this.tokens == null) {
-			return new LockRequest(resources, this.values.get(), ttl, LockRequest.NO_TOKEN);
-		}
-		int block = this.tokens.affordable(wantedTokens);
-		return new LockRequest(resources, this.values.get(), ttl, this.tokens.next(block), block);
-	}
 
 }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One value on the nodes, from the attempt that asks for it until every node has
  * confirmed its release. It may serve several holders of this process in a row
- * ({@link Handover}).
+ * ({@link Handoff}).
  * <p>
  * Only the current holder writes the volatile fields.
  */
@@ -23,8 +23,8 @@ final class Lease {
 	/** When the last round began that a quorum granted. Validity counts from here. */
 	volatile long confirmedAt;
 
-	/** How often the lease was handed over. */
-	volatile int handovers;
+	/** How often the lease was handed off. */
+	volatile int handoffs;
 
 	/** The longest time for which a node may have been asked to keep the keys. */
 	volatile Duration longestTtl;
@@ -48,7 +48,7 @@ final class Lease {
 	 * block.
 	 */
 	long token() {
-		return this.request.firstToken() + this.handovers;
+		return this.request.firstToken() + this.handoffs;
 	}
 
 	/**

@@ -13,13 +13,9 @@ import io.github.redlock.spi.DescribedServer;
 import io.github.redlock.spi.LockCommand;
 import io.github.redlock.spi.LockNode;
 import io.github.redlock.spi.LockRequest;
-import io.github.redlock.spi.ReleaseNotices;
 import io.github.redlock.spi.TimeSource;
-import io.github.redlock.spi.TimeSource.Cancellable;
 import io.github.redlock.spi.Vote;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stands between the algorithm and one node, so that a sick node costs nothing and
@@ -37,9 +33,7 @@ final class NodeGuard {
 
 	/** These end a lease, and have to arrive for certain. */
 	private static final Set<LockCommand> RELEASING = EnumSet.of(LockCommand.RELEASE, LockCommand.RELEASE_LATER,
-			LockCommand.WITHDRAW);
-
-	private static final Logger logger = LoggerFactory.getLogger(NodeGuard.class);
+			LockCommand.ROLLBACK);
 
 	final LockNode node;
 
@@ -188,52 +182,6 @@ final class NodeGuard {
 			}
 			onEnd.run();
 		});
-	}
-
-	/**
-	 * Whether this node makes a better deciding node than the other one.
-	 */
-	boolean outranks(NodeGuard other) {
-		boolean otherFails = other.health.isFailing();
-		if (otherFails != this.health.isFailing()) {
-			return otherFails;
-		}
-		return identity().compareTo(other.identity()) > 0;
-	}
-
-	private String identity() {
-		String name = this.quorum.nodes.get(this.index);
-		try {
-			return (this.node instanceof DescribedServer server) ? server.identity().orElse(name) : name;
-		}
-		catch (RuntimeException | Error ex) {
-			// A faulty node must not prevent a release on the other nodes.
-			return name;
-		}
-	}
-
-	/**
-	 * Subscribe to releases of a resource, where the node tells of them.
-	 */
-	Cancellable subscribe(String resource, Runnable listener) {
-		if (this.node instanceof ReleaseNotices notices) {
-			try {
-				return notices.onRelease(resource, listener);
-			}
-			catch (RuntimeException ex) {
-				logger.warn("There are no notices of releases from node {}; it is asked from time to time",
-						this.node.name(), ex);
-			}
-		}
-		return () -> {
-		};
-	}
-
-	/**
-	 * Whether such a subscription works at the moment, as far as is known.
-	 */
-	boolean isSubscribed(String resource) {
-		return this.node instanceof ReleaseNotices notices && this.health.isVoting() && notices.isTelling(resource);
 	}
 
 	NodeStatus status() {

@@ -1,368 +1,205 @@
 package io.github.redlock.core;
 
-import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.github.redlock.LockHandle;
+import io.github.redlock.spi.TimeSource;
 import io.github.redlock.spi.TimeSource.Cancellable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The callers of this process that wait for the same resources: first come, first served.
- * Only the first waiter asks the nodes. It asks as soon as the resources may be free: a
- * holder of this process has released them, or the deciding node tells of a release by
- * another client. Such a notice may be lost, so the waiter also polls.
+ * The callers in this process that wait for the same resources, in order of arrival. Only
+ * the <em>active</em> waiters contact the nodes: the leading ones that could hold the
+ * lock together. That is one exclusive waiter, consecutive readers, or as many permit
+ * waiters as there are permits.
  * <p>
- * Where other clients wait too, this process yields to them for a moment after each
- * release of its own. Without that they would never get the lock.
+ * While a local lease can still be handed off, it takes the place of one active waiter.
+ * The receiver of a {@link Handoff} therefore usually sends no request at all.
  * <p>
- * Thread-safe. Calls no waiter in its monitor.
+ * Thread-safe. Waiters are called outside the monitor.
  */
 final class WaitQueue {
 
-	static final long MAX_YIELD_NANOS = Duration.ofMillis(50).toNanos();
+	/** A permit is offered to several waiters, because some can be in an attempt. */
+	private static final int MAX_HANDOFF_CANDIDATES = 8;
 
-	private static final long MIN_YIELD_NANOS = Duration.ofMillis(1).toNanos();
+	private static final int MAX_FREED_INDEXES = 64;
 
-	/**
-	 * Other clients need a round trip to hear of a release, one to ask the deciding node,
-	 * one for the other nodes, and one to spare.
-	 */
-	private static final int YIELD_ROUND_TRIPS = 4;
+	private final TimeSource time;
 
-	/** How long an empty queue stays subscribed: another waiter may come soon. */
-	private static final long LINGER_NANOS = Duration.ofSeconds(1).toNanos();
-
-	private final NodeGroup nodes;
-
-	private final List<String> resources;
-
-	/** Counts the queues of this process that have a first waiter. */
-	private final AtomicInteger polling;
-
-	private final Runnable onEnd;
+	private final Consumer<WaitQueue> onEmpty;
 
 	@GuardedBy("this")
-	private final Set<Waiter> waiters = new LinkedHashSet<>(2);
-
-	private volatile @Nullable Waiter first;
-
-	/** The lock that this process won last, held or not. */
-	private volatile @Nullable LockHandle lastLock;
-
-	/** When that was, or when this queue began. */
-	volatile long wonAt;
-
-	/** The resources may have become free since this process last asked for them. */
-	private volatile boolean released;
-
-	private volatile boolean everReleased;
-
-	/** Other clients have heard of that release too. */
-	private volatile boolean contended;
-
-	/**
-	 * How many other clients heard of this process's last release, negative if unknown.
-	 */
-	private volatile int remoteWaiters;
-
-	/** How long to yield after the next release. */
-	private volatile long nextYieldNanos;
-
-	private volatile long yieldUntil;
-
-	/** By node. */
-	@GuardedBy("this")
-	private final Map<Integer, List<Cancellable>> subscriptions = new HashMap<>(2);
+	private final Set<Waiter> active = new LinkedHashSet<>(2);
 
 	@GuardedBy("this")
-	private @Nullable Cancellable lingering;
+	private final Set<Waiter> inactive = new LinkedHashSet<>(2);
+
+	/** The leases that can be handed off, with the timers that end this expectation. */
+	@GuardedBy("this")
+	private final Map<Lease, Cancellable> leases = new LinkedHashMap<>(2);
+
+	/** The permit indexes that this process has released, most recent first. */
+	@GuardedBy("this")
+	private final Deque<Integer> freedIndexes = new ArrayDeque<>(0);
 
 	@GuardedBy("this")
-	private long emptySince;
+	private boolean removed;
 
-	@GuardedBy("this")
-	private boolean ended;
-
-	WaitQueue(NodeGroup nodes, List<String> resources, AtomicInteger polling, Runnable onEnd) {
-		this.nodes = nodes;
-		this.resources = resources;
-		this.polling = polling;
-		this.onEnd = onEnd;
-		this.yieldUntil = nodes.time.nanoTime();
-		this.wonAt = this.yieldUntil;
+	WaitQueue(TimeSource time, Consumer<WaitQueue> onEmpty) {
+		this.time = time;
+		this.onEmpty = onEmpty;
 	}
 
 	/**
-	 * Add a waiter at the end, unless it is here already.
-	 * @return {@code false} if this queue has just ended
+	 * Add a waiter at the end.
+	 * @return {@code false} if this queue has been removed and the waiter needs a new one
 	 */
 	synchronized boolean join(Waiter waiter) {
-		if (this.ended) {
-			return false;
+		if (!this.removed) {
+			(this.inactive.isEmpty() && canActivate(waiter) ? this.active : this.inactive).add(waiter);
 		}
-		this.waiters.add(waiter);
-		if (this.first == null) {
-			this.first = waiter;
-			this.polling.incrementAndGet();
-		}
-		return true;
+		return !this.removed;
+	}
+
+	synchronized boolean isActive(Waiter waiter) {
+		return this.active.contains(waiter);
+	}
+
+	synchronized boolean hasWaiters() {
+		return !this.active.isEmpty() || hasInactiveWaiters();
+	}
+
+	synchronized boolean hasInactiveWaiters() {
+		return !this.inactive.isEmpty();
+	}
+
+	/** Return a permit index that is probably free, or 0. */
+	synchronized int pollFreedIndex() {
+		return Objects.requireNonNullElse(this.freedIndexes.poll(), 0);
 	}
 
 	/**
-	 * Remove a caller, which need not have joined.
-	 * @return the first waiter; {@code null} if there is none, or the caller was behind
-	 * it
+	 * Remove a waiter and activate its successors.
+	 * @param won a lease that the waiter has won and is likely to hand off, if any
 	 */
-	synchronized @Nullable Waiter leave(Waiter waiter) {
-		if (!this.waiters.remove(waiter)) {
-			return this.first;
-		}
-		if (!isFirst(waiter)) {
-			return null;
-		}
-		this.first = this.waiters.isEmpty() ? null : this.waiters.iterator().next();
-		if (this.first == null) {
-			this.polling.decrementAndGet();
-			this.emptySince = this.nodes.time.nanoTime();
-			if (this.lingering == null) {
-				endOrLinger();
-			}
-		}
-		return this.first;
-	}
-
-	/**
-	 * A caller leaves without the lock, and the next waiter takes its place.
-	 * @param withdrawn whether it has just withdrawn keys, so that the resources may be
-	 * free
-	 */
-	void giveUp(Waiter waiter, boolean withdrawn) {
-		if (withdrawn) {
-			markReleased();
-		}
-		Waiter next = leave(waiter);
-		if (next != null) {
-			next.wake();
-		}
-	}
-
-	boolean isFirst(Waiter waiter) {
-		return waiter.equals(this.first);
-	}
-
-	boolean hasWaiters() {
-		return this.first != null;
-	}
-
-	/**
-	 * Whether a new caller has to queue without asking the nodes.
-	 */
-	boolean isBusy() {
-		return hasWaiters() || yieldNanos() > 0 || heldHereNanos() > 0;
-	}
-
-	/**
-	 * The remaining validity of the lock that this process holds, zero if it holds none.
-	 */
-	long heldHereNanos() {
-		LockHandle last = this.lastLock;
-		return (last != null) ? last.remainingValidity().toNanos() : 0;
-	}
-
-	/**
-	 * How much longer other clients go first; zero or less if they do not.
-	 */
-	long yieldNanos() {
-		return this.yieldUntil - this.nodes.time.nanoTime();
-	}
-
-	boolean isReleased() {
-		return this.released;
-	}
-
-	boolean wasEverReleased() {
-		return this.everReleased;
-	}
-
-	boolean isContended() {
-		return this.contended;
-	}
-
-	boolean hasRemoteWaiters() {
-		return this.remoteWaiters > 0;
-	}
-
-	void markReleased() {
-		this.everReleased = true;
-		this.released = true;
-	}
-
-	/**
-	 * This process asks the nodes now, or has won: earlier releases are used up.
-	 */
-	void clearReleased() {
-		this.released = false;
-	}
-
-	void won(LockHandle lock) {
-		this.lastLock = lock;
-		this.wonAt = this.nodes.time.nanoTime();
-		clearReleased();
-	}
-
-	/**
-	 * A holder of this process has released the lock. Other clients go first now, unless
-	 * they do already.
-	 * @return whether there may be any
-	 */
-	boolean beginYield() {
-		if (yieldNanos() <= 0) {
-			this.yieldUntil = this.nodes.time.nanoTime() + this.nextYieldNanos;
-		}
-		return this.remoteWaiters != 0;
-	}
-
-	/**
-	 * The resources may be free. The first waiter advances on this thread, so that its
-	 * attempt travels right behind the release.
-	 * @param contended whether other clients compete for them
-	 * @param yieldNanos how long these go first at least
-	 */
-	void released(boolean contended, long yieldNanos) {
-		this.contended = contended;
-		if (yieldNanos > Math.max(yieldNanos(), 0)) {
-			this.yieldUntil = this.nodes.time.nanoTime() + yieldNanos;
-		}
-		markReleased();
-		Waiter head = this.first;
-		if (head != null) {
-			head.advance();
-		}
-	}
-
-	/**
-	 * The deciding node has answered a release of this process.
-	 * @param clients how many others it has notified, negative if it could not notify
-	 * them
-	 * @param retryDelay how often they poll then; half of it gives both sides the same
-	 * chance
-	 */
-	void noteRemoteWaiters(int clients, long roundTripNanos, Duration retryDelay) {
-		this.remoteWaiters = clients;
-		this.nextYieldNanos = (clients > 0)
-				? Math.min(YIELD_ROUND_TRIPS * roundTripNanos + MIN_YIELD_NANOS, MAX_YIELD_NANOS)
-				: (clients < 0) ? Nanos.of(retryDelay) / 2 : 0;
-	}
-
-	/**
-	 * Offer a lease to the first waiter, and to the next one if the first has just left.
-	 */
-	boolean handOver(Handover handover) {
-		Waiter refused = null;
-		for (Waiter next = this.first; next != null && !next.equals(refused); next = this.first) {
-			if (next.takeOver(handover)) {
-				return true;
-			}
-			refused = next;
-		}
-		return false;
-	}
-
-	/**
-	 * Subscribe to the notices of the deciding node, which may be another one than
-	 * before.
-	 */
-	synchronized void subscribe() {
-		int node = this.nodes.decidingNode();
-		if (!this.ended && !this.subscriptions.containsKey(node)) {
-			List<Cancellable> added = new ArrayList<>(this.resources.size());
-			this.subscriptions.put(node, added);
-			for (String resource : this.resources) {
-				added.add(this.nodes.guards.get(node).subscribe(resource, () -> onNotice(node)));
-			}
-		}
-	}
-
-	/**
-	 * Whether the deciding node will tell of the next release, as far as is known.
-	 */
-	boolean isSubscribed() {
-		return this.resources.stream().allMatch(this.nodes.guards.get(this.nodes.decidingNode())::isSubscribed);
-	}
-
-	/**
-	 * Notices of other nodes count only while the deciding node sends none. While this
-	 * process holds the lock, a notice is that of the previous holder.
-	 */
-	private void onNotice(int node) {
+	void leave(Waiter waiter, @Nullable Lease won) {
+		List<Waiter> activated;
 		synchronized (this) {
-			int deciding = this.nodes.decidingNode();
-			if (this.ended || heldHereNanos() > 0
-					|| (node != deciding && this.subscriptions.containsKey(deciding) && isSubscribed())) {
-				return;
+			this.active.remove(waiter);
+			this.inactive.remove(waiter);
+			if (won != null && Handoff.isAllowed(won, this.time.nanoTime())) {
+				this.leases.put(won,
+						this.time.scheduleForWaiter(Handoff.MAX_NANOS, () -> forget(won).forEach(Waiter::wake)));
 			}
+			activated = activateSuccessors();
 		}
-		released(true, 0);
-	}
-
-	private synchronized void endOrLinger() {
-		this.lingering = null;
-		if (this.ended || hasWaiters()) {
-			return;
-		}
-		long left = this.emptySince + LINGER_NANOS - this.nodes.time.nanoTime();
-		if (left <= 0) {
-			end();
-		}
-		else {
-			this.lingering = this.nodes.time.scheduleForWaiter(left, this::endOrLinger);
-		}
+		activated.forEach(Waiter::wake);
 	}
 
 	/**
-	 * Unsubscribe. The next waiter gets another queue.
+	 * Continue after a local holder has released or lost a lease. After an exclusive
+	 * lock, the first waiter makes its attempt on this thread, directly behind the
+	 * release. Otherwise, only the nodes know whose turn it is.
 	 */
-	synchronized void end() {
-		if (this.ended) {
-			return;
+	void released(Lease lease) {
+		List<Waiter> next = forget(lease);
+		synchronized (this) {
+			if (lease.request.index() > 0 && this.freedIndexes.size() < MAX_FREED_INDEXES) {
+				this.freedIndexes.push(lease.request.index());
+			}
+			next = lease.request.isExclusive() ? List.copyOf(this.active) : next;
 		}
-		// First: if this throws, waiters can still join.
-		this.onEnd.run();
-		this.ended = true;
-		if (this.lingering != null) {
-			this.lingering.cancel();
+		for (int i = 0; i < next.size(); i++) {
+			next.get(i).retry(i == 0);
 		}
-		this.subscriptions.values().forEach((all) -> all.forEach(Cancellable::cancel));
 	}
 
-	/**
-	 * An acquisition in the queue.
-	 */
+	/** Stop expecting a handoff, and return the waiters that this activates. */
+	private synchronized List<Waiter> forget(Lease lease) {
+		Cancellable timer = this.leases.remove(lease);
+		if (timer != null) {
+			timer.cancel();
+		}
+		return activateSuccessors();
+	}
+
+	/** Offer a lease to the leading waiters, and return whether one has taken it. */
+	boolean handOff(Handoff handoff) {
+		int permits = handoff.settings().permits();
+		List<Waiter> candidates;
+		synchronized (this) {
+			boolean expected = this.leases.containsKey(handoff.votes().lease)
+					&& (this.active.isEmpty() || this.active.iterator().next().permits() == permits);
+			candidates = Stream
+				.concat(this.inactive.stream().limit(expected ? 1 : 0),
+						this.active.stream().limit(MAX_HANDOFF_CANDIDATES))
+				.toList();
+		}
+		return candidates.stream().anyMatch((waiter) -> waiter.takeOver(handoff));
+	}
+
+	@GuardedBy("this")
+	private boolean canActivate(Waiter waiter) {
+		int permits = waiter.permits();
+		boolean awaitsHandoff = !this.leases.isEmpty()
+				&& this.leases.keySet().iterator().next().request.permits() == permits;
+		return this.active.size() + (awaitsHandoff ? this.leases.size() : 0) < permits
+				&& (this.active.isEmpty() || this.active.iterator().next().permits() == permits);
+	}
+
+	@GuardedBy("this")
+	private List<Waiter> activateSuccessors() {
+		List<Waiter> activated = new ArrayList<>();
+		for (Iterator<Waiter> waiters = this.inactive.iterator(); waiters.hasNext();) {
+			Waiter next = waiters.next();
+			if (!canActivate(next)) {
+				break;
+			}
+			waiters.remove();
+			this.active.add(next);
+			activated.add(next);
+		}
+		if (this.active.isEmpty() && this.leases.isEmpty()) {
+			this.onEmpty.accept(this);
+			this.removed = true;
+		}
+		return activated;
+	}
+
+	/** An acquisition that waits for its turn. */
 	interface Waiter {
 
-		/**
-		 * Look, on this thread, whether it is time to ask the nodes.
-		 */
-		boolean advance();
+		int permits();
 
-		/**
-		 * Have the waiter's own thread, or the timer, call {@link #advance}.
-		 */
+		/** Have the waiter check its state on its own thread or on the timer. */
 		void wake();
 
 		/**
-		 * The previous holder, in this process, offers its lease.
-		 * @return whether this waiter has taken it, whatever went wrong then
+		 * Have the waiter make an attempt, because the resources may be free.
+		 * @param onThisThread whether to send the attempt before returning
 		 */
-		boolean takeOver(Handover handover);
+		void retry(boolean onThisThread);
+
+		/**
+		 * Process a notification from a node. Does not block.
+		 * @param index a free permit index, or 0
+		 */
+		void onNotification(int node, int index);
+
+		/** Take the lease over if possible, and return whether the waiter did. */
+		boolean takeOver(Handoff handoff);
 
 	}
 

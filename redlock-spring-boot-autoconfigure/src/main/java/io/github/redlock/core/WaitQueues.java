@@ -1,151 +1,156 @@
 package io.github.redlock.core;
 
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.github.redlock.core.WaitQueue.Waiter;
+import io.github.redlock.spi.Notifications;
+import io.github.redlock.spi.Ticket;
+import io.github.redlock.spi.TimeSource.Cancellable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queues of this process: one for each resource, or set of resources, that callers
- * wait for, and that was waited for a moment ago.
- * <p>
- * Sets may overlap, such as [a, b] and [a]. A release of the one is told to the waiters
- * for the other first, so each of them gets its turn. Nobody waits for a resource that is
- * free because somebody else waits for that and another one.
- * <p>
- * Thread-safe.
+ * The waiters of one client: a {@link WaitQueue} per set of resources, the tickets that
+ * order the waiters on the nodes, and the subscriptions through which the nodes notify
+ * them. Thread-safe.
  */
 final class WaitQueues {
 
+	/** Subscriptions end after one to two of these intervals without a waiter. */
+	private static final long IDLE_CHECK_NANOS = Duration.ofSeconds(10).toNanos();
+
 	private final NodeGroup nodes;
+
+	private final String clientId;
 
 	private final Map<List<String>, WaitQueue> queues = new ConcurrentHashMap<>();
 
-	/** The keys of queues for several resources, by each of these. */
-	private final Map<String, Set<List<String>>> severalWith = new ConcurrentHashMap<>();
+	/** The waiters that have sent their ticket to the nodes, by ticket number. */
+	private final Map<Long, Waiter> registered = new ConcurrentHashMap<>();
 
-	private final AtomicInteger polling = new AtomicInteger();
+	private final AtomicLong lastTicket = new AtomicLong();
+
+	/** How far the local clock is known to be behind other clients, in microseconds. */
+	private final AtomicLong clockOffset = new AtomicLong();
+
+	@GuardedBy("this")
+	private final List<Cancellable> subscriptions = new ArrayList<>();
+
+	@GuardedBy("this")
+	private @Nullable Cancellable idleCheck;
+
+	@GuardedBy("this")
+	private boolean recentlyUsed;
 
 	WaitQueues(NodeGroup nodes) {
 		this.nodes = nodes;
-
+		this.clientId = HexFormat.of().toHexDigits(nodes.random.nextLong());
 	}
 
-	/**
-	 * The key of the queue for resources: the same for any order of them.
-	 */
 	private static List<String> key(List<String> resources) {
 		return (resources.size() == 1) ? resources : resources.stream().sorted().toList();
 	}
 
-	/**
-	 * How many queues have a first waiter, which asks the nodes from time to time.
-	 */
-	int countPolling() {
-		return this.polling.get();
-	}
-
-	/**
-	 * The queue for resources.
-	 * @return {@code null} if nobody waits for them or has done so lately
-	 */
 	@Nullable WaitQueue find(List<String> resources) {
-		return this.queues.isEmpty() ? null : this.queues.get(key(resources));
+		return this.queues.get(key(resources));
 	}
 
 	WaitQueue findOrCreate(List<String> resources) {
-		List<String> key = key(resources);
-		return this.queues.computeIfAbsent(key, (absent) -> {
-			if (key.size() > 1) {
-				key.forEach((resource) -> this.severalWith.compute(resource, (each, present) -> {
-					Set<List<String>> keys = (present != null) ? present : ConcurrentHashMap.newKeySet();
-					keys.add(key);
-					return keys;
-				}));
-			}
-			return new WaitQueue(this.nodes, key, this.polling, () -> remove(key));
-		});
+		return this.queues.computeIfAbsent(key(resources),
+				(key) -> new WaitQueue(this.nodes.time, (empty) -> this.queues.remove(key, empty)));
 	}
 
-	private void remove(List<String> key) {
-		this.queues.computeIfPresent(key, (same, present) -> {
-			if (key.size() > 1) {
-				key.forEach((resource) -> this.severalWith.computeIfPresent(resource, (each, keys) -> {
-					keys.remove(key);
-					return keys.isEmpty() ? null : keys;
-				}));
-			}
-			return null;
-		});
+	/** Return a ticket number that is higher than all numbers issued or observed. */
+	long nextTicket() {
+		long now = this.nodes.time.wallClockMicros() + this.clockOffset.get();
+		return this.lastTicket.updateAndGet((last) -> Math.max(last + 1, now));
 	}
 
 	/**
-	 * The queue whose first waiter may take a lease over.
-	 * @return {@code null} if the lease has to be released
+	 * Catch up with the highest ticket in a queue, so that a slow clock gains nothing.
 	 */
-	@Nullable WaitQueue findSuccessors(Lease lease) {
-		List<String> resources = lease.request.resources();
-		WaitQueue queue = find(resources);
-		boolean allowed = queue != null && queue.hasWaiters()
-				&& Handover.isAllowed(lease, !overlapping(resources).isEmpty(), this.nodes.time.nanoTime());
-		return allowed ? queue : null;
-	}
-
-	/**
-	 * A release by this process is on its way to all nodes. What waiters ask for now
-	 * comes behind it: first those for other sets, of which the one goes first that has
-	 * had no lock for the longest time. Other clients go before all of them.
-	 */
-	void released(List<String> resources) {
-		WaitQueue queue = find(resources);
-		boolean contended = queue != null && queue.beginYield();
-		long yieldNanos = (queue != null) ? queue.yieldNanos() : 0;
-		List<WaitQueue> overlapping = overlapping(resources);
-		if (!overlapping.isEmpty()) {
-			long now = this.nodes.time.nanoTime();
-			overlapping.stream()
-				.sorted(Comparator.comparingLong((WaitQueue other) -> other.wonAt - now))
-				.forEach((other) -> other.released(contended, yieldNanos));
-		}
-		if (queue != null) {
-			queue.released(contended, 0);
+	void observeTicket(long number) {
+		if (number > this.lastTicket.get()) {
+			this.lastTicket.accumulateAndGet(number, Math::max);
+			this.clockOffset.accumulateAndGet(number - this.nodes.time.wallClockMicros(), Math::max);
 		}
 	}
 
-	/**
-	 * The queues with a waiter for other sets that have some of these resources.
-	 */
-	private List<WaitQueue> overlapping(List<String> resources) {
-		if (resources.size() == 1 && this.severalWith.isEmpty()) {
-			return List.of();
-		}
-		Set<List<String>> keys = new LinkedHashSet<>();
-		for (String resource : resources) {
-			keys.add(List.of(resource));
-			keys.addAll(this.severalWith.getOrDefault(resource, Set.of()));
-		}
-		keys.remove(key(resources));
-		List<WaitQueue> overlapping = new ArrayList<>();
-		for (List<String> each : keys) {
-			WaitQueue queue = this.queues.get(each);
-			if (queue != null && queue.hasWaiters()) {
-				overlapping.add(queue);
+	/** Route the notifications for a ticket to a waiter. */
+	Ticket register(long number, Waiter waiter, Duration lifetime) {
+		this.registered.put(number, waiter);
+		return new Ticket(number, this.clientId, lifetime);
+	}
+
+	void unregister(long number) {
+		this.registered.remove(number);
+	}
+
+	/** Return the number of waiters that poll the nodes. */
+	int countPolling() {
+		return this.registered.size();
+	}
+
+	/** Subscribe to the notifications of all nodes, unless already subscribed. */
+	synchronized void subscribe() {
+		this.recentlyUsed = true;
+		if (this.idleCheck == null) {
+			this.idleCheck = this.nodes.time.scheduleForWaiter(IDLE_CHECK_NANOS, this::unsubscribeIfIdle);
+			for (int node = 0; node < this.nodes.guards.size(); node++) {
+				if (this.nodes.guards.get(node).node instanceof Notifications notifications) {
+					this.subscriptions.add(notifications.subscribe(this.clientId, new NodeListener(node)));
+				}
 			}
 		}
-		return overlapping;
 	}
 
-	/**
-	 * Listen to no notices any more. All waiters have ended before.
-	 */
-	void close() {
-		this.queues.values().forEach(WaitQueue::end);
+	private synchronized void unsubscribeIfIdle() {
+		if (this.idleCheck != null && (this.recentlyUsed || !this.registered.isEmpty())) {
+			this.recentlyUsed = false;
+			this.idleCheck = this.nodes.time.scheduleForWaiter(IDLE_CHECK_NANOS, this::unsubscribeIfIdle);
+		}
+		else {
+			unsubscribe();
+		}
+	}
+
+	/** End the subscriptions. The next waiter that is rejected subscribes again. */
+	synchronized void unsubscribe() {
+		if (this.idleCheck != null) {
+			this.idleCheck.cancel();
+			this.idleCheck = null;
+		}
+		this.subscriptions.forEach(Cancellable::cancel);
+		this.subscriptions.clear();
+	}
+
+	private final class NodeListener implements Notifications.Listener {
+
+		private final int node;
+
+		private NodeListener(int node) {
+			this.node = node;
+		}
+
+		@Override
+		public void onNotification(long ticket, int index) {
+			Waiter waiter = WaitQueues.this.registered.get(ticket);
+			if (waiter != null) {
+				waiter.onNotification(this.node, index);
+			}
+		}
+
+		@Override
+		public void onSubscribed() {
+			WaitQueues.this.registered.values().forEach((waiter) -> waiter.onNotification(this.node, 0));
+		}
+
 	}
 
 }

@@ -19,17 +19,17 @@
  *
  * <h2>Acquire</h2>
  * <p>
- * An {@code Acquisition} makes one {@code Attempt} after the other, with the pauses of
- * its {@code Backoff}. Each asks for a {@code Lease}, with a value ({@code LockValues})
- * and a token ({@code FencingTokens}); {@code Admission} holds it back while the nodes
- * are busy. A caller that has to wait joins one of the {@code WaitQueues}, where a holder
- * of this process may offer its lease as a {@code Handover}. Who is next, and when it
- * tries, belongs here.
+ * An {@code Acquisition} makes one {@code Attempt} after another, with the pauses of its
+ * {@code Backoff}. Each attempt requests a {@code Lease}, with a value
+ * ({@code LockValues}), a token ({@code FencingTokens}) and a ticket
+ * ({@code WaitQueues}). {@code Admission} delays attempts while the nodes are busy.
+ * Callers for the same resources line up in a {@code WaitQueue}, through which a local
+ * holder can pass its lease on as a {@code Handoff}.
  *
  * <h2>Hold</h2>
  * <p>
  * {@code DefaultLockHandle} is one lock. {@code Renewal} owns its deadline
- * ({@code Validity}) and extends it, {@code Release} tells the nodes of its end.
+ * ({@code Validity}) and extends it.
  *
  * <h2>Vote</h2>
  * <p>

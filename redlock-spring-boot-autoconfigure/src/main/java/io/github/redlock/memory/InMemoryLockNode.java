@@ -1,52 +1,51 @@
 package io.github.redlock.memory;
 
+import java.math.BigInteger;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalInt;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-import java.util.stream.IntStream;
-
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import io.github.redlock.spi.LockCommand;
 import io.github.redlock.spi.LockNode;
 import io.github.redlock.spi.LockRequest;
+import io.github.redlock.spi.Notifications;
+import io.github.redlock.spi.Ticket;
+import io.github.redlock.spi.TimeSource.Cancellable;
 import io.github.redlock.spi.Vote;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A node that keeps its keys in a map, and otherwise does what the scripts of a real one
- * do.
+ * A node that keeps holders and waiters in memory and behaves like the Lua scripts.
+ * Thread-safe.
  */
-final class InMemoryLockNode implements LockNode {
+final class InMemoryLockNode implements LockNode, Notifications {
 
-	/** How many requests pass between two looks for keys that have expired. */
+	/** The number of requests between two sweeps for unused resources. */
 	private static final int SWEEP_EVERY = 1000;
 
 	private static final int FENCES = 1 << 14;
 
-	private static final int ALONE = -1;
-
-	private static final long CLOSED_NANOS = Duration.ofSeconds(1).toNanos();
+	private static final Comparator<Ticket> TICKET_ORDER = Comparator.comparingLong(Ticket::number)
+		.thenComparing(Ticket::client);
 
 	private final String name;
 
 	private final LongSupplier nanoTime;
 
-	/** By resource, and then by value: several may hold a resource together. */
-	private final Map<String, Map<String, Key>> locks = new HashMap<>();
+	private final Map<String, Resource> resources = new HashMap<>();
 
-	/** By resource: until when nobody joins others, because somebody wants it alone. */
-	private final Map<String, Long> closed = new HashMap<>();
-
-	/** By a part of the hash code: as on a real node, resources share fences. */
+	/** As on a Redis node, resources share fencing counters. */
 	private final Map<Integer, Long> fences = new HashMap<>();
+
+	private final Map<String, Listener> listeners = new HashMap<>();
 
 	private int requests;
 
@@ -64,160 +63,126 @@ final class InMemoryLockNode implements LockNode {
 
 	@Override
 	public void send(LockCommand command, LockRequest request, Consumer<Vote> callback) {
-		callback.accept(answer(command, request));
+		callback.accept(execute(command, request));
 	}
 
-	private synchronized Vote answer(LockCommand command, LockRequest request) {
+	private synchronized Vote execute(LockCommand command, LockRequest request) {
 		if (this.down) {
-			// It goes on being asked, so that it votes as soon as the test lets it.
-			return new Vote.Failed(Vote.Failed.Reason.REFUSED,
-					new IllegalStateException("an outage that a test has asked for"));
+			// This reason keeps the node in use, so that it recovers without a delay.
+			return new Vote.Failed(Vote.Failed.Reason.REFUSED, new IllegalStateException("simulated outage"));
 		}
 		if (++this.requests % SWEEP_EVERY == 0) {
-			this.locks.keySet().removeIf((resource) -> live(resource).isEmpty());
-			this.closed.values().removeIf((until) -> until - this.nanoTime.getAsLong() <= 0);
+			this.resources.values().removeIf((each) -> each.purge().holders.isEmpty() && each.waiters.isEmpty());
 		}
-		return switch (command) {
-			case ACQUIRE -> acquire(request);
-			case EXTEND -> extend(request);
-			case HEAL -> unlessHeld(request, () -> set(request));
-			case RELEASE, WITHDRAW -> release(request, (resource) -> live(resource).remove(request.value()));
-			case RELEASE_LATER -> release(request, (resource) -> put(resource, request, request.ttl()));
+		List<Resource> all = request.resources().stream().map(this::resource).toList();
+		Vote vote = switch (command) {
+			case ACQUIRE -> acquire(request, all);
+			case EXTEND, HEAL -> extend(request, all, command == LockCommand.HEAL);
+			case RELEASE, RELEASE_LATER, ROLLBACK -> release(command, request, all);
 			case PROBE -> Vote.Granted.INSTANCE;
 		};
+		all.forEach(Resource::notifyWaiters);
+		return vote;
 	}
 
-	private Vote acquire(LockRequest request) {
-		long now = this.nanoTime.getAsLong();
-		for (String resource : request.resources()) {
-			long left = this.closed.getOrDefault(resource, now) - now;
-			if (request.isExclusive() && live(resource).values().stream().anyMatch((key) -> key.place != ALONE)) {
-				this.closed.put(resource, now + CLOSED_NANOS);
-			}
-			else if (!request.isExclusive() && left > 0 && !live(resource).containsKey(request.value())) {
-				return new Vote.Held(Duration.ofNanos(left));
-			}
+	private Vote acquire(LockRequest request, List<Resource> all) {
+		Vote rejection = reject(request, all, (each) -> !each.isEligible(request));
+		if (rejection != null) {
+			all.forEach((each) -> each.setWaiting(request, !each.isEligible(request) || each.isIndexTaken(request)));
+			return rejection;
 		}
-		return unlessHeld(request, () -> {
-			long highest = request.resources()
-				.stream()
-				.filter((resource) -> request.isFenced() && !isRepeated(resource, request))
-				.mapToLong(this::fenceOf)
-				.max()
-				.orElse(0);
-			return (highest > 0 && highest >= request.firstToken()) ? new Vote.Stale(highest) : set(request);
-		});
+		long counter = request.resources().stream().mapToLong(this::fenceOf).max().orElse(0);
+		boolean stale = request.isFenced() && counter >= request.firstToken();
+		hold(stale ? request.withTokens(LockRequest.NO_TOKEN, 1) : request, all);
+		return stale ? new Vote.Stale(counter) : new Vote.Granted(highestTicket(all));
 	}
 
-	/**
-	 * Whether the request was answered before, so that the fence is its own.
-	 */
-	private boolean isRepeated(String resource, LockRequest request) {
-		return live(resource).containsKey(request.value()) && fenceOf(resource) == request.token();
-	}
-
-	private Vote extend(LockRequest request) {
-		return unlessHeld(request,
-				() -> request.resources().stream().allMatch((resource) -> live(resource).containsKey(request.value()))
-						? set(request) : Vote.Missing.INSTANCE);
-	}
-
-	/**
-	 * Answer {@link Vote.Held} if somebody else has any of the resources, or every place
-	 * of it.
-	 */
-	private Vote unlessHeld(LockRequest request, Supplier<Vote> otherwise) {
-		Optional<Duration> held = request.resources()
-			.stream()
-			.filter((resource) -> live(resource).entrySet()
-				.stream()
-				.anyMatch((other) -> !other.getKey().equals(request.value()) && other.getValue().excludes(request)))
-			.map(this::ttlOf)
-			.max(Comparator.naturalOrder());
-		if (held.isPresent() && request.place() > 0) {
-			Collection<Key> others = live(request.resources().get(0)).values();
-			OptionalInt free = IntStream.rangeClosed(1, request.permits())
-				.filter((place) -> others.stream().noneMatch((key) -> key.place == ALONE || key.place == place))
-				.findFirst();
-			if (free.isPresent()) {
-				return new Vote.Taken(free.getAsInt());
-			}
-			held = others.stream().map(this::left).min(Comparator.naturalOrder());
+	private Vote extend(LockRequest request, List<Resource> all, boolean heal) {
+		Vote rejection = reject(request, all, (each) -> each.conflicts(request));
+		if (rejection instanceof Vote.Held || (heal && rejection != null)) {
+			return rejection;
 		}
-		return held.<Vote>map(Vote.Held::new).orElseGet(otherwise);
-	}
-
-	/**
-	 * Times to live and fences only grow.
-	 */
-	private Vote set(LockRequest request) {
-		for (String resource : request.resources()) {
-			Key known = live(resource).get(request.value());
-			Duration left = (known != null) ? left(known) : Duration.ZERO;
-			put(resource, request, (left.compareTo(request.ttl()) > 0) ? left : request.ttl());
-			if (request.isFenced()) {
-				this.fences.merge(slot(resource), request.token(), Math::max);
-			}
+		if (!heal && !all.stream().allMatch((each) -> each.isHeldBy(request))) {
+			return Vote.Missing.INSTANCE;
 		}
+		hold(request, all);
 		return Vote.Granted.INSTANCE;
 	}
 
-	private Vote release(LockRequest request, Consumer<String> action) {
-		List<String> own = request.resources()
-			.stream()
-			.filter((resource) -> live(resource).containsKey(request.value()))
-			.toList();
-		own.forEach(action);
-		return (own.size() == request.resources().size()) ? Vote.Granted.INSTANCE : Vote.Missing.INSTANCE;
+	private @Nullable Vote reject(LockRequest request, List<Resource> all, Predicate<Resource> blocked) {
+		Duration retry = all.stream()
+			.filter(blocked)
+			.map((each) -> each.timeUntilRetry(request))
+			.max(Duration::compareTo)
+			.orElse(null);
+		if (retry != null) {
+			return new Vote.Held(retry, highestTicket(all), "");
+		}
+		return all.get(0).isIndexTaken(request) ? new Vote.Taken(all.get(0).takenPermits(), highestTicket(all)) : null;
+	}
+
+	private static long highestTicket(List<Resource> all) {
+		return all.stream().flatMap((each) -> each.waiters.keySet().stream()).mapToLong(Ticket::number).max().orElse(0);
+	}
+
+	/** TTLs and fencing counters only grow. */
+	private void hold(LockRequest request, List<Resource> all) {
+		for (Resource each : all) {
+			each.holders.merge(request.value(), entry(request, request.ttl(), false),
+					(known, added) -> (known.expiry - added.expiry > 0) ? known : added);
+			each.setWaiting(request, false);
+		}
+		request.resources().forEach((resource) -> this.fences.merge(slot(resource), request.token(), Math::max));
+	}
+
+	private Vote release(LockCommand command, LockRequest request, List<Resource> all) {
+		boolean heldAll = all.stream().allMatch((each) -> each.isHeldBy(request));
+		for (Resource each : all) {
+			boolean held = each.holders.remove(request.value()) != null;
+			if (held && command == LockCommand.RELEASE_LATER) {
+				each.holders.put(request.value(), entry(request, request.ttl(), false));
+			}
+			if (command != LockCommand.ROLLBACK || (held && all.size() == 1)) {
+				each.setWaiting(request, command == LockCommand.ROLLBACK);
+			}
+		}
+		return heldAll ? Vote.Granted.INSTANCE : Vote.Missing.INSTANCE;
+	}
+
+	@Override
+	public synchronized Cancellable subscribe(String client, Listener listener) {
+		this.listeners.put(client, listener);
+		listener.onSubscribed();
+		return () -> {
+			// The listener is kept, because it costs nothing.
+		};
 	}
 
 	@Override
 	public void close() {
 	}
 
-	/**
-	 * Answer no more, or again.
-	 */
 	synchronized void setDown(boolean down) {
 		this.down = down;
 	}
 
-	/**
-	 * Lock a resource for somebody who is not there.
-	 */
+	/** Lock a resource on behalf of a simulated client. */
 	synchronized void hold(String resource, String value, Duration ttl) {
-		delete(resource);
-		put(resource, new LockRequest(List.of(resource), value, ttl, LockRequest.NO_TOKEN), ttl);
-	}
-
-	private void put(String resource, LockRequest request, Duration ttl) {
-		Key key = new Key(request.isExclusive() ? ALONE : request.place(), this.nanoTime.getAsLong() + ttl.toNanos());
-		this.locks.computeIfAbsent(resource, (absent) -> new HashMap<>()).put(request.value(), key);
-	}
-
-	/**
-	 * Those who hold a resource, without what has expired.
-	 */
-	private Map<String, Key> live(String resource) {
-		Map<String, Key> keys = this.locks.getOrDefault(resource, new HashMap<>());
-		keys.values().removeIf((key) -> left(key).isZero());
-		return keys;
-	}
-
-	private Duration left(Key key) {
-		return Duration.ofNanos(Math.max(key.expiry - this.nanoTime.getAsLong(), 0));
+		resource(resource).holders.clear();
+		hold(new LockRequest(List.of(resource), value, ttl, LockRequest.NO_TOKEN), List.of(resource(resource)));
 	}
 
 	synchronized void delete(String resource) {
-		this.locks.remove(resource);
+		resource(resource).holders.clear();
+		resource(resource).notifyWaiters();
 	}
 
 	synchronized @Nullable String valueOf(String resource) {
-		return live(resource).keySet().stream().findFirst().orElse(null);
+		return resource(resource).holders.keySet().stream().findFirst().orElse(null);
 	}
 
 	synchronized Duration ttlOf(String resource) {
-		return live(resource).values().stream().map(this::left).max(Comparator.naturalOrder()).orElse(Duration.ZERO);
+		return remaining(resource(resource).holders.values().stream()).max(Duration::compareTo).orElse(Duration.ZERO);
 	}
 
 	synchronized long fenceOf(String resource) {
@@ -232,17 +197,94 @@ final class InMemoryLockNode implements LockNode {
 		return Math.floorMod(resource.hashCode(), FENCES);
 	}
 
-	/**
-	 * A key with its end.
-	 *
-	 * @param place which of several, 0 where they are not counted, or {@link #ALONE}
-	 * @param expiry the monotonic time at which it is gone
-	 */
-	private record Key(int place, long expiry) {
+	private Resource resource(String resource) {
+		return this.resources.computeIfAbsent(resource, (absent) -> new Resource()).purge();
+	}
 
-		private boolean excludes(LockRequest request) {
-			return this.place == ALONE || request.isExclusive() || (this.place > 0 && this.place == request.place());
+	private Entry entry(LockRequest request, Duration lifetime, boolean blocked) {
+		return new Entry(request, this.nanoTime.getAsLong() + lifetime.toNanos(), blocked);
+	}
+
+	private Stream<Duration> remaining(Stream<Entry> entries) {
+		return entries.map((entry) -> Duration.ofNanos(Math.max(entry.expiry - this.nanoTime.getAsLong(), 0)));
+	}
+
+	/** A holder, or a waiter that is blocked until it has been notified. */
+	private record Entry(LockRequest request, long expiry, boolean blocked) {
+	}
+
+	private final class Resource {
+
+		private final Map<String, Entry> holders = new HashMap<>();
+
+		private final NavigableMap<Ticket, Entry> waiters = new TreeMap<>(TICKET_ORDER);
+
+		private Resource purge() {
+			long now = InMemoryLockNode.this.nanoTime.getAsLong();
+			this.holders.values().removeIf((entry) -> entry.expiry - now <= 0);
+			this.waiters.values().removeIf((entry) -> entry.expiry - now <= 0);
+			return this;
 		}
+
+		private boolean isHeldBy(LockRequest request) {
+			return this.holders.containsKey(request.value());
+		}
+
+		private boolean conflicts(LockRequest request) {
+			return !isHeldBy(request) && this.holders.values()
+				.stream()
+				.anyMatch((holder) -> request.isExclusive() || holder.request.isExclusive());
+		}
+
+		private BigInteger takenPermits() {
+			return this.holders.values()
+				.stream()
+				.map((holder) -> BigInteger.ONE.shiftLeft(holder.request.index()))
+				.reduce(BigInteger.ZERO, BigInteger::or)
+				.clearBit(0);
+		}
+
+		private boolean isIndexTaken(LockRequest request) {
+			return !isHeldBy(request) && takenPermits().testBit(request.index());
+		}
+
+		private boolean isEligible(LockRequest request) {
+			Map<Ticket, Entry> ahead = (request.ticket() != null) ? this.waiters.headMap(request.ticket())
+					: this.waiters;
+			return isHeldBy(request)
+					|| (!conflicts(request) && ahead.size() < request.permits() - takenPermits().bitCount()
+							&& ahead.values().stream().noneMatch((waiter) -> waiter.request.isExclusive()));
+		}
+
+		private Duration timeUntilRetry(LockRequest request) {
+			return conflicts(request) ? remaining(this.holders.values().stream()).max(Duration::compareTo).orElseThrow()
+					: remaining(Stream.concat(this.holders.values().stream(), this.waiters.values().stream()))
+						.min(Duration::compareTo)
+						.orElseThrow();
+		}
+
+		private void setWaiting(LockRequest request, boolean waiting) {
+			Ticket ticket = request.ticket();
+			if (ticket != null) {
+				this.waiters.compute(ticket,
+						(key, known) -> waiting ? entry(request, ticket.lifetime(), !isEligible(request)) : null);
+			}
+		}
+
+		private void notifyWaiters() {
+			for (Map.Entry<Ticket, Entry> waiter : this.waiters.entrySet()) {
+				Entry entry = waiter.getValue();
+				if (entry.blocked && !isEligible(entry.request)) {
+					return;
+				}
+				Listener listener = InMemoryLockNode.this.listeners.get(waiter.getKey().client());
+				if (entry.blocked && listener != null) {
+					waiter.setValue(new Entry(entry.request, entry.expiry, false));
+					listener.onNotification(waiter.getKey().number(), 0);
+				}
+			}
+		}
+
 	}
 
 }

@@ -89,17 +89,14 @@ class DriverConnection implements AutoCloseable {
 		return false;
 	}
 
-	/** Subscribe to a first channel. The listener receives the confirmation. */
+	/** Subscribe to a channel. The listener receives the confirmation. */
 	void listen(String channel, Listener listener) {
 		this.connection.subscribe(listener, LockKeys.bytes(channel));
 	}
 
-	void subscribe(List<String> channels) {
-		Objects.requireNonNull(this.connection.getSubscription()).subscribe(LockKeys.bytes(channels));
-	}
-
-	void unsubscribe(List<String> channels) {
-		Objects.requireNonNull(this.connection.getSubscription()).unsubscribe(LockKeys.bytes(channels));
+	/** Repeat the subscription. The listener receives another confirmation. */
+	void resubscribe(String channel) {
+		Objects.requireNonNull(this.connection.getSubscription()).subscribe(LockKeys.bytes(channel));
 	}
 
 	@Override

@@ -131,13 +131,8 @@ final class JedisDriverConnection extends DriverConnection {
 	}
 
 	@Override
-	void subscribe(List<String> channels) {
-		Objects.requireNonNull(this.subscriber).write((open) -> open.subscribe(LockKeys.bytes(channels)));
-	}
-
-	@Override
-	void unsubscribe(List<String> channels) {
-		Objects.requireNonNull(this.subscriber).write((open) -> open.unsubscribe(LockKeys.bytes(channels)));
+	void resubscribe(String channel) {
+		Objects.requireNonNull(this.subscriber).write((open) -> open.subscribe(LockKeys.bytes(channel)));
 	}
 
 	@Override
@@ -224,11 +219,6 @@ final class JedisDriverConnection extends DriverConnection {
 				}
 			}
 			this.listener.onChannelSubscribed(channel, count);
-		}
-
-		@Override
-		public void onUnsubscribe(byte[] channel, int count) {
-			this.listener.onChannelUnsubscribed(channel, count);
 		}
 
 		@Override

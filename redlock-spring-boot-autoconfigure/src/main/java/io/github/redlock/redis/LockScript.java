@@ -6,10 +6,12 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 
 import org.springframework.data.redis.connection.ReturnType;
 
@@ -18,20 +20,13 @@ import org.springframework.data.redis.connection.ReturnType;
  */
 enum LockScript {
 
-	ACQUIRE("acquire.lua"),
+	ACQUIRE("request.lua", "holders.lua", "queue.lua", "acquire.lua"),
 
-	EXTEND("extend.lua"),
+	EXTEND("request.lua", "holders.lua", "extend.lua"),
 
-	HEAL("heal.lua"),
+	HEAL("request.lua", "holders.lua", "queue.lua", "heal.lua"),
 
-	RELEASE("release.lua"),
-
-	RELEASE_LATER("release-later.lua"),
-
-	SHARE("share.lua"),
-
-	/** Releases; the answers mean something else. */
-	UNSHARE("share.lua"),
+	RELEASE("request.lua", "holders.lua", "queue.lua", "release.lua"),
 
 	INFO("info.lua"),
 
@@ -43,21 +38,18 @@ enum LockScript {
 
 	INSPECT("inspect.lua");
 
-	private final String resource;
+	/** The names of the files that make up the script, separated by commas. */
+	private final String files;
 
-	LockScript(String resource) {
-		this.resource = resource;
+	LockScript(String... files) {
+		this.files = String.join(",", files);
 	}
 
 	/**
 	 * What drivers are to make of the answer.
 	 */
 	ReturnType returnType() {
-		return (this == ANNOUNCE || this == INSPECT || this == INFO) ? ReturnType.MULTI : ReturnType.INTEGER;
-	}
-
-	boolean isRelease() {
-		return this == RELEASE || this == RELEASE_LATER || this == UNSHARE;
+		return (this == FENCE) ? ReturnType.INTEGER : ReturnType.MULTI;
 	}
 
 	/**
@@ -107,7 +99,9 @@ enum LockScript {
 
 		static {
 			for (LockScript script : values()) {
-				String text = load(script.resource);
+				String text = Arrays.stream(script.files.split(","))
+					.map(LockScript::load)
+					.collect(Collectors.joining("\n"));
 				TEXTS.put(script, text);
 				DIGESTS.put(script, sha1(text));
 			}

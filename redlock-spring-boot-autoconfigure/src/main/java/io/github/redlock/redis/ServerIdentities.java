@@ -80,13 +80,6 @@ final class ServerIdentities {
 	}
 
 	/**
-	 * The run_id of the server behind a node, as far as it has told.
-	 */
-	Optional<String> runId(String node) {
-		return this.serverOf.getOrDefault(node, Optional.empty());
-	}
-
-	/**
 	 * A connection leads to this server.
 	 * @return why the node does not vote, {@code null} if it does
 	 */

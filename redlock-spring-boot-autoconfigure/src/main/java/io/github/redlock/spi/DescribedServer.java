@@ -18,15 +18,6 @@ public interface DescribedServer {
 	Optional<String> server();
 
 	/**
-	 * What tells that server from all others, the same for whoever asks it, under
-	 * whatever name. Thread-safe; never blocks.
-	 * @return the {@code run_id} of a Redis server, if known
-	 */
-	default Optional<String> identity() {
-		return Optional.empty();
-	}
-
-	/**
 	 * Return the unsafe settings found on the server. Thread-safe; never blocks.
 	 * @return one description per finding, including the fix
 	 */

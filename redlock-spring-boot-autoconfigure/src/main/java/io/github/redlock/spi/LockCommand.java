@@ -1,64 +1,60 @@
 package io.github.redlock.spi;
 
 /**
- * What a {@link LockNode} can be asked. Every command may also be answered by
- * {@link Vote.Failed}.
+ * The operations of a {@link LockNode}. Any of them can result in {@link Vote.Failed}.
  *
  * @since 0.1.0
  */
 public enum LockCommand {
 
 	/**
-	 * Set every lock key to the value if all of them are free (or already hold this very
-	 * value) and the first token is larger than every stored fence; the fences then hold
-	 * the last one. A repeated request is granted or stale, and never shortens a TTL.
-	 * Several resources may share a fence; a fence is never forgotten. Answered by
-	 * {@link Vote.Granted}, {@link Vote.Held} or {@link Vote.Stale}, and with
-	 * {@link LockRequest#permits() permits} by {@link Vote.Taken}.
+	 * Lock all resources if the caller is eligible for each of them or already holds it,
+	 * and store the last token if the first one exceeds the fencing counters. A rejected
+	 * caller with a {@link Ticket} joins the queue of each resource that rejected it and
+	 * leaves the other queues. A repeated request never shortens a TTL. Results in
+	 * {@link Vote.Granted}, {@link Vote.Held}, {@link Vote.Stale} or {@link Vote.Taken}.
 	 */
 	ACQUIRE,
 
 	/**
-	 * Give every lock key the request's time to live again, and raise the fencing
-	 * counters to at least the token, if all of them hold the value. Nothing is set
-	 * otherwise. No time to live is ever made shorter: the request may be an old one that
-	 * arrives late, after a longer one was counted on. Answered by {@link Vote.Granted},
-	 * {@link Vote.Missing} or {@link Vote.Held}.
+	 * If the caller holds all resources, raise their TTL and the fencing counters.
+	 * Otherwise, change nothing. A TTL is never shortened, because a request can arrive
+	 * after a newer one. Results in {@link Vote.Granted}, {@link Vote.Missing} or
+	 * {@link Vote.Held}.
 	 */
 	EXTEND,
 
 	/**
-	 * Set again those lock keys that are absent, and raise the fences to at least the
-	 * token, unless a foreign value is found. A larger fence does not forbid it. Sent
-	 * only after a successful extension, to nodes that answered {@link Vote.Missing}.
-	 * Answered by {@link Vote.Granted}, {@link Vote.Held} or {@link Vote.Taken}.
+	 * Lock all resources unless another client holds one, regardless of the queues and
+	 * the fencing counters. Raise the counters and leave the queues. Sent only after a
+	 * quorum has confirmed the lock. Results in {@link Vote.Granted}, {@link Vote.Held}
+	 * or {@link Vote.Taken}.
 	 */
 	HEAL,
 
 	/**
-	 * Delete every lock key that holds the value, whatever the others hold, and tell
-	 * those that wait for it. Fence keys stay. Answered by {@link Vote.Granted} if all
-	 * keys held the value, by {@link Vote.Missing} if at least one was gone or foreign.
+	 * Release each resource that the caller holds, and leave the queues. Results in
+	 * {@link Vote.Granted} if the caller held all resources, and in {@link Vote.Missing}
+	 * otherwise.
 	 */
 	RELEASE,
 
 	/**
-	 * Release, but only when the request's time to live is over: every lock key that
-	 * holds the value gets exactly that time to live, whatever the others hold. Answered
-	 * like {@link #RELEASE}.
+	 * Like {@link #RELEASE}, but keep the resources locked for exactly the TTL of the
+	 * request.
 	 */
 	RELEASE_LATER,
 
 	/**
-	 * Delete what a failed attempt may have set, without telling anybody: no waiter waits
-	 * for these keys. Answered like {@link #RELEASE}.
+	 * Undo a failed attempt of a caller that keeps waiting. Like {@link #RELEASE}, but
+	 * the caller stays in the queues, and returns to the queue of a single resource that
+	 * it was granted.
 	 */
-	WITHDRAW,
+	ROLLBACK,
 
 	/**
-	 * Find out whether the node can do what a lock needs, writing included, opening a
-	 * connection where there is none. Needs no more than {@link LockRequest#NOTHING}.
-	 * Answered by {@link Vote.Granted}.
+	 * Check that the node can serve locks, including writes, and connect if necessary.
+	 * Takes {@link LockRequest#NOTHING} and results in {@link Vote.Granted}.
 	 */
 	PROBE
 

@@ -1,6 +1,7 @@
 package io.github.redlock.spi;
 
 import java.io.Serializable;
+import java.math.BigInteger;
 import java.time.Duration;
 
 /**
@@ -14,33 +15,36 @@ import java.time.Duration;
 public sealed interface Vote extends Serializable {
 
 	/**
-	 * The node did what was asked: it granted, extended, healed or deleted every key.
-	 *
-	 * @param listeners of a release, how many others wait for one and were told of it;
-	 * {@link #UNKNOWN} if the node could not tell anybody, 0 for everything else
+	 * Return the highest ticket number in the queues of the requested resources.
+	 * @return the number, or 0 if there is no waiter or the node did not report it
 	 */
-	record Granted(int listeners) implements Vote {
+	default long highestTicket() {
+		return 0;
+	}
 
-		/** The node could not tell anybody. */
-		public static final int UNKNOWN = -1;
+	/**
+	 * The node has locked, extended, healed or released all resources.
+	 *
+	 * @param highestTicket see {@link Vote#highestTicket()}
+	 */
+	record Granted(long highestTicket) implements Vote {
 
-		/** Nobody was told of anything. */
+		/** A grant that reports no waiters. */
 		public static final Granted INSTANCE = new Granted(0);
 
 	}
 
 	/**
-	 * At least one key holds a value that is not ours. Nothing was changed.
+	 * Another caller holds at least one resource or is ahead in its queue.
 	 *
-	 * @param remaining the largest remaining time to live among the foreign keys, never
-	 * negative
+	 * @param remaining the time until that holder or waiter expires, never negative
+	 * @param highestTicket see {@link Vote#highestTicket()}
+	 * @param holder a digest that identifies the exclusive holder across nodes, or an
+	 * empty string if unknown
 	 */
-	record Held(Duration remaining) implements Vote {
+	record Held(Duration remaining, long highestTicket, String holder) implements Vote {
 
-		/**
-		 * What is left of a key that has no time to live, which no lock leaves behind:
-		 * 2^40 ms, longer than anybody waits.
-		 */
+		/** The remaining time reported for a foreign key without a TTL: 2^40 ms. */
 		public static final Duration WITHOUT_EXPIRY = Duration.ofMillis(1L << 40);
 
 	}
@@ -57,14 +61,12 @@ public sealed interface Vote extends Serializable {
 	}
 
 	/**
-	 * Somebody else has the place that was asked for, but not all places. Nothing was
-	 * changed. Only a request with {@link LockRequest#permits() permits} can get this
-	 * answer.
+	 * The caller is eligible for a permit, but the requested index is in use.
 	 *
-	 * @param free a place that is free
+	 * @param bitmap has bit n set if permit index n is in use
+	 * @param highestTicket see {@link Vote#highestTicket()}
 	 */
-	record Taken(int free) implements Vote {
-
+	record Taken(BigInteger bitmap, long highestTicket) implements Vote {
 	}
 
 	/**

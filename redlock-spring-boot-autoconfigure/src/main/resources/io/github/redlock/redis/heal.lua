@@ -1,42 +1,25 @@
--- Set again the lock keys that are absent and raise the fences to at least our token, or change nothing.
--- Sent only after a quorum confirmed the lock. A fence above our token does not forbid it: somebody's failed
--- attempt may have left it there.
--- KEYS: the lock keys, then (with fencing) the fence keys of their slots, each of them once
--- ARGV: value, ttl in ms [, token, number of lock keys]
--- Answers 0 HEALED; -(1 + ms) another value is there for that long.
-
--- Somebody's key of another type counts as another value, and one without a time to live is held for longer than anybody
--- waits.
-local function get(key)
-	local current = redis.pcall('GET', key)
-	if type(current) == 'table' and not string.find(current.err, 'WRONGTYPE', 1, true) then
-		return redis.call('GET', key)
-	end
-	return current
-end
-local function left(key)
-	local ms = redis.call('PTTL', key)
-	return ms < 0 and 2 ^ 40 or ms
-end
-local value, ttl, token = ARGV[1], ARGV[2], ARGV[3]
-local n = token and tonumber(ARGV[4]) or #KEYS
-local held = -1
-for i = 1, n do
-	local current = get(KEYS[i])
-	if current and current ~= value then
-		held = math.max(held, left(KEYS[i]))
+-- Add the caller as a holder of all resources and raise the fencing counters, or change nothing. This script is sent
+-- only after a quorum has confirmed the lock, so it ignores the queue order and counters above the caller's token.
+--   GRANTED
+--   HELD   another client holds a resource; detail: its remaining TTL in ms
+--   TAKEN  the permit index is in use; detail: the bitmap of taken permits
+local locks, held = {}, nil
+for i = 1, resources do
+	locks[i] = readLock(i)
+	if conflicts(locks[i]) then
+		held = math.max(held or 0, remainingTtl(locks[i]))
+	elseif isIndexTaken(locks[i]) then
+		return { 'TAKEN', 0, locks[i].bitmap }
 	end
 end
-if held >= 0 then
-	return -(1 + held)
+if held then
+	return { 'HELD', 0, held }
 end
-for i = 1, n do
-	-- Only what is absent: a key that is there may have been extended for longer in the meantime.
-	redis.call('SET', KEYS[i], value, 'PX', ttl, 'NX')
+for i = 1, resources do
+	hold(locks[i])
+	local queue = readQueue(i)
+	dequeue(queue, waiter)
+	advanceQueue(locks[i], queue)
 end
-for i = n + 1, #KEYS do
-	if tonumber(redis.call('ZSCORE', KEYS[i], 't') or 0) < tonumber(token) then
-		redis.call('ZADD', KEYS[i], token, 't')
-	end
-end
-return 0
+raiseCounters()
+return { 'GRANTED' }

@@ -1,14 +1,19 @@
--- Whether the node answers and can do what a lock and its fence need: run scripts, write, read, prolong and delete.
--- KEYS: a key that nobody locks; where somebody does, it is left alone. What a probe has left behind that was not allowed
--- to go on is no reason to look no further.
--- ARGV: a value, a ttl in ms
-if redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[2], 'NX') or redis.call('GET', KEYS[1]) == ARGV[1] then
-	if redis.call('PTTL', KEYS[1]) <= tonumber(ARGV[2]) and redis.call('GET', KEYS[1]) == ARGV[1] then
-		redis.call('PEXPIRE', KEYS[1], ARGV[2])
-		redis.call('DEL', KEYS[1])
-		if redis.call('ZADD', KEYS[1], 1, 't') and redis.call('ZSCORE', KEYS[1], 't') then
-			redis.call('DEL', KEYS[1])
-		end
+-- Check that the node can run the commands that an exclusive lock, its queue and its fencing counter need.
+-- KEYS: the probe key; it is left unchanged if a client has locked it
+local key, value, ttl = KEYS[1], 'probe', 1000
+if redis.call('SET', key, value, 'PX', ttl, 'NX') or redis.call('GET', key) == value then
+	if redis.call('PTTL', key) <= ttl and redis.call('GET', key) == value then
+		redis.call('PEXPIRE', key, ttl)
+		redis.call('DEL', key)
+		-- These commands run on the missing key, so that a denied command leaves nothing behind.
+		redis.call('ZSCORE', key, value)
+		redis.call('ZRANK', key, value)
+		redis.call('ZRANGE', key, 0, 0)
+		redis.call('ZRANGEBYSCORE', key, 0, 0)
+		redis.call('ZREVRANGEBYSCORE', key, 0, 0)
+		redis.call('ZREM', key, value)
+		redis.call('ZADD', key, 1, value)
+		redis.call('DEL', key)
 	end
 end
-return 0
+return { 'GRANTED' }

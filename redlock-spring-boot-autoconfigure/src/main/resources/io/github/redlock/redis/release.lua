@@ -1,31 +1,40 @@
--- Delete every lock key that holds our value, whatever the others hold, and tell those who wait. Fence keys stay.
--- KEYS: the lock keys
--- ARGV: value [, then for each lock key the channel where its release is told of]
--- Answers 1 MISSING, at least one was gone or holds another value. If all were ours: 0 nobody was told, 2^20 + n so many
--- were; 2^21 if this server lets nobody be told, which is no reason not to release.
-local gone, told = false, 0
-for i = 1, #KEYS do
-	local current = redis.pcall('GET', KEYS[i])
-	if current == ARGV[1] then
-		redis.call('DEL', KEYS[i])
-		local listeners = ARGV[1 + i] and redis.pcall('PUBLISH', ARGV[1 + i], '') or 0
-		if type(listeners) ~= 'number' then
-			told = -1
-		elseif told >= 0 then
-			told = math.max(told, listeners)
-		end
+-- Release each resource that the caller holds, and remove the caller from the queues.
+-- With a TTL, the hold ends exactly after that time instead. With a lifetime, this is the rollback of a failed attempt:
+-- the caller keeps waiting, and returns to the queue that the grant removed it from.
+--   GRANTED  the caller held all resources
+--   MISSING  it did not hold at least one
+
+local function release(lock)
+	if ttl == 0 and lock.shared then
+		removeHolder(lock, member)
+	elseif ttl == 0 then
+		redis.call('DEL', lock.key)
+		lock.exclusive = false
+	elseif lock.shared then
+		redis.call('ZADD', lock.key, lock.now + ttl, member)
+		redis.call('PEXPIRE', lock.key, redis.call('ZRANGE', lock.key, -1, -1, 'WITHSCORES')[2] - lock.now)
 	else
-		gone = true
-		-- Somebody's key of another type counts as another value.
-		if type(current) == 'table' and not string.find(current.err, 'WRONGTYPE', 1, true) then
-			redis.call('GET', KEYS[i])
-		end
+		redis.call('PEXPIRE', lock.key, ttl)
+	end
+	lock.expiryChanged = ttl > 0
+end
+
+local locks, status = {}, 'GRANTED'
+for i = 1, resources do
+	locks[i] = readLock(i)
+	if locks[i].owned then
+		release(locks[i])
+	else
+		status = 'MISSING'
 	end
 end
-if gone then
-	return 1
+for i = 1, resources do
+	local queue = readQueue(i)
+	if lifetime == 0 then
+		dequeue(queue, waiter)
+	elseif locks[i].owned and resources == 1 then
+		enqueue(queue, isEligible(locks[i], queue, waiter, permits))
+	end
+	advanceQueue(locks[i], queue)
 end
-if told == 0 then
-	return 0
-end
-return told > 0 and 2 ^ 20 + math.min(told, 2 ^ 20 - 1) or 2 ^ 21
+return { status }

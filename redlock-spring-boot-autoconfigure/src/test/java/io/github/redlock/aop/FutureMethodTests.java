@@ -276,6 +276,7 @@ class FutureMethodTests {
 			CompletableFuture<String> result = bean.future();
 			settle();
 			result.cancel(true);
+			settle();
 			this.cluster.nodes().forEach((node) -> node.delete("a"));
 			this.cluster.clearLogs();
 			advance(Duration.ofMinutes(1));

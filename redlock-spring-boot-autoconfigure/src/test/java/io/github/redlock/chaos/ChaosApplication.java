@@ -27,6 +27,9 @@ final class ChaosApplication implements RedlockListener {
 
 	static final Duration TTL = Duration.ofSeconds(3);
 
+	private static final List<Duration> WAIT_TIMES = List.of(Duration.ZERO, Duration.ofMillis(400),
+			Duration.ofSeconds(3));
+
 	private final String name;
 
 	private final PrintStream history;
@@ -92,7 +95,7 @@ final class ChaosApplication implements RedlockListener {
 	}
 
 	private void lock(Redlock redlock, long call, String resource, int permits, Duration ttl, Random random) {
-		Duration waitTime = Duration.ofMillis(random.nextInt(3) * 400L);
+		Duration waitTime = WAIT_TIMES.get(random.nextInt(WAIT_TIMES.size()));
 		LockOptions options = LockOptions.builder().permits(permits).waitTime(waitTime).autoExtend(true).build();
 		record(Type.CALL, call, waitTime.toNanos(), resource);
 		try {

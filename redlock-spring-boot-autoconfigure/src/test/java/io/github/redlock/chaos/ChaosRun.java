@@ -212,7 +212,7 @@ final class ChaosRun implements AutoCloseable {
 	/** Wait for a list to become empty, and return its elements if it does not. */
 	static List<String> remaining(Callable<List<String>> list) throws Exception {
 		try {
-			return await().atMost(Duration.ofSeconds(15)).until(list, List::isEmpty);
+			return await().atMost(Duration.ofSeconds(30)).until(list, List::isEmpty);
 		}
 		catch (ConditionTimeoutException ex) {
 			return list.call();

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 import io.github.redlock.chaos.Event.Type;
 
-/** Checks a chaos history for violations of safety and availability. */
+/** Checks a chaos history for violations of safety, availability and fairness. */
 final class HistoryChecker {
 
 	static final int NODES = 5;
@@ -31,6 +31,15 @@ final class HistoryChecker {
 	/** The longest attempt: connecting, the handshake and one command. */
 	private static final long ATTEMPT_NANOS = COMMAND_TIMEOUT.plusSeconds(2).toNanos();
 
+	/** A generous time for the ticket of a new caller to reach the nodes. */
+	private static final long ENQUEUE_NANOS = Duration.ofMillis(250).toNanos();
+
+	/** One lease can serve this many holders of another process through handoffs. */
+	static final int MAX_OVERTAKES = 16;
+
+	/** The expiry of a queue entry, a poll and a command timeout. */
+	private static final long MAX_IDLE_NANOS = COMMAND_TIMEOUT.plusSeconds(1).toNanos();
+
 	/** Faults after which a node must keep responding in time. */
 	private static final Set<String> HARMLESS = Set.of("DELAY", "FLUSH_SCRIPTS");
 
@@ -41,6 +50,12 @@ final class HistoryChecker {
 	private final List<String> violations = new ArrayList<>();
 
 	private long longestOverrun;
+
+	private long checkedWaits;
+
+	private long mostOvertakes;
+
+	private long longestIdle;
 
 	HistoryChecker(List<Event> history) {
 		this.byType = history.stream().collect(Collectors.groupingBy(Event::type));
@@ -55,11 +70,11 @@ final class HistoryChecker {
 
 	/** Return the violations. Each starts with its kind, followed by a colon. */
 	List<String> check() {
-		for (List<Call> holders : this.calls.stream()
+		Map<String, List<Call>> byResource = this.calls.stream()
 			.filter((call) -> call.has(Type.VALID))
 			.sorted(Comparator.comparingLong((call) -> call.time(Type.GRANTED)))
-			.collect(Collectors.groupingBy((call) -> call.get(Type.CALL).text()))
-			.values()) {
+			.collect(Collectors.groupingBy((call) -> call.get(Type.CALL).text()));
+		for (List<Call> holders : byResource.values()) {
 			checkExclusion(holders);
 			checkTokens(holders);
 		}
@@ -67,6 +82,7 @@ final class HistoryChecker {
 			checkDuration(call);
 			checkQuorum(call);
 			checkLoss(call);
+			checkWaiting(call, byResource.getOrDefault(call.get(Type.CALL).text(), List.of()));
 		}
 		all(Type.QUORUM_ALARM)
 			.forEach((alarm) -> require(faultyNodes(alarm.source(), alarm.time(), alarm.time()) > NODES / 2,
@@ -106,6 +122,36 @@ final class HistoryChecker {
 			require(runningTime(call.source(), call.time(Type.VALID), endOf(call, Type.RELEASED)) <= ATTEMPT_NANOS,
 					"blocked release", call);
 		}
+	}
+
+	/** Check a wait during which a quorum and all applications were healthy. */
+	private void checkWaiting(Call waiter, List<Call> holders) {
+		long from = waiter.time(Type.CALL);
+		long to = endOf(waiter, Type.GRANTED, Type.REJECTED);
+		if (to - from < ENQUEUE_NANOS || faultyNodes(waiter.source(), from, to) > NODES / 2
+				|| wasAnyApplicationFaulty(from - ChaosApplication.TTL.plusSeconds(1).toNanos(), to)) {
+			return;
+		}
+		long overtakes = holders.stream()
+			.filter((holder) -> holder.time(Type.CALL) > from + ENQUEUE_NANOS && holder.time(Type.GRANTED) < to)
+			.count();
+		long idle = 0;
+		long freeSince = from;
+		for (Call holder : holders.stream().takeWhile((holder) -> holder.time(Type.GRANTED) < to).toList()) {
+			idle = Math.max(idle, holder.time(Type.GRANTED) - freeSince);
+			freeSince = Math.max(freeSince, holder.time(Type.VALID));
+		}
+		idle = Math.max(idle, to - freeSince);
+		require(overtakes <= MAX_OVERTAKES, "overtaken waiter", waiter);
+		require(idle <= MAX_IDLE_NANOS, "idle lock", waiter);
+		this.checkedWaits++;
+		this.mostOvertakes = Math.max(this.mostOvertakes, overtakes);
+		this.longestIdle = Math.max(this.longestIdle, idle);
+	}
+
+	private boolean wasAnyApplicationFaulty(long from, long to) {
+		return Stream.concat(all(Type.PAUSED).stream(), all(Type.ENDED).stream())
+			.anyMatch((fault) -> fault.time() <= to && Math.max(fault.time(), fault.number()) >= from);
 	}
 
 	private void checkQuorum(Call call) {
@@ -177,10 +223,10 @@ final class HistoryChecker {
 	}
 
 	String summary() {
-		return "%d calls, %d granted, rejected %s, %d lost; node faults %s, %d application pauses, ends %s; longest overrun of a wait time %d ms"
+		return "%d calls, %d granted, rejected %s, %d lost; node faults %s, %d application pauses, ends %s; longest overrun of a wait time %d ms; %d long waits checked, overtaken at most %d times, idle for at most %d ms"
 			.formatted(this.calls.size(), all(Type.GRANTED).size(), count(Type.REJECTED), all(Type.LOST).size(),
-					count(Type.NODE_FAULT), all(Type.PAUSED).size(), count(Type.ENDED),
-					this.longestOverrun / 1_000_000);
+					count(Type.NODE_FAULT), all(Type.PAUSED).size(), count(Type.ENDED), this.longestOverrun / 1_000_000,
+					this.checkedWaits, this.mostOvertakes, this.longestIdle / 1_000_000);
 	}
 
 	private Map<String, Long> count(Type type) {

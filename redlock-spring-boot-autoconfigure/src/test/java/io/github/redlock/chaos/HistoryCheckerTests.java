@@ -1,6 +1,8 @@
 package io.github.redlock.chaos;
 
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +46,10 @@ class HistoryCheckerTests {
 			21s QUORUM_ALARM a 0 0 -
 			21s CALL a 5 0 order
 			22s REJECTED a 5 0 NO_QUORUM
+			30s CALL a 6 9s report
+			31s GRANTED a 6 1 -
+			32s VALID a 6 0 -
+			32s RELEASED a 6 0 true
 			60s ENDED a 0 0 -
 			60s ENDED b 0 0 -
 			""";
@@ -63,6 +69,7 @@ class HistoryCheckerTests {
 			blocked call, 22s REJECTED, 30s REJECTED
 			blocked call, 22s REJECTED a 5 0 NO_QUORUM, 21s CALL a 5 0 order
 			blocked release, 11s RELEASED, 19s RELEASED
+			idle lock, 30s CALL, 29s CALL
 			no quorum, n2, n1
 			false alarm, 21s QUORUM_ALARM, 40s QUORUM_ALARM
 			false alarm, QUORUM_ALARM, CONFLICT_ALARM
@@ -73,6 +80,16 @@ class HistoryCheckerTests {
 	void detectsCorruption(String kind, String original, String corrupted) {
 		assertThat(check(HISTORY.replace(original, corrupted)))
 			.anyMatch((violation) -> violation.startsWith(kind + ":"));
+	}
+
+	@Test
+	void detectsOvertakenWaiter() {
+		String overtakers = IntStream.rangeClosed(0, HistoryChecker.MAX_OVERTAKES)
+			.mapToObj((i) -> "T CALL b N 0 report\nT GRANTED b N 1 -\nT VALID b N 0 -\nT RELEASED b N 0 true\n"
+				.replaceAll("(?m)^T", Long.toString(30_500_000_000L + i))
+				.replace(" N ", " " + (10 + i) + " "))
+			.collect(Collectors.joining());
+		assertThat(check(HISTORY + overtakers)).singleElement().asString().startsWith("overtaken waiter:");
 	}
 
 	private static List<String> check(String history) {

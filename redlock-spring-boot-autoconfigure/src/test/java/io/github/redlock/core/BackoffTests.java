@@ -52,7 +52,7 @@ class BackoffTests {
 			boolean cutShort, long passed, boolean over) {
 		Backoff backoff = backoff(waitMillis, retryCount);
 		for (int i = 0; i < retries; i++) {
-			backoff.retryPauseNanos(0, false, 1, START, NO_JITTER);
+			backoff.nextPauseNanos(0, 1, START, NO_JITTER);
 		}
 		if (cutShort) {
 			backoff.boundByTime();
@@ -78,36 +78,15 @@ class BackoffTests {
 		if (cutShort) {
 			backoff.boundByTime();
 		}
-		assertThat(backoff.retryPauseNanos(ms(untilFree), false, 1, START + ms(passed), NO_JITTER))
-			.isEqualTo(ms(pause));
-	}
-
-	@Test
-	void pausesAfterSplitVotesAreShortAndDouble() {
-		Backoff backoff = backoff(null, 3);
-		long[] pauses = new long[4];
-		for (int i = 0; i < pauses.length; i++) {
-			backoff.failed(true);
-			pauses[i] = backoff.retryPauseNanos(0, false, 1, START, NO_JITTER);
-		}
-		assertThat(pauses).containsExactly(ms(1), ms(2), ms(4), ms(8));
-		assertThat(backoff.wantsHeadStart()).isTrue();
-		assertThat(backoff.isOver(START + ms(599))).as("the time is bounded, not the number").isFalse();
-		backoff.failed(false);
-		assertThat(backoff.wantsHeadStart()).isFalse();
-		assertThat(backoff.retryPauseNanos(0, false, 1, START, NO_JITTER)).isEqualTo(ms(200));
+		assertThat(backoff.nextPauseNanos(ms(untilFree), 1, START + ms(passed), NO_JITTER)).isEqualTo(ms(pause));
 	}
 
 	@Test
 	void callersOfACrowdAskLessOften() {
-		for (boolean told : new boolean[] { true, false }) {
-			assertThat(backoff(600_000L, 3).retryPauseNanos(0, told, 200, START, NO_JITTER)).isEqualTo(ms(200));
-			assertThat(backoff(600_000L, 3).retryPauseNanos(0, told, 5000, START, NO_JITTER)).isBetween(ms(5000),
-					ms(5050));
-		}
+		assertThat(backoff(600_000L, 3).nextPauseNanos(0, 200, START, NO_JITTER)).isEqualTo(ms(200));
+		assertThat(backoff(600_000L, 3).nextPauseNanos(0, 5000, START, NO_JITTER)).isBetween(ms(5000), ms(5050));
 		Backoff backoff = backoff(600_000L, 3);
-		assertThat(backoff.retryPauseNanos(ms(700), true, 10_000, START, NO_JITTER)).as("the ttl ends")
-			.isEqualTo(ms(701));
+		assertThat(backoff.nextPauseNanos(ms(700), 10_000, START, NO_JITTER)).as("the ttl ends").isEqualTo(ms(701));
 	}
 
 	@Test
@@ -115,7 +94,7 @@ class BackoffTests {
 		long[] ends = new long[3];
 		for (int i = 0; i < ends.length; i++) {
 			long now = START - ms(2000) + i * ms(6);
-			ends[i] = now + backoff(600_000L, 3).retryPauseNanos(0, true, 1000, now, NO_JITTER);
+			ends[i] = now + backoff(600_000L, 3).nextPauseNanos(0, 1000, now, NO_JITTER);
 		}
 		assertThat(Math.floorMod(ends[0], ms(50))).isZero();
 		assertThat(ends[2] - ends[0]).isIn(0L, ms(50));
@@ -124,8 +103,8 @@ class BackoffTests {
 	@Test
 	void longPauseEndsWithWhatTheRetriesWouldHaveTaken() {
 		Backoff backoff = backoff(null, 3);
-		assertThat(backoff.retryPauseNanos(0, true, 1, START, NO_JITTER)).isEqualTo(ms(200));
-		assertThat(backoff.retryPauseNanos(0, true, 10_000, START + ms(300), NO_JITTER)).isEqualTo(ms(300));
+		assertThat(backoff.nextPauseNanos(0, 1, START, NO_JITTER)).isEqualTo(ms(200));
+		assertThat(backoff.nextPauseNanos(0, 10_000, START + ms(300), NO_JITTER)).isEqualTo(ms(300));
 		assertThat(backoff.isOver(START + ms(599))).isFalse();
 		assertThat(backoff.isOver(START + ms(600))).isTrue();
 	}
@@ -134,31 +113,27 @@ class BackoffTests {
 	void staleAttemptsAreRepeatedAtOnceSeveralTimes() {
 		Backoff backoff = backoff(null, 3);
 		for (int round = 0; round < 2; round++) {
-			for (int i = 0; i < Backoff.MAX_REPEATS_AT_ONCE; i++) {
-				assertThat(backoff.tryRepeatAtOnce()).isTrue();
+			for (int i = 0; i < Backoff.MAX_CORRECTIONS; i++) {
+				assertThat(backoff.tryCorrection()).isTrue();
 			}
-			assertThat(backoff.tryRepeatAtOnce()).as("once more before a pause").isFalse();
-			backoff.retryPauseNanos(0, true, 1, START, NO_JITTER);
+			assertThat(backoff.tryCorrection()).as("once more before a pause").isFalse();
+			backoff.nextPauseNanos(0, 1, START, NO_JITTER);
 		}
 	}
 
 	@Test
-	void unlimitedRetriesHaveNoEnd() {
-		assertThat(backoff(null, -1).isEndless()).isTrue();
-		assertThat(backoff(1000L, -1).isEndless()).isFalse();
-		assertThat(backoff(null, 3).isEndless()).isFalse();
-		assertThat(backoff(null, 3).remainingNanos(START + ms(150))).isEqualTo(ms(450));
+	void queueEntryOutlastsThreePolls() {
+		assertThat(backoff(null, 3).entryLifetime(1)).isEqualTo(Duration.ofMillis(600));
+		assertThat(backoff(null, 3).entryLifetime(5000)).isEqualTo(Duration.ofSeconds(15));
 	}
 
-	@Test
-	void waitersOfACrowdMostlyPollOneNode() {
-		Backoff backoff = backoff(600_000L, 3);
-		int full = 0;
-		for (int i = 0; i < 16; i++) {
-			backoff.retryPauseNanos(0, true, 10_000, START, NO_JITTER);
-			full += backoff.wantsHeadStart() ? 0 : 1;
-		}
-		assertThat(full).as("polls of all nodes").isEqualTo(2);
+	@ParameterizedTest
+	@CsvSource({ "1, 50", "30, 120", "1000, 200" })
+	void gracePeriodGrowsWithTheRoundTripUpToTheCommandTimeout(long roundTrip, long grace) {
+		Backoff backoff = backoff(0L, 0);
+		assertThat(backoff.graceEnd(ms(roundTrip), Duration.ofMillis(200)) - START).isEqualTo(ms(grace));
+		backoff.useGrace();
+		assertThat(backoff.remainingNanos(START)).isEqualTo(ms(grace));
 	}
 
 	@Test
@@ -167,7 +142,7 @@ class BackoffTests {
 			.with(LockOptions.builder().retryCount(-1).build(), false);
 		Random random = new Random(1);
 		assertThat(IntStream.range(0, 100)
-			.mapToLong((i) -> new Backoff(settings, START).retryPauseNanos(0, true, 10_000, START, random)))
+			.mapToLong((i) -> new Backoff(settings, START).nextPauseNanos(0, 10_000, START, random)))
 			.anyMatch((pause) -> pause < ms(6000))
 			.anyMatch((pause) -> pause > ms(14_000));
 	}

@@ -3,7 +3,6 @@ package io.github.redlock.core;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -28,6 +27,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.mockito.ArgumentMatchers.anyLong;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
 
 /**
  * Acquisition on fake nodes in virtual time. Numbers in brackets are those of the list of
@@ -92,7 +94,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	private static Stream<List<Vote>> everyCombination() {
-		Vote held = new Vote.Held(HOUR);
+		Vote held = new Vote.Held(HOUR, 0, "");
 		Vote failed = new Vote.Failed(Vote.Failed.Reason.ERROR_REPLY, new IllegalStateException("LOADING"));
 		Vote silent = new Vote.Failed(Vote.Failed.Reason.TIMEOUT, new IllegalStateException("silent"));
 		Vote stale = new Vote.Stale(1);
@@ -166,7 +168,7 @@ class DefaultRedlockAcquireTests {
 		cluster.node(2).hold("a", "stranger", HOUR);
 		cluster.node(3).hold("a", "stranger", HOUR);
 		assertThat(redlock.tryAcquire("a", TTL)).isEmpty();
-		assertThat(cluster.time().elapsed()).isZero();
+		assertThat(cluster.time().elapsed()).isEqualTo(Duration.ofNanos(Backoff.MIN_GRACE_NANOS));
 	}
 
 	/** [2] */
@@ -633,23 +635,18 @@ class DefaultRedlockAcquireTests {
 		assertThat(Thread.interrupted()).as("the flag stays").isTrue();
 	}
 
-	/** Others have asked at the same moment, and are withdrawing. */
 	@Test
-	void callerWithTheVoteOfTheDecidingNodeTriesAgain() {
+	void singleAttemptWaitsBrieflyOnlyIfTheVoteIsSplit() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
+		cluster.node(0).hold("b", "stranger", HOUR);
+		cluster.node(1).hold("b", "stranger", HOUR);
+		assertThat(redlock.tryAcquire("b", TTL)).as("the holder has a bare quorum").isEmpty();
+		assertThat(cluster.time().elapsed()).isZero();
 		cluster.node(0).hold("a", "stranger", ms(5));
 		cluster.node(1).hold("a", "another stranger", ms(5));
 		assertThat(redlock.tryAcquire("a", TTL)).isPresent();
-		cluster.node(0).hold("b", "stranger", HOUR);
-		cluster.node(1).hold("b", "stranger", HOUR);
-		assertThat(redlock.tryAcquire("b", TTL)).as("a node lacks the key of the holder").isEmpty();
-		assertThat(cluster.time().elapsed()).isLessThan(ms(50));
-		cluster.time().advance(ms(1));
 		assertThat(cluster.node(2).valueOf("b")).isNull();
-		cluster.node(0).delete("b");
-		cluster.node(2).hold("b", "stranger", ms(5));
-		assertThat(redlock.tryAcquire("b", TTL)).as("whoever has that vote does").isEmpty();
 	}
 
 	@Test
@@ -880,9 +877,9 @@ class DefaultRedlockAcquireTests {
 	void sourceOfJitterThatThrowsIsAFailureAndNoHang() {
 		FakeCluster cluster = new FakeCluster(3);
 		cluster.nodes().forEach((node) -> node.hold("a", "stranger", HOUR));
-		DefaultRedlock redlock = cluster.client((builder) -> builder.random(() -> {
-			throw new IllegalStateException("no dice");
-		}));
+		RandomGenerator random = mock(RandomGenerator.class);
+		given(random.nextLong(anyLong(), anyLong())).willThrow(new IllegalStateException("no dice"));
+		DefaultRedlock redlock = cluster.client((builder) -> builder.random(random));
 		assertThat(failure(() -> redlock.acquire("a", TTL))).hasMessageContaining("no dice");
 	}
 
@@ -916,28 +913,15 @@ class DefaultRedlockAcquireTests {
 		assertThat(cluster.holding("a", first.join().value())).isEqualTo(3);
 	}
 
-	/**
-	 * Of those who ask at the same moment, the one with the vote that decides goes on.
-	 */
-	@Test
-	void voteThatDecidesIsWaitedForHoweverLateItIs() {
-		int won = 0;
-		for (int slow = 0; slow < 3; slow++) {
-			FakeCluster cluster = new FakeCluster(3);
-			DefaultRedlock redlock = cluster.client();
-			cluster.node(slow).latency(Duration.ZERO, Duration.ofMillis(60));
-			cluster.nodes().forEach((node) -> node.hold("a", "somebody", TTL));
-			cluster.node(slow).delete("a");
-			CompletableFuture<Optional<LockHandle>> lock = redlock.tryAcquireAsync(List.of("a"), TTL,
-					LockOptions.defaults());
-			cluster.time().advance(Duration.ofMillis(40));
-			// Somebody has not won either.
-			cluster.nodes().forEach((node) -> node.delete("a"));
-			cluster.time().advance(Duration.ofSeconds(1));
-			won += lock.join().isPresent() ? 1 : 0;
-			redlock.close();
-		}
-		assertThat(won).as("one of the nodes decides").isEqualTo(1);
+	@ParameterizedTest
+	@ValueSource(ints = { 0, 1, 2 })
+	void singleAttemptContinuesIfTheLastNodeToRespondGrantsIt(int slow) {
+		FakeCluster cluster = new FakeCluster(3);
+		DefaultRedlock redlock = cluster.client();
+		cluster.node(slow).latency(Duration.ZERO, ms(30));
+		cluster.nodes().forEach((node) -> node.hold("a", "competitor on " + node.name(), ms(20)));
+		cluster.node(slow).delete("a");
+		assertThat(redlock.tryAcquire("a", TTL)).isPresent();
 	}
 
 }

@@ -7,9 +7,7 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
-import io.github.redlock.spi.LockRequest;
 import io.github.redlock.testing.FakeCluster;
-import io.github.redlock.testing.FakeLockNode;
 import io.github.redlock.testing.VirtualTime;
 import org.junit.jupiter.api.Test;
 
@@ -47,16 +45,17 @@ class FencingTokensTests {
 	@Test
 	void requestsThatReserveManyTokensDoNotRunAwayFromTheClock() {
 		VirtualTime time = new VirtualTime();
-		Client client = Parts.client(List.of(new FakeLockNode("node", time)), time);
+		FencingTokens tokens = new FencingTokens(time::wallClockMicros);
 		long token = 0;
 		for (int i = 0; i < 1000; i++) {
-			LockRequest next = client.nextRequest(List.of("a"), TTL, Handover.TOKENS);
-			assertThat(next.firstToken()).isGreaterThan(token);
-			token = next.token();
+			int block = tokens.affordable(Handoff.TOKENS);
+			long last = tokens.next(block);
+			assertThat(last - block).isGreaterThanOrEqualTo(token);
+			token = last;
 		}
 		assertThat(token - time.wallClockMicros()).isLessThan(3000);
 		time.advance(Duration.ofMillis(10));
-		assertThat(client.nextRequest(List.of("a"), TTL, Handover.TOKENS).block()).isEqualTo(Handover.TOKENS);
+		assertThat(tokens.affordable(Handoff.TOKENS)).isEqualTo(Handoff.TOKENS);
 	}
 
 	@Test
@@ -142,7 +141,7 @@ class FencingTokensTests {
 		this.cluster.nodes().forEach((node) -> node.fence("a", FencingTokens.MAX_TOKEN));
 		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> redlock.acquire("a", TTL, NO_WAIT))
 			.satisfies((ex) -> assertThat(ex.getAttempts().toString()).contains("STALE"))
-			.satisfies((ex) -> assertThat(ex.getAttempts()).hasSize(Backoff.MAX_REPEATS_AT_ONCE + 1));
+			.satisfies((ex) -> assertThat(ex.getAttempts()).hasSize(Backoff.MAX_CORRECTIONS + 1));
 		this.cluster.time().advance(Duration.ofMillis(1));
 		assertThat(this.cluster.holding("a")).isZero();
 	}

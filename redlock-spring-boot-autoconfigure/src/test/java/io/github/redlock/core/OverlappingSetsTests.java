@@ -9,8 +9,6 @@ import java.util.concurrent.CompletionStage;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.testing.FakeCluster;
-import io.github.redlock.testing.FakeLockNode;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -89,14 +87,13 @@ class OverlappingSetsTests {
 		return callers.stream().mapToInt((caller) -> caller.locks).sum();
 	}
 
-	@Tag("long")
 	@Test
 	void largerSetHasItsTurnBesideABusySmallerOne() {
 		List<Caller> busy = callers(4, "a", "b");
 		List<Caller> larger = callers(1, "c", "b", "a");
-		run(Duration.ofSeconds(15));
+		run(Duration.ofSeconds(3));
 		assertThat(larger).allSatisfy((caller) -> assertThat(caller.failures).isZero());
-		assertThat(locks(larger)).as("beside %s", locks(busy)).isGreaterThan(locks(busy) / 8);
+		assertThat(locks(larger)).as("beside %s", locks(busy)).isGreaterThan(locks(busy) / (Handoff.MAX_HOLDERS + 2));
 		assertThat(locks(busy)).as("beside %s", locks(larger)).isGreaterThan(locks(larger));
 	}
 
@@ -104,17 +101,15 @@ class OverlappingSetsTests {
 	void singleResourceHasItsTurnBesideABusySet() {
 		List<Caller> busy = callers(4, "a", "b");
 		List<Caller> single = callers(1, "b");
-		run(Duration.ofSeconds(15));
+		run(Duration.ofSeconds(3));
 		assertThat(single).allSatisfy((caller) -> assertThat(caller.failures).isZero());
-		assertThat(locks(single)).as("beside %s", locks(busy)).isGreaterThan(locks(busy) / 8);
+		assertThat(locks(single)).as("beside %s", locks(busy)).isGreaterThan(locks(busy) / (Handoff.MAX_HOLDERS + 2));
 	}
 
-	/** Each release comes back as a notice, also to waiters for other sets. */
 	@Test
 	void eachOfThreeSetsHasItsTurn() {
-		this.cluster.nodes().forEach(FakeLockNode::tellingByItself);
 		List<List<Caller>> sets = List.of(callers(2, "a"), callers(2, "a", "b"), callers(2, "a", "c"));
-		run(Duration.ofSeconds(15));
+		run(Duration.ofSeconds(3));
 		int all = sets.stream().mapToInt(OverlappingSetsTests::locks).sum();
 		assertThat(sets).allSatisfy((callers) -> {
 			assertThat(callers).allSatisfy((caller) -> assertThat(caller.failures).isZero());
@@ -127,12 +122,11 @@ class OverlappingSetsTests {
 	 */
 	@Test
 	void otherProcessHasItsTurnBesideBusySets() {
-		this.cluster.nodes().forEach((node) -> node.tellingByItself().othersListening(1));
 		DefaultRedlock another = this.cluster.client();
 		List<Caller> busy = new ArrayList<>(callers(2, "a"));
 		busy.addAll(callers(2, "a", "b"));
 		List<Caller> other = List.of(new Caller(another, "a").start());
-		run(Duration.ofSeconds(15));
+		run(Duration.ofSeconds(3));
 		assertThat(other).allSatisfy((caller) -> assertThat(caller.failures).isZero());
 		assertThat(locks(other)).as("beside %s", locks(busy)).isGreaterThan(locks(busy) / 40);
 	}
@@ -156,9 +150,6 @@ class OverlappingSetsTests {
 		assertThat(locks(busy)).isGreaterThan(locks + 100);
 	}
 
-	/**
-	 * These nodes send no notices.
-	 */
 	@Test
 	void releaseOfASetReachesTheWaiterForOneOfItsResources() {
 		LockHandle both = this.redlock.acquire(List.of("a", "b"), TTL, WAITING);

@@ -139,7 +139,7 @@ class RaceChecks {
 			Fixture fixture = new Fixture();
 			Acquisition acquisition = fixture.acquire();
 			together(() -> acquisition.abort(Reason.INTERRUPTED, "test"),
-					() -> fixture.node.answer("acquire", new Vote.Held(Duration.ofSeconds(1))),
+					() -> fixture.node.answer("acquire", new Vote.Held(Duration.ofSeconds(1), 0, "")),
 					() -> fixture.time.passAndRun(Duration.ofSeconds(1)));
 			check(acquisition.advance(), "the acquisition ends");
 			check(fixture.node.count("release") >= fixture.node.count("acquire"), fixture.node.log);
@@ -151,7 +151,7 @@ class RaceChecks {
 	void releaseAndNextCaller() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture();
-			Vote held = new Vote.Held(Duration.ofSeconds(1));
+			Vote held = new Vote.Held(Duration.ofSeconds(1), 0, "");
 			Acquisition before = fixture.acquire();
 			fixture.node.answer("acquire", held);
 			fixture.time.passAndRun(Duration.ZERO);
@@ -401,7 +401,7 @@ class RaceChecks {
 		public void send(LockCommand command, LockRequest request, Consumer<Vote> callback) {
 			String name = switch (command) {
 				case ACQUIRE -> "acquire";
-				case RELEASE, WITHDRAW -> "release";
+				case RELEASE, ROLLBACK -> "release";
 				default -> command.name().toLowerCase(Locale.ROOT);
 			};
 			this.log.add(name);

@@ -132,7 +132,7 @@ class SharedLockTests {
 
 	@Test
 	void waitersGetThePermitsThatBecomeFree() {
-		this.cluster.nodes().forEach((node) -> node.tellingByItself().latency(ms(1), ms(1)));
+		this.cluster.nodes().forEach((node) -> node.latency(ms(1), ms(1)));
 		List<DefaultRedlock> clients = List.of(this.cluster.client(), this.cluster.client());
 		for (int i = 0; i < 30; i++) {
 			hold(clients.get(i % 2), permits(3), ms(100));

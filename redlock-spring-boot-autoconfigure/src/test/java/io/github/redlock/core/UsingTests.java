@@ -375,9 +375,9 @@ class UsingTests {
 		CompletableFuture<String> result = this.redlock.usingAsync(List.of("a"), TTL, patient,
 				(lock, signal) -> CompletableFuture.completedFuture("ran"));
 		advance(Duration.ofSeconds(1));
-		assertThat(this.cluster.time().scheduled()).as("the pause before the next attempt").isEqualTo(1);
+		assertThat(this.cluster.time().scheduled()).as("the pause and the subscription").isEqualTo(2);
 		result.cancel(true);
-		advance(Duration.ofSeconds(1));
+		advance(Duration.ofSeconds(20));
 		assertThat(this.cluster.time().scheduled()).as("what is left of it").isZero();
 	}
 

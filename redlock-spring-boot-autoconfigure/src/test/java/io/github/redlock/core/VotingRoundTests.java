@@ -4,16 +4,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.github.redlock.spi.LockRequest;
 import io.github.redlock.spi.Vote;
-import io.github.redlock.testing.FakeCluster;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 class VotingRoundTests {
 
-	private static final Vote HELD = new Vote.Held(Duration.ofSeconds(1));
+	private static final Vote HELD = new Vote.Held(Duration.ofSeconds(1), 0, "");
 
 	private final List<Integer> heard = new ArrayList<>();
 
@@ -47,20 +45,6 @@ class VotingRoundTests {
 		this.round.vote(2, HELD, 3);
 		assertThat(this.heard).containsExactly(0, 1);
 		assertThat(this.round.isComplete()).isTrue();
-	}
-
-	@Test
-	void refusalOfTheOnlyNodeThatWasAskedDecides() {
-		FakeCluster cluster = new FakeCluster(3);
-		NodeGroup nodes = Parts.client(cluster.nodes(), cluster.time()).nodes();
-		Attempt attempt = new Attempt(nodes, LockRequest.NOTHING, true, (round, node, vote) -> {
-		});
-		assertThat(attempt.isDeniedInHeadStart()).isFalse();
-		attempt.round.vote(nodes.decidingNode(), new Vote.Held(Duration.ofSeconds(2)), 1);
-		attempt.endHeadStartIfDue();
-		assertThat(attempt.isDeniedInHeadStart()).isTrue();
-		assertThat(attempt.round.isWon()).isFalse();
-		assertThat(attempt.nanosUntilFree()).isEqualTo(2_000_000_000L);
 	}
 
 }

@@ -9,6 +9,8 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
+import io.github.redlock.spi.LockCommand;
+import io.github.redlock.spi.LockRequest;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeCluster.Recorder;
 import io.github.redlock.testing.FakeLockNode;
@@ -65,6 +67,12 @@ class WaitingTests {
 		CompletableFuture<Boolean> released = lock.releaseAsync();
 		pass(LATENCY.multipliedBy(4));
 		assertThat(released).isCompletedWithValue(true);
+	}
+
+	/** Release the value "stranger" through the scripts, which notify the next waiter. */
+	private void releaseForeignLock() {
+		LockRequest request = new LockRequest(List.of("a"), "stranger", TTL, LockRequest.NO_TOKEN);
+		this.cluster.nodes().forEach((node) -> node.ask(LockCommand.RELEASE, request));
 	}
 
 	private void slow() {
@@ -163,7 +171,7 @@ class WaitingTests {
 	void streakEndsSoThatOtherProcessesGetTheirTurn() {
 		List<CompletableFuture<LockHandle>> waiting = new ArrayList<>();
 		LockHandle holder = got(ask(EXTENDED));
-		for (int i = 0; i < 2 * Handover.MAX_HOLDERS; i++) {
+		for (int i = 0; i < 2 * Handoff.MAX_HOLDERS; i++) {
 			waiting.add(ask(EXTENDED));
 		}
 		int released = 0;
@@ -181,11 +189,10 @@ class WaitingTests {
 	void streakOfShortHoldersLastsForTwoMilliseconds() {
 		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
 		List<CompletableFuture<LockHandle>> waiting = new ArrayList<>();
-		for (int i = 0; i < 3 * Handover.MAX_HOLDERS; i++) {
+		for (int i = 0; i < 3 * Handoff.MAX_HOLDERS; i++) {
 			waiting.add(ask(EXTENDED));
 		}
-		this.cluster.nodes().forEach((node) -> node.delete("a"));
-		this.cluster.node(2).tellOfRelease();
+		releaseForeignLock();
 		pass(Duration.ZERO);
 		this.cluster.clearLogs();
 		for (CompletableFuture<LockHandle> next : waiting.subList(0, waiting.size() - 1)) {
@@ -193,7 +200,7 @@ class WaitingTests {
 			pass(Duration.ZERO);
 		}
 		assertThat(this.cluster.node(0).log()).isEmpty();
-		pass(Duration.ofNanos(Handover.MIN_NANOS));
+		pass(Duration.ofNanos(Handoff.MIN_NANOS));
 		ask(EXTENDED);
 		release(got(waiting.get(waiting.size() - 1)));
 		assertThat(this.cluster.node(0).log()).contains("release [a]");
@@ -213,41 +220,6 @@ class WaitingTests {
 	}
 
 	@Test
-	void callerAsksOneNodeFirstWhereOtherProcessesCompete() {
-		this.cluster.node(2).othersListening(1);
-		LockHandle first = got(ask(PLAIN));
-		CompletableFuture<LockHandle> second = ask(PLAIN);
-		release(first);
-		release(got(second));
-		pass(Duration.ofMillis(100));
-		this.cluster.node(2).hold("a", "stranger", Duration.ofHours(1));
-		this.cluster.clearLogs();
-		assertThat(ask(PLAIN)).isNotDone();
-		assertThat(this.cluster.node(2).log()).contains("acquire [a]");
-		assertThat(this.cluster.nodes().subList(0, 2)).allSatisfy((node) -> assertThat(node.log()).isEmpty());
-	}
-
-	@Test
-	void tokensOfALeaseAreCheckedFromTheirFirstOnASingleNodeToo() {
-		FakeCluster single = new FakeCluster(1);
-		single.node(0).othersListening(1);
-		DefaultRedlock client = single.client();
-		LockHandle first = client.acquire("a", TTL, EXTENDED);
-		CompletableFuture<LockHandle> second = client.acquireAsync(List.of("a"), TTL, EXTENDED);
-		single.time().advance(Duration.ofMillis(1));
-		first.releaseAsync();
-		single.time().advance(Duration.ofMillis(1));
-		got(second).releaseAsync();
-		single.time().advance(Duration.ofMillis(100));
-		long highest = single.node(0).fenceOf("a");
-		LockHandle third = client.acquire("a", TTL, EXTENDED);
-		assertThat(third.fencingToken()).isGreaterThan(highest);
-		// FakeLockNode fails where a block is sent without the script that checks its
-		// first.
-		assertThat(third.attempts()).hasSize(1);
-	}
-
-	@Test
 	void callerWhoseProcessLosesTheLockTriesAtOnce() {
 		Duration ttl = Duration.ofMillis(800);
 		LockOptions rare = PLAIN.toBuilder().retryDelay(Duration.ofSeconds(20)).retryJitter(Duration.ZERO).build();
@@ -264,32 +236,17 @@ class WaitingTests {
 	void streakEndsWithTimeToo() {
 		LockHandle holder = got(ask(EXTENDED));
 		CompletableFuture<LockHandle> second = ask(EXTENDED);
-		pass(Duration.ofNanos(Handover.MAX_NANOS));
+		pass(Duration.ofNanos(Handoff.MAX_NANOS));
 		this.cluster.clearLogs();
 		release(holder);
 		assertThat(this.cluster.node(0).log()).contains("release [a]");
 		assertThat(second).isDone();
 	}
 
-	@Test
-	void whoIsToldOfReleasesAsksOneNode() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofMinutes(5)).telling());
-		CompletableFuture<LockHandle> waiting = ask(PLAIN);
-		this.cluster.clearLogs();
-		pass(Duration.ofSeconds(20));
-		List<Integer> asked = this.cluster.nodes().stream().map((node) -> node.log().size()).toList();
-		assertThat(asked.get(2)).as("every 100 to 300 ms, and each time withdrawn").isBetween(150, 250);
-		assertThat(asked.subList(0, 2)).as("every other time").allMatch((number) -> number < asked.get(2) * 0.55);
-		this.cluster.nodes().forEach((node) -> node.delete("a"));
-		this.cluster.node(2).tellOfRelease();
-		pass(Duration.ofMillis(1));
-		assertThat(waiting).isCompleted();
-	}
-
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1, 2 })
 	void freeLockIsFoundWhicheverNodeHangs(int hanging) {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofMinutes(5)).telling());
+		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofMinutes(5)));
 		CompletableFuture<LockHandle> waiting = ask(PLAIN);
 		pass(Duration.ofSeconds(20));
 		this.cluster.node(hanging).freeze();
@@ -302,7 +259,7 @@ class WaitingTests {
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1, 2 })
 	void freeLockIsFoundWhicheverNodeKeepsTheLastHolder(int keeping) {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofMinutes(5)).telling());
+		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofMinutes(5)));
 		CompletableFuture<LockHandle> waiting = ask(PLAIN);
 		pass(Duration.ofSeconds(20));
 		this.cluster.nodes()
@@ -315,7 +272,7 @@ class WaitingTests {
 
 	@Test
 	void freeLockIsFoundAfterTheRetryDelayWhereItsHolderTellsNobody() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofMinutes(5)).telling());
+		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofMinutes(5)));
 		CompletableFuture<LockHandle> waiting = ask(PLAIN);
 		pass(Duration.ofSeconds(20));
 		this.cluster.nodes().forEach((node) -> node.delete("a"));
@@ -325,7 +282,7 @@ class WaitingTests {
 
 	@Test
 	void whoIsToldOfReleasesAsksWhenTheTtlOfAHolderThatIsGoneIsOver() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofSeconds(8)).telling());
+		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofSeconds(8)));
 		CompletableFuture<LockHandle> waiting = ask(PLAIN);
 		pass(Duration.ofMillis(7990));
 		assertThat(waiting).isNotDone();
@@ -355,7 +312,7 @@ class WaitingTests {
 		assertThat(third).isCompletedExceptionally();
 		LockNotAcquiredException error = (LockNotAcquiredException) catchThrowable(third::join).getCause();
 		assertThat(error.getReason()).isEqualTo(Reason.HELD);
-		assertThat(error).hasMessageContaining("waited in front");
+		assertThat(error).hasMessageContaining("ahead in the queue");
 		assertThat(error.getAttempts()).isEmpty();
 	}
 
@@ -406,89 +363,21 @@ class WaitingTests {
 		assertThat(got(second).isValid()).isTrue();
 	}
 
-	/** Who would not ask again for long. */
-	private CompletableFuture<LockHandle> askBesideStranger() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
-		return ask(PLAIN.toBuilder()
-			.waitTime(Duration.ofMinutes(30))
-			.retryDelay(Duration.ofMinutes(5))
-			.retryJitter(Duration.ZERO)
-			.build());
-	}
-
-	@Test
-	void releaseThatHasReachedOnlyTheNodeThatTellsOfItIsWaitedFor() {
-		CompletableFuture<LockHandle> waiting = askBesideStranger();
-		this.cluster.node(2).delete("a");
-		this.cluster.node(2).tellOfRelease();
-		pass(Duration.ofMillis(20));
-		assertThat(waiting).isNotDone();
-		this.cluster.node(0).delete("a");
-		pass(Duration.ofMillis(50));
-		assertThat(got(waiting).isValid()).isTrue();
-	}
-
-	@Test
-	void releaseThatNeverReachesTheOthersIsNotAskedForAllTheTime() {
-		CompletableFuture<LockHandle> waiting = askBesideStranger();
-		this.cluster.node(2).delete("a");
-		this.cluster.node(2).tellOfRelease();
-		this.cluster.clearLogs();
-		pass(Duration.ofMinutes(4));
-		assertThat(waiting).isNotDone();
-		assertThat(this.cluster.node(1).log().stream().filter("acquire [a]"::equals)).hasSizeBetween(10, 20);
-	}
-
 	/** The lock of a holder who has had it for so long that he does not hand it over. */
 	private LockHandle held() {
 		LockHandle held = got(ask(PLAIN));
-		pass(Duration.ofNanos(Handover.MAX_NANOS));
+		pass(Duration.ofNanos(Handoff.MAX_NANOS));
 		return held;
 	}
 
 	@Test
-	void answerOfTheNodeThatTellsOfReleasesIsNotWaitedFor() {
+	void frozenNodeDoesNotDelayTheLocalSuccessor() {
 		LockHandle held = held();
 		CompletableFuture<LockHandle> waiting = ask(PLAIN.toBuilder().retryDelay(Duration.ofSeconds(20)).build());
 		this.cluster.node(2).freeze();
 		held.releaseAsync();
 		pass(Duration.ofMillis(5));
 		assertThat(got(waiting).isValid()).isTrue();
-	}
-
-	private void assertOnlyAnotherNodeTells(LockHandle held, CompletableFuture<LockHandle> waiting) {
-		release(held);
-		assertThat(waiting).as("nobody told of it").isNotDone();
-		this.cluster.node(1).tellOfRelease();
-		pass(Duration.ofMillis(1));
-		assertThat(got(waiting).isValid()).isTrue();
-	}
-
-	@Test
-	void nodeThatAnswersWithErrorsIsNotListenedTo() {
-		LockHandle held = this.cluster.client().acquire("a", TTL);
-		this.cluster.node(2).failWith(new IllegalStateException("LOADING"));
-		this.redlock.acquire("b", TTL);
-		CompletableFuture<LockHandle> waiting = ask(
-				PLAIN.toBuilder().retryDelay(Duration.ofSeconds(20)).retryJitter(Duration.ZERO).build());
-		assertOnlyAnotherNodeTells(held, waiting);
-	}
-
-	/**
-	 * It was listened to before it failed, and is connected again, but not for notices.
-	 */
-	@Test
-	void noticeOfAnotherNodeCountsUntilTheDecidingOneTellsAgain() {
-		LockHandle held = this.cluster.client().acquire("a", Duration.ofMinutes(5));
-		CompletableFuture<LockHandle> waiting = ask(
-				PLAIN.toBuilder().retryDelay(Duration.ofSeconds(20)).retryJitter(Duration.ZERO).build());
-		this.cluster.node(2).failWith(new IllegalStateException("LOADING"));
-		this.redlock.acquire("b", TTL);
-		pass(Duration.ofSeconds(20));
-		this.cluster.node(2).failWith(null);
-		pass(Duration.ofSeconds(5));
-		this.redlock.acquire("c", TTL);
-		assertOnlyAnotherNodeTells(held, waiting);
 	}
 
 	@Test
@@ -500,8 +389,7 @@ class WaitingTests {
 		this.cluster.nodes().forEach((node) -> node.latency(LATENCY, LATENCY));
 		pass(Duration.ofSeconds(1).plus(LATENCY));
 		// The nodes have refused the last attempt of the first, and it does not know yet.
-		this.cluster.nodes().forEach((node) -> node.delete("a"));
-		this.cluster.node(2).tellOfRelease();
+		releaseForeignLock();
 		pass(LATENCY.multipliedBy(8));
 		assertThat(first).isCompletedExceptionally();
 		assertThat(got(second).isValid()).isTrue();
@@ -513,29 +401,12 @@ class WaitingTests {
 		LockOptions rare = PLAIN.toBuilder().retryDelay(Duration.ofSeconds(20)).build();
 		List<CompletableFuture<LockHandle>> waiting = List.of(ask(rare), ask(rare), ask(rare));
 		this.cluster.nodes().forEach((node) -> node.latency(LATENCY, LATENCY));
-		this.cluster.nodes().forEach((node) -> node.delete("a"));
-		this.cluster.node(2).tellOfRelease();
+		releaseForeignLock();
 		// The first is asking, and the second hears that it has given up.
 		waiting.get(0).cancel(false);
 		waiting.get(1).cancel(false);
 		pass(LATENCY.multipliedBy(8));
 		assertThat(got(waiting.get(2)).isValid()).isTrue();
-	}
-
-	@Test
-	void noticeIsForTheFirstOfTheQueueOnly() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
-		// Listening already, so that notices count for those who come now.
-		ask(PLAIN).cancel(true);
-		slow();
-		ask(PLAIN);
-		ask(PLAIN);
-		this.cluster.node(2).tellOfRelease();
-		this.cluster.clearLogs();
-		pass(LATENCY.multipliedBy(8));
-		assertThat(this.cluster.node(2).log().stream().filter("acquire [a]"::equals))
-			.as("one of each, and another one of the first")
-			.hasSize(3);
 	}
 
 	@Test
@@ -568,9 +439,8 @@ class WaitingTests {
 	void errorWhileTheOthersAreAskedCostsOneVote() {
 		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
 		CompletableFuture<LockHandle> waiting = ask(PLAIN);
-		this.cluster.nodes().forEach((node) -> node.delete("a"));
 		this.cluster.node(1).breakNextAcquisition(new StackOverflowError("as in the thread of a caller"));
-		this.cluster.node(2).tellOfRelease();
+		releaseForeignLock();
 		pass(Duration.ofMillis(1));
 		assertThat(got(waiting).isValid()).isTrue();
 		assertThat(this.cluster.holding("a")).isEqualTo(2);
@@ -610,7 +480,7 @@ class WaitingTests {
 		assertThat(next.isValid()).isTrue();
 		assertThat(this.recorder.events("extended")).isNotEmpty();
 		release(next);
-		pass(Duration.ofSeconds(3));
+		pass(Duration.ofSeconds(20));
 		assertThat(this.cluster.time().scheduled()).as("timers").isZero();
 	}
 

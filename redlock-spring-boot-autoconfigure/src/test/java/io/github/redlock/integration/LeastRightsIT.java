@@ -114,13 +114,12 @@ class LeastRightsIT {
 		}
 	}
 
-	/** As before there were permits. */
 	@Test
-	void userWithoutTheRightsForPermitsHasTheOtherLocks() throws Exception {
+	void exclusiveLocksWorkWithoutTimePermission() throws Exception {
 		RedisServer server = this.opened.add(new RedisServer());
 		try (Jedis jedis = server.connect()) {
 			jedis.aclSetUser("locker", rights("locker"));
-			jedis.aclSetUser("locker", "-time", "-zrange", "-zrem", "-zremrangebyscore");
+			jedis.aclSetUser("locker", "-time");
 			jedis.zadd("redlock:shared by others", 0, "shared");
 			jedis.zadd("redlock:shared by others", Long.MAX_VALUE, "0:value");
 		}

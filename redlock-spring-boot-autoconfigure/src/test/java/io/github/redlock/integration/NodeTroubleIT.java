@@ -360,9 +360,12 @@ class NodeTroubleIT extends AbstractQuorumIT {
 		client().acquire("a", TTL);
 		client().acquireAsync(List.of("a"), TTL, LockOptions.builder().waitTime(Duration.ofMinutes(1)).build());
 		// Refused, and tried again twice.
-		on(0, (jedis) -> await()
-			.until(() -> jedis.aclLog().stream().mapToLong(AccessControlLogEntry::getCount).sum() >= 3));
-		assertThat(availabilityWarnings()).singleElement().asString().contains("release notifications", "NOPERM");
+		on(0, (jedis) -> await().until(() -> jedis.aclLog()
+			.stream()
+			.filter((entry) -> entry.getObject().equals("subscribe"))
+			.mapToLong(AccessControlLogEntry::getCount)
+			.sum() >= 3));
+		assertThat(availabilityWarnings()).singleElement().asString().contains("notifications", "NOPERM");
 	}
 
 	private DefaultRedlock quarantining(Duration quarantine) {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
@@ -219,10 +220,14 @@ class BadReplyTests {
 			int keys = Integer.parseInt(new String(command.get(2), StandardCharsets.US_ASCII));
 			byte[][] arguments = command.subList(3, command.size()).toArray(byte[][]::new);
 			try {
-				Long result = name.equals("EVALSHA")
-						? this.redis.evalSha(command.get(1), ReturnType.INTEGER, keys, arguments)
-						: this.redis.eval(command.get(1), ReturnType.INTEGER, keys, arguments);
-				return ":" + result + "\r\n";
+				List<Object> result = name.equals("EVALSHA")
+						? this.redis.evalSha(command.get(1), ReturnType.MULTI, keys, arguments)
+						: this.redis.eval(command.get(1), ReturnType.MULTI, keys, arguments);
+				return "*" + result.size() + "\r\n"
+						+ result.stream()
+							.map((each) -> (each instanceof byte[] text)
+									? "$" + text.length + "\r\n" + QueryCall.text(text) : ":" + each)
+							.collect(Collectors.joining("\r\n", "", "\r\n"));
 			}
 			catch (RuntimeException ex) {
 				return "-" + ex.getMessage() + "\r\n";

@@ -15,12 +15,7 @@ public abstract class BatchingLockNode extends ScriptLockNode {
 	private Flight flight;
 
 	protected BatchingLockNode(String name, String keyPrefix) {
-		super(name, new LockKeys(keyPrefix), null);
-	}
-
-	@Override
-	boolean canBeHeard() {
-		return true;
+		super(name, new LockKeys(keyPrefix));
 	}
 
 	/** Return the number of the fencing counter of a resource. */

@@ -3,18 +3,18 @@ package io.github.redlock.redis;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 
 import io.github.redlock.spi.LockCommand;
 import io.github.redlock.spi.LockNode;
 import io.github.redlock.spi.LockRequest;
 import io.github.redlock.spi.MembershipStore;
-import io.github.redlock.spi.ReleaseNotices;
+import io.github.redlock.spi.Notifications;
+import io.github.redlock.spi.Ticket;
 import io.github.redlock.spi.TimeSource.Cancellable;
 import io.github.redlock.spi.Vote;
 import io.github.redlock.testing.Opened;
@@ -141,52 +141,45 @@ class DriverNodeIT {
 
 	@ParameterizedTest
 	@EnumSource
-	void releaseIsHeardOf(Driver driver) throws Exception {
-		CountDownLatch heard = new CountDownLatch(2);
-		AtomicBoolean begun = new AtomicBoolean();
-		LockNode listening = node(driver);
-		ReleaseNotices notices = (ReleaseNotices) listening;
-		List<Cancellable> subscriptions = Stream.of("c", "d").map((resource) -> notices.onRelease(resource, () -> {
-			if (begun.get()) {
-				heard.countDown();
-			}
-		})).toList();
-		await().until(() -> notices.isTelling("c") && notices.isTelling("d"));
+	void releaseNotifiesTheNextWaiter(Driver driver) throws Exception {
+		LockNode waiting = node(driver);
+		RecordingListener listener = new RecordingListener();
+		Cancellable subscription = ((Notifications) waiting).subscribe("client", listener);
+		assertThat(listener.next()).isEqualTo("subscribed");
 		LockNode other = node(driver);
-		votes(List.of(other.ask(LockCommand.ACQUIRE, request("c")), other.ask(LockCommand.ACQUIRE, request("d"))));
-		begun.set(true);
-		votes(List.of(other.ask(LockCommand.RELEASE, request("c")), other.ask(LockCommand.RELEASE, request("d"))));
-		assertThat(heard.await(20, TimeUnit.SECONDS)).isTrue();
-		subscriptions.get(0).cancel();
-		await().until(() -> !notices.isTelling("c"));
-		assertThat(notices.isTelling("d")).isTrue();
-		subscriptions.get(1).cancel();
+		for (String resource : List.of("c", "d")) {
+			votes(List.of(other.ask(LockCommand.ACQUIRE, request(resource))));
+			LockRequest waiter = new LockRequest(List.of(resource), "waiter", Duration.ofMinutes(1),
+					LockRequest.NO_TOKEN, 1, 1, 0, new Ticket(42, "client", Duration.ofMinutes(1)));
+			assertThat(waiting.ask(LockCommand.ACQUIRE, waiter).join()).isInstanceOf(Vote.Held.class);
+			votes(List.of(other.ask(LockCommand.RELEASE, request(resource))));
+			assertThat(listener.next()).isEqualTo("ticket 42");
+			waiting.ask(LockCommand.RELEASE, waiter).join();
+		}
+		subscription.cancel();
 		await().until(() -> listeners() == 0);
 	}
 
 	@ParameterizedTest
 	@EnumSource
-	void connectionThatListensIsOpenedAgain(Driver driver) throws Exception {
-		ReleaseNotices notices = (ReleaseNotices) node(driver);
-		CountDownLatch told = new CountDownLatch(2);
-		notices.onRelease("e", told::countDown);
-		await().until(() -> notices.isTelling("e"));
+	void resubscribesAfterConnectionLoss(Driver driver) throws Exception {
+		RecordingListener listener = new RecordingListener();
+		((Notifications) node(driver)).subscribe("client", listener);
+		assertThat(listener.next()).isEqualTo("subscribed");
 		for (RedisServer each : servers()) {
 			try (Jedis jedis = each.connect()) {
 				jedis.clientKill(new ClientKillParams().type(ClientType.PUBSUB));
 			}
 		}
-		assertThat(told.await(20, TimeUnit.SECONDS)).as("something may have been missed").isTrue();
+		assertThat(listener.next()).isEqualTo("subscribed");
 	}
 
 	@Tag("long")
 	@ParameterizedTest
 	@EnumSource(names = { "JEDIS", "LETTUCE" })
 	void unsubscribesAfterLongWait(Driver driver) throws Exception {
-		ReleaseNotices notices = (ReleaseNotices) node(driver);
-		Cancellable subscription = notices.onRelease("f", () -> {
-		});
-		await().during(Duration.ofSeconds(7)).atMost(Duration.ofSeconds(20)).until(() -> notices.isTelling("f"));
+		Cancellable subscription = ((Notifications) node(driver)).subscribe("client", new RecordingListener());
+		await().during(Duration.ofSeconds(7)).atMost(Duration.ofSeconds(20)).until(() -> listeners() == 1);
 		subscription.cancel();
 		await().until(() -> listeners() == 0);
 	}
@@ -261,6 +254,26 @@ class DriverNodeIT {
 			factory.afterPropertiesSet();
 			factory.start();
 			return factory;
+		}
+
+	}
+
+	private static final class RecordingListener implements Notifications.Listener {
+
+		private final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
+
+		@Override
+		public void onNotification(long ticket, int index) {
+			this.calls.add("ticket " + ticket);
+		}
+
+		@Override
+		public void onSubscribed() {
+			this.calls.add("subscribed");
+		}
+
+		private String next() throws InterruptedException {
+			return this.calls.poll(20, TimeUnit.SECONDS);
 		}
 
 	}

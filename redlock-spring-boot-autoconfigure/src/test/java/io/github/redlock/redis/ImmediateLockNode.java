@@ -1,5 +1,7 @@
 package io.github.redlock.redis;
 
+import io.github.redlock.spi.Notifications;
+
 /**
  * A {@link ScriptedRedis} whose answers are there at once.
  */
@@ -8,7 +10,7 @@ public class ImmediateLockNode extends ScriptLockNode {
 	private final ScriptedRedis server;
 
 	public ImmediateLockNode(String name, ScriptedRedis server) {
-		super(name, new LockKeys(""), null);
+		super(name, new LockKeys(""));
 		this.server = server;
 	}
 
@@ -26,9 +28,17 @@ public class ImmediateLockNode extends ScriptLockNode {
 		return new LockKeys("").fenceKey(resource);
 	}
 
-	@Override
-	boolean canBeHeard() {
-		return true;
+	public static String queueKey(String resource) {
+		return new LockKeys("").queueKey(resource);
+	}
+
+	public static String channel(String client) {
+		return new LockKeys("").channel(client);
+	}
+
+	/** Pass a published message to a listener. */
+	public static void notify(String message, Notifications.Listener listener) {
+		deliver(message, listener);
 	}
 
 	@Override

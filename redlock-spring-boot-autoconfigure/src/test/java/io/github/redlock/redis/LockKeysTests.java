@@ -13,6 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import redis.clients.jedis.util.JedisClusterCRC16;
 
+import org.springframework.data.redis.connection.ClusterSlotHashUtil;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 class LockKeysTests {
@@ -28,12 +30,19 @@ class LockKeysTests {
 	}
 
 	@Test
-	void keysComeFirstThenFences() {
+	void passesLockKeysThenQueuesThenDistinctFencingCounters() {
 		LockKeys keys = new LockKeys("p:");
-		assertThat(keys(true, "a", "b")).containsExactly("p:a", "p:b", keys.fenceKey("a"), keys.fenceKey("b"));
-		assertThat(keys(true, "{x}a", "b", "{x}c")).as("each fence once")
-			.containsExactly("p:{x}a", "p:b", "p:{x}c", keys.fenceKey("{x}a"), keys.fenceKey("b"));
-		assertThat(keys(false, "a", "b")).containsExactly("p:a", "p:b");
+		assertThat(keys(true, "{x}a", "b", "{x}c")).containsExactly("p:{x}a", "p:b", "p:{x}c", keys.queueKey("{x}a"),
+				keys.queueKey("b"), keys.queueKey("{x}c"), keys.fenceKey("{x}a"), keys.fenceKey("b"));
+		assertThat(keys(false, "a")).containsExactly("p:a", keys.queueKey("a"));
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "redlock:, order:42", "redlock:, {order:42}:stock", "redlock:, a{b", "{app}:, {order}:1", "'', a" })
+	void queueIsInTheSlotOfItsLockKey(String prefix, String resource) {
+		LockKeys keys = new LockKeys(prefix);
+		assertThat(ClusterSlotHashUtil.calculateSlot(keys.queueKey(resource)))
+			.isEqualTo(ClusterSlotHashUtil.calculateSlot(keys.lockKey(resource)));
 	}
 
 	/** The wire format: an application of another version must find the same fences. */

@@ -33,6 +33,10 @@ class NodeDispatcherTests {
 
 	private static final Exception NO_SCRIPT = new IllegalStateException("NOSCRIPT No matching script.");
 
+	private static final List<String> OK = List.of("GRANTED");
+
+	private static final List<String> MISSING = List.of("MISSING");
+
 	private static final Vote GRANTED = Vote.Granted.INSTANCE;
 
 	private final BlockingQueue<List<LockScript>> sent = new LinkedBlockingQueue<>();
@@ -59,8 +63,8 @@ class NodeDispatcherTests {
 	@Test
 	void errorReplyAffectsOnlyItsCall() {
 		var votes = send(LockCommand.ACQUIRE, LockCommand.ACQUIRE, LockCommand.RELEASE);
-		reply(0L);
-		reply(0L, new IllegalStateException("OOM command not allowed"), 1L);
+		reply(OK);
+		reply(OK, new IllegalStateException("OOM command not allowed"), MISSING);
 		assertThat(votes.get(0).join()).isEqualTo(GRANTED);
 		assertFailed(votes.get(1), Reason.UNABLE);
 		assertThat(votes.get(2).join()).isEqualTo(Vote.Missing.INSTANCE);
@@ -69,9 +73,9 @@ class NodeDispatcherTests {
 	@Test
 	void repeatsCallsInOrderFromFirstUnknownScript() {
 		var votes = send(LockCommand.EXTEND, LockCommand.RELEASE, LockCommand.ACQUIRE);
-		reply(0L);
-		reply(0L, NO_SCRIPT, -100L);
-		reply(0L, 0L);
+		reply(OK);
+		reply(OK, NO_SCRIPT, List.of("HELD", 0L, 99L));
+		reply(OK, OK);
 		assertThat(votes).map(CompletableFuture::join).containsOnly(GRANTED);
 		assertThat(this.sent).last().isEqualTo(List.of(LockScript.RELEASE, LockScript.ACQUIRE));
 	}
@@ -79,9 +83,9 @@ class NodeDispatcherTests {
 	@Test
 	void repeatedReleaseKeepsItsFirstSuccess() {
 		var votes = send(LockCommand.EXTEND, LockCommand.RELEASE);
-		reply(0L);
-		reply(NO_SCRIPT, 0L);
-		reply(NO_SCRIPT, 1L);
+		reply(OK);
+		reply(NO_SCRIPT, OK);
+		reply(NO_SCRIPT, MISSING);
 		assertFailed(votes.get(0), Reason.ERROR_REPLY);
 		assertThat(votes.get(1).join()).isEqualTo(GRANTED);
 	}
@@ -89,7 +93,7 @@ class NodeDispatcherTests {
 	@Test
 	void doesNotRetryAfterTimeout() {
 		var votes = send(LockCommand.ACQUIRE);
-		reply(0L);
+		reply(OK);
 		reply(new TimeoutException());
 		assertFailed(votes.get(0), Reason.UNREACHABLE);
 		await().until(() -> this.closedConnections.get() == 1);
@@ -102,7 +106,7 @@ class NodeDispatcherTests {
 			throw new LinkageError("simulated");
 		});
 		assertFailed(queued.get(0), Reason.UNREACHABLE);
-		reply(0L);
+		reply(OK);
 		assertThat(send(LockCommand.RELEASE).get(0).join()).isEqualTo(GRANTED);
 	}
 
@@ -111,8 +115,8 @@ class NodeDispatcherTests {
 		var queued = send(LockCommand.RELEASE);
 		close();
 		assertFailed(send(LockCommand.ACQUIRE).get(0), Reason.UNREACHABLE);
-		reply(0L);
-		reply(0L);
+		reply(OK);
+		reply(OK);
 		assertThat(queued.get(0).join()).isEqualTo(GRANTED);
 		await().until(() -> this.closedConnections.get() == 1);
 	}

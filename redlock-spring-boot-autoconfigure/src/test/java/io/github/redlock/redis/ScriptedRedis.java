@@ -5,15 +5,21 @@ import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import org.luaj.vm2.Globals;
 import org.luaj.vm2.LoadState;
@@ -34,14 +40,16 @@ import org.luaj.vm2.lib.VarArgFunction;
 import org.springframework.dao.InvalidDataAccessApiUsageException;
 import org.springframework.data.redis.connection.RedisScriptingCommands;
 import org.springframework.data.redis.connection.ReturnType;
+import org.springframework.data.redis.core.script.DigestUtils;
 
 /**
- * Just enough of a Redis server to run the scripts of this project, the very texts that
- * real servers run, in simulated time: strings, expiry to the millisecond, sorted sets
- * with one member, a script cache. Not thread-safe. Held to the behaviour of a real
- * server by {@code LockNodeContract}.
+ * The subset of a Redis server that the production scripts need, in simulated time:
+ * strings, sorted sets, expiry and a script cache. {@code LockNodeContract} checks it
+ * against the behavior of a real server. Not thread-safe.
  */
 public final class ScriptedRedis implements RedisScriptingCommands {
+
+	private static final String COUNTER = "t";
 
 	private static final Map<String, Prototype> COMPILED = new ConcurrentHashMap<>();
 
@@ -72,6 +80,8 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 
 	private long now;
 
+	private int longestReply;
+
 	/**
 	 * Start a server.
 	 * @param clock its wall clock, in milliseconds
@@ -86,15 +96,18 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 		LuaC.install(this.lua);
 		LuaTable redis = new LuaTable();
 		redis.set("call", new VarArgFunction() {
-
+			@Override
+			public Varargs invoke(Varargs args) {
+				LuaValue reply = execute(args);
+				return (reply.istable() && !reply.get("err").isnil()) ? error(reply.get("err").tojstring()) : reply;
+			}
+		});
+		redis.set("pcall", new VarArgFunction() {
 			@Override
 			public Varargs invoke(Varargs args) {
 				return execute(args);
 			}
-
 		});
-		// Nothing that the scripts protect themselves against happens here.
-		redis.set("pcall", redis.get("call"));
 		redis.set("error_reply", new OneArgFunction() {
 
 			@Override
@@ -104,6 +117,12 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 				return reply;
 			}
 
+		});
+		redis.set("sha1hex", new OneArgFunction() {
+			@Override
+			public LuaValue call(LuaValue text) {
+				return valueOf(DigestUtils.sha1DigestAsHex(text(text)));
+			}
 		});
 		this.lua.set("redis", redis);
 	}
@@ -123,24 +142,30 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 		this.data.clear();
 	}
 
-	/** The value of a live key, or {@code null}. */
+	/** Return the value of a string or a fencing counter, or {@code null}. */
 	public String get(String key) {
 		this.now = this.clock.getAsLong();
 		Entry entry = live(key);
-		return (entry != null) ? entry.value : null;
+		return (entry == null) ? null
+				: (entry.value != null) ? entry.value : Objects.toString(entry.scores.get(COUNTER), null);
 	}
 
-	/** The values of those who hold a live key. */
+	/** Return the values of the holders of a lock key. */
 	public Set<String> values(String key) {
 		this.now = this.clock.getAsLong();
 		Entry entry = live(key);
-		return (entry == null) ? Set.of()
-				: (entry.members == null) ? Set.of(entry.value)
-						: entry.members.keySet()
-							.stream()
-							.filter((member) -> entry.members.get(member) > this.now)
-							.map((member) -> member.substring(member.indexOf(':') + 1))
-							.collect(Collectors.toSet());
+		if (entry == null || entry.value != null) {
+			return (entry != null) ? Set.of(entry.value) : Set.of();
+		}
+		return entry.members.stream()
+			.filter((member) -> isHolder(member) && entry.scores.get(member) > this.now)
+			.map(ScriptedRedis::valueOfHolder)
+			.collect(Collectors.toSet());
+	}
+
+	/** Return the size of the longest list that a command has returned. */
+	public int longestReply() {
+		return this.longestReply;
 	}
 
 	/** The time to live of a live key in milliseconds, or a negative number. */
@@ -157,7 +182,9 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 
 	/** Somebody has stored a fence. */
 	public void setFence(String key, long token) {
-		this.data.put(key, new Entry(Long.toString(token), Long.MAX_VALUE));
+		Entry counter = new Entry(null, Long.MAX_VALUE);
+		counter.add(COUNTER, token);
+		this.data.put(key, counter);
 	}
 
 	/** Somebody deletes a key. */
@@ -167,7 +194,7 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 
 	/** The keys that are live. */
 	public List<String> keys() {
-		return List.copyOf(this.data.keySet()).stream().filter((key) -> !values(key).isEmpty()).sorted().toList();
+		return List.copyOf(this.data.keySet()).stream().filter((key) -> pttl(key) != -2).sorted().toList();
 	}
 
 	@Override
@@ -237,7 +264,7 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 		}
 		this.lua.set("KEYS", keys);
 		this.lua.set("ARGV", args);
-		this.caller = (keysAndArgs.length > numKeys) ? text(args.get(1)) : "";
+		this.caller = (args.length() > 1) ? text(args.get(2)) : "";
 		// Time stands still while a script runs.
 		this.now = this.clock.getAsLong();
 		LuaValue result = this.closures.computeIfAbsent(sha, this::compile).call();
@@ -252,7 +279,7 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 	/** As Redis converts: a number becomes an integer, false and nil become nil. */
 	private static Object answer(LuaValue result) {
 		if (!result.istable()) {
-			return (result instanceof LuaString text) ? text(text)
+			return (result instanceof LuaString text) ? bytes(text)
 					: result.isnumber() ? (Long) (long) result.todouble() : null;
 		}
 		if (!result.get("err").isnil()) {
@@ -289,9 +316,13 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 		String key = (args.narg() > 1) ? text(args.arg(2)) : "";
 		Entry entry = live(key);
 		String command = args.arg1().tojstring();
+		if (command.startsWith("Z")) {
+			return (entry != null && entry.value != null) ? wrongType()
+					: executeOnSortedSet(command, key, (entry != null) ? entry : new Entry(null, Long.MAX_VALUE), args);
+		}
 		return switch (command) {
-			case "GET" -> (entry != null && entry.members != null) ? wrongType() : (entry != null)
-					? LuaString.valueOf(entry.value.getBytes(StandardCharsets.UTF_8)) : LuaValue.FALSE;
+			case "GET" -> (entry == null) ? LuaValue.FALSE : (entry.value == null) ? wrongType()
+					: LuaString.valueOf(entry.value.getBytes(StandardCharsets.UTF_8));
 			case "PTTL" ->
 				LuaValue.valueOf((entry == null) ? -2 : (entry.when == Long.MAX_VALUE) ? -1 : entry.when - this.now);
 			case "DEL" -> {
@@ -305,60 +336,82 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 				if (entry == null) {
 					yield LuaValue.ZERO;
 				}
-				if (entry.members == null) {
-					written(key, entry, args.arg(3).tolong());
+				if (entry.value != null) {
+					written(key, entry, args.checklong(3));
 				}
-				this.data.put(key, new Entry(entry.value, this.now + args.arg(3).tolong(), entry.members));
+				entry.when = this.now + args.checklong(3);
 				yield LuaValue.ONE;
 			}
 			case "SET" -> set(key, entry, args);
-			case "TIME" -> {
-				LuaTable time = new LuaTable();
-				time.set(1, LuaString.valueOf(Long.toString(this.now / 1000)));
-				time.set(2, LuaString.valueOf(Long.toString(this.now % 1000 * 1000)));
-				yield time;
+			case "TIME" -> list(List.of(Long.toString(this.now / 1000), Long.toString(this.now % 1000 * 1000)));
+			case "PUBLISH" -> {
+				this.witness.published(key, text(args.arg(3)));
+				yield LuaValue.ZERO;
 			}
-			case "ZREM" -> (entry == null) ? LuaValue.ZERO : (entry.members == null) ? wrongType()
-					: LuaValue.valueOf((entry.members.remove(text(args.arg(3))) != null) ? 1 : 0);
-			case "ZREMRANGEBYSCORE" -> {
-				long last = args.arg(4).tolong();
-				entry.members.values().removeIf((score) -> score >= args.arg(3).tolong() && score <= last);
-				yield LuaValue.ONE;
-			}
-			case "ZRANGE" -> {
-				List<Map.Entry<String, Long>> sorted = new ArrayList<>(
-						((entry != null) ? entry.members : Map.<String, Long>of()).entrySet());
-				sorted.sort(Map.Entry.comparingByValue());
-				int first = (args.arg(3).toint() < 0) ? sorted.size() - 1 : args.arg(3).toint();
-				int last = (args.arg(4).toint() < 0) ? sorted.size() - 1 : args.arg(4).toint();
-				LuaTable members = new LuaTable();
-				for (int i = Math.max(first, 0); i <= Math.min(last, sorted.size() - 1); i++) {
-					members.set(members.length() + 1, LuaString.valueOf(sorted.get(i).getKey()));
-					if (args.narg() > 4) {
-						members.set(members.length() + 1, LuaString.valueOf(sorted.get(i).getValue().toString()));
-					}
-				}
-				yield members;
-			}
-			case "ZSCORE" -> {
-				String member = text(args.arg(3));
-				if (entry == null || member.equals("t")) {
-					yield (entry != null) ? LuaString.valueOf(entry.value) : LuaValue.FALSE;
-				}
-				yield (entry.members == null) ? wrongType() : entry.members.containsKey(member)
-						? LuaString.valueOf(entry.members.get(member).toString()) : LuaValue.FALSE;
-			}
-			case "ZADD" -> {
-				if (!text(args.arg(4)).equals("t")) {
-					yield join(key, entry, args);
-				}
-				written(key, entry, 0);
-				this.data.put(key, new Entry(text(args.arg(3)), Long.MAX_VALUE));
-				yield LuaValue.ONE;
-			}
-			case "PUBLISH" -> LuaValue.valueOf(this.witness.published(key));
 			default -> throw new IllegalArgumentException("not simulated: " + command);
 		};
+	}
+
+	private LuaValue executeOnSortedSet(String command, String key, Entry set, Varargs args) {
+		String member = binary(args.arg(3));
+		switch (command) {
+			case "ZSCORE":
+				return set.scores.containsKey(member) ? LuaString.valueOf(set.scores.get(member).toString())
+						: LuaValue.FALSE;
+			case "ZRANK":
+				return set.scores.containsKey(member) ? LuaValue.valueOf(set.members.headSet(member).size())
+						: LuaValue.FALSE;
+			case "ZADD":
+				for (int i = 3; i < args.narg(); i += 2) {
+					String added = binary(args.arg(i + 1));
+					long score = args.checklong(i);
+					if (isHolder(added) && !Long.valueOf(score).equals(set.scores.get(added))) {
+						this.witness.written(key, set.scores.containsKey(added) ? valueOfHolder(added) : null,
+								this.caller, score - this.now);
+					}
+					set.add(added, score);
+				}
+				this.data.put(key, set);
+				return LuaValue.ONE;
+			case "ZREM":
+				for (int i = 3; i <= args.narg(); i++) {
+					set.remove(binary(args.arg(i)));
+				}
+				if (set.members.isEmpty()) {
+					this.data.remove(key);
+				}
+				return LuaValue.ONE;
+			default:
+				return range(command, set, args);
+		}
+	}
+
+	private LuaValue range(String command, Entry set, Varargs args) {
+		Stream<String> members = switch (command) {
+			case "ZRANGE" -> {
+				int first = (args.checkint(3) < 0) ? set.members.size() - 1 : args.checkint(3);
+				int last = (args.checkint(4) < 0) ? set.members.size() - 1 : args.checkint(4);
+				yield set.members.stream().limit(last + 1).skip(Math.max(first, 0));
+			}
+			case "ZRANGEBYSCORE" -> set.between(set.members, args.arg(3), args.arg(4));
+			case "ZREVRANGEBYSCORE" -> set.between(set.members.descendingSet(), args.arg(4), args.arg(3));
+			default -> throw new IllegalArgumentException("not simulated: " + command);
+		};
+		boolean withScores = args.optjstring(5, "").equals("WITHSCORES");
+		int limitAt = withScores ? 6 : 5;
+		if (args.optjstring(limitAt, "").equals("LIMIT")) {
+			members = members.skip(args.checkint(limitAt + 1)).limit(args.checkint(limitAt + 2));
+		}
+		return list(members
+			.flatMap((each) -> withScores ? Stream.of(each, set.scores.get(each).toString()) : Stream.of(each))
+			.toList());
+	}
+
+	private LuaValue list(List<String> elements) {
+		this.longestReply = Math.max(this.longestReply, elements.size());
+		return LuaValue.listOf(elements.stream()
+			.map((each) -> LuaString.valueOf(each.getBytes(StandardCharsets.ISO_8859_1)))
+			.toArray(LuaValue[]::new));
 	}
 
 	private static LuaValue wrongType() {
@@ -367,25 +420,26 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 		return error;
 	}
 
-	/** Somebody holds a key together with others. */
-	private LuaValue join(String key, Entry entry, Varargs args) {
-		Entry set = (entry != null) ? entry : new Entry(null, Long.MAX_VALUE, new HashMap<>());
-		for (int i = 3; i < args.narg(); i += 2) {
-			String member = text(args.arg(i + 1));
-			long score = args.arg(i).checklong();
-			if (member.contains(":") && !Long.valueOf(score).equals(set.members.get(member))) {
-				this.witness.written(key, set.members.containsKey(member) ? this.caller : null, this.caller,
-						score - this.now);
-			}
-			set.members.put(member, score);
-		}
-		this.data.put(key, set);
-		return LuaValue.ONE;
+	private static boolean isHolder(String member) {
+		return Character.isDigit(member.charAt(0)) && member.contains(":");
+	}
+
+	private static String valueOfHolder(String member) {
+		return member.substring(member.indexOf(':') + 1);
+	}
+
+	private static byte[] bytes(LuaValue value) {
+		LuaString string = value.checkstring();
+		return Arrays.copyOfRange(string.m_bytes, string.m_offset, string.m_offset + string.m_length);
 	}
 
 	private static String text(LuaValue value) {
-		LuaString bytes = value.checkstring();
-		return new String(bytes.m_bytes, bytes.m_offset, bytes.m_length, StandardCharsets.UTF_8);
+		return new String(bytes(value), StandardCharsets.UTF_8);
+	}
+
+	/** Members are binary, so each byte becomes one character. */
+	private static String binary(LuaValue value) {
+		return new String(bytes(value), StandardCharsets.ISO_8859_1);
 	}
 
 	private LuaValue set(String key, Entry entry, Varargs args) {
@@ -438,26 +492,52 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 		}
 
 		/**
-		 * A script tells of something.
-		 * @param channel where
-		 * @return how many heard it
+		 * A script publishes a message.
+		 * @param channel the channel
+		 * @param message the message
 		 */
-		default int published(String channel) {
-			return 0;
+		default void published(String channel, String message) {
 		}
 
 	}
 
-	/**
-	 * What is under a key.
-	 *
-	 * @param members those of a sorted set, {@code null} for a string and for a fence
-	 */
-	private record Entry(String value, long when, Map<String, Long> members) {
+	/** A string, or a sorted set if the value is {@code null}. */
+	private static final class Entry {
+
+		private final String value;
+
+		private final Map<String, Long> scores = new HashMap<>();
+
+		private final NavigableSet<String> members = new TreeSet<>(
+				Comparator.<String>comparingLong(this.scores::get).thenComparing(Comparator.naturalOrder()));
+
+		private long when;
 
 		private Entry(String value, long when) {
-			this(value, when, null);
+			this.value = value;
+			this.when = when;
 		}
+
+		private void add(String member, long score) {
+			remove(member);
+			this.scores.put(member, score);
+			this.members.add(member);
+		}
+
+		private void remove(String member) {
+			if (this.scores.containsKey(member)) {
+				this.members.remove(member);
+				this.scores.remove(member);
+			}
+		}
+
+		private Stream<String> between(Set<String> ordered, LuaValue min, LuaValue max) {
+			long lowest = min.checklong();
+			long highest = max.tojstring().equals("+inf") ? Long.MAX_VALUE : max.checklong();
+			return ordered.stream()
+				.filter((each) -> this.scores.get(each) >= lowest && this.scores.get(each) <= highest);
+		}
+
 	}
 
 	/**

@@ -197,13 +197,14 @@ class SecuredNodeIT {
 		}
 	}
 
-	/** The rights that docs/properties.md names are enough. */
+	/** Exclusive locks need neither pub/sub nor TIME nor INFO. */
 	@Test
 	void userWithFewRightsIsEnough() {
 		RedisServer server = this.opened.add(new RedisServer());
 		try (Jedis jedis = server.connect()) {
 			jedis.aclSetUser("locker", "on", ">secret", "~redlock:*", "+eval", "+evalsha", "+get", "+set", "+del",
-					"+pttl", "+pexpire", "+zadd", "+zscore");
+					"+pttl", "+pexpire", "+zadd", "+zscore", "+zrank", "+zrange", "+zrangebyscore", "+zrevrangebyscore",
+					"+zrem");
 		}
 		LockNode node = node(server, "locker", "secret", null);
 		assertThat(ping(node)).isInstanceOf(Vote.Granted.class);

@@ -2,17 +2,17 @@ package io.github.redlock.simulation;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
 
 import io.github.redlock.redis.BatchingLockNode;
+import io.github.redlock.redis.ImmediateLockNode;
 import io.github.redlock.spi.LockCommand;
 import io.github.redlock.spi.LockRequest;
+import io.github.redlock.spi.Notifications;
 import io.github.redlock.spi.TimeSource.Cancellable;
 import io.github.redlock.spi.Vote;
 
@@ -23,7 +23,7 @@ import org.springframework.data.redis.RedisConnectionFailureException;
  * keeps the order of its messages; what was sent on one that broke may be lost, or arrive
  * while its successor is in use.
  */
-class Link extends BatchingLockNode {
+class Link extends BatchingLockNode implements Notifications {
 
 	private static final long MAX_LATE_NANOS = Duration.ofSeconds(3).toNanos();
 
@@ -46,8 +46,6 @@ class Link extends BatchingLockNode {
 	private final List<Runnable> stuck = new ArrayList<>();
 
 	private final Set<String> released = new HashSet<>();
-
-	private final Map<String, SimulatedServer.Subscriber> subscribed = new HashMap<>();
 
 	private final long usualLatencyNanos;
 
@@ -88,24 +86,20 @@ class Link extends BatchingLockNode {
 
 	@Override
 	public void send(LockCommand command, LockRequest request, Consumer<Vote> callback) {
-		Consumer<Vote> heard = callback;
 		switch (command) {
 			case ACQUIRE, EXTEND -> {
 				this.oracle.asksFor(request.value(), request.ttl());
 				checkNotReleased(command.name(), request);
 			}
 			case HEAL -> checkNotReleased(command.name(), request);
-			case RELEASE, WITHDRAW -> {
+			case RELEASE, ROLLBACK -> {
 				this.released.add(request.value());
 				this.oracle.releaseSent(request.value());
-				if (command == LockCommand.RELEASE) {
-					heard = (vote) -> callback.accept(withoutOurselves(vote, request));
-				}
 			}
 			case RELEASE_LATER, PROBE -> {
 			}
 		}
-		super.send(command, request, heard);
+		super.send(command, request, callback);
 	}
 
 	/**
@@ -113,29 +107,21 @@ class Link extends BatchingLockNode {
 	 * told while nothing gets through is lost.
 	 */
 	@Override
-	public Cancellable onRelease(String resource, Runnable listener) {
-		String channel = "released:" + resource;
+	public Cancellable subscribe(String client, Listener listener) {
+		String channel = ImmediateLockNode.channel(client);
 		boolean[] over = new boolean[1];
-		SimulatedServer.Subscriber subscriber = () -> deliver(over, listener);
-		this.subscribed.put(channel, subscriber);
+		SimulatedServer.Subscriber subscriber = (message) -> deliver(over,
+				() -> ImmediateLockNode.notify(message, listener));
 		this.world.schedule(latency(), () -> {
 			if (!over[0] && !this.blocked && !this.closed) {
 				this.server.subscribe(channel, subscriber);
-				// It is known then, and something may have been missed before.
-				deliver(over, listener);
+				deliver(over, listener::onSubscribed);
 			}
 		});
 		return () -> {
 			over[0] = true;
-			this.subscribed.remove(channel, subscriber);
 			this.server.unsubscribe(channel, subscriber);
 		};
-	}
-
-	@Override
-	public boolean isTelling(String resource) {
-		SimulatedServer.Subscriber subscriber = this.subscribed.get("released:" + resource);
-		return subscriber != null && this.server.isSubscribed("released:" + resource, subscriber);
 	}
 
 	private void deliver(boolean[] over, Runnable listener) {
@@ -147,16 +133,6 @@ class Link extends BatchingLockNode {
 				}
 			}));
 		}
-	}
-
-	private Vote withoutOurselves(Vote vote, LockRequest request) {
-		boolean ours = request.resources()
-			.stream()
-			.map((resource) -> "released:" + resource)
-			.anyMatch((channel) -> this.subscribed.containsKey(channel)
-					&& this.server.isSubscribed(channel, this.subscribed.get(channel)));
-		return (ours && vote instanceof Vote.Granted granted && granted.listeners() > 0)
-				? new Vote.Granted(granted.listeners() - 1) : vote;
 	}
 
 	private void checkNotReleased(String command, LockRequest request) {

@@ -61,6 +61,12 @@ class MutantTests {
 		return find(Mutants.SHARING, SIMULATION, Scenario.FIRST_SHARED);
 	}
 
+	@TestFactory
+	@Tag("long")
+	Stream<DynamicTest> everyMistakeUnderContentionIsFound() {
+		return find(Mutants.CONTENTION, "ContentionSimulation", 0);
+	}
+
 	private static Stream<DynamicTest> find(List<Mutant> mutants, String simulation, long firstSeed) {
 		// Not the common pool: with few processors it starts a thread for each of them.
 		ExecutorService executor = Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());

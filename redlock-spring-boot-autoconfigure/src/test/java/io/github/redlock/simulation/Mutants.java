@@ -44,13 +44,17 @@ final class Mutants {
 
 	private static final String LUA_ACQUIRE = "redis/acquire.lua";
 
-	private static final String LUA_SHARE = "redis/share.lua";
+	private static final String LUA_HOLDERS = "redis/holders.lua";
+
+	private static final String LUA_QUEUE = "redis/queue.lua";
+
+	private static final String LUA_REQUEST = "redis/request.lua";
 
 	private static final String LUA_EXTEND = "redis/extend.lua";
 
 	private static final String LUA_RELEASE = "redis/release.lua";
 
-	private static final String HANDOVER = "core/Handover.java";
+	private static final String HANDOFF = "core/Handoff.java";
 
 	private static final String TOKENS = "core/FencingTokens.java";
 
@@ -60,52 +64,125 @@ final class Mutants {
 	/** Without what they have learnt, tokens are far ahead of a clock that is behind. */
 	private static final String ALL_WANTED = "farAhead ? 1 : wanted";
 
-	private static final String STALE = "if token and fence >= first then";
+	private static final String STALE = "if firstToken and counter >= tonumber(firstToken) then";
 
 	private Mutants() {
 	}
 
-	/** Found where several hold a resource together. */
+	/** Mistakes in read locks and permits. */
 	static final List<Mutant> SHARING = List.of(
-			Mutant.of("a place that is taken is given away")
-				.likelyFoundBy(18)
-				.edit(LUA_SHARE, "if taken[place] then", "if false then"),
-			Mutant.of("nodes count the holders instead of telling places apart")
-				.likelyFoundBy(327)
-				.edit(LUA_SHARE, "if taken[place] then",
-						"if place > 0 and #holders / 2 < places then\n		taken = {}\n	elseif place > 0 then\n"
-								+ "		return -50\n	end\n	if taken[place] then"),
-			Mutant.of("who wants it alone overlooks those who share it")
-				.edit(LUA_ACQUIRE, "return #redis.call('ZRANGE', key, 0, 1) > 1 and current", "return false"),
-			Mutant.of("a place that was lost is extended")
-				.likelyFoundBy(21)
-				.edit(LUA_SHARE, "(what == 'EXTEND' or what == 'RELEASE')", "what == 'RELEASE'"),
-			Mutant.of("the key lives as long as the last one who joined")
-				.likelyFoundBy(23)
-				.edit(LUA_SHARE, "redis.call('PTTL', key) < ttl", "true"),
-			Mutant.of("a release ends the locks of all")
+			Mutant.of("a writer overlooks the readers")
+				.edit(LUA_QUEUE, "lock.exclusive or (lock.shared and wanted == 1)", "lock.exclusive"),
+			Mutant.of("a lost permit is extended")
+				.likelyFoundBy(15)
+				.edit(LUA_EXTEND, "missing or not locks[i].owned", "missing or (permits == 1 and not locks[i].owned)"),
+			Mutant.of("the key expires with the holder that joined last")
+				.likelyFoundBy(5)
+				.edit(LUA_HOLDERS, "if redis.call('PTTL', lock.key) < ttl then",
+						"if permits > 1 or redis.call('PTTL', lock.key) < ttl then"),
+			Mutant.of("a release removes all holders")
+				.edit(LUA_HOLDERS, "if #redis.call('ZRANGE', lock.key, 1, 1) == 0 then", "if true then"),
+			Mutant.of("a permit expires early")
+				.likelyFoundBy(2)
+				.edit(LUA_HOLDERS, "math.max(lock.now + ttl, lock.expiry or 0)",
+						"math.max(lock.now + math.floor(ttl / 2), lock.expiry or 0)"),
+			Mutant.of("a late extension shortens the hold of a permit")
+				.likelyFoundBy(5)
+				.edit(LUA_HOLDERS, "math.max(lock.now + ttl, lock.expiry or 0)", "lock.now + ttl"),
+			Mutant.of("an extension uses another permit index")
+				.likelyFoundBy(4)
+				.edit("redis/VoteCall.java", "Integer.toString(request.index())",
+						"Integer.toString(request.index() + ((this.command == LockCommand.EXTEND) ? 1 : 0))"),
+			Mutant.of("a permit is handed off to a writer")
+				.edit(HANDOFF, "next.permits() == this.settings.permits()", "true"));
+
+	/**
+	 * Mistakes that need sustained contention. The numbers refer to the queue rules in
+	 * {@code docs/waiting.md}.
+	 */
+	static final List<Mutant> CONTENTION = List.of(
+			Mutant.of("1: a writer ignores the waiters ahead")
+				.edit(LUA_QUEUE, "if ahead >= wanted - lock.taken then",
+						"if wanted == 1 then return true elseif ahead >= wanted - lock.taken then"),
+			Mutant.of("1: a reader ignores a writer ahead")
+				.likelyFoundBy(1)
+				.edit(LUA_QUEUE, "return not writer or rank(queue, writer) >= ahead", "return true"),
+			Mutant.of("1: permits are not reserved for the waiters ahead")
+				.likelyFoundBy(2)
+				.edit(LUA_QUEUE, "ahead >= wanted - lock.taken", "(wanted == 1 and ahead or 0) >= wanted - lock.taken"),
+			Mutant.of("2: a slow clock is not corrected")
+				.likelyFoundBy(1)
+				.edit(ACQUISITION, "this.client.queues().observeTicket(vote.highestTicket());", ""),
+			Mutant.of("3: a rollback does not return to the queue")
+				.likelyFoundBy(1)
+				.edit(LUA_RELEASE, "elseif locks[i].owned and resources == 1 then", "elseif false then"),
+			Mutant.of("3: a waiter that gives up stays in the queue")
+				.likelyFoundBy(5)
+				.edit(ATTEMPT, "this.round.request.ticket() != null && !this.released", "false"),
+			Mutant.of("3: a release does not leave the queue")
+				.likelyFoundBy(5)
+				.edit(LUA_RELEASE, "\t\tdequeue(queue, waiter)", ""),
+			Mutant.of("3: the receiver of a handoff stays in the queue")
+				.likelyFoundBy(12)
+				.edit(ACQUISITION, "discardTicket();\n\t\tVotingRound votes", "VotingRound votes"),
+			Mutant.of("4: eligible waiters are not notified").edit(LUA_QUEUE, "\t\tnotify(name, permit)", ""),
+			Mutant.of("4: a notification during an attempt is ignored")
+				.likelyFoundBy(3)
+				.edit(ACQUISITION, "last.recordNotification(node, index);",
+						"if (this.state == State.PAUSING) { last.recordNotification(node, index); }"),
+			Mutant.of("5: a notification does not shorten the entry")
+				.likelyFoundBy(4)
+				.edit(LUA_QUEUE, "> queue.now + ELIGIBLE_LIFETIME then", "< 0 then"),
+			Mutant.of("5: all entries have the same lifetime")
 				.likelyFoundBy(10)
-				.edit(LUA_SHARE, "if last[1] ~= 'shared' then", "if false then"),
-			Mutant.of("a place is given to others before its time is over")
-				.likelyFoundBy(20)
-				.edit(LUA_SHARE, "now + ttl then\n\tredis.call('ZADD', key, now + ttl",
-						"now + ttl then redis.call('ZADD', key, now + ttl / 2"),
-			Mutant.of("an extension that comes late shortens the time of a place")
-				.likelyFoundBy(205)
-				.edit(LUA_SHARE, "< now + ttl then", "~= now + ttl then"),
-			Mutant.of("an extension asks for another place")
-				.likelyFoundBy(101)
-				.edit("spi/LockRequest.java", "this.permits, this.place);", "this.permits, this.place + 1);"),
-			Mutant.of("a lock that is shared is handed over to somebody who wants it alone")
+				.edit(BACKOFF, "POLLS_PER_ENTRY_LIFETIME * interval", "0"),
+			Mutant.of("6: a waiter without a quorum keeps its ticket")
+				.likelyFoundBy(6)
+				.edit(ACQUISITION, "discardTicket();\n\t\tpause(attempt, now);",
+						"attempt.rollBack(); pause(attempt, now);"),
+			Mutant.of("7: callers without a wait time give up after a split vote")
+				.likelyFoundBy(7)
+				.edit(ACQUISITION, "&& !attempt.hasOtherWinner()", "&& false"),
+			Mutant.of("8: all local waiters contact the nodes")
+				.likelyFoundBy(8)
+				.edit(QUEUE, "return this.active.size() + (awaitsHandoff ? this.leases.size() : 0) < permits",
+						"return true"),
+			Mutant.of("9: a waiter insists on its permit index")
+				.likelyFoundBy(2)
+				.edit(ACQUISITION, "last.nextIndex()", "last.round.request.index()"),
+			Mutant.of("10: a waiter for several resources reserves the free ones")
 				.likelyFoundBy(9)
-				.edit(HANDOVER, "request.isExclusive() && tokenLeft", "tokenLeft"));
+				.edit(LUA_ACQUIRE, "if locks[i].rejected then", "if status == 'HELD' or locks[i].rejected then"),
+			Mutant.of("11: the winner of a race is not healed early")
+				.likelyFoundBy(7)
+				.edit(HANDLE, "this.renewal.healing.start(this.votes);", ""),
+			// Safety
+			Mutant.of("a block of tokens is not reserved")
+				.likelyFoundBy(8)
+				.edit(TOKENS, "now) + block - 1);", "now));")
+				.edit(TOKENS, ALL_WANTED, "wanted")
+				.edit(TOKENS, LEARN_CLOCK, ""),
+			Mutant.of("the nodes look at the last token of a block")
+				.likelyFoundBy(8)
+				.edit(LUA_ACQUIRE, "tonumber(firstToken)", "tonumber(lastToken)")
+				.edit(TOKENS, ALL_WANTED, "wanted")
+				.edit(TOKENS, LEARN_CLOCK, ""),
+			Mutant.of("the nodes keep the first token of a block")
+				.likelyFoundBy(8)
+				.edit("redis/VoteCall.java", "request.token()", "request.firstToken()")
+				.edit(TOKENS, ALL_WANTED, "wanted")
+				.edit(TOKENS, LEARN_CLOCK, ""),
+			Mutant.of("nodes count the holders instead of checking permit indexes")
+				.likelyFoundBy(13)
+				.edit(LUA_HOLDERS, "return index > 0 and not lock.owned and isTaken(lock, index)", "return false")
+				.edit(LUA_HOLDERS, "string.byte(bitmap, at) + change * 2 ^ (permit % 8)", "0"));
 
 	static final List<Mutant> ALL = List.of(
 			// Validity
 			Mutant.of("validity counts from the last request instead of the first")
-				.likelyFoundBy(45)
+				.likelyFoundBy(603)
 				.edit(ROUND, "final long start;", "long start;")
-				.edit(GROUP, "sendToAllBut(-1, round);", "sendToAllBut(-1, round); round.start = this.time.nanoTime();")
+				.edit(GROUP, "guard.send(round));", "guard.send(round)); round.start = this.time.nanoTime();")
 				.edit(ACQUISITION, "succeed(round, round.start);",
 						"round.lease.confirmedAt = round.start; succeed(round, round.start);"),
 			Mutant.of("validity counts from the decision")
@@ -116,7 +193,7 @@ final class Mutants {
 				.edit(RENEWAL, "= won.start;", "= this.nodes.time.nanoTime();"),
 			Mutant.of("success is not checked for the validity left")
 				.likelyFoundBy(41)
-				.edit(ACQUISITION, "- now > 0", "- now != 0"),
+				.edit(ACQUISITION, "driftFactor()) - now > 0", "driftFactor()) - now != 0"),
 			Mutant.of("no drift")
 				.edit("core/Validity.java", "return (long) Math.ceil(ttl.toNanos() * driftFactor) + FIXED_DRIFT_NANOS;",
 						"return 0;"),
@@ -130,9 +207,9 @@ final class Mutants {
 				.likelyFoundBy(1)
 				.edit(HANDLE, "this.state == State.HELD && this.renewal.remainingNanos() > 0",
 						"this.state == State.HELD"),
-			Mutant.of("an extension that comes late shortens the ttl")
+			Mutant.of("a late extension shortens the TTL")
 				.likelyFoundBy(6)
-				.edit(LUA_EXTEND, "if rest < tonumber(ttl) then", "if true then"),
+				.edit(LUA_HOLDERS, "if redis.call('PTTL', lock.key) < ttl then", "if true then"),
 			// Quorum
 			Mutant.of("a quorum of N / 2")
 				.edit("core/Quorum.java", "return nodes / 2 + 1;", "return Math.max(nodes / 2, 1);"),
@@ -142,128 +219,95 @@ final class Mutants {
 			Mutant.of("answers count instead of grants")
 				.edit(ROUND, "return this.granted >=", "return this.granted + this.denied >="),
 			// Clean-up after an attempt
-			Mutant.of("release only where granted")
-				.likelyFoundBy(1)
-				.edit(ATTEMPT, "this.nodes.sendToAll(request);", "for (int i = 0; i < this.nodes.guards.size(); i++) {"
-						+ " if (request == this.round || this.round.voteOf(i) instanceof Vote.Granted) { this.nodes.sendTo(i, request); } }"),
-			Mutant.of("no release where the request failed")
+			Mutant.of("only grants are rolled back")
+				.likelyFoundBy(2)
+				.edit(ATTEMPT, "!isRejection(this.firstRound.voteOf(node))",
+						"this.firstRound.voteOf(node) instanceof Vote.Granted"),
+			Mutant.of("a failed request is not rolled back")
 				.likelyFoundBy(54)
-				.edit(ATTEMPT, "this.nodes.sendToAll(request);", "for (int i = 0; i < this.nodes.guards.size(); i++) {"
-						+ " if (request == this.round || !(this.round.voteOf(i) instanceof Vote.Failed)) { this.nodes.sendTo(i, request); } }"),
-			Mutant.of("late votes are ignored for the clean-up")
+				.edit(ATTEMPT, "!isRejection(this.firstRound.voteOf(node))",
+						"!isRejection(this.firstRound.voteOf(node)) && !(this.firstRound.voteOf(node) instanceof Vote.Failed)")
+				.edit(ATTEMPT, "this.nodes.releaseInBackground(this.round.lease);", "rollBack();"),
+			Mutant.of("late votes are not rolled back")
 				.likelyFoundBy(7)
-				.edit(ATTEMPT, "this.nodes.sendToAll(request);", "for (int i = 0; i < this.nodes.guards.size(); i++) {"
-						+ " if (request == this.round || this.round.voteOf(i) != null) { this.nodes.sendTo(i, request); } }"),
-			Mutant.of("a retry keeps its own leftovers")
-				.likelyFoundBy(1)
-				.edit(ACQUISITION, "attempt.withdraw(notifyWaiters);", ""),
+				.edit(ATTEMPT, "!isRejection(this.firstRound.voteOf(node))",
+						"!isRejection(this.firstRound.voteOf(node)) && this.firstRound.voteOf(node) != null"),
+			Mutant.of("a retry keeps its own leftovers").likelyFoundBy(2).edit(ACQUISITION, "attempt.rollBack();", ""),
 			Mutant.of("an attempt is decided while it is being sent")
-				.edit(ACQUISITION, "isInHeadStart()) {\n\t\t\twake();", "isInHeadStart()) { advance();"),
+				.edit(ACQUISITION, ".round) {\n\t\t\twake();", ".round) { advance();"),
 			Mutant.of("an aborted acquisition keeps its keys")
 				.likelyFoundBy(7)
-				.edit(ACQUISITION, "last.withdraw(true)", "true"),
+				.edit(ACQUISITION, "last.release();", ""),
 			Mutant.of("a lock that nobody takes is not released")
 				.likelyFoundBy(3)
 				.edit(REDLOCK, "ended.cancel(\"its future was completed\");", ""),
 			Mutant.of("one value for all attempts")
-				.edit(ACQUISITION, "Attempt next =",
-						"if (this.attempt != null) { request = new LockRequest(this.resources, this.attempt.round.request.value(),"
-								+ " this.ttl, request.token(), request.block()); } Attempt next ="),
+				.edit(ACQUISITION, "this.client.values().get()",
+						"(last != null) ? last.round.request.value() : this.client.values().get()"),
 			// Waiting
-			Mutant.of("the wait time does not end the waiting")
-				.edit(BACKOFF, "return remainingNanos(now) <= 0;", "return false;"),
+			Mutant.of("the wait time does not end the waiting").edit(BACKOFF, "? remainingNanos(now) <= 0", "? false"),
 			Mutant.of("an interrupt does not end the acquisition")
 				.edit(REDLOCK, "acquisition.cancel(\"the waiting thread was interrupted\");", ""),
 			Mutant.of("an outage is taken for a held lock")
-				.edit(ACQUISITION, "outage = round.isUnreachable()", "outage = false"),
-			Mutant.of("nobody follows the first of a queue").likelyFoundBy(29).edit(QUEUE, "next.wake();", ""),
+				.edit(ACQUISITION, "stepBack(attempt, Reason.NO_QUORUM", "stepBack(attempt, Reason.HELD"),
+			Mutant.of("the successor in a local queue is not woken")
+				.likelyFoundBy(29)
+				.edit(QUEUE, "activated.forEach(Waiter::wake);", ""),
 			Mutant.of("nobody is told of the votes").edit(ROUND, "current.voted(this, node, vote);", ""),
-			Mutant.of("who waits behind others does not end")
+			Mutant.of("an inactive waiter never times out")
 				.likelyFoundBy(4)
-				.edit(ACQUISITION, "if (this.backoff.remainingNanos(now) > 0) {",
-						"if (this.backoff.remainingNanos(now) <= 0) { return; } else if (true) {"),
-			Mutant.of("who gives up stays in the queue").edit(QUEUE, "next = leave(waiter);", "next = null;"),
-			Mutant.of("who is not the first waits for ever")
-				.likelyFoundBy(4)
-				.edit(ACQUISITION, "!this.backoff.isEndless()", "false"),
-			Mutant.of("who is woken for nothing asks again at once")
+				.edit(ACQUISITION, "setTimer(now + this.backoff.remainingNanos(now));", ""),
+			Mutant.of("a waiter that gives up stays in the local queue")
+				.edit(ACQUISITION, "this.queue.leave(this, null);", ""),
+			Mutant.of("a rejected waiter retries without a pause")
 				.likelyFoundBy(6)
-				.edit(QUEUE, "return this.released;", "return true;"),
-			Mutant.of("the others are asked for somebody who has given up")
-				.likelyFoundBy(40)
-				.edit(ACQUISITION, "next.send();",
-						"next.send(); this.nodes.time.schedule(next.headStartEnd() - next.round.start,"
-								+ " () -> { if (this.state == State.ENDED) { next.endHeadStartIfDue(); } });"),
-			Mutant.of("the first node decides alone")
-				.edit(ACQUISITION, "if (round.isWon() && Validity",
-						"if ((round.isWon() || attempt.isDeniedInHeadStart()) && Validity"),
+				.edit(ACQUISITION, "this.ticket != 0 && last.isNotified()", "true"),
+			Mutant.of("one grant is enough")
+				.edit(ACQUISITION, "if (round.isWon() && Validity", "if (attempt.countEligible() > 0 && Validity"),
 			// Hand-over
-			Mutant.of("a lock is handed over while an attempt is under way")
-				.likelyFoundBy(491)
-				.edit(ACQUISITION, "!waiting ||", "this.state == State.ENDED ||"),
 			Mutant.of("a lock that was handed over is valid for its holder before")
 				.likelyFoundBy(4)
 				.edit(HANDLE, ": null;\n\t\t\tthis.state = State.RELEASING;",
 						": null; this.state = (successors != null) ? State.HELD : State.RELEASING;"),
 			Mutant.of("the validity of a lock begins anew when it is handed over")
-				.likelyFoundBy(820)
+				.likelyFoundBy(3)
 				.edit(ACQUISITION, "succeed(votes, now);", "votes.lease.confirmedAt = now; succeed(votes, now);"),
 			Mutant.of("a lock is handed over with its token")
 				.likelyFoundBy(4)
-				.edit(ACQUISITION, "votes.lease.handovers++;", ""),
+				.edit(ACQUISITION, "votes.lease.handoffs++;", ""),
 			Mutant.of("more tokens are given out than were reserved")
 				.likelyFoundBy(451)
-				.edit(HANDOVER, "lease.token() < request.token()", "true"),
+				.edit(HANDOFF, "lease.token() < request.token()", "true"),
 			Mutant.of("a lock with a shorter ttl is handed over for a longer one")
 				.likelyFoundBy(392)
-				.edit(HANDOVER, "this.ttl.equals(wantedTtl)", "true"),
+				.edit(HANDOFF, "this.ttl.equals(wantedTtl)", "true"),
 			// Tokens
-			Mutant.of("the fence is not raised")
-				.edit(LUA_ACQUIRE, "			redis.call('ZADD', KEYS[2], token, 't')\n", "")
-				.edit(LUA_ACQUIRE, "	redis.call('ZADD', KEYS[i], token, 't')\n", ""),
+			Mutant.of("the fence is not raised").edit(LUA_ACQUIRE, "redis.call('ZADD', KEYS[i], lastToken, 't')", ""),
 			Mutant.of("the fence is not read").edit(LUA_ACQUIRE, STALE, "if false then"),
 			Mutant.of("a token equal to the fence is accepted")
 				.likelyFoundBy(16)
-				.edit(LUA_ACQUIRE, STALE, "if token and fence > first then")
+				.edit(LUA_ACQUIRE, STALE, "if firstToken and counter > tonumber(firstToken) then")
 				.edit(TOKENS, LEARN_CLOCK, ""),
 			Mutant.of("the token is not learnt from STALE")
-				.edit(ACQUISITION, "tokens.learn(attempt.highestToken());", "")
+				.edit(ACQUISITION, ".learn(attempt.highestToken());", ";")
 				.edit(ATTEMPT, "tokens.learn(highestToken());", ""),
-			Mutant.of("the second round does not store its token").edit(LUA_EXTEND, "< tonumber(token)", "== 0"),
+			Mutant.of("the second round does not store its token").edit(LUA_REQUEST, "< tonumber(lastToken)", "== 0"),
 			Mutant.of("a token does not exceed its predecessor")
 				.edit(TOKENS, "Math.max(last + 1, now)", "now")
 				.edit(TOKENS, LEARN_CLOCK, ""),
-			Mutant.of("a block of tokens is not reserved")
-				.likelyFoundBy(490)
-				.edit(TOKENS, "now) + block - 1);", "now));")
-				.edit(TOKENS, ALL_WANTED, "wanted")
-				.edit(TOKENS, LEARN_CLOCK, ""),
-			Mutant.of("the nodes look at the last token of a block")
-				.likelyFoundBy(1218)
-				.edit(LUA_ACQUIRE, "tonumber(ARGV[5] or token)", "tonumber(token)")
-				.edit(TOKENS, ALL_WANTED, "wanted")
-				.edit(TOKENS, LEARN_CLOCK, ""),
-			Mutant.of("the nodes keep the first token of a block")
-				.likelyFoundBy(76)
-				.edit("redis/VoteCall.java", "this.request.token()", "this.request.firstToken()"),
 			// Extension
-			Mutant.of("healing inside the extension").likelyFoundBy(10).edit(LUA_EXTEND, "if missing then\n", """
-					if missing then
-						for i = 1, n do
-							redis.call('SET', KEYS[i], value, 'PX', ttl)
-						end
-					"""),
-			Mutant.of("healed keys are counted").likelyFoundBy(10).edit(LUA_EXTEND, "if missing then\n	return 1", """
-					if missing then
-						for i = 1, n do
-							redis.call('SET', KEYS[i], value, 'PX', ttl)
-						end
-						return 0"""),
+			Mutant.of("healing inside the extension")
+				.likelyFoundBy(10)
+				.edit(LUA_EXTEND, "elseif missing then\n",
+						"elseif missing then\nfor i = 1, resources do hold(locks[i]) end\n"),
+			Mutant.of("healed keys are counted")
+				.likelyFoundBy(10)
+				.edit(LUA_EXTEND, "elseif missing then", "elseif false then"),
 			Mutant.of("a missing key counts as extended")
 				.likelyFoundBy(9)
-				.edit(LUA_EXTEND, "if missing then\n	return 1", "if missing then\n	return 0"),
+				.edit(LUA_EXTEND, "{ 'MISSING' }", "{ 'GRANTED' }"),
 			Mutant.of("healing goes on after the release")
-				.likelyFoundBy(54)
+				.likelyFoundBy(2)
 				.edit(RENEWAL, "(this.stopped || remainingNanos() <= 0)", "(remainingNanos() <= 0)"),
 			Mutant.of("an extension begins after the deadline")
 				.likelyFoundBy(10)
@@ -272,7 +316,7 @@ final class Mutants {
 				.likelyFoundBy(14)
 				.edit(RENEWAL, "if (checkHeld() && (", "if ((checkHeld() || this.retrying) && (")
 				.edit(RENEWAL, "if (this.timer != null)", "if (this.timer != null && !this.retrying)"),
-			Mutant.of("an extension is not tried again").likelyFoundBy(103).edit(RENEWAL, "this.retrying = true;", ""),
+			Mutant.of("an extension is not tried again").likelyFoundBy(1540).edit(RENEWAL, "this.retrying = true;", ""),
 			Mutant.of("auto-extension never begins")
 				.likelyFoundBy(31)
 				.edit(RENEWAL, "return this.settings.autoExtend() &&", "return false &&"),
@@ -295,47 +339,45 @@ final class Mutants {
 				.likelyFoundBy(6)
 				.edit(HANDLE, "return problem == null;", "return true;"),
 			Mutant.of("a key lives longer than was asked for")
-				.edit(LUA_EXTEND, "local value, ttl, token = ARGV[1], ARGV[2],",
-						"local value, ttl, token = ARGV[1], math.floor(ARGV[2] * 1.3),"),
+				.edit(LUA_REQUEST, "tonumber(ARGV[3])", "math.floor(ARGV[3] * 1.3)"),
 			Mutant.of("an asynchronous block never completes")
 				.likelyFoundBy(2)
 				.edit(ROUTINES, "future.complete(result)", "true"),
 			Mutant.of("the stage of the loss never completes")
 				.edit(HANDLE, "this.caller.execute(() -> this.lost.lose(error));", ""),
 			Mutant.of("a crash of the core is passed off as an outage")
-				.likelyFoundBy(1)
-				.edit(ACQUISITION, "		if (tie) {",
-						"		if (round.isUnreachable()) {\n			throw new NullPointerException();\n		}\n		if (tie) {"),
+				.likelyFoundBy(6)
+				.edit(ACQUISITION, "else if (round.isUnreachable()) {",
+						"else if (round.isUnreachable()) { Objects.requireNonNull(null);"),
 			Mutant.of("a lost lock stays in use for ever")
 				.edit("core/ActiveLocks.java", "		this.held.remove(lock);\n", ""),
 			Mutant.of("the timer survives the release").likelyFoundBy(2).edit(RENEWAL, "this.timer.cancel();", ""),
 			Mutant.of("a release deletes whatever is there")
-				.edit(LUA_RELEASE, "if current == ARGV[1] then", "if current then"),
+				.edit(LUA_RELEASE, "\tif locks[i].owned then", "if locks[i].exclusive then"),
 			Mutant.of("an exception of the body keeps the lock")
-				.likelyFoundBy(2)
+				.likelyFoundBy(3)
 				.edit(ROUTINES, "attach(lock.releaseAndWait(Duration.ZERO), ex);", ""),
 			Mutant.of("a key that holds another value is extended")
 				.likelyFoundBy(10)
-				.edit(LUA_EXTEND, "elseif current ~= value then", "elseif false then"),
-			Mutant.of("a key that is held is taken").edit(LUA_ACQUIRE, "elseif current then", "elseif false then"),
+				.edit(LUA_EXTEND, "locks[i] = readLock(i)",
+						"locks[i] = readLock(i) locks[i].owned = locks[i].exclusive"),
+			Mutant.of("a key that is held is taken").edit(LUA_QUEUE, "if lock.exclusive or (", "if false or ("),
 			// Nodes
 			Mutant.of("a release that was not confirmed is forgotten")
 				.likelyFoundBy(44)
 				.edit(RELEASES, "this.pending.containsKey(lease)", "true"),
 			Mutant.of("a node that is silent is waited for")
-				.likelyFoundBy(6)
+				.likelyFoundBy(22)
 				.edit(TIMEOUTS, "if (!this.ticking)", "if (false)"),
 			Mutant.of("a node that is down stays down")
 				.likelyFoundBy(4)
 				.edit(HEALTH, "if (this.voting.compareAndSet(false, true)) {", "if (false) {"),
 			Mutant.of("releases behind an unknown script are not sent again, one by one")
-				.likelyFoundBy(189)
+				.likelyFoundBy(795)
 				.edit("redis/Batch.java", "this.calls.size());",
-						"this.calls.size()).stream().map((call) -> (call.script.isRelease() && !NodeErrors.isNoScript(this.replies.get(this.calls.indexOf(call)))) ? this.calls.get(this.firstPending) : call).toList();"),
-			Mutant.of("a free resource is granted whatever the token")
-				.edit(LUA_ACQUIRE, "number < first then", "number < 2 ^ 53 then"),
+						"this.calls.size()).stream().map((call) -> (call.script == LockScript.RELEASE && !NodeErrors.isNoScript(this.replies.get(this.calls.indexOf(call)))) ? this.calls.get(this.firstPending) : call).toList();"),
 			Mutant.of("a release overtakes an acquisition that is sent again")
-				.likelyFoundBy(189)
+				.likelyFoundBy(103)
 				.edit("redis/Batch.java", "Set<LockScript> loaded",
 						"Collections.reverse(pending()); Collections.reverse(this.replies.subList(this.firstPending, this.replies.size())); Set<LockScript> loaded"),
 			// Annotation

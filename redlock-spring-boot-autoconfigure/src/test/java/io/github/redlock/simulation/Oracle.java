@@ -303,12 +303,12 @@ final class Oracle {
 		if (deadline - holder.lastDeadline <= 1000) {
 			return;
 		}
+		long start = holder.extensionStart(deadline);
+		if (start - this.lastAsked.getOrDefault(holder.value, start) > 1000) {
+			this.world.fail("validity: " + holder + " counts from later than its request");
+		}
 		if (holder.lastDeadline != 0
 				&& this.servers.stream().noneMatch((server) -> server.strays().contains(holder.value))) {
-			long start = holder.extensionStart(deadline);
-			if (start - this.lastAsked.getOrDefault(holder.value, start) > 1000) {
-				this.world.fail("validity: " + holder + " counts from later than its request");
-			}
 			for (String resource : holder.lock.resources()) {
 				for (Grant grant : this.grants.getOrDefault(resource, List.of())) {
 					if (grant.asked > holder.grantedAt && grant.at < start && !grant.value.equals(holder.value)) {

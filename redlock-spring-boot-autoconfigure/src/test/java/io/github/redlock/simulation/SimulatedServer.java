@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Predicate;
 
 import io.github.redlock.redis.ScriptedRedis;
 
@@ -39,6 +40,8 @@ final class SimulatedServer implements ScriptedRedis.Witness {
 
 	private Oracle oracle;
 
+	private long scripts;
+
 	private boolean frozen;
 
 	private boolean down;
@@ -55,6 +58,10 @@ final class SimulatedServer implements ScriptedRedis.Witness {
 
 	ScriptedRedis redis() {
 		return this.redis;
+	}
+
+	long scripts() {
+		return this.scripts;
 	}
 
 	boolean isDown() {
@@ -158,15 +165,10 @@ final class SimulatedServer implements ScriptedRedis.Witness {
 		this.subscribers.getOrDefault(channel, new ArrayList<>()).remove(subscriber);
 	}
 
-	boolean isSubscribed(String channel, Subscriber subscriber) {
-		return this.subscribers.getOrDefault(channel, List.of()).contains(subscriber);
-	}
-
 	@Override
-	public int published(String channel) {
-		List<Subscriber> told = List.copyOf(this.subscribers.getOrDefault(channel, List.of()));
-		told.forEach(Subscriber::hear);
-		return told.size();
+	public void published(String channel, String message) {
+		this.world.trace(() -> this.name + " notifies " + channel + ": " + message);
+		List.copyOf(this.subscribers.getOrDefault(channel, List.of())).forEach((each) -> each.onMessage(message));
 	}
 
 	/**
@@ -175,23 +177,33 @@ final class SimulatedServer implements ScriptedRedis.Witness {
 	@FunctionalInterface
 	interface Subscriber {
 
-		void hear();
+		void onMessage(String message);
 
 	}
 
 	@Override
 	public void ran(String script, byte[][] arguments, Object result) {
+		this.scripts++;
 		this.world.trace(() -> this.name + " " + script + " "
 				+ Arrays.stream(arguments)
 					.map((argument) -> new String(argument, StandardCharsets.UTF_8))
-					.filter((argument) -> !argument.startsWith("fence:"))
+					.filter(Predicate.not(SimulatedServer::isInternalKey))
 					.toList()
-				+ " -> " + result + (this.executingOutOfOrder ? " (out of order)" : ""));
+				+ " -> " + describe(result) + (this.executingOutOfOrder ? " (out of order)" : ""));
+	}
+
+	static boolean isInternalKey(String key) {
+		return key.startsWith("fence:") || key.startsWith("lock-queue:");
+	}
+
+	private static Object describe(Object reply) {
+		return (reply instanceof List<?> list) ? list.stream().map(SimulatedServer::describe).toList()
+				: (reply instanceof byte[] bytes) ? new String(bytes, StandardCharsets.UTF_8) : reply;
 	}
 
 	@Override
 	public void written(String key, String before, String by, long ttlMillis) {
-		if (key.startsWith("fence:") || key.endsWith("redlock-probe")) {
+		if (isInternalKey(key) || key.endsWith("redlock-probe")) {
 			return;
 		}
 		if (before != null && !before.equals(by)) {

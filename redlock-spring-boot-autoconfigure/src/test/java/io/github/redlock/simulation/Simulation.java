@@ -628,8 +628,10 @@ final class Simulation {
 		}
 		advance(Duration.ofSeconds(6));
 		this.oracle.checkNothingLeft();
-		checkNoTimers(alive);
+		// One timer remains until the subscriptions have ended.
+		checkTimers(alive, 1);
 		advance(Scenario.LONGEST_TTL.plusSeconds(10));
+		checkTimers(alive, 0);
 		this.oracle.checkNoKeys();
 		Set<SimulatedServer> down = new LinkedHashSet<>();
 		while (down.size() < this.scenario.nodes() - this.scenario.quorum()) {
@@ -659,7 +661,7 @@ final class Simulation {
 			process.redlock().close();
 		}
 		advance(Duration.ofSeconds(30));
-		checkNoTimers(alive);
+		checkTimers(alive, 0);
 		this.oracle.checkEvents();
 	}
 
@@ -688,9 +690,9 @@ final class Simulation {
 		return unfinished;
 	}
 
-	private void checkNoTimers(List<SimulatedProcess> alive) {
+	private void checkTimers(List<SimulatedProcess> alive, int allowed) {
 		for (SimulatedProcess process : alive) {
-			if (process.scheduled() > 0) {
+			if (process.scheduled() > allowed) {
 				this.world.fail("timers: " + process.scheduled() + " are still set in " + process
 						+ (process.isPaused() ? ", which stands still" : ""));
 			}

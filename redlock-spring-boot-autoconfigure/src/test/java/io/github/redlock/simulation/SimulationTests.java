@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.fail;
  */
 class SimulationTests {
 
-	private static final int FEW_SEEDS = 40;
+	private static final int FEW_SEEDS = 15;
 
 	private static final int SEEDS = 300;
 
@@ -61,6 +61,16 @@ class SimulationTests {
 				assertThat(statistics.happened(fault)).as("occurrences of %s", fault).isGreaterThan(SEEDS / 20);
 			}
 		}
+	}
+
+	@Test
+	@Tag("long")
+	@DisabledIfSystemProperty(named = "simulation.seed", matches = ".+")
+	@DisabledIfSystemProperty(named = "simulation.steps", matches = ".+")
+	void moreSeedsWithSharedLocks() {
+		LongStream.range(FEW_SEEDS, SEEDS / 5)
+			.parallel()
+			.forEach((seed) -> run(Scenario.FIRST_SHARED + seed, new Statistics()));
 	}
 
 	@Test

@@ -1,13 +1,13 @@
 package io.github.redlock.spi;
 
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
-
-import org.junit.jupiter.api.Test;
+import java.util.stream.IntStream;
 
 import io.github.redlock.LockOptions;
-
 import io.github.redlock.testing.Garbage;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -371,30 +371,22 @@ public abstract class LockNodeContract {
 
 	@Test
 	void blockOfTokensHasToBeginAboveTheFenceAndLeavesItsEnd() {
-		LockRequest block = new LockRequest(List.of("a"), "v1", TTL, 116, 16);
+		LockRequest block = request("v1", 116, "a").withTokens(116, 16);
 		assertThat(block.firstToken()).isEqualTo(101);
 		assertThat(acquire(block)).isInstanceOf(Vote.Granted.class);
 		assertThat(acquire(block)).as("repeated").isInstanceOfAny(Vote.Granted.class, Vote.Stale.class);
 		assertThat(fenceOf("a")).isEqualTo(116);
 		release(block);
-		assertThat(acquire(new LockRequest(List.of("a"), "v2", TTL, 131, 16))).isEqualTo(new Vote.Stale(116));
-		assertThat(acquire(new LockRequest(List.of("a"), "v2", TTL, 132, 16))).isInstanceOf(Vote.Granted.class);
+		assertThat(acquire(request("v2", 131, "a").withTokens(131, 16))).isEqualTo(new Vote.Stale(116));
+		assertThat(acquire(request("v2", 132, "a").withTokens(132, 16))).isInstanceOf(Vote.Granted.class);
 	}
 
 	@Test
-	void whatIsWithdrawnIsDeleted() {
+	void rollbackDeletesTheKeys() {
 		acquire(request("v1", 100, "a"));
-		assertThat(await(node().ask(LockCommand.WITHDRAW, request("v1", 100, "a")))).isEqualTo(Vote.Granted.INSTANCE);
-		assertThat(await(node().ask(LockCommand.WITHDRAW, request("v1", 100, "a")))).isInstanceOf(Vote.Missing.class);
+		assertThat(await(node().ask(LockCommand.ROLLBACK, request("v1", 100, "a")))).isEqualTo(Vote.Granted.INSTANCE);
+		assertThat(await(node().ask(LockCommand.ROLLBACK, request("v1", 100, "a")))).isInstanceOf(Vote.Missing.class);
 		assertThat(valueOf("a")).isNull();
-	}
-
-	@Test
-	void releaseThatNobodyWaitsForIsToldToNobody() {
-		acquire(request("v1", 100, "a"));
-		Vote vote = release(request("v1", 100, "a"));
-		assertThat(vote).isInstanceOf(Vote.Granted.class);
-		assertThat(((Vote.Granted) vote).listeners()).isNotPositive();
 	}
 
 	/** What a callback throws concerns nobody else. */
@@ -425,57 +417,62 @@ public abstract class LockNodeContract {
 		assertThat(fenceOf("a")).isEqualTo(1499);
 	}
 
-	private static LockRequest place(String value, int place, int permits) {
-		return request(value, LockRequest.NO_TOKEN, "a").sharing(permits, place);
+	private static LockRequest permit(String value, int index, int permits) {
+		return new LockRequest(List.of("a"), value, TTL, LockRequest.NO_TOKEN, 1, permits, index, null);
+	}
+
+	private static Vote taken(int... indexes) {
+		return new Vote.Taken(
+				IntStream.of(indexes).mapToObj(BigInteger.ONE::shiftLeft).reduce(BigInteger.ZERO, BigInteger::or), 0);
 	}
 
 	@Test
-	void eachPlaceHasOneHolder() {
+	void eachPermitHasOneHolder() {
 		assumeTrue(canBeShared());
-		assertThat(acquire(place("v1", 1, 2))).isInstanceOf(Vote.Granted.class);
-		assertThat(acquire(place("v1", 1, 2))).as("repeated").isInstanceOfAny(Vote.Granted.class, Vote.Stale.class);
-		assertThat(acquire(place("v2", 1, 2))).isEqualTo(new Vote.Taken(2));
-		assertThat(acquire(place("v2", 2, 2))).isInstanceOf(Vote.Granted.class);
-		assertHeld(acquire(place("v3", 1, 2)), TTL);
-		assertThat(acquire(place("v3", 1, 3))).as("somebody who allows for more").isEqualTo(new Vote.Taken(3));
-		assertThat(release(place("v1", 1, 2))).isInstanceOf(Vote.Granted.class);
-		assertThat(release(place("v1", 1, 2))).isInstanceOf(Vote.Missing.class);
-		assertThat(extend(place("v1", 1, 2))).isInstanceOf(Vote.Missing.class);
-		assertThat(extend(place("v2", 2, 2))).isInstanceOf(Vote.Granted.class);
-		assertThat(heal(place("v3", 1, 2))).isInstanceOf(Vote.Granted.class);
-		assertThat(heal(place("v1", 1, 2))).isNotInstanceOf(Vote.Granted.class);
-		assertThat(extend(place("v3", 1, 2))).isInstanceOf(Vote.Granted.class);
+		assertThat(acquire(permit("v1", 1, 2))).isInstanceOf(Vote.Granted.class);
+		assertThat(acquire(permit("v1", 1, 2))).as("repeated").isInstanceOfAny(Vote.Granted.class, Vote.Stale.class);
+		assertThat(acquire(permit("v2", 1, 2))).isEqualTo(taken(1));
+		assertThat(acquire(permit("v2", 2, 2))).isInstanceOf(Vote.Granted.class);
+		assertHeld(acquire(permit("v3", 1, 2)), TTL);
+		assertThat(acquire(permit("v3", 1, 3))).as("somebody who allows for more").isEqualTo(taken(1, 2));
+		assertThat(release(permit("v1", 1, 2))).isInstanceOf(Vote.Granted.class);
+		assertThat(release(permit("v1", 1, 2))).isInstanceOf(Vote.Missing.class);
+		assertThat(extend(permit("v1", 1, 2))).isInstanceOf(Vote.Missing.class);
+		assertThat(extend(permit("v2", 2, 2))).isInstanceOf(Vote.Granted.class);
+		assertThat(heal(permit("v3", 1, 2))).isInstanceOf(Vote.Granted.class);
+		assertThat(heal(permit("v1", 1, 2))).isNotInstanceOf(Vote.Granted.class);
+		assertThat(extend(permit("v3", 1, 2))).isInstanceOf(Vote.Granted.class);
 	}
 
 	@Test
-	void whoSharesAndWhoWantsItAloneExcludeEachOther() {
+	void readersAndWritersExcludeEachOther() {
 		assumeTrue(canBeShared());
 		for (int i = 1; i <= 5; i++) {
-			assertThat(acquire(place("v" + i, 0, LockOptions.SHARED))).isInstanceOf(Vote.Granted.class);
+			assertThat(acquire(permit("v" + i, 0, LockOptions.SHARED))).isInstanceOf(Vote.Granted.class);
 		}
 		assertHeld(acquire(request("alone", 100, "a")), TTL.plusMillis(100));
 		assertThat(extend(request("alone", 100, "a"))).isInstanceOf(Vote.Held.class);
 		assertThat(heal(request("alone", 100, "a"))).isInstanceOf(Vote.Held.class);
 		assertThat(release(request("alone", 100, "a"))).isInstanceOf(Vote.Missing.class);
 		for (int i = 1; i <= 5; i++) {
-			assertThat(release(place("v" + i, 0, LockOptions.SHARED))).isInstanceOf(Vote.Granted.class);
+			assertThat(release(permit("v" + i, 0, LockOptions.SHARED))).isInstanceOf(Vote.Granted.class);
 		}
 		assertThat(acquire(request("alone", 101, "a"))).isInstanceOf(Vote.Granted.class);
-		assertThat(acquire(place("v1", 0, LockOptions.SHARED))).isInstanceOf(Vote.Held.class);
-		assertThat(acquire(place("v1", 1, 2))).isInstanceOf(Vote.Held.class);
-		assertThat(extend(place("v1", 1, 2))).isInstanceOf(Vote.Held.class);
-		assertThat(release(place("v1", 1, 2))).isInstanceOf(Vote.Missing.class);
+		assertThat(acquire(permit("v1", 0, LockOptions.SHARED))).isInstanceOf(Vote.Held.class);
+		assertThat(acquire(permit("v1", 1, 2))).isInstanceOf(Vote.Held.class);
+		assertThat(extend(permit("v1", 1, 2))).isInstanceOf(Vote.Held.class);
+		assertThat(release(permit("v1", 1, 2))).isInstanceOf(Vote.Missing.class);
 		assertThat(valueOf("a")).isEqualTo("alone");
 	}
 
 	@Test
-	void placeCanBeKeptForAWhileAfterItsHolder() {
+	void permitCanStayTakenAfterItsRelease() {
 		assumeTrue(canBeShared());
-		acquire(place("v1", 1, 2));
-		acquire(place("v2", 2, 2));
-		assertThat(await(node().ask(LockCommand.RELEASE_LATER, place("v1", 1, 2).withTtl(Duration.ofSeconds(20)))))
+		acquire(permit("v1", 1, 2));
+		acquire(permit("v2", 2, 2));
+		assertThat(await(node().ask(LockCommand.RELEASE_LATER, permit("v1", 1, 2).withTtl(Duration.ofSeconds(20)))))
 			.isInstanceOf(Vote.Granted.class);
-		assertHeld(acquire(place("v3", 2, 2)), Duration.ofSeconds(20));
+		assertHeld(acquire(permit("v3", 2, 2)), Duration.ofSeconds(20));
 	}
 
 	@Test
@@ -483,6 +480,98 @@ public abstract class LockNodeContract {
 		acquire(request("v1", 100, "a"));
 		assertThat(extend(request("v1", 200, "a"))).isInstanceOf(Vote.Granted.class);
 		assertThat(fenceOf("a")).isEqualTo(200);
+	}
+
+	@Test
+	void permitBitmapCoversAllIndexes() {
+		assumeTrue(canBeShared());
+		int permits = LockOptions.MAX_PERMITS;
+		int[] indexes = { 7, permits, 8, 1, 2, 3, 4, 5, 6, 4711 };
+		IntStream.of(indexes).forEach((index) -> acquire(permit("v" + index, index, permits)));
+		assertThat(acquire(permit("other", 8, permits))).isEqualTo(taken(indexes));
+		release(permit("v" + permits, permits, permits));
+		assertThat(acquire(permit("other", permits, permits))).isInstanceOf(Vote.Granted.class);
+	}
+
+	private static LockRequest waiter(long ticket, int permits, int index, String... resources) {
+		return new LockRequest(List.of(resources), "w" + ticket, TTL, LockRequest.NO_TOKEN, 1, permits, index,
+				new Ticket(ticket, "client", TTL));
+	}
+
+	private static LockRequest writer(long ticket) {
+		return waiter(ticket, 1, 0, "a");
+	}
+
+	private static LockRequest reader(long ticket) {
+		return waiter(ticket, LockOptions.SHARED, 0, "a");
+	}
+
+	/** Queue the waiters behind a holder, then remove the holder. */
+	private void enqueue(LockRequest... waiters) {
+		assumeTrue(canBeShared());
+		hold("a", "stranger", TTL);
+		for (LockRequest waiter : waiters) {
+			assertThat(acquire(waiter)).isInstanceOf(Vote.Held.class);
+		}
+		delete("a");
+	}
+
+	@Test
+	void grantsInTicketOrder() {
+		enqueue(writer(100), writer(9));
+		assertThat(acquire(writer(100))).isInstanceOf(Vote.Held.class);
+		assertThat(acquire(request("no ticket", 1, "a"))).isInstanceOf(Vote.Held.class);
+		assertThat(acquire(writer(9))).isEqualTo(new Vote.Granted(100));
+		release(writer(9));
+		assertThat(acquire(writer(100))).isInstanceOf(Vote.Granted.class);
+	}
+
+	@Test
+	void readersPassEachOtherButNotAWriter() {
+		enqueue(reader(1), reader(2), writer(3), reader(4));
+		assertThat(acquire(reader(2))).isInstanceOf(Vote.Granted.class);
+		assertThat(acquire(reader(4))).isInstanceOf(Vote.Held.class);
+		assertThat(acquire(reader(1))).isInstanceOf(Vote.Granted.class);
+		assertThat(acquire(writer(3)).highestTicket()).isEqualTo(4);
+		release(writer(3));
+		assertThat(acquire(reader(4))).isInstanceOf(Vote.Granted.class);
+	}
+
+	@Test
+	void permitsAreReservedForEarlierWaiters() {
+		enqueue(waiter(1, 2, 1, "a"), waiter(2, 2, 2, "a"), waiter(3, 2, 1, "a"));
+		assertThat(acquire(waiter(3, 2, 1, "a"))).isInstanceOf(Vote.Held.class);
+		assertThat(acquire(waiter(2, 2, 2, "a"))).isInstanceOf(Vote.Granted.class);
+		assertThat(acquire(waiter(3, 2, 1, "a"))).isInstanceOf(Vote.Held.class);
+		assertThat(acquire(waiter(1, 2, 1, "a"))).isInstanceOf(Vote.Granted.class);
+	}
+
+	@Test
+	void rollbackRestoresThePositionInTheQueue() {
+		enqueue(writer(1), writer(2));
+		acquire(writer(1));
+		await(node().ask(LockCommand.ROLLBACK, writer(1)));
+		assertThat(acquire(writer(2))).isInstanceOf(Vote.Held.class);
+		release(writer(1));
+		assertThat(acquire(writer(2))).isInstanceOf(Vote.Granted.class);
+	}
+
+	@Test
+	void waiterForSeveralResourcesReservesOnlyThoseThatRejectedIt() {
+		enqueue(waiter(1, 1, 0, "a", "b"));
+		assertThat(acquire(writer(2))).isInstanceOf(Vote.Held.class);
+		assertThat(acquire(waiter(3, 1, 0, "b"))).isInstanceOf(Vote.Granted.class);
+		assertThat(acquire(waiter(1, 1, 0, "a", "b"))).isInstanceOf(Vote.Held.class);
+		assertThat(acquire(writer(2))).isInstanceOf(Vote.Granted.class);
+	}
+
+	@Test
+	void healingIgnoresTheQueueAndLeavesIt() {
+		enqueue(writer(1), writer(2));
+		assertThat(heal(writer(2))).isInstanceOf(Vote.Granted.class);
+		release(writer(1));
+		delete("a");
+		assertThat(acquire(writer(3))).isInstanceOf(Vote.Granted.class);
 	}
 
 }

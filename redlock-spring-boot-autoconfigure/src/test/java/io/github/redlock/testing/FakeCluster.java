@@ -26,6 +26,8 @@ public final class FakeCluster {
 
 	private final List<FakeLockNode> nodes;
 
+	private int nextSeed = 42;
+
 	public FakeCluster(int size) {
 		this.nodes = IntStream.range(0, size).mapToObj((i) -> new FakeLockNode("node" + i, this.time)).toList();
 	}
@@ -51,7 +53,7 @@ public final class FakeCluster {
 	public DefaultRedlock client(Consumer<RedlockBuilder> customizer) {
 		RedlockBuilder builder = new RedlockBuilder().nodes(this.nodes)
 			.time(this.time)
-			.random(new Random(42))
+			.random(new Random(this.nextSeed++))
 			.commandTimeout(COMMAND_TIMEOUT);
 		customizer.accept(builder);
 		DefaultRedlock redlock = builder.build();

@@ -2,7 +2,11 @@ package io.github.redlock.testing;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -14,7 +18,7 @@ import io.github.redlock.spi.Connecting;
 import io.github.redlock.spi.LockCommand;
 import io.github.redlock.spi.LockNode;
 import io.github.redlock.spi.LockRequest;
-import io.github.redlock.spi.ReleaseNotices;
+import io.github.redlock.spi.Notifications;
 import io.github.redlock.spi.TimeSource.Cancellable;
 import io.github.redlock.spi.Vote;
 
@@ -22,7 +26,7 @@ import io.github.redlock.spi.Vote;
  * A node in virtual time that runs the scripts of real nodes, and fails as told. The
  * contract test holds it to the behaviour of a real Redis.
  */
-public class FakeLockNode implements LockNode, Connecting, ReleaseNotices {
+public class FakeLockNode implements LockNode, Connecting, Notifications {
 
 	private static final long WALL_CLOCK_MILLIS = 1_700_000_000_000L;
 
@@ -42,13 +46,12 @@ public class FakeLockNode implements LockNode, Connecting, ReleaseNotices {
 
 	private final List<Runnable> frozen = new ArrayList<>();
 
-	private final List<Listener> listeners = new ArrayList<>();
+	private final Map<String, Listener> listeners = new HashMap<>();
 
-	private boolean tellingByItself;
+	/** The channels on which a message was published without a subscriber. */
+	private final Set<String> missed = new HashSet<>();
 
-	private boolean telling;
-
-	private int othersListening;
+	private boolean losingNotifications;
 
 	private Duration requestLatency = Duration.ZERO;
 
@@ -79,6 +82,12 @@ public class FakeLockNode implements LockNode, Connecting, ReleaseNotices {
 		this.time = time;
 		this.redis = new ScriptedRedis(() -> WALL_CLOCK_MILLIS + time.elapsed().plus(this.ahead).toMillis());
 		this.scripts = new ImmediateLockNode(name, this.redis);
+		this.redis.setWitness(new ScriptedRedis.Witness() {
+			@Override
+			public void published(String channel, String message) {
+				deliverNotification(channel, message);
+			}
+		});
 	}
 
 	/** Every request and every reply takes this long. */
@@ -186,31 +195,32 @@ public class FakeLockNode implements LockNode, Connecting, ReleaseNotices {
 		return this;
 	}
 
-	/** Say that it tells of releases. */
-	public FakeLockNode telling() {
-		this.telling = true;
+	public FakeLockNode loseNotifications() {
+		this.losingNotifications = true;
 		return this;
 	}
 
-	/** Tell all who listen, whatever they listen to, that something was released. */
-	public void tellOfRelease() {
-		List.copyOf(this.listeners).forEach((each) -> each.listener.run());
+	private void deliverNotification(String channel, String message) {
+		Listener listener = this.listeners.get(channel);
+		if (listener == null) {
+			this.missed.add(channel);
+		}
+		else if (!this.losingNotifications) {
+			this.time.schedule(this.replyLatency.toNanos(), () -> ImmediateLockNode.notify(message, listener));
+		}
 	}
 
-	/** Tell of every release, also of those of the same client, as a server does. */
-	public FakeLockNode tellingByItself() {
-		this.tellingByItself = true;
-		return telling();
+	/** Return whether the queue key of a resource exists. */
+	public boolean hasQueue(String resource) {
+		return this.redis.pttl(ImmediateLockNode.queueKey(resource)) != -2;
 	}
 
-	private void tellOf(List<String> released) {
-		List.copyOf(this.listeners)
-			.stream()
-			.filter((each) -> this.tellingByItself && released.contains(each.resource))
-			.forEach((each) -> this.time.schedule(this.replyLatency.toNanos(), each.listener));
+	public int countSubscribers() {
+		return this.listeners.size();
 	}
 
-	private record Listener(String resource, Runnable listener) {
+	public ScriptedRedis redis() {
+		return this.redis;
 	}
 
 	/** Somebody deletes the key. */
@@ -277,9 +287,8 @@ public class FakeLockNode implements LockNode, Connecting, ReleaseNotices {
 			case ACQUIRE -> acquire(request);
 			case EXTEND -> extend(request);
 			case HEAL -> submit("heal " + request.resources(), command, request);
-			case RELEASE -> release(request, request.resources());
+			case RELEASE, ROLLBACK -> submit("release " + request.resources(), command, request);
 			case RELEASE_LATER -> submit("releaseLater " + request.resources() + " " + request.ttl(), command, request);
-			case WITHDRAW -> release(request, List.of());
 			case PROBE -> submit("probe", command, request);
 		};
 		vote.thenAccept(callback);
@@ -305,30 +314,15 @@ public class FakeLockNode implements LockNode, Connecting, ReleaseNotices {
 		return this;
 	}
 
-	/** So many other clients are told of each release, -1 if nobody can be told. */
-	public FakeLockNode othersListening(int clients) {
-		this.othersListening = clients;
-		return this;
-	}
-
-	private CompletionStage<Vote> release(LockRequest request, List<String> told) {
-		return submit("release " + request.resources(), () -> {
-			tellOf(told);
-			return this.scripts.ask(LockCommand.RELEASE, request);
-		}).thenApply((vote) -> (vote instanceof Vote.Granted && this.othersListening != 0)
-				? new Vote.Granted(this.othersListening) : vote);
-	}
-
+	/** The subscription is immediate, so it is confirmed only if a message was missed. */
 	@Override
-	public boolean isTelling(String resource) {
-		return this.telling && !this.listeners.isEmpty();
-	}
-
-	@Override
-	public Cancellable onRelease(String resource, Runnable listener) {
-		Listener added = new Listener(resource, listener);
-		this.listeners.add(added);
-		return () -> this.listeners.remove(added);
+	public Cancellable subscribe(String client, Listener listener) {
+		String channel = ImmediateLockNode.channel(client);
+		this.listeners.put(channel, listener);
+		if (this.missed.remove(channel) && !this.losingNotifications) {
+			this.time.schedule(0, listener::onSubscribed);
+		}
+		return () -> this.listeners.remove(channel);
 	}
 
 	@Override

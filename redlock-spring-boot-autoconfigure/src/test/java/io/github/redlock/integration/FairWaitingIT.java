@@ -6,29 +6,32 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockOptions;
+import io.github.redlock.autoconfigure.TestConnections;
+import io.github.redlock.core.DefaultRedlock;
+import io.github.redlock.redis.RedisLockNodes;
+import io.github.redlock.testing.FakeCluster.Recorder;
+import io.github.redlock.testing.RedisServer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
-import redis.clients.jedis.JedisPubSub;
 import redis.clients.jedis.args.ClientType;
-
-import io.github.redlock.LockHandle;
-import io.github.redlock.LockOptions;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.testing.FakeCluster.Recorder;
-import io.github.redlock.testing.RedisServer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Waiting for others, on real servers: prompt, cheap and fair.
+ * Tests for the ticket queue and its notifications on real servers.
  */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
-class ReleaseNoticesIT extends AbstractQuorumIT {
+class FairWaitingIT extends AbstractQuorumIT {
 
 	private static final Duration TTL = Duration.ofSeconds(30);
 
@@ -39,11 +42,9 @@ class ReleaseNoticesIT extends AbstractQuorumIT {
 		.retryJitter(Duration.ZERO)
 		.build();
 
-	private static final String CHANNEL = "redlock:released:a";
-
 	private long listeners(int server) {
 		try (Jedis jedis = this.servers.server(server).connect()) {
-			return jedis.pubsubNumSub(CHANNEL).get(CHANNEL);
+			return jedis.pubsubChannels("redlock:waiters:*").size();
 		}
 	}
 
@@ -74,17 +75,14 @@ class ReleaseNoticesIT extends AbstractQuorumIT {
 		assertThat(lock.release()).isTrue();
 	}
 
-	/** Such as a service with node-redlock, by one line more. */
 	@Test
-	void holderOfAnotherKindWakesWaitersByAnEmptyMessage() throws Exception {
-		start(3);
+	void waiterIsNotifiedWhenAnOperatorFreesTheLock() throws Exception {
+		start(1);
 		this.servers.holdAll("redlock:a", "theirs", Duration.ofMinutes(10).toMillis());
 		CompletableFuture<LockHandle> waiting = waitFor(client());
-		for (RedisServer server : this.servers.servers()) {
-			try (Jedis jedis = server.connect()) {
-				jedis.del("redlock:a");
-				jedis.publish(CHANNEL, "");
-			}
+		try (RedisLockNodes nodes = new RedisLockNodes("redlock:")) {
+			nodes.add("node", TestConnections.to(this.servers.server(0).port()));
+			nodes.free("a");
 		}
 		assertThat(within(waiting).isValid()).isTrue();
 	}
@@ -99,35 +97,36 @@ class ReleaseNoticesIT extends AbstractQuorumIT {
 		assertThat(within(waiting).isValid()).isTrue();
 	}
 
-	@Test
-	void whoGivesUpTellsThoseWhomHisAttemptMayHaveHeldUp() throws Exception {
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void clientsAreServedInOrderOfArrival(boolean denyTime) throws Exception {
 		start(3);
-		for (int server : new int[] { 0, 1 }) {
-			try (Jedis jedis = this.servers.server(server).connect()) {
-				jedis.set("redlock:a", "stranger");
+		for (RedisServer server : this.servers.servers()) {
+			try (Jedis jedis = server.connect()) {
+				jedis.aclSetUser("default", denyTime ? "-time" : "+time");
 			}
 		}
-		CompletableFuture<String> told = new CompletableFuture<>();
-		try (Jedis jedis = this.servers.server(2).connect()) {
-			JedisPubSub listener = new JedisPubSub() {
-
-				@Override
-				public void onMessage(String channel, String message) {
-					told.complete(channel);
-				}
-
-			};
-			CompletableFuture<Void> listening = CompletableFuture.runAsync(() -> jedis.subscribe(listener, CHANNEL));
-			awaitListeners(2, 1);
-			assertThat(client().tryAcquire("a")).isEmpty();
-			assertThat(within(told)).isEqualTo(CHANNEL);
-			listener.unsubscribe();
-			within(listening);
+		LockHandle held = client().acquire("a", TTL);
+		List<Integer> order = new CopyOnWriteArrayList<>();
+		List<CompletableFuture<Boolean>> all = new ArrayList<>();
+		for (int i = 0; i < 5; i++) {
+			int client = i;
+			all.add(client().acquireAsync(List.of("a"), TTL, RARE_POLL).thenCompose((lock) -> {
+				order.add(client);
+				return lock.releaseAsync();
+			}));
+			awaitListeners(2, i + 1);
+		}
+		held.release();
+		within(CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new)));
+		assertThat(order).containsExactly(0, 1, 2, 3, 4);
+		try (Jedis jedis = this.servers.server(0).connect()) {
+			Awaitility.await().until(() -> jedis.keys("redlock:lock-queue:*").isEmpty());
 		}
 	}
 
 	@Test
-	void nobodyListensBeforeAndAfterTheWaiting() throws Exception {
+	void subscribesOnFirstWaitAndUnsubscribesWhenPaused() throws Exception {
 		start(1);
 		DefaultRedlock redlock = client();
 		redlock.acquire("a", TTL).close();
@@ -137,6 +136,7 @@ class ReleaseNoticesIT extends AbstractQuorumIT {
 			CompletableFuture<LockHandle> waiting = waitFor(redlock);
 			held.release();
 			within(waiting).release();
+			redlock.pause();
 			Awaitility.await()
 				.atMost(Duration.ofSeconds(20))
 				.until(() -> jedis.clientList(ClientType.PUBSUB).isEmpty());
@@ -144,7 +144,7 @@ class ReleaseNoticesIT extends AbstractQuorumIT {
 	}
 
 	@Test
-	void whereTheFirstNodeIsDownTheNextOneIsListenedTo() throws Exception {
+	void waiterIsNotifiedWhileOneNodeIsDown() throws Exception {
 		start(3);
 		Recorder recorder = new Recorder();
 		DefaultRedlock holder = client((builder) -> builder.listener(recorder));
@@ -208,7 +208,7 @@ class ReleaseNoticesIT extends AbstractQuorumIT {
 			long before = calls(jedis);
 			long start = System.nanoTime();
 			Awaitility.await().until(() -> calls(jedis) - before >= 8);
-			// Each attempt is a request and its withdrawal, after 40 ms or more.
+			// A poll follows the previous one after 40 ms or more.
 			assertThat(System.nanoTime() - start).as("eight requests take").isGreaterThan(120_000_000);
 		}
 		held.release();

@@ -1,0 +1,108 @@
+-- The holders of a resource. Mutual exclusion depends only on the lock key.
+--
+-- An exclusive lock is a string that contains the holder's value, as in other Redlock clients.
+-- A read lock or semaphore is a sorted set:
+--   "shared<bitmap>"   first member; the score is minus the number of permits taken, and bit n (big-endian) is permit n
+--   "<index>:<value>"  one member per holder; the score is its expiry time in ms, and readers have index 0
+-- Any other key counts as an exclusive lock of another client.
+
+local HEADER = 'shared'
+local NO_EXPIRY = 2 ^ 40
+local member = permits > 1 and index .. ':' .. value
+
+local function isTaken(lock, permit)
+	local at = #lock.bitmap - math.floor(permit / 8)
+	return at > 0 and math.floor(string.byte(lock.bitmap, at) / 2 ^ (permit % 8)) % 2 == 1
+end
+
+-- Take (change = 1) or free (change = -1) a permit.
+local function changePermit(lock, permit, change)
+	redis.call('ZREM', lock.key, HEADER .. lock.bitmap)
+	local bytes = 1 + math.floor(permit / 8)
+	local bitmap = string.rep('\0', math.max(bytes - #lock.bitmap, 0)) .. lock.bitmap
+	local at = #bitmap - bytes + 1
+	local byte = string.char(string.byte(bitmap, at) + change * 2 ^ (permit % 8))
+	lock.bitmap = string.sub(bitmap, 1, at - 1) .. byte .. string.sub(bitmap, at + 1)
+	lock.taken = lock.taken + change
+	redis.call('ZADD', lock.key, 0 - lock.taken, HEADER .. lock.bitmap)
+end
+
+local function removeHolder(lock, holder)
+	redis.call('ZREM', lock.key, holder)
+	local permit = tonumber(string.match(holder, '^%d+'))
+	if permit > 0 then
+		changePermit(lock, permit, -1)
+		lock.freedPermit = permit
+	end
+	if #redis.call('ZRANGE', lock.key, '1', '1') == 0 then
+		redis.call('DEL', lock.key)
+		lock.shared = false
+	end
+end
+
+-- Exclusive locks must also work on servers that deny TIME to scripts.
+local function currentTime()
+	local time = permits > 1 and redis.call('TIME') or redis.pcall('TIME')
+	return time.err and 0 or time[1] * 1000 + math.floor(time[2] / 1000)
+end
+
+-- Read the lock key of a resource and remove expired holders.
+local function readLock(resource)
+	local lock = { key = KEYS[resource], exclusive = false, shared = false, owned = false, bitmap = '', taken = 0 }
+	if permits == 1 then
+		local current = callIfTypeMatches('GET', lock.key)
+		if current ~= nil then
+			lock.exclusive, lock.holder, lock.owned = current ~= false, current, current == value
+			return lock
+		end
+	end
+	lock.now = currentTime()
+	local header = callIfTypeMatches('ZRANGE', lock.key, '0', '0', 'WITHSCORES')
+	if not header or (header[1] and string.sub(header[1], 1, #HEADER) ~= HEADER) then
+		lock.exclusive = true
+	elseif header[1] then
+		lock.shared, lock.bitmap, lock.taken = true, string.sub(header[1], #HEADER + 1), 0 - header[2]
+		for _, expired in ipairs(redis.call('ZRANGEBYSCORE', lock.key, '1', lock.now)) do
+			removeHolder(lock, expired)
+		end
+		lock.expiry = member and tonumber(redis.call('ZSCORE', lock.key, member))
+		lock.owned = lock.expiry and true or false
+	end
+	return lock
+end
+
+-- Return whether the resource is held in a mode that excludes the caller.
+local function conflicts(lock)
+	return not lock.owned and (lock.exclusive or (lock.shared and permits == 1))
+end
+
+local function isIndexTaken(lock)
+	return index > 0 and not lock.owned and isTaken(lock, index)
+end
+
+local function remainingTtl(lock)
+	local ms = redis.call('PTTL', lock.key)
+	return ms < 0 and NO_EXPIRY or ms
+end
+
+-- Add the caller as a holder, or extend its hold. A TTL never shrinks, because a request can arrive after a newer one.
+local function hold(lock)
+	if permits == 1 and not lock.owned then
+		redis.call('SET', lock.key, value, 'PX', ttl)
+		lock.exclusive = true
+		return
+	end
+	if permits > 1 then
+		if index > 0 and not lock.owned then
+			changePermit(lock, index, 1)
+		elseif not lock.shared then
+			lock.bitmap = ''
+			redis.call('ZADD', lock.key, 0, HEADER)
+		end
+		redis.call('ZADD', lock.key, math.max(lock.now + ttl, lock.expiry or 0), member)
+		lock.shared = true
+	end
+	if redis.call('PTTL', lock.key) < ttl then
+		redis.call('PEXPIRE', lock.key, ttl)
+	end
+end

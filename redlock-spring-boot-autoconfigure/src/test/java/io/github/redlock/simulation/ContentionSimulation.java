@@ -1,0 +1,380 @@
+package io.github.redlock.simulation;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockOptions;
+import io.github.redlock.redis.ImmediateLockNode;
+import io.github.redlock.simulation.Oracle.Holder;
+
+/**
+ * Checks liveness while processes compete for one resource: later callers overtake a
+ * waiter only a bounded number of times, a free lock stays idle only for a bounded time,
+ * and each grant costs a bounded number of scripts. {@link Oracle} checks safety.
+ */
+public final class ContentionSimulation implements LongFunction<String> {
+
+	/**
+	 * Run a simulation.
+	 * @param seed selects the {@link Situation}, the latencies and the timing
+	 * @return a description of the violation, or {@code null} if there is none
+	 */
+	@Override
+	public String apply(long seed) {
+		Situation situation = Situation.values()[(int) (seed % Situation.values().length)];
+		String failure = new Run(seed).run(situation);
+		return (failure != null) ? failure + " (" + situation + ")" : null;
+	}
+
+	enum Situation {
+
+		ONE_LOCK, READERS_WITH_SLOW_CLOCKS, PERMITS, NODE_DOWN, DEAD_WAITERS, IMPATIENT_WAITERS, CLIENT_THAT_CANNOT_WIN,
+		SIMULTANEOUS_CALLERS, MANY_THREADS, NESTED_LOCKS, SLOW_POLLERS, FOREIGN_KEY_ON_ONE_NODE, PERMIT_HANDOFF,
+		PERMITS_WITH_PARTITIONS
+
+	}
+
+	private static final class Run {
+
+		private static final String RESOURCE = "a";
+
+		private static final Duration TTL = Duration.ofSeconds(10);
+
+		private static final Duration COMMAND_TIMEOUT = Duration.ofMillis(200);
+
+		private static final long LATENCY = ms(2);
+
+		/** The time until the ticket of a new caller has reached the nodes. */
+		private static final long ENQUEUE_TIME = 10 * LATENCY;
+
+		private static final long WARM_UP = ms(500);
+
+		private static final LockOptions EXCLUSIVE = LockOptions.builder()
+			.waitTime(Duration.ofSeconds(4))
+			.autoExtend(true)
+			.build();
+
+		private static final LockOptions READ = EXCLUSIVE.toBuilder().permits(LockOptions.SHARED).build();
+
+		private static final LockOptions PERMIT = EXCLUSIVE.toBuilder().permits(Scenario.PERMITS).build();
+
+		private static final LockOptions NO_WAIT = EXCLUSIVE.toBuilder().waitTime(Duration.ZERO).build();
+
+		private final World world = new World(false);
+
+		private final long seed;
+
+		private final Random random;
+
+		private final Oracle oracle;
+
+		private final List<SimulatedServer> servers = new ArrayList<>();
+
+		/** The calls that are promised fair treatment and are still waiting. */
+		private final List<Waiter> waiters = new ArrayList<>();
+
+		private int maxOvertakes;
+
+		/** Well below the shortest poll interval, so that a lost notification shows. */
+		private long maxIdle = ms(50);
+
+		private int maxScriptsPerGrant = 8;
+
+		private boolean idle;
+
+		private long idleSince;
+
+		private int processes;
+
+		private int grants;
+
+		private Run(long seed) {
+			this.seed = seed;
+			this.random = Scenario.random(seed, "contention", 0);
+			Scenario scenario = new Scenario(seed, 3 + 2 * this.random.nextInt(2), 0, List.of(RESOURCE), List.of(TTL),
+					true, EnumSet.of(Fault.KILL), Duration.ofNanos(LATENCY), COMMAND_TIMEOUT, Duration.ZERO, 0,
+					new int[0], 0, 0, Duration.ZERO, 0);
+			for (int i = 0; i < scenario.nodes(); i++) {
+				this.servers.add(new SimulatedServer(this.world, "node" + i, Scenario.random(seed, "server", i), 1));
+			}
+			this.oracle = new Oracle(this.world, scenario, this.servers, new Statistics());
+			this.servers.forEach((server) -> server.setOracle(this.oracle));
+			this.world.afterStep(() -> {
+				this.oracle.check();
+				checkIdleTime();
+			});
+		}
+
+		private static long ms(long millis) {
+			return Duration.ofMillis(millis).toNanos();
+		}
+
+		private String run(Situation situation) {
+			arrange(situation);
+			this.world.runUntil(
+					ms((situation == Situation.SLOW_POLLERS || situation == Situation.DEAD_WAITERS) ? 5000 : 2000));
+			long scripts = this.servers.stream().mapToLong(SimulatedServer::scripts).max().orElseThrow();
+			if (this.grants == 0 || scripts > (long) this.maxScriptsPerGrant * this.grants) {
+				this.world.fail("cost: " + scripts + " scripts on one node for " + this.grants + " grants");
+			}
+			return this.world.failure();
+		}
+
+		private void arrange(Situation situation) {
+			switch (situation) {
+				case ONE_LOCK -> startWorkers(6, EXCLUSIVE);
+				case READERS_WITH_SLOW_CLOCKS -> {
+					startWorkers(2, EXCLUSIVE);
+					for (int i = 0; i < 5; i++) {
+						work(start(-4_000_000), READ, 30);
+					}
+				}
+				case PERMITS -> {
+					startWorkers(8, PERMIT);
+					// Another permit can change hands while a waiter looks for its index.
+					this.maxOvertakes = 3;
+				}
+				case NODE_DOWN -> {
+					this.servers.get(this.random.nextInt(this.servers.size())).crash(true, ms(60_000));
+					startWorkers(6, EXCLUSIVE);
+				}
+				case DEAD_WAITERS -> {
+					startWorkers(3, EXCLUSIVE);
+					this.world.schedule(ms(1000), this::killWaiter);
+					this.world.schedule(ms(2500), this::killWaiter);
+					this.maxIdle = ms(900);
+				}
+				case IMPATIENT_WAITERS -> {
+					startWorkers(4, EXCLUSIVE);
+					disturb(start(0), EXCLUSIVE.toBuilder().waitTime(Duration.ofMillis(15)).build());
+					disturb(start(0), NO_WAIT);
+					this.maxScriptsPerGrant = 12;
+				}
+				case CLIENT_THAT_CANNOT_WIN -> {
+					startWorkers(3, EXCLUSIVE);
+					// The others need every remaining node, including the only one it
+					// reaches.
+					this.servers.stream()
+						.skip(this.servers.size() / 2 + 1)
+						.forEach((server) -> server.crash(true, ms(60_000)));
+					SimulatedProcess isolated = start(0);
+					isolated.links().stream().skip(1).forEach(Link::close);
+					disturb(isolated, EXCLUSIVE);
+				}
+				case SIMULTANEOUS_CALLERS -> {
+					race(List.of(start(0), start(0), start(0), start(0), start(0)), 0);
+					this.maxScriptsPerGrant = 30;
+				}
+				case MANY_THREADS -> {
+					// With a counter far ahead of the clocks, the blocks of tokens are
+					// adjacent.
+					this.servers
+						.forEach((server) -> server.redis().setFence(ImmediateLockNode.fenceKey(RESOURCE), 1L << 52));
+					for (SimulatedProcess process : List.of(start(0), start(0))) {
+						for (int i = 0; i < 8; i++) {
+							work(process, EXCLUSIVE, 2);
+						}
+					}
+					// Up to 16 holders share a lease, in each of the two processes.
+					this.maxOvertakes = 32;
+					this.maxScriptsPerGrant = 1;
+				}
+				case NESTED_LOCKS -> {
+					nest(start(0));
+					SimulatedProcess process = start(0);
+					repeat(process, (next) -> acquire(process, List.of(RESOURCE, "b"), EXCLUSIVE,
+							(lock) -> hold(process, lock, ms(5), next)));
+					this.maxScriptsPerGrant = 12;
+				}
+				case SLOW_POLLERS -> {
+					LockOptions slow = EXCLUSIVE.toBuilder().retryDelay(Duration.ofSeconds(2)).build();
+					for (int i = 0; i < 6; i++) {
+						work(start(0), (i % 2 == 0) ? slow : EXCLUSIVE, 300);
+					}
+					this.maxScriptsPerGrant = 30;
+				}
+				case PERMIT_HANDOFF -> {
+					for (SimulatedProcess process : List.of(start(0), start(0), start(0))) {
+						work(process, PERMIT, 10);
+						work(process, PERMIT, 10);
+					}
+					this.maxOvertakes = 80;
+				}
+				case PERMITS_WITH_PARTITIONS -> {
+					for (int i = 0; i < 6; i++) {
+						SimulatedProcess process = start(0);
+						process.links().get(i % this.servers.size()).close();
+						disturb(process, PERMIT);
+					}
+					this.maxScriptsPerGrant = 30;
+				}
+				case FOREIGN_KEY_ON_ONE_NODE -> {
+					this.servers.get(0).redis().set(RESOURCE, "foreign", 60_000);
+					startWorkers(5, EXCLUSIVE);
+				}
+			}
+		}
+
+		/** Start a process whose distance differs from node to node. */
+		private SimulatedProcess start(long clockOffsetMicros) {
+			int number = this.processes++;
+			SimulatedProcess process = new SimulatedProcess(this.world, "p" + number,
+					Scenario.random(this.seed, "process", number), 1, 1_700_000_000_000_000L + clockOffsetMicros, 0,
+					Duration.ofNanos(100_000), (nanos) -> {
+					});
+			for (SimulatedServer server : this.servers) {
+				process.links()
+					.add(new Link(this.world, this.oracle, process, server,
+							Scenario.random(this.seed, "link " + server, number), 1 + this.random.nextLong(LATENCY),
+							COMMAND_TIMEOUT.multipliedBy(2), 0, 0));
+			}
+			process.setRedlock(process.builder(this.oracle).commandTimeout(COMMAND_TIMEOUT).build());
+			return process;
+		}
+
+		private void startWorkers(int count, LockOptions options) {
+			for (int i = 0; i < count; i++) {
+				work(start(0), options, 20);
+			}
+		}
+
+		private void repeat(SimulatedProcess process, Consumer<Runnable> step) {
+			process.execute(() -> step.accept(() -> repeat(process, step)));
+		}
+
+		/** Acquire the resource again and again, and expect fair treatment. */
+		private void work(SimulatedProcess process, LockOptions options, long maxHoldMillis) {
+			repeat(process, (next) -> {
+				Waiter waiter = new Waiter(process, options.permits().orElse(1), this.world.now());
+				this.waiters.add(waiter);
+				acquire(process, List.of(RESOURCE), options, (lock) -> {
+					this.waiters.remove(waiter);
+					require(lock != null, "starvation: a waiter of " + process + " has timed out");
+					checkOvertaking(waiter);
+					hold(process, lock, 1 + this.random.nextLong(ms(maxHoldMillis)), next);
+				});
+			});
+		}
+
+		/**
+		 * Try to acquire the resource again and again, with no expectation of success.
+		 */
+		private void disturb(SimulatedProcess process, LockOptions options) {
+			repeat(process, (next) -> acquire(process, List.of(RESOURCE), options,
+					(lock) -> hold(process, lock, ms(5), () -> process.schedule(ms(10), next))));
+		}
+
+		/** Lock a second resource while holding the first. */
+		private void nest(SimulatedProcess process) {
+			repeat(process, (next) -> acquire(process, List.of(RESOURCE), EXCLUSIVE,
+					(outer) -> process.schedule(ms(10), () -> acquire(process, List.of("b"), EXCLUSIVE, (inner) -> {
+						require(inner != null, "deadlock: a waiter for both resources blocks a nested lock");
+						hold(process, inner, ms(1), () -> hold(process, outer, ms(1), next));
+					}))));
+		}
+
+		/** Have callers without a wait time request a free resource at the same time. */
+		private void race(List<SimulatedProcess> callers, int round) {
+			String resource = "race" + round;
+			List<LockHandle> winners = new ArrayList<>();
+			callers.forEach((process) -> acquire(process, List.of(resource), NO_WAIT, (lock) -> {
+				if (lock != null) {
+					winners.add(lock);
+					hold(process, lock, ms(250), () -> {
+					});
+				}
+			}));
+			this.world.schedule(ms(200), () -> {
+				require(winners.size() == 1, "race: " + winners.size() + " winners");
+				require(this.servers.stream().allMatch((server) -> server.redis().get(resource) != null),
+						"bare quorum: the winner of a race has not been healed");
+				race(callers, round + 1);
+			});
+		}
+
+		private void killWaiter() {
+			SimulatedProcess victim = start(0);
+			acquire(victim, List.of(RESOURCE), EXCLUSIVE.toBuilder().retryDelay(Duration.ofSeconds(3)).build(),
+					(lock) -> hold(victim, lock, 0, () -> {
+					}));
+			// Before it can win, because the lock of a dead holder stays for its TTL.
+			this.world.schedule(LATENCY / 2, () -> victim.pauseFor(ms(60_000)));
+		}
+
+		private void acquire(SimulatedProcess process, List<String> resources, LockOptions options,
+				Consumer<LockHandle> lockOrNull) {
+			process.redlock()
+				.acquireAsync(resources, TTL, options)
+				.whenComplete((lock, error) -> lockOrNull.accept(lock));
+		}
+
+		private void hold(SimulatedProcess process, LockHandle lock, long nanos, Runnable next) {
+			if (lock == null) {
+				next.run();
+				return;
+			}
+			this.grants++;
+			this.idle = false;
+			Holder holder = this.oracle.granted(process, null, lock, true);
+			process.schedule(nanos, () -> {
+				this.oracle.releasing(holder);
+				lock.releaseAsync().thenRun(next);
+			});
+		}
+
+		private void checkOvertaking(Waiter winner) {
+			for (Waiter waiter : this.waiters) {
+				boolean bothRead = waiter.permits == LockOptions.SHARED && winner.permits == LockOptions.SHARED;
+				if (!bothRead && waiter.since > WARM_UP && winner.since > waiter.since + ENQUEUE_TIME) {
+					require(++waiter.overtakes <= this.maxOvertakes,
+							"overtaking: " + waiter.overtakes + " later callers passed a waiter of " + waiter.process);
+				}
+			}
+		}
+
+		private void checkIdleTime() {
+			long now = this.world.now();
+			long holders = this.oracle.holders().size();
+			boolean usable = this.waiters.stream()
+				.anyMatch((waiter) -> holders < ((waiter.permits == Scenario.PERMITS) ? waiter.permits : 1));
+			require(now < WARM_UP || now - this.idleSince <= this.maxIdle || !this.idle,
+					"idle: the lock was free for " + (now - this.idleSince) / ms(1) + " ms while callers waited");
+			if (!usable || !this.idle || now < WARM_UP) {
+				this.idleSince = now;
+			}
+			this.idle = usable;
+		}
+
+		private void require(boolean condition, String violation) {
+			if (!condition) {
+				this.world.fail(violation);
+			}
+		}
+
+	}
+
+	private static final class Waiter {
+
+		private final SimulatedProcess process;
+
+		private final int permits;
+
+		private final long since;
+
+		private int overtakes;
+
+		private Waiter(SimulatedProcess process, int permits, long since) {
+			this.process = process;
+			this.permits = permits;
+			this.since = since;
+		}
+
+	}
+
+}
