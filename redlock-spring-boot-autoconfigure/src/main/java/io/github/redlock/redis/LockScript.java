@@ -20,13 +20,13 @@ import org.springframework.data.redis.connection.ReturnType;
  */
 enum LockScript {
 
-	ACQUIRE("request.lua", "holders.lua", "queue.lua", "acquire.lua"),
+	ACQUIRE("request.lua", "acquire-uncontended.lua", "holders.lua", "queue.lua", "acquire.lua"),
 
 	EXTEND("request.lua", "holders.lua", "extend.lua"),
 
 	HEAL("request.lua", "holders.lua", "queue.lua", "heal.lua"),
 
-	RELEASE("request.lua", "holders.lua", "queue.lua", "release.lua"),
+	RELEASE("request.lua", "release-uncontended.lua", "holders.lua", "queue.lua", "release.lua"),
 
 	INFO("info.lua"),
 

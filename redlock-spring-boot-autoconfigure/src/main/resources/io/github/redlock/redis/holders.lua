@@ -10,6 +10,17 @@ local HEADER = 'shared'
 local NO_EXPIRY = 2 ^ 40
 local member = permits > 1 and index .. ':' .. value
 
+-- Like redis.call, but return nil if the key has another type.
+local function callIfTypeMatches(...)
+	local reply = redis.pcall(...)
+	if type(reply) ~= 'table' or not reply.err then
+		return reply
+	elseif string.find(reply.err, 'WRONGTYPE', 1, true) then
+		return nil
+	end
+	return redis.call(...)
+end
+
 local function isTaken(lock, permit)
 	local at = #lock.bitmap - math.floor(permit / 8)
 	return at > 0 and math.floor(string.byte(lock.bitmap, at) / 2 ^ (permit % 8)) % 2 == 1
@@ -104,5 +115,13 @@ local function hold(lock)
 	end
 	if redis.call('PTTL', lock.key) < ttl then
 		redis.call('PEXPIRE', lock.key, ttl)
+	end
+end
+
+local function raiseCounters()
+	for i = FIRST_COUNTER, #KEYS do
+		if tonumber(redis.call('ZSCORE', KEYS[i], 't') or 0) < tonumber(lastToken) then
+			redis.call('ZADD', KEYS[i], lastToken, 't')
+		end
 	end
 end

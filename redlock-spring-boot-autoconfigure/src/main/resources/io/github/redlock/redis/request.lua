@@ -1,5 +1,5 @@
--- The keys and arguments of acquire.lua, extend.lua, heal.lua and release.lua. Each of these scripts is prefixed with
--- this file, holders.lua and, if it uses the queue, queue.lua.
+-- The keys and arguments of acquire.lua, extend.lua, heal.lua and release.lua. LockScript lists the files that are
+-- concatenated to form each script.
 --
 -- KEYS: one lock key per resource, then one queue key per resource, then the distinct fencing counters (if any)
 -- Reply: { status, highest ticket in the queues, detail }; trailing elements can be absent
@@ -14,22 +14,3 @@ local lifetime = tonumber(ARGV[7]) -- how long to keep the caller in the queue, 
 local firstToken, lastToken = ARGV[8], ARGV[9] -- the reserved fencing tokens, if any
 
 local FIRST_COUNTER = 2 * resources + 1
-
--- Like redis.call, but return nil if the key has another type.
-local function callIfTypeMatches(...)
-	local reply = redis.pcall(...)
-	if type(reply) ~= 'table' or not reply.err then
-		return reply
-	elseif string.find(reply.err, 'WRONGTYPE', 1, true) then
-		return nil
-	end
-	return redis.call(...)
-end
-
-local function raiseCounters()
-	for i = FIRST_COUNTER, #KEYS do
-		if tonumber(redis.call('ZSCORE', KEYS[i], 't') or 0) < tonumber(lastToken) then
-			redis.call('ZADD', KEYS[i], lastToken, 't')
-		end
-	end
-end

@@ -44,6 +44,8 @@ final class Mutants {
 
 	private static final String LUA_ACQUIRE = "redis/acquire.lua";
 
+	private static final String LUA_UNCONTENDED = "redis/acquire-uncontended.lua";
+
 	private static final String LUA_HOLDERS = "redis/holders.lua";
 
 	private static final String LUA_QUEUE = "redis/queue.lua";
@@ -81,7 +83,7 @@ final class Mutants {
 				.edit(LUA_HOLDERS, "if redis.call('PTTL', lock.key) < ttl then",
 						"if permits > 1 or redis.call('PTTL', lock.key) < ttl then"),
 			Mutant.of("a release removes all holders")
-				.edit(LUA_HOLDERS, "if #redis.call('ZRANGE', lock.key, 1, 1) == 0 then", "if true then"),
+				.edit(LUA_HOLDERS, "if #redis.call('ZRANGE', lock.key, '1', '1') == 0 then", "if true then"),
 			Mutant.of("a permit expires early")
 				.likelyFoundBy(2)
 				.edit(LUA_HOLDERS, "math.max(lock.now + ttl, lock.expiry or 0)",
@@ -110,6 +112,7 @@ final class Mutants {
 			Mutant.of("1: permits are not reserved for the waiters ahead")
 				.likelyFoundBy(2)
 				.edit(LUA_QUEUE, "ahead >= wanted - lock.taken", "(wanted == 1 and ahead or 0) >= wanted - lock.taken"),
+			Mutant.of("1: a free lock is granted regardless of its queue").edit(LUA_UNCONTENDED, "== -2", "~= 0"),
 			Mutant.of("2: a slow clock is not corrected")
 				.likelyFoundBy(1)
 				.edit(ACQUISITION, "this.client.queues().observeTicket(vote.highestTicket());", ""),
@@ -282,7 +285,11 @@ final class Mutants {
 				.likelyFoundBy(392)
 				.edit(HANDOFF, "this.ttl.equals(wantedTtl)", "true"),
 			// Tokens
-			Mutant.of("the fence is not raised").edit(LUA_ACQUIRE, "redis.call('ZADD', KEYS[i], lastToken, 't')", ""),
+			Mutant.of("the fence is not raised")
+				.edit(LUA_ACQUIRE, "redis.call('ZADD', KEYS[i], lastToken, 't')", "")
+				.edit(LUA_UNCONTENDED, "redis.call('ZADD', KEYS[FIRST_COUNTER], lastToken, 't')", ""),
+			Mutant.of("a free resource is granted whatever the token")
+				.edit(LUA_UNCONTENDED, "< tonumber(firstToken)", "< 2 ^ 53"),
 			Mutant.of("the fence is not read").edit(LUA_ACQUIRE, STALE, "if false then"),
 			Mutant.of("a token equal to the fence is accepted")
 				.likelyFoundBy(16)
@@ -291,7 +298,7 @@ final class Mutants {
 			Mutant.of("the token is not learnt from STALE")
 				.edit(ACQUISITION, ".learn(attempt.highestToken());", ";")
 				.edit(ATTEMPT, "tokens.learn(highestToken());", ""),
-			Mutant.of("the second round does not store its token").edit(LUA_REQUEST, "< tonumber(lastToken)", "== 0"),
+			Mutant.of("the second round does not store its token").edit(LUA_HOLDERS, "< tonumber(lastToken)", "== 0"),
 			Mutant.of("a token does not exceed its predecessor")
 				.edit(TOKENS, "Math.max(last + 1, now)", "now")
 				.edit(TOKENS, LEARN_CLOCK, ""),
