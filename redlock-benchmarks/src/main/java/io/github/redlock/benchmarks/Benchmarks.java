@@ -123,6 +123,10 @@ final class Benchmarks {
 					CONTENDED, this.rounds);
 			write();
 		}
+		if (isWanted("contention")) {
+			Contention.run(this.report, this.rounds);
+			write();
+		}
 		if (isWanted("long")) {
 			new HotKey(4, 13, Duration.ofMillis(100), Duration.ofSeconds(20)).run(this.report,
 					"One lock, held for 100 ms, 13 threads in each of 4 processes", List.of("redlock"), this.rounds);

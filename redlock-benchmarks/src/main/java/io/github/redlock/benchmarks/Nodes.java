@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -105,6 +106,13 @@ final class Nodes implements AutoCloseable {
 
 	List<Integer> ports() {
 		return this.ports;
+	}
+
+	/** Return new ports that add a further delay to each round trip. */
+	List<Integer> distantPorts(Duration delay) {
+		List<DelayProxy> added = this.ports.stream().map((port) -> new DelayProxy(port, delay.toNanos())).toList();
+		this.proxies.addAll(added);
+		return added.stream().map(DelayProxy::port).toList();
 	}
 
 	List<Integer> tlsPorts() {

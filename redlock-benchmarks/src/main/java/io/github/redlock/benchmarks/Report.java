@@ -74,6 +74,7 @@ final class Report {
 		this.tables.forEach((table) -> text.append('\n').append(table.markdown()));
 		Files.writeString(directory.resolve("results.md"), text);
 		Files.writeString(directory.resolve("chart.svg"), chart());
+		Files.writeString(directory.resolve("wait-times.svg"), waitTimeChart());
 	}
 
 	private String chart() {
@@ -84,6 +85,44 @@ final class Report {
 				y = chart(table, bars, y) + ROW_HEIGHT / 2;
 			}
 		}
+		return svg(bars, y);
+	}
+
+	/** Draw the median wait time, followed by a lighter bar up to the 99th percentile. */
+	private String waitTimeChart() {
+		List<Table> shown = this.tables.stream().filter((table) -> !table.waitTimes.isEmpty()).toList();
+		double longest = shown.stream()
+			.flatMap((table) -> table.waitTimes.values().stream())
+			.mapToDouble((waits) -> waits.quantile(0.99))
+			.max()
+			.orElse(1);
+		StringBuilder bars = new StringBuilder(text(10, ROW_HEIGHT, "normal",
+				"Wait time in ms: median (dark) and 99th percentile (light). Shorter is better."));
+		int y = ROW_HEIGHT;
+		for (Table table : shown) {
+			y += 3 * ROW_HEIGHT / 2;
+			bars.append(text(10, y - 6, "bold", table.title));
+			for (Map.Entry<String, Samples> row : table.waitTimes.entrySet()) {
+				boolean own = row.getKey().equals(table.reference());
+				double median = row.getValue().quantile(0.5);
+				double p99 = row.getValue().quantile(0.99);
+				long width = Math.round(p99 / longest * BAR_WIDTH);
+				bars.append(text(20, y + 15, "normal", row.getKey()))
+					.append(bar(y, width, own ? "#9fd3c1" : "#d5dbe1"))
+					.append(bar(y, Math.round(median / longest * BAR_WIDTH), own ? "#2a7f62" : "#6b7785"))
+					.append(text(LABEL_WIDTH + width + 6, y + 15, "normal", number(median) + " / " + number(p99)));
+				y += ROW_HEIGHT;
+			}
+		}
+		return svg(bars, y + ROW_HEIGHT / 2);
+	}
+
+	private static String bar(int y, long width, String color) {
+		return String.format(Locale.ROOT, "<rect x=\"%d\" y=\"%d\" width=\"%d\" height=\"%d\" fill=\"%s\"/>%n",
+				LABEL_WIDTH, y + 3, width, ROW_HEIGHT - 6, color);
+	}
+
+	private static String svg(StringBuilder bars, int y) {
 		return "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"" + WIDTH + "\" height=\"" + y
 				+ "\" font-family=\"sans-serif\" font-size=\"12\">\n<rect width=\"100%\" height=\"100%\" fill=\"white\"/>\n"
 				+ bars + "</svg>\n";
@@ -97,8 +136,7 @@ final class Report {
 			double share = 1 / table.ratio(name);
 			long width = Math.max(Math.round(share / most * BAR_WIDTH), 1);
 			bars.append(text(20, y + 15, "normal", name));
-			bars.append(String.format(Locale.ROOT, "<rect x=\"%d\" y=\"%d\" width=\"%d\" height=\"%d\" fill=\"%s\"/>%n",
-					LABEL_WIDTH, y + 3, width, ROW_HEIGHT - 6, name.equals(table.reference()) ? "#2a7f62" : "#9aa5b1"));
+			bars.append(bar(y, width, name.equals(table.reference()) ? "#2a7f62" : "#9aa5b1"));
 			bars.append(text(LABEL_WIDTH + width + 6, y + 15, "normal", number(share)));
 			y += ROW_HEIGHT;
 		}
@@ -126,6 +164,8 @@ final class Report {
 
 		private final Map<String, List<String>> others = new LinkedHashMap<>();
 
+		private final Map<String, Samples> waitTimes = new LinkedHashMap<>();
+
 		private Table(String title, String rate, List<String> columns) {
 			this.title = title;
 			this.rate = rate;
@@ -140,6 +180,11 @@ final class Report {
 		void add(String name, List<Double> rates, List<String> others) {
 			this.rates.put(name, rates);
 			this.others.put(name, others);
+		}
+
+		/** Add a contender's wait times, in milliseconds, to the chart of wait times. */
+		void addWaitTimes(String name, Samples millis) {
+			this.waitTimes.put(name, millis);
 		}
 
 		private String reference() {
@@ -165,7 +210,7 @@ final class Report {
 
 		private String markdown() {
 			StringBuilder text = new StringBuilder("## ").append(this.title).append("\n\n");
-			text.append("| | ").append(this.rate).append(" | ").append(reference()).append(" is so many times that |");
+			text.append("| | ").append(this.rate).append(" | ").append(reference()).append(" relative to this |");
 			this.columns.forEach((column) -> text.append(' ').append(column).append(" |"));
 			text.append("\n| --- | --- | --- |").append(" --- |".repeat(this.columns.size())).append('\n');
 			this.rates.forEach((name, rates) -> {
