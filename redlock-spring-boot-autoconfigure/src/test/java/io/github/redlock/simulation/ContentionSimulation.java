@@ -331,7 +331,7 @@ public final class ContentionSimulation implements LongFunction<String> {
 		private void checkOvertaking(Waiter winner) {
 			for (Waiter waiter : this.waiters) {
 				boolean bothRead = waiter.permits == LockOptions.SHARED && winner.permits == LockOptions.SHARED;
-				if (!bothRead && waiter.since > WARM_UP && winner.since > waiter.since + ENQUEUE_TIME) {
+				if (!bothRead && winner.since > WARM_UP && winner.since > waiter.since + ENQUEUE_TIME) {
 					require(++waiter.overtakes <= this.maxOvertakes,
 							"overtaking: " + waiter.overtakes + " later callers passed a waiter of " + waiter.process);
 				}
