@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
  * nanoseconds.
  * <p>
  * A wait time limits the time. Without one, the retry count limits the number of
- * attempts. After a pause has been shortened, or the caller has waited behind other
+ * attempts. After a notification has ended a pause, or the caller has waited behind other
  * callers, that number is meaningless, and the limit is the time that the retries would
  * have taken.
  * <p>

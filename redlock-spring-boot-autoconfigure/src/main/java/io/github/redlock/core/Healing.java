@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Healing {
 
-	/** Gives the losers of the race time to withdraw their keys. */
+	/** Gives the losers of the race time to roll back their grants. */
 	private static final long FIRST_DELAY_NANOS = Duration.ofMillis(10).toNanos();
 
 	private static final long MAX_DELAY_NANOS = Duration.ofSeconds(5).toNanos();

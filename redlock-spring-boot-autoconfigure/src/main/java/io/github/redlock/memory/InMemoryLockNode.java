@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.github.redlock.spi.LockCommand;
@@ -118,7 +119,9 @@ final class InMemoryLockNode implements LockNode, Notifications {
 		if (retry != null) {
 			return new Vote.Held(retry, highestTicket(all), "");
 		}
-		return all.get(0).isIndexTaken(request) ? new Vote.Taken(all.get(0).takenPermits(), highestTicket(all)) : null;
+		return all.get(0).isIndexTaken(request) ? new Vote.Taken(
+				all.get(0).takenPermits().boxed().reduce(BigInteger.ZERO, BigInteger::setBit, BigInteger::or),
+				highestTicket(all)) : null;
 	}
 
 	private static long highestTicket(List<Resource> all) {
@@ -236,23 +239,22 @@ final class InMemoryLockNode implements LockNode, Notifications {
 				.anyMatch((holder) -> request.isExclusive() || holder.request.isExclusive());
 		}
 
-		private BigInteger takenPermits() {
+		private IntStream takenPermits() {
 			return this.holders.values()
 				.stream()
-				.map((holder) -> BigInteger.ONE.shiftLeft(holder.request.index()))
-				.reduce(BigInteger.ZERO, BigInteger::or)
-				.clearBit(0);
+				.mapToInt((holder) -> holder.request.index())
+				.filter((index) -> index > 0);
 		}
 
 		private boolean isIndexTaken(LockRequest request) {
-			return !isHeldBy(request) && takenPermits().testBit(request.index());
+			return !isHeldBy(request) && takenPermits().anyMatch((index) -> index == request.index());
 		}
 
 		private boolean isEligible(LockRequest request) {
 			Map<Ticket, Entry> ahead = (request.ticket() != null) ? this.waiters.headMap(request.ticket())
 					: this.waiters;
 			return isHeldBy(request)
-					|| (!conflicts(request) && ahead.size() < request.permits() - takenPermits().bitCount()
+					|| (!conflicts(request) && ahead.size() < request.permits() - takenPermits().count()
 							&& ahead.values().stream().noneMatch((waiter) -> waiter.request.isExclusive()));
 		}
 

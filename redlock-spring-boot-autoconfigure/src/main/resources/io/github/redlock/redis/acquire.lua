@@ -9,7 +9,7 @@ local function timeUntilRetry(lock, queue)
 	if conflicts(lock) then
 		return remainingTtl(lock)
 	elseif lock.taken >= permits then
-		return redis.call('ZRANGE', lock.key, 1, 1, 'WITHSCORES')[2] - lock.now
+		return math.max(redis.call('ZRANGE', lock.key, 1, 1, 'WITHSCORES')[2] - lock.now, 1)
 	end
 	local earliest = redis.call('ZRANGEBYSCORE', queue.key, 0, '+inf', 'WITHSCORES', 'LIMIT', 0, 1)
 	return math.max(earliest[2] - queue.now, 1)

@@ -8,6 +8,7 @@
 
 local HEADER = 'shared'
 local NO_EXPIRY = 2 ^ 40
+local MAX_EXPIRED = 50 -- per script; the remaining expired holders or waiters can only cause rejections
 local member = permits > 1 and index .. ':' .. value
 
 -- Like redis.call, but return nil if the key has another type.
@@ -51,6 +52,18 @@ local function removeHolder(lock, holder)
 	end
 end
 
+local function removeExpiredHolders(lock)
+	local expired = redis.call('ZRANGEBYSCORE', lock.key, '1', lock.now, 'LIMIT', '0', MAX_EXPIRED)
+	if #expired == MAX_EXPIRED and tonumber(redis.call('ZRANGE', lock.key, -1, -1, 'WITHSCORES')[2]) <= lock.now then
+		redis.call('DEL', lock.key)
+		lock.shared, lock.bitmap, lock.taken = false, '', 0
+		return
+	end
+	for _, holder in ipairs(expired) do
+		removeHolder(lock, holder)
+	end
+end
+
 -- Exclusive locks must also work on servers that deny TIME to scripts.
 local function currentTime()
 	local time = permits > 1 and redis.call('TIME') or redis.pcall('TIME')
@@ -73,9 +86,7 @@ local function readLock(resource)
 		lock.exclusive = true
 	elseif header[1] then
 		lock.shared, lock.bitmap, lock.taken = true, string.sub(header[1], #HEADER + 1), 0 - header[2]
-		for _, expired in ipairs(redis.call('ZRANGEBYSCORE', lock.key, '1', lock.now)) do
-			removeHolder(lock, expired)
-		end
+		removeExpiredHolders(lock)
 		lock.expiry = member and tonumber(redis.call('ZSCORE', lock.key, member))
 		lock.owned = lock.expiry and true or false
 	end

@@ -55,8 +55,9 @@ local function readQueue(resource)
 	elseif remaining >= 0 then
 		queue.exists, queue.expiry = true, tonumber(redis.call('ZSCORE', queue.key, EXPIRY))
 		queue.now = math.max(queue.expiry - remaining, 0)
-		for _, expired in ipairs(redis.call('ZRANGEBYSCORE', queue.key, '0', queue.now - 1)) do
-			dequeue(queue, string.sub(expired, 2))
+		local expired = redis.call('ZRANGEBYSCORE', queue.key, '0', queue.now - 1, 'LIMIT', '0', MAX_EXPIRED)
+		for _, entry in ipairs(expired) do
+			dequeue(queue, string.sub(entry, 2))
 		end
 	end
 	return queue

@@ -139,6 +139,20 @@ class FairnessTests {
 	}
 
 	@Test
+	void massExpiryOfPermitsIsProcessedInSmallStepsAndDoesNotBlockAWriter() {
+		for (int index = 1; index <= 250; index++) {
+			LockRequest dead = new LockRequest(List.of("a"), "dead" + index, Duration.ofSeconds(1),
+					LockRequest.NO_TOKEN, 1, 300, index, null);
+			this.cluster.nodes().forEach((node) -> node.ask(LockCommand.ACQUIRE, dead));
+		}
+		LockHandle live = this.one.acquire("a", TTL, permits(300));
+		pass(1100);
+		live.release();
+		assertThat(tryOnce(this.two, WRITE)).isPresent();
+		assertThat(this.cluster.node(0).redis().longestReply()).isLessThanOrEqualTo(50);
+	}
+
+	@Test
 	void rejectsMorePermitsThanTheMaximum() {
 		assertThat(tryOnce(this.one, permits(LockOptions.MAX_PERMITS))).isPresent();
 		assertThatIllegalArgumentException().isThrownBy(() -> permits(LockOptions.MAX_PERMITS + 1))
