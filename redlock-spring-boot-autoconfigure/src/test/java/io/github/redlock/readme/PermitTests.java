@@ -97,7 +97,7 @@ class PermitTests {
 			this.orders.importAll();
 		}
 
-		@DistributedLock(key = "catalogue", permits = LockOptions.SHARED)
+		@DistributedLock(key = "catalogue", permits = LockOptions.SHARED, waitTime = 60_000)
 		public String read(String article) {
 			return this.store.read(article);
 		}
