@@ -185,7 +185,7 @@ class OperatorViewIT {
 	@Tag("long")
 	@Test
 	void nodeInQuarantineIsShown() throws Exception {
-		start("redlock.restart-quarantine=4s");
+		start("redlock.restart-quarantine=4s", "redlock.ttl=4s");
 		await().atMost(Duration.ofSeconds(30))
 			.untilAsserted(() -> assertThat(get("/health/redlock")).contains("\"voting\":\"3 of 3\""));
 		this.servers.server(0).kill();
@@ -302,7 +302,7 @@ class OperatorViewIT {
 	private void assertFreedOneByOne(ThrowingFunction<String, String> inspect, ThrowingConsumer<String> free) {
 		List<String> names = List.of("/orders/42", "orders/42", "orders/42/", "orders//42", "https://x.example/y",
 				"a/../b", "b", "50%2F", "50/", "a b", "a+b", "a,b", "a;b", "a&resource=b", "ä");
-		names.forEach((name) -> redlock().acquire(name, TTL));
+		names.forEach((name) -> redlock().acquire(name, Duration.ofMinutes(10)));
 		for (int i = 0; i < names.size(); i++) {
 			free.accept(names.get(i));
 			for (int j = 0; j < names.size(); j++) {

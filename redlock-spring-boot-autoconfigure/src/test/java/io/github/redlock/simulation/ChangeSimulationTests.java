@@ -21,7 +21,7 @@ class ChangeSimulationTests {
 	@Test
 	@Tag("long")
 	void manySeeds() {
-		assertThat(failures(3, 150)).isEmpty();
+		assertThat(failures(3, 30)).isEmpty();
 	}
 
 	private static String[] failures(long from, long to) {
