@@ -174,7 +174,9 @@ class SecuredNodeIT {
 		RedisServer full = this.opened.add(new RedisServer("--maxclients", "1"));
 		try (Jedis jedis = full.connect()) {
 			jedis.ping();
-			assertThat(error(ping(node(full.port(), null)))).hasMessageContaining("maxclients");
+			LockNode node = node(full.port(), null);
+			// The connection reset can arrive before the client has read the error.
+			await().untilAsserted(() -> assertThat(error(ping(node))).hasMessageContaining("maxclients"));
 		}
 	}
 

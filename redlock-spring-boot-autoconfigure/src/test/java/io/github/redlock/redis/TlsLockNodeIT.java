@@ -65,7 +65,7 @@ class TlsLockNodeIT extends RedisLockNodeIT {
 				assertThat(vote.toCompletableFuture().get(20, TimeUnit.SECONDS)).isInstanceOf(Vote.Granted.class);
 			}
 		}
-		assertThat(this.jedis.clientList()).containsOnlyOnce("name=redlock ");
+		assertThat(this.jedis.clientList()).containsOnlyOnce("user=default");
 	}
 
 	/**
