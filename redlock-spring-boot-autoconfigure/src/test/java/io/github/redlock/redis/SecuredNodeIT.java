@@ -30,10 +30,12 @@ import redis.clients.jedis.Jedis;
 
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslOptions;
+import org.springframework.util.ClassUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * TLS and access control on real servers.
@@ -171,12 +173,12 @@ class SecuredNodeIT {
 
 	@Test
 	void serverThatRefusesConnectionsIsQuoted() {
+		assumeTrue(ClassUtils.isPresent("redis.clients.jedis.RedisClient", null),
+				"Jedis 6 reports a connection reset instead of the server's error");
 		RedisServer full = this.opened.add(new RedisServer("--maxclients", "1"));
 		try (Jedis jedis = full.connect()) {
 			jedis.ping();
-			LockNode node = node(full.port(), null);
-			// The connection reset can arrive before the client has read the error.
-			await().untilAsserted(() -> assertThat(error(ping(node))).hasMessageContaining("maxclients"));
+			assertThat(error(ping(node(full.port(), null)))).hasMessageContaining("maxclients");
 		}
 	}
 
