@@ -266,7 +266,7 @@ final class Mutants {
 				.likelyFoundBy(6)
 				.edit(ACQUISITION, "this.ticket != 0 && last.isNotified()", "true"),
 			Mutant.of("one grant is enough")
-				.edit(ACQUISITION, "if (round.isWon() && Validity", "if (attempt.countEligible() > 0 && Validity"),
+				.edit(ACQUISITION, "if (won && Validity", "if (attempt.countEligible() > 0 && Validity"),
 			// Hand-over
 			Mutant.of("a lock that was handed over is valid for its holder before")
 				.likelyFoundBy(4)
