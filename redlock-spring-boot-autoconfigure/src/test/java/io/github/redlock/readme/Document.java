@@ -136,8 +136,8 @@ record Document(Path path, List<String> lines) {
 		return links;
 	}
 
-	/** The anchors of the headings of some levels, in GitHub's form. */
-	List<String> anchors(int fromLevel, int toLevel) {
+	/** Return the heading anchors as GitHub generates them. */
+	List<String> anchors() {
 		List<String> anchors = new ArrayList<>();
 		Map<String, Integer> seen = new HashMap<>();
 		for (String line : prose()) {
@@ -145,10 +145,7 @@ record Document(Path path, List<String> lines) {
 			if (heading.matches()) {
 				String anchor = anchor(heading.group(2));
 				int before = seen.merge(anchor, 1, Integer::sum) - 1;
-				int level = heading.group(1).length();
-				if (level >= fromLevel && level <= toLevel) {
-					anchors.add((before > 0) ? anchor + "-" + before : anchor);
-				}
+				anchors.add((before > 0) ? anchor + "-" + before : anchor);
 			}
 		}
 		return anchors;

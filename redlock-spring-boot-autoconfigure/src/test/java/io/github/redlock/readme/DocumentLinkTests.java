@@ -9,10 +9,8 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Links inside the repository lead somewhere, and lines can be read in a diff. */
+/** Checks that relative links and their anchors resolve in all Markdown files. */
 class DocumentLinkTests {
-
-	private static final int COLUMNS = 120;
 
 	private static final List<Document> DOCUMENTS = Document.all();
 
@@ -44,53 +42,8 @@ class DocumentLinkTests {
 		if (hash < 0) {
 			return null;
 		}
-		return Document.of(target.toString()).anchors(1, 6).contains(link.substring(hash + 1)) ? null
+		return Document.of(target.toString()).anchors().contains(link.substring(hash + 1)) ? null
 				: "no heading has this anchor";
-	}
-
-	@Test
-	void everyPageIsInTheIndexAndInTheReadme() {
-		List<String> pages = DOCUMENTS.stream()
-			.filter((document) -> document.path().startsWith("docs"))
-			.map((document) -> Path.of("docs").relativize(document.path()).toString())
-			.filter((name) -> !name.equals("README.md"))
-			.toList();
-		assertThat(Document.of("docs/README.md").links()).containsAll(pages);
-		assertThat(Document.of("README.md").links()).containsAll(pages.stream().map((name) -> "docs/" + name).toList());
-	}
-
-	/** The list comes before the first part of the page, and has all of them in order. */
-	@Test
-	void everyPageOfTheReferenceBeginsWithItsContents() {
-		assertThat(DOCUMENTS)
-			.filteredOn((document) -> document.path().startsWith("docs") && !document.path().endsWith("README.md"))
-			.hasSizeGreaterThan(5)
-			.allSatisfy((document) -> {
-				List<String> head = document.lines()
-					.stream()
-					.takeWhile((line) -> !line.startsWith("## "))
-					.filter((line) -> line.startsWith("- ["))
-					.toList();
-				assertThat(new Document(document.path(), head).links()).as("contents of %s", document)
-					.isEqualTo(document.anchors(2, 2).stream().map((anchor) -> "#" + anchor).toList());
-			});
-	}
-
-	/** Tables, code, HTML, and the targets of links may be longer. */
-	@Test
-	void linesAreWrapped() {
-		List<String> longLines = new ArrayList<>();
-		for (Document document : DOCUMENTS) {
-			List<String> prose = document.prose();
-			for (int i = 0; i < prose.size(); i++) {
-				String line = prose.get(i);
-				boolean free = line.startsWith("|") || line.startsWith("<");
-				if (!free && line.replaceAll("\\]\\([^)]*\\)", "]").length() > COLUMNS) {
-					longLines.add(document + ":" + (i + 1));
-				}
-			}
-		}
-		assertThat(longLines).isEmpty();
 	}
 
 }

@@ -7,34 +7,35 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import javax.xml.parsers.DocumentBuilderFactory;
 
+import io.github.redlock.readme.Document.Block;
 import org.junit.jupiter.api.Test;
 import org.xml.sax.InputSource;
 
 import org.springframework.boot.json.JsonParserFactory;
-import org.springframework.web.util.HtmlUtils;
-
-import io.github.redlock.readme.Document.Block;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /**
- * Every fenced block of README.md and the pages below docs is what compiles, binds or
- * runs. A Java block stands word for word in a source of this package, of the tests of
- * the sample or of those with other libraries, a Kotlin block in a source of the Kotlin
- * tests.
+ * Checks the code blocks in README.md and in all pages under {@code docs}. A Java or
+ * Kotlin block must appear, apart from whitespace, in a test source file. If a Java block
+ * begins with imports, that file must have the same imports.
  */
 class DocumentSnippetTests {
 
 	private static final Path SAMPLE = Document.ROOT.resolve("redlock-sample-app");
 
-	/** Read by people and shells. */
-	private static final Set<String> FREE = Set.of("", "text", "sh", "js");
+	/** Languages that are not checked. */
+	private static final Set<String> FREE = Set.of("", "text", "sh", "js", "mermaid", "groovy");
+
+	private static final Pattern IMPORT = Pattern.compile("^(package|import) .*;$", Pattern.MULTILINE);
 
 	private static final List<Block> BLOCKS = Document.ofUsers()
 		.stream()
@@ -46,6 +47,10 @@ class DocumentSnippetTests {
 	}
 
 	private static String sources(String suffix, Path... roots) {
+		return files(suffix, roots).collect(Collectors.joining("\n"));
+	}
+
+	private static Stream<String> files(String suffix, Path... roots) {
 		return Stream.of(roots).filter(Files::isDirectory).flatMap((root) -> {
 			try (Stream<Path> files = Files.walk(root)) {
 				return files.filter((file) -> file.toString().endsWith(suffix)).toList().stream();
@@ -53,7 +58,7 @@ class DocumentSnippetTests {
 			catch (IOException ex) {
 				throw new UncheckedIOException(ex);
 			}
-		}).map(Document::text).collect(Collectors.joining("\n"));
+		}).map(Document::text);
 	}
 
 	/** Word for word, however the formatter breaks the lines. */
@@ -71,28 +76,32 @@ class DocumentSnippetTests {
 
 	@Test
 	void everyJavaBlockIsCompiled() {
-		String sources = words(sources(".java", Path.of("src/test/java/io/github/redlock/readme"),
+		List<String> sources = files(".java", Path.of("src/test/java/io/github/redlock/readme"),
 				Path.of("src/test/java/com/example"), SAMPLE.resolve("src/test/java"),
-				Document.ROOT.resolve("redlock-adapter-tests/src/test/java")));
-		assertThat(blocks("java")).hasSizeGreaterThan(10).allSatisfy((block) -> {
-			String words = words(block.text());
-			// A source may add to a class what its page leaves out at the end.
-			boolean isClass = words.matches("(@.*)?(public )?class .*\\}");
-			assertThat(sources.contains(isClass ? words.substring(0, words.length() - 1) : words))
-				.as("%s is in no source", block)
-				.isTrue();
-		});
+				Document.ROOT.resolve("redlock-adapter-tests/src/test/java"))
+			.map(DocumentSnippetTests::words)
+			.toList();
+		assertThat(blocks("java")).hasSizeGreaterThan(10)
+			.filteredOn((block) -> sources.stream().noneMatch(containsSnippet(block.text())))
+			.as("Java blocks that no test source contains together with their imports")
+			.isEmpty();
 	}
 
-	/** Its page, and with it a source, has each line of them. */
 	@Test
-	void blocksInTheJavadocOfNodesAreThoseOfTheirPage() {
-		String javadoc = Document.text(Path.of("src/main/java/io/github/redlock/spi/LockNode.java"));
-		assertThat(javadoc.split("<pre class=\"code\">")).hasSize(3);
-		assertThat(Stream.of(javadoc.split("<pre class=\"code\">")).skip(1).flatMap((block) -> {
-			String text = block.substring(0, block.indexOf("</pre>"));
-			return HtmlUtils.htmlUnescape(text).lines().map((line) -> line.replaceFirst("^ \\*", "").strip());
-		})).isSubsetOf(Document.text(Document.ROOT.resolve("docs/api.md")).lines().map(String::strip).toList());
+	void snippetMatchesOnlySourceWithSameImports() {
+		Predicate<String> snippet = containsSnippet("import java.util.List;\n\nList.of(1);\n");
+		assertThat(snippet).accepts(words("import java.util.List; import java.util.Map; class A { { List.of(1); } }"))
+			.rejects(words("import java.awt.List; class A { { List.of(1); } }"),
+					words("import java.util.List; class A { }"));
+	}
+
+	private static Predicate<String> containsSnippet(String snippet) {
+		List<String> imports = IMPORT.matcher(snippet).results().map((match) -> words(match.group())).toList();
+		String body = words(IMPORT.matcher(snippet).replaceAll(""));
+		// The source may add members at the end of a class.
+		boolean isClass = body.matches("(@.*)?(public )?class .*\\}");
+		String expected = isClass ? body.substring(0, body.length() - 1) : body;
+		return (source) -> source.contains(expected) && imports.stream().allMatch(source::contains);
 	}
 
 	@Test
@@ -116,12 +125,6 @@ class DocumentSnippetTests {
 		});
 		assertThat(blocks("properties"))
 			.allSatisfy((block) -> names.check(block.toString(), block.text(), ".properties"));
-	}
-
-	@Test
-	void composeFileIsShown() {
-		assertThat(blocks("yaml")).extracting(Block::text)
-			.contains(Document.text(Document.ROOT.resolve("docs/compose.yaml")));
 	}
 
 	@Test

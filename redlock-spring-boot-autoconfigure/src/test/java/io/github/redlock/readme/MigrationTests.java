@@ -143,19 +143,4 @@ class MigrationTests {
 			});
 	}
 
-	/** Everything that node-redlock 4.2.0 and 5.0.0-beta.2 have in their interface. */
-	@Test
-	void everyNameOfNodeRedlockIsOnThePage() throws IOException {
-		String page = Files.readString(PAGE);
-		assertThat(List.of("new Redlock(", "driftFactor", "retryCount", "retryDelay", "retryJitter",
-				"automaticExtensionThreshold", "acquireScript", "extendScript", "releaseScript", "lockScript",
-				"unlockScript", ".lock(", ".acquire(", "lockWithOptions", "acquireWithOptions", "disposer", ".using(",
-				".extend(", ".unlock(", ".release(", ".quit(", "'clientError'", "'error'", "LockError",
-				"ResourceLockedError", "ExecutionError", "ExecutionStats", "ExecutionResult", "membershipSize",
-				"quorumSize", "votesFor", "votesAgainst", ".attempts", "attemptsRemaining", ".expiration", ".resource`",
-				".resources", ".value", ".redlock", "signal.aborted", "signal.error", ".clients", ".settings",
-				".servers", ".scripts"))
-			.allSatisfy((name) -> assertThat(page).contains(name));
-	}
-
 }

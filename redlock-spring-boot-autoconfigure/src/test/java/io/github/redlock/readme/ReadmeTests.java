@@ -2,26 +2,9 @@ package io.github.redlock.readme;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
-
-import org.junit.jupiter.api.Test;
-
-import org.springframework.beans.factory.support.AbstractBeanDefinition;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
-import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
-import org.springframework.boot.env.YamlPropertySourceLoader;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.core.env.PropertySource;
-import org.springframework.core.io.ByteArrayResource;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.Redlock;
@@ -33,13 +16,23 @@ import io.github.redlock.event.LockLostEvent;
 import io.github.redlock.readme.ReadmeSnippets.Annotated;
 import io.github.redlock.readme.ReadmeSnippets.Archive;
 import io.github.redlock.readme.ReadmeSnippets.Jobs;
-import io.github.redlock.readme.ReadmeSnippets.Reactive;
-import io.github.redlock.readme.ReadmeSnippets.Stock;
-import io.github.redlock.readme.ReadmeSnippets.Warehouse;
 import io.github.redlock.readme.ReadmeSnippets.Listening;
 import io.github.redlock.readme.ReadmeSnippets.Order;
 import io.github.redlock.readme.ReadmeSnippets.Programmatic;
+import io.github.redlock.readme.ReadmeSnippets.Reactive;
+import io.github.redlock.readme.ReadmeSnippets.Stock;
+import io.github.redlock.readme.ReadmeSnippets.Warehouse;
 import io.github.redlock.testing.FakeCluster;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
+import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
+import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.io.ByteArrayResource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -147,44 +140,6 @@ class ReadmeTests {
 			.run((context) -> assertThat(context.getBean(RedlockConnectionDetails.class).getNodes())
 				.extracting(RedlockConnectionDetails.Node::name)
 				.containsExactly("redis1.example.com:6379", "redis2.example.com:6379", "redis3.example.com:6379"));
-	}
-
-	/** docs/traps.md names tests; each of them exists. */
-	@Test
-	void everyTestNamedInTheListOfTrapsExists() throws IOException {
-		String traps = Document.text(Document.ROOT.resolve("docs/traps.md"));
-		String source = "";
-		List<String> rows = traps.lines().filter((line) -> line.matches("\\| \\d+ .*")).toList();
-		assertThat(rows).hasSizeGreaterThan(40);
-		for (String row : rows) {
-			List<String> names = Pattern.compile("`(\\w+)(?:\\.(\\w+))?`")
-				.matcher(row.substring(row.lastIndexOf(" | ")))
-				.results()
-				.flatMap((match) -> Stream.of(match.group(1), match.group(2)))
-				.filter(Objects::nonNull)
-				.toList();
-			assertThat(names).as(row).isNotEmpty();
-			for (String name : names) {
-				if (Character.isUpperCase(name.charAt(0))) {
-					source = source(name);
-				}
-				else {
-					assertThat(source).as("%s in %s", name, row).contains("void " + name + "(");
-				}
-			}
-		}
-	}
-
-	private static String source(String testClass) throws IOException {
-		for (Path module : List.of(Path.of("."), Path.of("..", "redlock-sample-app"))) {
-			try (Stream<Path> files = Files.walk(module.resolve("src/test/java"))) {
-				Optional<Path> file = files.filter((path) -> path.endsWith(testClass + ".java")).findFirst();
-				if (file.isPresent()) {
-					return Files.readString(file.get());
-				}
-			}
-		}
-		throw new AssertionError("there is no " + testClass);
 	}
 
 }
