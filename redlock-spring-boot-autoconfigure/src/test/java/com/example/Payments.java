@@ -1,7 +1,7 @@
 package com.example;
 
+import io.github.redlock.CurrentLock;
 import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.aop.CurrentLock;
 
 import org.springframework.stereotype.Service;
 

@@ -3,11 +3,11 @@ package com.example.shop;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-import org.springframework.stereotype.Service;
-
+import io.github.redlock.CurrentLock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.LockFailurePolicy;
-import io.github.redlock.aop.CurrentLock;
+
+import org.springframework.stereotype.Service;
 
 /**
  * Locks in each way that has code of its own.

@@ -15,10 +15,9 @@ public interface LockCallback<T extends @Nullable Object, X extends Throwable> {
 	/**
 	 * Run. The lock is released when this returns or throws.
 	 * @param lock the lock that is held
-	 * @param signal set when the lock is lost while the routine runs
 	 * @return the result
 	 * @throws X whatever the routine throws; it reaches the caller unchanged
 	 */
-	T call(LockHandle lock, AbortSignal signal) throws X;
+	T call(LockHandle lock) throws X;
 
 }

@@ -72,13 +72,17 @@ public interface LockHandle extends AutoCloseable {
 	long fencingToken();
 
 	/**
-	 * How many may hold the resource at the same time; see
-	 * {@link LockOptions.Builder#permits}.
-	 * @return 1 for a lock that one caller holds alone
+	 * Return the mode in which the resource is locked.
+	 * @return {@link LockMode#READ} for a read lock, otherwise {@link LockMode#EXCLUSIVE}
 	 */
-	default int permits() {
-		return 1;
-	}
+	LockMode mode();
+
+	/**
+	 * Return the size of the semaphore that this handle is a permit of.
+	 * @return the number of permits, or 1 for an exclusive lock or a read lock
+	 * @see LockOptions.Builder#permits(int)
+	 */
+	int permits();
 
 	/**
 	 * The acquisition's attempts, the last of which won. Where a holder of the same
@@ -87,7 +91,7 @@ public interface LockHandle extends AutoCloseable {
 	 * @return the attempts with every node's vote, first to last; of more than six, the
 	 * first and the last five
 	 */
-	List<ExecutionStats> attempts();
+	List<LockAttempt> attempts();
 
 	/**
 	 * The signal that the lock was lost.
@@ -98,11 +102,13 @@ public interface LockHandle extends AutoCloseable {
 	CompletionStage<LockLostException> lost();
 
 	/**
-	 * The same as {@link #lost()} for code that asks instead of listening, as in
-	 * {@code lock.signal().throwIfAborted()} between two steps of the work.
-	 * @return the signal of this lock
+	 * Verify that the lock is still held, typically between two steps of a long task.
+	 * Like {@link #isValid()}, this method reads the local clock and does not contact the
+	 * nodes.
+	 * @throws LockLostException if the lock was lost, even if it was released afterwards
+	 * @throws IllegalStateException if the lock was released while it was valid
 	 */
-	AbortSignal signal();
+	void ensureValid();
 
 	/**
 	 * Extend by the ttl last used. Equal to {@code extend(ttl())}.

@@ -18,7 +18,7 @@ public class LockNotAcquiredException extends RedlockException {
 
 	private final Reason reason;
 
-	private final Attempts attempts;
+	private final LockAttempt[] attempts;
 
 	/**
 	 * Create an exception.
@@ -28,12 +28,12 @@ public class LockNotAcquiredException extends RedlockException {
 	 * @param message what happened
 	 * @param cause the last node error, if there was one
 	 */
-	public LockNotAcquiredException(List<String> resources, Reason reason, List<ExecutionStats> attempts,
-			String message, @Nullable Throwable cause) {
+	public LockNotAcquiredException(List<String> resources, Reason reason, List<LockAttempt> attempts, String message,
+			@Nullable Throwable cause) {
 		super(message, cause);
 		this.resources = List.copyOf(resources).toArray(String[]::new);
 		this.reason = reason;
-		this.attempts = new Attempts(attempts);
+		this.attempts = attempts.toArray(LockAttempt[]::new);
 	}
 
 	/**
@@ -57,8 +57,8 @@ public class LockNotAcquiredException extends RedlockException {
 	 * @return the attempts, first to last; of more than six, the first and the last five.
 	 * The message has their number
 	 */
-	public List<ExecutionStats> getAttempts() {
-		return this.attempts.list();
+	public List<LockAttempt> getAttempts() {
+		return List.of(this.attempts);
 	}
 
 	@Override

@@ -2,6 +2,7 @@ package io.github.redlock;
 
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Optional;
 
 import org.jspecify.annotations.Nullable;
@@ -25,12 +26,6 @@ public final class LockOptions {
 	 * The largest drift factor accepted; at 0.5, half of every ttl would be thrown away.
 	 */
 	public static final double MAX_DRIFT_FACTOR = 0.5;
-
-	/**
-	 * As many permits as are wanted: any number of callers hold the lock together, and
-	 * keep out who wants it alone.
-	 */
-	public static final int SHARED = Integer.MAX_VALUE;
 
 	/**
 	 * The largest number of permits of a semaphore. Each node keeps one bit per permit.
@@ -152,7 +147,15 @@ public final class LockOptions {
 	}
 
 	/**
-	 * How many may hold the resource at the same time.
+	 * Return the lock mode.
+	 * @return the mode, if set
+	 */
+	public Optional<LockMode> mode() {
+		return Optional.ofNullable(this.settings.mode);
+	}
+
+	/**
+	 * Return the number of semaphore permits.
 	 * @return the number, if set
 	 */
 	public Optional<Integer> permits() {
@@ -206,6 +209,8 @@ public final class LockOptions {
 
 		private @Nullable Duration maxHold;
 
+		private @Nullable LockMode mode;
+
 		private @Nullable Integer permits;
 
 		private @Nullable Boolean asyncRelease;
@@ -224,6 +229,7 @@ public final class LockOptions {
 			this.autoExtend = other.autoExtend;
 			this.holdAtLeast = other.holdAtLeast;
 			this.maxHold = other.maxHold;
+			this.mode = other.mode;
 			this.permits = other.permits;
 			this.asyncRelease = other.asyncRelease;
 		}
@@ -231,7 +237,7 @@ public final class LockOptions {
 		private @Nullable Object[] all() {
 			return new @Nullable Object[] { this.name, this.waitTime, this.retryCount, this.retryDelay,
 					this.retryJitter, this.driftFactor, this.interruptible, this.autoExtend, this.holdAtLeast,
-					this.maxHold, this.permits, this.asyncRelease };
+					this.maxHold, this.mode, this.permits, this.asyncRelease };
 		}
 
 		/**
@@ -362,16 +368,26 @@ public final class LockOptions {
 		}
 
 		/**
-		 * How many may hold the resource at the same time. With 5 permits there are at
-		 * most five holders over all processes. With {@link LockOptions#SHARED} there may
-		 * be any number, such as of those who read. Either way they and a caller with one
-		 * permit exclude each other. Where callers use different numbers, the largest of
-		 * them holds.
+		 * Set the lock mode.
+		 * @param mode the mode; defaults to {@link LockMode#EXCLUSIVE}
+		 * @return this builder
+		 */
+		public Builder mode(LockMode mode) {
+			this.mode = Objects.requireNonNull(mode, "mode must not be null");
+			return this;
+		}
+
+		/**
+		 * Treat the resource as a semaphore and acquire one of its permits. With 5
+		 * permits, there are at most five holders across all instances. Permit holders
+		 * and an exclusive lock on the same resource exclude each other. If callers use
+		 * different numbers, the largest number is the limit.
 		 * <p>
-		 * Goes with a single resource. Such a lock has no fencing token.
+		 * A permit covers one resource, has no fencing token, and cannot be combined with
+		 * {@link LockMode#READ}.
 		 * @param permits from 1 (the default, an exclusive lock) to
-		 * {@value LockOptions#MAX_PERMITS}, or {@link LockOptions#SHARED}
-		 * @return this
+		 * {@value LockOptions#MAX_PERMITS}
+		 * @return this builder
 		 */
 		public Builder permits(int permits) {
 			this.permits = LockRules.require("permits", permits, LockRules::permits);
@@ -401,12 +417,16 @@ public final class LockOptions {
 		/**
 		 * Build the options.
 		 * @return immutable options
-		 * @throws IllegalArgumentException if maxHold is less than holdAtLeast
+		 * @throws IllegalArgumentException if maxHold is less than holdAtLeast, or if a
+		 * read lock has more than one permit
 		 */
 		public LockOptions build() {
 			Duration minimum = this.holdAtLeast;
 			if (this.maxHold != null && minimum != null) {
 				LockRules.require("maxHold", this.maxHold, (maximum) -> LockRules.maxHold(maximum, minimum));
+			}
+			if (this.mode == LockMode.READ && this.permits != null) {
+				LockRules.require("permits", this.permits, LockRules::readPermits);
 			}
 			return new LockOptions(this);
 		}

@@ -17,7 +17,7 @@ public class LockReleaseException extends RedlockException {
 
 	private final String[] resources;
 
-	private final Attempts attempt;
+	private final LockAttempt attempt;
 
 	/**
 	 * Create an exception.
@@ -26,11 +26,11 @@ public class LockReleaseException extends RedlockException {
 	 * @param message what happened
 	 * @param cause the last node error, if there was one
 	 */
-	public LockReleaseException(List<String> resources, ExecutionStats attempt, String message,
+	public LockReleaseException(List<String> resources, LockAttempt attempt, String message,
 			@Nullable Throwable cause) {
 		super(message, cause);
 		this.resources = List.copyOf(resources).toArray(String[]::new);
-		this.attempt = new Attempts(List.of(attempt));
+		this.attempt = attempt;
 	}
 
 	/**
@@ -45,8 +45,8 @@ public class LockReleaseException extends RedlockException {
 	 * The release with every node's vote.
 	 * @return the attempt
 	 */
-	public ExecutionStats getAttempt() {
-		return this.attempt.list().get(0);
+	public LockAttempt getAttempt() {
+		return this.attempt;
 	}
 
 	@Override

@@ -132,33 +132,26 @@ public final class LockRules {
 	}
 
 	/**
-	 * Check that a number of permits is from 1 to {@value LockOptions#MAX_PERMITS}, or
-	 * {@link LockOptions#SHARED}.
+	 * Check that a number of permits is from 1 to {@value LockOptions#MAX_PERMITS}.
 	 * @param permits the value
-	 * @return what is wrong, if anything is
+	 * @return the violation, if any
 	 */
 	public static Optional<Violation> permits(int permits) {
-		if (permits > LockOptions.MAX_PERMITS && permits != LockOptions.SHARED) {
+		if (permits > LockOptions.MAX_PERMITS) {
 			return violation("exceeds the maximum of " + LockOptions.MAX_PERMITS,
-					"Use fewer permits, or LockOptions.SHARED for no limit");
+					"Use fewer permits, or LockMode.READ for any number of readers");
 		}
-		return (permits < 1) ? violation("is not positive", "Use 1 for a lock that one caller holds alone")
-				: Optional.empty();
+		return (permits < 1) ? violation("is not positive", "Use 1 for an exclusive lock") : Optional.empty();
 	}
 
 	/**
-	 * A caller that holds a resource together with others cannot have it for fewer: it
-	 * would wait for itself.
-	 * @param permits what it asks for
-	 * @param held what it holds
-	 * @return what is wrong with the number, if anything is
+	 * Check that a read lock does not specify a number of permits.
+	 * @param permits the value
+	 * @return the violation, if any
 	 */
-	public static Optional<Violation> permits(int permits, LockHandle held) {
-		return (permits >= held.permits()) ? Optional.empty()
-				: violation(
-						"is less than permits = " + held.permits() + " of the lock on " + held.resources()
-								+ " that the caller holds already",
-						"Ask for the smaller number first, in the outer method");
+	public static Optional<Violation> readPermits(int permits) {
+		return (permits == 1) ? Optional.empty() : violation("cannot be combined with LockMode.READ",
+				"Remove permits for a read lock, or remove the mode for a semaphore");
 	}
 
 	/**

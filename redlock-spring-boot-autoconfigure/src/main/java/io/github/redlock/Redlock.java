@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * Several resources given in one call are locked together or not at all, so two callers
  * that name them in different order cannot block each other; a resource named twice
  * counts once. <pre>{@code
- * String receipt = redlock.using("order:42", Duration.ofSeconds(10), (lock, signal) -> {
+ * String receipt = redlock.using("order:42", Duration.ofSeconds(10), (lock) -> {
  *     String result = pay(42);
- *     signal.throwIfAborted();
+ *     lock.ensureValid();
  *     return result;
  * });
  * }</pre>

@@ -7,9 +7,8 @@ import org.jspecify.annotations.Nullable;
  * {@link LockNotAcquiredException} (there is no lock), {@link LockLostException} (there
  * was one) and {@link LockReleaseException} (it may still be there).
  * <p>
- * All of them can be serialized with what they carry. Attempts are then what was known of
- * them at that moment, and an error of a node that cannot be serialized is replaced by an
- * exception with its text.
+ * All of these exceptions are serializable. A cause that cannot be serialized is replaced
+ * by an exception with the same text.
  *
  * @since 0.1.0
  */

@@ -40,10 +40,10 @@ class ArchitectureTests {
 
 	@Test
 	void apiAndSpiKnowTheJdkOnly() {
-		only(ROOT + ".spi", "java..", "org.jspecify..", ROOT + ".spi");
+		only(ROOT + ".spi", "java..", "org.jspecify..", ROOT, ROOT + ".spi");
 		only(ROOT, "java..", "org.jspecify..", ROOT, ROOT + ".spi");
 		only(ROOT + ".annotation", "java..", "org.jspecify..", "org.springframework.core.annotation..",
-				"org.springframework.aot.hint.annotation..", ROOT + ".annotation");
+				"org.springframework.aot.hint.annotation..", ROOT, ROOT + ".annotation");
 	}
 
 	@Test
@@ -70,7 +70,7 @@ class ArchitectureTests {
 			.should()
 			.dependOnClassesThat()
 			.resideInAnyPackage("org.springframework.boot..", "org.springframework.data..", ROOT + ".core",
-					ROOT + ".redis", ROOT + ".spi")
+					ROOT + ".redis")
 			.check(CLASSES);
 	}
 

@@ -82,4 +82,10 @@ class LockOptionsTests {
 			.withMessageContaining("-2");
 	}
 
+	@Test
+	void rejectsReadLockWithPermits() {
+		assertThatIllegalArgumentException().isThrownBy(LockOptions.builder().permits(5).mode(LockMode.READ)::build)
+			.withMessageContaining("permits = 5 cannot be combined with LockMode.READ");
+	}
+
 }

@@ -6,14 +6,12 @@ import java.io.IOException;
 import java.io.NotSerializableException;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
-import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.spi.Vote;
 import io.github.redlock.testing.FakeCluster;
 import org.junit.jupiter.api.Test;
 
@@ -45,8 +43,10 @@ class SerializationTests {
 		}
 	}
 
-	private static List<List<String>> votes(List<ExecutionStats> attempts) {
-		return attempts.stream().map((attempt) -> attempt.votes().stream().map(NodeVote::toString).toList()).toList();
+	private static List<List<String>> votes(List<LockAttempt> attempts) {
+		return attempts.stream()
+			.map((attempt) -> attempt.results().stream().map(NodeResult::toString).toList())
+			.toList();
 	}
 
 	private LockNotAcquiredException notAcquired() {
@@ -84,28 +84,12 @@ class SerializationTests {
 		assertThat(votes(copy.getAttempts())).isEqualTo(votes(failure.getAttempts())).isNotEmpty();
 		assertThat(copy.getAttempts().get(0)).hasToString(failure.getAttempts().get(0).toString())
 			.satisfies((attempt) -> {
-				assertThat(attempt.membershipSize()).isEqualTo(3);
-				assertThat(attempt.quorumSize()).isEqualTo(2);
+				assertThat(attempt.nodeCount()).isEqualTo(3);
+				assertThat(attempt.quorum()).isEqualTo(2);
 				assertThat(attempt.isComplete()).isTrue();
-				assertThat(((Vote.Failed) attempt.votes().get(2).vote()).error())
-					.isExactlyInstanceOf(IllegalStateException.class)
-					.hasMessage("LOADING");
+				assertThat(attempt.results().get(2).detail()).contains("IllegalStateException: LOADING");
 			});
 		assertThat(votes(roundTrip(copy).getAttempts())).isEqualTo(votes(failure.getAttempts()));
-	}
-
-	/** Votes that come late still count: the copy is made when it is needed. */
-	@Test
-	void attemptIsSerializedAsItIsAtThatMoment() throws Exception {
-		this.cluster.node(1).hold("a", "stranger", TTL);
-		this.cluster.node(2).hold("a", "stranger", TTL);
-		this.cluster.node(0).latency(Duration.ofMillis(50), Duration.ofMillis(50));
-		LockNotAcquiredException failure = notAcquired();
-		LockNotAcquiredException early = roundTrip(failure);
-		this.cluster.time().advance(Duration.ofMillis(100));
-		assertThat(early.getAttempts().get(0).votes()).hasSize(2);
-		assertThat(early.getAttempts().get(0).isComplete()).isFalse();
-		assertThat(roundTrip(failure).getAttempts().get(0).votes()).hasSize(3);
 	}
 
 	@Test
@@ -114,7 +98,7 @@ class SerializationTests {
 		LockReleaseException copy = roundTrip(failure);
 		assertThat(copy.getResources()).containsExactly("a");
 		assertThat(copy.getAttempt()).hasToString(failure.getAttempt().toString());
-		assertThat(copy.getAttempt().votes()).hasSize(failure.getAttempt().votes().size()).isNotEmpty();
+		assertThat(copy.getAttempt().results()).hasSize(failure.getAttempt().results().size()).isNotEmpty();
 	}
 
 	@Test
@@ -142,16 +126,14 @@ class SerializationTests {
 			.extracting(Throwable::getMessage)
 			.asString()
 			.endsWith("besides");
-		assertThat(copy.getAttempts().get(0).votes())
-			.allSatisfy((vote) -> assertThat(((Vote.Failed) vote.vote()).error()).hasMessage(text));
+		assertThat(copy.getAttempts().get(0).results()).allSatisfy((vote) -> assertThat(vote.detail()).endsWith(text));
 		assertThat(failure.getCause()).as("the original is left alone").isInstanceOf(Unserializable.class);
 		this.cluster.nodes().forEach((node) -> node.failWith(null));
 		this.cluster.time().advance(Duration.ofMinutes(1));
 		LockReleaseException release = roundTrip(notReleased(() -> new Unserializable("gone")));
 		assertThat(release.getResources()).containsExactly("a");
 		assertThat(release.getCause()).hasMessageContaining(LockReleaseException.class.getName());
-		assertThat(release.getAttempt().votes())
-			.anySatisfy((vote) -> assertThat(((Vote.Failed) vote.vote()).error()).hasMessage(text));
+		assertThat(release.getAttempt().results()).anySatisfy((vote) -> assertThat(vote.detail()).endsWith(text));
 		LockLostException lost = roundTrip(new LockLostException(List.of("a"), "lost", new Unserializable("gone")));
 		assertThat(lost.getResources()).containsExactly("a");
 		assertThat(lost.getCause()).hasMessage(text);
@@ -178,15 +160,6 @@ class SerializationTests {
 		OrderIsBusy copy = roundTrip(new OrderIsBusy(failure));
 		assertThat(copy.getResources()).containsExactly("b", "a");
 		assertThat(votes(copy.getAttempts())).isEqualTo(votes(failure.getAttempts())).isNotEmpty();
-	}
-
-	@Test
-	void voteOfEveryKindIsSerialized() throws Exception {
-		for (Vote vote : List.of(new Vote.Granted(3), new Vote.Held(TTL, 0, ""), new Vote.Taken(BigInteger.TWO, 0),
-				new Vote.Stale(7), Vote.Missing.INSTANCE)) {
-			NodeVote original = new NodeVote("node", vote, Duration.ofMillis(3));
-			assertThat(roundTrip(original)).isEqualTo(original);
-		}
 	}
 
 	/** An error that cannot be serialized. */

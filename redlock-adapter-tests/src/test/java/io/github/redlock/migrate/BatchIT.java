@@ -8,6 +8,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
 
+import io.github.redlock.CurrentLock;
+import io.github.redlock.annotation.ScheduledLock;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.batch.core.configuration.annotation.EnableBatchProcessing;
@@ -25,9 +27,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.scheduling.annotation.Scheduled;
-
-import io.github.redlock.annotation.ScheduledLock;
-import io.github.redlock.aop.CurrentLock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

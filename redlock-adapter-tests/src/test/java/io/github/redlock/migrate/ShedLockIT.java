@@ -11,6 +11,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
 
+import io.github.redlock.CurrentLock;
+import io.github.redlock.Redlock;
+import io.github.redlock.adapter.RedlockLockProvider;
+import io.github.redlock.annotation.DistributedLock;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -26,11 +30,6 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-
-import io.github.redlock.Redlock;
-import io.github.redlock.adapter.RedlockLockProvider;
-import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.aop.CurrentLock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -80,7 +79,7 @@ class ShedLockIT extends AbstractMigrationIT {
 
 		@SchedulerLock(name = "send-reports", lockAtLeastFor = "1m")
 		public void sendReports() {
-			CurrentLock.get().signal().throwIfAborted();
+			CurrentLock.get().ensureValid();
 			this.reports.write(CurrentLock.get().fencingToken());
 		}
 

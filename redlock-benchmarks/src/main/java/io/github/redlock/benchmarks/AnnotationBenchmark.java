@@ -4,6 +4,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
+import io.github.redlock.Redlock;
+import io.github.redlock.annotation.DistributedLock;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -21,9 +23,6 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-
-import io.github.redlock.Redlock;
-import io.github.redlock.annotation.DistributedLock;
 
 /**
  * What the annotation costs, in an application as the starter configures it.
@@ -82,7 +81,7 @@ public class AnnotationBenchmark {
 			return service.locked(resource);
 		}
 		return Objects.requireNonNull(this.redlock)
-			.using(resource, Contender.TTL, (lock, signal) -> service.unlocked(resource));
+			.using(resource, Contender.TTL, (lock) -> service.unlocked(resource));
 	}
 
 	/**

@@ -3,9 +3,8 @@ package io.github.redlock.benchmarks;
 import java.time.Duration;
 import java.util.List;
 
+import io.github.redlock.spi.LockRequest;
 import org.jspecify.annotations.Nullable;
-
-import io.github.redlock.LockOptions;
 
 /**
  * A lock to be measured, with the settings that its own documentation recommends.
@@ -39,7 +38,7 @@ interface Contender extends AutoCloseable {
 		return switch (name) {
 			case "redlock" -> new RedlockContender(ports, ttl, true);
 			case "redlock-without-tokens" -> new RedlockContender(ports, ttl, false);
-			case "redlock-shared" -> new RedlockContender(ports, ttl, LockOptions.SHARED);
+			case "redlock-shared" -> new RedlockContender(ports, ttl, LockRequest.SHARED);
 			case "redlock-tls" -> new RedlockContender(RedlockContender.nodes(ports, true), ttl, true, 1);
 			case "redisson-redlock" -> new RedissonContender(ports, ttl);
 			case "redisson-rlock" -> new RedissonContender(ports.subList(0, 1), ttl);

@@ -14,9 +14,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
+import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
 import io.github.redlock.core.DefaultRedlock;
 import io.github.redlock.core.RedlockBuilder;
+import io.github.redlock.spi.LockRequest;
 import org.jspecify.annotations.Nullable;
 import org.redisson.Redisson;
 import org.redisson.api.RLock;
@@ -176,7 +178,7 @@ final class Contention {
 		}
 
 		private int permits(int instance) {
-			return (this == SEMAPHORE) ? PERMITS : (this == READ_WRITE && instance % 4 != 0) ? LockOptions.SHARED : 1;
+			return (this == SEMAPHORE) ? PERMITS : (this == READ_WRITE && instance % 4 != 0) ? LockRequest.SHARED : 1;
 		}
 
 	}
@@ -200,7 +202,12 @@ final class Contention {
 
 		@Override
 		public @Nullable Runnable acquire(String resource, int permits, Scenario scenario) {
-			LockOptions options = LockOptions.builder().autoExtend(true).waitTime(WAIT).permits(permits).build();
+			LockOptions options = LockOptions.builder()
+				.autoExtend(true)
+				.waitTime(WAIT)
+				.mode((permits == LockRequest.SHARED) ? LockMode.READ : LockMode.EXCLUSIVE)
+				.permits((permits == LockRequest.SHARED) ? 1 : permits)
+				.build();
 			return this.redlock.tryAcquire(List.of(resource), Contender.TTL, options)
 				.<Runnable>map((lock) -> lock::close)
 				.orElse(null);

@@ -4,11 +4,13 @@ import java.time.Duration;
 import java.util.List;
 
 import io.github.redlock.LockHandle;
+import io.github.redlock.LockMode;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.core.DefaultRedlock;
 import io.github.redlock.core.RedlockBuilder;
 import io.github.redlock.redis.RedisLockNodes;
+import io.github.redlock.spi.LockRequest;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
@@ -42,7 +44,12 @@ final class RedlockContender implements Contender {
 	RedlockContender(RedisLockNodes nodes, Duration ttl, boolean fencing, int permits) {
 		this.nodes = nodes;
 		this.permits = permits;
-		this.options = LockOptions.builder().autoExtend(true).waitTime(WAIT).permits(permits).build();
+		this.options = LockOptions.builder()
+			.autoExtend(true)
+			.waitTime(WAIT)
+			.mode((permits == LockRequest.SHARED) ? LockMode.READ : LockMode.EXCLUSIVE)
+			.permits((permits == LockRequest.SHARED) ? 1 : permits)
+			.build();
 		this.redlock = new RedlockBuilder().nodes(this.nodes.nodes()).defaultTtl(ttl).fencing(fencing).build();
 	}
 

@@ -3,11 +3,11 @@ package io.github.redlock.sample;
 import java.time.Duration;
 import java.util.List;
 
-import org.springframework.stereotype.Service;
-import org.springframework.transaction.support.TransactionTemplate;
-
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
+
+import org.springframework.stereotype.Service;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Moves free seats from one show to another: the programmatic way, with two resources
@@ -40,11 +40,10 @@ class SeatExchange {
 		if (wanted < 1 || from.equals(to)) {
 			throw new IllegalArgumentException("Move at least one seat, to another show");
 		}
-		return this.redlock.using(List.of("show:" + from, "show:" + to), Duration.ofSeconds(10), PATIENT,
-				(lock, signal) -> {
-					Integer moved = this.transaction.execute((status) -> move(from, to, wanted, lock.fencingToken()));
-					return (moved != null) ? moved : 0;
-				});
+		return this.redlock.using(List.of("show:" + from, "show:" + to), Duration.ofSeconds(10), PATIENT, (lock) -> {
+			Integer moved = this.transaction.execute((status) -> move(from, to, wanted, lock.fencingToken()));
+			return (moved != null) ? moved : 0;
+		});
 	}
 
 	private int move(String from, String to, int wanted, long token) {

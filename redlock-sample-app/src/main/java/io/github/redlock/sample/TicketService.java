@@ -1,10 +1,10 @@
 package io.github.redlock.sample;
 
+import io.github.redlock.CurrentLock;
+import io.github.redlock.annotation.DistributedLock;
+
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
-
-import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.aop.CurrentLock;
 
 /**
  * Sells tickets. It reads how many seats are left, decides, and writes the result back:

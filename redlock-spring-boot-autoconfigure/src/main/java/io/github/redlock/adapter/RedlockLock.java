@@ -9,16 +9,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
-import org.jspecify.annotations.Nullable;
-
+import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
-import io.github.redlock.LockRules;
 import io.github.redlock.Redlock;
-import io.github.redlock.aop.CurrentLock;
+import io.github.redlock.spi.HeldLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The lock on one resource as a {@link Lock}. <pre class="code">
@@ -178,7 +177,7 @@ public class RedlockLock implements Lock {
 			Deque<Hold> known = HOLDS.get();
 			Deque<Hold> holds = (known != null) ? known : new ArrayDeque<>();
 			HOLDS.set(holds);
-			holds.push(new Hold(this.redlock, this.resource, lock, first, CurrentLock.enter(this.redlock, lock)));
+			holds.push(new Hold(this.redlock, this.resource, lock, first, HeldLock.enter(this.redlock, lock)));
 			done = true;
 		}
 		finally {
@@ -193,11 +192,15 @@ public class RedlockLock implements Lock {
 	 */
 	private @Nullable LockHandle outer() {
 		Hold hold = find(HOLDS.get());
-		LockHandle lock = (hold != null) ? hold.lock : CurrentLock.find(this.redlock, this.resource).orElse(null);
+		LockHandle lock = (hold != null) ? hold.lock
+				: HeldLock.findAnyOf(HeldLock.all(HeldLock.current()), this.redlock, List.of(this.resource))
+					.stream()
+					.findFirst()
+					.orElse(null);
 		if (lock != null) {
-			LockRules.require("permits",
-					this.options.permits().or(() -> this.redlock.defaultOptions().permits()).orElse(1),
-					(permits) -> LockRules.permits(permits, lock));
+			HeldLock.checkReentry(this.options.toBuilder()
+				.permits(this.options.permits().or(() -> this.redlock.defaultOptions().permits()).orElse(1))
+				.build(), lock);
 			if (this.confirmReentry) {
 				Extensions.extend(lock, lock.ttl(), CONFIRMATION_TIMEOUT);
 			}
@@ -208,9 +211,7 @@ public class RedlockLock implements Lock {
 
 	private static void checkHeld(LockHandle lock) {
 		if (!lock.isValid()) {
-			lock.signal().throwIfAborted();
-			throw new LockLostException(lock.resources(),
-					"The lock on " + lock.resources() + " was released, but not by a call of unlock()", null);
+			throw HeldLock.loss(lock);
 		}
 	}
 

@@ -9,7 +9,7 @@ import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.LockReleaseException;
 import io.github.redlock.Redlock;
-import io.github.redlock.aop.CurrentLock;
+import io.github.redlock.spi.HeldLock;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
@@ -67,7 +67,7 @@ public final class RedlockLockProvider implements ExtensibleLockProvider {
 	@Override
 	public Optional<SimpleLock> lock(LockConfiguration configuration) {
 		return this.redlock.tryAcquire(List.of(configuration.getName()), ttl(configuration), NOT_EXTENDED)
-			.map((lock) -> new JobLock(configuration, lock, CurrentLock.enter(this.redlock, lock)));
+			.map((lock) -> new JobLock(configuration, lock, HeldLock.enter(this.redlock, lock)));
 	}
 
 	private static Duration ttl(LockConfiguration configuration) {

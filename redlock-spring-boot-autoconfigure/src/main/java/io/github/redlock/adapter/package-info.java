@@ -4,9 +4,9 @@
  * {@code LockRegistry} of Spring Integration. Each class needs its library only where it
  * is used.
  * <p>
- * While one of them is held, {@link io.github.redlock.aop.CurrentLock} gives its thread
- * the handle, with the fencing token and the signal that it was lost, and locked methods
- * join it.
+ * While one of them is held, {@link io.github.redlock.CurrentLock} gives its thread the
+ * handle, with the fencing token and the signal that it was lost, and locked methods join
+ * it.
  */
 @NullMarked
 package io.github.redlock.adapter;

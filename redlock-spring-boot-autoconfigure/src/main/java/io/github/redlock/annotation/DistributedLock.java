@@ -7,9 +7,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import java.util.concurrent.TimeUnit;
 
-import org.springframework.aot.hint.annotation.Reflective;
+import io.github.redlock.LockMode;
 
-import io.github.redlock.LockOptions;
+import org.springframework.aot.hint.annotation.Reflective;
 
 /**
  * Runs a method while a distributed lock is held: acquires it before the method, extends
@@ -47,8 +47,8 @@ import io.github.redlock.LockOptions;
  * attributes, and does not wait for itself. (A blocking method somewhere inside a
  * reactive chain does not see the locks of that.) If it needs some of the held resources
  * and others besides, that is an {@link IllegalStateException}: lock them together in the
- * outer method. Inside the method, {@link io.github.redlock.aop.CurrentLock} gives the
- * lock and its fencing token.
+ * outer method. Inside the method, {@link io.github.redlock.CurrentLock} gives the lock
+ * and its fencing token.
  * <p>
  * <b>Transactions.</b> The lock lies around a transaction of the same method: the release
  * comes after the commit or rollback. Where the caller has a transaction already, the
@@ -60,7 +60,7 @@ import io.github.redlock.LockOptions;
  * {@code @AliasFor} may rename or fix. On a private, static or final method the
  * application does not start, unless {@code redlock.annotation.on-unadvisable=warn}. A
  * call from within the same object does not pass through the proxy and takes no lock;
- * {@link io.github.redlock.aop.CurrentLock#assertLocked(String...)} finds that out.
+ * {@link io.github.redlock.CurrentLock#assertLocked(String...)} finds that out.
  * <p>
  * {@code ${...}} placeholders work in every string. Everything that can be checked is
  * checked at start-up.
@@ -230,11 +230,16 @@ public @interface DistributedLock {
 	boolean releaseAfterTransaction() default true;
 
 	/**
-	 * How many callers may run the method at the same time, over all instances: 5 for at
-	 * most five, {@link LockOptions#SHARED} for any number, such as of those who read.
-	 * Either way they and a caller with one permit, who has the resource alone, exclude
-	 * each other. Goes with a single key; there is no fencing token.
-	 * @return the number, 1 by default
+	 * The lock mode. Any number of callers can hold a {@link LockMode#READ read lock}
+	 * concurrently. A read lock requires a single key and has no fencing token.
+	 * @return the mode, {@link LockMode#EXCLUSIVE} by default
+	 */
+	LockMode mode() default LockMode.EXCLUSIVE;
+
+	/**
+	 * The maximum number of concurrent callers across all instances. A value above 1
+	 * requires a single key, and the lock has no fencing token.
+	 * @return the number of permits, 1 by default
 	 */
 	int permits() default 1;
 

@@ -10,6 +10,15 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import io.github.redlock.LockMode;
+import io.github.redlock.LockOptions;
+import io.github.redlock.LockRules;
+import io.github.redlock.LockRules.Violation;
+import io.github.redlock.Redlock;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.annotation.LockFailurePolicy;
+import io.github.redlock.annotation.LockLossPolicy;
+import io.github.redlock.aop.DistributedLockAttributes.Reactions;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
@@ -20,15 +29,6 @@ import org.springframework.format.datetime.standard.DurationFormatterUtils;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.util.function.SingletonSupplier;
-
-import io.github.redlock.LockOptions;
-import io.github.redlock.LockRules;
-import io.github.redlock.LockRules.Violation;
-import io.github.redlock.Redlock;
-import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.annotation.LockFailurePolicy;
-import io.github.redlock.annotation.LockLossPolicy;
-import io.github.redlock.aop.DistributedLockAttributes.Reactions;
 
 /**
  * Reads the attributes of one annotation, and refuses what cannot work.
@@ -115,7 +115,14 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 			throw locked().invalid("permits", permits, "goes with one key, not with several",
 					"Lock them one by one, in methods that call each other, or leave permits out");
 		}
-		return options.permits(permits).build();
+		LockMode mode = this.annotation.getEnum("mode", LockMode.class);
+		if (mode == LockMode.READ) {
+			locked().require("permits", permits, LockRules::readPermits);
+			if (this.annotation.getStringArray("key").length > 1) {
+				throw locked().invalid("mode", mode, "cannot be combined with several keys", "Use a single key");
+			}
+		}
+		return options.mode(mode).permits(permits).build();
 	}
 
 	private Reactions reactions(ResultKind kind) {

@@ -12,6 +12,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockException;
+import io.github.redlock.spi.HeldLock;
 import io.micrometer.observation.ObservationRegistry;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -21,11 +26,6 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.MethodClassKey;
 import org.springframework.util.function.SingletonSupplier;
-
-import io.github.redlock.LockHandle;
-import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.Redlock;
-import io.github.redlock.RedlockException;
 
 /**
  * Runs a method under its lock.
@@ -126,8 +126,8 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 		if (call.joins(outer)) {
 			// The outer method may only log the loss of its lock; this one has a reaction
 			// of its own.
-			return run(call, outer.get(0), (error) -> call
-				.outcomeOfJoined(outer.stream().filter((lock) -> lock.signal().isAborted()).toList(), error));
+			return run(call, outer.get(0),
+					(error) -> call.outcomeOfJoined(outer.stream().filter(HeldLock::isLost).toList(), error));
 		}
 		LockHandle lock;
 		try {

@@ -8,12 +8,13 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.annotation.LockLossPolicy;
+import io.github.redlock.spi.HeldLock;
+
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * A lock whose method has ended, and whose release waits for the end of a transaction
@@ -111,8 +112,8 @@ final class KeptLock implements TransactionSynchronization {
 
 	@Override
 	public void beforeCommit(boolean readOnly) {
-		if (this.onLost != LockLossPolicy.LOG) {
-			this.held.lock().signal().throwIfAborted();
+		if (this.onLost != LockLossPolicy.LOG && HeldLock.isLost(this.held.lock())) {
+			throw HeldLock.loss(this.held.lock());
 		}
 	}
 

@@ -4,6 +4,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockException;
+import io.github.redlock.annotation.LockLossPolicy;
+import io.github.redlock.aop.DistributedLockAttributes.Reactions;
+import io.github.redlock.spi.HeldLock;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import org.aopalliance.intercept.MethodInvocation;
@@ -11,15 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
-
-import io.github.redlock.LockHandle;
-import io.github.redlock.LockLostException;
-import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.LockRules;
-import io.github.redlock.Redlock;
-import io.github.redlock.RedlockException;
-import io.github.redlock.annotation.LockLossPolicy;
-import io.github.redlock.aop.DistributedLockAttributes.Reactions;
 
 /**
  * One call of a locked method: what every kind of method does in the same way.
@@ -79,14 +78,14 @@ record LockedCall(DistributedLockAttributes attributes, List<String> resources, 
 	 */
 	@Nullable Object proceed(LockHandle lock) throws Throwable {
 		MethodInvocation copy = ((ProxyMethodInvocation) this.invocation).invocableClone();
-		HeldLock held = CurrentLock.push(redlock(), lock);
+		HeldLock held = HeldLock.push(redlock(), lock);
 		try {
 			// Aspects further inside ask for the invocation they belong to.
 			return this.section
 				.<@Nullable Object, Throwable>during(() -> ExposeInvocationInterceptor.INSTANCE.invoke(copy));
 		}
 		finally {
-			CurrentLock.pop(held);
+			HeldLock.pop(held);
 		}
 	}
 
@@ -94,7 +93,9 @@ record LockedCall(DistributedLockAttributes attributes, List<String> resources, 
 	 * The locks of this thread that cover any of the resources.
 	 */
 	List<LockHandle> outer() {
-		return CurrentLock.findAnyOf(redlock(), this.resources);
+		List<HeldLock> held = HeldLock.all(HeldLock.current());
+		held.addAll(KeptLock.ofThisThread());
+		return HeldLock.findAnyOf(held, redlock(), this.resources);
 	}
 
 	/**
@@ -114,8 +115,7 @@ record LockedCall(DistributedLockAttributes attributes, List<String> resources, 
 					+ ": it would hold one lock while it waits for another. Lock them together in the outer method.");
 		}
 		for (LockHandle lock : outer) {
-			LockRules.require("permits", this.attributes.options().permits().orElse(1),
-					(permits) -> LockRules.permits(permits, lock));
+			HeldLock.checkReentry(this.attributes.options(), lock);
 			if (!lock.isValid()) {
 				throw HeldLock.lostBefore(lock);
 			}

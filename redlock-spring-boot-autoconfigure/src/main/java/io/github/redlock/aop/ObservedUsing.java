@@ -3,13 +3,12 @@ package io.github.redlock.aop;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-import io.micrometer.observation.ObservationRegistry;
-import org.jspecify.annotations.Nullable;
-
 import io.github.redlock.AsyncLockCallback;
 import io.github.redlock.LockCallback;
 import io.github.redlock.LockOptions;
 import io.github.redlock.UsingInterceptor;
+import io.micrometer.observation.ObservationRegistry;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Observes the blocks of {@link io.github.redlock.Redlock#using} and
@@ -37,9 +36,9 @@ public final class ObservedUsing implements UsingInterceptor {
 	public <T extends @Nullable Object, X extends Throwable> T using(LockOptions options, LockCallback<T, X> callback,
 			Block<T, X> block) throws X {
 		SectionObservation section = SectionObservation.start(this.registry.get(), options, null);
-		return section.observe(() -> block.run((lock, signal) -> {
+		return section.observe(() -> block.run((lock) -> {
 			section.acquired(lock);
-			return callback.call(lock, signal);
+			return callback.call(lock);
 		}));
 	}
 
@@ -47,9 +46,9 @@ public final class ObservedUsing implements UsingInterceptor {
 	public <T> CompletableFuture<T> usingAsync(LockOptions options, AsyncLockCallback<T> callback,
 			AsyncBlock<T> block) {
 		SectionObservation section = SectionObservation.start(this.registry.get(), options, null);
-		return section.observeFuture(() -> block.start((lock, signal) -> {
+		return section.observeFuture(() -> block.start((lock) -> {
 			section.acquired(lock);
-			return section.during(() -> callback.call(lock, signal));
+			return section.during(() -> callback.call(lock));
 		}));
 	}
 

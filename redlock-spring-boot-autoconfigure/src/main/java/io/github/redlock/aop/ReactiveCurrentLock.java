@@ -3,13 +3,14 @@ package io.github.redlock.aop;
 import java.util.Collection;
 import java.util.List;
 
+import io.github.redlock.CurrentLock;
+import io.github.redlock.LockHandle;
+import io.github.redlock.Redlock;
+import io.github.redlock.spi.HeldLock;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.util.context.Context;
 import reactor.util.context.ContextView;
-
-import io.github.redlock.LockHandle;
-import io.github.redlock.Redlock;
 
 /**
  * The lock under which a reactive chain or a coroutine runs. <pre class="code">
@@ -60,7 +61,7 @@ public final class ReactiveCurrentLock {
 	 */
 	public static Mono<Void> assertLocked(String... resources) {
 		return Mono.deferContextual((context) -> get().flatMap((innermost) -> {
-			CurrentLock.assertLocked(held(context), List.of(resources));
+			HeldLock.assertLocked(held(context), List.of(resources));
 			return Mono.empty();
 		}));
 	}

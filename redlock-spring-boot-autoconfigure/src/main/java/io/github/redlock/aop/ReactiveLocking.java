@@ -9,6 +9,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.RedlockException;
+import io.github.redlock.spi.HeldLock;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -20,10 +24,6 @@ import reactor.util.context.ContextView;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.ReactiveAdapter;
-
-import io.github.redlock.LockHandle;
-import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.RedlockException;
 
 /**
  * Locked methods that return a publisher, and suspending functions, which look like one
@@ -184,7 +184,7 @@ final class ReactiveLocking {
 			// First the end and then the error: an error of the other publisher would not
 			// cancel the work.
 			return work.takeUntilOther(Mono.create((lost) -> lost.onDispose(new LossWatch(lock, lost::success)::end)))
-				.concatWith(errorOf(() -> lock.signal().isAborted() ? HeldLock.loss(lock) : null));
+				.concatWith(errorOf(() -> HeldLock.isLost(lock) ? HeldLock.loss(lock) : null));
 		}
 
 		private Flux<Object> work(LockHandle lock) {

@@ -7,6 +7,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import io.github.redlock.LockAttempt;
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockOptions;
 import io.micrometer.common.KeyValue;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.Observation.Event;
@@ -14,11 +18,6 @@ import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import io.github.redlock.ExecutionStats;
-import io.github.redlock.LockHandle;
-import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.LockOptions;
 
 /**
  * The observation of one locked section, from the call to its end: the time until there
@@ -173,7 +172,7 @@ final class SectionObservation {
 	 * The lock was acquired; the work begins.
 	 */
 	void acquired(LockHandle lock) {
-		List<ExecutionStats> attempts = lock.attempts();
+		List<LockAttempt> attempts = lock.attempts();
 		ended((attempts != null) ? attempts.size() - 1 : 0, "acquired");
 	}
 

@@ -2,7 +2,6 @@ package io.github.redlock.core;
 
 import java.time.Duration;
 
-import io.github.redlock.LockOptions;
 import io.github.redlock.spi.LockRequest;
 
 /**
@@ -36,7 +35,7 @@ record Handoff(VotingRound votes, Duration ttl, long deadline, LockSettings sett
 		LockRequest request = lease.request;
 		boolean tokenLeft = !request.isFenced() || lease.token() < request.token();
 		long maxAge = (lease.handoffs + 1 < MAX_HOLDERS) ? MAX_NANOS : MIN_NANOS;
-		return request.permits() != LockOptions.SHARED && tokenLeft && now - lease.requestedAt < maxAge;
+		return request.permits() != LockRequest.SHARED && tokenLeft && now - lease.requestedAt < maxAge;
 	}
 
 	/**

@@ -2,8 +2,10 @@ package io.github.redlock.core;
 
 import java.time.Duration;
 
+import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
 import io.github.redlock.LockRules;
+import io.github.redlock.spi.LockRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +37,15 @@ record LockSettings(String name, @Nullable Duration waitTime, int retryCount, Du
 				options.retryJitter().orElse(this.retryJitter), options.driftFactor().orElse(this.driftFactor),
 				options.autoExtend().orElse(autoExtendByDefault && this.autoExtend),
 				options.holdAtLeast().orElse(this.holdAtLeast), options.maxHold().orElse(this.maxHold),
-				options.permits().orElse(this.permits), options.asyncRelease().orElse(this.asyncRelease));
+				permits(options), options.asyncRelease().orElse(this.asyncRelease));
+	}
+
+	private int permits(LockOptions options) {
+		LockMode mode = options.mode().orElse(null);
+		if (mode == LockMode.READ) {
+			return LockRequest.SHARED;
+		}
+		return options.permits().orElse((mode != null && this.permits == LockRequest.SHARED) ? 1 : this.permits);
 	}
 
 	/**

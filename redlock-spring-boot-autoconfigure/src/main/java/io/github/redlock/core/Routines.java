@@ -36,7 +36,7 @@ final class Routines {
 			throws X {
 		T result;
 		try {
-			result = routine.call(lock, lock);
+			result = routine.call(lock);
 		}
 		catch (Throwable ex) {
 			attach(lock.releaseAndWait(Duration.ZERO), ex);
@@ -75,7 +75,7 @@ final class Routines {
 	private static <T> void start(AsyncLockCallback<T> routine, DefaultLockHandle lock, CompletableFuture<T> future) {
 		CompletionStage<T> stage;
 		try {
-			stage = Objects.requireNonNull(routine.call(lock, lock), "the routine returned null instead of a stage");
+			stage = Objects.requireNonNull(routine.call(lock), "the routine returned null instead of a stage");
 		}
 		catch (Throwable ex) {
 			stage = CompletableFuture.failedFuture(ex);

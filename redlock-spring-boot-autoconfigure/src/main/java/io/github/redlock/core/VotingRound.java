@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.github.redlock.ExecutionStats;
-import io.github.redlock.NodeVote;
+import io.github.redlock.LockAttempt;
+import io.github.redlock.NodeResult;
 import io.github.redlock.spi.LockCommand;
 import io.github.redlock.spi.LockRequest;
 import io.github.redlock.spi.Vote;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * Thread-safe. The counts only grow, so what is true of them once stays true.
  */
-final class VotingRound implements ExecutionStats {
+final class VotingRound {
 
 	final LockCommand command;
 
@@ -169,31 +169,26 @@ final class VotingRound implements ExecutionStats {
 		return failures.isEmpty() ? null : failures.get(failures.size() - 1).error();
 	}
 
-	@Override
-	public int membershipSize() {
-		return this.quorum.nodes.size();
+	/** Whether every node has voted. */
+	synchronized boolean isComplete() {
+		return this.granted + this.stale + this.denied + this.failed == this.votes.length;
 	}
 
-	@Override
-	public int quorumSize() {
-		return this.quorum.size;
-	}
-
-	@Override
-	public synchronized List<NodeVote> votes() {
-		List<NodeVote> snapshot = new ArrayList<>(this.votes.length);
+	/** Return the votes received so far. */
+	synchronized LockAttempt snapshot() {
+		List<NodeResult> results = new ArrayList<>(this.votes.length);
 		for (int i = 0; i < this.votes.length; i++) {
 			Vote vote = this.votes[i];
 			if (vote != null) {
-				snapshot.add(new NodeVote(this.quorum.nodes.get(i), vote, Duration.ofNanos(this.latencyNanos[i])));
+				results.add(vote.toResult(this.quorum.nodes.get(i), Duration.ofNanos(this.latencyNanos[i])));
 			}
 		}
-		return List.copyOf(snapshot);
+		return new LockAttempt(this.votes.length, this.quorum.size, results);
 	}
 
 	@Override
 	public String toString() {
-		return "quorum " + quorumSize() + " of " + membershipSize() + ": " + votes();
+		return snapshot().toString();
 	}
 
 	/**

@@ -3,7 +3,6 @@ package io.github.redlock.spi;
 import java.time.Duration;
 import java.util.List;
 
-import io.github.redlock.LockOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param block the number of reserved tokens, at least 1; consecutive holders in one
  * process use them in order
  * @param permits the maximum number of concurrent holders: 1 for an exclusive lock, or
- * {@link LockOptions#SHARED} for a read lock. Values above 1 imply a single resource and
- * no token
+ * {@link #SHARED} for a read lock. Values above 1 imply a single resource and no token
  * @param index the permit index, starting at 1; 0 for exclusive and read locks
  * @param ticket the caller's position in the queue, or {@code null} if the caller ranks
  * last and does not wait
@@ -28,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record LockRequest(List<String> resources, String value, Duration ttl, long token, int block, int permits,
 		int index, @Nullable Ticket ticket) {
+
+	/** The number of permits that represents a read lock. */
+	public static final int SHARED = Integer.MAX_VALUE;
 
 	/** The token of a request without fencing. */
 	public static final long NO_TOKEN = 0;

@@ -1,8 +1,10 @@
 package io.github.redlock.spi;
 
-import java.io.Serializable;
 import java.math.BigInteger;
 import java.time.Duration;
+
+import io.github.redlock.NodeResult;
+import io.github.redlock.NodeResult.Status;
 
 /**
  * One node's answer to one request. "Somebody else has it" and "the node is broken" are
@@ -12,7 +14,7 @@ import java.time.Duration;
  *
  * @since 0.1.0
  */
-public sealed interface Vote extends Serializable {
+public sealed interface Vote {
 
 	/**
 	 * Return the highest ticket number in the queues of the requested resources.
@@ -20,6 +22,29 @@ public sealed interface Vote extends Serializable {
 	 */
 	default long highestTicket() {
 		return 0;
+	}
+
+	/**
+	 * Convert this vote to its public form.
+	 * @param node the name of the node
+	 * @param latency the response time
+	 * @return the result
+	 */
+	default NodeResult toResult(String node, Duration latency) {
+		if (this instanceof Held held) {
+			return new NodeResult(node, Status.HELD, (held.remaining().compareTo(Held.WITHOUT_EXPIRY) < 0)
+					? held.remaining().toMillis() + "ms left" : "without expiry", latency);
+		}
+		if (this instanceof Stale stale) {
+			return new NodeResult(node, Status.STALE, "fencing counter at " + stale.highest(), latency);
+		}
+		if (this instanceof Taken taken) {
+			return new NodeResult(node, Status.TAKEN, taken.bitmap().bitCount() + " permits in use", latency);
+		}
+		if (this instanceof Failed failed) {
+			return new NodeResult(node, Status.FAILED, failed.reason() + ": " + failed.error(), latency);
+		}
+		return new NodeResult(node, (this instanceof Granted) ? Status.GRANTED : Status.MISSING, "", latency);
 	}
 
 	/**

@@ -14,12 +14,13 @@ import java.util.List;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
 
+import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
+import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.aop.CurrentLock;
 import io.github.redlock.event.LockAcquiredEvent;
 import io.github.redlock.event.LockReleasedEvent;
 import io.github.redlock.event.QuorumLostEvent;
@@ -236,7 +237,7 @@ class OperatorViewIT {
 	@Test
 	void allWhoHoldAResourceAreNamed() throws Exception {
 		start();
-		LockOptions shared = LockOptions.builder().permits(LockOptions.SHARED).build();
+		LockOptions shared = LockOptions.builder().mode(LockMode.READ).build();
 		LockHandle lock = redlock().acquire(List.of("catalogue"), TTL, shared);
 		LockHandle another = redlock().acquire(List.of("catalogue"), TTL, shared);
 		String process = "shop[^\"]*:" + ProcessHandle.current().pid();

@@ -7,6 +7,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 
+import io.github.redlock.CurrentLock;
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockNotAcquiredException.Reason;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.aop.DistributedLockAdvisor;
+import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
+import io.github.redlock.core.DefaultRedlock;
+import io.github.redlock.spi.HeldLock;
+import io.github.redlock.testing.FakeCluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -15,19 +28,6 @@ import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-
-import io.github.redlock.LockHandle;
-import io.github.redlock.LockLostException;
-import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.LockNotAcquiredException.Reason;
-import io.github.redlock.LockOptions;
-import io.github.redlock.Redlock;
-import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.aop.CurrentLock;
-import io.github.redlock.aop.DistributedLockAdvisor;
-import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.testing.FakeCluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -219,7 +219,7 @@ class RedlockLockTests {
 	/** What it has read under the lost one would be written with a newer token. */
 	@Test
 	void threadThatHasLostItsLockDoesNotGetAnotherOne() {
-		Runnable leave = CurrentLock.enter(this.redlock, this.redlock.acquire("a", seconds(5)));
+		Runnable leave = HeldLock.enter(this.redlock, this.redlock.acquire("a", seconds(5)));
 		this.cluster.time().advance(seconds(10));
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(this.lock::lock);
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> proxy().run(() -> {
@@ -232,9 +232,9 @@ class RedlockLockTests {
 	/** Some take a lock and leave it to its end. */
 	@Test
 	void nextLockOfTheThreadReplacesOneThatWasLeftToItsEnd() {
-		CurrentLock.enter(this.redlock, this.redlock.acquire("a", seconds(5)));
+		HeldLock.enter(this.redlock, this.redlock.acquire("a", seconds(5)));
 		this.cluster.time().advance(seconds(10));
-		CurrentLock.enter(this.redlock, this.redlock.acquire("a", seconds(5))).run();
+		HeldLock.enter(this.redlock, this.redlock.acquire("a", seconds(5))).run();
 		assertThat(CurrentLock.find()).isEmpty();
 	}
 

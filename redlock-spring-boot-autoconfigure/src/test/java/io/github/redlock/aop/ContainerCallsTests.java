@@ -1,5 +1,11 @@
 package io.github.redlock.aop;
 
+import io.github.redlock.CurrentLock;
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
+import io.github.redlock.testing.FakeCluster;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import org.junit.jupiter.api.Test;
@@ -17,12 +23,6 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-
-import io.github.redlock.Redlock;
-import io.github.redlock.RedlockConfigurationException;
-import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
-import io.github.redlock.testing.FakeCluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -2,18 +2,18 @@ package io.github.redlock.aop;
 
 import java.util.concurrent.CompletableFuture;
 
+import io.github.redlock.CurrentLock;
+import io.github.redlock.Redlock;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.annotation.LockLossPolicy;
+import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
+import io.github.redlock.testing.FakeCluster;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-
-import io.github.redlock.Redlock;
-import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.annotation.LockLossPolicy;
-import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
-import io.github.redlock.testing.FakeCluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

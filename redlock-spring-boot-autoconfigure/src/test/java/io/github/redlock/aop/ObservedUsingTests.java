@@ -6,6 +6,12 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
+import io.github.redlock.LockCallback;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.memory.InMemoryLocks;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.tck.TestObservationRegistry;
@@ -16,13 +22,6 @@ import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-
-import io.github.redlock.LockCallback;
-import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.LockOptions;
-import io.github.redlock.Redlock;
-import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-import io.github.redlock.memory.InMemoryLocks;
 
 import static io.micrometer.observation.tck.TestObservationRegistryAssert.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -73,7 +72,7 @@ class ObservedUsingTests {
 	@Test
 	void routineSeesItsSection() {
 		run((redlock, locks) -> {
-			String seen = pay(redlock, (lock, signal) -> current());
+			String seen = pay(redlock, (lock) -> current());
 			assertThat(seen).isEqualTo(SectionObservation.NAME);
 			assertOne("pay", "acquired");
 		});
@@ -82,7 +81,7 @@ class ObservedUsingTests {
 	@Test
 	void blockWithoutANameIsOneOfNone() {
 		run((redlock, locks) -> {
-			redlock.using("a", TTL, (lock, signal) -> 1);
+			redlock.using("a", TTL, (lock) -> 1);
 			assertOne("none", "acquired");
 		});
 	}
@@ -90,7 +89,7 @@ class ObservedUsingTests {
 	@Test
 	void errorOfTheRoutineIsOneOfTheSection() {
 		run((redlock, locks) -> {
-			assertThatIllegalStateException().isThrownBy(() -> pay(redlock, (lock, signal) -> {
+			assertThatIllegalStateException().isThrownBy(() -> pay(redlock, (lock) -> {
 				throw new IllegalStateException("as the work may");
 			})).withMessage("as the work may");
 			assertOne("pay", "acquired");
@@ -102,8 +101,7 @@ class ObservedUsingTests {
 	void sectionWithoutALockSaysWhy() {
 		run((redlock, locks) -> {
 			locks.hold("a", Duration.ofHours(1));
-			assertThatExceptionOfType(LockNotAcquiredException.class)
-				.isThrownBy(() -> pay(redlock, (lock, signal) -> 1));
+			assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> pay(redlock, (lock) -> 1));
 			assertOne("pay", "held");
 			assertError();
 		});
@@ -113,8 +111,8 @@ class ObservedUsingTests {
 	void lockThatTheRoutineDoesNotGetIsAnErrorOfItsOwn() {
 		run((redlock, locks) -> {
 			locks.hold("b", Duration.ofHours(1));
-			assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(
-					() -> pay(redlock, (lock, signal) -> redlock.acquire("b", TTL, PAY.toBuilder().name("b").build())));
+			assertThatExceptionOfType(LockNotAcquiredException.class)
+				.isThrownBy(() -> pay(redlock, (lock) -> redlock.acquire("b", TTL, PAY.toBuilder().name("b").build())));
 			assertOne("pay", "acquired");
 		});
 	}
@@ -124,7 +122,7 @@ class ObservedUsingTests {
 		run((redlock, locks) -> {
 			CompletableFuture<String> work = new CompletableFuture<>();
 			CompletableFuture<String> seen = new CompletableFuture<>();
-			CompletableFuture<String> result = redlock.usingAsync(List.of("a"), TTL, PAY, (lock, signal) -> {
+			CompletableFuture<String> result = redlock.usingAsync(List.of("a"), TTL, PAY, (lock) -> {
 				seen.complete(current());
 				return work;
 			});
@@ -144,7 +142,7 @@ class ObservedUsingTests {
 		run((redlock, locks) -> {
 			locks.hold("a", Duration.ofHours(1));
 			CompletableFuture<String> result = redlock.usingAsync(List.of("a"), TTL, PAY,
-					(lock, signal) -> CompletableFuture.completedFuture("not this"));
+					(lock) -> CompletableFuture.completedFuture("not this"));
 			assertThat(result).failsWithin(Duration.ofSeconds(20))
 				.withThrowableThat()
 				.withCauseInstanceOf(LockNotAcquiredException.class);
@@ -158,7 +156,7 @@ class ObservedUsingTests {
 		run((redlock, locks) -> {
 			CompletableFuture<String> work = new CompletableFuture<>();
 			CompletableFuture<String> begun = new CompletableFuture<>();
-			CompletableFuture<String> result = redlock.usingAsync(List.of("a"), TTL, PAY, (lock, signal) -> {
+			CompletableFuture<String> result = redlock.usingAsync(List.of("a"), TTL, PAY, (lock) -> {
 				begun.complete("yes");
 				return work;
 			});
@@ -177,8 +175,8 @@ class ObservedUsingTests {
 	@Test
 	void callThatIsRefusedIsASectionThatFailed() {
 		run((redlock, locks) -> {
-			assertThat(org.assertj.core.api.Assertions.catchThrowable(() -> redlock.usingAsync(List.of(" "), TTL, PAY,
-					(lock, signal) -> CompletableFuture.completedFuture(1))))
+			assertThat(org.assertj.core.api.Assertions.catchThrowable(
+					() -> redlock.usingAsync(List.of(" "), TTL, PAY, (lock) -> CompletableFuture.completedFuture(1))))
 				.isInstanceOf(IllegalArgumentException.class);
 			assertOne("pay", "unknown");
 			assertError();
@@ -190,8 +188,7 @@ class ObservedUsingTests {
 		SimpleTracer tracer = new SimpleTracer();
 		this.registry.observationConfig().observationHandler(new DefaultTracingObservationHandler(tracer));
 		run((redlock, locks) -> {
-			Observation.createNotStarted("request", this.registry)
-				.observe(() -> pay(redlock, (lock, signal) -> current()));
+			Observation.createNotStarted("request", this.registry).observe(() -> pay(redlock, (lock) -> current()));
 			List<SimpleSpan> spans = List.copyOf(tracer.getSpans());
 			assertThat(spans).extracting(SimpleSpan::getName).containsExactly("request", "lock pay");
 			SimpleSpan section = spans.get(1);
@@ -205,8 +202,8 @@ class ObservedUsingTests {
 	void nothingIsObservedWithoutARegistry() {
 		this.runner.run((context) -> {
 			Redlock redlock = context.getBean(Redlock.class);
-			assertThat(redlock.<Boolean, RuntimeException>using("a", TTL, (lock, signal) -> lock.isValid())).isTrue();
-			assertThat(redlock.usingAsync("a", TTL, (lock, signal) -> CompletableFuture.completedFuture(1))
+			assertThat(redlock.<Boolean, RuntimeException>using("a", TTL, (lock) -> lock.isValid())).isTrue();
+			assertThat(redlock.usingAsync("a", TTL, (lock) -> CompletableFuture.completedFuture(1))
 				.get(20, TimeUnit.SECONDS)).isEqualTo(1);
 			assertThat(this.registry).doesNotHaveAnyObservation();
 		});

@@ -12,6 +12,20 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
+import io.github.redlock.CurrentLock;
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockNotAcquiredException.Reason;
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.RedlockException;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.annotation.LockFailurePolicy;
+import io.github.redlock.annotation.LockLossPolicy;
+import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
+import io.github.redlock.testing.FakeCluster;
+import io.github.redlock.testing.FakeLockNode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,20 +42,6 @@ import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-
-import io.github.redlock.LockHandle;
-import io.github.redlock.LockLostException;
-import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.LockNotAcquiredException.Reason;
-import io.github.redlock.Redlock;
-import io.github.redlock.RedlockConfigurationException;
-import io.github.redlock.RedlockException;
-import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.annotation.LockFailurePolicy;
-import io.github.redlock.annotation.LockLossPolicy;
-import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
-import io.github.redlock.testing.FakeCluster;
-import io.github.redlock.testing.FakeLockNode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -395,7 +395,7 @@ class ReactionTests {
 		with(Losing.class,
 				(bean) -> assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> bean.fail(() -> {
 					lose();
-					CurrentLock.get().signal().throwIfAborted();
+					CurrentLock.get().ensureValid();
 				})).satisfies((ex) -> assertThat(ex.getSuppressed()).isEmpty()));
 	}
 
@@ -532,7 +532,7 @@ class ReactionTests {
 			assertThatIllegalStateException().isThrownBy(() -> bean.selfInvoking("a"))
 				.withMessageContaining("[a]")
 				.withMessageContaining("[outer]");
-			assertThatIllegalStateException().isThrownBy(bean::unlocked).withMessageContaining("past the proxy");
+			assertThatIllegalStateException().isThrownBy(bean::unlocked).withMessageContaining("proxy");
 			assertThatIllegalStateException().isThrownBy(() -> bean.losing(this::lose))
 				.withMessageContaining("not valid any more");
 		});

@@ -5,6 +5,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+import io.github.redlock.CurrentLock;
+import io.github.redlock.LockLostException;
+import io.github.redlock.Redlock;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.annotation.LockLossPolicy;
+import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
+import io.github.redlock.testing.FakeCluster;
+import io.github.redlock.testing.FakeCluster.Recorder;
+import io.github.redlock.testing.FakeLockNode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
@@ -20,15 +29,6 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionTemplate;
-
-import io.github.redlock.LockLostException;
-import io.github.redlock.Redlock;
-import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.annotation.LockLossPolicy;
-import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
-import io.github.redlock.testing.FakeCluster;
-import io.github.redlock.testing.FakeCluster.Recorder;
-import io.github.redlock.testing.FakeLockNode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -77,7 +77,7 @@ class TransactionReleaseTests {
 	@AfterEach
 	void nothingIsLeftOnTheThread() {
 		assertThat(CurrentLock.find()).isEmpty();
-		assertThat(CurrentLock.findAnyOf(this.redlock, List.of("a"))).isEmpty();
+		assertThat(KeptLock.ofThisThread()).isEmpty();
 	}
 
 	@Test

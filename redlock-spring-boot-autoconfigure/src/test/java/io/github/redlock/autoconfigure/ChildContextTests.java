@@ -1,5 +1,10 @@
 package io.github.redlock.autoconfigure;
 
+import io.github.redlock.CurrentLock;
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.memory.InMemoryLocks;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Autowired;
@@ -14,12 +19,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
-
-import io.github.redlock.Redlock;
-import io.github.redlock.RedlockConfigurationException;
-import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.aop.CurrentLock;
-import io.github.redlock.memory.InMemoryLocks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;

@@ -5,6 +5,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 import ch.qos.logback.classic.Level;
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.core.DefaultRedlock;
+import io.github.redlock.redis.RedisLockNodes;
+import io.github.redlock.spi.LockNode;
+import io.github.redlock.testing.FakeCluster;
+import io.github.redlock.testing.Warnings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,16 +32,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
-
-import io.github.redlock.LockHandle;
-import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.Redlock;
-import io.github.redlock.RedlockConfigurationException;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.spi.LockNode;
-import io.github.redlock.redis.RedisLockNodes;
-import io.github.redlock.testing.FakeCluster;
-import io.github.redlock.testing.Warnings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -242,7 +241,7 @@ class RedlockAutoConfigurationTests {
 				assertThat(held.getAttempts()).hasSize(2);
 				assertThat(cluster.time().elapsed().minus(start)).isEqualTo(Duration.ofMillis(50));
 				lock.release();
-				redlock.using("b", redlock.defaultTtl(), (used, signal) -> {
+				redlock.using("b", redlock.defaultTtl(), (used) -> {
 					cluster.clearLogs();
 					cluster.time().advance(Duration.ofMillis(4999));
 					assertThat(cluster.node(0).log()).isEmpty();
@@ -269,7 +268,7 @@ class RedlockAutoConfigurationTests {
 				assertThat(org.assertj.core.api.Assertions.catchThrowable(() -> redlock.acquire("a"))).isNotNull();
 				assertThat(cluster.time().elapsed().minus(start)).isEqualTo(Duration.ofSeconds(3));
 				cluster.clearLogs();
-				redlock.using("b", Duration.ofSeconds(10), (lock, signal) -> {
+				redlock.using("b", Duration.ofSeconds(10), (lock) -> {
 					cluster.time().advance(Duration.ofSeconds(9));
 					return "";
 				});

@@ -15,6 +15,8 @@ import io.github.redlock.Redlock;
 import io.github.redlock.RedlockListener;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.chaos.Event.Type;
+import io.github.redlock.spi.LockRequest;
+import io.github.redlock.testing.Permits;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -81,7 +83,7 @@ final class ChaosApplication implements RedlockListener {
 				switch (random.nextInt(4)) {
 					case 0 -> lock(redlock, call, "exclusive" + random.nextInt(2), 1, TTL, random);
 					case 1 ->
-						lock(redlock, call, "catalog", (random.nextInt(5) == 0) ? 1 : LockOptions.SHARED, TTL, random);
+						lock(redlock, call, "catalog", (random.nextInt(5) == 0) ? 1 : LockRequest.SHARED, TTL, random);
 					case 2 -> lock(redlock, call, "pool", 3, TTL, random);
 					// These keys outlive the run unless their release reaches every node.
 					default -> lock(redlock, call, this.name + ":" + call, 1, Duration.ofDays(1), random);
@@ -96,7 +98,7 @@ final class ChaosApplication implements RedlockListener {
 
 	private void lock(Redlock redlock, long call, String resource, int permits, Duration ttl, Random random) {
 		Duration waitTime = WAIT_TIMES.get(random.nextInt(WAIT_TIMES.size()));
-		LockOptions options = LockOptions.builder().permits(permits).waitTime(waitTime).autoExtend(true).build();
+		LockOptions options = Permits.set(LockOptions.builder(), permits).waitTime(waitTime).autoExtend(true).build();
 		record(Type.CALL, call, waitTime.toNanos(), resource);
 		try {
 			LockHandle lock = redlock.acquire(resource, ttl, options);

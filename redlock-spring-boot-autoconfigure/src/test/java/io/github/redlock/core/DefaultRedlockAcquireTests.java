@@ -7,12 +7,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-import io.github.redlock.ExecutionStats;
+import io.github.redlock.LockAttempt;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
-import io.github.redlock.NodeVote;
+import io.github.redlock.NodeResult;
 import io.github.redlock.Redlock;
 import io.github.redlock.spi.Vote;
 import io.github.redlock.testing.FakeCluster;
@@ -361,8 +361,8 @@ class DefaultRedlockAcquireTests {
 		Redlock redlock = cluster.client();
 		LockNotAcquiredException error = failure(() -> redlock.acquire("a", TTL, NO_WAIT));
 		assertThat(error.getReason()).isEqualTo(Reason.NO_QUORUM);
-		assertThat(error.getAttempts().get(0).quorumSize()).isEqualTo(3);
-		assertThat(error.getAttempts().get(0).membershipSize()).isEqualTo(5);
+		assertThat(error.getAttempts().get(0).quorum()).isEqualTo(3);
+		assertThat(error.getAttempts().get(0).nodeCount()).isEqualTo(5);
 	}
 
 	/** [11] */
@@ -533,7 +533,7 @@ class DefaultRedlockAcquireTests {
 		assertThatIllegalArgumentException().isThrownBy(() -> redlock.acquire((String) null))
 			.withMessageContaining("one of the resources = null is null or blank");
 		assertThatIllegalArgumentException().isThrownBy(() -> redlock.tryAcquireAsync((String) null, TTL));
-		assertThatIllegalArgumentException().isThrownBy(() -> redlock.using((String) null, TTL, (lock, signal) -> ""));
+		assertThatIllegalArgumentException().isThrownBy(() -> redlock.using((String) null, TTL, (lock) -> ""));
 		assertThat(org.assertj.core.api.Assertions.catchThrowable(() -> redlock.acquire("a", TTL, null)))
 			.hasMessageContaining("options");
 		assertThat(org.assertj.core.api.Assertions.catchThrowable(() -> redlock.acquire("a", (Duration) null)))
@@ -552,10 +552,10 @@ class DefaultRedlockAcquireTests {
 		LockNotAcquiredException held = failure(() -> redlock.acquire("a", TTL, NO_WAIT));
 		cluster.time().advance(ms(1));
 		assertThat(held.getReason()).isEqualTo(Reason.HELD);
-		assertThat(held).hasMessageContaining("[a]").hasMessageContaining("node1 HELD (4200 ms left)");
+		assertThat(held).hasMessageContaining("[a]").hasMessageContaining("node1 HELD (4200ms left)");
 		assertThat(held.getAttempts()).singleElement()
-			.extracting(ExecutionStats::votes)
-			.asInstanceOf(org.assertj.core.api.InstanceOfAssertFactories.list(NodeVote.class))
+			.extracting(LockAttempt::results)
+			.asInstanceOf(org.assertj.core.api.InstanceOfAssertFactories.list(NodeResult.class))
 			.hasSize(3);
 		cluster.node(1).failWith(new IllegalStateException("LOADING Redis is loading the dataset in memory"));
 		LockNotAcquiredException outage = failure(() -> redlock.acquire("a", TTL, NO_WAIT));
@@ -809,8 +809,8 @@ class DefaultRedlockAcquireTests {
 			.build();
 		LockNotAcquiredException error = failure(() -> redlock.acquire("a", TTL, options));
 		assertThat(error).hasMessageContaining("(20 attempt(s)");
-		assertThat(error.getAttempts()).extracting((attempt) -> ((Vote.Held) attempt.votes().get(0).vote()).remaining())
-			.containsExactly(ms(10_000), ms(9_250), ms(9_200), ms(9_150), ms(9_100), ms(9_050));
+		assertThat(error.getAttempts()).extracting((attempt) -> attempt.results().get(0).detail())
+			.containsExactly("10000ms left", "9250ms left", "9200ms left", "9150ms left", "9100ms left", "9050ms left");
 	}
 
 	@Test
@@ -850,7 +850,7 @@ class DefaultRedlockAcquireTests {
 		cluster.node(0).latency(ms(20), ms(10));
 		LockHandle lock = cluster.client().acquire("a", TTL);
 		cluster.time().advance(ms(100));
-		assertThat(lock.attempts().get(0).votes().get(0).latency()).isEqualTo(ms(30));
+		assertThat(lock.attempts().get(0).results().get(0).latency()).isEqualTo(ms(30));
 	}
 
 	@Test

@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.github.redlock.LockHandle;
+import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
 import io.github.redlock.memory.InMemoryLocks;
 import io.github.redlock.spi.LockCommand;
@@ -16,6 +17,7 @@ import io.github.redlock.spi.LockRequest;
 import io.github.redlock.spi.Ticket;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeLockNode;
+import io.github.redlock.testing.Permits;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +36,7 @@ class FairnessTests {
 		.autoExtend(true)
 		.build();
 
-	private static final LockOptions READ = permits(LockOptions.SHARED);
+	private static final LockOptions READ = permits(LockRequest.SHARED);
 
 	private final FakeCluster cluster = new FakeCluster(3);
 
@@ -48,7 +50,7 @@ class FairnessTests {
 	}
 
 	private static LockOptions permits(int permits) {
-		return WRITE.toBuilder().permits(permits).build();
+		return Permits.set(WRITE.toBuilder(), permits).build();
 	}
 
 	private static LockOptions within(long millis, LockOptions options) {
@@ -108,7 +110,7 @@ class FairnessTests {
 	@Test
 	void readersRecoverAfterOneWrite() {
 		List<CompletableFuture<Long>> reads = new ArrayList<>();
-		LockOptions defaultRetries = LockOptions.builder().permits(LockOptions.SHARED).build();
+		LockOptions defaultRetries = LockOptions.builder().mode(LockMode.READ).build();
 		for (int millis = 0; millis < 400; millis++) {
 			reads.add(use(this.one, defaultRetries, 5));
 			if (millis == 100) {
@@ -162,7 +164,7 @@ class FairnessTests {
 	@Test
 	void expiredReaderDoesNotBlockSingleWriteAttempt() {
 		LockRequest dead = new LockRequest(List.of("a"), "dead", Duration.ofSeconds(1), LockRequest.NO_TOKEN, 1,
-				LockOptions.SHARED, 0, null);
+				LockRequest.SHARED, 0, null);
 		this.cluster.nodes().forEach((node) -> node.ask(LockCommand.ACQUIRE, dead));
 		tryOnce(this.one, READ).orElseThrow().release();
 		pass(1100);
@@ -190,7 +192,7 @@ class FairnessTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(ints = { 100, LockOptions.SHARED })
+	@ValueSource(ints = { 100, LockRequest.SHARED })
 	void waitingWriterBlocksNewHoldersEvenIfItsClientWaitsForManyResources(int permits) {
 		for (int i = 0; i < 400; i++) {
 			String other = "other" + i;

@@ -7,12 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
@@ -24,6 +18,11 @@ import io.github.redlock.spi.Vote;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeCluster.Recorder;
 import io.github.redlock.testing.FakeLockNode;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -615,13 +614,13 @@ class LockExtensionTests {
 		this.cluster.node(0).refuse(true);
 		this.cluster.node(1).refuse(true);
 		advance(TTL);
-		assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> lock.signal().throwIfAborted())
+		assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> lock.ensureValid())
 			.withMessageContainingAll("before an extension was confirmed (quorum 2 of 3", "node0 FAILED",
 					"node1 FAILED", "node2 GRANTED");
 		FakeCluster other = new FakeCluster(3);
 		LockHandle notExtended = other.client().acquire("b", TTL, LockOptions.builder().autoExtend(false).build());
 		other.time().advance(TTL);
-		assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> notExtended.signal().throwIfAborted())
+		assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> notExtended.ensureValid())
 			.withMessageContaining("not extended by itself");
 	}
 

@@ -3,13 +3,12 @@ package io.github.redlock.core;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-import org.junit.jupiter.api.Test;
-
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeCluster.Recorder;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -155,10 +154,8 @@ class LockHoldTests {
 		advance(ms(1));
 		assertThat(this.recorder.events("lost")).hasSize(1);
 		assertThat(this.cluster.holding("a")).as("others can have it").isZero();
-		assertThat(lock.signal().error()).get()
-			.extracting(Throwable::getMessage)
-			.asString()
-			.contains("PT1M that it may be held at most");
+		assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::ensureValid)
+			.withMessageContaining("PT1M that it may be held at most");
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::close);
 	}
 

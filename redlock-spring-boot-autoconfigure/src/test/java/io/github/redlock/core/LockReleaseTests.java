@@ -182,7 +182,7 @@ class LockReleaseTests {
 		assertThatExceptionOfType(LockReleaseException.class).isThrownBy(lock::release)
 			.withMessageContaining("[a]")
 			.withMessageContaining("not confirmed")
-			.satisfies((ex) -> assertThat(ex.getAttempt().quorumSize()).isEqualTo(2));
+			.satisfies((ex) -> assertThat(ex.getAttempt().quorum()).isEqualTo(2));
 		assertThat(lock.isValid()).isFalse();
 		advance(ms(500));
 		assertThat(this.recorder.events("releaseFailed")).containsExactly("releaseFailed [a]");

@@ -5,8 +5,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import org.junit.jupiter.api.Test;
-
 import io.github.redlock.AsyncLockCallback;
 import io.github.redlock.LockCallback;
 import io.github.redlock.LockHandle;
@@ -15,6 +13,7 @@ import io.github.redlock.RedlockStatus;
 import io.github.redlock.UsingInterceptor;
 import io.github.redlock.testing.FakeLockNode;
 import io.github.redlock.testing.VirtualTime;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -61,9 +60,9 @@ class RedlockBuilderTests {
 
 	@Test
 	void blocksPassThroughTheInterceptor() {
-		assertThat(this.redlock.<String, RuntimeException>using("a", TTL, (lock, signal) -> "done")).isEqualTo("done");
+		assertThat(this.redlock.<String, RuntimeException>using("a", TTL, (lock) -> "done")).isEqualTo("done");
 		CompletableFuture<String> later = this.redlock.usingAsync(List.of("a"), TTL, LockOptions.defaults(),
-				(lock, signal) -> CompletableFuture.completedFuture("later"));
+				(lock) -> CompletableFuture.completedFuture("later"));
 		this.time.advance(Duration.ofMillis(1));
 		assertThat(later).isCompletedWithValue("later");
 		assertThat(this.blocks).hasValue(2);

@@ -6,13 +6,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-import org.junit.jupiter.api.Test;
-
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
+import io.github.redlock.spi.LockRequest;
 import io.github.redlock.testing.FakeCluster;
+import io.github.redlock.testing.Permits;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -26,14 +27,14 @@ class SharedLockTests {
 
 	private static final LockOptions ALONE = LockOptions.defaults();
 
-	private static final LockOptions SHARED = permits(LockOptions.SHARED);
+	private static final LockOptions SHARED = permits(LockRequest.SHARED);
 
 	private final FakeCluster cluster = new FakeCluster(3);
 
 	private final List<LockHandle> held = new ArrayList<>();
 
 	private static LockOptions permits(int permits) {
-		return LockOptions.builder().permits(permits).build();
+		return Permits.set(LockOptions.builder(), permits).build();
 	}
 
 	private static LockOptions patient(LockOptions options) {
@@ -96,7 +97,7 @@ class SharedLockTests {
 	void permitsGoWithOneResource() {
 		Redlock redlock = this.cluster.client();
 		assertThatIllegalArgumentException().isThrownBy(() -> redlock.acquire(List.of("a", "b"), TTL, permits(5)))
-			.withMessageContaining("permits = 5")
+			.withMessageContaining("covers one resource")
 			.withMessageContaining("[a, b]");
 		assertThatIllegalArgumentException().isThrownBy(() -> permits(0)).withMessageContaining("permits = 0");
 	}

@@ -9,13 +9,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-
 import io.github.redlock.LockHandle;
 import io.github.redlock.RedlockListener;
 import io.github.redlock.memory.InMemoryLocks;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -111,7 +110,7 @@ class UserCodeTests {
 			CompletableFuture<Void> lost = lock.lost().thenRun(() -> see("loss")).toCompletableFuture();
 			this.nodes.lose(name);
 			join(lost);
-			withLoader(name, () -> join(this.redlock.usingAsync(name, TTL, (held, signal) -> {
+			withLoader(name, () -> join(this.redlock.usingAsync(name, TTL, (held) -> {
 				see("routine");
 				return CompletableFuture.completedFuture(1);
 			}).thenApply((one) -> {

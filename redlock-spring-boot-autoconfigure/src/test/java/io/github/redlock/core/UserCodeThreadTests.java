@@ -13,13 +13,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
-
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException;
@@ -27,6 +20,12 @@ import io.github.redlock.LockReleaseException;
 import io.github.redlock.RedlockListener;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeLockNode;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -141,7 +140,7 @@ class UserCodeThreadTests {
 			test.advance(MOMENT);
 		}));
 		uses.add(new Use("routine of usingAsync", (test, redlock) -> {
-			redlock.usingAsync("a", TTL, (lock, signal) -> {
+			redlock.usingAsync("a", TTL, (lock) -> {
 				test.userCode();
 				return new CompletableFuture<>();
 			});
@@ -150,7 +149,7 @@ class UserCodeThreadTests {
 		uses.add(new Use("result of usingAsync", (test, redlock) -> {
 			CompletableFuture<String> routine = new CompletableFuture<>();
 			CompletableFuture<Void> begun = new CompletableFuture<>();
-			redlock.usingAsync("a", TTL, (lock, signal) -> {
+			redlock.usingAsync("a", TTL, (lock) -> {
 				begun.completeAsync(() -> null);
 				return routine;
 			}).thenRun(test::userCode);

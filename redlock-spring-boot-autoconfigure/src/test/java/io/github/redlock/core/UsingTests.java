@@ -8,12 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
-
-import io.github.redlock.AbortSignal;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException;
@@ -22,10 +16,15 @@ import io.github.redlock.LockReleaseException;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeCluster.Recorder;
 import io.github.redlock.testing.FakeLockNode;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /**
  * The block styles. Numbers in brackets: see docs/traps.md.
@@ -51,9 +50,9 @@ class UsingTests {
 
 	@Test
 	void resultComesOutAndTheLockIsReleased() {
-		String result = this.redlock.using("a", TTL, (lock, signal) -> {
+		String result = this.redlock.using("a", TTL, (lock) -> {
 			assertThat(lock.isValid()).isTrue();
-			assertThat(signal.isAborted()).isFalse();
+			assertThat(lock.isValid()).isTrue();
 			assertThat(this.cluster.holding("a", lock.value())).isGreaterThanOrEqualTo(2);
 			return "done";
 		});
@@ -63,9 +62,9 @@ class UsingTests {
 
 	@Test
 	void lockIsExtendedWhileTheRoutineRuns() {
-		this.redlock.using("a", TTL, (lock, signal) -> {
+		this.redlock.using("a", TTL, (lock) -> {
 			advance(TTL.multipliedBy(10));
-			signal.throwIfAborted();
+			lock.ensureValid();
 			return null;
 		});
 		assertThat(this.recorder.events("extended")).hasSizeGreaterThan(20);
@@ -75,7 +74,7 @@ class UsingTests {
 	void lockIsNotExtendedWhereThatIsSwitchedOff() {
 		LockOptions options = LockOptions.builder().autoExtend(false).build();
 		assertThatExceptionOfType(LockLostException.class)
-			.isThrownBy(() -> this.redlock.using(List.of("a"), TTL, options, (lock, signal) -> {
+			.isThrownBy(() -> this.redlock.using(List.of("a"), TTL, options, (lock) -> {
 				advance(TTL);
 				return null;
 			}));
@@ -85,7 +84,7 @@ class UsingTests {
 	@Test
 	void exceptionOfTheRoutineComesOutUnchangedWithTheReleaseErrorSuppressed() {
 		IOException mine = new IOException("mine");
-		assertThatExceptionOfType(IOException.class).isThrownBy(() -> this.redlock.using("a", TTL, (lock, signal) -> {
+		assertThatExceptionOfType(IOException.class).isThrownBy(() -> this.redlock.using("a", TTL, (lock) -> {
 			breakQuorum();
 			throw mine;
 		})).isSameAs(mine);
@@ -95,7 +94,7 @@ class UsingTests {
 	/** [41] */
 	@Test
 	void resultComesOutEvenIfTheReleaseFails() {
-		String result = this.redlock.using("a", TTL, (lock, signal) -> {
+		String result = this.redlock.using("a", TTL, (lock) -> {
 			breakQuorum();
 			return "done";
 		});
@@ -106,61 +105,55 @@ class UsingTests {
 
 	@Test
 	void lossTurnsANormalReturnIntoAnException() {
-		assertThatExceptionOfType(LockLostException.class)
-			.isThrownBy(() -> this.redlock.using("a", TTL, (lock, signal) -> {
-				this.cluster.nodes().forEach(FakeLockNode::wipe);
-				advance(TTL);
-				assertThat(signal.isAborted()).isTrue();
-				return "done";
-			}))
-			.withMessageContaining("[a]");
+		assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> this.redlock.using("a", TTL, (lock) -> {
+			this.cluster.nodes().forEach(FakeLockNode::wipe);
+			advance(TTL);
+			assertThat(lock.isValid()).isFalse();
+			return "done";
+		})).withMessageContaining("[a]");
 	}
 
 	/** Found only when the nodes are asked to delete what is not there any more. */
 	@Test
 	void lossThatNobodyNoticedBeforeTheReleaseIsAnExceptionToo() {
-		assertThatExceptionOfType(LockLostException.class)
-			.isThrownBy(() -> this.redlock.using("a", TTL, (lock, signal) -> {
-				advance(Duration.ofMillis(1));
-				this.cluster.nodes().forEach(FakeLockNode::wipe);
-				return "done";
-			}));
+		assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> this.redlock.using("a", TTL, (lock) -> {
+			advance(Duration.ofMillis(1));
+			this.cluster.nodes().forEach(FakeLockNode::wipe);
+			return "done";
+		}));
 	}
 
 	@Test
 	void lossIsSuppressedIntoTheExceptionOfTheRoutine() {
 		IllegalStateException mine = new IllegalStateException("mine");
-		assertThatExceptionOfType(IllegalStateException.class)
-			.isThrownBy(() -> this.redlock.using("a", TTL, (lock, signal) -> {
-				this.cluster.time().pause(TTL);
-				throw mine;
-			}))
-			.isSameAs(mine);
+		assertThatExceptionOfType(IllegalStateException.class).isThrownBy(() -> this.redlock.using("a", TTL, (lock) -> {
+			this.cluster.time().pause(TTL);
+			throw mine;
+		})).isSameAs(mine);
 		assertThat(mine.getSuppressed()).singleElement().isInstanceOf(LockLostException.class);
 	}
 
 	@Test
-	void abortSignalTellsOfALossByTheClockAlone() {
-		List<AbortSignal> signals = new ArrayList<>();
-		assertThatExceptionOfType(LockLostException.class)
-			.isThrownBy(() -> this.redlock.using("a", TTL, (lock, signal) -> {
-				signals.add(signal);
-				assertThat(signal.error()).isEmpty();
-				this.cluster.time().pause(TTL);
-				assertThat(signal.isAborted()).isTrue();
-				assertThatExceptionOfType(LockLostException.class).isThrownBy(signal::throwIfAborted);
-				signal.throwIfAborted();
-				throw new AssertionError("went on without the lock");
-			}))
-			.satisfies((ex) -> assertThat(ex.getSuppressed()).isEmpty());
-		assertThat(signals.get(0).error()).isPresent();
+	void ensureValidDetectsExpiryFromClockAlone() {
+		assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> this.redlock.using("a", TTL, (lock) -> {
+			lock.ensureValid();
+			this.cluster.time().pause(TTL);
+			lock.ensureValid();
+			throw new AssertionError("continued without the lock");
+		})).satisfies((ex) -> assertThat(ex.getSuppressed()).isEmpty());
+	}
+
+	@Test
+	void ensureValidRejectsReleasedLock() {
+		LockHandle lock = this.redlock.using("a", TTL, (held) -> held);
+		assertThatIllegalStateException().isThrownBy(lock::ensureValid).withMessageContaining("already released");
 	}
 
 	@Test
 	void routineDoesNotRunWithoutTheLock() {
 		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
 		assertThatExceptionOfType(LockNotAcquiredException.class)
-			.isThrownBy(() -> this.redlock.using("a", TTL, (lock, signal) -> {
+			.isThrownBy(() -> this.redlock.using("a", TTL, (lock) -> {
 				throw new AssertionError("ran without the lock");
 			}));
 	}
@@ -168,16 +161,14 @@ class UsingTests {
 	/** [33]: whatever ends a worker ends its lock. */
 	@Test
 	void workerThatIsInterruptedOrDiesReleases() {
-		assertThatExceptionOfType(InterruptedException.class)
-			.isThrownBy(() -> this.redlock.using("a", TTL, (lock, signal) -> {
-				Thread.currentThread().interrupt();
-				throw new InterruptedException("a blocking call was interrupted");
-			}));
+		assertThatExceptionOfType(InterruptedException.class).isThrownBy(() -> this.redlock.using("a", TTL, (lock) -> {
+			Thread.currentThread().interrupt();
+			throw new InterruptedException("a blocking call was interrupted");
+		}));
 		assertThat(Thread.interrupted()).isTrue();
-		assertThatExceptionOfType(StackOverflowError.class)
-			.isThrownBy(() -> this.redlock.using("b", TTL, (lock, signal) -> {
-				throw new StackOverflowError();
-			}));
+		assertThatExceptionOfType(StackOverflowError.class).isThrownBy(() -> this.redlock.using("b", TTL, (lock) -> {
+			throw new StackOverflowError();
+		}));
 		advance(Duration.ofMinutes(1));
 		assertThat(this.cluster.holding("a") + this.cluster.holding("b")).isZero();
 		assertThat(this.recorder.events("extended")).isEmpty();
@@ -185,9 +176,9 @@ class UsingTests {
 
 	@Test
 	void routineMayReleaseEarly() {
-		this.redlock.using("a", TTL, (lock, signal) -> {
+		this.redlock.using("a", TTL, (lock) -> {
 			assertThat(lock.release()).isTrue();
-			assertThat(signal.isAborted()).isFalse();
+			assertThat(lock.lost().toCompletableFuture()).isNotDone();
 			return null;
 		});
 		advance(Duration.ofMillis(1));
@@ -197,7 +188,7 @@ class UsingTests {
 	@Test
 	void asynchronousRoutineHoldsTheLockUntilItsStageCompletes() {
 		CompletableFuture<String> routine = new CompletableFuture<>();
-		CompletableFuture<String> result = this.redlock.usingAsync("a", TTL, (lock, signal) -> routine);
+		CompletableFuture<String> result = this.redlock.usingAsync("a", TTL, (lock) -> routine);
 		advance(TTL.multipliedBy(5));
 		assertThat(this.cluster.holding("a")).isEqualTo(3);
 		assertThat(result).isNotDone();
@@ -211,8 +202,8 @@ class UsingTests {
 	void asynchronousRoutineThatFailsReleasesToo() {
 		IllegalStateException mine = new IllegalStateException("mine");
 		CompletableFuture<String> failed = this.redlock.usingAsync("a", TTL,
-				(lock, signal) -> CompletableFuture.failedFuture(mine));
-		CompletableFuture<String> thrown = this.redlock.usingAsync("b", TTL, (lock, signal) -> {
+				(lock) -> CompletableFuture.failedFuture(mine));
+		CompletableFuture<String> thrown = this.redlock.usingAsync("b", TTL, (lock) -> {
 			throw mine;
 		});
 		advance(Duration.ofMillis(1));
@@ -224,7 +215,7 @@ class UsingTests {
 	@Test
 	void asynchronousRoutineThatThrowsAnErrorReleasesToo() {
 		AssertionError mine = new AssertionError("mine");
-		CompletableFuture<String> thrown = this.redlock.usingAsync("a", TTL, (lock, signal) -> {
+		CompletableFuture<String> thrown = this.redlock.usingAsync("a", TTL, (lock) -> {
 			throw mine;
 		});
 		advance(Duration.ofMillis(1));
@@ -240,7 +231,7 @@ class UsingTests {
 				throw new UnsupportedOperationException();
 			}
 		};
-		CompletableFuture<String> result = this.redlock.usingAsync("a", TTL, (lock, signal) -> routine);
+		CompletableFuture<String> result = this.redlock.usingAsync("a", TTL, (lock) -> routine);
 		advance(Duration.ofMillis(1));
 		result.cancel(true);
 		advance(Duration.ofMillis(1));
@@ -281,7 +272,7 @@ class UsingTests {
 	@Test
 	void asynchronousRoutineHearsOfALoss() {
 		CompletableFuture<String> routine = new CompletableFuture<>();
-		CompletableFuture<String> result = this.redlock.usingAsync("a", TTL, (lock, signal) -> {
+		CompletableFuture<String> result = this.redlock.usingAsync("a", TTL, (lock) -> {
 			lock.lost().thenAccept((error) -> routine.complete("stopped"));
 			return routine;
 		});
@@ -295,7 +286,7 @@ class UsingTests {
 	@Test
 	void cancelledAsynchronousBlockCancelsItsRoutineAndReleasesOnce() {
 		CompletableFuture<String> routine = new CompletableFuture<>();
-		CompletableFuture<String> result = this.redlock.usingAsync("a", TTL, (lock, signal) -> routine);
+		CompletableFuture<String> result = this.redlock.usingAsync("a", TTL, (lock) -> routine);
 		advance(Duration.ofMillis(1));
 		result.cancel(true);
 		advance(Duration.ofMillis(1));
@@ -307,7 +298,7 @@ class UsingTests {
 	@Test
 	void asynchronousBlockWithoutLockFails() {
 		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
-		CompletableFuture<String> result = this.redlock.usingAsync("a", TTL, (lock, signal) -> {
+		CompletableFuture<String> result = this.redlock.usingAsync("a", TTL, (lock) -> {
 			throw new AssertionError("ran without the lock");
 		});
 		advance(Duration.ofSeconds(2));
@@ -356,7 +347,7 @@ class UsingTests {
 	@Test
 	void lossIsSuppressedIntoTheExceptionOfAnAsynchronousRoutine() {
 		CompletableFuture<String> routine = new CompletableFuture<>();
-		CompletableFuture<String> result = this.redlock.usingAsync("a", TTL, (lock, signal) -> routine);
+		CompletableFuture<String> result = this.redlock.usingAsync("a", TTL, (lock) -> routine);
 		advance(Duration.ofMillis(1));
 		this.cluster.nodes().forEach(FakeLockNode::wipe);
 		advance(TTL);
@@ -373,7 +364,7 @@ class UsingTests {
 		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
 		LockOptions patient = LockOptions.builder().retryDelay(Duration.ofMinutes(1)).build();
 		CompletableFuture<String> result = this.redlock.usingAsync(List.of("a"), TTL, patient,
-				(lock, signal) -> CompletableFuture.completedFuture("ran"));
+				(lock) -> CompletableFuture.completedFuture("ran"));
 		advance(Duration.ofSeconds(1));
 		assertThat(this.cluster.time().scheduled()).as("the pause and the subscription").isEqualTo(2);
 		result.cancel(true);

@@ -33,7 +33,7 @@ class VotingRoundTests {
 		this.round.vote(0, Vote.Granted.INSTANCE, 2);
 		this.round.vote(0, HELD, 3);
 		assertThat(this.round.isDecided()).isFalse();
-		assertThat(this.round.votes()).hasSize(1);
+		assertThat(this.round.snapshot().results()).hasSize(1);
 	}
 
 	/** A lock keeps the votes on it, but not the acquisition that has won it. */

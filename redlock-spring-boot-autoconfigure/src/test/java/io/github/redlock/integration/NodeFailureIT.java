@@ -9,13 +9,6 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
-import redis.clients.jedis.Jedis;
-
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
@@ -24,6 +17,12 @@ import io.github.redlock.LockReleaseException;
 import io.github.redlock.core.DefaultRedlock;
 import io.github.redlock.testing.FakeCluster.Recorder;
 import io.github.redlock.testing.RedisServer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import redis.clients.jedis.Jedis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -276,11 +275,11 @@ class NodeFailureIT extends AbstractQuorumIT {
 		DefaultRedlock redlock = client();
 		DefaultRedlock second = client();
 		Duration ttl = Duration.ofSeconds(1);
-		redlock.using("a", ttl, (lock, signal) -> {
+		redlock.using("a", ttl, (lock) -> {
 			long end = System.nanoTime() + ttl.multipliedBy(10).toNanos();
 			while (System.nanoTime() - end < 0) {
 				assertThat(second.tryAcquire("a", TTL)).isEmpty();
-				signal.throwIfAborted();
+				lock.ensureValid();
 			}
 			return null;
 		});

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 import io.github.redlock.LockHandle;
+import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.TestConnections;
@@ -101,7 +102,7 @@ class NodeRedlockIT {
 
 	@Test
 	void theyHaveNothingThatSeveralOfUsHold() throws IOException {
-		LockOptions shared = LockOptions.builder().permits(LockOptions.SHARED).build();
+		LockOptions shared = LockOptions.builder().mode(LockMode.READ).build();
 		try (BufferedReader answers = this.process.inputReader(StandardCharsets.UTF_8)) {
 			LockHandle lock = this.redlock.acquire("a", TTL, shared);
 			LockHandle another = this.redlock.acquire("a", TTL, shared);

@@ -113,7 +113,7 @@ class NodeTopologyIT {
 					try (LockHandle probe = redlock.acquire(List.of("foo2"), TTL, EXTENDED)) {
 						assertThat(redlock.probe().get().nodes()).as("after the failover of the cluster")
 							.allMatch(NodeStatus::isVoting);
-						assertThat(probe.attempts().get(0).votes()).isNotEmpty();
+						assertThat(probe.attempts().get(0).results()).isNotEmpty();
 					}
 				});
 				assertThat(lock.isValid()).isTrue();

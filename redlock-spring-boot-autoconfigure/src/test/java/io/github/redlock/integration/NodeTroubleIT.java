@@ -10,15 +10,15 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.github.redlock.ExecutionStats;
+import io.github.redlock.LockAttempt;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
+import io.github.redlock.NodeResult;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.core.DefaultRedlock;
 import io.github.redlock.core.RedlockBuilder;
 import io.github.redlock.redis.RedisLockNodes;
-import io.github.redlock.spi.Vote;
 import io.github.redlock.testing.FakeCluster.Recorder;
 import io.github.redlock.testing.Proxy;
 import io.github.redlock.testing.RedisServer;
@@ -99,11 +99,11 @@ class NodeTroubleIT extends AbstractQuorumIT {
 	}
 
 	private static int votes(LockHandle lock) {
-		List<ExecutionStats> attempts = lock.attempts();
+		List<LockAttempt> attempts = lock.attempts();
 		return (int) attempts.get(attempts.size() - 1)
-			.votes()
+			.results()
 			.stream()
-			.filter((vote) -> vote.vote() instanceof Vote.Granted)
+			.filter((vote) -> vote.status() == NodeResult.Status.GRANTED)
 			.count();
 	}
 

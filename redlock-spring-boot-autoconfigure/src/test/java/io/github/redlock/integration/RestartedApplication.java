@@ -4,6 +4,15 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
+import io.github.redlock.CurrentLock;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockListener;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
+import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.event.LockReleasedEvent;
 import reactor.core.publisher.Mono;
 
 import org.springframework.boot.SpringBootConfiguration;
@@ -14,16 +23,6 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
-
-import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.LockOptions;
-import io.github.redlock.Redlock;
-import io.github.redlock.RedlockListener;
-import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.aop.CurrentLock;
-import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
-import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-import io.github.redlock.event.LockReleasedEvent;
 
 /**
  * An application that uses locks in every way, and ends. {@link ClosedContextIT} loads it
@@ -71,7 +70,7 @@ public class RestartedApplication implements Consumer<String[]> {
 				service.run(new Order(i));
 				service.later(new Order(i)).join();
 				service.reactive(new Order(i)).block();
-				redlock.using("block", TTL, (lock, signal) -> lock.resources().size());
+				redlock.using("block", TTL, (lock) -> lock.resources().size());
 			}
 			String leftBehind = "left behind by " + getClass().getClassLoader().hashCode();
 			redlock.acquire(leftBehind, TTL, LockOptions.builder().autoExtend(true).build());

@@ -8,6 +8,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.github.redlock.CurrentLock;
+import io.github.redlock.annotation.ScheduledLock;
+import io.github.redlock.testing.RedisServer;
+import io.github.redlock.testing.RedisServers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,11 +27,6 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
-
-import io.github.redlock.annotation.ScheduledLock;
-import io.github.redlock.aop.CurrentLock;
-import io.github.redlock.testing.RedisServer;
-import io.github.redlock.testing.RedisServers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

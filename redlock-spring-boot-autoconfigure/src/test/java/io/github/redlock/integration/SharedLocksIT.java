@@ -16,14 +16,15 @@ import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
+import io.github.redlock.LockOptions;
+import io.github.redlock.core.DefaultRedlock;
+import io.github.redlock.spi.LockRequest;
+import io.github.redlock.testing.Permits;
+import io.github.redlock.testing.RedisServers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-
-import io.github.redlock.LockOptions;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.testing.RedisServers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -99,7 +100,7 @@ class SharedLocksIT {
 				CyclicBarrier together = new CyclicBarrier(THREADS);
 				for (int i = 0; i < THREADS; i++) {
 					new Thread(() -> {
-						user.under("meeting", LockOptions.SHARED, () -> call(together::await));
+						user.under("meeting", LockRequest.SHARED, () -> call(together::await));
 						for (int round = 0; round < ROUNDS; round++) {
 							user.use(round);
 						}
@@ -112,8 +113,8 @@ class SharedLocksIT {
 		}
 
 		private <T> T under(String resource, int permits, Supplier<T> work) {
-			LockOptions options = LockOptions.builder().permits(permits).waitTime(Duration.ofMinutes(1)).build();
-			return this.redlock.using(List.of(resource), Duration.ofSeconds(30), options, (lock, signal) -> work.get());
+			LockOptions options = Permits.set(LockOptions.builder(), permits).waitTime(Duration.ofMinutes(1)).build();
+			return this.redlock.using(List.of(resource), Duration.ofSeconds(30), options, (lock) -> work.get());
 		}
 
 		private void use(int round) {
@@ -129,7 +130,7 @@ class SharedLocksIT {
 					return count(-1);
 				});
 				default ->
-					this.torn.addAndGet(under("numbers", LockOptions.SHARED, () -> (read(0) == read(1)) ? 0 : 1));
+					this.torn.addAndGet(under("numbers", LockRequest.SHARED, () -> (read(0) == read(1)) ? 0 : 1));
 			}
 		}
 

@@ -6,6 +6,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
+import io.github.redlock.CurrentLock;
+import io.github.redlock.Redlock;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.annotation.LockLossPolicy;
+import io.github.redlock.annotation.ScheduledLock;
+import io.github.redlock.aop.ReactiveCurrentLock;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -14,13 +20,6 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
-
-import io.github.redlock.Redlock;
-import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.annotation.LockLossPolicy;
-import io.github.redlock.annotation.ScheduledLock;
-import io.github.redlock.aop.CurrentLock;
-import io.github.redlock.aop.ReactiveCurrentLock;
 
 /**
  * The recipes of docs/cookbook.md, word for word. {@link CookbookTests} and
@@ -52,7 +51,7 @@ class CookbookSnippets {
 		@ScheduledLock(name = "send-invoices", holdAtLeast = "1m", maxHold = "2h")
 		public void sendInvoices() {
 			for (Invoice invoice : this.invoices.due()) {
-				CurrentLock.get().signal().throwIfAborted();
+				CurrentLock.get().ensureValid();
 				this.invoices.send(invoice);
 			}
 		}
@@ -105,7 +104,7 @@ class CookbookSnippets {
 			}
 			this.provider.charge(message.id(), message.amount());
 			this.messages.setDone(message.id());
-			CurrentLock.get().signal().throwIfAborted();
+			CurrentLock.get().ensureValid();
 		}
 
 	}
@@ -164,7 +163,7 @@ class CookbookSnippets {
 			long token = CurrentLock.get().fencingToken();
 			this.accounts.raiseFence(id, token);
 			this.accounts.setBalance(id, this.accounts.balance(id) - amount, token);
-			CurrentLock.get().signal().throwIfAborted();
+			CurrentLock.get().ensureValid();
 		}
 
 	}
@@ -184,11 +183,11 @@ class CookbookSnippets {
 		}
 
 		void withdraw(String id, long amount) {
-			this.redlock.using("account:" + id, Duration.ofSeconds(10), (lock, signal) -> {
+			this.redlock.using("account:" + id, Duration.ofSeconds(10), (lock) -> {
 				this.transaction.executeWithoutResult((status) -> {
 					this.accounts.raiseFence(id, lock.fencingToken());
 					this.accounts.setBalance(id, this.accounts.balance(id) - amount, lock.fencingToken());
-					signal.throwIfAborted();
+					lock.ensureValid();
 				});
 				return id;
 			});
@@ -227,7 +226,7 @@ class CookbookSnippets {
 
 		Mono<Integer> reserveByHand(String seat) {
 			return Mono.fromFuture(() -> this.redlock.usingAsync("seat:" + seat, Duration.ofSeconds(10),
-					(lock, signal) -> this.store.reserve(seat, lock.fencingToken()).toFuture()));
+					(lock) -> this.store.reserve(seat, lock.fencingToken()).toFuture()));
 		}
 
 	}

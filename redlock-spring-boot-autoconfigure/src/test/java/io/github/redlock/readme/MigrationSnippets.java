@@ -5,19 +5,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-import org.springframework.context.event.EventListener;
-
-import io.github.redlock.ExecutionStats;
+import io.github.redlock.LockAttempt;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
-import io.github.redlock.NodeVote;
+import io.github.redlock.NodeResult;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockListener;
 import io.github.redlock.event.NodeErrorEvent;
-import io.github.redlock.spi.Vote;
+
+import org.springframework.context.event.EventListener;
 
 /**
  * The snippets of docs/migrate/node-redlock.md, word for word; {@link MigrationTests}
@@ -50,13 +49,12 @@ class MigrationSnippets {
 	}
 
 	String using() {
-		return this.redlock.using(List.of("foo", "bar"), Duration.ofMillis(5000), LockOptions.defaults(),
-				(lock, signal) -> {
-					something("foo");
-					signal.throwIfAborted();
-					something("bar");
-					return "done";
-				});
+		return this.redlock.using(List.of("foo", "bar"), Duration.ofMillis(5000), LockOptions.defaults(), (lock) -> {
+			something("foo");
+			lock.ensureValid();
+			something("bar");
+			return "done";
+		});
 	}
 
 	LockOptions asInNodeRedlock() {
@@ -78,7 +76,7 @@ class MigrationSnippets {
 
 	String outcomes() {
 		try {
-			return this.redlock.using("a", Duration.ofMillis(5000), (lock, signal) -> "done");
+			return this.redlock.using("a", Duration.ofMillis(5000), (lock) -> "done");
 		}
 		catch (LockNotAcquiredException ex) {
 			return (ex.getReason() == Reason.HELD) ? "somebody else has it" : "too few nodes answered";
@@ -88,8 +86,8 @@ class MigrationSnippets {
 		}
 	}
 
-	static boolean isHeldElsewhere(ExecutionStats attempt) {
-		return attempt.votes().stream().map(NodeVote::vote).anyMatch(Vote.Held.class::isInstance);
+	static boolean isHeldElsewhere(LockAttempt attempt) {
+		return attempt.results().stream().map(NodeResult::status).anyMatch(NodeResult.Status.HELD::equals);
 	}
 
 	static class NodeErrors {

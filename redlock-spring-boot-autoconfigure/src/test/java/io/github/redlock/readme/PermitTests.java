@@ -11,6 +11,14 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
+import io.github.redlock.CurrentLock;
+import io.github.redlock.LockMode;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.annotation.ScheduledLock;
+import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
+import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import reactor.core.publisher.Mono;
@@ -20,16 +28,8 @@ import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.scheduling.annotation.Scheduled;
 
-import io.github.redlock.LockOptions;
-import io.github.redlock.Redlock;
-import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.annotation.ScheduledLock;
-import io.github.redlock.aop.CurrentLock;
-import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
-import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 /** The recipes of docs/permits.md, word for word, and what they do. */
@@ -97,7 +97,7 @@ class PermitTests {
 			this.orders.importAll();
 		}
 
-		@DistributedLock(key = "catalogue", permits = LockOptions.SHARED, waitTime = 60_000)
+		@DistributedLock(key = "catalogue", mode = LockMode.READ, waitTime = 60_000)
 		public String read(String article) {
 			return this.store.read(article);
 		}
@@ -117,7 +117,7 @@ class PermitTests {
 			return Mono.fromFuture(answer);
 		}
 
-		@DistributedLock(key = "catalogue", permits = LockOptions.SHARED)
+		@DistributedLock(key = "catalogue", mode = LockMode.READ)
 		public void call(Runnable inner) {
 			inner.run();
 		}
@@ -126,7 +126,7 @@ class PermitTests {
 
 	private static void byHand(Redlock redlock, Outside partner, String article) {
 		LockOptions options = LockOptions.builder().permits(5).waitTime(Duration.ofSeconds(10)).build();
-		redlock.using(List.of("partner"), Duration.ofSeconds(30), options, (lock, signal) -> partner.quote(article));
+		redlock.using(List.of("partner"), Duration.ofSeconds(30), options, (lock) -> partner.quote(article));
 	}
 
 	private final Outside outside = new Outside();
@@ -215,7 +215,7 @@ class PermitTests {
 			join(readers);
 			awaitBegun(1);
 			assertThat(this.outside.calls).last().isEqualTo("written with a token true");
-			LockOptions now = LockOptions.builder().permits(LockOptions.SHARED).build();
+			LockOptions now = LockOptions.builder().mode(LockMode.READ).build();
 			assertThat(this.redlock.tryAcquire(List.of("catalogue"), Duration.ofSeconds(30), now)).isEmpty();
 			this.outside.end.release();
 			join(writer);
@@ -227,8 +227,8 @@ class PermitTests {
 		run((recipes) -> {
 			this.outside.end.release(10);
 			recipes.call(() -> recipes.read("a"));
-			assertThatIllegalArgumentException().isThrownBy(() -> recipes.call(recipes::rebuild))
-				.withMessageContaining("permits = 1 is less than");
+			assertThatIllegalStateException().isThrownBy(() -> recipes.call(recipes::rebuild))
+				.withMessageContaining("Cannot upgrade");
 			recipes.rebuild();
 		});
 	}

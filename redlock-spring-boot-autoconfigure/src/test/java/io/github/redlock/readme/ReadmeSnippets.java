@@ -7,6 +7,16 @@ import java.lang.annotation.Target;
 import java.time.Duration;
 import java.util.List;
 
+import io.github.redlock.CurrentLock;
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.annotation.LockFailurePolicy;
+import io.github.redlock.annotation.ScheduledLock;
+import io.github.redlock.aop.ReactiveCurrentLock;
+import io.github.redlock.event.LockLostEvent;
 import org.testcontainers.containers.GenericContainer;
 import reactor.core.publisher.Mono;
 
@@ -15,17 +25,6 @@ import org.springframework.context.event.EventListener;
 import org.springframework.core.annotation.AliasFor;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.annotation.Transactional;
-
-import io.github.redlock.LockHandle;
-import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.LockOptions;
-import io.github.redlock.Redlock;
-import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.annotation.LockFailurePolicy;
-import io.github.redlock.annotation.ScheduledLock;
-import io.github.redlock.aop.CurrentLock;
-import io.github.redlock.aop.ReactiveCurrentLock;
-import io.github.redlock.event.LockLostEvent;
 
 /**
  * The Java snippets of the README and of the reference, word for word;
@@ -205,9 +204,9 @@ class ReadmeSnippets {
 		}
 
 		String block() {
-			String receipt = this.redlock.using("order:42", Duration.ofSeconds(10), (lock, signal) -> {
+			String receipt = this.redlock.using("order:42", Duration.ofSeconds(10), (lock) -> {
 				String result = pay(42, lock.fencingToken());
-				signal.throwIfAborted();
+				lock.ensureValid();
 				return result;
 			});
 			return receipt;
@@ -228,18 +227,6 @@ class ReadmeSnippets {
 					write();
 				}
 			});
-		}
-
-		void visible() {
-			try (LockHandle lock = this.redlock.acquire("report", Duration.ofSeconds(10))) {
-				Runnable leave = CurrentLock.enter(this.redlock, lock);
-				try {
-					write();
-				}
-				finally {
-					leave.run();
-				}
-			}
 		}
 
 		void async() {

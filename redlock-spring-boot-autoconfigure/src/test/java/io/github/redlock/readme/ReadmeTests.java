@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.Redlock;
-import io.github.redlock.aop.CurrentLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails;
@@ -111,7 +111,6 @@ class ReadmeTests {
 		assertThat(programmatic.moved()).isPositive();
 		programmatic.once();
 		assertThat(programmatic.written()).isTrue();
-		programmatic.visible();
 		assertThat(CurrentLock.find()).isEmpty();
 		programmatic.async();
 		cluster.time().advance(Duration.ofSeconds(1));

@@ -2,16 +2,15 @@ package io.github.redlock.readme;
 
 import java.time.Duration;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.core.DefaultRedlock;
 import io.github.redlock.core.RedlockBuilder;
 import io.github.redlock.memory.InMemoryLocks;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -51,9 +50,9 @@ class UnitTestRecipeTests {
 	@Test
 	void lockThatIsLostStopsTheWork() {
 		assertThatExceptionOfType(LockLostException.class)
-			.isThrownBy(() -> this.redlock.using("report", Duration.ofSeconds(10), (lock, signal) -> {
+			.isThrownBy(() -> this.redlock.using("report", Duration.ofSeconds(10), (lock) -> {
 				this.locks.lose("report");
-				signal.throwIfAborted();
+				lock.ensureValid();
 				return "not reached";
 			}));
 	}

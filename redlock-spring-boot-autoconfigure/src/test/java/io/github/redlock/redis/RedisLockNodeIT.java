@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-import io.github.redlock.NodeVote;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.spi.LockCommand;
 import io.github.redlock.spi.LockNode;
@@ -140,7 +139,7 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 		Vote vote = await(node().ask(LockCommand.ACQUIRE, request("v1", "a")));
 		assertThat(vote).isInstanceOf(Vote.Held.class);
 		assertThat(((Vote.Held) vote).remaining()).isEqualTo(Vote.Held.WITHOUT_EXPIRY);
-		assertThat(new NodeVote("n", vote, Duration.ZERO)).hasToString("n HELD (without expiry) after 0 ms");
+		assertThat(vote.toResult("n", Duration.ZERO)).hasToString("n HELD (without expiry) after 0ms");
 	}
 
 	@Test

@@ -9,9 +9,12 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 import io.github.redlock.LockHandle;
+import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
 import io.github.redlock.redis.ImmediateLockNode;
 import io.github.redlock.simulation.Oracle.Holder;
+import io.github.redlock.spi.LockRequest;
+import io.github.redlock.testing.Permits;
 
 /**
  * Checks liveness while processes compete for one resource: later callers overtake a
@@ -60,7 +63,7 @@ public final class ContentionSimulation implements LongFunction<String> {
 			.autoExtend(true)
 			.build();
 
-		private static final LockOptions READ = EXCLUSIVE.toBuilder().permits(LockOptions.SHARED).build();
+		private static final LockOptions READ = EXCLUSIVE.toBuilder().mode(LockMode.READ).build();
 
 		private static final LockOptions PERMIT = EXCLUSIVE.toBuilder().permits(Scenario.PERMITS).build();
 
@@ -251,7 +254,7 @@ public final class ContentionSimulation implements LongFunction<String> {
 		/** Acquire the resource again and again, and expect fair treatment. */
 		private void work(SimulatedProcess process, LockOptions options, long maxHoldMillis) {
 			repeat(process, (next) -> {
-				Waiter waiter = new Waiter(process, options.permits().orElse(1), this.world.now());
+				Waiter waiter = new Waiter(process, Permits.of(options), this.world.now());
 				this.waiters.add(waiter);
 				acquire(process, List.of(RESOURCE), options, (lock) -> {
 					this.waiters.remove(waiter);
@@ -330,7 +333,7 @@ public final class ContentionSimulation implements LongFunction<String> {
 
 		private void checkOvertaking(Waiter winner) {
 			for (Waiter waiter : this.waiters) {
-				boolean bothRead = waiter.permits == LockOptions.SHARED && winner.permits == LockOptions.SHARED;
+				boolean bothRead = waiter.permits == LockRequest.SHARED && winner.permits == LockRequest.SHARED;
 				if (!bothRead && winner.since > WARM_UP && winner.since > waiter.since + ENQUEUE_TIME) {
 					require(++waiter.overtakes <= this.maxOvertakes,
 							"overtaking: " + waiter.overtakes + " later callers passed a waiter of " + waiter.process);

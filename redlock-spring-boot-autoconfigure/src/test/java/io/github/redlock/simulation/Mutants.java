@@ -2,6 +2,8 @@ package io.github.redlock.simulation;
 
 import java.util.List;
 
+import io.github.redlock.spi.HeldLock;
+
 /**
  * Mistakes that a Redlock can make, each of them as a change to this one. Those that
  * other lock libraries have made are among them.
@@ -388,7 +390,7 @@ final class Mutants {
 				.edit("redis/Batch.java", "Set<LockScript> loaded",
 						"Collections.reverse(pending()); Collections.reverse(this.replies.subList(this.firstPending, this.replies.size())); Set<LockScript> loaded"),
 			// Annotation
-			Mutant.of("re-entry counts across threads").edit("aop/CurrentLock.java", "HELD = new ThreadLocal<>();", """
+			Mutant.of("re-entry counts across threads").edit("spi/HeldLock.java", "HELD = new ThreadLocal<>();", """
 					HELD = new ThreadLocal<>() {
 						private HeldLock shared;
 						@Override

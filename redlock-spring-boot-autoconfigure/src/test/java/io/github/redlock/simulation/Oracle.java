@@ -7,13 +7,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-import io.github.redlock.ExecutionStats;
+import io.github.redlock.LockAttempt;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockReleaseException;
+import io.github.redlock.NodeResult;
 import io.github.redlock.RedlockListener;
-import io.github.redlock.spi.LockRequest;
-import io.github.redlock.spi.Vote;
+import io.github.redlock.testing.Permits;
 
 /**
  * What must always hold, looked at after every step.
@@ -124,7 +124,7 @@ final class Oracle {
 	Holder granted(SimulatedProcess process, Caller caller, LockHandle lock, boolean autoExtended) {
 		this.statistics.granted();
 		this.world.trace(() -> process + " has got " + lock.resources() + " with " + lock.value()
-				+ (isFenced(lock) ? ", token " + lock.fencingToken() : ", permits " + lock.permits()));
+				+ (isFenced(lock) ? ", token " + lock.fencingToken() : ", permits " + Permits.of(lock)));
 		Holder holder = new Holder(process, caller, lock, autoExtended, this.world.now());
 		this.holders.add(holder);
 		this.byValue.computeIfAbsent(holder.value, (value) -> new ArrayList<>()).add(holder);
@@ -136,16 +136,16 @@ final class Oracle {
 	}
 
 	private boolean isFenced(LockHandle lock) {
-		return this.scenario.fencing() && lock.permits() == 1;
+		return this.scenario.fencing() && Permits.of(lock) == 1;
 	}
 
 	/** The vote that made the quorum came while there was validity left. */
 	private void checkInTime(LockHandle lock) {
-		List<ExecutionStats> attempts = lock.attempts();
+		List<LockAttempt> attempts = lock.attempts();
 		long[] latencies = attempts.get(attempts.size() - 1)
-			.votes()
+			.results()
 			.stream()
-			.filter((vote) -> vote.vote() instanceof Vote.Granted)
+			.filter((vote) -> vote.status() == NodeResult.Status.GRANTED)
 			.mapToLong((vote) -> vote.latency().toNanos())
 			.sorted()
 			.toArray();
@@ -275,7 +275,7 @@ final class Oracle {
 		}
 		for (String resource : holder.lock.resources()) {
 			long counted = this.holders.stream()
-				.filter((each) -> each.valid && each.lock.permits() == Scenario.PERMITS)
+				.filter((each) -> each.valid && Permits.of(each.lock) == Scenario.PERMITS)
 				.map((each) -> each.lock)
 				.filter((lock) -> lock.resources().contains(resource))
 				.distinct()
@@ -541,7 +541,7 @@ final class Oracle {
 		}
 
 		private boolean isRivalOf(Holder other) {
-			return (this.lock.permits() == 1 || other.lock.permits() == 1)
+			return (Permits.of(this.lock) == 1 || Permits.of(other.lock) == 1)
 					&& (this.lock != other.lock || this.caller != other.caller)
 					&& this.lock.resources().stream().anyMatch(other.lock.resources()::contains);
 		}

@@ -17,19 +17,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-import org.springframework.aop.framework.ProxyFactory;
-import org.springframework.beans.factory.support.DefaultListableBeanFactory;
-
+import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.LockReleaseException;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
-import io.github.redlock.aop.CurrentLock;
 import io.github.redlock.aop.DistributedLockAdvisor;
 import io.github.redlock.simulation.Oracle.Call;
 import io.github.redlock.simulation.Oracle.Holder;
+import io.github.redlock.spi.LockRequest;
+import io.github.redlock.testing.Permits;
+
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 
 /**
  * One run: processes with the production code in them compete for locks on servers that
@@ -268,8 +270,8 @@ final class Simulation {
 			}
 			this.autoExtended = random.nextInt(3) > 0;
 			if (scenario.isShared() && this.resources.size() == 1) {
-				List<Integer> permits = List.of(1, 1, Scenario.PERMITS, Scenario.PERMITS, LockOptions.SHARED);
-				options.permits(permits.get(random.nextInt(permits.size())));
+				List<Integer> permits = List.of(1, 1, Scenario.PERMITS, Scenario.PERMITS, LockRequest.SHARED);
+				Permits.set(options, permits.get(random.nextInt(permits.size())));
 			}
 			this.options = options.autoExtend(this.autoExtended).build();
 			this.holdNanos = (random.nextDouble() < scenario.shortHoldShare())
@@ -353,20 +355,19 @@ final class Simulation {
 			return;
 		}
 		Call call = waiting(process, "usingAsync", ask.bound);
-		CompletableFuture<String> future = process.redlock()
-			.usingAsync(ask.resources, ask.ttl, ask.options, (lock, signal) -> {
-				this.oracle.waited(call);
-				Holder holder = this.oracle.granted(process, null, lock, ask.autoExtended);
-				CompletableFuture<String> work = new CompletableFuture<>();
-				this.working.add(holder);
-				process.schedule(ask.holdNanos, () -> {
-					this.working.remove(holder);
-					this.oracle.releasing(holder);
-					work.complete("done");
-				});
-				work.whenComplete((result, error) -> this.oracle.releasing(holder));
-				return work;
+		CompletableFuture<String> future = process.redlock().usingAsync(ask.resources, ask.ttl, ask.options, (lock) -> {
+			this.oracle.waited(call);
+			Holder holder = this.oracle.granted(process, null, lock, ask.autoExtended);
+			CompletableFuture<String> work = new CompletableFuture<>();
+			this.working.add(holder);
+			process.schedule(ask.holdNanos, () -> {
+				this.working.remove(holder);
+				this.oracle.releasing(holder);
+				work.complete("done");
 			});
+			work.whenComplete((result, error) -> this.oracle.releasing(holder));
+			return work;
+		});
 		this.futures.put(future, process);
 		future.whenComplete((result, error) -> {
 			this.oracle.waited(call);
@@ -430,7 +431,7 @@ final class Simulation {
 		SimulatedProcess process = caller.process();
 		Call call = waiting(process, "using", ask.bound);
 		try {
-			process.redlock().<Void, InterruptedException>using(ask.resources, ask.ttl, ask.options, (lock, signal) -> {
+			process.redlock().<Void, InterruptedException>using(ask.resources, ask.ttl, ask.options, (lock) -> {
 				this.oracle.waited(call);
 				work(caller, lock, ask);
 				return null;

@@ -448,17 +448,17 @@ public abstract class LockNodeContract {
 	void readersAndWritersExcludeEachOther() {
 		assumeTrue(canBeShared());
 		for (int i = 1; i <= 5; i++) {
-			assertThat(acquire(permit("v" + i, 0, LockOptions.SHARED))).isInstanceOf(Vote.Granted.class);
+			assertThat(acquire(permit("v" + i, 0, LockRequest.SHARED))).isInstanceOf(Vote.Granted.class);
 		}
 		assertHeld(acquire(request("alone", 100, "a")), TTL.plusMillis(100));
 		assertThat(extend(request("alone", 100, "a"))).isInstanceOf(Vote.Held.class);
 		assertThat(heal(request("alone", 100, "a"))).isInstanceOf(Vote.Held.class);
 		assertThat(release(request("alone", 100, "a"))).isInstanceOf(Vote.Missing.class);
 		for (int i = 1; i <= 5; i++) {
-			assertThat(release(permit("v" + i, 0, LockOptions.SHARED))).isInstanceOf(Vote.Granted.class);
+			assertThat(release(permit("v" + i, 0, LockRequest.SHARED))).isInstanceOf(Vote.Granted.class);
 		}
 		assertThat(acquire(request("alone", 101, "a"))).isInstanceOf(Vote.Granted.class);
-		assertThat(acquire(permit("v1", 0, LockOptions.SHARED))).isInstanceOf(Vote.Held.class);
+		assertThat(acquire(permit("v1", 0, LockRequest.SHARED))).isInstanceOf(Vote.Held.class);
 		assertThat(acquire(permit("v1", 1, 2))).isInstanceOf(Vote.Held.class);
 		assertThat(extend(permit("v1", 1, 2))).isInstanceOf(Vote.Held.class);
 		assertThat(release(permit("v1", 1, 2))).isInstanceOf(Vote.Missing.class);
@@ -503,7 +503,7 @@ public abstract class LockNodeContract {
 	}
 
 	private static LockRequest reader(long ticket) {
-		return waiter(ticket, LockOptions.SHARED, 0, "a");
+		return waiter(ticket, LockRequest.SHARED, 0, "a");
 	}
 
 	/** Queue the waiters behind a holder, then remove the holder. */

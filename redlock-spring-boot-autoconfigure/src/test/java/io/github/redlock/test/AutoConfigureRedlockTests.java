@@ -2,6 +2,11 @@ package io.github.redlock.test;
 
 import java.util.List;
 
+import io.github.redlock.CurrentLock;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.memory.InMemoryLocks;
+import io.github.redlock.testing.Warnings;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -21,12 +26,6 @@ import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 import org.springframework.test.web.servlet.MockMvc;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
-
-import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.aop.CurrentLock;
-import io.github.redlock.memory.InMemoryLocks;
-import io.github.redlock.testing.Warnings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;

@@ -1,7 +1,7 @@
 package org.springframework.samples.redlock;
 
+import io.github.redlock.CurrentLock;
 import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.aop.CurrentLock;
 
 /**
  * Of an application whose package lies below that of the framework.

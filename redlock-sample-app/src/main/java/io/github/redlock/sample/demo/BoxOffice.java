@@ -2,17 +2,17 @@ package io.github.redlock.sample.demo;
 
 import java.time.Duration;
 
-import org.springframework.stereotype.Service;
-import org.springframework.transaction.annotation.Transactional;
-import org.springframework.transaction.support.TransactionTemplate;
-
+import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.aop.CurrentLock;
 import io.github.redlock.sample.Show;
 import io.github.redlock.sample.ShowRepository;
+
+import org.springframework.stereotype.Service;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Sells seats in three ways: safely, without the lock, and by a clerk who falls asleep

@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import org.springframework.stereotype.Component;
-
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
+
+import org.springframework.stereotype.Component;
 
 /**
  * Locks that are held for a while, so that there is something to look at: one that is
@@ -68,9 +68,9 @@ class Holds {
 	}
 
 	private void hold(String resource, Duration time) throws InterruptedException {
-		this.redlock.<Boolean, InterruptedException>using(List.of(resource), TTL, PATIENT, (lock, signal) -> {
+		this.redlock.<Boolean, InterruptedException>using(List.of(resource), TTL, PATIENT, (lock) -> {
 			long start = System.nanoTime();
-			while (!signal.isAborted() && System.nanoTime() - start < time.toNanos()) {
+			while (lock.isValid() && System.nanoTime() - start < time.toNanos()) {
 				Thread.sleep(POLL_MILLIS);
 			}
 			return true;

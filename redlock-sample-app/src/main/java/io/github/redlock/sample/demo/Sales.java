@@ -4,18 +4,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
-import org.springframework.dao.DataAccessException;
-import org.springframework.stereotype.Component;
-
 import io.github.redlock.LockHandle;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
 import io.github.redlock.sample.Show;
 import io.github.redlock.sample.ShowRepository;
 import io.github.redlock.sample.demo.DemoRepository.Share;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.dao.DataAccessException;
+import org.springframework.stereotype.Component;
 
 /**
  * Begins sales, one at a time on all instances together. The buyers are spread over the
@@ -67,7 +66,7 @@ class Sales {
 		LockHandle lock = this.turns.take(RESOURCE, "A sale is running already. Wait until its last buyer has left.");
 		boolean begun = false;
 		try {
-			this.redlock.using("show:" + SHOW, TTL, (show, signal) -> {
+			this.redlock.using("show:" + SHOW, TTL, (show) -> {
 				this.shows.raiseFence(SHOW, show.fencingToken());
 				this.repository.reset(SHOW);
 				return true;

@@ -9,10 +9,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 
-import org.springframework.dao.DataAccessException;
-import org.springframework.stereotype.Component;
-import org.springframework.transaction.support.TransactionTemplate;
-
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
@@ -20,6 +16,10 @@ import io.github.redlock.RedlockException;
 import io.github.redlock.sample.Show;
 import io.github.redlock.sample.ShowRepository;
 import io.github.redlock.sample.demo.Story.StepState;
+
+import org.springframework.dao.DataAccessException;
+import org.springframework.stereotype.Component;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * What no lock with a ttl can prevent, and a fencing token can: Anna is paused beyond the
@@ -98,7 +98,7 @@ class Zombie {
 
 	private void tell(LockHandle storyLock) {
 		try (storyLock) {
-			this.redlock.using(RESOURCE, TTL, (lock, signal) -> {
+			this.redlock.using(RESOURCE, TTL, (lock) -> {
 				this.shows.raiseFence(SHOW, lock.fencingToken());
 				this.repository.reset(SHOW);
 				return true;

@@ -1,0 +1,64 @@
+package io.github.redlock;
+
+import java.util.List;
+import java.util.Optional;
+
+import io.github.redlock.spi.HeldLock;
+
+/**
+ * Provides access to the lock that the current thread holds through an annotated method,
+ * {@link Redlock#using using} or a {@link java.util.concurrent.locks.Lock}.
+ * <pre class="code">
+ * &#64;DistributedLock(key = "#id")
+ * public void book(long id) {
+ *     seats.book(id, CurrentLock.get().fencingToken());
+ * }
+ * </pre>
+ * <p>
+ * The lock is bound to the thread, so pass the {@link LockHandle} explicitly to work that
+ * runs on another thread. In a reactive chain or a coroutine, use
+ * {@code ReactiveCurrentLock}. Locks from {@link Redlock#acquire(String) acquire} are not
+ * visible here.
+ *
+ * @since 0.1.0
+ */
+public final class CurrentLock {
+
+	private CurrentLock() {
+	}
+
+	/**
+	 * Return the innermost lock of the current thread.
+	 * @return the lock
+	 * @throws IllegalStateException if the current thread holds no lock
+	 */
+	public static LockHandle get() {
+		return find().orElseThrow(() -> new IllegalStateException(
+				"The current thread holds no distributed lock. Possible causes: self-invocation bypassed the proxy"
+						+ " of a @DistributedLock method; the code runs on another thread; it is part of a Mono, a Flux"
+						+ " or a coroutine (use ReactiveCurrentLock.get()); redlock.enabled is false; or a test slice"
+						+ " lacks @AutoConfigureRedlock"));
+	}
+
+	/**
+	 * Return the innermost lock of the current thread, if any.
+	 * @return the lock, or empty if the current thread holds no lock
+	 */
+	public static Optional<LockHandle> find() {
+		return Optional.ofNullable(HeldLock.current()).map(HeldLock::lock);
+	}
+
+	/**
+	 * Assert that the current thread holds valid locks on the given resources. Call this
+	 * at the start of an annotated method to detect self-invocation, which bypasses the
+	 * proxy.
+	 * @param resources the resources, in the form {@code name:key}; if none are given,
+	 * any lock satisfies the assertion
+	 * @throws IllegalStateException if a resource is not locked or its lock was lost
+	 */
+	public static void assertLocked(String... resources) {
+		get();
+		HeldLock.assertLocked(HeldLock.current(), List.of(resources));
+	}
+
+}

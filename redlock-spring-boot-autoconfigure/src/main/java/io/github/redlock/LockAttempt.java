@@ -1,0 +1,40 @@
+package io.github.redlock;
+
+import java.io.Serializable;
+import java.util.List;
+
+/**
+ * An immutable snapshot of one request to all nodes. The outcome is decided as soon as a
+ * quorum is reached or impossible, so the results of slower nodes may be absent.
+ *
+ * @param nodeCount the number of configured nodes, including unavailable ones
+ * @param quorum the number of nodes that must agree
+ * @param results the results received so far, in the order of the configured nodes
+ * @since 0.1.0
+ */
+public record LockAttempt(int nodeCount, int quorum, List<NodeResult> results) implements Serializable {
+
+	/**
+	 * Create a snapshot with an immutable copy of the results.
+	 * @param nodeCount the number of configured nodes
+	 * @param quorum the number of nodes that must agree
+	 * @param results the results received so far
+	 */
+	public LockAttempt {
+		results = List.copyOf(results);
+	}
+
+	/**
+	 * Return whether every node had responded or failed when the snapshot was taken.
+	 * @return {@code true} if there is a result for every node
+	 */
+	public boolean isComplete() {
+		return this.results.size() == this.nodeCount;
+	}
+
+	@Override
+	public String toString() {
+		return "quorum " + this.quorum + " of " + this.nodeCount + ": " + this.results;
+	}
+
+}

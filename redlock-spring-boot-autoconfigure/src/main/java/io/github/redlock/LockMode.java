@@ -1,0 +1,23 @@
+package io.github.redlock;
+
+/**
+ * The mode in which a resource is locked.
+ *
+ * @since 0.1.0
+ */
+public enum LockMode {
+
+	/**
+	 * An exclusive (write) lock, which is the default. With more than one
+	 * {@linkplain LockOptions.Builder#permits permit}, the caller holds one permit of a
+	 * semaphore exclusively.
+	 */
+	EXCLUSIVE,
+
+	/**
+	 * A read lock. Any number of readers can hold the resource concurrently, but not
+	 * while a writer holds it. A read lock covers one resource and has no fencing token.
+	 */
+	READ
+
+}

@@ -1,0 +1,52 @@
+package io.github.redlock;
+
+import java.io.Serializable;
+import java.time.Duration;
+
+/**
+ * The response of one node in a {@link LockAttempt}.
+ *
+ * @param node the name of the node
+ * @param status the kind of response
+ * @param detail a description for diagnostics, such as the remaining TTL of the holder or
+ * the error; may be empty, and the format may change
+ * @param latency the time from the start of the attempt to the response
+ * @since 0.1.0
+ */
+public record NodeResult(String node, Status status, String detail, Duration latency) implements Serializable {
+
+	/**
+	 * Return a one-line summary, such as {@code redis1:6379 HELD (812ms left) after 3ms}.
+	 */
+	@Override
+	public String toString() {
+		return this.node + " " + this.status + (this.detail.isEmpty() ? "" : " (" + this.detail + ")") + " after "
+				+ this.latency.toMillis() + "ms";
+	}
+
+	/**
+	 * The kind of response.
+	 */
+	public enum Status {
+
+		/** The node acquired, extended or released the lock. */
+		GRANTED,
+
+		/** Another client holds the resource or is ahead in its queue. */
+		HELD,
+
+		/** The resource was free, but the node required a higher fencing token. */
+		STALE,
+
+		/** The requested semaphore permit was in use, but another one was free. */
+		TAKEN,
+
+		/** The node no longer had the lock. */
+		MISSING,
+
+		/** The node was unavailable, timed out or returned an error. */
+		FAILED
+
+	}
+
+}

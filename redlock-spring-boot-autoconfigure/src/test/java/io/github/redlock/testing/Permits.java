@@ -1,0 +1,29 @@
+package io.github.redlock.testing;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockMode;
+import io.github.redlock.LockOptions;
+import io.github.redlock.spi.LockRequest;
+
+/**
+ * Converts between the public options and the permit count of the protocol, in which
+ * {@link LockRequest#SHARED} represents a read lock.
+ */
+public final class Permits {
+
+	private Permits() {
+	}
+
+	public static LockOptions.Builder set(LockOptions.Builder options, int permits) {
+		return (permits == LockRequest.SHARED) ? options.mode(LockMode.READ) : options.permits(permits);
+	}
+
+	public static int of(LockOptions options) {
+		return (options.mode().orElse(null) == LockMode.READ) ? LockRequest.SHARED : options.permits().orElse(1);
+	}
+
+	public static int of(LockHandle lock) {
+		return (lock.mode() == LockMode.READ) ? LockRequest.SHARED : lock.permits();
+	}
+
+}
