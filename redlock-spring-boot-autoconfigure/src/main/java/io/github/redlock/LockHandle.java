@@ -149,6 +149,26 @@ public interface LockHandle extends AutoCloseable {
 	CompletableFuture<LockHandle> extendAsync(Duration ttl);
 
 	/**
+	 * Convert this exclusive lock to a {@link LockMode#READ read lock} without releasing
+	 * it. Each node converts its key atomically, so no writer can acquire the lock in
+	 * between. The downgrade does not wait in the queue. Readers that are not queued
+	 * behind a writer proceed. The TTL restarts, as with {@link #extend()}.
+	 * <p>
+	 * This handle is a read lock from the start of the call, whatever the outcome: finish
+	 * all writes first. A read lock has no {@link #fencingToken() fencing token}.
+	 * <p>
+	 * Blocks until a quorum has confirmed the downgrade. If too few nodes respond, it is
+	 * retried until the validity ends. If the thread is interrupted, this method returns
+	 * with the interrupt flag set, and the downgrade continues in the background. For a
+	 * lock that is already a read lock, this method only extends it.
+	 * @return this handle
+	 * @throws IllegalStateException if this is a semaphore permit or a lock on several
+	 * resources, which both remain unchanged, or if the lock was released
+	 * @throws LockLostException if the lock was lost before or during the downgrade
+	 */
+	LockHandle downgrade();
+
+	/**
 	 * Release the lock. It turns invalid on our side first; then every node is told. With
 	 * {@link LockOptions.Builder#holdAtLeast holdAtLeast} the nodes keep the resource
 	 * locked until that time is over.

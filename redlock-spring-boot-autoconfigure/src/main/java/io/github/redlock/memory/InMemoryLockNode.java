@@ -131,8 +131,8 @@ final class InMemoryLockNode implements LockNode, Notifications {
 	/** TTLs and fencing counters only grow. */
 	private void hold(LockRequest request, List<Resource> all) {
 		for (Resource each : all) {
-			each.holders.merge(request.value(), entry(request, request.ttl(), false),
-					(known, added) -> (known.expiry - added.expiry > 0) ? known : added);
+			each.holders.merge(request.value(), entry(request, request.ttl(), false), (known,
+					added) -> (known.expiry - added.expiry > 0) ? new Entry(request, known.expiry, false) : added);
 			each.setWaiting(request, false);
 		}
 		request.resources().forEach((resource) -> this.fences.merge(slot(resource), request.token(), Math::max));
@@ -141,7 +141,7 @@ final class InMemoryLockNode implements LockNode, Notifications {
 	private Vote release(LockCommand command, LockRequest request, List<Resource> all) {
 		boolean heldAll = all.stream().allMatch((each) -> each.isHeldBy(request));
 		for (Resource each : all) {
-			boolean held = each.holders.remove(request.value()) != null;
+			boolean held = each.isHeldBy(request) && each.holders.remove(request.value()) != null;
 			if (held && command == LockCommand.RELEASE_LATER) {
 				each.holders.put(request.value(), entry(request, request.ttl(), false));
 			}
@@ -230,7 +230,9 @@ final class InMemoryLockNode implements LockNode, Notifications {
 		}
 
 		private boolean isHeldBy(LockRequest request) {
-			return this.holders.containsKey(request.value());
+			// A request that was sent before a downgrade does not own the read lock.
+			Entry holder = this.holders.get(request.value());
+			return holder != null && (holder.request.isExclusive() || !request.isExclusive());
 		}
 
 		private boolean conflicts(LockRequest request) {

@@ -22,7 +22,7 @@ enum LockScript {
 
 	ACQUIRE("request.lua", "acquire-uncontended.lua", "holders.lua", "queue.lua", "acquire.lua"),
 
-	EXTEND("request.lua", "holders.lua", "extend.lua"),
+	EXTEND("request.lua", "holders.lua", "queue.lua", "extend.lua"),
 
 	HEAL("request.lua", "holders.lua", "queue.lua", "heal.lua"),
 

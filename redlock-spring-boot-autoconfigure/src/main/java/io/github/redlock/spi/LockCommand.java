@@ -19,7 +19,8 @@ public enum LockCommand {
 	/**
 	 * If the caller holds all resources, raise their TTL and the fencing counters.
 	 * Otherwise, change nothing. A TTL is never shortened, because a request can arrive
-	 * after a newer one. Results in {@link Vote.Granted}, {@link Vote.Missing} or
+	 * after a newer one. A request for a read lock downgrades an exclusive lock that has
+	 * the same value. Results in {@link Vote.Granted}, {@link Vote.Missing} or
 	 * {@link Vote.Held}.
 	 */
 	EXTEND,

@@ -84,6 +84,14 @@ public record LockRequest(List<String> resources, String value, Duration ttl, lo
 	}
 
 	/**
+	 * Return a request for a read lock with the same value.
+	 * @return the copy
+	 */
+	public LockRequest downgraded() {
+		return new LockRequest(this.resources, this.value, this.ttl, NO_TOKEN, 1, SHARED, 0, this.ticket);
+	}
+
+	/**
 	 * Return whether this is a request for an exclusive lock.
 	 * @return {@code true} if there is one permit
 	 */

@@ -1,4 +1,5 @@
 -- Extend the caller's hold on all resources and raise the fencing counters, or change nothing.
+-- If the caller is a reader and still has an exclusive key, this script also downgrades the key.
 --   GRANTED
 --   HELD     another client holds a resource; detail: its remaining TTL in ms
 --   MISSING  the caller does not hold a resource
@@ -17,6 +18,9 @@ elseif missing then
 end
 for i = 1, resources do
 	hold(locks[i])
+	if locks[i].downgraded then
+		advanceQueue(locks[i], readQueue(i))
+	end
 end
 raiseCounters()
 return { 'GRANTED' }

@@ -5,6 +5,9 @@
 --   "shared<bitmap>"   first member; the score is minus the number of permits taken, and bit n (big-endian) is permit n
 --   "<index>:<value>"  one member per holder; the score is its expiry time in ms, and readers have index 0
 -- Any other key counts as an exclusive lock of another client.
+--
+-- A downgraded lock keeps its value. A reader that finds its own value in a string owns the key, and converts it when it
+-- next extends the lock. A node that has missed the downgrade therefore catches up, and can always be released.
 
 local HEADER = 'shared'
 local NO_EXPIRY = 2 ^ 40
@@ -84,6 +87,7 @@ local function readLock(resource)
 	local header = callIfTypeMatches('ZRANGE', lock.key, '0', '0', 'WITHSCORES')
 	if not header or (header[1] and string.sub(header[1], 1, #HEADER) ~= HEADER) then
 		lock.exclusive = true
+		lock.owned = permits > 1 and index == 0 and callIfTypeMatches('GET', lock.key) == value
 	elseif header[1] then
 		lock.shared, lock.bitmap, lock.taken = true, string.sub(header[1], #HEADER + 1), 0 - header[2]
 		removeExpiredHolders(lock)
@@ -107,6 +111,15 @@ local function remainingTtl(lock)
 	return ms < 0 and NO_EXPIRY or ms
 end
 
+-- Replace the caller's exclusive lock with a read lock that expires at the same time.
+local function downgrade(lock)
+	local remaining = math.max(redis.call('PTTL', lock.key), 1)
+	lock.exclusive, lock.shared, lock.downgraded, lock.expiry = false, true, true, lock.now + remaining
+	redis.call('DEL', lock.key)
+	redis.call('ZADD', lock.key, 0, HEADER, lock.expiry, member)
+	redis.call('PEXPIRE', lock.key, remaining)
+end
+
 -- Add the caller as a holder, or extend its hold. A TTL never shrinks, because a request can arrive after a newer one.
 local function hold(lock)
 	if permits == 1 and not lock.owned then
@@ -115,7 +128,9 @@ local function hold(lock)
 		return
 	end
 	if permits > 1 then
-		if index > 0 and not lock.owned then
+		if lock.exclusive and lock.owned then
+			downgrade(lock)
+		elseif index > 0 and not lock.owned then
 			changePermit(lock, index, 1)
 		elseif not lock.shared then
 			lock.bitmap = ''

@@ -574,4 +574,40 @@ public abstract class LockNodeContract {
 		assertThat(acquire(writer(3))).isInstanceOf(Vote.Granted.class);
 	}
 
+	@Test
+	void extensionAsReaderDowngradesAndKeepsTheLongerTtl() {
+		assumeTrue(canBeShared());
+		LockRequest writer = request("v1", 100, "a");
+		acquire(writer);
+		assertThat(extend(request("v2", 200, "a").downgraded())).isInstanceOf(Vote.Held.class);
+		assertThat(extend(writer.downgraded().withTtl(Duration.ofMillis(1)))).isInstanceOf(Vote.Granted.class);
+		assertThat(acquire(reader(1).withTtl(Duration.ofSeconds(1)))).isInstanceOf(Vote.Granted.class);
+		assertThat(release(reader(1))).isInstanceOf(Vote.Granted.class);
+		assertHeld(acquire(request("v2", 200, "a")), TTL);
+		assertThat(extend(writer.downgraded())).as("repeated").isInstanceOf(Vote.Granted.class);
+		assertThat(release(writer.downgraded())).isInstanceOf(Vote.Granted.class);
+		assertThat(acquire(request("v2", 200, "a"))).isInstanceOf(Vote.Granted.class);
+	}
+
+	@Test
+	void lateExclusiveRequestsDoNotAffectADowngradedLock() {
+		assumeTrue(canBeShared());
+		LockRequest writer = request("v1", 100, "a");
+		acquire(writer);
+		extend(writer.downgraded());
+		assertThat(List.of(acquire(writer), extend(writer), heal(writer))).hasOnlyElementsOfType(Vote.Held.class);
+		assertThat(release(writer)).isInstanceOf(Vote.Missing.class);
+		assertThat(acquire(reader(1))).isInstanceOf(Vote.Granted.class);
+		assertThat(release(writer.downgraded())).isInstanceOf(Vote.Granted.class);
+	}
+
+	@Test
+	void readerReleasesAKeyThatMissedTheDowngrade() {
+		assumeTrue(canBeShared());
+		acquire(request("v1", 100, "a"));
+		assertThat(release(request("v2", 100, "a").downgraded())).isInstanceOf(Vote.Missing.class);
+		assertThat(release(request("v1", 100, "a").downgraded())).isInstanceOf(Vote.Granted.class);
+		assertThat(valueOf("a")).isNull();
+	}
+
 }
