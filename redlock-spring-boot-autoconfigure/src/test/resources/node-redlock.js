@@ -1,4 +1,5 @@
-// A client of node-redlock that does what it is told on standard input, one answer a line.
+// A node-redlock client that reads commands from standard input and prints one result per
+// line.
 'use strict';
 const Redis = require('ioredis');
 const Redlock = require('redlock').default;

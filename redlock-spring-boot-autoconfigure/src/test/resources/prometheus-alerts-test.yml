@@ -1,9 +1,9 @@
-# For "promtool test rules": of each alert the case where it must ring, and the one where it must not.
+# Input for "promtool test rules". Each alert has a case in which it must fire and a case in which it must not.
 rule_files:
   - RULES
 evaluation_interval: 30s
 tests:
-  - name: A node is down for one of two instances, and then the quorum
+  - name: Node and quorum alerts fire when only one of two instances is affected
     interval: 30s
     input_series:
       - series: redlock_node_voting{job="shop", instance="a", set="redlock", node="redis1:6379"}
@@ -30,7 +30,7 @@ tests:
           - labels: ALERTS{alertname="RedlockQuorumLost", alertstate="firing", job="shop", set="redlock", severity="critical"}
             value: 1
 
-  - name: A single node, which has none to spare, works
+  - name: No alert fires for a healthy single-node setup
     interval: 30s
     input_series:
       - series: redlock_node_voting{job="shop", instance="a", set="redlock", node="redis1:6379"}
@@ -41,7 +41,7 @@ tests:
       - expr: ALERTS
         eval_time: 40m
 
-  - name: A counter is born with the first lost lock and the first unconfirmed release, and stays as it is
+  - name: Alerts fire when a counter first appears with a nonzero value
     interval: 30s
     input_series:
       - series: redlock_lost_total{job="shop", instance="a", set="redlock", name="Service.pay"}
@@ -61,7 +61,7 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 30m
 
-  - name: A counter that is known from its birth increases
+  - name: Alerts fire when an existing counter increases
     interval: 30s
     input_series:
       - series: redlock_lost_total{job="shop", instance="a", set="redlock", name="Service.pay"}
@@ -78,7 +78,7 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 30m
 
-  - name: Nothing is known of an old counter for a while
+  - name: No alert fires when an unchanged counter reappears after a scrape gap
     interval: 30s
     input_series:
       - series: redlock_lost_total{job="shop", instance="a", set="redlock", name="Service.pay"}
@@ -91,7 +91,7 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 36m
 
-  - name: Many callers wait for long, and then briefly
+  - name: The waiter alert fires for a sustained backlog but not for a short spike
     interval: 30s
     input_series:
       - series: redlock_waiters{job="shop", instance="a", set="redlock"}
@@ -107,7 +107,7 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 42m
 
-  - name: A rolling update to nodes that do not go together with the old ones stops at its first instance
+  - name: The conflict alert fires when one instance has an incompatible node list
     interval: 30s
     input_series:
       - series: redlock_nodes_conflict{job="shop", instance="a", set="redlock"}

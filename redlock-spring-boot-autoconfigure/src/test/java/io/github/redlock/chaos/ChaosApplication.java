@@ -23,7 +23,8 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /**
  * An application that uses locks through the public API and records what it observes. It
- * stops locking at the first byte on standard input and shuts down at the end of input.
+ * stops acquiring locks when it reads a byte from standard input and shuts down at the
+ * end of the input.
  */
 final class ChaosApplication implements RedlockListener {
 
@@ -45,7 +46,11 @@ final class ChaosApplication implements RedlockListener {
 		this.history = history;
 	}
 
-	/** The arguments are the name, the history file, the seed and the properties. */
+	/**
+	 * Run the application.
+	 * @param args the process name, history file and seed, followed by configuration
+	 * properties
+	 */
 	public static void main(String[] args) throws Exception {
 		ChaosApplication application = new ChaosApplication(args[0], new PrintStream(args[1]));
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
@@ -92,7 +97,7 @@ final class ChaosApplication implements RedlockListener {
 			catch (RuntimeException ex) {
 				record(Type.ERROR, call, 0, ex.toString());
 			}
-			ChaosRun.pass(Duration.ofMillis(random.nextInt(60)));
+			ChaosRun.sleep(Duration.ofMillis(random.nextInt(60)));
 		}
 	}
 
@@ -122,7 +127,7 @@ final class ChaosApplication implements RedlockListener {
 	private void hold(LockHandle lock, long call, int steps) {
 		boolean valid = true;
 		for (int step = 0; step < steps && valid; step++) {
-			ChaosRun.pass(Duration.ofMillis(10));
+			ChaosRun.sleep(Duration.ofMillis(10));
 			// Read the clock first, so that a pause cannot lengthen the recorded
 			// validity.
 			long now = System.nanoTime();

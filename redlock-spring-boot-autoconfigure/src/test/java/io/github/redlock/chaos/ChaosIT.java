@@ -17,8 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The chaos test. The system properties {@code chaos.seconds} and {@code chaos.seed}
- * select its duration and faults. Histories and logs are kept if it fails.
+ * Verifies safety and availability under random faults. The {@code chaos.seconds} and
+ * {@code chaos.seed} system properties control the duration and the fault sequence.
+ * Histories and logs are kept if the test fails.
  */
 @Tag("long")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Pausing a process requires signals")

@@ -66,7 +66,7 @@ final class ChaosRun implements AutoCloseable {
 		// Every run includes a deployment right after a server restart.
 		inject(NodeFault.RESTART, List.of(0), ApplicationFault.NONE);
 		inject(ApplicationFault.KILL);
-		pass(HistoryChecker.RECOVERY);
+		sleep(HistoryChecker.RECOVERY);
 		while (end - System.nanoTime() > 0) {
 			runEpisode();
 		}
@@ -80,32 +80,32 @@ final class ChaosRun implements AutoCloseable {
 	}
 
 	/**
-	 * Inject several faults into the same nodes, usually a minority, and let them
-	 * recover.
+	 * Inject several faults into the same nodes, usually a minority, and wait for
+	 * recovery.
 	 */
 	private void runEpisode() throws Exception {
 		int count = (this.random.nextInt(6) == 0) ? 3 : 1 + this.random.nextInt(2);
-		List<Integer> victims = this.random.ints(0, HistoryChecker.NODES).distinct().limit(count).boxed().toList();
+		List<Integer> targets = this.random.ints(0, HistoryChecker.NODES).distinct().limit(count).boxed().toList();
 		for (int i = 0; i < 3; i++) {
-			inject(anyOf(NodeFault.values()), victims, anyOf(ApplicationFault.values()));
-			pass(Duration.ofMillis(this.random.nextInt(1000)));
+			inject(anyOf(NodeFault.values()), targets, anyOf(ApplicationFault.values()));
+			sleep(Duration.ofMillis(this.random.nextInt(1000)));
 		}
-		pass(HistoryChecker.RECOVERY);
+		sleep(HistoryChecker.RECOVERY);
 	}
 
 	private <T> T anyOf(T[] values) {
 		return values[this.random.nextInt(values.length)];
 	}
 
-	private void inject(NodeFault fault, List<Integer> victims, ApplicationFault meanwhile) throws Exception {
+	private void inject(NodeFault fault, List<Integer> targets, ApplicationFault concurrentFault) throws Exception {
 		long start = System.nanoTime();
-		List<Runnable> repairs = victims.stream()
+		List<Runnable> repairs = targets.stream()
 			.map((node) -> begin(fault, this.servers.get(node), this.proxies.get(node)))
 			.toList();
-		pass(Duration.ofMillis(this.random.nextInt(2000)));
-		inject(meanwhile);
+		sleep(Duration.ofMillis(this.random.nextInt(2000)));
+		inject(concurrentFault);
 		repairs.forEach(Runnable::run);
-		victims.forEach((node) -> record(start, Type.NODE_FAULT, "node" + node, fault.name()));
+		targets.forEach((node) -> record(start, Type.NODE_FAULT, "node" + node, fault.name()));
 	}
 
 	/** Start a fault and return the action that ends it. */
@@ -145,7 +145,7 @@ final class ChaosRun implements AutoCloseable {
 		long start = System.nanoTime();
 		if (fault == ApplicationFault.PAUSE) {
 			application.signal("STOP");
-			pass(Duration.ofMillis(this.random.nextLong(ChaosApplication.TTL.toMillis() * 3 / 2)));
+			sleep(Duration.ofMillis(this.random.nextLong(ChaosApplication.TTL.toMillis() * 3 / 2)));
 			application.signal("CONT");
 			record(start, Type.PAUSED, application.name, "");
 		}
@@ -176,7 +176,7 @@ final class ChaosRun implements AutoCloseable {
 		await("startup of " + name).atMost(Duration.ofMinutes(1)).until(() -> Files.size(history) > 0);
 	}
 
-	/** Stop the workload, look for keys and connections that remain, and shut down. */
+	/** Stop the workload, check for leaked keys and connections, and shut down. */
 	private void stop() throws Exception {
 		for (Application application : this.applications) {
 			application.process.getOutputStream().write(0);
@@ -209,7 +209,10 @@ final class ChaosRun implements AutoCloseable {
 		this.events.add(new Event(start, type, source, 0, System.nanoTime(), text));
 	}
 
-	/** Wait for a list to become empty, and return its elements if it does not. */
+	/**
+	 * Wait for a list to become empty and return any elements that remain after the
+	 * timeout.
+	 */
 	static List<String> remaining(Callable<List<String>> list) throws Exception {
 		try {
 			return await().atMost(Duration.ofSeconds(30)).until(list, List::isEmpty);
@@ -219,8 +222,8 @@ final class ChaosRun implements AutoCloseable {
 		}
 	}
 
-	/** Let a fault or simulated work last for the given time. */
-	static void pass(Duration duration) {
+	/** Block for the duration of a fault or of simulated work. */
+	static void sleep(Duration duration) {
 		long end = System.nanoTime() + duration.toNanos();
 		while (end - System.nanoTime() > 0) {
 			LockSupport.parkNanos(end - System.nanoTime());

@@ -8,8 +8,8 @@ package io.github.redlock.chaos;
  * @param type the kind of event
  * @param source the application process or the node
  * @param call the number of the lock call within its process, or zero
- * @param number a value that depends on the type
- * @param text a text that depends on the type
+ * @param number a numeric value whose meaning depends on the type
+ * @param text a string whose meaning depends on the type
  */
 record Event(long time, Type type, String source, long call, long number, String text) {
 
@@ -27,18 +27,18 @@ record Event(long time, Type type, String source, long call, long number, String
 	enum Type {
 
 		/**
-		 * A call starts. The number is its wait time in nanoseconds, the text its
-		 * resource.
+		 * A call started. {@code number} is the wait time in nanoseconds, and {@code
+		 * text} is the resource.
 		 */
 		CALL,
 
-		/** The call returned a lock. The number is its permit count. */
+		/** The call acquired a lock. {@code number} is the permit count. */
 		GRANTED,
 
-		/** The number is the fencing token of the lock. */
+		/** A fencing token was issued. {@code number} is the token. */
 		TOKEN,
 
-		/** The call failed. The text starts with the reason. */
+		/** The call failed. {@code text} starts with the reason. */
 		REJECTED,
 
 		/** The lock was still valid after this time. */
@@ -50,7 +50,7 @@ record Event(long time, Type type, String source, long call, long number, String
 		/** The holder was notified of a loss. */
 		LOST,
 
-		/** The release returned. The text is its result. */
+		/** The release returned. {@code text} is the result. */
 		RELEASED,
 
 		/** The application reported that too few nodes are available. */
@@ -62,10 +62,10 @@ record Event(long time, Type type, String source, long call, long number, String
 		/** The API threw an undocumented exception. */
 		ERROR,
 
-		/** A node was faulty from this time until the time in the number. */
+		/** A node was faulty from {@code time} until {@code number}. */
 		NODE_FAULT,
 
-		/** An application was paused from this time until the time in the number. */
+		/** An application was paused from {@code time} until {@code number}. */
 		PAUSED,
 
 		/** An application was killed or stopped. */
@@ -74,7 +74,7 @@ record Event(long time, Type type, String source, long call, long number, String
 		/** A key remained after all locks were released. */
 		LEFTOVER,
 
-		/** A thread or connection remained. */
+		/** A thread or connection was leaked. */
 		LEAK
 
 	}

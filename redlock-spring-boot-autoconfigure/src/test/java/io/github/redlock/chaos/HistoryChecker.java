@@ -21,26 +21,31 @@ final class HistoryChecker {
 	static final int NODES = 5;
 
 	/**
-	 * Above the default, because all processes share the CPUs and the disk of one host.
+	 * Longer than the default, because all processes share the CPUs and disk of one host.
 	 */
 	static final Duration COMMAND_TIMEOUT = Duration.ofMillis(500);
 
 	/** The time to detect a recovered node: a pending connect plus the probe backoff. */
 	static final Duration RECOVERY = Duration.ofSeconds(4);
 
-	/** The longest attempt: connecting, the handshake and one command. */
+	/** The maximum duration of an attempt: connecting, the handshake and one command. */
 	private static final long ATTEMPT_NANOS = COMMAND_TIMEOUT.plusSeconds(2).toNanos();
 
-	/** A generous time for the ticket of a new caller to reach the nodes. */
+	/** An upper bound on the time that a new caller's ticket takes to reach the nodes. */
 	private static final long ENQUEUE_NANOS = Duration.ofMillis(250).toNanos();
 
-	/** One lease can serve this many holders of another process through handoffs. */
+	/**
+	 * The number of holders in another process that one lease can serve through handoffs.
+	 */
 	static final int MAX_OVERTAKES = 16;
 
-	/** The expiry of a queue entry, a poll and a command timeout. */
+	/**
+	 * How long a lock may stay free while a caller waits: the sum of the queue entry
+	 * expiry, one poll interval and one command timeout.
+	 */
 	private static final long MAX_IDLE_NANOS = COMMAND_TIMEOUT.plusSeconds(1).toNanos();
 
-	/** Faults after which a node must keep responding in time. */
+	/** Faults that must not make a node unavailable. */
 	private static final Set<String> HARMLESS = Set.of("DELAY", "FLUSH_SCRIPTS");
 
 	private final Map<Type, List<Event>> byType;
@@ -173,7 +178,7 @@ final class HistoryChecker {
 		if (call.has(Type.LOST)) {
 			long from = call.time(Type.CALL);
 			long to = call.time(Type.LOST);
-			// A lock that was won on a bare quorum can be lost with a single node.
+			// A lock acquired on a minimal quorum can be lost when a single node fails.
 			require(runningTime(call.source(), from, to) < to - from || faultyNodes(call.source(), from, to) > 0,
 					"false alarm", call);
 		}

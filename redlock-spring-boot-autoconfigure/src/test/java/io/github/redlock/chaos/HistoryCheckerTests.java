@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Corrupts a valid history in each way that {@link HistoryChecker} must detect. */
 class HistoryCheckerTests {
 
-	/** The suffix "s" stands for nine zeros. */
+	/** A valid history. The suffix "s" converts seconds to nanoseconds. */
 	private static final String HISTORY = """
 			1s CALL a 1 0 order
 			1s GRANTED a 1 1 -

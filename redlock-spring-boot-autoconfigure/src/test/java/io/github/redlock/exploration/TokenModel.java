@@ -6,18 +6,19 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * Fencing tokens over a quorum, as small as they can be and still be what they are: three
- * nodes, three clients, locks that expire at any moment, requests that arrive late,
- * blocks of tokens that are handed on inside a client, and the loss of one node's memory.
+ * A minimal model of fencing tokens on a quorum, with three nodes and three clients. It
+ * covers keys that expire at any time, delayed requests, token blocks that are used for
+ * handoffs within a client, and data loss on one node.
  * <p>
- * A client asks with a token and reserves a block that ends at {@code end}; a node that
- * is free grants it if its fence is below the token, and sets the fence to the end. Two
- * grants make a holder. What is checked is not mutual exclusion, which depends on time,
- * but what protects the resource when that has failed.
+ * A client proposes a token and reserves a block of tokens up to {@code end}. A node
+ * grants the request if the key is free and its fencing counter is below the token. The
+ * node then sets the counter to {@code end}. A client with two grants holds the lock. The
+ * model does not check mutual exclusion, which depends on timing. It checks token
+ * ordering, which protects the resource if mutual exclusion fails.
  * <p>
- * One of the clients may lock another resource that shares the fence. Instead of the
- * script a client may send two commands, one that takes the key and one that raises the
- * fence; anything can happen between the two.
+ * Optionally, one client locks a second resource that shares the fencing counter. Clients
+ * can also set the key and raise the counter with two separate commands instead of one
+ * atomic script.
  */
 final class TokenModel {
 
@@ -29,10 +30,10 @@ final class TokenModel {
 
 	private static final int QUORUM = 2;
 
-	/** By how much the clocks of two clients differ at the most. */
+	/** The maximum clock difference between two clients, in ticks. */
 	private static final int SKEW = 1;
 
-	/** Tokens per unit of time, more than there are retries. */
+	/** The number of tokens per tick. Must exceed the number of retries. */
 	private static final int TOKENS_PER_TICK = 10;
 
 	private final Rules rules;
@@ -48,24 +49,24 @@ final class TokenModel {
 		return state;
 	}
 
-	/** Everything that can happen next. */
+	/** Pass each possible next state to the consumer, with a description of the step. */
 	void successors(State state, BiConsumer<Supplier<String>, State> next) {
 		for (int i = 0; i < CLIENTS; i++) {
 			int client = i;
-			ask(state, client, next);
-			handOver(state, client, next);
+			startAttempt(state, client, next);
+			handOff(state, client, next);
 			for (int j = 0; j < NODES; j++) {
 				int node = j;
 				if (state.status[client][node] == Status.SENT) {
-					next.accept(() -> "node " + node + " gets the request of client " + client,
-							this.rules.twoCommands() ? takeKey(state, client, node) : execute(state, client, node));
+					next.accept(() -> "node " + node + " receives the request from client " + client,
+							this.rules.twoCommands() ? setKey(state, client, node) : execute(state, client, node));
 				}
 				if (state.status[client][node].isHalfDone()) {
-					next.accept(() -> "node " + node + " raises the fence for client " + client,
-							raiseFence(state, client, node));
+					next.accept(() -> "node " + node + " raises the fencing counter for client " + client,
+							raiseCounter(state, client, node));
 				}
 				if (state.lateToken[client][node] > 0) {
-					next.accept(() -> "node " + node + " gets an old request of client " + client,
+					next.accept(() -> "node " + node + " receives a delayed request from client " + client,
 							executeLate(state, client, node));
 				}
 			}
@@ -73,20 +74,20 @@ final class TokenModel {
 		for (int i = 0; i < NODES; i++) {
 			int node = i;
 			for (int resource = 0; resource < RESOURCES; resource++) {
-				if (state.holder[resource][node] != State.NOBODY) {
+				if (state.holder[resource][node] != State.NONE) {
 					State expired = state.copy();
-					expired.holder[resource][node] = State.NOBODY;
+					expired.holder[resource][node] = State.NONE;
 					next.accept(() -> "the key on node " + node + " expires", expired);
 				}
 			}
-			if (this.rules.wipe() && !state.wiped && state.fence[node] > 0) {
+			if (this.rules.dataLoss() && !state.wiped && state.fencingCounter[node] > 0) {
 				State wiped = state.copy();
 				wiped.wiped = true;
 				for (int[] holder : wiped.holder) {
-					holder[node] = State.NOBODY;
+					holder[node] = State.NONE;
 				}
-				wiped.fence[node] = 0;
-				next.accept(() -> "node " + node + " loses its memory", wiped);
+				wiped.fencingCounter[node] = 0;
+				next.accept(() -> "node " + node + " loses its data", wiped);
 			}
 		}
 		if (this.rules.clock() && state.now + 1 < State.TICKS) {
@@ -96,123 +97,127 @@ final class TokenModel {
 		}
 	}
 
-	/** A client begins an attempt. Whatever it had sent before may still arrive. */
-	private void ask(State state, int client, BiConsumer<Supplier<String>, State> next) {
-		if (state.attemptsLeft[client] == 0 || state.isAsking(client)) {
+	/**
+	 * Start a new attempt. Requests from the client's previous attempt may still arrive.
+	 */
+	private void startAttempt(State state, int client, BiConsumer<Supplier<String>, State> next) {
+		if (state.attemptsLeft[client] == 0 || state.isPending(client)) {
 			return;
 		}
 		for (int ahead = 0; ahead <= this.rules.clocksAhead(); ahead++) {
 			for (int i = 1; i <= this.rules.block(); i++) {
 				int block = i;
-				State asked = state.copy();
+				State started = state.copy();
 				int clock = this.rules.clock() ? TOKENS_PER_TICK * (state.now + ((client == 0) ? SKEW : 0))
 						: state.seen[client] + 1 + ahead;
-				asked.attemptsLeft[client]--;
-				asked.token[client] = Math.max(state.seen[client] + 1, clock);
-				asked.end[client] = asked.token[client] + block - 1;
-				asked.seen[client] = asked.end[client];
-				asked.next[client] = 0;
+				started.attemptsLeft[client]--;
+				started.token[client] = Math.max(state.seen[client] + 1, clock);
+				started.end[client] = started.token[client] + block - 1;
+				started.seen[client] = started.end[client];
+				started.next[client] = 0;
 				int resource = resourceOf(client);
-				asked.floor[client] = state.highest[resource];
-				asked.clockFloor[client] = (state.now > SKEW) ? state.highestAt[resource][state.now - SKEW - 1] : 0;
+				started.floor[client] = state.highest[resource];
+				started.clockFloor[client] = (state.now > SKEW) ? state.highestAt[resource][state.now - SKEW - 1] : 0;
 				for (int node = 0; node < NODES; node++) {
 					Status status = state.status[client][node];
 					if (status == Status.SENT || status.isHalfDone()) {
-						asked.lateToken[client][node] = state.token[client];
-						asked.lateEnd[client][node] = state.end[client];
-						asked.lateKeyTaken[client][node] = status.isHalfDone();
+						started.lateToken[client][node] = state.token[client];
+						started.lateEnd[client][node] = state.end[client];
+						started.lateKeySet[client][node] = status.isHalfDone();
 					}
 				}
-				Arrays.fill(asked.status[client], Status.SENT);
-				Arrays.fill(asked.counter[client], 0);
+				Arrays.fill(started.status[client], Status.SENT);
+				Arrays.fill(started.grantCount[client], 0);
 				next.accept(
-						() -> "client " + client + " asks"
+						() -> "client " + client + " requests the lock"
 								+ (this.rules.countsPerNode() ? ""
-										: " with token " + asked.token[client]
-												+ ((block > 1) ? " for a block up to " + asked.end[client] : "")),
-						asked);
+										: " with token " + started.token[client]
+												+ ((block > 1) ? " for a block up to " + started.end[client] : "")),
+						started);
 			}
 		}
 	}
 
-	/** Which of the two resources the client locks. */
 	private int resourceOf(int client) {
-		return (this.rules.sharedFence() && client == CLIENTS - 1) ? 1 : 0;
+		return (this.rules.sharedCounter() && client == CLIENTS - 1) ? 1 : 0;
 	}
 
-	private State takeKey(State state, int client, int node) {
-		State done = state.copy();
-		int[] holder = done.holder[resourceOf(client)];
-		boolean free = holder[node] == State.NOBODY;
+	private State setKey(State state, int client, int node) {
+		State result = state.copy();
+		int[] holder = result.holder[resourceOf(client)];
+		boolean free = holder[node] == State.NONE;
 		if (free) {
 			holder[node] = client;
 		}
-		done.status[client][node] = free ? Status.KEY_TAKEN : Status.KEY_HELD;
-		return done;
+		result.status[client][node] = free ? Status.KEY_SET : Status.KEY_HELD;
+		return result;
 	}
 
-	/** The second of two commands; it does not know how the first one ended. */
-	private State raiseFence(State state, int client, int node) {
-		State done = state.copy();
-		boolean raised = state.fence[node] < state.token[client];
+	/**
+	 * Execute the second of two commands, which runs regardless of the first command's
+	 * result.
+	 */
+	private State raiseCounter(State state, int client, int node) {
+		State result = state.copy();
+		boolean raised = state.fencingCounter[node] < state.token[client];
 		if (raised) {
-			done.fence[node] = state.token[client];
+			result.fencingCounter[node] = state.token[client];
 		}
-		boolean counts = raised || !this.rules.raisedCounts();
-		boolean taken = counts && state.status[client][node] == Status.KEY_TAKEN;
-		done.status[client][node] = taken ? Status.GRANTED : Status.REFUSED;
+		boolean counts = raised || !this.rules.requiresRaise();
+		boolean taken = counts && state.status[client][node] == Status.KEY_SET;
+		result.status[client][node] = taken ? Status.GRANTED : Status.REJECTED;
 		if (taken) {
-			decide(done, client);
+			decide(result, client);
 		}
-		return done;
+		return result;
 	}
 
 	private State execute(State state, int client, int node) {
-		State done = state.copy();
-		int[] holder = done.holder[resourceOf(client)];
-		if (holder[node] != State.NOBODY) {
-			done.status[client][node] = Status.REFUSED;
+		State result = state.copy();
+		int[] holder = result.holder[resourceOf(client)];
+		if (holder[node] != State.NONE) {
+			result.status[client][node] = Status.REJECTED;
 		}
-		else if (!this.rules.countsPerNode() && state.fence[node] >= state.token[client]) {
-			done.status[client][node] = Status.REFUSED;
-			done.seen[client] = Math.max(state.seen[client], state.fence[node]);
+		else if (!this.rules.countsPerNode() && state.fencingCounter[node] >= state.token[client]) {
+			result.status[client][node] = Status.REJECTED;
+			result.seen[client] = Math.max(state.seen[client], state.fencingCounter[node]);
 		}
 		else {
-			done.status[client][node] = Status.GRANTED;
+			result.status[client][node] = Status.GRANTED;
 			holder[node] = client;
 			if (this.rules.countsPerNode()) {
-				done.fence[node]++;
-				done.counter[client][node] = done.fence[node];
+				result.fencingCounter[node]++;
+				result.grantCount[client][node] = result.fencingCounter[node];
 			}
-			else if (this.rules.raisesFence()) {
-				done.fence[node] = this.rules.storesEnd() ? state.end[client] : state.token[client];
+			else if (this.rules.raisesCounter()) {
+				result.fencingCounter[node] = this.rules.storesEnd() ? state.end[client] : state.token[client];
 			}
-			decide(done, client);
+			decide(result, client);
 		}
-		return done;
+		return result;
 	}
 
-	/** Nobody waits for the answer any more. */
+	/** Execute a delayed request whose reply the client no longer waits for. */
 	private State executeLate(State state, int client, int node) {
-		State done = state.copy();
-		int[] holder = done.holder[resourceOf(client)];
-		boolean above = state.fence[node] < state.lateToken[client][node];
-		if (this.rules.twoCommands() && !state.lateKeyTaken[client][node]) {
-			holder[node] = (holder[node] == State.NOBODY) ? client : holder[node];
-			done.lateKeyTaken[client][node] = true;
-			return done;
+		State result = state.copy();
+		int[] holder = result.holder[resourceOf(client)];
+		boolean above = state.fencingCounter[node] < state.lateToken[client][node];
+		if (this.rules.twoCommands() && !state.lateKeySet[client][node]) {
+			holder[node] = (holder[node] == State.NONE) ? client : holder[node];
+			result.lateKeySet[client][node] = true;
+			return result;
 		}
 		if (this.rules.twoCommands()) {
-			done.fence[node] = above ? state.lateEnd[client][node] : state.fence[node];
+			result.fencingCounter[node] = above ? state.lateEnd[client][node] : state.fencingCounter[node];
 		}
-		else if (holder[node] == State.NOBODY && !this.rules.countsPerNode() && above) {
+		else if (holder[node] == State.NONE && !this.rules.countsPerNode() && above) {
 			holder[node] = client;
-			done.fence[node] = state.lateEnd[client][node];
+			result.fencingCounter[node] = state.lateEnd[client][node];
 		}
-		done.lateToken[client][node] = 0;
-		done.lateEnd[client][node] = 0;
-		done.lateKeyTaken[client][node] = false;
-		return done;
+		result.lateToken[client][node] = 0;
+		result.lateEnd[client][node] = 0;
+		result.lateKeySet[client][node] = false;
+		return result;
 	}
 
 	private void decide(State state, int client) {
@@ -222,15 +227,16 @@ final class TokenModel {
 		int token = state.token[client];
 		int end = state.end[client];
 		if (this.rules.countsPerNode()) {
-			token = Arrays.stream(state.counter[client]).max().orElseThrow();
+			token = Arrays.stream(state.grantCount[client]).max().orElseThrow();
 			end = token;
 		}
 		issue(state, client, token);
-		// What clocks promise is looked at where clocks are.
+		// With clock-based tokens, only grants older than the maximum skew must be
+		// exceeded.
 		int floor = this.rules.clock() ? state.clockFloor[client] : state.floor[client];
 		if (token <= floor) {
-			state.violation = "client " + client + " holds token " + token + ", and somebody who had one up to " + floor
-					+ " was there before it asked";
+			state.violation = "client " + client + " holds token " + token + ", but tokens up to " + floor
+					+ " were granted before its request";
 		}
 		state.next[client] = (token < end) ? token + 1 : 0;
 		int resource = resourceOf(client);
@@ -248,103 +254,112 @@ final class TokenModel {
 		}
 		int resource = resourceOf(client);
 		if ((state.issued[resource] & (1L << token)) != 0) {
-			state.violation = "client " + client + " holds token " + token + ", which was somebody's before";
+			state.violation = "client " + client + " holds token " + token + ", which was already issued";
 		}
 		state.issued[resource] |= 1L << token;
 		state.lastIssued[resource] = token;
 	}
 
 	/**
-	 * The next holder inside the client gets the next token of the block, while the lock
-	 * is held.
+	 * Hand off the held lock within the client, using the next token of the block.
 	 */
-	private void handOver(State state, int client, BiConsumer<Supplier<String>, State> next) {
+	private void handOff(State state, int client, BiConsumer<Supplier<String>, State> next) {
 		int resource = resourceOf(client);
 		if (state.next[client] == 0 || state.holding(client, resource) < QUORUM) {
 			return;
 		}
-		State handed = state.copy();
+		State handedOff = state.copy();
 		int token = state.next[client];
-		issue(handed, client, token);
+		issue(handedOff, client, token);
 		if (!this.rules.clock() && token <= state.lastIssued[resource]) {
-			handed.violation = "client " + client + " hands on token " + token + " after " + state.lastIssued[resource];
+			handedOff.violation = "client " + client + " hands off token " + token + " after "
+					+ state.lastIssued[resource];
 		}
-		handed.next[client] = (token < state.end[client]) ? token + 1 : 0;
-		next.accept(() -> "client " + client + " hands the lock on with token " + token, handed);
+		handedOff.next[client] = (token < state.end[client]) ? token + 1 : 0;
+		next.accept(() -> "client " + client + " hands off the lock with token " + token, handedOff);
 	}
 
 	/**
-	 * What is explored.
+	 * The parameters of an exploration.
 	 *
-	 * @param attempts how often one of the clients asks; the others ask once
-	 * @param block the largest block
-	 * @param clocksAhead by how much a token may lie above what the client must exceed
-	 * @param clock whether tokens come from clocks that differ by at most one tick;
-	 * otherwise from anywhere
-	 * @param wipe whether a node may lose its memory, once
-	 * @param raisesFence whether a node remembers what it granted
-	 * @param storesEnd whether it remembers the end of the block
-	 * @param countsPerNode the naive scheme: each node counts its grants, and the largest
-	 * count is the token
-	 * @param sharedFence whether the last client locks another resource with the same
-	 * fence
-	 * @param twoCommands whether the key is taken and the fence is raised one after the
-	 * other
-	 * @param raisedCounts whether a fence that was too high for the second command
-	 * refuses the vote
+	 * @param attempts the number of attempts of the last client; other clients make one
+	 * attempt
+	 * @param block the maximum size of a token block
+	 * @param clocksAhead the maximum amount by which a token may exceed the lowest valid
+	 * token
+	 * @param clock whether tokens come from clocks that differ by at most one tick,
+	 * rather than from arbitrary clocks
+	 * @param dataLoss whether one node may lose its data once
+	 * @param raisesCounter whether a node raises its fencing counter when it grants a
+	 * request
+	 * @param storesEnd whether a node stores the last token of the block rather than the
+	 * first
+	 * @param countsPerNode whether to use the naive scheme, in which each node counts its
+	 * grants and the token is the highest count
+	 * @param sharedCounter whether the last client locks a second resource that shares
+	 * the fencing counter
+	 * @param twoCommands whether the key and the counter are set by separate commands
+	 * @param requiresRaise whether a vote is rejected if the second command cannot raise
+	 * the counter
 	 */
-	record Rules(int attempts, int block, int clocksAhead, boolean clock, boolean wipe, boolean raisesFence,
-			boolean storesEnd, boolean countsPerNode, boolean sharedFence, boolean twoCommands, boolean raisedCounts) {
+	record Rules(int attempts, int block, int clocksAhead, boolean clock, boolean dataLoss, boolean raisesCounter,
+			boolean storesEnd, boolean countsPerNode, boolean sharedCounter, boolean twoCommands,
+			boolean requiresRaise) {
 
-		Rules(int attempts, int block, int clocksAhead, boolean clock, boolean wipe, boolean raisesFence,
+		Rules(int attempts, int block, int clocksAhead, boolean clock, boolean dataLoss, boolean raisesCounter,
 				boolean storesEnd, boolean countsPerNode) {
-			this(attempts, block, clocksAhead, clock, wipe, raisesFence, storesEnd, countsPerNode, false, false, true);
+			this(attempts, block, clocksAhead, clock, dataLoss, raisesCounter, storesEnd, countsPerNode, false, false,
+					true);
 		}
 
 		/**
-		 * The same, where one of the clients locks something else with the same fence.
+		 * Return a copy in which one client locks a second resource that shares the
+		 * counter.
 		 */
-		Rules withSharedFence() {
-			return new Rules(this.attempts, this.block, this.clocksAhead, this.clock, this.wipe, this.raisesFence,
-					this.storesEnd, this.countsPerNode, true, this.twoCommands, this.raisedCounts);
+		Rules withSharedCounter() {
+			return new Rules(this.attempts, this.block, this.clocksAhead, this.clock, this.dataLoss, this.raisesCounter,
+					this.storesEnd, this.countsPerNode, true, this.twoCommands, this.requiresRaise);
 		}
 
-		/** The same with two commands instead of a script. */
-		Rules withTwoCommands(boolean raisedCounts) {
-			return new Rules(this.attempts, this.block, this.clocksAhead, this.clock, this.wipe, this.raisesFence,
-					this.storesEnd, this.countsPerNode, this.sharedFence, true, raisedCounts);
+		/** Return a copy that uses two commands instead of an atomic script. */
+		Rules withTwoCommands(boolean requiresRaise) {
+			return new Rules(this.attempts, this.block, this.clocksAhead, this.clock, this.dataLoss, this.raisesCounter,
+					this.storesEnd, this.countsPerNode, this.sharedCounter, true, requiresRaise);
 		}
 
 	}
 
 	private enum Status {
 
-		IDLE, SENT, GRANTED, REFUSED,
+		IDLE, SENT, GRANTED, REJECTED,
 
-		/** The first of two commands has taken the key; the second is on its way. */
-		KEY_TAKEN,
+		/** The first command set the key, and the second command is in flight. */
+		KEY_SET,
 
-		/** The key was somebody else's; the second command is on its way all the same. */
+		/**
+		 * The first command found the key already held, and the second command is in
+		 * flight.
+		 */
 		KEY_HELD;
 
 		private boolean isHalfDone() {
-			return this == KEY_TAKEN || this == KEY_HELD;
+			return this == KEY_SET || this == KEY_HELD;
 		}
 
 	}
 
 	/**
-	 * One state of the world.
+	 * A snapshot of all nodes and clients.
 	 */
 	static final class State {
 
-		private static final int NOBODY = -1;
+		private static final int NONE = -1;
 
 		private static final int TICKS = 3;
 
-		private final int[] fence = new int[NODES];
+		private final int[] fencingCounter = new int[NODES];
 
-		private final int[][] holder = { { NOBODY, NOBODY, NOBODY }, { NOBODY, NOBODY, NOBODY } };
+		private final int[][] holder = { { NONE, NONE, NONE }, { NONE, NONE, NONE } };
 
 		private final int[] attemptsLeft = new int[CLIENTS];
 
@@ -364,13 +379,13 @@ final class TokenModel {
 
 		private final Status[][] status = new Status[CLIENTS][NODES];
 
-		private final int[][] counter = new int[CLIENTS][NODES];
+		private final int[][] grantCount = new int[CLIENTS][NODES];
 
 		private final int[][] lateToken = new int[CLIENTS][NODES];
 
 		private final int[][] lateEnd = new int[CLIENTS][NODES];
 
-		private final boolean[][] lateKeyTaken = new boolean[CLIENTS][NODES];
+		private final boolean[][] lateKeySet = new boolean[CLIENTS][NODES];
 
 		private final int[] highest = new int[RESOURCES];
 
@@ -392,7 +407,7 @@ final class TokenModel {
 
 		private State copy() {
 			State copy = new State();
-			System.arraycopy(this.fence, 0, copy.fence, 0, NODES);
+			System.arraycopy(this.fencingCounter, 0, copy.fencingCounter, 0, NODES);
 			System.arraycopy(this.attemptsLeft, 0, copy.attemptsLeft, 0, CLIENTS);
 			System.arraycopy(this.token, 0, copy.token, 0, CLIENTS);
 			System.arraycopy(this.end, 0, copy.end, 0, CLIENTS);
@@ -409,10 +424,10 @@ final class TokenModel {
 			}
 			for (int i = 0; i < CLIENTS; i++) {
 				System.arraycopy(this.status[i], 0, copy.status[i], 0, NODES);
-				System.arraycopy(this.counter[i], 0, copy.counter[i], 0, NODES);
+				System.arraycopy(this.grantCount[i], 0, copy.grantCount[i], 0, NODES);
 				System.arraycopy(this.lateToken[i], 0, copy.lateToken[i], 0, NODES);
 				System.arraycopy(this.lateEnd[i], 0, copy.lateEnd[i], 0, NODES);
-				System.arraycopy(this.lateKeyTaken[i], 0, copy.lateKeyTaken[i], 0, NODES);
+				System.arraycopy(this.lateKeySet[i], 0, copy.lateKeySet[i], 0, NODES);
 			}
 			copy.now = this.now;
 			copy.wiped = this.wiped;
@@ -427,15 +442,15 @@ final class TokenModel {
 			return (int) Arrays.stream(this.status[client]).filter(Status.GRANTED::equals).count();
 		}
 
-		/** Neither granted nor impossible yet. */
-		private boolean isAsking(int client) {
-			long refused = Arrays.stream(this.status[client]).filter(Status.REFUSED::equals).count();
+		/** Return whether the outcome of the client's attempt is still undecided. */
+		private boolean isPending(int client) {
+			long rejected = Arrays.stream(this.status[client]).filter(Status.REJECTED::equals).count();
 			boolean sent = Arrays.stream(this.status[client])
 				.anyMatch((status) -> status == Status.SENT || status.isHalfDone());
-			return sent && granted(client) < QUORUM && refused <= NODES - QUORUM;
+			return sent && granted(client) < QUORUM && rejected <= NODES - QUORUM;
 		}
 
-		/** On how many nodes the client's key still is. */
+		/** Count the nodes that granted the request and still have the client's key. */
 		private int holding(int client, int resource) {
 			int count = 0;
 			for (int node = 0; node < NODES; node++) {
@@ -447,27 +462,28 @@ final class TokenModel {
 		}
 
 		/**
-		 * All that matters for what can happen next; the same for states that differ only
-		 * in the names of the nodes or, for the most part, of clients that are alike.
+		 * Return a canonical key for this state. States that differ only in the order of
+		 * nodes share a key, as do most states that differ only in the order of
+		 * equivalent clients.
 		 */
 		Key key(Rules rules) {
 			State state = copy();
-			state.forgetThePast();
-			return state.plainKey(rules);
+			state.clearObsoleteValues();
+			return state.encode(rules);
 		}
 
-		/** Drop what cannot matter any more. */
-		private void forgetThePast() {
+		/** Reset values that cannot affect future steps. */
+		private void clearObsoleteValues() {
 			for (int client = 0; client < CLIENTS; client++) {
-				boolean asking = isAsking(client);
-				if (this.attemptsLeft[client] == 0 && !asking) {
+				boolean pending = isPending(client);
+				if (this.attemptsLeft[client] == 0 && !pending) {
 					this.seen[client] = 0;
 				}
-				if (!asking) {
+				if (!pending) {
 					this.floor[client] = 0;
 					this.clockFloor[client] = 0;
 				}
-				if (!asking && this.next[client] == 0) {
+				if (!pending && this.next[client] == 0) {
 					boolean sent = false;
 					for (int node = 0; node < NODES; node++) {
 						Status status = this.status[client][node];
@@ -475,7 +491,7 @@ final class TokenModel {
 							sent = true;
 						}
 						else {
-							this.status[client][node] = Status.REFUSED;
+							this.status[client][node] = Status.REJECTED;
 						}
 					}
 					if (!sent) {
@@ -486,32 +502,31 @@ final class TokenModel {
 			}
 		}
 
-		private Key plainKey(Rules rules) {
+		private Key encode(Rules rules) {
 			Integer[] order = { 0, 1, 2 };
-			// The clock of the first is ahead of the others, and the last may lock
-			// something
-			// else.
+			// Pin the first client if its clock is ahead, and the last client if it locks
+			// another resource.
 			Arrays.sort(order,
 					Comparator.comparingLong((Integer client) -> (client == 0 && rules.clock()) ? Long.MIN_VALUE
-							: (client == CLIENTS - 1 && rules.sharedFence()) ? Long.MAX_VALUE : signature(client)));
+							: (client == CLIENTS - 1 && rules.sharedCounter()) ? Long.MAX_VALUE : signature(client)));
 			int[] rank = new int[CLIENTS];
 			for (int i = 0; i < CLIENTS; i++) {
 				rank[order[i]] = i;
 			}
 			byte[][] columns = new byte[NODES][1 + RESOURCES + 5 * CLIENTS];
 			for (int node = 0; node < NODES; node++) {
-				columns[node][0] = (byte) this.fence[node];
+				columns[node][0] = (byte) this.fencingCounter[node];
 				for (int resource = 0; resource < RESOURCES; resource++) {
 					int holder = this.holder[resource][node];
-					columns[node][1 + resource] = (byte) ((holder == NOBODY) ? NOBODY : rank[holder]);
+					columns[node][1 + resource] = (byte) ((holder == NONE) ? NONE : rank[holder]);
 				}
 				for (int client = 0; client < CLIENTS; client++) {
 					int at = 1 + RESOURCES + 5 * rank[client];
 					columns[node][at] = (byte) this.status[client][node].ordinal();
-					columns[node][at + 1] = (byte) this.counter[client][node];
+					columns[node][at + 1] = (byte) this.grantCount[client][node];
 					columns[node][at + 2] = (byte) this.lateToken[client][node];
 					columns[node][at + 3] = (byte) this.lateEnd[client][node];
-					columns[node][at + 4] = (byte) (this.lateKeyTaken[client][node] ? 1 : 0);
+					columns[node][at + 4] = (byte) (this.lateKeySet[client][node] ? 1 : 0);
 				}
 			}
 			Arrays.sort(columns, Arrays::compare);
@@ -548,16 +563,16 @@ final class TokenModel {
 					this.floor[client], this.attemptsLeft[client], granted(client) }) {
 				signature = 64 * signature + number;
 			}
-			long refused = Arrays.stream(this.status[client]).filter(Status.REFUSED::equals).count();
-			return 4 * signature + refused;
+			long rejected = Arrays.stream(this.status[client]).filter(Status.REJECTED::equals).count();
+			return 4 * signature + rejected;
 		}
 
 	}
 
 	/**
-	 * A state as a key.
+	 * The canonical form of a state.
 	 *
-	 * @param bytes what distinguishes it
+	 * @param bytes the encoded state
 	 */
 	record Key(byte[] bytes) {
 

@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * An {@link Error} thrown in one caller, before each call that its thread makes in the
- * transport, on real servers. Nobody else loses more than a vote, nothing is granted that
- * a quorum did not grant, and nothing stops for good. [83]
+ * Injects an {@link Error} at each call site that a caller reaches in the transport
+ * layer, using real servers. Other callers may lose at most one vote, no lock may be
+ * granted without a quorum, and no thread may hang.
  */
 @Tag("long")
 class ErrorInjectionIT {
@@ -25,7 +25,7 @@ class ErrorInjectionIT {
 	private static final Set<String> TRANSPORT = Set.of("NodeDispatcher", "RedisLockNode", "ScriptLockNode",
 			"ScriptCall", "VoteCall");
 
-	private static final int RUNS_WITHOUT_ANOTHER_SITE = 5;
+	private static final int MAX_RUNS_WITHOUT_NEW_SITE = 5;
 
 	private static boolean isTransport(String className) {
 		String name = className.substring(className.lastIndexOf('.') + 1);
@@ -36,7 +36,7 @@ class ErrorInjectionIT {
 
 	@Test
 	@Timeout(600)
-	void errorInOneCallerReachesNobodyElse() throws Exception {
+	void errorInOneCallerDoesNotAffectOtherCallers() throws Exception {
 		try (RedisServers servers = new RedisServers(3)) {
 			injectErrors(servers.servers());
 		}
@@ -45,17 +45,17 @@ class ErrorInjectionIT {
 	private static void injectErrors(List<RedisServer> servers) throws Exception {
 		FaultClassLoader loader = new FaultClassLoader(ErrorInjectionIT::isTransport);
 		Set<Object> sites = new LinkedHashSet<>();
-		int runsWithoutAnother = 0;
-		while (runsWithoutAnother < RUNS_WITHOUT_ANOTHER_SITE) {
-			boolean another = sites.addAll((List<?>) run(loader, servers, -1, true));
-			another |= sites.addAll((List<?>) run(loader, servers, -1, false));
-			runsWithoutAnother = another ? 0 : runsWithoutAnother + 1;
+		int runsWithoutNewSite = 0;
+		while (runsWithoutNewSite < MAX_RUNS_WITHOUT_NEW_SITE) {
+			boolean foundNewSite = sites.addAll((List<?>) run(loader, servers, -1, true));
+			foundNewSite |= sites.addAll((List<?>) run(loader, servers, -1, false));
+			runsWithoutNewSite = foundNewSite ? 0 : runsWithoutNewSite + 1;
 		}
 		assertThat(sites).isNotEmpty();
 		List<String> violations = new ArrayList<>();
 		for (Object site : sites) {
-			for (boolean alone : new boolean[] { true, false }) {
-				Object result = run(loader, servers, (Integer) site, alone);
+			for (boolean delayBystander : new boolean[] { true, false }) {
+				Object result = run(loader, servers, (Integer) site, delayBystander);
 				if (!"".equals(result)) {
 					violations.add(loader.describe((Integer) site) + ": " + result);
 				}
@@ -65,12 +65,12 @@ class ErrorInjectionIT {
 	}
 
 	@SuppressWarnings("unchecked")
-	private static Object run(FaultClassLoader loader, List<RedisServer> servers, int site, boolean alone)
+	private static Object run(FaultClassLoader loader, List<RedisServer> servers, int site, boolean delayBystander)
 			throws Exception {
 		List<Integer> arguments = new ArrayList<>();
 		servers.forEach((server) -> arguments.add(server.port()));
 		arguments.add(site);
-		arguments.add(alone ? 1 : 0);
+		arguments.add(delayBystander ? 1 : 0);
 		return ((Function<List<Integer>, Object>) loader.loadClass("io.github.redlock.fault.FaultScenario")
 			.getConstructor()
 			.newInstance()).apply(arguments);

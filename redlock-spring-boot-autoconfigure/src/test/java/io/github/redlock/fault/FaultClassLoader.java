@@ -14,8 +14,8 @@ import org.springframework.asm.Opcodes;
 import org.springframework.asm.SpringAsmInfo;
 
 /**
- * A world of its own for the classes of this project, in which some of them pass a
- * {@link FaultPoint} before every call.
+ * Loads an isolated copy of the library and instruments selected classes to invoke
+ * {@link FaultPoint} before every method call.
  */
 final class FaultClassLoader extends ClassLoader {
 
@@ -28,15 +28,15 @@ final class FaultClassLoader extends ClassLoader {
 	private final Map<Integer, String> sites = new HashMap<>();
 
 	/**
-	 * Create one.
-	 * @param instrumented the names of the classes to change
+	 * Create a class loader.
+	 * @param instrumented selects the classes to instrument by name
 	 */
 	FaultClassLoader(Predicate<String> instrumented) {
 		super(FaultClassLoader.class.getClassLoader());
 		this.instrumented = instrumented;
 	}
 
-	/** What a call site calls, and where. */
+	/** Describe the calling method and the target of a call site. */
 	String describe(int site) {
 		return this.sites.get(site);
 	}
@@ -85,7 +85,7 @@ final class FaultClassLoader extends ClassLoader {
 						FaultClassLoader.this.sites.put(site,
 								className + "." + method + " calls " + owner + "." + name);
 						super.visitLdcInsn(site);
-						super.visitMethodInsn(Opcodes.INVOKESTATIC, FAULT_POINT, "pass", "(I)V", false);
+						super.visitMethodInsn(Opcodes.INVOKESTATIC, FAULT_POINT, "beforeCall", "(I)V", false);
 						super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
 					}
 				};

@@ -4,56 +4,61 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Called before every call in the code under test; throws where it was told to.
+ * A hook that instrumented code invokes before every method call. It either records the
+ * call sites or throws an error at one of them.
  */
 public final class FaultPoint {
 
-	private static volatile Thread victim;
+	private static volatile Thread targetThread;
 
 	private static volatile int site = -1;
 
 	private static volatile boolean thrown;
 
-	private static volatile Set<Integer> passed = new TreeSet<>();
+	private static volatile Set<Integer> recordedSites = new TreeSet<>();
 
 	private FaultPoint() {
 	}
 
-	/** A call site is reached. */
-	public static void pass(int reached) {
-		if (Thread.currentThread() != victim) {
+	/**
+	 * Handle a call site. Has no effect unless the current thread is recording or armed.
+	 */
+	public static void beforeCall(int reached) {
+		if (Thread.currentThread() != targetThread) {
 			return;
 		}
 		if (site < 0) {
-			passed.add(reached);
+			recordedSites.add(reached);
 		}
 		else if (site == reached && !thrown) {
 			thrown = true;
-			throw new StackOverflowError("as intended, at call site " + reached);
+			throw new StackOverflowError("Injected at call site " + reached);
 		}
 	}
 
-	/** Record the call sites that this thread reaches. */
+	/** Record the call sites that the current thread reaches. */
 	static void record() {
 		site = -1;
-		passed = new TreeSet<>();
-		victim = Thread.currentThread();
+		recordedSites = new TreeSet<>();
+		targetThread = Thread.currentThread();
 	}
 
-	/** Throw once, where this thread reaches the site. */
+	/**
+	 * Throw an error the first time that the current thread reaches the given call site.
+	 */
 	static void arm(int at) {
 		site = at;
 		thrown = false;
-		victim = Thread.currentThread();
+		targetThread = Thread.currentThread();
 	}
 
-	/** Do nothing any more. */
+	/** Stop recording call sites and injecting errors. */
 	static void disarm() {
-		victim = null;
+		targetThread = null;
 	}
 
-	static Set<Integer> passed() {
-		return passed;
+	static Set<Integer> recordedSites() {
+		return recordedSites;
 	}
 
 }

@@ -26,36 +26,38 @@ import org.awaitility.core.ConditionTimeoutException;
 import redis.clients.jedis.Jedis;
 
 /**
- * One caller in which an error is thrown somewhere in the transport, beside an innocent
- * one. Loaded by a {@link FaultClassLoader}; takes and returns types of the JDK.
+ * Runs one caller with an injected transport error alongside an unaffected caller, the
+ * bystander. This class is loaded by a {@link FaultClassLoader}, so it accepts and
+ * returns only JDK types.
  */
 public final class FaultScenario implements Function<List<Integer>, Object> {
 
 	private static final Duration TTL = Duration.ofMillis(700);
 
-	private static final Duration PATIENCE = Duration.ofSeconds(20);
+	private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
 	private final List<Jedis> servers = new ArrayList<>();
 
 	private final List<String> violations = new ArrayList<>();
 
 	/**
-	 * Run it.
-	 * @param ports those of the servers, then the call site, or -1 to find out which
-	 * there are, and 1 if the innocent caller begins only later
-	 * @return the call sites, or what was wrong
+	 * Run the scenario.
+	 * @param arguments the server ports; then the call site, or -1 to discover the call
+	 * sites; then 1 to start the bystander after the error, or 0 to start it before
+	 * @return the discovered call sites, or a description of the violations (empty if
+	 * there are none)
 	 */
 	@Override
-	public Object apply(List<Integer> ports) {
-		int site = ports.get(ports.size() - 2);
-		boolean alone = ports.get(ports.size() - 1) == 1;
+	public Object apply(List<Integer> arguments) {
+		int site = arguments.get(arguments.size() - 2);
+		boolean delayBystander = arguments.get(arguments.size() - 1) == 1;
 		RedisLockNodes nodes = new RedisLockNodes("redlock:");
-		for (int port : ports.subList(0, ports.size() - 2)) {
+		for (int port : arguments.subList(0, arguments.size() - 2)) {
 			nodes.add("node" + port, TestConnections.to(port));
 			this.servers.add(TlsServers.connect(port, null));
 		}
 		try (DefaultRedlock redlock = new RedlockBuilder().nodes(nodes.nodes()).build()) {
-			return run(redlock, site, alone);
+			return run(redlock, site, delayBystander);
 		}
 		finally {
 			FaultPoint.disarm();
@@ -64,7 +66,7 @@ public final class FaultScenario implements Function<List<Integer>, Object> {
 		}
 	}
 
-	private Object run(DefaultRedlock redlock, int site, boolean alone) {
+	private Object run(DefaultRedlock redlock, int site, boolean delayBystander) {
 		lockAndRelease(redlock, "warm");
 		AtomicBoolean stop = new AtomicBoolean();
 		AtomicLong granted = new AtomicLong();
@@ -75,11 +77,11 @@ public final class FaultScenario implements Function<List<Integer>, Object> {
 					granted.incrementAndGet();
 				}
 				catch (RedlockException ex) {
-					// It may lose a vote.
+					// The injected error may cost the bystander a vote.
 				}
 			}
 		});
-		if (!alone) {
+		if (!delayBystander) {
 			bystander.start();
 		}
 		Thread victim = new Thread(() -> {
@@ -93,20 +95,20 @@ public final class FaultScenario implements Function<List<Integer>, Object> {
 			FaultPoint.disarm();
 		});
 		victim.start();
-		join(victim, "the caller in which the error is thrown");
-		if (alone) {
+		join(victim, "The failing caller");
+		if (delayBystander) {
 			bystander.start();
 		}
-		check(redlock, granted);
+		verifyProgress(redlock, granted);
 		stop.set(true);
-		join(bystander, "the innocent caller");
+		join(bystander, "The bystander");
 		CompletionStage<Void> idle = redlock.whenIdle();
-		isIn(idle.toCompletableFuture(), "nobody waits and nothing is held");
-		return (site < 0) ? List.copyOf(FaultPoint.passed())
+		awaitCompletion(idle.toCompletableFuture(), "all waiters and locks to be cleaned up");
+		return (site < 0) ? List.copyOf(FaultPoint.recordedSites())
 				: this.violations.isEmpty() ? "" : this.violations.toString();
 	}
 
-	/** What may throw here is the caller's own. */
+	/** Acquire and release a lock, tolerating failures that the injected error causes. */
 	private void lockAndRelease(DefaultRedlock redlock, String resource) {
 		try {
 			Optional<LockHandle> lock = redlock.tryAcquire(List.of(resource), TTL, LockOptions.defaults());
@@ -115,52 +117,55 @@ public final class FaultScenario implements Function<List<Integer>, Object> {
 					.filter((server) -> lock.get().value().equals(server.get("redlock:" + resource)))
 					.count();
 				if (lock.get().isValid() && holding < 2) {
-					this.violations.add(resource + " is valid, and on " + holding + " nodes");
+					this.violations.add(resource + " is valid but held on only " + holding + " nodes");
 				}
 				lock.get().release();
 			}
 		}
 		catch (RedlockException | StackOverflowError ex) {
-			// As wanted.
+			// Expected in the thread that receives the injected error.
 		}
 	}
 
-	/** Everybody goes on, and gets what was left behind when it has expired. */
-	private void check(DefaultRedlock redlock, AtomicLong granted) {
+	/**
+	 * Verify that other callers make progress and can acquire abandoned locks after they
+	 * expire.
+	 */
+	private void verifyProgress(DefaultRedlock redlock, AtomicLong granted) {
 		long before = granted.get();
 		CompletableFuture<Boolean> others = CompletableFuture.supplyAsync(() -> {
-			LockOptions patient = LockOptions.builder().waitTime(Duration.ofSeconds(10)).build();
+			LockOptions options = LockOptions.builder().waitTime(Duration.ofSeconds(10)).build();
 			for (String resource : new String[] { "victim", "other" }) {
-				redlock.acquire(List.of(resource), TTL, patient).release();
+				redlock.acquire(List.of(resource), TTL, options).release();
 			}
 			return true;
 		});
-		isIn(others, "others lock");
+		awaitCompletion(others, "other callers to acquire locks");
 		try {
-			Awaitility.await().atMost(PATIENCE).until(() -> granted.get() > before);
+			Awaitility.await().atMost(TIMEOUT).until(() -> granted.get() > before);
 		}
 		catch (ConditionTimeoutException ex) {
-			this.violations.add("the innocent caller is not granted a lock any more");
+			this.violations.add("The bystander can no longer acquire a lock");
 		}
 	}
 
-	private void isIn(CompletableFuture<?> future, String what) {
+	private void awaitCompletion(CompletableFuture<?> future, String description) {
 		try {
-			future.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+			future.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
 		}
 		catch (TimeoutException | ExecutionException ex) {
-			this.violations.add("not so: " + what + ": " + ex);
+			this.violations.add("Failed while waiting for " + description + ": " + ex);
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
 		}
 	}
 
-	private void join(Thread thread, String what) {
+	private void join(Thread thread, String description) {
 		try {
-			thread.join(PATIENCE.toMillis());
+			thread.join(TIMEOUT.toMillis());
 			if (thread.isAlive()) {
-				this.violations.add(what + " hangs at " + List.of(thread.getStackTrace()));
+				this.violations.add(description + " hangs at " + List.of(thread.getStackTrace()));
 			}
 		}
 		catch (InterruptedException ex) {

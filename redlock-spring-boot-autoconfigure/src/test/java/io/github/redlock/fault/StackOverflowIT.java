@@ -32,14 +32,14 @@ import redis.clients.jedis.Jedis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Callers that lock with hardly any stack left, beside innocent ones. The overflow is
- * theirs alone. [83]
+ * Verifies that callers with almost no stack space left do not affect other callers when
+ * their stack overflows.
  */
 @Tag("long")
 class StackOverflowIT {
 
-	/** A lock that nobody releases would stay for ever. */
-	private static final LockOptions EXTENDED = LockOptions.builder().autoExtend(true).build();
+	/** With automatic renewal, a leaked lock never expires and is therefore detected. */
+	private static final LockOptions AUTO_EXTEND = LockOptions.builder().autoExtend(true).build();
 
 	private static final int STACK_BYTES = 256 * 1024;
 
@@ -72,7 +72,7 @@ class StackOverflowIT {
 		this.redlock = new RedlockBuilder().nodes(this.nodes.nodes()).build();
 	}
 
-	/** Go down the stack, and do something there. */
+	/** Run the action at the given stack depth. */
 	private static int descend(int depth, Runnable action) {
 		if (depth == 0) {
 			action.run();
@@ -81,7 +81,7 @@ class StackOverflowIT {
 		return descend(depth - 1, action) + 1;
 	}
 
-	private static int deepest() {
+	private static int maxDepth() {
 		int low = 0;
 		int high = 1 << 16;
 		while (low < high) {
@@ -98,19 +98,19 @@ class StackOverflowIT {
 		return low;
 	}
 
-	private void lockAtTheEndOfTheStack(long seed) {
+	private void lockNearStackLimit(long seed) {
 		Random random = new Random(seed);
-		int deepest = 0;
+		int maxDepth = 0;
 		for (int i = 0; i < CALLS; i++) {
 			if (i % CALLS_PER_MEASUREMENT == 0) {
-				// Frames become smaller when their methods are compiled.
-				deepest = deepest();
+				// Measure again, because JIT compilation makes stack frames smaller.
+				maxDepth = maxDepth();
 			}
-			int depth = Math.max(0, deepest - random.nextInt(1000));
+			int depth = Math.max(0, maxDepth - random.nextInt(1000));
 			try {
 				descend(depth, () -> {
-					Optional<LockHandle> lock = this.redlock.tryAcquire(List.of("bad" + random.nextInt(100)),
-							Duration.ofSeconds(2), EXTENDED);
+					Optional<LockHandle> lock = this.redlock.tryAcquire(List.of("overflowing" + random.nextInt(100)),
+							Duration.ofSeconds(2), AUTO_EXTEND);
 					lock.ifPresent(LockHandle::release);
 				});
 			}
@@ -118,17 +118,18 @@ class StackOverflowIT {
 				this.overflows.incrementAndGet();
 			}
 			catch (RedlockException ex) {
-				// What an overflow at the release has left is released a little later.
+				// A lock may still be held briefly after an overflow interrupted its
+				// release.
 			}
 		}
 	}
 
-	private void lockAndLook(int number, AtomicBoolean over) {
-		List<Jedis> looks = this.servers.stream().map(RedisServer::connect).toList();
-		for (int i = 0; !over.get(); i++) {
-			String resource = "good" + number + "-" + i % 1000;
+	private void lockAndVerifyQuorum(int number, AtomicBoolean stop) {
+		List<Jedis> connections = this.servers.stream().map(RedisServer::connect).toList();
+		for (int i = 0; !stop.get(); i++) {
+			String resource = "healthy" + number + "-" + i % 1000;
 			try (LockHandle lock = this.redlock.acquire(resource, Duration.ofSeconds(20))) {
-				long holding = looks.stream()
+				long holding = connections.stream()
 					.filter((jedis) -> lock.value().equals(jedis.get("redlock:" + resource)))
 					.count();
 				if (holding < 2) {
@@ -140,36 +141,37 @@ class StackOverflowIT {
 				this.violations.add(resource + ": " + ex);
 			}
 		}
-		looks.forEach(Jedis::close);
+		connections.forEach(Jedis::close);
 	}
 
 	@ParameterizedTest(name = "encrypted: {0}")
 	@ValueSource(booleans = { false, true })
 	@Timeout(300)
-	void callersWithoutStackHurtNobodyElse(boolean encrypted, @TempDir Path directory) throws Exception {
+	void stackOverflowDoesNotAffectOtherCallers(boolean encrypted, @TempDir Path directory) throws Exception {
 		start(encrypted, directory);
-		AtomicBoolean over = new AtomicBoolean();
-		List<Thread> good = new ArrayList<>();
+		AtomicBoolean stop = new AtomicBoolean();
+		List<Thread> healthy = new ArrayList<>();
 		for (int i = 0; i < 4; i++) {
 			int number = i;
-			good.add(started(new Thread(() -> lockAndLook(number, over), "good" + i)));
+			healthy.add(started(new Thread(() -> lockAndVerifyQuorum(number, stop), "healthy" + i)));
 		}
-		List<Thread> bad = new ArrayList<>();
+		List<Thread> overflowing = new ArrayList<>();
 		for (int i = 0; i < 2; i++) {
 			int seed = i;
-			bad.add(started(new Thread(null, () -> lockAtTheEndOfTheStack(seed), "bad" + i, STACK_BYTES)));
+			overflowing.add(started(new Thread(null, () -> lockNearStackLimit(seed), "overflowing" + i, STACK_BYTES)));
 		}
-		for (Thread thread : bad) {
+		for (Thread thread : overflowing) {
 			thread.join();
 		}
 		int before = this.granted.get();
-		assertThat(before).as("locks of the innocent").isPositive();
+		assertThat(before).as("locks granted to healthy callers").isPositive();
 		assertThat(this.overflows).as("overflows").hasPositiveValue();
 		org.awaitility.Awaitility.await()
 			.atMost(20, TimeUnit.SECONDS)
-			.untilAsserted(() -> assertThat(this.granted).as("they go on").hasValueGreaterThan(before + 100));
-		over.set(true);
-		for (Thread thread : good) {
+			.untilAsserted(() -> assertThat(this.granted).as("locks granted after the overflows")
+				.hasValueGreaterThan(before + 100));
+		stop.set(true);
+		for (Thread thread : healthy) {
 			thread.join();
 		}
 		assertThat(this.violations).isEmpty();

@@ -16,7 +16,7 @@ import io.github.redlock.core.DefaultRedlock;
 import io.github.redlock.core.RedlockBuilder;
 
 /**
- * N fake nodes in virtual time, and clients on them.
+ * A set of {@link FakeLockNode fake nodes} that share one {@link VirtualTime}.
  */
 public final class FakeCluster {
 
@@ -44,7 +44,10 @@ public final class FakeCluster {
 		return this.nodes;
 	}
 
-	/** A client with its own guards, on the same nodes and the same clock. */
+	/**
+	 * Create a client that shares the nodes and the clock but tracks node health
+	 * separately.
+	 */
 	public DefaultRedlock client() {
 		return client((builder) -> {
 		});
@@ -61,22 +64,22 @@ public final class FakeCluster {
 		return redlock;
 	}
 
-	/** How many nodes hold the resource with this value. */
+	/** Count the nodes on which the resource is locked with the given value. */
 	public long holding(String resource, String value) {
 		return this.nodes.stream().filter((node) -> value.equals(node.valueOf(resource))).count();
 	}
 
-	/** How many nodes hold the resource. */
+	/** Count the nodes on which the resource is locked. */
 	public long holding(String resource) {
 		return this.nodes.stream().filter((node) -> node.valueOf(resource) != null).count();
 	}
 
-	/** Forget what the nodes have carried out so far. */
+	/** Clear the command log of every node. */
 	public void clearLogs() {
 		this.nodes.forEach((node) -> node.log().clear());
 	}
 
-	/** Writes every event down. */
+	/** Records each event as a string. */
 	public static class Recorder implements RedlockListener {
 
 		private final List<String> events = new CopyOnWriteArrayList<>();
@@ -85,7 +88,7 @@ public final class FakeCluster {
 			return this.events;
 		}
 
-		/** The events of this kind. */
+		/** Return the recorded events that start with the given prefix. */
 		public List<String> events(String kind) {
 			return this.events.stream().filter((event) -> event.startsWith(kind)).toList();
 		}

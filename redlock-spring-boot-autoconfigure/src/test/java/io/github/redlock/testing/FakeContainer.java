@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 import org.testcontainers.containers.GenericContainer;
 
 /**
- * A container without an engine: its server is a process of this machine.
+ * A container that runs Redis as a local process, so that tests do not need Docker.
  */
 public final class FakeContainer extends GenericContainer<FakeContainer> {
 

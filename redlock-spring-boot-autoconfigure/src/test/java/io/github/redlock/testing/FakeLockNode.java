@@ -23,8 +23,8 @@ import io.github.redlock.spi.TimeSource.Cancellable;
 import io.github.redlock.spi.Vote;
 
 /**
- * A node in virtual time that runs the scripts of real nodes, and fails as told. The
- * contract test holds it to the behaviour of a real Redis.
+ * A node that runs the real Lua scripts in virtual time and supports fault injection.
+ * {@link FakeLockNodeTests} verifies that it behaves like a Redis node.
  */
 public class FakeLockNode implements LockNode, Connecting, Notifications {
 
@@ -32,7 +32,7 @@ public class FakeLockNode implements LockNode, Connecting, Notifications {
 
 	private boolean connecting;
 
-	private final List<Runnable> connectingEnded = new ArrayList<>();
+	private final List<Runnable> progressListeners = new ArrayList<>();
 
 	private final String name;
 
@@ -75,12 +75,12 @@ public class FakeLockNode implements LockNode, Connecting, Notifications {
 
 	private Vote.Failed error;
 
-	private Duration ahead = Duration.ZERO;
+	private Duration clockOffset = Duration.ZERO;
 
 	public FakeLockNode(String name, VirtualTime time) {
 		this.name = name;
 		this.time = time;
-		this.redis = new ScriptedRedis(() -> WALL_CLOCK_MILLIS + time.elapsed().plus(this.ahead).toMillis());
+		this.redis = new ScriptedRedis(() -> WALL_CLOCK_MILLIS + time.elapsed().plus(this.clockOffset).toMillis());
 		this.scripts = new ImmediateLockNode(name, this.redis);
 		this.redis.setWitness(new ScriptedRedis.Witness() {
 			@Override
@@ -90,26 +90,26 @@ public class FakeLockNode implements LockNode, Connecting, Notifications {
 		});
 	}
 
-	/** Every request and every reply takes this long. */
+	/** Set the one-way latency of requests and replies. */
 	public FakeLockNode latency(Duration request, Duration reply) {
 		this.requestLatency = request;
 		this.replyLatency = reply;
 		return this;
 	}
 
-	/** Connections are refused. */
+	/** Set whether the node refuses connections. */
 	public FakeLockNode refuse(boolean refuse) {
 		this.refusing = refuse;
 		return this;
 	}
 
-	/** The process is stopped; what arrives is carried out when it goes on. */
+	/** Pause the node. Incoming requests are queued until {@link #thaw()} is called. */
 	public FakeLockNode freeze() {
 		this.freezing = true;
 		return this;
 	}
 
-	/** The process goes on. */
+	/** Resume the node and execute the queued requests. */
 	public FakeLockNode thaw() {
 		this.freezing = false;
 		List<Runnable> arrived = List.copyOf(this.frozen);
@@ -118,19 +118,19 @@ public class FakeLockNode implements LockNode, Connecting, Notifications {
 		return this;
 	}
 
-	/** Requests are carried out, but the connection breaks before the reply. */
+	/** Set whether the connection fails after a request is executed, losing the reply. */
 	public FakeLockNode loseReplies(boolean lose) {
 		this.losingReplies = lose;
 		return this;
 	}
 
-	/** The connection breaks before the request arrives. */
+	/** Set whether the connection fails before a request reaches the node. */
 	public FakeLockNode loseRequests(boolean lose) {
 		this.losingRequests = lose;
 		return this;
 	}
 
-	/** Replies arrive, and nobody reads them before {@link #catchUp}. */
+	/** Buffer replies until {@link #deliverUnread()} is called. */
 	public FakeLockNode leaveUnread() {
 		this.leavingUnread = true;
 		return this;
@@ -141,23 +141,26 @@ public class FakeLockNode implements LockNode, Connecting, Notifications {
 		this.unread.clear();
 	}
 
-	/** Every request is answered with an error. */
+	/**
+	 * Fail every request with an error reply, or stop failing if the error is {@code
+	 * null}.
+	 */
 	public FakeLockNode failWith(RuntimeException error) {
 		return failWith(Vote.Failed.Reason.ERROR_REPLY, error);
 	}
 
-	/** Every request is answered with an error of this kind. */
+	/** Fail every request for the given reason. */
 	public FakeLockNode failWith(Vote.Failed.Reason reason, RuntimeException error) {
 		this.error = (error != null) ? new Vote.Failed(reason, error) : null;
 		return this;
 	}
 
-	/** Whether a connection is being opened; what happens to requests is up to others. */
+	/** Set whether the node reports that it is connecting. Requests are not affected. */
 	public FakeLockNode connecting(boolean connecting) {
 		boolean ends = this.connecting && !connecting;
 		this.connecting = connecting;
 		if (ends) {
-			this.connectingEnded.forEach(Runnable::run);
+			this.progressListeners.forEach(Runnable::run);
 		}
 		return this;
 	}
@@ -169,7 +172,7 @@ public class FakeLockNode implements LockNode, Connecting, Notifications {
 
 	@Override
 	public void onProgress(Runnable listener) {
-		this.connectingEnded.add(listener);
+		this.progressListeners.add(listener);
 	}
 
 	@Override
@@ -177,19 +180,19 @@ public class FakeLockNode implements LockNode, Connecting, Notifications {
 		return Duration.ofSeconds(1);
 	}
 
-	/** Somebody sets the clock of the node. */
-	public FakeLockNode setClock(Duration ahead) {
-		this.ahead = ahead;
+	/** Set the offset of the node's clock from virtual time. */
+	public FakeLockNode setClock(Duration clockOffset) {
+		this.clockOffset = clockOffset;
 		return this;
 	}
 
-	/** All data is lost. */
+	/** Delete all data on the node. */
 	public FakeLockNode wipe() {
 		this.redis.wipe();
 		return this;
 	}
 
-	/** Somebody else sets the key. */
+	/** Set the lock key on behalf of another client. */
 	public FakeLockNode hold(String resource, String value, Duration ttl) {
 		this.redis.set(resource, value, ttl.toMillis());
 		return this;
@@ -223,39 +226,39 @@ public class FakeLockNode implements LockNode, Connecting, Notifications {
 		return this.redis;
 	}
 
-	/** Somebody deletes the key. */
+	/** Delete the lock key of a resource. */
 	public void delete(String resource) {
 		this.redis.delete(resource);
 	}
 
-	/** The fence is lost. */
+	/** Delete the fencing counter of a resource. */
 	public void deleteFence(String resource) {
 		this.redis.delete(ImmediateLockNode.fenceKey(resource));
 	}
 
-	/** Somebody has stored a fence. */
+	/** Set the fencing counter of a resource. */
 	public FakeLockNode fence(String resource, long token) {
 		this.redis.setFence(ImmediateLockNode.fenceKey(resource), token);
 		return this;
 	}
 
-	/** The value under the lock key, or {@code null}. */
+	/** Return the value of the lock key, or {@code null} if the key does not exist. */
 	public String valueOf(String resource) {
 		return this.redis.get(resource);
 	}
 
-	/** The time to live of the lock key, or zero. */
+	/** Return the TTL of the lock key, or zero if it has none. */
 	public Duration ttlOf(String resource) {
 		return Duration.ofMillis(Math.max(this.redis.pttl(resource), 0));
 	}
 
-	/** The stored fence, or zero. */
+	/** Return the fencing counter, or zero if it does not exist. */
 	public long fenceOf(String resource) {
 		String fence = this.redis.get(ImmediateLockNode.fenceKey(resource));
 		return (fence != null) ? Long.parseLong(fence) : 0;
 	}
 
-	/** What was carried out, such as {@code acquire [a]}. */
+	/** Return the executed commands, for example {@code acquire [a]}. */
 	public List<String> log() {
 		return this.log;
 	}
@@ -269,7 +272,7 @@ public class FakeLockNode implements LockNode, Connecting, Notifications {
 		return this.name;
 	}
 
-	/** The next request to lock ends in an error, on our side. */
+	/** Throw the given error in the calling thread on the next acquire request. */
 	public FakeLockNode breakNextAcquisition(Error error) {
 		this.acquisitionError = error;
 		return this;
@@ -308,7 +311,7 @@ public class FakeLockNode implements LockNode, Connecting, Notifications {
 		return submit("extend " + request.resources(), LockCommand.EXTEND, request);
 	}
 
-	/** The next request to extend ends in an error, on our side. */
+	/** Throw the given error in the calling thread on the next extend request. */
 	public FakeLockNode breakNextExtension(Error error) {
 		this.extensionError = error;
 		return this;
@@ -329,11 +332,11 @@ public class FakeLockNode implements LockNode, Connecting, Notifications {
 	public void close() {
 	}
 
-	private CompletionStage<Vote> submit(String what, LockCommand command, LockRequest request) {
-		return submit(what, () -> this.scripts.ask(command, request));
+	private CompletionStage<Vote> submit(String description, LockCommand command, LockRequest request) {
+		return submit(description, () -> this.scripts.ask(command, request));
 	}
 
-	private CompletionStage<Vote> submit(String what, Supplier<CompletionStage<Vote>> command) {
+	private CompletionStage<Vote> submit(String description, Supplier<CompletionStage<Vote>> command) {
 		CompletableFuture<Vote> reply = new CompletableFuture<>();
 		if (this.refusing || this.losingRequests) {
 			deliver(reply, unreachable("connection refused"));
@@ -345,7 +348,7 @@ public class FakeLockNode implements LockNode, Connecting, Notifications {
 		}
 		this.lastArrival = arrival;
 		this.anyArrival = true;
-		Runnable execution = () -> execute(what, command, reply);
+		Runnable execution = () -> execute(description, command, reply);
 		this.time.schedule(arrival - this.time.nanoTime(), () -> {
 			if (this.freezing) {
 				this.frozen.add(execution);
@@ -357,8 +360,8 @@ public class FakeLockNode implements LockNode, Connecting, Notifications {
 		return reply;
 	}
 
-	private void execute(String what, Supplier<CompletionStage<Vote>> command, CompletableFuture<Vote> reply) {
-		this.log.add(what);
+	private void execute(String description, Supplier<CompletionStage<Vote>> command, CompletableFuture<Vote> reply) {
+		this.log.add(description);
 		if (this.error != null) {
 			deliver(reply, this.error);
 			return;

@@ -8,7 +8,7 @@ import io.github.redlock.spi.LockNode;
 import io.github.redlock.spi.LockNodeContract;
 import io.github.redlock.spi.Vote;
 
-/** The fake node keeps the contract. */
+/** Verifies that {@link FakeLockNode} satisfies the {@link LockNodeContract}. */
 class FakeLockNodeTests extends LockNodeContract {
 
 	private final VirtualTime time = new VirtualTime();

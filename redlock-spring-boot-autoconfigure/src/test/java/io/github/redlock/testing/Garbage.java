@@ -7,22 +7,25 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Input that nobody would think of, drawn from a seed. A failure names the seed.
+ * Generates reproducible random input for fuzz tests. Failures report the seed.
  */
 public final class Garbage {
 
-	private static final List<String> NASTY = List.of("", " ", "\t", "\n", "\r\n", "\0", "a", "A", "ä", "\u0000\u0001",
-			"\u202e", "\u2028", "𝕏", "👩‍👩‍👧", "\ud800", "{", "}", "{}", "{a}", "}{", ":", "::", "fence:{", "#", "'",
-			"\"", "\\", "$", "${", "${x}", "#{", "#{1}", "%", "%2", "%s", "*", "?", "[", "]", "(", ")", "@", "/", "../",
-			"null", "-1", "0", "1e309", "NaN", "redis://", "rediss://", "http://", "localhost", "127.0.0.1", "6379",
-			"99999", "secret", "user:secret@", "T(java.lang.Math).abs(1)", "#root", "#item", "#p0", "#a0", ".", "..",
-			"!", "==", "&&", "?:", "new", "true", "1", "{1,2}", "matches", "PT10S", "10s", "\uFEFF");
+	private static final List<String> EDGE_CASES = List.of("", " ", "\t", "\n", "\r\n", "\0", "a", "A", "ä",
+			"\u0000\u0001", "\u202e", "\u2028", "𝕏", "👩‍👩‍👧", "\ud800", "{", "}", "{}", "{a}", "}{", ":", "::",
+			"fence:{", "#", "'", "\"", "\\", "$", "${", "${x}", "#{", "#{1}", "%", "%2", "%s", "*", "?", "[", "]", "(",
+			")", "@", "/", "../", "null", "-1", "0", "1e309", "NaN", "redis://", "rediss://", "http://", "localhost",
+			"127.0.0.1", "6379", "99999", "secret", "user:secret@", "T(java.lang.Math).abs(1)", "#root", "#item", "#p0",
+			"#a0", ".", "..", "!", "==", "&&", "?:", "new", "true", "1", "{1,2}", "matches", "PT10S", "10s", "\uFEFF");
 
-	/** The normal build takes one of so many seeds; -Dgarbage.share=1 takes all. */
-	private static final int SHARE = Integer.getInteger("garbage.share", 5);
+	/**
+	 * By default, every fifth seed is used. Set {@code -Dgarbage.share=1} to use all
+	 * seeds.
+	 */
+	private static final int SEED_STEP = Integer.getInteger("garbage.share", 5);
 
-	/** Fewer than this are all taken. */
-	private static final int FEW = 500;
+	/** All seeds are used if the seed count is below this threshold. */
+	private static final int SAMPLING_THRESHOLD = 500;
 
 	private final Random random;
 
@@ -30,15 +33,18 @@ public final class Garbage {
 		this.random = new Random(seed);
 	}
 
-	/** Check something for the seeds up to a number, or for some of many. */
+	/**
+	 * Run the check for the seeds below {@code count}, or for a sample of them if the
+	 * count is large.
+	 */
 	public static void forSeeds(int count, Consumer<Garbage> check) {
-		int step = (count < FEW) ? 1 : SHARE;
+		int step = (count < SAMPLING_THRESHOLD) ? 1 : SEED_STEP;
 		for (long seed = 0; seed < count; seed += step) {
 			try {
 				check.accept(new Garbage(seed));
 			}
 			catch (AssertionError | RuntimeException ex) {
-				throw new AssertionError("garbage of seed " + seed + ": " + ex, ex);
+				throw new AssertionError("Fuzz test failed for seed " + seed + ": " + ex, ex);
 			}
 		}
 	}
@@ -51,11 +57,14 @@ public final class Garbage {
 		return values.get(this.random.nextInt(values.size()));
 	}
 
-	/** Some text: nasty pieces, or any characters at all, seldom very long. */
+	/**
+	 * Return a string of edge-case fragments or random code points. A few results are
+	 * very long.
+	 */
 	public String text() {
 		StringBuilder text = new StringBuilder();
 		if (this.random.nextInt(4) > 0) {
-			IntStream.range(0, this.random.nextInt(6)).forEach((i) -> text.append(anyOf(NASTY)));
+			IntStream.range(0, this.random.nextInt(6)).forEach((i) -> text.append(anyOf(EDGE_CASES)));
 		}
 		else {
 			this.random.ints(this.random.nextInt(20), 0, 0x110000).forEach(text::appendCodePoint);
@@ -63,7 +72,7 @@ public final class Garbage {
 		return (this.random.nextInt(40) > 0) ? text.toString() : text.append('x').toString().repeat(10_000);
 	}
 
-	/** Some duration: sensible, tiny, negative, or longer than anything. */
+	/** Return a random duration, which may be zero, tiny, negative or extremely long. */
 	public Duration duration() {
 		return switch (this.random.nextInt(7)) {
 			case 0 -> Duration.ZERO;

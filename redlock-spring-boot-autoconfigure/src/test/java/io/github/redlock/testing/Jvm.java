@@ -4,13 +4,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Another JVM, with the Java and the class path of the tests. */
+/**
+ * Builds commands that start a JVM with the same Java runtime and classpath as the tests.
+ */
 public final class Jvm {
 
 	private Jvm() {
 	}
 
-	/** The command that runs a main class. The caller may add arguments to it. */
+	/** Return the command that runs a main class, as a mutable list. */
 	public static List<String> command(Class<?> main, String... jvmOptions) {
 		List<String> command = new ArrayList<>();
 		command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

@@ -7,15 +7,15 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * What a test has opened, closed after it: the last one first.
+ * JUnit extension that closes the registered resources in reverse order after each test.
  */
 public final class Opened implements AfterEachCallback {
 
 	private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
-	public <T extends AutoCloseable> T add(T each) {
-		this.opened.push(each);
-		return each;
+	public <T extends AutoCloseable> T add(T resource) {
+		this.opened.push(resource);
+		return resource;
 	}
 
 	@Override

@@ -2,7 +2,10 @@ package io.github.redlock.testing;
 
 import io.github.redlock.annotation.DistributedLock;
 
-/** A class whose methods are seen here only. */
+/**
+ * Provides a base class whose package-private method is not visible to subclasses in
+ * other packages.
+ */
 public final class OtherPackage {
 
 	private OtherPackage() {

@@ -14,8 +14,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * An address that leads to a server, like a load balancer or a name that follows a
- * failover: new connections lead to where it points now, old ones stay where they are.
+ * A TCP proxy that injects network faults. It can also simulate a load balancer or DNS
+ * failover: changing the target affects only new connections.
  */
 public final class Proxy implements AutoCloseable {
 
@@ -46,30 +46,33 @@ public final class Proxy implements AutoCloseable {
 		return this.listener.getLocalPort();
 	}
 
-	/** New connections lead to this port. */
+	/** Forward new connections to the given port. */
 	public void pointTo(int port) {
 		this.target = port;
 	}
 
 	/**
-	 * New connections are accepted, and nothing passes on them until they are let
-	 * through.
+	 * Accept new connections, but block their requests until {@link #letThrough()} is
+	 * called.
 	 */
 	public void hold() {
 		this.held = new CountDownLatch(1);
 	}
 
-	/** What was held passes. */
+	/** Forward the requests that {@link #hold()} blocked. */
 	public void letThrough() {
 		this.held.countDown();
 	}
 
-	/** Nothing passes on the connections there are, and nobody is told. */
+	/** Silently drop all traffic on the current connections. */
 	public void swallow() {
-		this.links.forEach((link) -> link.swallowing = true);
+		this.links.forEach((link) -> link.dropping = true);
 	}
 
-	/** Drop all traffic, also on new connections. Affected connections never recover. */
+	/**
+	 * Drop all traffic on current and new connections. Affected connections never
+	 * recover.
+	 */
 	public void blackHole(boolean enabled) {
 		this.blackHole = enabled;
 		if (enabled) {
@@ -100,7 +103,7 @@ public final class Proxy implements AutoCloseable {
 			}
 		}
 		catch (IOException ex) {
-			// Closed.
+			// The proxy was closed.
 		}
 	}
 
@@ -110,7 +113,7 @@ public final class Proxy implements AutoCloseable {
 			server.setTcpNoDelay(true);
 			client.setTcpNoDelay(true);
 			Link link = new Link(client, server);
-			link.swallowing = this.blackHole;
+			link.dropping = this.blackHole;
 			this.links.add(link);
 			CountDownLatch held = this.held;
 			start(() -> link.copyAfter(held, client, server));
@@ -138,7 +141,7 @@ public final class Proxy implements AutoCloseable {
 
 		private final Socket server;
 
-		private volatile boolean swallowing;
+		private volatile boolean dropping;
 
 		private Link(Socket client, Socket server) {
 			this.client = client;
@@ -162,13 +165,13 @@ public final class Proxy implements AutoCloseable {
 				OutputStream out = to.getOutputStream();
 				for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
 					LockSupport.parkNanos(Proxy.this.delayNanos);
-					if (!this.swallowing) {
+					if (!this.dropping) {
 						out.write(buffer, 0, n);
 					}
 				}
 			}
 			catch (IOException ex) {
-				// One of them has had enough.
+				// One side closed the connection.
 			}
 			close();
 		}

@@ -14,8 +14,8 @@ import redis.clients.jedis.params.MigrateParams;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A Redis Cluster of two masters, with half of the slots each, and a replica of the
- * second one.
+ * A Redis Cluster with two masters, each owning half of the slots, and one replica of the
+ * second master.
  */
 public final class RedisCluster implements AutoCloseable {
 
@@ -71,13 +71,13 @@ public final class RedisCluster implements AutoCloseable {
 	}
 
 	/**
-	 * A master with the first half, one with the second half, and the replica of that.
+	 * Return a server: 0 and 1 are the masters, and 2 is the replica of server 1.
 	 */
 	public RedisServer server(int index) {
 		return this.servers.get(index);
 	}
 
-	/** The replica takes the place of the second master. */
+	/** Force a failover from the second master to its replica. */
 	public void takeOver() {
 		try (Jedis replica = server(2).connect()) {
 			replica.clusterFailover(redis.clients.jedis.args.ClusterFailoverOption.TAKEOVER);
@@ -85,9 +85,9 @@ public final class RedisCluster implements AutoCloseable {
 	}
 
 	/**
-	 * Move a slot of the first master, with its keys, to the second one, as a resharding
-	 * does.
-	 * @param between done before the keys move, and again before the slot does
+	 * Migrate a slot and its keys from the first master to the second master.
+	 * @param between an action that runs before the keys are migrated and again before
+	 * the slot is reassigned
 	 */
 	public void moveToTheSecond(int slot, Runnable between) {
 		try (Jedis first = server(0).connect(); Jedis second = server(1).connect()) {

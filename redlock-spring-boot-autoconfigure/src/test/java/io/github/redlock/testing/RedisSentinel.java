@@ -11,8 +11,8 @@ import redis.clients.jedis.Jedis;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A master, its replica, and one Sentinel that takes the replica for the master when that
- * is silent for a while.
+ * A master, a replica and one Sentinel that promotes the replica if the master stops
+ * responding.
  */
 public final class RedisSentinel implements AutoCloseable {
 
@@ -55,11 +55,12 @@ public final class RedisSentinel implements AutoCloseable {
 			throw new UncheckedIOException(ex);
 		}
 		Runtime.getRuntime().addShutdownHook(new Thread(this.process::destroyForcibly));
-		// A replica that was not linked at the first look is asked again after 10 s.
-		await().atMost(Duration.ofSeconds(30)).ignoreExceptions().until(this::knowsTheReplica);
+		// If the replica is not connected at the first check, Sentinel checks again after
+		// 10s.
+		await().atMost(Duration.ofSeconds(30)).ignoreExceptions().until(this::hasDiscoveredReplica);
 	}
 
-	private boolean knowsTheReplica() {
+	private boolean hasDiscoveredReplica() {
 		try (Jedis jedis = new Jedis("127.0.0.1", this.port)) {
 			return jedis.sentinelReplicas(MASTER)
 				.stream()
@@ -67,17 +68,17 @@ public final class RedisSentinel implements AutoCloseable {
 		}
 	}
 
-	/** Where Sentinel is. */
+	/** Return the port of the Sentinel process. */
 	public int port() {
 		return this.port;
 	}
 
-	/** The first master. */
+	/** Return the initial master. */
 	public RedisServer first() {
 		return this.first;
 	}
 
-	/** The first replica. */
+	/** Return the initial replica. */
 	public RedisServer second() {
 		return this.second;
 	}

@@ -23,21 +23,23 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.JedisClientConfig;
 
 /**
- * One real Redis process on a port of its own, without persistence. It can be killed,
- * frozen, and started again on the same port.
+ * A real Redis process on a dedicated port, without persistence by default. The server
+ * can be killed, paused and restarted on the same port.
  * <p>
- * The server is looked for in this order: the system property {@code redis.server}, the
- * binary in the test dependency {@code embedded-redis} (a static build for Linux and
- * macOS), {@code redis-server} on the PATH.
+ * The executable is resolved in this order: the {@code redis.server} system property, the
+ * binary in the {@code embedded-redis} test dependency (a static build for Linux and
+ * macOS), and {@code redis-server} on the {@code PATH}.
  * <p>
- * Whoever does not log in has the rights that docs/operations.md gives to the lock, and
- * no others: {@link #close} fails if more was asked for.
+ * The default user has only the permissions of the documented ACL. {@link #close()} fails
+ * if a client needed additional permissions.
  */
 public final class RedisServer implements AutoCloseable {
 
 	private static final int FIRST_PORT = 10_000;
 
-	/** Where the ports of clients begin on Linux; later elsewhere. */
+	/**
+	 * Start of the ephemeral port range on Linux. Other systems start at a higher port.
+	 */
 	private static final int FIRST_EPHEMERAL_PORT = 32_768;
 
 	private static final int BUS_OFFSET = 10_000;
@@ -71,7 +73,7 @@ public final class RedisServer implements AutoCloseable {
 		start();
 	}
 
-	/** A server that speaks TLS only. */
+	/** Start a server that accepts only TLS connections. */
 	public static RedisServer withTls(Path certificate, Path key, String... more) {
 		int port = freePort();
 		List<String> arguments = new ArrayList<>(List.of("--port", "0"));
@@ -94,7 +96,7 @@ public final class RedisServer implements AutoCloseable {
 		return this.port;
 	}
 
-	/** Start (again), with no data, and wait until it answers. */
+	/** Start or restart the server and wait until it accepts connections. */
 	public RedisServer start() {
 		List<String> command = new ArrayList<>(List.of(EXECUTABLE.toString(), "--port", String.valueOf(this.port),
 				"--bind", "127.0.0.1", "--save", "", "--appendonly", "no", "--dir", EXECUTABLE.getParent().toString()));
@@ -130,19 +132,19 @@ public final class RedisServer implements AutoCloseable {
 		start();
 	}
 
-	/** The process dies at once, as with a power failure. */
+	/** Kill the process without a graceful shutdown. */
 	public void kill() {
 		signal("CONT");
 		this.process.destroyForcibly();
-		await();
+		awaitExit();
 	}
 
-	/** The process stops executing; its connections stay open. */
+	/** Pause the process. Its connections remain open. */
 	public void freeze() {
 		signal("STOP");
 	}
 
-	/** A frozen process goes on. */
+	/** Resume a paused process. */
 	public void thaw() {
 		signal("CONT");
 	}
@@ -160,10 +162,10 @@ public final class RedisServer implements AutoCloseable {
 		}
 	}
 
-	private void await() {
+	private void awaitExit() {
 		try {
 			if (!this.process.waitFor(10, TimeUnit.SECONDS)) {
-				throw new IllegalStateException("Redis on port " + this.port + " does not end");
+				throw new IllegalStateException("Redis on port " + this.port + " did not exit within 10s");
 			}
 		}
 		catch (InterruptedException ex) {
@@ -172,13 +174,13 @@ public final class RedisServer implements AutoCloseable {
 		}
 	}
 
-	/** What follows the name of a user in its line, without the password. */
+	/** Return the documented ACL rules of the given user, excluding the password. */
 	public static List<String> documentedRights(String user) {
-		String begin = "user " + user + " on >secret ";
+		String prefix = "user " + user + " on >secret ";
 		try (Stream<String> lines = Files.lines(Path.of("..", "docs", "operations.md"))) {
-			return lines.filter((line) -> line.startsWith(begin))
+			return lines.filter((line) -> line.startsWith(prefix))
 				.findFirst()
-				.map((line) -> List.of(line.substring(begin.length()).split(" ")))
+				.map((line) -> List.of(line.substring(prefix.length()).split(" ")))
 				.orElseThrow();
 		}
 		catch (IOException ex) {
@@ -186,14 +188,13 @@ public final class RedisServer implements AutoCloseable {
 		}
 	}
 
-	/** How an administrator logs in, who may do everything. */
+	/** Return the client configuration of a user that has all permissions. */
 	static JedisClientConfig administrator() {
 		return DefaultJedisClientConfig.builder().user(ADMINISTRATOR).password(ADMINISTRATOR).build();
 	}
 
 	/**
-	 * An administrator's connection for looking at keys and setting them behind the
-	 * lock's back.
+	 * Open an administrator connection for inspecting and modifying keys directly.
 	 */
 	public Jedis connect() {
 		return new Jedis(new HostAndPort("127.0.0.1", this.port), administrator());
@@ -204,7 +205,7 @@ public final class RedisServer implements AutoCloseable {
 		if (this.process.isAlive()) {
 			thaw();
 			try {
-				checkRights();
+				assertDocumentedAclWasSufficient();
 			}
 			finally {
 				kill();
@@ -212,7 +213,9 @@ public final class RedisServer implements AutoCloseable {
 		}
 	}
 
-	/** Give more rights to who does not log in, such as {@code "~other:*"}. */
+	/**
+	 * Grant additional permissions to the default user, for example {@code "~other:*"}.
+	 */
 	public RedisServer permit(String... rules) {
 		try (Jedis jedis = connect()) {
 			jedis.aclSetUser("default", rules);
@@ -221,15 +224,17 @@ public final class RedisServer implements AutoCloseable {
 	}
 
 	/**
-	 * A documented right that was refused had been taken away by the test.
+	 * Fail if the server denied an undocumented permission. Denials of documented
+	 * permissions are ignored, because they occur only if the test revoked the
+	 * permission.
 	 */
-	private void checkRights() {
+	private void assertDocumentedAclWasSufficient() {
 		if (this.arguments.contains("--tls-port")) {
 			return;
 		}
 		try (Jedis jedis = connect()) {
 			List<String> documented = documentedRights("locker");
-			List<String> refused = jedis.aclLog()
+			List<String> denied = jedis.aclLog()
 				.stream()
 				.filter((entry) -> entry.getUsername().equals("default") && !entry.getReason().equals("auth"))
 				// Redis 6.2 denies the optional CLIENT SETNAME and CLIENT SETINFO.
@@ -237,15 +242,15 @@ public final class RedisServer implements AutoCloseable {
 				.filter((entry) -> !documented.contains("+" + entry.getObject()))
 				.map(Object::toString)
 				.toList();
-			if (!refused.isEmpty()) {
-				throw new AssertionError("The documented rights are not enough: " + refused);
+			if (!denied.isEmpty()) {
+				throw new AssertionError("The documented ACL is missing permissions: " + denied);
 			}
 		}
 	}
 
 	/**
-	 * A port that no client's connection takes while its server is down, and where the
-	 * one for the bus of a cluster, 10000 above, is free too.
+	 * Find a free port whose cluster bus port is also free. Both are below the ephemeral
+	 * range, so client connections cannot occupy them while the server is down.
 	 */
 	static int freePort() {
 		int port;
@@ -286,7 +291,8 @@ public final class RedisServer implements AutoCloseable {
 				return candidate.toAbsolutePath();
 			}
 		}
-		throw new IllegalStateException("No Redis server found; name one with -Dredis.server=/path/to/redis-server");
+		throw new IllegalStateException(
+				"No Redis server found. Specify the executable with -Dredis.server=/path/to/redis-server");
 	}
 
 	private static Path unpack(InputStream binary) throws IOException {
@@ -294,7 +300,7 @@ public final class RedisServer implements AutoCloseable {
 		Path executable = directory.resolve("redis-server");
 		Files.copy(binary, executable, StandardCopyOption.REPLACE_EXISTING);
 		if (!executable.toFile().setExecutable(true)) {
-			throw new IOException("cannot make " + executable + " executable");
+			throw new IOException("Failed to make " + executable + " executable");
 		}
 		executable.toFile().deleteOnExit();
 		directory.toFile().deleteOnExit();

@@ -14,7 +14,9 @@ public final class RedisServers implements AutoCloseable {
 
 	private final List<RedisServer> servers;
 
-	/** In the order of their run_ids: clients agree that the last one decides. */
+	/**
+	 * Start the given number of servers, each with the same additional arguments.
+	 */
 	public RedisServers(int size, String... arguments) {
 		this.servers = IntStream.range(0, size)
 			.mapToObj((i) -> new RedisServer(arguments))
@@ -36,7 +38,10 @@ public final class RedisServers implements AutoCloseable {
 		return this.servers;
 	}
 
-	/** Properties {@code redlock.nodes[i].host} and {@code .port} for all servers. */
+	/**
+	 * Return the {@code redlock.nodes[i].host} and {@code .port} properties of all
+	 * servers.
+	 */
 	public String[] properties() {
 		return IntStream.range(0, this.servers.size())
 			.boxed()
@@ -45,7 +50,7 @@ public final class RedisServers implements AutoCloseable {
 			.toArray(String[]::new);
 	}
 
-	/** How many servers have the key. */
+	/** Count the servers on which the key exists. */
 	public long holding(String key) {
 		return this.servers.stream().filter((server) -> {
 			try (Jedis jedis = server.connect()) {
@@ -54,7 +59,7 @@ public final class RedisServers implements AutoCloseable {
 		}).count();
 	}
 
-	/** Somebody else takes the key everywhere. */
+	/** Set the key on every server on behalf of another client. */
 	public void holdAll(String key, String value, long millis) {
 		for (RedisServer server : this.servers) {
 			try (Jedis jedis = server.connect()) {
@@ -63,7 +68,7 @@ public final class RedisServers implements AutoCloseable {
 		}
 	}
 
-	/** Forget everything, scripts excepted. */
+	/** Delete all keys on every server. Cached scripts are kept. */
 	public void flushAll() {
 		for (RedisServer server : this.servers) {
 			try (Jedis jedis = server.connect()) {

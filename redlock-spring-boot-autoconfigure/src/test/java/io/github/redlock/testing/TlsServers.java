@@ -23,37 +23,38 @@ import org.springframework.boot.ssl.SslStoreBundle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Real Redis servers that speak TLS, with certificates made for them.
+ * Generates self-signed certificates and starts TLS-enabled Redis servers.
  */
 public final class TlsServers {
 
 	private static final char[] PASSWORD = "changeit".toCharArray();
 
-	private static final Map<String, KeyStore> MADE = new HashMap<>();
+	private static final Map<String, KeyStore> CACHE = new HashMap<>();
 
 	private final Path directory;
 
-	/** The files go into this directory. */
+	/** Create an instance that writes keys and certificates to the given directory. */
 	public TlsServers(Path directory) {
 		this.directory = directory;
 	}
 
 	/**
-	 * A key with a certificate for this subject alternative name, as "ip:127.0.0.1": the
-	 * same for all tests, because making one takes a second or two.
+	 * Return a key and certificate for a subject alternative name such as {@code
+	 * ip:127.0.0.1}. The result is cached, because generating a key takes one to two
+	 * seconds.
 	 */
 	public KeyStore certificateFor(String subjectAlternativeName) throws Exception {
-		synchronized (MADE) {
-			KeyStore made = MADE.get(subjectAlternativeName);
-			if (made == null) {
-				made = newCertificateFor(subjectAlternativeName);
-				MADE.put(subjectAlternativeName, made);
+		synchronized (CACHE) {
+			KeyStore keyStore = CACHE.get(subjectAlternativeName);
+			if (keyStore == null) {
+				keyStore = newCertificateFor(subjectAlternativeName);
+				CACHE.put(subjectAlternativeName, keyStore);
 			}
-			return made;
+			return keyStore;
 		}
 	}
 
-	/** A new key with a certificate for this subject alternative name. */
+	/** Generate a new key and certificate for the given subject alternative name. */
 	public KeyStore newCertificateFor(String subjectAlternativeName) throws Exception {
 		Path store = Files.createTempDirectory(this.directory, "store").resolve("key.p12");
 		Path keytool = Path.of(System.getProperty("java.home"), "bin", "keytool");
@@ -70,29 +71,28 @@ public final class TlsServers {
 		return keyStore;
 	}
 
-	/** A server that shows this certificate. */
+	/** Start a TLS-only server that presents the given certificate. */
 	public RedisServer start(KeyStore keyStore, String... arguments) throws Exception {
 		Path keyFile = pem("key", "PRIVATE KEY", keyStore.getKey("redis", PASSWORD).getEncoded());
 		return RedisServer.withTls(certificateFile(keyStore), keyFile, arguments);
 	}
 
-	/** A server with one port for clear text and one for TLS. */
+	/** Start a server with both a plaintext port and a TLS port. */
 	public RedisServer startBeside(int tlsPort, KeyStore keyStore) throws Exception {
 		Path keyFile = pem("key", "PRIVATE KEY", keyStore.getKey("redis", PASSWORD).getEncoded());
 		return new RedisServer(RedisServer.tlsArguments(tlsPort, certificateFile(keyStore), keyFile));
 	}
 
-	/** A port on which nobody listens. */
 	public static int freePort() {
 		return RedisServer.freePort();
 	}
 
-	/** The certificate alone, as a file. */
+	/** Write the certificate to a PEM file. */
 	public Path certificateFile(KeyStore keyStore) throws Exception {
 		return pem("certificate", "CERTIFICATE", keyStore.getCertificate("redis").getEncoded());
 	}
 
-	/** The key and its certificate in one file. */
+	/** Write the private key and the certificate to a single PEM file. */
 	public Path keyFile(KeyStore keyStore) throws Exception {
 		Path file = pem("key", "PRIVATE KEY", keyStore.getKey("redis", PASSWORD).getEncoded());
 		return Files.writeString(file, Files.readString(certificateFile(keyStore)), StandardOpenOption.APPEND);
@@ -104,7 +104,10 @@ public final class TlsServers {
 				"-----BEGIN " + label + "-----\n" + base64 + "\n-----END " + label + "-----\n");
 	}
 
-	/** A client of a server on this machine, in clear text where there is no context. */
+	/**
+	 * Connect to a local server as the administrator, using plaintext if the context is
+	 * {@code null}.
+	 */
 	public static Jedis connect(int port, SSLContext context) {
 		SocketFactory sockets = (context != null) ? context.getSocketFactory() : SocketFactory.getDefault();
 		return new Jedis(() -> {
@@ -117,12 +120,15 @@ public final class TlsServers {
 		}, RedisServer.administrator());
 	}
 
-	/** What a client needs that trusts the server, and shows a certificate of its own. */
-	public static SslBundle bundle(KeyStore ofServer, KeyStore ofClient) throws Exception {
-		return SslBundle.of(SslStoreBundle.of(ofClient, new String(PASSWORD), trustStore(ofServer)));
+	/**
+	 * Create a mutual TLS bundle that trusts the server and presents a client
+	 * certificate.
+	 */
+	public static SslBundle bundle(KeyStore serverKeyStore, KeyStore clientKeyStore) throws Exception {
+		return SslBundle.of(SslStoreBundle.of(clientKeyStore, new String(PASSWORD), trustStore(serverKeyStore)));
 	}
 
-	/** What a client needs that trusts this certificate and no other. */
+	/** Create a trust store that contains only the given certificate. */
 	public static KeyStore trustStore(KeyStore keyStore) throws Exception {
 		KeyStore trusted = KeyStore.getInstance("PKCS12");
 		trusted.load(null, null);
@@ -130,7 +136,7 @@ public final class TlsServers {
 		return trusted;
 	}
 
-	/** The context of a client that trusts this certificate and no other. */
+	/** Create a client context that trusts only the given certificate. */
 	public static SSLContext trusting(KeyStore keyStore) throws Exception {
 		TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
 		factory.init(trustStore(keyStore));

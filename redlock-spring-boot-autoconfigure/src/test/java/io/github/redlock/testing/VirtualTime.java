@@ -8,15 +8,20 @@ import java.util.concurrent.Executor;
 import io.github.redlock.spi.TimeSource;
 
 /**
- * Time that passes only when a test says so, or when the code under test waits. One
- * thread, so every run is the same.
+ * A deterministic, single-threaded {@link TimeSource}. Time passes only when a test
+ * advances it or the code under test waits.
  */
 public final class VirtualTime implements TimeSource {
 
-	/** Close to an overflow, so that comparisons by {@code <} would be found out. */
+	/**
+	 * Starts close to overflow to expose code that compares timestamps with {@code <}.
+	 */
 	private static final long ORIGIN = Long.MAX_VALUE - Duration.ofSeconds(5).toNanos();
 
-	/** Probes of dead nodes go on for ever; no caller of ours waits that long. */
+	/**
+	 * Unavailable nodes are probed forever, so a wait that exceeds this limit counts as a
+	 * hang.
+	 */
 	private static final long LIMIT = Duration.ofHours(1).toNanos();
 
 	private final PriorityQueue<Task> tasks = new PriorityQueue<>(
@@ -40,7 +45,7 @@ public final class VirtualTime implements TimeSource {
 		return this.wallClockOffsetMicros + (this.now - ORIGIN) / 1000;
 	}
 
-	/** Somebody sets the wall clock. */
+	/** Shift the wall clock without affecting the monotonic clock. */
 	public void moveWallClock(Duration by) {
 		this.wallClockOffsetMicros += by.toNanos() / 1000;
 	}
@@ -52,16 +57,16 @@ public final class VirtualTime implements TimeSource {
 		return () -> this.tasks.remove(task);
 	}
 
-	/** Callbacks run as events of their own, not inside whoever triggers them. */
+	/** Schedule the callback as a separate task instead of running it inline. */
 	@Override
 	public void execute(Runnable action) {
 		this.callbacks.execute(action);
 	}
 
 	/**
-	 * Let time pass until the operation has ended.
-	 * @throws AssertionError if nothing is scheduled that could end it: on a real machine
-	 * this call would hang for ever
+	 * Advance time until the operation completes.
+	 * @throws AssertionError if no scheduled task completes the operation, which means
+	 * that the call would hang in production
 	 */
 	@Override
 	public void await(Operation operation) throws InterruptedException {
@@ -72,7 +77,7 @@ public final class VirtualTime implements TimeSource {
 					throw new InterruptedException();
 				}
 				if (!runNext() || this.now - start > LIMIT) {
-					throw new AssertionError("nothing is scheduled that could end this wait: it would hang");
+					throw new AssertionError("The wait would hang: no scheduled task completes it");
 				}
 			}
 		}
@@ -80,10 +85,10 @@ public final class VirtualTime implements TimeSource {
 
 	@Override
 	public void wake(Thread thread) {
-		// The one thread looks after each task.
+		// Not needed: await() checks the operation after each task.
 	}
 
-	/** Let time pass, running what falls due on the way. */
+	/** Advance time and run all tasks that become due. */
 	public void advance(Duration duration) {
 		long end = this.now + duration.toNanos();
 		while (!this.tasks.isEmpty() && this.tasks.peek().at - end <= 0) {
@@ -92,17 +97,17 @@ public final class VirtualTime implements TimeSource {
 		this.now = end;
 	}
 
-	/** Let time pass without running anything: the process is paused. */
+	/** Advance time without running tasks, to simulate a process pause. */
 	public void pause(Duration duration) {
 		this.now += duration.toNanos();
 	}
 
-	/** How much time has passed since the beginning. */
+	/** Return the virtual time that has elapsed since this instance was created. */
 	public Duration elapsed() {
 		return Duration.ofNanos(this.now - ORIGIN);
 	}
 
-	/** How many tasks are scheduled. */
+	/** Return the number of scheduled tasks. */
 	public int scheduled() {
 		return this.tasks.size();
 	}

@@ -9,26 +9,32 @@ import ch.qos.logback.core.read.ListAppender;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the packages of this project log at WARN, or at INFO too.
+ * Captures log messages.
  */
 public final class Warnings {
 
 	private Warnings() {
 	}
 
-	/** The messages that are logged while the action runs. */
+	/** Return the warnings and errors that the library logs while the action runs. */
 	public static List<String> during(Runnable action) {
 		return during(Level.WARN, action);
 	}
 
-	/** The messages of that and higher levels that are logged while the action runs. */
+	/**
+	 * Return the messages that the library logs at or above the level while the action
+	 * runs.
+	 */
 	public static List<String> during(Level level, Runnable action) {
 		return during("io.github.redlock", level, action);
 	}
 
-	/** The same of other packages. */
-	public static List<String> during(String packages, Level level, Runnable action) {
-		Logger logger = (Logger) LoggerFactory.getLogger(packages);
+	/**
+	 * Return the messages that the given package logs at or above the level while the
+	 * action runs.
+	 */
+	public static List<String> during(String loggerName, Level level, Runnable action) {
+		Logger logger = (Logger) LoggerFactory.getLogger(loggerName);
 		ListAppender<ILoggingEvent> appender = new ListAppender<>();
 		appender.start();
 		logger.addAppender(appender);
