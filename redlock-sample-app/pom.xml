@@ -9,7 +9,7 @@
 
 	<artifactId>redlock-sample-app</artifactId>
 	<name>Redlock for Spring Boot: sample application</name>
-	<description>A ticket shop on several instances that never sells a seat twice.</description>
+	<description>Sample ticket shop that uses distributed locks to prevent overselling across instances.</description>
 
 	<properties>
 		<redlock.module>io.github.redlock.sample</redlock.module>
@@ -66,7 +66,7 @@
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-failsafe-plugin</artifactId>
 				<configuration>
-					<!-- Each class starts with a database of its own, which lives in the memory of the JVM. -->
+					<!-- Fork a JVM for each test class so that it gets a fresh in-memory database. -->
 					<reuseForks>false</reuseForks>
 					<forkCount>2</forkCount>
 				</configuration>

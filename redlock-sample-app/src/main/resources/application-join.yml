@@ -1,4 +1,4 @@
-# A further instance beside the first one on this machine, with the demonstration.
+# Runs an additional instance with the demo page, using the embedded servers of the first instance.
 sample:
   demo:
     enabled: true

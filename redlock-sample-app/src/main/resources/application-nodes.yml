@@ -1,4 +1,4 @@
-# Uses servers that are there already: by default those of a first instance on this machine.
+# Connects to existing servers. The defaults point to the embedded servers of an instance on the same host.
 sample:
   embedded:
     enabled: false

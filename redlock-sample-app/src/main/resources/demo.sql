@@ -1,7 +1,7 @@
--- For the demonstration only.
+-- Tables and data used only by the demo page.
 CREATE TABLE demo_instance (
 	id VARCHAR(100) PRIMARY KEY,
-	seen TIMESTAMP WITH TIME ZONE NOT NULL,
+	last_seen TIMESTAMP WITH TIME ZONE NOT NULL,
 	state VARCHAR(1000000) NOT NULL
 );
 
@@ -9,7 +9,7 @@ CREATE TABLE demo_event (
 	id BIGINT GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
 	at TIMESTAMP WITH TIME ZONE DEFAULT CURRENT_TIMESTAMP NOT NULL,
 	instance VARCHAR(100) NOT NULL,
-	kind VARCHAR(20) NOT NULL,
+	level VARCHAR(20) NOT NULL,
 	text VARCHAR(500) NOT NULL
 );
 
@@ -18,14 +18,14 @@ CREATE TABLE demo_sale (
 	locked BOOLEAN NOT NULL
 );
 
-CREATE TABLE demo_share (
+CREATE TABLE demo_allocation (
 	sale BIGINT NOT NULL REFERENCES demo_sale,
 	instance VARCHAR(100) NOT NULL,
 	buyers INT NOT NULL,
-	late INT DEFAULT 0 NOT NULL,
-	refused INT DEFAULT 0 NOT NULL,
+	sold_out INT DEFAULT 0 NOT NULL,
+	rejected INT DEFAULT 0 NOT NULL,
 	failed INT DEFAULT 0 NOT NULL,
-	ended BOOLEAN DEFAULT FALSE NOT NULL,
+	finished BOOLEAN DEFAULT FALSE NOT NULL,
 	PRIMARY KEY (sale, instance)
 );
 

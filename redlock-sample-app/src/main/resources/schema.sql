@@ -2,7 +2,7 @@ CREATE TABLE show (
 	name VARCHAR(100) PRIMARY KEY,
 	capacity INT NOT NULL,
 	available INT NOT NULL,
-	fence BIGINT DEFAULT 0 NOT NULL
+	fencing_token BIGINT DEFAULT 0 NOT NULL
 );
 
 CREATE TABLE ticket (
@@ -10,11 +10,11 @@ CREATE TABLE ticket (
 	show_name VARCHAR(100) NOT NULL REFERENCES show,
 	seat INT NOT NULL,
 	buyer VARCHAR(100) NOT NULL,
-	CONSTRAINT seat_is_sold_once UNIQUE (show_name, seat)
+	CONSTRAINT uk_ticket_seat UNIQUE (show_name, seat)
 );
 
 CREATE TABLE report (
 	period BIGINT PRIMARY KEY,
 	text VARCHAR(1000) NOT NULL,
-	writer VARCHAR(100) NOT NULL
+	author VARCHAR(100) NOT NULL
 );

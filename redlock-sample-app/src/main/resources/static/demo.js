@@ -1,43 +1,43 @@
-// What the page shows comes from one stream of server-sent events; a button sends a request and waits for the stream.
+// Renders the page from a stream of server-sent events. Buttons send requests whose results arrive through the stream.
 
 import { drawChart } from "./chart.js";
-import { button, byId, duration, element, keep, order, seconds, setAttribute, setText, setUsable } from "./page.js";
+import { button, byId, duration, element, renderList, post, seconds, setAttribute, setText, setEnabled } from "./page.js";
 
 const NODE_STATES = {
-	UP: { text: "Up", kind: "good", sign: "●" },
-	DEGRADED: { text: "Degraded", kind: "warning", sign: "▲" },
-	DOWN: { text: "Down", kind: "bad", sign: "■" }
+	UP: { text: "Up", kind: "good", symbol: "●" },
+	DEGRADED: { text: "Degraded", kind: "warning", symbol: "▲" },
+	DOWN: { text: "Down", kind: "bad", symbol: "■" }
 };
 
-const STEP_STATES = { TODO: "To come", NOW: "Now", DONE: "Done", REFUSED: "Refused", FAILED: "Failed" };
+const STEP_STATES = { PENDING: "Pending", RUNNING: "Running", DONE: "Done", REJECTED: "Rejected", FAILED: "Failed" };
 
-const SHOWN_LOCKS = 12;
+const MAX_LOCKS = 12;
 
 let state = null;
 
 // ---- Header
 
-const voting = (instance) => instance.nodes.filter((node) => node.state !== "DOWN").length;
+const availableNodes = (instance) => instance.nodes.filter((node) => node.state !== "DOWN").length;
 
-function showHeader() {
-	const me = state.instances.find((each) => each.id === state.id) || state.instances[0];
-	const margin = voting(me) - me.quorum;
+function renderHeader() {
+	const local = state.instances.find((each) => each.id === state.id) || state.instances[0];
+	const margin = availableNodes(local) - local.quorum;
 	const pill = byId("quorum");
-	const kind = margin < 0 ? "bad" : (voting(me) < me.nodes.length ? "warning" : "good");
+	const kind = margin < 0 ? "bad" : (availableNodes(local) < local.nodes.length ? "warning" : "good");
 	pill.className = "pill " + kind;
-	setText(pill, voting(me) + " of " + me.nodes.length + " nodes vote, " + (margin < 0 ? "no quorum: nothing can be locked"
-		: margin === 0 ? "the quorum just stands" : "quorum " + me.quorum));
-	keep(byId("instances"), state.instances, (each) => each.id, createInstance, (item, each) => {
-		item.classList.toggle("me", each.id === state.id);
+	setText(pill, availableNodes(local) + " of " + local.nodes.length + " nodes available"
+		+ (margin < 0 ? " (quorum lost)" : " (quorum: " + local.quorum + ")"));
+	renderList(byId("instances"), state.instances, (each) => each.id, createInstance, (item, each) => {
+		item.classList.toggle("current", each.id === state.id);
 	});
-	showNotice(state.database ? "" : "The database cannot be reached: sales, the log and other instances stand still.");
-	return me;
+	renderNotice(state.databaseAvailable ? "" : "The database is unavailable. Sales, events, and other instances are not being updated.");
+	return local;
 }
 
 function createInstance(each) {
 	const item = element("li");
 	if (each.id === state.id) {
-		item.append(element("span", "", each.name + " (this page)"));
+		item.append(element("span", "", each.name + " (this instance)"));
 	}
 	else {
 		const link = element("a", "", each.name);
@@ -47,7 +47,7 @@ function createInstance(each) {
 	return item;
 }
 
-function showNotice(text) {
+function renderNotice(text) {
 	const notice = byId("notice");
 	setText(notice, text);
 	notice.hidden = !text;
@@ -55,14 +55,14 @@ function showNotice(text) {
 
 // ---- Nodes
 
-function showNodes(me) {
+function renderNodes(local) {
 	const owner = state.instances.find((each) => Object.keys(each.servers).length > 0);
-	keep(byId("nodes"), me.nodes, (node) => node.name, createNode, (item, node) => {
+	renderList(byId("nodes"), local.nodes, (node) => node.name, createNode, (item, node) => {
 		updateNode(item, node, owner);
 	});
-	setText(byId("nodes-hint"), me.servers && Object.keys(me.servers).length > 0
-		? "Independent servers. A lock is held when a quorum of them has voted for it. Break some."
-		: "As this instance sees them. The buttons are on the page of the instance that started the servers.");
+	setText(byId("nodes-hint"), local.servers && Object.keys(local.servers).length > 0
+		? "A lock is acquired when a majority of these independent servers grant it. Use the buttons to simulate failures."
+		: "Node status as seen by this instance. To simulate failures, open the instance that started the servers.");
 }
 
 function createNode(node) {
@@ -72,40 +72,40 @@ function createNode(node) {
 	item.querySelector("h3").textContent = node.name;
 	const buttons = element("div", "buttons");
 	buttons.setAttribute("role", "group");
-	buttons.setAttribute("aria-label", "Break " + node.name);
-	const act = (action, text) => {
-		const made = button(text, () => order("nodes/" + node.name + "/" + made.dataset.action, {},
-			node.name + ": " + made.textContent.toLowerCase()));
-		made.dataset.action = action;
-		buttons.append(made);
+	buttons.setAttribute("aria-label", "Actions for " + node.name);
+	const addAction = (action, text) => {
+		const created = button(text, () => post("nodes/" + node.name + "/" + created.dataset.action, {},
+			created.textContent + " requested for " + node.name));
+		created.dataset.action = action;
+		buttons.append(created);
 	};
-	act("freeze", "Freeze");
-	act("kill", "Kill");
-	act("restart", "Restart");
-	act("wipe", "Wipe");
+	addAction("pause", "Pause");
+	addAction("kill", "Kill");
+	addAction("restart", "Restart");
+	addAction("flush", "Flush");
 	item.append(buttons);
 	return item;
 }
 
 function updateNode(item, node, owner) {
-	const shown = NODE_STATES[node.state];
-	item.className = "node " + shown.kind;
+	const style = NODE_STATES[node.state];
+	item.className = "node " + style.kind;
 	const badge = item.querySelector(".badge");
-	badge.className = "badge " + shown.kind;
-	setText(badge, shown.sign + " " + shown.text);
+	badge.className = "badge " + style.kind;
+	setText(badge, style.symbol + " " + style.text);
 	const [roundTrip, server, since] = item.querySelectorAll("dd");
 	setText(roundTrip, node.roundTripMicros === null || node.state === "DOWN" ? "–"
 		: (node.roundTripMicros / 1000).toFixed(node.roundTripMicros < 10000 ? 2 : 0) + " ms");
 	const process = owner ? owner.servers[node.name] : undefined;
 	setText(server, (node.server || "unknown") + (process && process !== "RUNNING" ? ", " + process.toLowerCase() : ""));
-	setText(item.querySelectorAll("dt")[2], node.state === "DOWN" ? "Down for" : "Votes for");
-	setText(since, duration(node.unchangedMillis) + views(node.name));
+	setText(item.querySelectorAll("dt")[2], node.state === "DOWN" ? "Down for" : "Up for");
+	setText(since, duration(node.unchangedMillis) + describeDisagreement(node.name));
 	setText(item.querySelector(".error"), (node.error || "").replace(/^[\w.$]+(Exception|Error): /, ""));
 	updateButtons(item.querySelector(".buttons"), process, owner);
 }
 
-/** Where instances see a node differently, the page says so. */
-function views(name) {
+/** List the instances that report the node as down, unless all instances agree. */
+function describeDisagreement(name) {
 	const down = state.instances.filter((each) => each.nodes.some((node) => node.name === name && node.state === "DOWN"));
 	return down.length > 0 && down.length < state.instances.length
 		? " (down for " + down.map((each) => each.name).join(", ") + ")" : "";
@@ -113,14 +113,14 @@ function views(name) {
 
 function updateButtons(buttons, process, owner) {
 	buttons.hidden = !owner || owner.id !== state.id;
-	const [freeze, kill, restart, wipe] = buttons.children;
-	freeze.dataset.action = process === "FROZEN" ? "thaw" : "freeze";
-	setText(freeze, process === "FROZEN" ? "Thaw" : "Freeze");
+	const [pause, kill, restart, flush] = buttons.children;
+	pause.dataset.action = process === "PAUSED" ? "resume" : "pause";
+	setText(pause, process === "PAUSED" ? "Resume" : "Pause");
 	setText(restart, process === "STOPPED" ? "Start" : "Restart");
-	setUsable(freeze, process !== "STOPPED");
-	setUsable(kill, process !== "STOPPED");
-	setUsable(restart, true);
-	setUsable(wipe, process === "RUNNING");
+	setEnabled(pause, process !== "STOPPED");
+	setEnabled(kill, process !== "STOPPED");
+	setEnabled(restart, true);
+	setEnabled(flush, process === "RUNNING");
 }
 
 // ---- Locks
@@ -141,37 +141,37 @@ function collectLocks() {
 	return Array.from(byResource.values()).sort((a, b) => a.resource < b.resource ? -1 : 1);
 }
 
-function showLocks() {
+function renderLocks() {
 	const locks = collectLocks();
 	byId("locks-empty").hidden = locks.length > 0;
-	keep(byId("locks"), locks.slice(0, SHOWN_LOCKS), (lock) => lock.resource, createLock, updateLock);
+	renderList(byId("locks"), locks.slice(0, MAX_LOCKS), (lock) => lock.resource, createLock, updateLock);
 }
 
 function createLock(lock) {
 	const item = element("li", "lock");
-	item.innerHTML = "<div class='lock-head'><h3></h3><span class='left'></span></div><div class='bar' role='meter'"
+	item.innerHTML = "<div class='lock-head'><h3></h3><span class='remaining'></span></div><div class='bar' role='meter'"
 		+ " aria-valuemin='0'><div></div></div><p class='holder'></p><p class='waiting'></p>";
 	item.querySelector("h3").textContent = lock.resource;
-	item.querySelector(".bar").setAttribute("aria-label", "Validity left of " + lock.resource);
+	item.querySelector(".bar").setAttribute("aria-label", "Remaining TTL of " + lock.resource);
 	return item;
 }
 
-const withoutHolder = () => state.instances.some((each) => voting(each) >= each.quorum) ? "Changing hands …"
-	: "No quorum: nobody can have it until more nodes vote";
+const withoutHolder = () => state.instances.some((each) => availableNodes(each) >= each.quorum) ? "Waiting to be acquired"
+	: "Cannot be acquired until the quorum is restored";
 
 function updateLock(item, lock) {
 	const [first] = lock.holders;
 	const bar = item.querySelector(".bar");
-	const part = first ? Math.min(1, first.remainingMillis / first.ttlMillis) : 0;
-	const before = Number(bar.dataset.part || 0);
-	bar.dataset.part = part;
-	bar.firstElementChild.classList.toggle("jump", part > before);
-	bar.firstElementChild.classList.toggle("low", part < 0.35);
-	bar.firstElementChild.style.transform = "scaleX(" + part.toFixed(3) + ")";
+	const fraction = first ? Math.min(1, first.remainingMillis / first.ttlMillis) : 0;
+	const previous = Number(bar.dataset.fraction || 0);
+	bar.dataset.fraction = fraction;
+	bar.firstElementChild.classList.toggle("jump", fraction > previous);
+	bar.firstElementChild.classList.toggle("low", fraction < 0.35);
+	bar.firstElementChild.style.transform = "scaleX(" + fraction.toFixed(3) + ")";
 	setAttribute(bar, "aria-valuemax", first ? first.ttlMillis : 1);
 	setAttribute(bar, "aria-valuenow", first ? Math.max(0, first.remainingMillis) : 0);
 	setAttribute(bar, "aria-valuetext", first ? seconds(first.remainingMillis) + " of " + seconds(first.ttlMillis) : "none");
-	setText(item.querySelector(".left"), first ? seconds(first.remainingMillis) + " of " + seconds(first.ttlMillis) : "");
+	setText(item.querySelector(".remaining"), first ? seconds(first.remainingMillis) + " of " + seconds(first.ttlMillis) : "");
 	setText(item.querySelector(".holder"), lock.holders.length === 0 ? withoutHolder() : lock.holders.map((holder) =>
 		holder.instance + ", " + holder.thread + " · token " + holder.token
 		+ (holder.extensions > 0 ? " · extended\u00a0" + holder.extensions + "×" : "")).join(" AND "));
@@ -182,19 +182,19 @@ function updateLock(item, lock) {
 
 // ---- Sale
 
-const FIGURES = [
-	["Free seats, by the books", (sale) => sale.stock],
+const STATISTICS = [
+	["Recorded available seats", (sale) => sale.available],
 	["Tickets sold", (sale) => sale.sold],
 	["Oversold", (sale) => sale.oversold],
 	["Tickets per second", (sale) => (sale.sold * 1000 / Math.max(1, sale.elapsedMillis)).toFixed(1)],
-	["Stale writes refused", (sale) => sale.locked ? sale.refused : "no token"],
-	["Came too late", (sale) => sale.late],
-	["Got no lock", (sale) => sale.locked ? sale.failed : "–"]
+	["Stale writes rejected", (sale) => sale.locked ? sale.rejected : "–"],
+	["Sold-out responses", (sale) => sale.soldOut],
+	["Failed purchases", (sale) => sale.locked ? sale.failed : "–"]
 ];
 
-function showSale() {
+function renderSale() {
 	const { locked, unlocked } = state.sales;
-	keep(byId("figures"), FIGURES, ([name]) => name, ([name]) => {
+	renderList(byId("statistics"), STATISTICS, ([name]) => name, ([name]) => {
 		const row = element("tr");
 		const head = element("th", "", name);
 		head.scope = "row";
@@ -204,42 +204,42 @@ function showSale() {
 		[locked, unlocked].forEach((sale, index) => {
 			const cell = row.children[index + 1];
 			setText(cell, sale ? String(value(sale)) : "–");
-			cell.classList.toggle("wrong", Boolean(sale) && sale.oversold > 0 && name === "Oversold");
+			cell.classList.toggle("oversold", Boolean(sale) && sale.oversold > 0 && name === "Oversold");
 		});
 	});
 	const current = [locked, unlocked].filter(Boolean).sort((a, b) => b.id - a.id)[0];
 	const running = Boolean(current && current.running);
-	setUsable(byId("sale-locked"), !running);
-	setUsable(byId("sale-unlocked"), !running);
-	showVerdict(current);
+	setEnabled(byId("sale-locked"), !running);
+	setEnabled(byId("sale-unlocked"), !running);
+	renderResult(current);
 	drawChart(locked, unlocked);
 }
 
-function showVerdict(sale) {
-	const verdict = byId("verdict");
-	verdict.className = "verdict" + (!sale || sale.running ? "" : sale.oversold > 0 ? " bad" : " good");
+function renderResult(sale) {
+	const result = byId("result");
+	result.className = "result" + (!sale || sale.running ? "" : sale.oversold > 0 ? " bad" : " good");
 	if (!sale) {
-		setText(verdict, "No sale yet.");
+		setText(result, "No sale has been run yet.");
 	}
 	else if (sale.running) {
-		setText(verdict, "Selling " + (sale.locked ? "with" : "without") + " the lock, to " + sale.buyers + " buyers …");
+		setText(result, "Selling " + (sale.locked ? "with" : "without") + " the lock to " + sale.buyers + " buyers…");
 	}
 	else if (sale.oversold > 0) {
-		setText(verdict, sale.sold + " tickets sold for " + sale.capacity + " seats: " + sale.oversold + " too many.");
+		setText(result, sale.sold + " tickets sold for " + sale.capacity + " seats: " + sale.oversold + " oversold.");
 	}
 	else {
-		setText(verdict, sale.sold + " of " + sale.capacity + " seats sold, none of them twice.");
+		setText(result, sale.sold + " of " + sale.capacity + " seats sold with no overselling.");
 	}
 }
 
-// ---- Zombie
+// ---- Fencing
 
-function showZombie() {
-	const story = state.instances.map((each) => each.story).sort((a, b) => b.started - a.started)[0];
-	setUsable(byId("zombie-start"), !story.running);
-	setText(byId("zombie-start"), story.running ? "The zombie is about …" : "Send the zombie");
-	keep(byId("steps"), story.steps.map((step, index) => ({ index, ...step })),
-		(step) => story.started + "/" + step.index, createStep, updateStep);
+function renderFencing() {
+	const progress = state.instances.map((each) => each.fencing).sort((a, b) => b.started - a.started)[0];
+	setEnabled(byId("fencing-start"), !progress.running);
+	setText(byId("fencing-start"), progress.running ? "Running…" : "Simulate a paused client");
+	renderList(byId("steps"), progress.steps.map((step, index) => ({ index, ...step })),
+		(step) => progress.started + "/" + step.index, createStep, updateStep);
 }
 
 function createStep(step) {
@@ -255,7 +255,7 @@ function updateStep(item, step) {
 	if (item.className !== kind) {
 		item.className = kind;
 	}
-	if (step.state === "NOW") {
+	if (step.state === "RUNNING") {
 		setAttribute(item, "aria-current", "step");
 	}
 	else {
@@ -267,65 +267,65 @@ function updateStep(item, step) {
 
 // ---- Log
 
-const clock = new Intl.DateTimeFormat(undefined, { hour: "2-digit", minute: "2-digit", second: "2-digit", hour12: false });
+const timeFormat = new Intl.DateTimeFormat(undefined, { hour: "2-digit", minute: "2-digit", second: "2-digit", hour12: false });
 
-function showLog(events) {
+function renderLog(events) {
 	byId("log-empty").hidden = events.length > 0;
 	byId("log").hidden = events.length === 0;
-	keep(byId("log"), events, (event) => event.id, (event) => {
-		const item = element("li", event.kind);
-		const time = element("time", "", clock.format(event.at));
+	renderList(byId("log"), events, (event) => event.id, (event) => {
+		const item = element("li", event.level.toLowerCase());
+		const time = element("time", "", timeFormat.format(event.at));
 		time.dateTime = new Date(event.at).toISOString();
-		item.append(time, element("span", "from", event.instance), element("span", "text", event.text));
+		item.append(time, element("span", "instance", event.instance), element("span", "text", event.text));
 		return item;
 	});
 }
 
-// ---- Start
+// ---- Initialization
 
-function show() {
-	const me = showHeader();
-	showNodes(me);
-	showLocks();
-	showSale();
-	showZombie();
+function render() {
+	const local = renderHeader();
+	renderNodes(local);
+	renderLocks();
+	renderSale();
+	renderFencing();
 }
 
-function listen() {
+function connect() {
 	const stream = new EventSource("demo/stream");
 	stream.addEventListener("state", (event) => {
 		state = JSON.parse(event.data);
 		document.body.classList.add("live");
-		show();
+		render();
 	});
-	stream.addEventListener("log", (event) => showLog(JSON.parse(event.data)));
+	stream.addEventListener("log", (event) => renderLog(JSON.parse(event.data)));
 	stream.addEventListener("error", () => {
 		document.body.classList.remove("live");
 		const pill = byId("quorum");
 		pill.className = "pill bad";
-		setText(pill, "Not connected");
-		showNotice(stream.readyState === EventSource.CLOSED
-			? "There is no demonstration here: this instance uses servers of its own. The shop is at /shows."
-			: "The shop cannot be reached. The page goes on by itself when it is back.");
+		setText(pill, "Disconnected");
+		renderNotice(stream.readyState === EventSource.CLOSED
+			? "The demo is disabled because this instance uses external servers. The REST API is available at /shows."
+			: "The connection to the application was lost. Reconnecting…");
 	});
 }
 
-function onPress(id, act) {
+function onClick(id, action) {
 	byId(id).addEventListener("click", () => {
 		if (byId(id).getAttribute("aria-disabled") !== "true") {
-			act();
+			action();
 		}
 	});
 }
 
-onPress("sale-locked", () => order("sales", { locked: true, buyers: 200 }, "200 buyers come"));
-onPress("sale-unlocked", () => order("sales", { locked: false, buyers: 200 }, "200 buyers come, and there is no lock"));
-onPress("zombie-start", () => order("zombie", {}, "Anna goes to work"));
+onClick("sale-locked", () => post("sales", { locked: true, buyers: 200 }, "Started a sale with the lock"));
+onClick("sale-unlocked", () => post("sales", { locked: false, buyers: 200 }, "Started a sale without the lock"));
+onClick("fencing-start", () => post("fencing", {}, "Started the fencing scenario"));
 byId("hold").addEventListener("submit", (event) => {
 	event.preventDefault();
 	const resource = byId("hold-resource").value;
-	order("locks", { resource, seconds: byId("hold-seconds").value }, "A worker asks for " + resource);
+	post("locks", { resource, seconds: byId("hold-seconds").value }, "Requested a lock on " + resource);
 });
-window.addEventListener("resize", () => state && showSale());
+window.addEventListener("resize", () => state && renderSale());
 drawChart(undefined, undefined);
-listen();
+connect();

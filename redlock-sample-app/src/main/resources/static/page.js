@@ -1,16 +1,16 @@
-// Elements of the page, and orders to the application.
+// DOM, formatting, and HTTP helpers.
 
 export const byId = (id) => document.getElementById(id);
 
 export function element(tag, className, text) {
-	const made = document.createElement(tag);
+	const created = document.createElement(tag);
 	if (className) {
-		made.className = className;
+		created.className = className;
 	}
 	if (text !== undefined) {
-		made.textContent = text;
+		created.textContent = text;
 	}
-	return made;
+	return created;
 }
 
 export function setText(target, text) {
@@ -25,15 +25,15 @@ export function setAttribute(target, name, value) {
 	}
 }
 
-/** Keep one child for each item: elements that stay keep focus, and nothing is read out twice. */
-export function keep(parent, items, keyOf, create, update) {
-	const old = new Map(Array.from(parent.children, (child) => [child.dataset.key, child]));
+/** Render one child per item. Existing elements are reused to preserve focus and avoid repeated screen reader output. */
+export function renderList(parent, items, keyOf, create, update) {
+	const existing = new Map(Array.from(parent.children, (child) => [child.dataset.key, child]));
 	let next = parent.firstElementChild;
 	for (const item of items) {
 		const key = String(keyOf(item));
-		let child = old.get(key);
+		let child = existing.get(key);
 		if (child) {
-			old.delete(key);
+			existing.delete(key);
 		}
 		else {
 			child = create(item);
@@ -49,57 +49,57 @@ export function keep(parent, items, keyOf, create, update) {
 			update(child, item);
 		}
 	}
-	old.forEach((child) => child.remove());
+	existing.forEach((child) => child.remove());
 }
 
 export function button(text, onClick) {
-	const made = element("button", "", text);
-	made.type = "button";
-	made.addEventListener("click", () => {
-		if (made.getAttribute("aria-disabled") !== "true") {
-			onClick(made);
+	const created = element("button", "", text);
+	created.type = "button";
+	created.addEventListener("click", () => {
+		if (created.getAttribute("aria-disabled") !== "true") {
+			onClick(created);
 		}
 	});
-	return made;
+	return created;
 }
 
-/** A button that cannot be used keeps the focus, unlike one that is disabled. */
-export function setUsable(target, usable) {
-	setAttribute(target, "aria-disabled", !usable);
+/** Set aria-disabled rather than disabled so that the button keeps the keyboard focus. */
+export function setEnabled(target, enabled) {
+	setAttribute(target, "aria-disabled", !enabled);
 }
 
 export const seconds = (millis) => (millis / 1000).toFixed(1) + " s";
 
 export function duration(millis) {
-	const whole = Math.floor(millis / 1000);
-	if (whole < 60) {
-		return whole + " s";
+	const totalSeconds = Math.floor(millis / 1000);
+	if (totalSeconds < 60) {
+		return totalSeconds + " s";
 	}
-	return whole < 3600 ? Math.floor(whole / 60) + " min" : Math.floor(whole / 3600) + " h";
+	return totalSeconds < 3600 ? Math.floor(totalSeconds / 60) + " min" : Math.floor(totalSeconds / 3600) + " h";
 }
 
 let toastTimer = 0;
 
-export function say(text, isBad) {
+export function showToast(text, isError) {
 	const toast = byId("toast");
 	toast.textContent = text;
-	toast.classList.toggle("bad", Boolean(isBad));
+	toast.classList.toggle("bad", Boolean(isError));
 	toast.classList.add("shown");
 	clearTimeout(toastTimer);
-	toastTimer = setTimeout(() => toast.classList.remove("shown"), isBad ? 8000 : 3000);
+	toastTimer = setTimeout(() => toast.classList.remove("shown"), isError ? 8000 : 3000);
 }
 
-export async function order(path, parameters, done) {
+export async function post(path, parameters, successMessage) {
 	try {
 		const response = await fetch("demo/" + path, { method: "POST", body: new URLSearchParams(parameters) });
 		if (response.ok) {
-			say(done);
+			showToast(successMessage);
 			return;
 		}
 		const problem = await response.json().catch(() => ({}));
-		say(problem.detail || "That was refused (" + response.status + ")", true);
+		showToast(problem.detail || "Request failed (HTTP " + response.status + ")", true);
 	}
 	catch (error) {
-		say("The shop cannot be reached", true);
+		showToast("Failed to connect to the application", true);
 	}
 }

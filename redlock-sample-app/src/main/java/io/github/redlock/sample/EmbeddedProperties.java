@@ -6,11 +6,11 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * What the first instance starts for itself and for the others.
+ * Settings for the embedded Redis servers and database.
  *
- * @param enabled whether to start anything
- * @param redisPorts one Redis server for each port
- * @param databasePort where the database listens
+ * @param enabled whether to start the embedded servers
+ * @param redisPorts the ports on which to start a Redis server
+ * @param databasePort the port of the database server
  */
 @ConfigurationProperties("sample.embedded")
 record EmbeddedProperties(@DefaultValue("true") boolean enabled, @DefaultValue( {

@@ -15,11 +15,11 @@ import redis.clients.jedis.Jedis;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * One Redis server as a child of this process, which can be broken in every way that a
- * server breaks. It writes each change to a file, so that it has its keys again after a
+ * A Redis server that runs as a child process and can be paused, killed, restarted, or
+ * flushed to simulate failures. The server uses AOF persistence, so its keys survive a
  * restart.
  * <p>
- * Thread-safe.
+ * This class is thread-safe.
  */
 public final class RedisProcess {
 
@@ -29,7 +29,7 @@ public final class RedisProcess {
 
 	private static final int POLL_MILLIS = 10;
 
-	private static final int WIPE_TIMEOUT_MILLIS = 2000;
+	private static final int FLUSH_TIMEOUT_MILLIS = 2000;
 
 	private static final String HOST = "127.0.0.1";
 
@@ -39,10 +39,9 @@ public final class RedisProcess {
 
 	private final Path directory;
 
-	/** Written in the monitor. */
 	private volatile @Nullable Process process;
 
-	private volatile boolean frozen;
+	private volatile boolean paused;
 
 	RedisProcess(File executable, int port) {
 		this.executable = executable;
@@ -51,7 +50,7 @@ public final class RedisProcess {
 			this.directory = Files.createTempDirectory("redlock-sample-" + port + "-");
 		}
 		catch (IOException ex) {
-			throw new UncheckedIOException("No directory for the Redis server on port " + port, ex);
+			throw new UncheckedIOException("Failed to create a data directory for Redis on port " + port, ex);
 		}
 	}
 
@@ -60,30 +59,30 @@ public final class RedisProcess {
 	}
 
 	/**
-	 * The name of the node that this server is.
+	 * Return the node name of this server in {@code host:port} format.
 	 */
 	public String name() {
 		return HOST + ":" + this.port;
 	}
 
 	/**
-	 * What the server is at this moment; does not wait for one that is being started.
+	 * Return the current state without blocking, even while the server is starting.
 	 */
 	public State state() {
 		Process current = this.process;
 		if (current == null || !current.isAlive()) {
 			return State.STOPPED;
 		}
-		return this.frozen ? State.FROZEN : State.RUNNING;
+		return this.paused ? State.PAUSED : State.RUNNING;
 	}
 
 	/**
-	 * Start the server, with the keys that it had.
-	 * @throws IllegalStateException if it runs, or does not come up
+	 * Start the server and wait until it accepts connections.
+	 * @throws IllegalStateException if the server is already running or fails to start
 	 */
 	public synchronized void start() {
 		if (state() != State.STOPPED) {
-			throw new IllegalStateException("The server on port " + this.port + " runs already");
+			throw new IllegalStateException("Redis server " + name() + " is already running");
 		}
 		Path log = this.directory.resolve("redis.log");
 		try {
@@ -93,15 +92,15 @@ public final class RedisProcess {
 				.redirectOutput(log.toFile())
 				.start();
 			this.process = started;
-			this.frozen = false;
+			this.paused = false;
 			awaitReady(started, log);
 		}
 		catch (IOException ex) {
-			throw new UncheckedIOException("The Redis server on port " + this.port + " cannot be started", ex);
+			throw new UncheckedIOException("Failed to start Redis server " + name(), ex);
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
-			throw new IllegalStateException("Interrupted while the Redis server on port " + this.port + " starts", ex);
+			throw new IllegalStateException("Interrupted while starting Redis server " + name(), ex);
 		}
 	}
 
@@ -110,16 +109,16 @@ public final class RedisProcess {
 		while (!Files.readString(log).contains("Ready to accept connections")) {
 			if (!started.isAlive() || System.nanoTime() - start > START_TIMEOUT.toNanos()) {
 				started.destroyForcibly();
-				throw new IllegalStateException("The Redis server on port " + this.port + " did not start. It says: "
-						+ Files.readString(log).strip() + ". If the port is in use, end what listens there, or set"
-						+ " sample.embedded.redis-ports");
+				throw new IllegalStateException("Failed to start Redis server " + name()
+						+ ". If the port is in use, free it or set 'sample.embedded.redis-ports'. Server output: "
+						+ Files.readString(log).strip());
 			}
 			Thread.sleep(POLL_MILLIS);
 		}
 	}
 
 	/**
-	 * End the server at once, as a crash does.
+	 * Terminate the server immediately to simulate a crash.
 	 */
 	public synchronized void kill() {
 		Process target = this.process;
@@ -135,7 +134,7 @@ public final class RedisProcess {
 	}
 
 	/**
-	 * End the server and start it again, with the keys that it had.
+	 * Kill the server and start it again with its persisted keys.
 	 */
 	public synchronized void restart() {
 		kill();
@@ -143,42 +142,42 @@ public final class RedisProcess {
 	}
 
 	/**
-	 * Stop the server's process in the middle of whatever it does. Its connections stay
-	 * open, and nothing is answered.
-	 * @throws IllegalStateException if it does not run
+	 * Suspend the server process. Connections remain open, but requests receive no
+	 * response.
+	 * @throws IllegalStateException if the server is not running
 	 */
-	public synchronized void freeze() {
-		require(State.RUNNING, "frozen");
+	public synchronized void pause() {
+		requireState(State.RUNNING, "pause");
 		signal("STOP");
-		this.frozen = true;
+		this.paused = true;
 	}
 
 	/**
-	 * Let a frozen server go on.
-	 * @throws IllegalStateException if it is not frozen
+	 * Resume a paused server.
+	 * @throws IllegalStateException if the server is not paused
 	 */
-	public synchronized void thaw() {
-		require(State.FROZEN, "thawed");
+	public synchronized void resume() {
+		requireState(State.PAUSED, "resume");
 		signal("CONT");
-		this.frozen = false;
+		this.paused = false;
 	}
 
 	/**
-	 * Delete all keys: the server forgets its votes.
-	 * @throws IllegalStateException if it does not run
+	 * Delete all keys to simulate data loss.
+	 * @throws IllegalStateException if the server is not running
 	 */
-	public synchronized void wipe() {
-		require(State.RUNNING, "wiped");
-		try (Jedis jedis = new Jedis(HOST, this.port, WIPE_TIMEOUT_MILLIS)) {
+	public synchronized void flush() {
+		requireState(State.RUNNING, "flush");
+		try (Jedis jedis = new Jedis(HOST, this.port, FLUSH_TIMEOUT_MILLIS)) {
 			jedis.flushAll();
 		}
 	}
 
-	private void require(State wanted, String participle) {
+	private void requireState(State expected, String action) {
 		State state = state();
-		if (state != wanted) {
-			throw new IllegalStateException("The server " + name() + " is " + state.name().toLowerCase(Locale.ROOT)
-					+ "; it cannot be " + participle + " now");
+		if (state != expected) {
+			throw new IllegalStateException("Cannot " + action + " Redis server " + name() + " because it is "
+					+ state.name().toLowerCase(Locale.ROOT));
 		}
 	}
 
@@ -190,15 +189,16 @@ public final class RedisProcess {
 		try {
 			int code = new ProcessBuilder("kill", "-" + signal, String.valueOf(target.pid())).start().waitFor();
 			if (code != 0) {
-				throw new IllegalStateException("kill -" + signal + " " + target.pid() + " failed with code " + code);
+				throw new IllegalStateException(
+						"kill -" + signal + " " + target.pid() + " failed with exit code " + code);
 			}
 		}
 		catch (IOException ex) {
-			throw new UncheckedIOException("There is no command kill", ex);
+			throw new UncheckedIOException("Failed to run the 'kill' command", ex);
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
-			throw new IllegalStateException("Interrupted", ex);
+			throw new IllegalStateException("Interrupted while signaling Redis server " + name(), ex);
 		}
 	}
 
@@ -208,20 +208,28 @@ public final class RedisProcess {
 			FileSystemUtils.deleteRecursively(this.directory);
 		}
 		catch (IOException ex) {
-			// It is in the directory of temporary files.
+			// Ignore: the operating system cleans up the temporary directory
 		}
 	}
 
-	/** What a server may be. */
+	/**
+	 * The state of the server process.
+	 */
 	public enum State {
 
-		/** It answers. */
+		/**
+		 * The process is running and responds to requests.
+		 */
 		RUNNING,
 
-		/** Its process is stopped and answers nothing. */
-		FROZEN,
+		/**
+		 * The process is suspended.
+		 */
+		PAUSED,
 
-		/** There is no process. */
+		/**
+		 * The process has not been started or has terminated.
+		 */
 		STOPPED
 
 	}

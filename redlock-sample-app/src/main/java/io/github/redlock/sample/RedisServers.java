@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 import redis.embedded.RedisExecProvider;
 
 /**
- * The Redis servers that the first instance starts.
+ * The embedded Redis servers started by the first instance.
  */
 public final class RedisServers {
 
@@ -36,14 +36,13 @@ public final class RedisServers {
 			return RedisExecProvider.defaultProvider().get();
 		}
 		catch (IOException ex) {
-			throw new UncheckedIOException("The Redis server could not be unpacked", ex);
+			throw new UncheckedIOException("Failed to extract the Redis executable", ex);
 		}
 	}
 
 	private static void start(RedisProcess server) {
 		server.start();
-		logger.info("Redis listens on port {}. To see what happens without it: pkill -9 -f 'redis-server.*:{}'",
-				server.port(), server.port());
+		logger.info("Started embedded Redis server on port {}", server.port());
 	}
 
 	public List<RedisProcess> all() {
@@ -51,8 +50,8 @@ public final class RedisServers {
 	}
 
 	/**
-	 * The server of a node.
-	 * @param name host and port
+	 * Find a server by its node name.
+	 * @param name the node name in {@code host:port} format
 	 */
 	public Optional<RedisProcess> find(String name) {
 		return this.servers.stream().filter((server) -> server.name().equals(name)).findFirst();

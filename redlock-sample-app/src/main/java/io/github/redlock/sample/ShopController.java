@@ -10,37 +10,33 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 
+import io.github.redlock.RedlockException;
+
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.dao.DuplicateKeyException;
-import org.springframework.http.HttpStatus;
-import org.springframework.http.ProblemDetail;
-import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
-import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.RedlockException;
-
 /**
- * The shop over HTTP.
+ * REST API of the ticket shop.
  */
 @RestController
 class ShopController {
 
-	private static final int CLERKS = 16;
+	private static final int RUSH_THREADS = 16;
 
 	private final TicketService tickets;
 
-	private final SeatExchange exchange;
+	private final SeatTransferService transfers;
 
 	private final ShowRepository shows;
 
-	ShopController(TicketService tickets, SeatExchange exchange, ShowRepository shows) {
+	ShopController(TicketService tickets, SeatTransferService transfers, ShowRepository shows) {
 		this.tickets = tickets;
-		this.exchange = exchange;
+		this.transfers = transfers;
 		this.shows = shows;
 	}
 
@@ -60,24 +56,24 @@ class ShopController {
 	}
 
 	/**
-	 * Many buyers at once, as when the box office opens.
+	 * Simulate concurrent buyers and return the number of purchases for each outcome.
 	 */
 	@PostMapping("/shows/{show}/rush")
 	Map<String, Long> rush(@PathVariable String show, @RequestParam(defaultValue = "300") int buyers)
 			throws InterruptedException, ExecutionException {
-		ExecutorService clerks = Executors.newFixedThreadPool(CLERKS);
+		ExecutorService executor = Executors.newFixedThreadPool(RUSH_THREADS);
 		try {
-			List<Callable<String>> queue = IntStream.range(0, buyers)
+			List<Callable<String>> purchases = IntStream.range(0, buyers)
 				.mapToObj((i) -> (Callable<String>) () -> sell(show, "buyer " + i))
 				.toList();
 			Map<String, Long> results = new TreeMap<>(Map.of("sold", 0L));
-			for (Future<String> sale : clerks.invokeAll(queue)) {
+			for (Future<String> sale : executor.invokeAll(purchases)) {
 				results.merge(sale.get(), 1L, Long::sum);
 			}
 			return results;
 		}
 		finally {
-			clerks.shutdown();
+			executor.shutdown();
 		}
 	}
 
@@ -87,7 +83,7 @@ class ShopController {
 			return "sold";
 		}
 		catch (TicketService.SoldOutException ex) {
-			return "too late";
+			return "soldOut";
 		}
 		catch (RedlockException | ShowRepository.StaleTokenException | DuplicateKeyException
 				| ConcurrencyFailureException ex) {
@@ -96,32 +92,8 @@ class ShopController {
 	}
 
 	@PostMapping("/shows/{from}/seats")
-	Map<String, Object> move(@PathVariable String from, @RequestParam String to, @RequestParam int count) {
-		return Map.of("from", from, "to", to, "moved", this.exchange.move(from, to, count));
-	}
-
-	@ExceptionHandler
-	ProblemDetail soldOut(TicketService.SoldOutException ex) {
-		return ProblemDetail.forStatusAndDetail(HttpStatus.CONFLICT, String.valueOf(ex.getMessage()));
-	}
-
-	@ExceptionHandler
-	ProblemDetail unknown(ShowRepository.UnknownShowException ex) {
-		return ProblemDetail.forStatusAndDetail(HttpStatus.NOT_FOUND, String.valueOf(ex.getMessage()));
-	}
-
-	@ExceptionHandler
-	ProblemDetail nonsense(IllegalArgumentException ex) {
-		return ProblemDetail.forStatusAndDetail(HttpStatus.BAD_REQUEST, String.valueOf(ex.getMessage()));
-	}
-
-	/**
-	 * Nothing was done; the buyer may try again.
-	 */
-	@ExceptionHandler({ LockNotAcquiredException.class, ShowRepository.StaleTokenException.class,
-			DuplicateKeyException.class, ConcurrencyFailureException.class })
-	ProblemDetail busy(RuntimeException ex) {
-		return ProblemDetail.forStatusAndDetail(HttpStatus.SERVICE_UNAVAILABLE, "Not now: " + ex.getMessage());
+	Map<String, Object> transfer(@PathVariable String from, @RequestParam String to, @RequestParam int count) {
+		return Map.of("from", from, "to", to, "transferred", this.transfers.transfer(from, to, count));
 	}
 
 }

@@ -1,18 +1,18 @@
 package io.github.redlock.sample;
 
 /**
- * A show and its seats.
+ * A show and its seat inventory.
  *
- * @param name the show
- * @param capacity seats in all
- * @param available seats not sold yet
- * @param sold tickets in the database
- * @param fence the fencing token of the last holder
+ * @param name the unique name of the show
+ * @param capacity the total number of seats
+ * @param available the number of unsold seats
+ * @param sold the number of tickets issued
+ * @param fencingToken the highest fencing token registered for the show
  */
-public record Show(String name, int capacity, int available, int sold, long fence) {
+public record Show(String name, int capacity, int available, int sold, long fencingToken) {
 
 	/**
-	 * Whether the books balance.
+	 * Return whether the sold and available seats add up to the capacity.
 	 */
 	public boolean isConsistent() {
 		return this.available >= 0 && this.available + this.sold == this.capacity;

@@ -9,22 +9,23 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Repository;
 
 /**
- * The shop's tables. A holder of the lock raises the fence of a show to its fencing token
- * before it reads the show, and every change asks for that fence: the lock protects the
- * data, the token protects it even from a holder that overslept its lock. (A token that
- * is compared only by the change does not: the holder that overslept could still write
- * while its successor has only read, and one of the two changes would be lost.) Besides,
- * the database refuses to sell a seat twice.
+ * Repository for shows, tickets, and reports that uses fencing tokens to reject stale
+ * writes.
+ * <p>
+ * A lock holder {@linkplain #registerToken registers its token} before reading a show,
+ * and each update requires that token to still be the registered one. Checking the token
+ * only on write is not sufficient: a previous holder could write between the current
+ * holder's read and write, which would cause a lost update.
  */
 @Repository
 public class ShowRepository {
 
-	private static final String SHOWS = """
-			SELECT name, capacity, available, fence,
+	private static final String SELECT_SHOWS = """
+			SELECT name, capacity, available, fencing_token,
 			       (SELECT COUNT(*) FROM ticket WHERE ticket.show_name = show.name) AS sold
 			FROM show""";
 
-	private static final RowMapper<Show> ROW = DataClassRowMapper.newInstance(Show.class);
+	private static final RowMapper<Show> ROW_MAPPER = DataClassRowMapper.newInstance(Show.class);
 
 	private final JdbcClient jdbc;
 
@@ -33,39 +34,41 @@ public class ShowRepository {
 	}
 
 	public List<Show> findAll() {
-		return this.jdbc.sql(SHOWS + " ORDER BY name").query(ROW).list();
+		return this.jdbc.sql(SELECT_SHOWS + " ORDER BY name").query(ROW_MAPPER).list();
 	}
 
 	public Show find(String name) {
-		return this.jdbc.sql(SHOWS + " WHERE name = :name")
+		return this.jdbc.sql(SELECT_SHOWS + " WHERE name = :name")
 			.param("name", name)
-			.query(ROW)
+			.query(ROW_MAPPER)
 			.optional()
 			.orElseThrow(() -> new UnknownShowException(name));
 	}
 
 	/**
-	 * Shut out the holders of earlier locks, before anything is read on which a change
-	 * depends.
-	 * @throws UnknownShowException if there is no such show
-	 * @throws StaleTokenException if the holder of a later lock has been here
+	 * Register a fencing token so that writes from previous lock holders are rejected.
+	 * Call this method before reading any data on which an update depends.
+	 * @throws UnknownShowException if the show does not exist
+	 * @throws StaleTokenException if a higher token is already registered
 	 */
-	public void raiseFence(String name, long token) {
-		int raised = this.jdbc.sql("UPDATE show SET fence = :token WHERE name = :name AND fence <= :token")
+	public void registerToken(String name, long token) {
+		int updated = this.jdbc
+			.sql("UPDATE show SET fencing_token = :token WHERE name = :name AND fencing_token <= :token")
 			.param("token", token)
 			.param("name", name)
 			.update();
-		if (raised == 0) {
+		if (updated == 0) {
 			throw new StaleTokenException(find(name), token);
 		}
 	}
 
 	/**
 	 * Set the number of available seats.
-	 * @throws StaleTokenException if the fence is not at the token (any more)
+	 * @throws StaleTokenException if {@code token} is not the currently registered token
 	 */
 	public void setAvailable(String name, int available, long token) {
-		int updated = this.jdbc.sql("UPDATE show SET available = :available WHERE name = :name AND fence = :token")
+		int updated = this.jdbc
+			.sql("UPDATE show SET available = :available WHERE name = :name AND fencing_token = :token")
 			.param("available", available)
 			.param("name", name)
 			.param("token", token)
@@ -76,11 +79,12 @@ public class ShowRepository {
 	}
 
 	/**
-	 * Change the number of seats.
-	 * @throws StaleTokenException if the fence is not at the token (any more)
+	 * Set the total number of seats.
+	 * @throws StaleTokenException if {@code token} is not the currently registered token
 	 */
 	void setCapacity(String name, int capacity, long token) {
-		int updated = this.jdbc.sql("UPDATE show SET capacity = :capacity WHERE name = :name AND fence = :token")
+		int updated = this.jdbc
+			.sql("UPDATE show SET capacity = :capacity WHERE name = :name AND fencing_token = :token")
 			.param("capacity", capacity)
 			.param("name", name)
 			.param("token", token)
@@ -91,8 +95,8 @@ public class ShowRepository {
 	}
 
 	/**
-	 * Sell a seat.
-	 * @throws DuplicateKeyException if the seat is sold already
+	 * Insert a ticket for the given seat.
+	 * @throws DuplicateKeyException if the seat has already been sold
 	 */
 	public void addTicket(String show, int seat, String buyer) {
 		this.jdbc.sql("INSERT INTO ticket (show_name, seat, buyer) VALUES (:show, :seat, :buyer)")
@@ -109,33 +113,37 @@ public class ShowRepository {
 			.single() > 0;
 	}
 
-	void addReport(long period, String text, String writer) {
-		this.jdbc.sql("INSERT INTO report (period, text, writer) VALUES (:period, :text, :writer)")
+	void addReport(long period, String text, String author) {
+		this.jdbc.sql("INSERT INTO report (period, text, author) VALUES (:period, :text, :author)")
 			.param("period", period)
 			.param("text", text)
-			.param("writer", writer)
+			.param("author", author)
 			.update();
 	}
 
-	/** There is no such show. */
+	/**
+	 * Thrown when a show does not exist.
+	 */
 	public static final class UnknownShowException extends RuntimeException {
 
 		private static final long serialVersionUID = 1L;
 
 		UnknownShowException(String name) {
-			super("There is no show called " + name);
+			super("Show '" + name + "' does not exist");
 		}
 
 	}
 
-	/** The holder of a later lock has been here. */
+	/**
+	 * Thrown when a write is rejected because its fencing token is out of date.
+	 */
 	public static final class StaleTokenException extends RuntimeException {
 
 		private static final long serialVersionUID = 1L;
 
 		StaleTokenException(Show show, long token) {
-			super("The fence of " + show.name() + " is at " + show.fence() + ", and the token of this lock is " + token
-					+ "; nothing was changed");
+			super("Update of show '" + show.name() + "' rejected: fencing token " + token + " is stale (current token: "
+					+ show.fencingToken() + ")");
 		}
 
 	}

@@ -7,10 +7,9 @@ import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
 
 /**
- * Sells tickets. It reads how many seats are left, decides, and writes the result back:
- * safe only because one buyer of a show is served at a time, on all instances together,
- * and because the fence is raised before the reading. The transaction lies inside the
- * lock: it is committed before the next buyer gets in.
+ * Sells tickets using a read-modify-write sequence. The lock serializes purchases for
+ * each show across all instances, and the fencing token rejects writes from a holder
+ * whose lock has expired. The transaction commits before the lock is released.
  */
 @Service
 class TicketService {
@@ -22,32 +21,34 @@ class TicketService {
 	}
 
 	/**
-	 * Sell one ticket.
-	 * @return the seat's number
-	 * @throws SoldOutException if no seat is left
+	 * Buy one ticket for the given show.
+	 * @return the seat number
+	 * @throws SoldOutException if no seats are available
 	 */
-	@DistributedLock(name = "show", key = "#show", ttl = 10_000, waitTimeString = "${shop.patience:30s}")
+	@DistributedLock(name = "show", key = "#show", ttl = 10_000, waitTimeString = "${shop.lock-wait-time:30s}")
 	@Transactional
 	public int buy(String show, String buyer) {
 		long token = CurrentLock.get().fencingToken();
-		this.shows.raiseFence(show, token);
-		Show now = this.shows.find(show);
-		if (now.available() == 0) {
+		this.shows.registerToken(show, token);
+		Show current = this.shows.find(show);
+		if (current.available() == 0) {
 			throw new SoldOutException(show);
 		}
-		int seat = now.sold() + 1;
-		this.shows.setAvailable(show, now.available() - 1, token);
+		int seat = current.sold() + 1;
+		this.shows.setAvailable(show, current.available() - 1, token);
 		this.shows.addTicket(show, seat, buyer);
 		return seat;
 	}
 
-	/** No seat is left. */
+	/**
+	 * Thrown when a show has no available seats.
+	 */
 	static final class SoldOutException extends RuntimeException {
 
 		private static final long serialVersionUID = 1L;
 
 		SoldOutException(String show) {
-			super(show + " is sold out");
+			super("Show '" + show + "' is sold out");
 		}
 
 	}

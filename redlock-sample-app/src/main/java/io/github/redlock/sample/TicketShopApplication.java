@@ -6,8 +6,9 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.scheduling.annotation.EnableScheduling;
 
 /**
- * Starts the shop. By default it brings its own Redis servers and its own database; with
- * the profile {@code nodes} it uses those of another instance.
+ * Entry point of the ticket shop. By default, the application starts embedded Redis
+ * servers and a database. With the {@code nodes} profile, it connects to existing servers
+ * instead.
  */
 @SpringBootApplication
 @EnableScheduling

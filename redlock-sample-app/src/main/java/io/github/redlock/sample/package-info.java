@@ -1,5 +1,5 @@
 /**
- * A ticket shop that runs on several instances.
+ * Sample ticket shop that uses distributed locks to coordinate multiple instances.
  */
 @NullMarked
 package io.github.redlock.sample;

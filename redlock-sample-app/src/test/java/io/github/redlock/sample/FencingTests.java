@@ -24,15 +24,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * What a fencing token has to do with a read: two holders, the first of which is paused
- * beyond its ttl, and three ways to use their tokens. Each statement is its own
- * transaction, which is the most that the two can get in each other's way.
+ * Compares three ways to check fencing tokens when a lock holder pauses for longer than
+ * its TTL. Each statement runs in its own transaction to allow every possible
+ * interleaving.
  */
 class FencingTests {
 
 	private static final int SEATS = 5;
 
-	private static final int STEPS_OF_A_SECTION = 3;
+	private static final int STEPS_PER_SALE = 3;
 
 	private final SingleConnectionDataSource database = new SingleConnectionDataSource(
 			"jdbc:h2:mem:" + UUID.randomUUID(), true);
@@ -68,19 +68,19 @@ class FencingTests {
 	}
 
 	/**
-	 * The first holder reads and is paused beyond its ttl. The second one locks and
-	 * reads. The first one goes on and writes, then the second one does.
+	 * Let the first holder lose its lock between its read and its write. The second
+	 * holder reads before the first holder writes.
 	 */
-	private List<Holder> firstOversleepsBetweenReadAndWrite(LongFunction<Holder> newHolder) {
+	private List<Holder> loseLockBetweenReadAndWrite(LongFunction<Holder> holderFactory) {
 		LockHandle lock = lock();
-		Holder first = newHolder.apply(lock.fencingToken());
-		first.enter();
+		Holder first = holderFactory.apply(lock.fencingToken());
+		first.prepare();
 		first.read();
 		this.locks.lose("show:opera");
 		try (LockHandle next = lock()) {
 			assertThat(next.fencingToken()).isGreaterThan(lock.fencingToken());
-			Holder second = newHolder.apply(next.fencingToken());
-			second.enter();
+			Holder second = holderFactory.apply(next.fencingToken());
+			second.prepare();
 			second.read();
 			first.write();
 			second.write();
@@ -88,34 +88,33 @@ class FencingTests {
 		}
 	}
 
-	/** Why the other two are needed. */
 	@Test
-	void tokenThatIsComparedOnlyByTheWriteLosesAnUpdate() {
-		List<Holder> holders = firstOversleepsBetweenReadAndWrite(ComparedByTheWrite::new);
-		assertThat(holders).extracting(Holder::sold).as("both have sold a seat").containsExactly(1, 1);
-		assertThat(available()).as("and one was counted").isEqualTo(SEATS - 1);
+	void losesUpdateWhenTokenIsCheckedOnlyOnWrite() {
+		List<Holder> holders = loseLockBetweenReadAndWrite(CheckOnWrite::new);
+		assertThat(holders).extracting(Holder::sold).as("seats sold by each holder").containsExactly(1, 1);
+		assertThat(available()).as("available seats").isEqualTo(SEATS - 1);
 	}
 
 	@Test
-	void tokenThatIsRaisedBeforeTheReadLosesNone() {
-		List<Holder> holders = firstOversleepsBetweenReadAndWrite(RaisedBeforeTheRead::new);
+	void rejectsStaleWriteWhenTokenIsRegisteredBeforeRead() {
+		List<Holder> holders = loseLockBetweenReadAndWrite(RegisterBeforeRead::new);
 		assertThat(holders).extracting(Holder::sold).containsExactly(0, 1);
 		assertThat(available()).isEqualTo(SEATS - 1);
 	}
 
 	@Test
-	void tokenThatWasReadAsAConditionOfTheWriteLosesNone() {
-		List<Holder> holders = firstOversleepsBetweenReadAndWrite(ReadAndExpected::new);
+	void rejectsSecondWriteWhenTokenChangedSinceRead() {
+		List<Holder> holders = loseLockBetweenReadAndWrite(CompareAndSet::new);
 		assertThat(holders).extracting(Holder::sold).containsExactly(1, 0);
 		assertThat(available()).isEqualTo(SEATS - 1);
 	}
 
 	@Test
-	void holderThatIsPausedBeforeItRaisesItsTokenIsTurnedAway() {
-		Holder first = new RaisedBeforeTheRead(1);
-		Holder second = new RaisedBeforeTheRead(2);
-		second.enter();
-		first.enter();
+	void rejectsHolderThatPausesBeforeRegisteringToken() {
+		Holder first = new RegisterBeforeRead(1);
+		Holder second = new RegisterBeforeRead(2);
+		second.prepare();
+		first.prepare();
 		second.read();
 		second.write();
 		first.read();
@@ -126,52 +125,57 @@ class FencingTests {
 	}
 
 	@Test
-	void holderThatWritesMoreThanOnceKeepsItsToken() {
-		Holder holder = new RaisedBeforeTheRead(1);
+	void rejectsUpdatesWithStaleToken() {
+		this.shows.registerToken("opera", 2);
+		assertThatExceptionOfType(ShowRepository.StaleTokenException.class)
+			.isThrownBy(() -> this.shows.setAvailable("opera", 0, 1));
+		assertThatExceptionOfType(ShowRepository.StaleTokenException.class)
+			.isThrownBy(() -> this.shows.setCapacity("opera", 0, 1));
+		assertThat(this.shows.find("opera")).isEqualTo(new Show("opera", SEATS, SEATS, 0, 2));
+	}
+
+	@Test
+	void allowsMultipleWritesWithSameToken() {
+		Holder holder = new RegisterBeforeRead(1);
 		for (int sold = 1; sold <= 2; sold++) {
-			holder.enter();
+			holder.prepare();
 			holder.read();
 			holder.write();
 			assertThat(available()).isEqualTo(SEATS - sold);
 		}
 	}
 
-	/**
-	 * Every order in which the steps of two holders can follow each other, one of whom
-	 * goes twice through its section.
-	 */
 	@Test
-	void noOrderOfStepsLosesAnUpdate() {
-		assertThat(losses(ComparedByTheWrite::new)).as("the wrong way loses some, so they would be seen").isNotEmpty();
-		assertThat(losses(RaisedBeforeTheRead::new)).isEmpty();
-		assertThat(losses(ReadAndExpected::new)).isEmpty();
+	void safeStrategiesPreventLostUpdatesInEveryInterleaving() {
+		assertThat(lostUpdates(CheckOnWrite::new)).as("lost updates with the unsafe strategy").isNotEmpty();
+		assertThat(lostUpdates(RegisterBeforeRead::new)).isEmpty();
+		assertThat(lostUpdates(CompareAndSet::new)).isEmpty();
 	}
 
-	private List<String> losses(LongFunction<Holder> newHolder) {
-		List<String> losses = new ArrayList<>();
-		int steps = 3 * STEPS_OF_A_SECTION;
+	private List<String> lostUpdates(LongFunction<Holder> holderFactory) {
+		List<String> lostUpdates = new ArrayList<>();
+		int steps = 3 * STEPS_PER_SALE;
 		for (int order = 0; order < 1 << steps; order++) {
-			int ofTheSecond = Integer.bitCount(order);
-			if (ofTheSecond == STEPS_OF_A_SECTION || ofTheSecond == 2 * STEPS_OF_A_SECTION) {
-				this.jdbc.sql("UPDATE show SET available = :seats, fence = 0").param("seats", SEATS).update();
-				List<Holder> holders = List.of(newHolder.apply(1), newHolder.apply(2));
-				StringBuilder turns = new StringBuilder();
+			int secondHolderSteps = Integer.bitCount(order);
+			if (secondHolderSteps == STEPS_PER_SALE || secondHolderSteps == 2 * STEPS_PER_SALE) {
+				this.jdbc.sql("UPDATE show SET available = :seats, fencing_token = 0").param("seats", SEATS).update();
+				List<Holder> holders = List.of(holderFactory.apply(1), holderFactory.apply(2));
+				StringBuilder schedule = new StringBuilder();
 				for (int i = 0; i < steps; i++) {
 					int turn = order >> i & 1;
-					turns.append(turn + 1);
+					schedule.append(turn + 1);
 					holders.get(turn).step();
 				}
 				if (available() != SEATS - holders.get(0).sold() - holders.get(1).sold()) {
-					losses.add(turns.toString());
+					lostUpdates.add(schedule.toString());
 				}
 			}
 		}
-		return losses;
+		return lostUpdates;
 	}
 
-	/** What stands behind all that. */
 	@Test
-	void seatIsNotSoldTwiceWhateverTheTokens() {
+	void uniqueConstraintRejectsDuplicateSeat() {
 		this.shows.addTicket("opera", 1, "ann");
 		assertThatExceptionOfType(DuplicateKeyException.class)
 			.isThrownBy(() -> this.shows.addTicket("opera", 1, "bob"));
@@ -179,13 +183,14 @@ class FencingTests {
 	}
 
 	@Test
-	void unknownShowIsNotTakenForAnOldToken() {
+	void registerTokenThrowsUnknownShowExceptionWhenShowDoesNotExist() {
 		assertThatExceptionOfType(ShowRepository.UnknownShowException.class)
-			.isThrownBy(() -> this.shows.raiseFence("cinema", 1));
+			.isThrownBy(() -> this.shows.registerToken("cinema", 1));
 	}
 
 	/**
-	 * Sells a seat in steps, so that another holder can come in between.
+	 * A lock holder that sells a seat in separate steps so that two holders can be
+	 * interleaved.
 	 */
 	private abstract static class Holder {
 
@@ -197,19 +202,19 @@ class FencingTests {
 			return this.sold;
 		}
 
-		void hasSold() {
+		void recordSale() {
 			this.sold++;
 		}
 
 		void step() {
-			switch (this.step++ % STEPS_OF_A_SECTION) {
-				case 0 -> enter();
+			switch (this.step++ % STEPS_PER_SALE) {
+				case 0 -> prepare();
 				case 1 -> read();
 				default -> write();
 			}
 		}
 
-		abstract void enter();
+		abstract void prepare();
 
 		abstract void read();
 
@@ -217,19 +222,21 @@ class FencingTests {
 
 	}
 
-	/** Wrong. */
-	private final class ComparedByTheWrite extends Holder {
+	/**
+	 * Checks the token only on write, which allows lost updates.
+	 */
+	private final class CheckOnWrite extends Holder {
 
 		private final long token;
 
 		private int available;
 
-		ComparedByTheWrite(long token) {
+		CheckOnWrite(long token) {
 			this.token = token;
 		}
 
 		@Override
-		void enter() {
+		void prepare() {
 		}
 
 		@Override
@@ -239,78 +246,81 @@ class FencingTests {
 
 		@Override
 		void write() {
-			int updated = FencingTests.this.jdbc
-				.sql("UPDATE show SET available = :available, fence = :token WHERE name = 'opera' AND fence < :token")
+			int updated = FencingTests.this.jdbc.sql(
+					"UPDATE show SET available = :available, fencing_token = :token WHERE name = 'opera' AND fencing_token < :token")
 				.param("available", this.available - 1)
 				.param("token", this.token)
 				.update();
 			if (updated == 1) {
-				hasSold();
-			}
-		}
-
-	}
-
-	/** As the shop does it. */
-	private final class RaisedBeforeTheRead extends Holder {
-
-		private final long token;
-
-		private boolean stopped;
-
-		private int available;
-
-		RaisedBeforeTheRead(long token) {
-			this.token = token;
-		}
-
-		@Override
-		void enter() {
-			unlessStopped(() -> FencingTests.this.shows.raiseFence("opera", this.token));
-		}
-
-		@Override
-		void read() {
-			this.available = available();
-		}
-
-		@Override
-		void write() {
-			unlessStopped(() -> {
-				FencingTests.this.shows.setAvailable("opera", this.available - 1, this.token);
-				hasSold();
-			});
-		}
-
-		private void unlessStopped(Runnable statement) {
-			try {
-				if (!this.stopped) {
-					statement.run();
-				}
-			}
-			catch (ShowRepository.StaleTokenException ex) {
-				this.stopped = true;
+				recordSale();
 			}
 		}
 
 	}
 
 	/**
-	 * The other way. A section writes once: a second write would leave the fence as it
-	 * is, and so go unnoticed by somebody who has read it.
+	 * Registers the token before reading, as {@link TicketService} does.
 	 */
-	private final class ReadAndExpected extends Holder {
+	private final class RegisterBeforeRead extends Holder {
+
+		private final long token;
+
+		private boolean rejected;
+
+		private int available;
+
+		RegisterBeforeRead(long token) {
+			this.token = token;
+		}
+
+		@Override
+		void prepare() {
+			runUnlessRejected(() -> FencingTests.this.shows.registerToken("opera", this.token));
+		}
+
+		@Override
+		void read() {
+			this.available = available();
+		}
+
+		@Override
+		void write() {
+			runUnlessRejected(() -> {
+				FencingTests.this.shows.setAvailable("opera", this.available - 1, this.token);
+				recordSale();
+			});
+		}
+
+		private void runUnlessRejected(Runnable statement) {
+			try {
+				if (!this.rejected) {
+					statement.run();
+				}
+			}
+			catch (ShowRepository.StaleTokenException ex) {
+				this.rejected = true;
+			}
+		}
+
+	}
+
+	/**
+	 * Writes only if the stored token is unchanged since the read. This strategy supports
+	 * one write per lock, because a second write would not change the token and could not
+	 * be detected by another reader.
+	 */
+	private final class CompareAndSet extends Holder {
 
 		private final long token;
 
 		private Show read;
 
-		ReadAndExpected(long token) {
+		CompareAndSet(long token) {
 			this.token = token;
 		}
 
 		@Override
-		void enter() {
+		void prepare() {
 		}
 
 		@Override
@@ -321,14 +331,14 @@ class FencingTests {
 		@Override
 		void write() {
 			int updated = FencingTests.this.jdbc.sql("""
-					UPDATE show SET available = :available, fence = :token
-					WHERE name = 'opera' AND fence = :read AND fence < :token""")
+					UPDATE show SET available = :available, fencing_token = :token
+					WHERE name = 'opera' AND fencing_token = :read AND fencing_token < :token""")
 				.param("available", this.read.available() - 1)
 				.param("token", this.token)
-				.param("read", this.read.fence())
+				.param("read", this.read.fencingToken())
 				.update();
 			if (updated == 1) {
-				hasSold();
+				recordSale();
 			}
 		}
 

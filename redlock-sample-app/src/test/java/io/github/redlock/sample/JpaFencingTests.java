@@ -18,8 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * The same as {@link FencingTests} with JPA, in transactions, with the lines that
- * docs/fencing.md shows.
+ * Tests for fencing tokens with JPA transactions, using the code from the fencing guide.
  */
 class JpaFencingTests {
 
@@ -29,7 +28,6 @@ class JpaFencingTests {
 
 	private static EntityManagerFactory factory;
 
-	/** Nobody waits long for a row that another transaction has changed. */
 	@BeforeAll
 	static void open() {
 		factory = new PersistenceConfiguration("shop").managedClass(Show.class)
@@ -44,17 +42,16 @@ class JpaFencingTests {
 	}
 
 	@BeforeEach
-	void offerSeats() {
-		factory.runInTransaction((entities) -> entities.merge(new Show(OPERA, SEATS)));
+	void resetShow() {
+		factory.runInTransaction((entityManager) -> entityManager.merge(new Show(OPERA, SEATS)));
 	}
 
 	private int available() {
-		return factory.callInTransaction((entities) -> entities.find(Show.class, OPERA).getAvailable());
+		return factory.callInTransaction((entityManager) -> entityManager.find(Show.class, OPERA).getAvailable());
 	}
 
-	/** Why the other one is needed. */
 	@Test
-	void transactionsThatDoNotRaiseTheTokenLoseAnUpdate() {
+	void losesUpdateWhenTokenIsNotRegistered() {
 		try (EntityManager first = factory.createEntityManager();
 				EntityManager second = factory.createEntityManager()) {
 			first.getTransaction().begin();
@@ -66,12 +63,11 @@ class JpaFencingTests {
 			secondRead.setAvailable(secondRead.getAvailable() - 1);
 			second.getTransaction().commit();
 		}
-		assertThat(available()).as("both have sold a seat, and one was counted").isEqualTo(SEATS - 1);
+		assertThat(available()).as("available seats after two sales").isEqualTo(SEATS - 1);
 	}
 
-	/** The first one keeps the row until it commits, the second one reads after that. */
 	@Test
-	void nobodyComesInBetweenTheReadAndTheCommit() {
+	void blocksSecondHolderUntilFirstTransactionCommits() {
 		try (EntityManager first = factory.createEntityManager();
 				EntityManager second = factory.createEntityManager()) {
 			first.getTransaction().begin();
@@ -82,46 +78,47 @@ class JpaFencingTests {
 			first.getTransaction().commit();
 		}
 		assertThat(available()).isEqualTo(SEATS - 1);
-		factory.runInTransaction((entities) -> new Shop(entities).sell(OPERA, 2));
+		factory.runInTransaction((entityManager) -> new Shop(entityManager).sell(OPERA, 2));
 		assertThat(available()).isEqualTo(SEATS - 2);
 	}
 
 	@Test
-	void holderThatComesTooLateIsTurnedAway() {
-		factory.runInTransaction((entities) -> new Shop(entities).sell(OPERA, 2));
+	void rejectsHolderWithStaleToken() {
+		factory.runInTransaction((entityManager) -> new Shop(entityManager).sell(OPERA, 2));
 		assertThatExceptionOfType(OptimisticLockException.class)
-			.isThrownBy(() -> factory.runInTransaction((entities) -> new Shop(entities).sell(OPERA, 1)));
+			.isThrownBy(() -> factory.runInTransaction((entityManager) -> new Shop(entityManager).sell(OPERA, 1)));
 		assertThat(available()).isEqualTo(SEATS - 1);
 	}
 
 	/**
-	 * Sells one seat in a transaction.
+	 * Sells one seat within the current transaction.
 	 */
 	private static final class Shop {
 
-		private final EntityManager entities;
+		private final EntityManager entityManager;
 
-		Shop(EntityManager entities) {
-			this.entities = entities;
+		Shop(EntityManager entityManager) {
+			this.entityManager = entityManager;
 		}
 
 		void sell(String name, long token) {
-			int raised = this.entities
-				.createQuery("UPDATE Show s SET s.fence = :token WHERE s.name = :name AND s.fence <= :token")
+			int updated = this.entityManager
+				.createQuery(
+						"UPDATE Show s SET s.fencingToken = :token WHERE s.name = :name AND s.fencingToken <= :token")
 				.setParameter("token", token)
 				.setParameter("name", name)
 				.executeUpdate();
-			if (raised == 0) {
-				throw new OptimisticLockException("The holder of a later lock has been here");
+			if (updated == 0) {
+				throw new OptimisticLockException("Stale fencing token");
 			}
-			Show show = this.entities.find(Show.class, name);
+			Show show = this.entityManager.find(Show.class, name);
 			show.setAvailable(show.getAvailable() - 1);
 		}
 
 	}
 
 	/**
-	 * A show as an entity.
+	 * JPA entity for a show.
 	 */
 	@Entity(name = "Show")
 	static class Show {
@@ -131,7 +128,7 @@ class JpaFencingTests {
 
 		private int available;
 
-		private long fence;
+		private long fencingToken;
 
 		protected Show() {
 		}
@@ -153,8 +150,8 @@ class JpaFencingTests {
 			this.available = available;
 		}
 
-		long getFence() {
-			return this.fence;
+		long getFencingToken() {
+			return this.fencingToken;
 		}
 
 	}

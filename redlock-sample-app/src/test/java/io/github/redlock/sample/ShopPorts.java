@@ -8,14 +8,16 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Where the servers of a shop listen, and how its instances are told.
+ * The ports of the embedded servers in a test.
  *
- * @param redis those of the nodes
- * @param database that of the database
+ * @param redis the Redis ports
+ * @param database the database port
  */
 public record ShopPorts(List<Integer> redis, int database) {
 
-	/** Ports that were free a moment ago, all different. */
+	/**
+	 * Find distinct ports that are currently available.
+	 */
 	public static ShopPorts free(int nodes) throws IOException {
 		List<ServerSocket> sockets = new ArrayList<>();
 		List<Integer> ports = new ArrayList<>();
@@ -30,18 +32,24 @@ public record ShopPorts(List<Integer> redis, int database) {
 		return new ShopPorts(ports.subList(0, nodes), ports.get(nodes));
 	}
 
-	/** The arguments of the instance that starts the servers, and others. */
-	public String[] ofFirst(String... others) {
-		List<String> arguments = new ArrayList<>(List.of(others));
+	/**
+	 * Return the command-line arguments for the instance that starts the embedded
+	 * servers.
+	 */
+	public String[] firstInstanceArguments(String... extraArguments) {
+		List<String> arguments = new ArrayList<>(List.of(extraArguments));
 		arguments.add("--sample.embedded.redis-ports="
 				+ this.redis.stream().map(String::valueOf).collect(Collectors.joining(",")));
 		arguments.add("--sample.embedded.database-port=" + this.database);
 		return arguments.toArray(String[]::new);
 	}
 
-	/** The arguments of an instance that uses these servers, and others. */
-	public String[] ofAnother(String... others) {
-		List<String> arguments = new ArrayList<>(List.of(others));
+	/**
+	 * Return the command-line arguments for an instance that connects to the embedded
+	 * servers.
+	 */
+	public String[] additionalInstanceArguments(String... extraArguments) {
+		List<String> arguments = new ArrayList<>(List.of(extraArguments));
 		arguments.add("--spring.datasource.url=jdbc:h2:tcp://localhost:" + this.database + "/mem:shop");
 		for (int i = 0; i < this.redis.size(); i++) {
 			arguments.add("--redlock.nodes[" + i + "].host=127.0.0.1");

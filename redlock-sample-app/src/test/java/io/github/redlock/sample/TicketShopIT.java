@@ -26,8 +26,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Two instances of the shop, as in docs/sample.md: the first brings the servers, the
- * second uses them.
+ * Integration tests for two shop instances that share the embedded servers of the first
+ * instance.
  */
 class TicketShopIT {
 
@@ -37,22 +37,20 @@ class TicketShopIT {
 
 	private static ConfigurableApplicationContext second;
 
-	private static List<Integer> redisPorts;
-
 	private static int databasePort;
 
 	@BeforeAll
-	static void startBoth() throws IOException {
+	static void startInstances() throws IOException {
 		ShopPorts ports = ShopPorts.free(3);
-		redisPorts = ports.redis();
 		databasePort = ports.database();
-		first = new SpringApplicationBuilder(TicketShopApplication.class).run(ports.ofFirst("--server.port=0"));
+		first = new SpringApplicationBuilder(TicketShopApplication.class)
+			.run(ports.firstInstanceArguments("--server.port=0"));
 		second = new SpringApplicationBuilder(TicketShopApplication.class)
-			.run(ports.ofAnother("--server.port=0", "--spring.profiles.active=nodes"));
+			.run(ports.additionalInstanceArguments("--server.port=0", "--spring.profiles.active=nodes"));
 	}
 
 	@AfterAll
-	static void stopBoth() {
+	static void stopInstances() {
 		second.close();
 		first.close();
 	}
@@ -79,18 +77,13 @@ class TicketShopIT {
 	}
 
 	@Test
-	void bothInstancesSellWithoutOversellingWhileARedisDies() throws Exception {
-		CompletableFuture<HttpResponse<String>> here = rush(first, 300);
-		CompletableFuture<HttpResponse<String>> there = rush(second, 300);
+	void doesNotOversellWhenNodeFailsDuringSale() throws Exception {
+		CompletableFuture<HttpResponse<String>> onFirst = rush(first, 300);
+		CompletableFuture<HttpResponse<String>> onSecond = rush(second, 300);
 		await().atMost(Duration.ofSeconds(60)).until(() -> show("concert").sold() > 50);
-		ProcessHandle.allProcesses()
-			.filter((process) -> process.info()
-				.commandLine()
-				.filter((line) -> line.contains("redis-server") && line.contains(":" + redisPorts.get(0)))
-				.isPresent())
-			.forEach(ProcessHandle::destroyForcibly);
-		assertThat(here.get(120, TimeUnit.SECONDS).statusCode()).isEqualTo(200);
-		assertThat(there.get(120, TimeUnit.SECONDS).statusCode()).isEqualTo(200);
+		first.getBean(RedisServers.class).all().get(0).kill();
+		assertThat(onFirst.get(120, TimeUnit.SECONDS).statusCode()).isEqualTo(200);
+		assertThat(onSecond.get(120, TimeUnit.SECONDS).statusCode()).isEqualTo(200);
 		Show concert = show("concert");
 		assertThat(concert.sold()).isEqualTo(500);
 		assertThat(concert.available()).isZero();
@@ -99,46 +92,31 @@ class TicketShopIT {
 	}
 
 	@Test
-	void ticketIsSoldAndSeatsAreMoved() throws Exception {
+	void transfersOnlyUnsoldSeats() throws Exception {
 		assertThat(post(second, "/shows/matinee/tickets?buyer=ann").body()).contains("\"seat\":1");
-		assertThat(post(first, "/shows/matinee/seats?to=opera&count=60").body()).contains("\"moved\":49");
+		assertThat(post(first, "/shows/matinee/seats?to=opera&count=60").body()).contains("\"transferred\":49");
 		assertThat(show("opera").capacity()).isEqualTo(149);
 		assertThat(show("matinee").isConsistent()).isTrue();
 		assertThat(post(first, "/shows/cinema/tickets").statusCode()).isEqualTo(404);
 	}
 
-	/** What the token is for: a holder that overslept its lock does not get through. */
 	@Test
-	void updateWithAnOldTokenIsRefused() {
-		ShowRepository shows = first.getBean(ShowRepository.class);
-		shows.raiseFence("musical", 1000);
-		shows.setAvailable("musical", 49, 1000);
-		assertThatExceptionOfType(ShowRepository.StaleTokenException.class)
-			.isThrownBy(() -> shows.raiseFence("musical", 999));
-		assertThatExceptionOfType(ShowRepository.StaleTokenException.class)
-			.isThrownBy(() -> shows.setAvailable("musical", 50, 999));
-		assertThatExceptionOfType(ShowRepository.StaleTokenException.class)
-			.isThrownBy(() -> shows.setCapacity("musical", 51, 999));
-		assertThat(shows.find("musical").available()).isEqualTo(49);
-	}
-
-	@Test
-	void oneInstanceWritesTheReportOfAPeriod() throws Exception {
-		SalesReport here = first.getBean(SalesReport.class);
-		SalesReport there = second.getBean(SalesReport.class);
+	void writesOneReportPerPeriodAcrossInstances() throws Exception {
+		SalesReportJob onFirst = first.getBean(SalesReportJob.class);
+		SalesReportJob onSecond = second.getBean(SalesReportJob.class);
 		int written = 0;
 		for (long period = -1; period > -20; period--) {
-			long each = period;
-			CompletableFuture<Boolean> other = CompletableFuture.supplyAsync(() -> there.write(each));
-			written += here.write(each) ? 1 : 0;
+			long currentPeriod = period;
+			CompletableFuture<Boolean> other = CompletableFuture.supplyAsync(() -> onSecond.write(currentPeriod));
+			written += onFirst.write(currentPeriod) ? 1 : 0;
 			written += other.get(20, TimeUnit.SECONDS) ? 1 : 0;
-			written += here.write(each) ? 1 : 0;
+			written += onFirst.write(currentPeriod) ? 1 : 0;
 		}
 		assertThat(written).isEqualTo(19);
 	}
 
 	@Test
-	void nonsenseIsRefused() throws Exception {
+	void rejectsInvalidSeatTransfer() throws Exception {
 		assertThat(post(first, "/shows/opera/seats?to=opera&count=1").statusCode()).isEqualTo(400);
 		assertThat(post(first, "/shows/opera/seats?to=musical&count=-1").statusCode()).isEqualTo(400);
 	}

@@ -1,7 +1,7 @@
 package io.github.redlock.sample.demo;
 
 /**
- * What was asked for cannot be done at this moment.
+ * Thrown when a demo action is not possible in the current state.
  */
 final class DemoConflictException extends RuntimeException {
 

@@ -16,78 +16,80 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
 /**
- * What the page is told, and its buttons. A button returns at once; what it does is seen
- * in the stream.
+ * Streams the demo state as server-sent events and handles the actions on the page.
+ * Actions run asynchronously and report their progress through the stream.
  */
 @RestController
 @RequestMapping("/demo")
-@OnDemo
+@ConditionalOnDemo
 class DemoController {
 
-	private static final int MAX_PAGES = 50;
+	private static final int MAX_STREAMS = 50;
 
 	private static final int MAX_BUYERS = 400;
 
 	private static final int MAX_SECONDS = 60;
 
-	private static final Pattern RESOURCE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9:._-]{0,39}");
+	private static final Pattern RESOURCE_PATTERN = Pattern.compile("[A-Za-z0-9][A-Za-z0-9:._-]{0,39}");
 
 	private static final MediaType TEXT = new MediaType("text", "plain", StandardCharsets.UTF_8);
 
-	private final DemoFeed feed;
+	private final DemoStatePublisher publisher;
 
-	private final Sales sales;
+	private final SaleScenario sales;
 
-	private final Zombie zombie;
+	private final FencingScenario fencing;
 
-	private final Holds holds;
+	private final LockHoldScenario holds;
 
-	private final DemoThreads threads;
+	private final DemoExecutor executor;
 
-	private final AtomicInteger pages = new AtomicInteger();
+	private final AtomicInteger openStreams = new AtomicInteger();
 
-	DemoController(DemoFeed feed, Sales sales, Zombie zombie, Holds holds, DemoThreads threads) {
-		this.feed = feed;
+	DemoController(DemoStatePublisher publisher, SaleScenario sales, FencingScenario fencing, LockHoldScenario holds,
+			DemoExecutor executor) {
+		this.publisher = publisher;
 		this.sales = sales;
-		this.zombie = zombie;
+		this.fencing = fencing;
 		this.holds = holds;
-		this.threads = threads;
+		this.executor = executor;
 	}
 
 	@GetMapping("/stream")
 	SseEmitter stream() {
-		if (this.pages.incrementAndGet() > MAX_PAGES) {
-			this.pages.decrementAndGet();
-			throw new DemoConflictException(MAX_PAGES + " pages are open already. Close some.");
+		if (this.openStreams.incrementAndGet() > MAX_STREAMS) {
+			this.openStreams.decrementAndGet();
+			throw new DemoConflictException(
+					"The limit of " + MAX_STREAMS + " open demo pages has been reached. Close a page and try again.");
 		}
 		SseEmitter emitter = new SseEmitter(0L);
-		this.threads.run("page", () -> {
+		this.executor.run("event-stream", () -> {
 			try {
-				follow(emitter);
+				sendUpdates(emitter);
 			}
 			finally {
-				this.pages.decrementAndGet();
+				this.openStreams.decrementAndGet();
 			}
 		});
 		return emitter;
 	}
 
-	private void follow(SseEmitter emitter) {
+	private void sendUpdates(SseEmitter emitter) {
 		try {
-			long number = -1;
-			long lastEvent = -1;
+			long sequence = -1;
+			long lastEventId = -1;
 			while (true) {
-				DemoFeed.Frame frame = this.feed.await(number);
-				number = frame.number();
-				emitter.send(SseEmitter.event().name("state").data(frame.state(), TEXT));
-				if (frame.lastEvent() != lastEvent) {
-					lastEvent = frame.lastEvent();
-					emitter.send(SseEmitter.event().name("log").data(frame.events(), TEXT));
+				DemoStatePublisher.Snapshot snapshot = this.publisher.awaitSnapshot(sequence);
+				sequence = snapshot.sequence();
+				emitter.send(SseEmitter.event().name("state").data(snapshot.state(), TEXT));
+				if (snapshot.lastEventId() != lastEventId) {
+					lastEventId = snapshot.lastEventId();
+					emitter.send(SseEmitter.event().name("log").data(snapshot.events(), TEXT));
 				}
 			}
 		}
 		catch (IOException | IllegalStateException ex) {
-			// The page was closed.
+			// The client has disconnected
 		}
 		catch (InterruptedException ex) {
 			emitter.complete();
@@ -97,31 +99,32 @@ class DemoController {
 
 	@PostMapping("/sales")
 	@ResponseStatus(HttpStatus.ACCEPTED)
-	void sale(@RequestParam(defaultValue = "true") String locked, @RequestParam(defaultValue = "200") String buyers) {
+	void startSale(@RequestParam(defaultValue = "true") String locked,
+			@RequestParam(defaultValue = "200") String buyers) {
 		if (!locked.equals("true") && !locked.equals("false")) {
-			throw new IllegalArgumentException("locked is '" + locked + "'. It has to be true or false.");
+			throw new IllegalArgumentException("'locked' must be true or false, but was '" + locked + "'");
 		}
-		this.sales.begin(locked.equals("true"), number("buyers", buyers, MAX_BUYERS));
+		this.sales.start(locked.equals("true"), parseInt("buyers", buyers, MAX_BUYERS));
 	}
 
-	@PostMapping("/zombie")
+	@PostMapping("/fencing")
 	@ResponseStatus(HttpStatus.ACCEPTED)
-	void zombie() {
-		this.zombie.begin();
+	void startFencing() {
+		this.fencing.start();
 	}
 
 	@PostMapping("/locks")
 	@ResponseStatus(HttpStatus.ACCEPTED)
-	void hold(@RequestParam(defaultValue = "order:42") String resource,
+	void holdLock(@RequestParam(defaultValue = "order:42") String resource,
 			@RequestParam(defaultValue = "10") String seconds) {
-		if (!RESOURCE.matcher(resource).matches()) {
-			throw new IllegalArgumentException("resource is '" + resource
-					+ "'. It has to be 1 to 40 letters, digits and any of : . _ -, and to begin with a letter or digit.");
+		if (!RESOURCE_PATTERN.matcher(resource).matches()) {
+			throw new IllegalArgumentException("'resource' must start with a letter or digit and contain at most 40"
+					+ " letters, digits, colons, periods, underscores, or hyphens, but was '" + resource + "'");
 		}
-		this.holds.begin(resource, number("seconds", seconds, MAX_SECONDS));
+		this.holds.start(resource, parseInt("seconds", seconds, MAX_SECONDS));
 	}
 
-	private static int number(String name, String text, int max) {
+	private static int parseInt(String name, String text, int max) {
 		try {
 			int number = Integer.parseInt(text);
 			if (number >= 1 && number <= max) {
@@ -129,10 +132,10 @@ class DemoController {
 			}
 		}
 		catch (NumberFormatException ex) {
-			// The same answer as to a number out of range.
+			// Reported below in the same way as an out-of-range value
 		}
 		throw new IllegalArgumentException(
-				name + " is '" + text + "'. It has to be a whole number from 1 to " + max + ".");
+				"'" + name + "' must be an integer between 1 and " + max + ", but was '" + text + "'");
 	}
 
 }

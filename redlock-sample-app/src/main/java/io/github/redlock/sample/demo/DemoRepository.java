@@ -1,6 +1,5 @@
 package io.github.redlock.sample.demo;
 
-import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Optional;
@@ -11,18 +10,20 @@ import org.springframework.stereotype.Repository;
 import org.springframework.transaction.annotation.Transactional;
 
 /**
- * What the instances tell each other, by the database that they share anyway.
+ * Repository for the demo state that instances share through the database.
  */
 @Repository
-@OnDemo
+@ConditionalOnDemo
 class DemoRepository {
 
-	private static final int KEPT_EVENTS = 500;
+	private static final int RETAINED_EVENTS = 500;
 
-	private static final int MAX_TEXT = 500;
+	private static final int MAX_TEXT_LENGTH = 500;
 
-	/** An instance that has said nothing for that long is gone. */
-	private static final String PRESENT = "seen > DATEADD(SECOND, -3, CURRENT_TIMESTAMP)";
+	/**
+	 * An instance is considered stopped if it has not stored its state for three seconds.
+	 */
+	private static final String IS_ACTIVE = "last_seen > DATEADD(SECOND, -3, CURRENT_TIMESTAMP)";
 
 	private final JdbcClient jdbc;
 
@@ -30,118 +31,115 @@ class DemoRepository {
 		this.jdbc = jdbc;
 	}
 
-	void report(String instance, String state) {
-		this.jdbc
-			.sql("MERGE INTO demo_instance (id, seen, state) KEY (id) VALUES (:instance, CURRENT_TIMESTAMP, :state)")
+	void saveInstanceState(String instance, String state) {
+		this.jdbc.sql(
+				"MERGE INTO demo_instance (id, last_seen, state) KEY (id) VALUES (:instance, CURRENT_TIMESTAMP, :state)")
 			.param("instance", instance)
 			.param("state", state)
 			.update();
 	}
 
-	void leave(String instance) {
+	void deleteInstance(String instance) {
 		this.jdbc.sql("DELETE FROM demo_instance WHERE id = :instance").param("instance", instance).update();
 	}
 
 	/**
-	 * What the instances have said last, in the order of their names.
+	 * Return the JSON state of each active instance, ordered by instance ID.
 	 */
-	List<String> reports() {
-		return this.jdbc.sql("SELECT state FROM demo_instance WHERE " + PRESENT + " ORDER BY id")
-			.query((row, number) -> row.getString("state"))
+	List<String> findInstanceStates() {
+		return this.jdbc.sql("SELECT state FROM demo_instance WHERE " + IS_ACTIVE + " ORDER BY id")
+			.query((row, rowNumber) -> row.getString("state"))
 			.list();
 	}
 
-	List<String> instances() {
-		return this.jdbc.sql("SELECT id FROM demo_instance WHERE " + PRESENT + " ORDER BY id")
-			.query((row, number) -> row.getString("id"))
+	List<String> findInstanceIds() {
+		return this.jdbc.sql("SELECT id FROM demo_instance WHERE " + IS_ACTIVE + " ORDER BY id")
+			.query((row, rowNumber) -> row.getString("id"))
 			.list();
 	}
 
-	void log(String instance, String kind, String text) {
-		this.jdbc.sql("INSERT INTO demo_event (instance, kind, text) VALUES (:instance, :kind, :text)")
+	void addEvent(String instance, String level, String text) {
+		this.jdbc.sql("INSERT INTO demo_event (instance, level, text) VALUES (:instance, :level, :text)")
 			.param("instance", instance)
-			.param("kind", kind)
-			.param("text", (text.length() > MAX_TEXT) ? text.substring(0, MAX_TEXT - 1) + "…" : text)
+			.param("level", level)
+			.param("text", (text.length() > MAX_TEXT_LENGTH) ? text.substring(0, MAX_TEXT_LENGTH - 1) + "…" : text)
 			.update();
 	}
 
-	void prune() {
-		this.jdbc.sql("DELETE FROM demo_event WHERE id <= (SELECT MAX(id) FROM demo_event) - :kept")
-			.param("kept", KEPT_EVENTS)
+	void deleteOldEvents() {
+		this.jdbc.sql("DELETE FROM demo_event WHERE id <= (SELECT MAX(id) FROM demo_event) - :retained")
+			.param("retained", RETAINED_EVENTS)
 			.update();
 	}
 
 	/**
-	 * The last events, the newest first.
+	 * Return the most recent events, newest first.
 	 */
-	List<Event> events(int count) {
-		return this.jdbc.sql("SELECT id, at, instance, kind, text FROM demo_event ORDER BY id DESC LIMIT :count")
+	List<Event> findRecentEvents(int count) {
+		return this.jdbc.sql("SELECT id, at, instance, level, text FROM demo_event ORDER BY id DESC LIMIT :count")
 			.param("count", count)
-			.query((row, number) -> new Event(row.getLong("id"),
-					toMillis(row.getObject("at", OffsetDateTime.class).toInstant()), row.getString("instance"),
-					row.getString("kind"), row.getString("text")))
+			.query((row, rowNumber) -> new Event(row.getLong("id"),
+					row.getObject("at", OffsetDateTime.class).toInstant().toEpochMilli(), row.getString("instance"),
+					row.getString("level"), row.getString("text")))
 			.list();
 	}
 
-	private static long toMillis(Instant instant) {
-		return instant.toEpochMilli();
-	}
-
-	long lastEvent() {
+	long findLastEventId() {
 		return this.jdbc.sql("SELECT COALESCE(MAX(id), 0) FROM demo_event").query(Long.class).single();
 	}
 
 	/**
-	 * Begin a sale.
-	 * @return its number
+	 * Insert a sale together with its buyer allocations.
+	 * @return the ID of the sale
 	 */
 	@Transactional
-	public long addSale(boolean locked, List<Share> shares) {
+	public long addSale(boolean locked, List<Allocation> allocations) {
 		long id = this.jdbc.sql("SELECT COALESCE(MAX(id), 0) + 1 FROM demo_sale").query(Long.class).single();
 		this.jdbc.sql("INSERT INTO demo_sale (id, locked) VALUES (:id, :locked)")
 			.param("id", id)
 			.param("locked", locked)
 			.update();
-		for (Share share : shares) {
-			this.jdbc.sql("INSERT INTO demo_share (sale, instance, buyers) VALUES (:sale, :instance, :buyers)")
+		for (Allocation allocation : allocations) {
+			this.jdbc.sql("INSERT INTO demo_allocation (sale, instance, buyers) VALUES (:sale, :instance, :buyers)")
 				.param("sale", id)
-				.param("instance", share.instance())
-				.param("buyers", share.buyers())
+				.param("instance", allocation.instance())
+				.param("buyers", allocation.buyers())
 				.update();
 		}
 		return id;
 	}
 
-	Optional<Sale> lastSale() {
+	Optional<Sale> findLastSale() {
 		return this.jdbc.sql("SELECT id, locked FROM demo_sale ORDER BY id DESC LIMIT 1")
 			.query(DataClassRowMapper.newInstance(Sale.class))
 			.optional();
 	}
 
-	List<Share> shares(long sale) {
+	List<Allocation> findAllocations(long sale) {
 		return this.jdbc
-			.sql("SELECT instance, buyers, late, refused, failed, ended FROM demo_share WHERE sale = :sale"
+			.sql("SELECT instance, buyers, sold_out, rejected, failed, finished FROM demo_allocation WHERE sale = :sale"
 					+ " ORDER BY instance")
 			.param("sale", sale)
-			.query(DataClassRowMapper.newInstance(Share.class))
+			.query(DataClassRowMapper.newInstance(Allocation.class))
 			.list();
 	}
 
-	void update(long sale, Share share) {
-		this.jdbc.sql("""
-				UPDATE demo_share SET late = :late, refused = :refused, failed = :failed, ended = :ended
-				WHERE sale = :sale AND instance = :instance""")
-			.param("late", share.late())
-			.param("refused", share.refused())
-			.param("failed", share.failed())
-			.param("ended", share.ended())
+	void updateAllocation(long sale, Allocation allocation) {
+		this.jdbc
+			.sql("""
+					UPDATE demo_allocation SET sold_out = :soldOut, rejected = :rejected, failed = :failed, finished = :finished
+					WHERE sale = :sale AND instance = :instance""")
+			.param("soldOut", allocation.soldOut())
+			.param("rejected", allocation.rejected())
+			.param("failed", allocation.failed())
+			.param("finished", allocation.finished())
 			.param("sale", sale)
-			.param("instance", share.instance())
+			.param("instance", allocation.instance())
 			.update();
 	}
 
 	/**
-	 * Put all seats of a show on sale again.
+	 * Delete all tickets for the show and make all of its seats available.
 	 */
 	@Transactional
 	public void reset(String show) {
@@ -150,9 +148,9 @@ class DemoRepository {
 	}
 
 	/**
-	 * What an application without lock and fence does.
+	 * Set the number of available seats without checking a fencing token.
 	 */
-	void setAvailableWhateverTheFence(String show, int available) {
+	void setAvailableUnfenced(String show, int available) {
 		this.jdbc.sql("UPDATE show SET available = :available WHERE name = :show")
 			.param("available", available)
 			.param("show", show)
@@ -160,37 +158,37 @@ class DemoRepository {
 	}
 
 	/**
-	 * Something that happened.
+	 * An entry in the event log.
 	 *
-	 * @param id grows
-	 * @param at milliseconds since 1970
-	 * @param instance who says it
-	 * @param kind good, bad, warning or plain
-	 * @param text what
+	 * @param id the ID, which increases with each entry
+	 * @param at the timestamp in milliseconds since the epoch
+	 * @param instance the name of the instance that logged the event
+	 * @param level the name of the {@link EventLog.Level}
+	 * @param text the message
 	 */
-	record Event(long id, long at, String instance, String kind, String text) {
+	record Event(long id, long at, String instance, String level, String text) {
 	}
 
 	/**
-	 * A sale.
+	 * A simulated ticket sale.
 	 *
-	 * @param id grows
-	 * @param locked with the lock, or without
+	 * @param id the ID, which increases with each sale
+	 * @param locked whether buyers use the lock
 	 */
 	record Sale(long id, boolean locked) {
 	}
 
 	/**
-	 * The buyers at one instance.
+	 * The buyers assigned to one instance and their results.
 	 *
-	 * @param instance which one
-	 * @param buyers how many
-	 * @param late how many came too late
-	 * @param refused how many writes were refused by the fence
-	 * @param failed how many got no lock
-	 * @param ended whether none is left
+	 * @param instance the instance ID
+	 * @param buyers the number of buyers
+	 * @param soldOut the number of buyers that found the show sold out
+	 * @param rejected the number of writes rejected because of a stale fencing token
+	 * @param failed the number of purchases that failed with a lock or database error
+	 * @param finished whether all buyers have finished
 	 */
-	record Share(String instance, int buyers, int late, int refused, int failed, boolean ended) {
+	record Allocation(String instance, int buyers, int soldOut, int rejected, int failed, boolean finished) {
 	}
 
 }

@@ -22,119 +22,110 @@ import io.github.redlock.event.QuorumLostEvent;
 import io.github.redlock.event.QuorumRegainedEvent;
 
 /**
- * Writes the log of the page: the lock's events, and what the demonstration says. The
- * locks of single buyers are left out, unless they are lost; of the report there is one
- * line.
+ * Collects lock events and demo messages for the log on the page. Acquire and release
+ * events for individual ticket purchases are omitted.
  * <p>
- * Thread-safe; never blocks. What is said is written to the database by {@link #flush}.
+ * This class is thread-safe and does not block callers. Entries are buffered until
+ * {@link #flush} writes them to the database.
  */
 @Component
-@OnDemo
+@ConditionalOnDemo
 class EventLog {
 
-	static final String GOOD = "good";
+	private static final int MAX_BUFFERED = 1000;
 
-	static final String BAD = "bad";
-
-	static final String WARNING = "warning";
-
-	static final String PLAIN = "plain";
-
-	private static final int MAX_WAITING = 1000;
-
-	private final Queue<Line> waiting = new ConcurrentLinkedQueue<>();
+	private final Queue<Entry> buffer = new ConcurrentLinkedQueue<>();
 
 	private final AtomicInteger count = new AtomicInteger();
 
-	void say(String kind, String text) {
-		if (this.count.incrementAndGet() > MAX_WAITING) {
+	void add(Level level, String text) {
+		if (this.count.incrementAndGet() > MAX_BUFFERED) {
 			this.count.decrementAndGet();
 			return;
 		}
-		this.waiting.add(new Line(kind, text));
+		this.buffer.add(new Entry(level, text));
 	}
 
 	/**
-	 * Write what waits.
+	 * Write the buffered entries to the database.
 	 */
 	void flush(DemoRepository repository, String instance) {
-		boolean wrote = false;
-		for (Line line = next(); line != null; line = next()) {
-			repository.log(instance, line.kind(), line.text());
-			wrote = true;
+		boolean written = false;
+		for (Entry entry = next(); entry != null; entry = next()) {
+			repository.addEvent(instance, entry.level().name(), entry.text());
+			written = true;
 		}
-		if (wrote) {
-			repository.prune();
+		if (written) {
+			repository.deleteOldEvents();
 		}
 	}
 
-	private @Nullable Line next() {
-		Line line = this.waiting.poll();
-		if (line != null) {
+	private @Nullable Entry next() {
+		Entry entry = this.buffer.poll();
+		if (entry != null) {
 			this.count.decrementAndGet();
 		}
-		return line;
+		return entry;
 	}
 
 	@EventListener
 	void on(NodeDownEvent event) {
-		say(BAD, "Node " + event.node() + " does not vote: " + messageOf(event.error()));
+		add(Level.ERROR, "Node " + event.node() + " is unavailable: " + messageOf(event.error()));
 	}
 
 	@EventListener
 	void on(NodeUpEvent event) {
-		say(GOOD, "Node " + event.node() + " votes again");
+		add(Level.SUCCESS, "Node " + event.node() + " is available again");
 	}
 
 	@EventListener
 	void on(QuorumLostEvent event) {
-		say(BAD, "The quorum is lost: " + event.quorum() + " nodes have to vote, and " + event.voting()
-				+ " can. Nothing can be locked");
+		add(Level.ERROR, "Quorum lost: locks cannot be acquired (available nodes: " + event.voting() + ", required: "
+				+ event.quorum() + ")");
 	}
 
 	@EventListener
 	void on(QuorumRegainedEvent event) {
-		say(GOOD, "The quorum is back: " + event.voting() + " nodes vote");
+		add(Level.SUCCESS, "Quorum restored: " + event.voting() + " nodes are available");
 	}
 
 	@EventListener
 	void on(LockAcquiredEvent event) {
-		if (!isOfOneBuyer(event.lock().resources()) && !event.lock().resources().contains("sales-report")) {
-			say(PLAIN, "Acquired " + text(event.lock().resources()) + ", token " + event.lock().fencingToken());
+		if (!isTicketPurchase(event.lock().resources()) && !event.lock().resources().contains("sales-report")) {
+			add(Level.INFO, "Acquired " + text(event.lock().resources()) + ", token " + event.lock().fencingToken());
 		}
 	}
 
 	@EventListener
 	void on(LockReleasedEvent event) {
-		if (event.wasValid() && !isOfOneBuyer(event.lock().resources())) {
-			say(PLAIN, "Released " + text(event.lock().resources()) + ", token " + event.lock().fencingToken());
+		if (event.wasValid() && !isTicketPurchase(event.lock().resources())) {
+			add(Level.INFO, "Released " + text(event.lock().resources()) + ", token " + event.lock().fencingToken());
 		}
 	}
 
 	@EventListener
 	void on(LockLostEvent event) {
-		say(WARNING, "Lost " + text(event.lock().resources()) + ", token " + event.lock().fencingToken()
-				+ ": its validity is over");
+		add(Level.WARNING, "Lost " + text(event.lock().resources()) + ", token " + event.lock().fencingToken());
 	}
 
 	@EventListener
 	void on(LockReleaseFailedEvent event) {
-		say(WARNING, "The release of " + text(event.lock().resources())
-				+ " was not confirmed by a quorum; its keys expire by themselves");
+		add(Level.WARNING, "Release of " + text(event.lock().resources())
+				+ " was not confirmed by a quorum; the remaining keys will expire");
 	}
 
 	/**
-	 * Somebody else had it: where one tries only once that is no news.
+	 * Log acquisition failures other than ordinary contention.
 	 */
 	@EventListener
 	void on(LockNotAcquiredEvent event) {
 		if (event.error().getReason() != Reason.HELD) {
-			say(WARNING, "Not acquired: " + text(event.resources()) + ", " + event.error().getReason());
+			add(Level.WARNING, "Failed to acquire " + text(event.resources()) + ": " + event.error().getReason());
 		}
 	}
 
-	private static boolean isOfOneBuyer(List<String> resources) {
-		return resources.contains("show:" + Sales.SHOW);
+	private static boolean isTicketPurchase(List<String> resources) {
+		return resources.contains("show:" + SaleScenario.SHOW);
 	}
 
 	private static String text(List<String> resources) {
@@ -146,7 +137,16 @@ class EventLog {
 		return (message != null) ? message : error.getClass().getSimpleName();
 	}
 
-	private record Line(String kind, String text) {
+	private record Entry(Level level, String text) {
+	}
+
+	/**
+	 * The severity of an entry, which determines its color on the page.
+	 */
+	enum Level {
+
+		INFO, SUCCESS, WARNING, ERROR
+
 	}
 
 }

@@ -6,58 +6,67 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one instance says of itself, for the pages of all instances.
+ * The state that an instance shares with the other instances for display on the page.
  *
- * @param id unique among the instances
- * @param name for people
- * @param port of its page
- * @param quorum how many nodes have to vote
- * @param nodes the nodes as this instance sees them
- * @param servers the servers that this instance has started, by the name of the node
- * @param locks the locks that it holds
- * @param waiting how many of its callers wait, by resource
- * @param story the story of the zombie, as far as this instance has told it
+ * @param id the unique instance ID
+ * @param name the display name
+ * @param port the HTTP port
+ * @param quorum the number of nodes required to acquire a lock
+ * @param nodes the node status as seen by this instance
+ * @param servers the process state of each embedded server started by this instance,
+ * keyed by node name
+ * @param locks the locks held by this instance
+ * @param waiting the number of waiting callers, keyed by resource
+ * @param fencing the progress of the last fencing scenario run on this instance
  */
 record InstanceView(String id, String name, int port, int quorum, List<NodeView> nodes, Map<String, String> servers,
-		List<LockView> locks, Map<String, Integer> waiting, Story story) {
+		List<LockView> locks, Map<String, Integer> waiting, ScenarioProgress fencing) {
 
 	/**
-	 * A node as an instance sees it.
+	 * The status of a Redis node as seen by one instance.
 	 *
-	 * @param name its name
-	 * @param state whether it votes, and votes well
-	 * @param unchangedMillis for how long it has voted, or has not
-	 * @param roundTripMicros of the last probe that was answered
-	 * @param server name and version
-	 * @param error what is wrong, if something is
+	 * @param name the node name
+	 * @param state the health of the node
+	 * @param unchangedMillis the time since the availability of the node last changed
+	 * @param roundTripMicros the round-trip time of the last successful probe
+	 * @param server the server name and version, if known
+	 * @param error the most recent error, or {@code null} if the node is healthy
 	 */
 	record NodeView(String name, NodeState state, long unchangedMillis, @Nullable Long roundTripMicros,
 			@Nullable String server, @Nullable String error) {
 	}
 
-	/** How well a node votes. */
+	/**
+	 * The health of a node.
+	 */
 	enum NodeState {
 
-		/** It votes. */
+		/**
+		 * The node is available.
+		 */
 		UP,
 
-		/** It votes, and is slow or has just failed. */
+		/**
+		 * The node is available, but is slow or has failed recently.
+		 */
 		DEGRADED,
 
-		/** It does not vote. */
+		/**
+		 * The node is unavailable.
+		 */
 		DOWN
 
 	}
 
 	/**
-	 * A lock that is held.
+	 * A lock held by this instance.
 	 *
-	 * @param resource what is locked
-	 * @param thread who asked for it
-	 * @param token its fencing token
-	 * @param remainingMillis its validity
-	 * @param ttlMillis of what
-	 * @param extensions how often it was extended
+	 * @param resource the locked resource
+	 * @param thread the name of the thread that acquired the lock
+	 * @param token the fencing token
+	 * @param remainingMillis the remaining validity
+	 * @param ttlMillis the TTL
+	 * @param extensions the number of times the lock has been extended
 	 */
 	record LockView(String resource, String thread, long token, long remainingMillis, long ttlMillis, int extensions) {
 	}

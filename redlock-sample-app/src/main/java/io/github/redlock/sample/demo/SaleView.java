@@ -3,22 +3,22 @@ package io.github.redlock.sample.demo;
 import java.util.List;
 
 /**
- * A sale as the page shows it.
+ * The progress of a sale as displayed on the page.
  *
- * @param id grows with each sale
- * @param locked with the lock, or without
- * @param running whether buyers are left
- * @param buyers how many there are
- * @param capacity how many seats
- * @param stock how many of them are free according to the table of shows
- * @param sold how many tickets there are
- * @param oversold how many of them have no seat
- * @param late how many buyers came too late
- * @param refused how many writes were refused by the fence
- * @param failed how many buyers got no lock
- * @param elapsedMillis since its start, or from start to end
- * @param points milliseconds since the start, and tickets sold by then
+ * @param id the ID, which increases with each sale
+ * @param locked whether buyers use the lock
+ * @param running whether any buyers are still active
+ * @param buyers the number of buyers
+ * @param capacity the total number of seats
+ * @param available the number of available seats recorded in the {@code show} table
+ * @param sold the number of tickets issued
+ * @param oversold the number of tickets issued in excess of the capacity
+ * @param soldOut the number of buyers that found the show sold out
+ * @param rejected the number of writes rejected because of a stale fencing token
+ * @param failed the number of purchases that failed with a lock or database error
+ * @param elapsedMillis the duration of the sale so far
+ * @param points the chart data as pairs of elapsed milliseconds and tickets sold
  */
-record SaleView(long id, boolean locked, boolean running, int buyers, int capacity, int stock, int sold, int oversold,
-		int late, int refused, int failed, long elapsedMillis, List<List<Long>> points) {
+record SaleView(long id, boolean locked, boolean running, int buyers, int capacity, int available, int sold,
+		int oversold, int soldOut, int rejected, int failed, long elapsedMillis, List<List<Long>> points) {
 }

@@ -13,28 +13,29 @@ import org.springframework.http.HttpMethod;
 import org.springframework.web.servlet.HandlerInterceptor;
 
 /**
- * Refuses what the page of another site sends. A browser says where a request comes from;
- * a client that says nothing, such as curl, acts for whoever started it. The name of a
- * host can be pointed at this machine by anybody, so the page is reached by
- * {@code localhost} or an address.
+ * Protects the demo endpoints against cross-site request forgery and DNS rebinding. The
+ * host must be {@code localhost} or an IP address, and state-changing requests from a
+ * browser must be same-origin. Requests without origin headers, such as those from curl,
+ * are allowed.
  */
 final class SameOriginInterceptor implements HandlerInterceptor {
 
-	private static final Pattern OWN_HOST = Pattern.compile("localhost|[0-9.]+|\\[[0-9a-f:.]+]");
+	private static final Pattern ALLOWED_HOST = Pattern.compile("localhost|[0-9.]+|\\[[0-9a-f:.]+]");
 
 	@Override
 	public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler) {
 		String host = request.getServerName().toLowerCase(Locale.ROOT);
-		if (!OWN_HOST.matcher(host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host).matches()) {
-			throw new ForeignRequestException("The demonstration answers to localhost or an address, not to " + host);
+		if (!ALLOWED_HOST.matcher(host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host).matches()) {
+			throw new CrossOriginRequestException(
+					"Host '" + host + "' is not allowed. Use localhost or an IP address.");
 		}
-		if (!HttpMethod.GET.matches(request.getMethod()) && isForeign(request)) {
-			throw new ForeignRequestException("The demonstration takes orders from its own page only");
+		if (!HttpMethod.GET.matches(request.getMethod()) && isCrossOrigin(request)) {
+			throw new CrossOriginRequestException("Cross-origin requests are not allowed");
 		}
 		return true;
 	}
 
-	private static boolean isForeign(HttpServletRequest request) {
+	private static boolean isCrossOrigin(HttpServletRequest request) {
 		String site = request.getHeader("Sec-Fetch-Site");
 		if (site != null && !site.equals("same-origin")) {
 			return true;
@@ -53,12 +54,14 @@ final class SameOriginInterceptor implements HandlerInterceptor {
 		}
 	}
 
-	/** Not from the page. */
-	static final class ForeignRequestException extends RuntimeException {
+	/**
+	 * Thrown when a request has a disallowed host or origin.
+	 */
+	static final class CrossOriginRequestException extends RuntimeException {
 
 		private static final long serialVersionUID = 1L;
 
-		ForeignRequestException(String message) {
+		CrossOriginRequestException(String message) {
 			super(message);
 		}
 

@@ -1,7 +1,7 @@
 /**
- * The page that shows the lock at work: nodes to break, locks that are held, a sale with
- * and without the lock, and a holder that oversleeps. An application of your own has none
- * of this.
+ * Backend of the interactive demo page, which shows node failures, held locks, ticket
+ * sales with and without locking, and fencing tokens. A real application does not need
+ * any of these classes.
  */
 @NullMarked
 package io.github.redlock.sample.demo;

@@ -27,18 +27,18 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A browser without a window, spoken to by the DevTools protocol over the web socket of
- * the JDK. (A library for that would bring its own Node.js for every platform, 200 MB,
- * which also everybody would download who only runs the sample.)
+ * Minimal headless browser driver that uses the Chrome DevTools Protocol over a JDK
+ * WebSocket. It avoids the large download that a browser automation library would add to
+ * the build.
  *
  * @see <a href="https://chromedevtools.github.io/devtools-protocol/">Chrome DevTools
  * Protocol</a>
  */
 final class Browser implements AutoCloseable {
 
-	private static final int ANSWER_SECONDS = 30;
+	private static final int TIMEOUT_SECONDS = 30;
 
-	private static final String LISTENING = "DevTools listening on ";
+	private static final String ADDRESS_PREFIX = "DevTools listening on ";
 
 	private static final JsonMapper JSON = new JsonMapper();
 
@@ -50,7 +50,7 @@ final class Browser implements AutoCloseable {
 
 	private final AtomicInteger ids = new AtomicInteger();
 
-	private final Map<Integer, CompletableFuture<JsonNode>> answers = new ConcurrentHashMap<>();
+	private final Map<Integer, CompletableFuture<JsonNode>> pendingResponses = new ConcurrentHashMap<>();
 
 	private final Map<String, Page> pages = new ConcurrentHashMap<>();
 
@@ -68,25 +68,28 @@ final class Browser implements AutoCloseable {
 		this.socket = HttpClient.newHttpClient()
 			.newWebSocketBuilder()
 			.buildAsync(address(), new Listener())
-			.orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
+			.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
 			.join();
 	}
 
-	/** The browser says where it listens, and then goes on talking. */
+	/**
+	 * Read the DevTools address from standard error, and then discard further output in
+	 * the background.
+	 */
 	private URI address() throws IOException {
-		BufferedReader errors = this.process.errorReader(StandardCharsets.UTF_8);
-		StringBuilder said = new StringBuilder();
-		for (String line = errors.readLine(); line != null; line = errors.readLine()) {
-			said.append(line).append('\n');
-			if (line.startsWith(LISTENING)) {
-				Thread drain = new Thread(() -> errors.lines().forEach((rest) -> {
+		BufferedReader stderr = this.process.errorReader(StandardCharsets.UTF_8);
+		StringBuilder output = new StringBuilder();
+		for (String line = stderr.readLine(); line != null; line = stderr.readLine()) {
+			output.append(line).append('\n');
+			if (line.startsWith(ADDRESS_PREFIX)) {
+				Thread drain = new Thread(() -> stderr.lines().forEach((rest) -> {
 				}), "browser");
 				drain.setDaemon(true);
 				drain.start();
-				return URI.create(line.substring(LISTENING.length()).strip());
+				return URI.create(line.substring(ADDRESS_PREFIX.length()).strip());
 			}
 		}
-		throw new IllegalStateException("The browser did not start:\n" + said);
+		throw new IllegalStateException("Failed to start the browser:\n" + output);
 	}
 
 	Page open(String url) {
@@ -106,39 +109,39 @@ final class Browser implements AutoCloseable {
 	private synchronized CompletableFuture<JsonNode> sendAsync(String session, String method,
 			Map<String, ?> parameters) {
 		int id = this.ids.incrementAndGet();
-		CompletableFuture<JsonNode> answer = new CompletableFuture<>();
-		this.answers.put(id, answer);
+		CompletableFuture<JsonNode> response = new CompletableFuture<>();
+		this.pendingResponses.put(id, response);
 		Map<String, Object> message = new HashMap<>(Map.of("id", id, "method", method, "params", parameters));
 		if (session != null) {
 			message.put("sessionId", session);
 		}
 		this.socket.sendText(JSON.writeValueAsString(message), true).join();
-		return answer;
+		return response;
 	}
 
 	private JsonNode send(String session, String method, Map<String, ?> parameters) {
 		try {
-			return sendAsync(session, method, parameters).orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS).join();
+			return sendAsync(session, method, parameters).orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
 		}
 		catch (CompletionException ex) {
 			throw new IllegalStateException(method + " " + parameters + ": " + ex.getCause(), ex);
 		}
 	}
 
-	private void received(JsonNode message) {
+	private void onMessage(JsonNode message) {
 		if (message.has("id")) {
-			CompletableFuture<JsonNode> answer = this.answers.remove(message.path("id").asInt());
+			CompletableFuture<JsonNode> response = this.pendingResponses.remove(message.path("id").asInt());
 			if (message.has("error")) {
-				answer.completeExceptionally(new IllegalStateException(message.path("error").toString()));
+				response.completeExceptionally(new IllegalStateException(message.path("error").toString()));
 			}
 			else {
-				answer.complete(message.path("result"));
+				response.complete(message.path("result"));
 			}
 			return;
 		}
 		Page page = this.pages.get(message.path("sessionId").asString(""));
 		if (page != null) {
-			page.happened(message.path("method").asString(), message.path("params"));
+			page.onEvent(message.path("method").asString(), message.path("params"));
 		}
 	}
 
@@ -146,17 +149,17 @@ final class Browser implements AutoCloseable {
 	public void close() {
 		this.socket.abort();
 		this.process.descendants().forEach(ProcessHandle::destroyForcibly);
-		this.process.destroyForcibly().onExit().orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS).join();
+		this.process.destroyForcibly().onExit().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
 		try {
 			FileSystemUtils.deleteRecursively(this.profile);
 		}
 		catch (IOException ex) {
-			// It is in the directory of temporary files.
+			// Ignore: the operating system cleans up the temporary directory
 		}
 	}
 
 	/**
-	 * Puts messages together.
+	 * Reassembles fragmented WebSocket messages.
 	 */
 	private final class Listener implements WebSocket.Listener {
 
@@ -168,7 +171,7 @@ final class Browser implements AutoCloseable {
 			if (last) {
 				String message = this.text.toString();
 				this.text.setLength(0);
-				received(JSON.readTree(message));
+				onMessage(JSON.readTree(message));
 			}
 			webSocket.request(1);
 			return null;
@@ -177,7 +180,7 @@ final class Browser implements AutoCloseable {
 	}
 
 	/**
-	 * One page, with what it has complained of and asked for.
+	 * A browser tab that records its console errors and network requests.
 	 */
 	final class Page implements AutoCloseable {
 
@@ -185,7 +188,7 @@ final class Browser implements AutoCloseable {
 
 		private final String session;
 
-		private final List<String> complaints = new CopyOnWriteArrayList<>();
+		private final List<String> errors = new CopyOnWriteArrayList<>();
 
 		private final List<String> requests = new CopyOnWriteArrayList<>();
 
@@ -198,45 +201,48 @@ final class Browser implements AutoCloseable {
 			return Browser.this.send(this.session, method, parameters);
 		}
 
-		private void happened(String event, JsonNode details) {
+		private void onEvent(String event, JsonNode details) {
 			switch (event) {
-				case "Runtime.exceptionThrown" -> this.complaints.add(details.path("exceptionDetails").toString());
+				case "Runtime.exceptionThrown" -> this.errors.add(details.path("exceptionDetails").toString());
 				case "Runtime.consoleAPICalled" -> {
 					if (!details.path("type").asString().equals("log")) {
-						this.complaints.add(details.path("type") + " " + details.path("args"));
+						this.errors.add(details.path("type") + " " + details.path("args"));
 					}
 				}
-				case "Log.entryAdded" -> this.complaints.add(details.path("entry").toString());
+				case "Log.entryAdded" -> this.errors.add(details.path("entry").toString());
 				case "Network.requestWillBeSent" -> this.requests.add(details.path("request").path("url").asString());
 				default -> {
 				}
 			}
 		}
 
-		List<String> complaints() {
-			return this.complaints;
+		List<String> errors() {
+			return this.errors;
 		}
 
 		List<String> requests() {
 			return this.requests;
 		}
 
-		/** The value of an expression, as JSON; of a promise, what it resolves to. */
-		JsonNode value(String expression) {
-			JsonNode answer = send("Runtime.evaluate",
+		/**
+		 * Evaluate a JavaScript expression and return the result, awaiting it if it is a
+		 * promise.
+		 */
+		JsonNode evaluate(String expression) {
+			JsonNode response = send("Runtime.evaluate",
 					Map.of("expression", expression, "returnByValue", true, "awaitPromise", true));
-			if (answer.has("exceptionDetails")) {
-				throw new IllegalStateException(expression + ": " + answer.path("exceptionDetails"));
+			if (response.has("exceptionDetails")) {
+				throw new IllegalStateException(expression + ": " + response.path("exceptionDetails"));
 			}
-			return answer.path("result").path("value");
+			return response.path("result").path("value");
 		}
 
-		boolean is(String expression) {
-			return value("Boolean(" + expression + ")").asBoolean();
+		boolean isTrue(String expression) {
+			return evaluate("Boolean(" + expression + ")").asBoolean();
 		}
 
 		String text(String selector) {
-			return value("(document.querySelector(" + quoted(selector) + ") || {}).textContent || ''").asString();
+			return evaluate("(document.querySelector(" + quoted(selector) + ") || {}).textContent || ''").asString();
 		}
 
 		private static String quoted(String text) {
@@ -244,16 +250,17 @@ final class Browser implements AutoCloseable {
 		}
 
 		/**
-		 * Click in the middle of an element, as a mouse does: on whatever lies on top.
+		 * Click the center of an element with real mouse events, so that an overlapping
+		 * element receives the click instead.
 		 */
 		void click(String selector) {
-			JsonNode middle = value("(() => { const found = document.querySelector(" + quoted(selector) + ");"
+			JsonNode center = evaluate("(() => { const found = document.querySelector(" + quoted(selector) + ");"
 					+ " found.scrollIntoView({ block: 'center', behavior: 'instant' });"
 					+ " const box = found.getBoundingClientRect();"
 					+ " return { x: box.x + box.width / 2, y: box.y + box.height / 2 }; })()");
 			for (String type : List.of("mousePressed", "mouseReleased")) {
-				send("Input.dispatchMouseEvent", Map.of("type", type, "x", middle.path("x").asDouble(), "y",
-						middle.path("y").asDouble(), "button", "left", "clickCount", 1));
+				send("Input.dispatchMouseEvent", Map.of("type", type, "x", center.path("x").asDouble(), "y",
+						center.path("y").asDouble(), "button", "left", "clickCount", 1));
 			}
 		}
 
@@ -272,21 +279,23 @@ final class Browser implements AutoCloseable {
 			press("Enter", 13, "\r");
 		}
 
-		void show(int width, int height, boolean dark) {
+		void setViewport(int width, int height, boolean dark) {
 			send("Emulation.setDeviceMetricsOverride",
 					Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", width < 600));
 			send("Emulation.setEmulatedMedia", Map.of("features",
 					List.of(Map.of("name", "prefers-color-scheme", "value", dark ? "dark" : "light"))));
 		}
 
-		/** The whole page, as a PNG. */
-		void picture(Path file, int width) {
-			int height = value("document.documentElement.scrollHeight").asInt();
-			JsonNode picture = send("Page.captureScreenshot", Map.of("format", "png", "captureBeyondViewport", true,
+		/**
+		 * Save a PNG screenshot of the full page.
+		 */
+		void screenshot(Path file, int width) {
+			int height = evaluate("document.documentElement.scrollHeight").asInt();
+			JsonNode screenshot = send("Page.captureScreenshot", Map.of("format", "png", "captureBeyondViewport", true,
 					"clip", Map.of("x", 0, "y", 0, "width", width, "height", height, "scale", 1)));
 			try {
 				Files.createDirectories(file.getParent());
-				Files.write(file, Base64.getDecoder().decode(picture.path("data").asString()));
+				Files.write(file, Base64.getDecoder().decode(screenshot.path("data").asString()));
 			}
 			catch (IOException ex) {
 				throw new UncheckedIOException(ex);

@@ -10,33 +10,35 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds the browser of this machine. Where there is none, and this is Debian and the user
- * may do it, it is installed.
+ * Locates Chromium or Chrome. If neither is found and the tests run as root on a
+ * Debian-based system, Chromium is installed with {@code apt-get}.
  */
 final class Chromium {
 
 	private static final List<String> NAMES = List.of("chromium", "chromium-browser", "google-chrome",
 			"google-chrome-stable");
 
-	private static final List<String> PLACES = List.of("/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
+	private static final List<String> MACOS_LOCATIONS = List.of(
+			"/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
 			"/Applications/Chromium.app/Contents/MacOS/Chromium");
 
-	private static final int INSTALLATION_MINUTES = 3;
+	private static final int INSTALL_TIMEOUT_MINUTES = 3;
 
 	private Chromium() {
 	}
 
 	/**
-	 * The executable.
-	 * @return empty if there is none, and none can be installed
+	 * Return the browser executable.
+	 * @return the path, or an empty optional if no browser could be found or installed
 	 */
 	static Optional<Path> executable() throws InterruptedException {
-		String given = System.getProperty("browser");
-		if (given != null) {
-			if (!Files.isExecutable(Path.of(given))) {
-				throw new IllegalArgumentException("browser is " + given + ", which is no executable");
+		String configured = System.getProperty("browser");
+		if (configured != null) {
+			if (!Files.isExecutable(Path.of(configured))) {
+				throw new IllegalArgumentException(
+						"System property 'browser' must point to an executable, but was '" + configured + "'");
 			}
-			return Optional.of(Path.of(given));
+			return Optional.of(Path.of(configured));
 		}
 		Optional<Path> found = find();
 		if (found.isEmpty() && isRoot() && onPath("apt-get").isPresent()) {
@@ -54,7 +56,7 @@ final class Chromium {
 		return NAMES.stream()
 			.flatMap((name) -> onPath(name).stream())
 			.findFirst()
-			.or(() -> PLACES.stream().map(Path::of).filter(Files::isExecutable).findFirst());
+			.or(() -> MACOS_LOCATIONS.stream().map(Path::of).filter(Files::isExecutable).findFirst());
 	}
 
 	private static Optional<Path> onPath(String name) {
@@ -66,7 +68,7 @@ final class Chromium {
 	}
 
 	private static void install() throws InterruptedException {
-		System.out.println("No browser is here: installing Debian's chromium");
+		System.out.println("No browser found; installing Chromium with apt-get");
 		run("apt-get", "update", "-qq");
 		run("apt-get", "install", "-y", "-qq", "--no-install-recommends", "chromium");
 	}
@@ -77,7 +79,7 @@ final class Chromium {
 			ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
 			builder.environment().put("DEBIAN_FRONTEND", "noninteractive");
 			Process process = builder.start();
-			if (!process.waitFor(INSTALLATION_MINUTES, TimeUnit.MINUTES) || process.exitValue() != 0) {
+			if (!process.waitFor(INSTALL_TIMEOUT_MINUTES, TimeUnit.MINUTES) || process.exitValue() != 0) {
 				process.destroyForcibly();
 				System.out.println(String.join(" ", command) + " failed:\n" + Files.readString(log));
 			}

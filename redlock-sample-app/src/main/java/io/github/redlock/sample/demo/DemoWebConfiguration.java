@@ -9,13 +9,13 @@ import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
 /**
- * Keeps other sites away from the buttons, and the page from other sites.
+ * Rejects cross-origin requests to the demo endpoints and sets a Content Security Policy.
  */
 @Configuration(proxyBeanMethods = false)
-@OnDemo
-class DemoWeb implements WebMvcConfigurer {
+@ConditionalOnDemo
+class DemoWebConfiguration implements WebMvcConfigurer {
 
-	private static final String POLICY = "default-src 'self'; img-src 'self' data:; object-src 'none'; base-uri 'none';"
+	private static final String CONTENT_SECURITY_POLICY = "default-src 'self'; img-src 'self' data:; object-src 'none'; base-uri 'none';"
 			+ " form-action 'self'; frame-ancestors 'none'";
 
 	@Override
@@ -25,7 +25,7 @@ class DemoWeb implements WebMvcConfigurer {
 
 			@Override
 			public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler) {
-				response.setHeader("Content-Security-Policy", POLICY);
+				response.setHeader("Content-Security-Policy", CONTENT_SECURITY_POLICY);
 				return true;
 			}
 

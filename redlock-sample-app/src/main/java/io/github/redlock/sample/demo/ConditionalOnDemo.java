@@ -8,12 +8,12 @@ import java.lang.annotation.Target;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 
 /**
- * There only where the demonstration is: with the embedded servers, and in an instance
- * that joins them.
+ * Condition that matches when the demo is enabled. By default, the demo is enabled on the
+ * instance that starts the embedded servers and with the {@code join} profile.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @ConditionalOnBooleanProperty("sample.demo.enabled")
-@interface OnDemo {
+@interface ConditionalOnDemo {
 
 }

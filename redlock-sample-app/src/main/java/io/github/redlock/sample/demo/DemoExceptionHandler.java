@@ -10,34 +10,30 @@ import org.springframework.web.bind.annotation.RestControllerAdvice;
 import io.github.redlock.LockNotAcquiredException;
 
 /**
- * Says in words why a button did nothing.
+ * Maps demo exceptions to problem details, which the page displays as notifications.
  */
 @RestControllerAdvice(assignableTypes = { DemoController.class, NodeController.class })
 @Order(Ordered.HIGHEST_PRECEDENCE)
-@OnDemo
-class DemoErrors {
+@ConditionalOnDemo
+class DemoExceptionHandler {
 
 	@ExceptionHandler
-	ProblemDetail nonsense(IllegalArgumentException ex) {
-		return ProblemDetail.forStatusAndDetail(HttpStatus.BAD_REQUEST, String.valueOf(ex.getMessage()));
-	}
-
-	@ExceptionHandler
-	ProblemDetail foreign(SameOriginInterceptor.ForeignRequestException ex) {
+	ProblemDetail handleCrossOriginRequest(SameOriginInterceptor.CrossOriginRequestException ex) {
 		return ProblemDetail.forStatusAndDetail(HttpStatus.FORBIDDEN, String.valueOf(ex.getMessage()));
 	}
 
 	@ExceptionHandler
-	ProblemDetail conflict(DemoConflictException ex) {
+	ProblemDetail handleConflict(DemoConflictException ex) {
 		return ProblemDetail.forStatusAndDetail(HttpStatus.CONFLICT, String.valueOf(ex.getMessage()));
 	}
 
 	@ExceptionHandler
-	ProblemDetail noLock(LockNotAcquiredException ex) {
+	ProblemDetail handleLockNotAcquired(LockNotAcquiredException ex) {
 		return (ex.getReason() == LockNotAcquiredException.Reason.HELD)
-				? ProblemDetail.forStatusAndDetail(HttpStatus.CONFLICT, "Somebody else has the lock. Try again.")
-				: ProblemDetail.forStatusAndDetail(HttpStatus.SERVICE_UNAVAILABLE,
-						"There is no lock to be had (" + ex.getReason() + "). Bring nodes back first.");
+				? ProblemDetail.forStatusAndDetail(HttpStatus.CONFLICT,
+						"The lock is held by another caller. Try again.")
+				: ProblemDetail.forStatusAndDetail(HttpStatus.SERVICE_UNAVAILABLE, "Failed to acquire the lock ("
+						+ ex.getReason() + "). Restart or resume the unavailable nodes.");
 	}
 
 }

@@ -17,13 +17,14 @@ import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.Redlock;
 
 /**
- * A job that every instance has and one instance does. The lock keeps two from running at
- * the same time; the table tells the one that comes second that the work is done.
+ * Writes a periodic sales report. Every instance schedules this job. The lock prevents
+ * concurrent runs, and the {@code report} table prevents a second run for the same
+ * period.
  */
 @Component
-class SalesReport {
+class SalesReportJob {
 
-	private static final Logger logger = LoggerFactory.getLogger(SalesReport.class);
+	private static final Logger logger = LoggerFactory.getLogger(SalesReportJob.class);
 
 	private static final Duration PERIOD = Duration.ofSeconds(10);
 
@@ -35,7 +36,7 @@ class SalesReport {
 
 	private final Clock clock = Clock.systemUTC();
 
-	SalesReport(Redlock redlock, ShowRepository shows, @Value("${server.port:8080}") String port) {
+	SalesReportJob(Redlock redlock, ShowRepository shows, @Value("${server.port:8080}") String port) {
 		this.redlock = redlock;
 		this.shows = shows;
 		this.instance = "instance on port " + port;
@@ -47,30 +48,31 @@ class SalesReport {
 			write(this.clock.millis() / PERIOD.toMillis());
 		}
 		catch (LockNotAcquiredException ex) {
-			logger.warn("No sales report this time: {}", ex.getMessage());
+			logger.warn("Skipped the sales report: {}", ex.getMessage());
 		}
 	}
 
 	/**
-	 * Write the report of a period, unless somebody is at it or has done it.
-	 * @return whether this instance wrote it
+	 * Write the report for the given period, unless it already exists or another instance
+	 * is writing it.
+	 * @return {@code true} if this call wrote the report
 	 */
 	boolean write(long period) {
-		Optional<LockHandle> free = this.redlock.tryAcquire("sales-report", Duration.ofSeconds(5));
-		if (free.isEmpty()) {
+		Optional<LockHandle> acquired = this.redlock.tryAcquire("sales-report", Duration.ofSeconds(5));
+		if (acquired.isEmpty()) {
 			return false;
 		}
-		try (LockHandle lock = free.get()) {
+		try (LockHandle lock = acquired.get()) {
 			if (this.shows.hasReport(period)) {
 				return false;
 			}
 			String text = this.shows.findAll()
 				.stream()
 				.map((show) -> show.name() + ": " + show.sold() + " of " + show.capacity() + " sold"
-						+ (show.isConsistent() ? "" : ", BOOKS DO NOT BALANCE"))
+						+ (show.isConsistent() ? "" : ", inconsistent seat count"))
 				.collect(Collectors.joining("; "));
 			this.shows.addReport(period, text, this.instance);
-			logger.info("Sales report, written under lock {}: {}", lock.fencingToken(), text);
+			logger.info("Wrote sales report with fencing token {}: {}", lock.fencingToken(), text);
 			return true;
 		}
 	}

@@ -24,22 +24,24 @@ import io.github.redlock.sample.demo.InstanceView.NodeView;
 import io.github.redlock.spi.Vote;
 
 /**
- * What the lock knows of nodes and locks, in the form of the page. It remembers when a
- * node has failed last: one that votes and has just failed is degraded.
+ * Converts the client status into views for the page. An available node is reported as
+ * degraded if it is slow or has failed recently.
  * <p>
- * Thread-safe.
+ * This class is thread-safe.
  */
 @Component
-@OnDemo
-class NodeWatch implements RedlockObserver {
+@ConditionalOnDemo
+class NodeMonitor implements RedlockObserver {
 
-	private static final Duration SLOW = Duration.ofMillis(100);
+	private static final Duration SLOW_ROUND_TRIP = Duration.ofMillis(100);
 
-	private static final Duration RECENT = Duration.ofSeconds(3);
+	private static final Duration FAILURE_WINDOW = Duration.ofSeconds(3);
 
 	private static final long NANOS_PER_MICRO = 1000;
 
-	/** By the name of the node, in nanoseconds. */
+	/**
+	 * The {@link System#nanoTime()} of the last failure, keyed by node name.
+	 */
 	private final Map<String, Long> failedAt = new ConcurrentHashMap<>();
 
 	private @Nullable CompletableFuture<RedlockStatus> probe;
@@ -50,7 +52,7 @@ class NodeWatch implements RedlockObserver {
 	}
 
 	/**
-	 * Have the nodes probed, unless the last probe is on its way.
+	 * Probe the nodes unless the previous probe is still in flight.
 	 */
 	synchronized void probe(DefaultRedlock redlock) {
 		if (this.probe == null || this.probe.isDone()) {
@@ -74,15 +76,13 @@ class NodeWatch implements RedlockObserver {
 			return NodeState.DOWN;
 		}
 		Long failed = this.failedAt.get(node.name());
-		boolean hasJustFailed = failed != null && System.nanoTime() - failed < RECENT.toNanos();
-		boolean isSlow = node.roundTrip().filter((time) -> time.compareTo(SLOW) > 0).isPresent();
-		return (hasJustFailed || isSlow) ? NodeState.DEGRADED : NodeState.UP;
+		boolean failedRecently = failed != null && System.nanoTime() - failed < FAILURE_WINDOW.toNanos();
+		boolean slow = node.roundTrip().filter((time) -> time.compareTo(SLOW_ROUND_TRIP) > 0).isPresent();
+		return (failedRecently || slow) ? NodeState.DEGRADED : NodeState.UP;
 	}
 
 	/**
-	 * The locks that are held.
-	 * @param status who holds them, and for how long
-	 * @param handles the same locks, which have a ttl
+	 * Return the locks held by this instance.
 	 */
 	static List<LockView> locks(RedlockStatus status, List<LockHandle> handles) {
 		Map<Long, Long> ttls = new LinkedHashMap<>();
@@ -98,7 +98,7 @@ class NodeWatch implements RedlockObserver {
 	}
 
 	/**
-	 * How many callers wait, by resource.
+	 * Return the number of waiting callers, keyed by resource.
 	 */
 	static Map<String, Integer> waiting(RedlockStatus status) {
 		Map<String, Integer> waiting = new TreeMap<>();

@@ -11,38 +11,40 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 
 /**
- * Sees to it that a sale or a story is going on once at a time, on all instances
- * together.
+ * Ensures that only one run of a scenario is active across all instances.
  */
 @Component
-@OnDemo
-class Turns {
+@ConditionalOnDemo
+class ScenarioGuard {
 
 	private static final Duration TTL = Duration.ofSeconds(6);
 
-	/** Whoever sees the end of the turn before may be faster than its release. */
-	private static final LockOptions BRIEFLY = LockOptions.builder()
+	/**
+	 * Waits briefly because the page can show a run as finished before its lock is
+	 * released.
+	 */
+	private static final LockOptions OPTIONS = LockOptions.builder()
 		.waitTime(Duration.ofSeconds(1))
 		.autoExtend(true)
 		.build();
 
 	private final Redlock redlock;
 
-	Turns(Redlock redlock) {
+	ScenarioGuard(Redlock redlock) {
 		this.redlock = redlock;
 	}
 
 	/**
-	 * Take the turn, until the lock is released.
-	 * @throws DemoConflictException if it is taken
+	 * Acquire the lock for a scenario. The lock is renewed until the caller releases it.
+	 * @throws DemoConflictException if the scenario is already running
 	 */
-	LockHandle take(String resource, String ifTaken) {
+	LockHandle acquire(String resource, String conflictMessage) {
 		try {
-			return this.redlock.acquire(resource, TTL, BRIEFLY);
+			return this.redlock.acquire(resource, TTL, OPTIONS);
 		}
 		catch (LockNotAcquiredException ex) {
 			if (ex.getReason() == Reason.HELD) {
-				throw new DemoConflictException(ifTaken);
+				throw new DemoConflictException(conflictMessage);
 			}
 			throw ex;
 		}

@@ -12,17 +12,23 @@ import io.github.redlock.sample.ShopPorts;
 import io.github.redlock.sample.TicketShopApplication;
 
 /**
- * The first instance, which brings the servers, and a second one that has joined it.
+ * Test fixture that runs one instance with the embedded servers and a second instance
+ * with the {@code join} profile.
  */
-final class TwoShops implements AutoCloseable {
+final class ShopInstances implements AutoCloseable {
 
 	private static final int NODES = 3;
 
-	/** In pictures, the ports are those of the documents. */
-	private static final boolean PICTURES = Boolean.getBoolean("screenshots");
+	/**
+	 * Screenshots use the default ports so that they match the documentation.
+	 */
+	private static final boolean SCREENSHOTS = Boolean.getBoolean("screenshots");
 
-	/** A machine that builds is busy: what is slow is not to be taken for dead. */
-	private static final String PATIENT = "--redlock.command-timeout=1s";
+	/**
+	 * A long timeout prevents nodes from being marked unavailable on a busy build
+	 * machine.
+	 */
+	private static final String COMMAND_TIMEOUT = "--redlock.command-timeout=1s";
 
 	private final ShopPorts ports;
 
@@ -30,19 +36,19 @@ final class TwoShops implements AutoCloseable {
 
 	private final ConfigurableApplicationContext second;
 
-	TwoShops() throws IOException {
-		this.ports = PICTURES ? new ShopPorts(List.of(7101, 7102, 7103), 7100) : ShopPorts.free(NODES);
+	ShopInstances() throws IOException {
+		this.ports = SCREENSHOTS ? new ShopPorts(List.of(7101, 7102, 7103), 7100) : ShopPorts.free(NODES);
 		this.first = new SpringApplicationBuilder(TicketShopApplication.class)
-			.run(this.ports.ofFirst("--server.port=" + (PICTURES ? 8080 : 0), PATIENT));
-		this.second = another("join");
+			.run(this.ports.firstInstanceArguments("--server.port=" + (SCREENSHOTS ? 8080 : 0), COMMAND_TIMEOUT));
+		this.second = startInstance("join");
 	}
 
 	/**
-	 * A further instance with the servers of the first one.
+	 * Start an additional instance that uses the embedded servers of the first instance.
 	 */
-	ConfigurableApplicationContext another(String profile) {
-		return new SpringApplicationBuilder(TicketShopApplication.class).run(this.ports
-			.ofAnother("--server.port=" + (PICTURES ? 8081 : 0), PATIENT, "--spring.profiles.active=" + profile));
+	ConfigurableApplicationContext startInstance(String profile) {
+		return new SpringApplicationBuilder(TicketShopApplication.class).run(this.ports.additionalInstanceArguments(
+				"--server.port=" + (SCREENSHOTS ? 8081 : 0), COMMAND_TIMEOUT, "--spring.profiles.active=" + profile));
 	}
 
 	static String address(ConfigurableApplicationContext instance) {
@@ -66,12 +72,12 @@ final class TwoShops implements AutoCloseable {
 	}
 
 	/**
-	 * Have all servers run.
+	 * Resume or start any server that is not running.
 	 */
-	void mend() {
+	void restoreServers() {
 		for (RedisProcess server : servers()) {
 			switch (server.state()) {
-				case FROZEN -> server.thaw();
+				case PAUSED -> server.resume();
 				case STOPPED -> server.start();
 				case RUNNING -> {
 				}

@@ -9,13 +9,14 @@ import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
 /**
- * Who this instance is, known once the web server listens.
+ * Identifies this application instance. The values are available once the web server has
+ * started.
  */
 @Component
-@OnDemo
-class Instance {
+@ConditionalOnDemo
+class LocalInstance {
 
-	private static final Logger logger = LoggerFactory.getLogger(Instance.class);
+	private static final Logger logger = LoggerFactory.getLogger(LocalInstance.class);
 
 	private volatile int port;
 
@@ -27,8 +28,8 @@ class Instance {
 	}
 
 	@EventListener(ApplicationReadyEvent.class)
-	void sayWhereThePageIs() {
-		logger.info("The page is at http://localhost:{}", this.port);
+	void logDemoUrl() {
+		logger.info("Demo page available at http://localhost:{}", this.port);
 	}
 
 	int port() {
@@ -39,7 +40,10 @@ class Instance {
 		return "port " + this.port;
 	}
 
-	/** The process number tells apart instances on several machines. */
+	/**
+	 * Return a unique ID. The process ID distinguishes instances that use the same port
+	 * on different hosts.
+	 */
 	String id() {
 		return this.port + "-" + ProcessHandle.current().pid();
 	}

@@ -11,18 +11,19 @@ import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
 /**
- * The threads of the demonstration. All but the clock are interrupted when the context
- * begins to close, before it waits for requests and locks in use.
+ * Runs the background tasks of the demo. Worker threads are interrupted as soon as the
+ * application context starts closing so that they do not delay a graceful shutdown.
  */
 @Component
-@OnDemo
-class DemoThreads {
+@ConditionalOnDemo
+class DemoExecutor {
 
-	private final ExecutorService workers = Executors.newCachedThreadPool(named("demo-"));
+	private final ExecutorService workers = Executors.newCachedThreadPool(threadFactory("demo-"));
 
-	private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(named("demo-clock-"));
+	private final ScheduledExecutorService scheduler = Executors
+		.newSingleThreadScheduledExecutor(threadFactory("demo-scheduler-"));
 
-	private static ThreadFactory named(String prefix) {
+	private static ThreadFactory threadFactory(String prefix) {
 		AtomicInteger count = new AtomicInteger();
 		return (task) -> {
 			Thread thread = new Thread(task, prefix + count.incrementAndGet());
@@ -32,29 +33,29 @@ class DemoThreads {
 	}
 
 	/**
-	 * Run something on a thread with a name, by which the page shows it.
+	 * Run a task asynchronously on a thread with the given name.
 	 */
 	void run(String name, Runnable task) {
 		this.workers.execute(() -> {
 			Thread thread = Thread.currentThread();
-			String before = thread.getName();
+			String originalName = thread.getName();
 			thread.setName(name);
 			try {
 				task.run();
 			}
 			finally {
-				thread.setName(before);
+				thread.setName(originalName);
 			}
 		});
 	}
 
-	ScheduledExecutorService clock() {
-		return this.clock;
+	ScheduledExecutorService scheduler() {
+		return this.scheduler;
 	}
 
 	@EventListener(ContextClosedEvent.class)
 	void stop() {
-		this.clock.shutdown();
+		this.scheduler.shutdown();
 		this.workers.shutdownNow();
 	}
 

@@ -13,15 +13,15 @@ import org.springframework.context.annotation.Configuration;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails;
 
 /**
- * Real Redis servers and a database server inside this process, so that the sample needs
- * nothing installed. An application of your own has none of this.
+ * Starts Redis servers and an H2 database so that the sample runs without any installed
+ * infrastructure. A real application does not need this configuration.
  */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnBooleanProperty(name = "sample.embedded.enabled", matchIfMissing = true)
-class EmbeddedServers {
+class EmbeddedServersConfiguration {
 
 	static {
-		// H2 listens on all interfaces unless this is set before it is first used.
+		// H2 listens on all interfaces unless this property is set before its first use
 		System.setProperty("h2.bindAddress", "127.0.0.1");
 	}
 
@@ -31,7 +31,7 @@ class EmbeddedServers {
 	}
 
 	@Bean
-	JdbcConnectionDetails databaseAddress(Server databaseServer) {
+	JdbcConnectionDetails jdbcConnectionDetails(Server databaseServer) {
 		String url = "jdbc:h2:tcp://localhost:" + databaseServer.getPort() + "/mem:shop;DB_CLOSE_DELAY=-1";
 		return new JdbcConnectionDetails() {
 
@@ -59,7 +59,7 @@ class EmbeddedServers {
 	}
 
 	@Bean
-	RedlockConnectionDetails redisAddresses(RedisServers redisServers) {
+	RedlockConnectionDetails redlockConnectionDetails(RedisServers redisServers) {
 		List<RedlockConnectionDetails.Node> nodes = redisServers.all()
 			.stream()
 			.map((server) -> new RedlockConnectionDetails.Node(server.name(), "127.0.0.1", server.port(), null, null, 0,

@@ -14,21 +14,21 @@ import java.util.Map;
 import javax.imageio.ImageIO;
 
 /**
- * Makes a picture of flat areas and text small: 256 colours, the most frequent ones.
+ * Reduces the file size of a screenshot by converting it to a palette of its 256 most
+ * frequent colors.
  */
-final class SmallPicture {
+final class PngOptimizer {
 
 	private static final int COLORS = 256;
 
-	private SmallPicture() {
+	private PngOptimizer() {
 	}
 
-	static void make(Path file) {
+	static void optimize(Path file) {
 		try {
-			BufferedImage picture = ImageIO.read(file.toFile());
+			BufferedImage image = ImageIO.read(file.toFile());
 			Map<Integer, Integer> counts = new HashMap<>();
-			for (int pixel : picture.getRGB(0, 0, picture.getWidth(), picture.getHeight(), null, 0,
-					picture.getWidth())) {
+			for (int pixel : image.getRGB(0, 0, image.getWidth(), image.getHeight(), null, 0, image.getWidth())) {
 				counts.merge(pixel, 1, Integer::sum);
 			}
 			List<Integer> palette = counts.entrySet()
@@ -39,16 +39,16 @@ final class SmallPicture {
 				.toList();
 			int[] colors = palette.stream().mapToInt(Integer::intValue).toArray();
 			IndexColorModel model = new IndexColorModel(8, colors.length, colors, 0, false, -1, DataBuffer.TYPE_BYTE);
-			BufferedImage small = new BufferedImage(picture.getWidth(), picture.getHeight(),
+			BufferedImage indexed = new BufferedImage(image.getWidth(), image.getHeight(),
 					BufferedImage.TYPE_BYTE_INDEXED, model);
 			Map<Integer, Integer> nearest = new HashMap<>();
-			for (int y = 0; y < picture.getHeight(); y++) {
-				for (int x = 0; x < picture.getWidth(); x++) {
-					int index = nearest.computeIfAbsent(picture.getRGB(x, y), (pixel) -> nearest(colors, pixel));
-					small.getRaster().setSample(x, y, 0, index);
+			for (int y = 0; y < image.getHeight(); y++) {
+				for (int x = 0; x < image.getWidth(); x++) {
+					int index = nearest.computeIfAbsent(image.getRGB(x, y), (pixel) -> nearest(colors, pixel));
+					indexed.getRaster().setSample(x, y, 0, index);
 				}
 			}
-			ImageIO.write(small, "png", file.toFile());
+			ImageIO.write(indexed, "png", file.toFile());
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);

@@ -15,45 +15,45 @@ import io.github.redlock.spi.Vote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What makes a node up, degraded or down on the page.
+ * Tests for {@link NodeMonitor}.
  */
-class NodeWatchTests {
+class NodeMonitorTests {
 
-	private final NodeWatch watch = new NodeWatch();
+	private final NodeMonitor monitor = new NodeMonitor();
 
-	private NodeView view(boolean voting, Duration roundTrip) {
-		NodeStatus node = new NodeStatus("a:1", voting, Duration.ofSeconds(7), Optional.empty(),
+	private NodeView view(boolean available, Duration roundTrip) {
+		NodeStatus node = new NodeStatus("a:1", available, Duration.ofSeconds(7), Optional.empty(),
 				Optional.of("connection refused"), Optional.of(roundTrip), Optional.of("Redis 7.0.15"), List.of());
-		return this.watch
+		return this.monitor
 			.nodes(new RedlockStatus("redlock", 1, List.of(node), List.of(), List.of(),
 					new RedlockStatus.MembershipStatus(Optional.empty(), Optional.empty())))
 			.get(0);
 	}
 
 	@Test
-	void nodeThatVotesIsUpAndItsOldErrorIsNotShown() {
+	void reportsAvailableNodeAsUpWithoutPreviousError() {
 		assertThat(view(true, Duration.ofMillis(2)))
 			.isEqualTo(new NodeView("a:1", NodeState.UP, 7000, 2000L, "Redis 7.0.15", null));
 	}
 
 	@Test
-	void nodeThatDoesNotVoteIsDown() {
+	void reportsUnavailableNodeAsDown() {
 		NodeView view = view(false, Duration.ofMillis(2));
 		assertThat(view.state()).isEqualTo(NodeState.DOWN);
 		assertThat(view.error()).isEqualTo("connection refused");
 	}
 
 	@Test
-	void nodeThatVotesAndIsSlowIsDegraded() {
+	void reportsSlowNodeAsDegraded() {
 		assertThat(view(true, Duration.ofMillis(100)).state()).isEqualTo(NodeState.UP);
 		assertThat(view(true, Duration.ofMillis(101)).state()).isEqualTo(NodeState.DEGRADED);
 	}
 
 	@Test
-	void nodeThatVotesAndHasJustFailedIsDegraded() {
-		this.watch.nodeFailed("b:1", Vote.Failed.Reason.TIMEOUT);
+	void reportsRecentlyFailedNodeAsDegraded() {
+		this.monitor.nodeFailed("b:1", Vote.Failed.Reason.TIMEOUT);
 		assertThat(view(true, Duration.ofMillis(2)).state()).isEqualTo(NodeState.UP);
-		this.watch.nodeFailed("a:1", Vote.Failed.Reason.TIMEOUT);
+		this.monitor.nodeFailed("a:1", Vote.Failed.Reason.TIMEOUT);
 		assertThat(view(true, Duration.ofMillis(2)).state()).isEqualTo(NodeState.DEGRADED);
 	}
 

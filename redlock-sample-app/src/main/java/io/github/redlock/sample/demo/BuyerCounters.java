@@ -1,0 +1,34 @@
+package io.github.redlock.sample.demo;
+
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.github.redlock.sample.demo.DemoRepository.Allocation;
+
+/**
+ * Thread-safe counters for the unsuccessful purchases on this instance.
+ */
+final class BuyerCounters {
+
+	private final AtomicInteger soldOut = new AtomicInteger();
+
+	private final AtomicInteger rejected = new AtomicInteger();
+
+	private final AtomicInteger failed = new AtomicInteger();
+
+	void recordSoldOut() {
+		this.soldOut.incrementAndGet();
+	}
+
+	void recordRejected() {
+		this.rejected.incrementAndGet();
+	}
+
+	void recordFailed() {
+		this.failed.incrementAndGet();
+	}
+
+	Allocation toAllocation(String instance, int buyers, boolean finished) {
+		return new Allocation(instance, buyers, this.soldOut.get(), this.rejected.get(), this.failed.get(), finished);
+	}
+
+}
