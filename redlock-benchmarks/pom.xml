@@ -9,7 +9,7 @@
 
 	<artifactId>redlock-benchmarks</artifactId>
 	<name>Redlock for Spring Boot: benchmarks</name>
-	<description>The lock beside others on real Redis servers; never published.</description>
+	<description>Benchmarks that compare Redlock with other lock libraries on real Redis servers. Not published.</description>
 
 	<properties>
 		<maven.deploy.skip>true</maven.deploy.skip>
@@ -17,14 +17,14 @@
 		<jmh.version>1.37</jmh.version>
 		<redisson.version>4.7.0</redisson.version>
 		<shedlock.version>7.10.1</shedlock.version>
-		<!-- Which parts to run, all if empty; see CONTRIBUTING. -->
+		<!-- Comma-separated benchmarks to run, or empty to run all. See CONTRIBUTING.md. -->
 		<benchmarks.only/>
 		<benchmarks.rounds>3</benchmarks.rounds>
 		<!-- Microseconds added to each round trip, and the appendfsync policy or "off". -->
 		<benchmarks.rtt>500</benchmarks.rtt>
 		<benchmarks.fsync>always</benchmarks.fsync>
 		<benchmarks.skip>false</benchmarks.skip>
-		<!-- Of the JVMs that are measured. -->
+		<!-- The Java executable that runs the benchmarks. -->
 		<benchmarks.java>${java.home}/bin/java</benchmarks.java>
 	</properties>
 

@@ -25,16 +25,17 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * What the annotation costs, in an application as the starter configures it.
+ * Measures the overhead of the annotation compared with the API in an auto-configured
+ * application.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SampleTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class AnnotationBenchmark {
 
-	/** {@code api} or {@code annotation}. */
+	/** The locking style: {@code api} or {@code annotation}. */
 	@Param({ "api", "annotation" })
-	public String way = "";
+	public String style = "";
 
 	private @Nullable Nodes servers;
 
@@ -44,7 +45,6 @@ public class AnnotationBenchmark {
 
 	private @Nullable Service service;
 
-	/** Start servers and the application. */
 	@Setup
 	public void start() {
 		this.servers = new Nodes(3);
@@ -65,28 +65,23 @@ public class AnnotationBenchmark {
 		return application.run();
 	}
 
-	/** Close the application and stop the servers. */
 	@TearDown
 	public void stop() {
 		Objects.requireNonNull(this.context).close();
 		Objects.requireNonNull(this.servers).close();
 	}
 
-	/** One call under a lock. */
 	@Benchmark
 	public int call(LockBenchmark.Caller caller) {
 		Service service = Objects.requireNonNull(this.service);
 		String resource = caller.nextResource();
-		if (this.way.equals("annotation")) {
+		if (this.style.equals("annotation")) {
 			return service.locked(resource);
 		}
 		return Objects.requireNonNull(this.redlock)
 			.using(resource, Contender.TTL, (lock) -> service.unlocked(resource));
 	}
 
-	/**
-	 * The application.
-	 */
 	@Configuration(proxyBeanMethods = false)
 	@EnableAutoConfiguration
 	static class Application {
@@ -99,17 +94,15 @@ public class AnnotationBenchmark {
 	}
 
 	/**
-	 * What is to be done by one at a time.
+	 * A service that offers the same operation with and without a lock.
 	 */
 	public static class Service {
 
-		/** With the annotation. */
 		@DistributedLock(key = "#resource", ttl = 30_000)
 		public int locked(String resource) {
 			return unlocked(resource);
 		}
 
-		/** Without. */
 		public int unlocked(String resource) {
 			return resource.length();
 		}

@@ -25,10 +25,10 @@ import org.openjdk.jmh.runner.options.TimeValue;
 import org.springframework.boot.SpringBootVersion;
 
 /**
- * Runs the parts and writes the report.
+ * Runs the benchmarks and writes the report.
  * <p>
- * The machine is never the same for long, so what is compared runs by turns: in each
- * round every contender once, and ratios are those of a round.
+ * Machine load varies over time, so contenders are interleaved. Each contender runs once
+ * per round, and ratios are calculated within a round.
  */
 final class Benchmarks {
 
@@ -44,130 +44,130 @@ final class Benchmarks {
 
 	private final int rounds;
 
-	private final List<String> only;
+	private final List<String> selected;
 
 	private final Report report;
 
-	private Benchmarks(Path directory, int rounds, List<String> only) {
+	private Benchmarks(Path directory, int rounds, List<String> selected) {
 		this.directory = directory;
 		this.rounds = rounds;
-		this.only = only;
-		this.report = new Report(head());
+		this.selected = selected;
+		this.report = new Report(header());
 	}
 
 	/**
-	 * Begin.
-	 * @param args where to write the report, how many rounds, and the names of the parts
-	 * to run, by commas; all if there are none
+	 * Run the selected benchmarks.
+	 * @param args the report directory, the number of rounds, and an optional
+	 * comma-separated list of benchmarks (all by default)
 	 */
 	public static void main(String[] args) throws Exception {
-		List<String> only = (args.length > 2 && !args[2].isBlank()) ? Arrays.asList(args[2].split(",")) : List.of();
-		new Benchmarks(Path.of(args[0]), Integer.parseInt(args[1]), only).run();
+		List<String> selected = (args.length > 2 && !args[2].isBlank()) ? Arrays.asList(args[2].split(",")) : List.of();
+		new Benchmarks(Path.of(args[0]), Integer.parseInt(args[1]), selected).run();
 	}
 
-	private static String head() {
+	private static String header() {
 		String redis;
 		try (Nodes nodes = new Nodes(1)) {
 			redis = nodes.version();
 		}
 		return "# Benchmarks\n\n" + LocalDate.now(ZoneOffset.UTC) + ", " + Runtime.getRuntime().availableProcessors()
-				+ " processors for clients and servers together, " + System.getProperty("os.name") + " "
+				+ " processors shared by clients and servers, " + System.getProperty("os.name") + " "
 				+ System.getProperty("os.arch") + ", Java " + Runtime.version() + ", Redis " + redis + " ("
 				+ Nodes.CONDITIONS + "), " + "Spring Boot " + SpringBootVersion.getVersion() + ", Redisson "
 				+ org.redisson.Version.class.getPackage().getImplementationVersion()
-				+ ".\n\nMedian [least..most] of the rounds. Only what stands in one table can be compared.\n";
+				+ ".\n\nValues are the median [min..max] across rounds. Compare values only within a table.\n";
 	}
 
 	private void run() throws Exception {
-		if (isWanted("uncontended")) {
-			lock("1 thread, 3 nodes, distinct resources", 1, 3, UNCONTENDED);
+		if (isSelected("uncontended")) {
+			measureLocks("1 thread, 3 nodes, distinct resources", 1, 3, UNCONTENDED);
 		}
-		if (isWanted("five-nodes")) {
-			lock("1 thread, 5 nodes, distinct resources", 1, 5, UNCONTENDED.subList(0, 3));
+		if (isSelected("five-nodes")) {
+			measureLocks("1 thread, 5 nodes, distinct resources", 1, 5, UNCONTENDED.subList(0, 3));
 		}
-		if (isWanted("threads")) {
-			lock("64 threads, 3 nodes, distinct resources", 64, 3, UNCONTENDED);
+		if (isSelected("threads")) {
+			measureLocks("64 threads, 3 nodes, distinct resources", 64, 3, UNCONTENDED);
 		}
-		if (isWanted("shared")) {
-			lock("64 threads, 3 nodes, distinct resources and one that all share", 64, 3,
-					List.of("redlock", "redlock-shared"));
+		if (isSelected("shared")) {
+			measureLocks("64 threads, 3 nodes, exclusive locks on distinct resources and read locks on one resource",
+					64, 3, List.of("redlock", "redlock-read"));
 		}
-		if (isWanted("tls")) {
-			lock("Clear text and TLS, 1 thread, 3 nodes, distinct resources", 1, 3, ENCRYPTED);
-			lock("Clear text and TLS, 64 threads, 3 nodes, distinct resources", 64, 3, ENCRYPTED);
+		if (isSelected("tls")) {
+			measureLocks("Plaintext and TLS, 1 thread, 3 nodes, distinct resources", 1, 3, ENCRYPTED);
+			measureLocks("Plaintext and TLS, 64 threads, 3 nodes, distinct resources", 64, 3, ENCRYPTED);
 		}
-		if (isWanted("ill")) {
-			sampled("1 thread, 3 nodes, one of them ill",
-					rounds(new OptionsBuilder().include(LockBenchmark.class.getName()).threads(1), "ill",
-							List.of("no", "frozen", "killed")),
+		if (isSelected("node-failure")) {
+			addLatencyTable("1 thread, 3 nodes, one node unavailable",
+					rounds(new OptionsBuilder().include(LockBenchmark.class.getName()).threads(1), "nodeFault",
+							List.of("none", "frozen", "killed")),
 					1);
 		}
-		if (isWanted("annotation")) {
-			sampled("Annotation and API, 1 thread, 3 nodes",
-					rounds(new OptionsBuilder().include(AnnotationBenchmark.class.getName()).threads(1), "way",
+		if (isSelected("annotation")) {
+			addLatencyTable("Annotation and API, 1 thread, 3 nodes",
+					rounds(new OptionsBuilder().include(AnnotationBenchmark.class.getName()).threads(1), "style",
 							List.of("api", "annotation")),
 					1);
 		}
-		if (isWanted("observed")) {
+		if (isSelected("observed")) {
 			ObservedCalls.run(this.report, this.rounds);
 			write();
 		}
-		if (isWanted("many")) {
-			many();
+		if (isSelected("many")) {
+			measureManyInFlight();
 		}
-		if (isWanted("hot")) {
+		if (isSelected("hot")) {
 			Duration slice = Duration.ofSeconds(2);
-			new HotKey(1, 16, Duration.ZERO, slice).run(this.report, "One lock, 16 threads of one process", CONTENDED,
+			new HotKey(1, 16, Duration.ZERO, slice).run(this.report, "One lock, 16 threads in one process", CONTENDED,
 					this.rounds);
 			new HotKey(4, 4, Duration.ZERO, slice).run(this.report, "One lock, 4 threads in each of 4 processes",
 					CONTENDED, this.rounds);
 			write();
 		}
-		if (isWanted("contention")) {
+		if (isSelected("contention")) {
 			Contention.run(this.report, this.rounds);
 			write();
 		}
-		if (isWanted("long")) {
+		if (isSelected("long")) {
 			new HotKey(4, 13, Duration.ofMillis(100), Duration.ofSeconds(20)).run(this.report,
-					"One lock, held for 100 ms, 13 threads in each of 4 processes", List.of("redlock"), this.rounds);
+					"One lock, held for 100ms, 13 threads in each of 4 processes", List.of("redlock"), this.rounds);
 			write();
 		}
-		if (isWanted("keep-alive")) {
+		if (isSelected("keep-alive")) {
 			new KeepAlive(20_000, Duration.ofSeconds(6), Duration.ofSeconds(30)).run(this.report,
-					"20 000 locks kept alive, ttl 6 s", List.of("redlock", "redisson-rlock"), 1);
+					"Renewal of 20,000 locks, TTL 6s", List.of("redlock", "redisson-rlock"), 1);
 			new KeepAlive(100_000, Duration.ofSeconds(30), Duration.ofSeconds(60)).run(this.report,
-					"100 000 locks kept alive, ttl 30 s", List.of("redlock"), 1);
+					"Renewal of 100,000 locks, TTL 30s", List.of("redlock"), 1);
 			write();
 		}
-		if (isWanted("start-up")) {
-			StartUp.run(this.report);
+		if (isSelected("startup")) {
+			StartupTime.run(this.report);
 		}
 		write();
 	}
 
-	private boolean isWanted(String part) {
-		return this.only.isEmpty() || this.only.contains(part);
+	private boolean isSelected(String benchmark) {
+		return this.selected.isEmpty() || this.selected.contains(benchmark);
 	}
 
 	/**
-	 * After each table, so that a run that is broken off leaves what it has.
+	 * Write the report so far, so that an interrupted run keeps its completed tables.
 	 */
 	private void write() throws IOException {
 		this.report.write(this.directory);
-		System.out.println("Report in " + this.directory);
+		System.out.println("Report written to " + this.directory);
 	}
 
-	private void lock(String title, int threads, int nodes, List<String> contenders)
+	private void measureLocks(String title, int threads, int nodes, List<String> contenders)
 			throws RunnerException, IOException {
 		Map<String, List<RunResult>> results = rounds(new OptionsBuilder().include(LockBenchmark.class.getName())
 			.threads(threads)
 			.param("nodes", String.valueOf(nodes)), "contender", contenders);
-		sampled(title, results, threads);
+		addLatencyTable(title, results, threads);
 	}
 
-	private void sampled(String title, Map<String, List<RunResult>> results, int threads) throws IOException {
+	private void addLatencyTable(String title, Map<String, List<RunResult>> results, int threads) throws IOException {
 		Report.Table table = this.report.table(title, "locks/s", "p50, us", "p99, us", "p99.99, us",
-				"bytes allocated for a lock");
+				"bytes allocated per lock");
 		results.forEach((name, runs) -> table.add(name,
 				runs.stream().map((run) -> threads * 1e6 / run.getPrimaryResult().getScore()).toList(),
 				List.of(percentile(runs, 50), percentile(runs, 99), percentile(runs, 99.99), allocation(runs))));
@@ -186,7 +186,7 @@ final class Benchmarks {
 		}).toList());
 	}
 
-	private void many() throws RunnerException, IOException {
+	private void measureManyInFlight() throws RunnerException, IOException {
 		List<String> kinds = (Runtime.version().feature() >= 21) ? List.of("futures", "virtual-threads")
 				: List.of("futures");
 		Map<String, List<Double>> rates = new LinkedHashMap<>();

@@ -15,8 +15,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * A key and its certificate for the servers of this process, and what a client needs that
- * trusts it.
+ * A self-signed certificate and private key for the benchmark's Redis servers.
  */
 final class Certificate {
 
@@ -24,8 +23,7 @@ final class Certificate {
 
 	private static final String ALIAS = "redis";
 
-	/** The one of this process. */
-	static final Certificate OWN = new Certificate();
+	static final Certificate INSTANCE = new Certificate();
 
 	private final KeyStore keyStore;
 
@@ -46,7 +44,7 @@ final class Certificate {
 			throw new UncheckedIOException(ex);
 		}
 		catch (GeneralSecurityException ex) {
-			throw new IllegalStateException("No certificate could be made", ex);
+			throw new IllegalStateException("Failed to generate a certificate", ex);
 		}
 	}
 
@@ -58,7 +56,7 @@ final class Certificate {
 			.inheritIO()
 			.start();
 		if (process.onExit().join().exitValue() != 0) {
-			throw new IOException("keytool has failed");
+			throw new IOException("keytool exited with an error");
 		}
 		KeyStore keyStore = KeyStore.getInstance("PKCS12");
 		try (InputStream stream = Files.newInputStream(store)) {
@@ -74,7 +72,7 @@ final class Certificate {
 	}
 
 	/**
-	 * The settings of a server that shows it on this port.
+	 * Return the Redis settings that enable TLS with this certificate on the given port.
 	 */
 	List<String> settings(int port) {
 		return List.of("tls-port " + port, "tls-cert-file " + this.certificateFile, "tls-key-file " + this.keyFile,
@@ -82,9 +80,9 @@ final class Certificate {
 	}
 
 	/**
-	 * A context that trusts it.
+	 * Create a client context that trusts this certificate.
 	 */
-	SSLContext trusting() {
+	SSLContext createClientContext() {
 		try {
 			KeyStore trusted = KeyStore.getInstance("PKCS12");
 			trusted.load(null, null);
@@ -96,7 +94,7 @@ final class Certificate {
 			return context;
 		}
 		catch (IOException | GeneralSecurityException ex) {
-			throw new IllegalStateException("The certificate cannot be trusted", ex);
+			throw new IllegalStateException("Failed to create the SSL context", ex);
 		}
 	}
 

@@ -41,7 +41,7 @@ final class Contention {
 
 	private static final Duration WAIT = Duration.ofSeconds(3);
 
-	private static final Duration DISTANCE = Duration.ofMillis(2);
+	private static final Duration EXTRA_LATENCY = Duration.ofMillis(2);
 
 	private static final Duration WARM_UP = Duration.ofSeconds(8);
 
@@ -92,7 +92,7 @@ final class Contention {
 			}
 		}
 		Report.Table table = report.table(INSTANCES + " instances, " + scenario.title, "grants/s", "median wait, ms",
-				"p99 wait, ms", "fewest / most grants per instance", "timeouts");
+				"p99 wait, ms", "min / max grants per instance", "timeouts");
 		results.forEach((contender, slices) -> summarize(table, contender, slices));
 	}
 
@@ -148,7 +148,7 @@ final class Contention {
 
 	private Instance instance(String contender, int number, boolean distant) {
 		return this.instances.computeIfAbsent(contender + number + distant, (key) -> {
-			List<Integer> ports = distant ? this.nodes.distantPorts(DISTANCE) : this.nodes.ports();
+			List<Integer> ports = distant ? this.nodes.distantPorts(EXTRA_LATENCY) : this.nodes.ports();
 			return contender.equals("redlock") ? new RedlockInstance(ports)
 					: new RedissonInstance(ports.get(0), contender.equals("redisson-fair"));
 		});
@@ -159,8 +159,8 @@ final class Contention {
 
 	private enum Scenario {
 
-		ONE_LOCK("one lock"), DISTANT_INSTANCES("half of them 2 ms farther away"),
-		READ_WRITE("a quarter write and the rest read"), SEMAPHORE(PERMITS + " permits"),
+		ONE_LOCK("one lock"), DISTANT_INSTANCES("half with 2ms extra latency"),
+		READ_WRITE("25% writers and 75% readers"), SEMAPHORE(PERMITS + " permits"),
 		FROZEN_NODE("one of three nodes frozen");
 
 		private final String title;
@@ -226,7 +226,7 @@ final class Contention {
 
 		private final boolean fair;
 
-		/** The semaphore whose permits have been set. */
+		/** The name of the last semaphore that was initialized with permits. */
 		private String initialized = "";
 
 		private RedissonInstance(int port, boolean fair) {

@@ -11,7 +11,7 @@ import java.util.Map;
 import io.github.redlock.benchmarks.Worker.Hold;
 
 /**
- * Everybody wants the same lock: threads of one process, or of several.
+ * Measures contention for a single lock among the threads of one or more processes.
  */
 final class HotKey {
 
@@ -26,10 +26,10 @@ final class HotKey {
 	private final Duration slice;
 
 	/**
-	 * A workload.
-	 * @param threads in each process
-	 * @param work how long the lock is held
-	 * @param slice how long to measure at a time
+	 * Create a workload.
+	 * @param threads the number of threads per process
+	 * @param work how long each thread holds the lock
+	 * @param slice the duration of each measurement
 	 */
 	HotKey(int processes, int threads, Duration work, Duration slice) {
 		this.processes = processes;
@@ -39,25 +39,25 @@ final class HotKey {
 	}
 
 	/**
-	 * Let the contenders run by turns, each on servers of its own.
+	 * Run the contenders in alternation, each on dedicated servers.
 	 */
 	void run(Report report, String title, List<String> contenders, int rounds) {
-		Map<String, Field> fields = new LinkedHashMap<>();
+		Map<String, Deployment> deployments = new LinkedHashMap<>();
 		try {
-			contenders.forEach((name) -> fields.put(name, new Field(name)));
-			fields.values().forEach((field) -> field.slice(WARM_UP));
+			contenders.forEach((name) -> deployments.put(name, new Deployment(name)));
+			deployments.values().forEach((deployment) -> deployment.slice(WARM_UP));
 			for (int round = 0; round < rounds; round++) {
-				fields.values().forEach((field) -> field.results.add(field.slice(this.slice)));
+				deployments.values().forEach((deployment) -> deployment.results.add(deployment.slice(this.slice)));
 			}
 		}
 		finally {
-			fields.values().forEach(Field::close);
+			deployments.values().forEach(Deployment::close);
 		}
-		Report.Table table = report.table(title, "hand-overs/s", "p50 of waiting, ms", "p99, ms", "longest, ms",
-				"a thread's share of the mean, least..most", "gap p50, ms", "gap p99, ms", "commands/s on all nodes",
-				"not granted", "two holders");
-		fields.forEach((name, field) -> table.add(name, field.results.stream().map(Result::perSecond).toList(),
-				field.columns()));
+		Report.Table table = report.table(title, "handoffs/s", "p50 wait, ms", "p99 wait, ms", "max wait, ms",
+				"grants per thread relative to mean, min..max", "p50 handoff gap, ms", "p99 handoff gap, ms",
+				"commands/s on all nodes", "timeouts", "overlapping holders");
+		deployments.forEach((name, deployment) -> table.add(name,
+				deployment.results.stream().map(Result::perSecond).toList(), deployment.columns()));
 	}
 
 	private static double millis(double nanos) {
@@ -65,9 +65,9 @@ final class HotKey {
 	}
 
 	/**
-	 * One contender with its processes and servers.
+	 * The worker processes and servers of one contender.
 	 */
-	private final class Field implements AutoCloseable {
+	private final class Deployment implements AutoCloseable {
 
 		private final Nodes nodes = new Nodes(3);
 
@@ -77,7 +77,7 @@ final class HotKey {
 
 		private int slices;
 
-		private Field(String contender) {
+		private Deployment(String contender) {
 			for (int i = 0; i < HotKey.this.processes; i++) {
 				this.workers.add(new WorkerProcess(contender, this.nodes, Contender.TTL, "-Xmx384m"));
 			}
@@ -87,12 +87,12 @@ final class HotKey {
 			String command = "RUN hot-" + this.slices++ + " " + HotKey.this.threads + " " + time.toMillis() + " "
 					+ HotKey.this.work.toMillis();
 			long before = this.nodes.commandsProcessed();
-			this.workers.forEach((worker) -> worker.tell(command));
+			this.workers.forEach((worker) -> worker.send(command));
 			Map<String, List<Hold>> holds = new HashMap<>();
 			for (int i = 0; i < this.workers.size(); i++) {
 				int process = i;
 				this.workers.get(i)
-					.answer()
+					.readResponse()
 					.stream()
 					.map(Hold::parse)
 					.forEach((hold) -> holds.computeIfAbsent(process + "-" + hold.thread(), (key) -> new ArrayList<>())
@@ -111,7 +111,7 @@ final class HotKey {
 					Report.number(millis(waits.quantile(1))),
 					Report.number(shares.quantile(0)) + ".." + Report.number(shares.quantile(1)),
 					Report.number(millis(gaps.quantile(0.5))), Report.number(millis(gaps.quantile(0.99))),
-					Report.number(commands), String.valueOf(this.results.stream().mapToLong(Result::refused).sum()),
+					Report.number(commands), String.valueOf(this.results.stream().mapToLong(Result::timeouts).sum()),
 					String.valueOf(this.results.stream().mapToLong(Result::overlaps).sum()));
 		}
 
@@ -124,11 +124,11 @@ final class HotKey {
 	}
 
 	/**
-	 * What has happened in a slice.
+	 * The result of one measurement.
 	 *
-	 * @param holds by thread
-	 * @param time how long it lasted
-	 * @param commands that the servers have carried out
+	 * @param holds the lock attempts, grouped by thread
+	 * @param time the duration of the measurement
+	 * @param commands the number of commands that the servers executed
 	 */
 	private record Result(Map<String, List<Hold>> holds, Duration time, long commands) {
 
@@ -153,12 +153,13 @@ final class HotKey {
 			return this.commands * 1e9 / this.time.toNanos();
 		}
 
-		private long refused() {
+		private long timeouts() {
 			return this.holds.values().stream().flatMap(List::stream).filter((hold) -> !hold.isGranted()).count();
 		}
 
 		/**
-		 * How often one was granted before the one before began to release.
+		 * Count the locks that were granted before the previous holder started to
+		 * release.
 		 */
 		private long overlaps() {
 			List<Hold> all = inOrder();
@@ -171,17 +172,19 @@ final class HotKey {
 
 		private void collect(Samples waits, Samples gaps, Samples shares) {
 			List<Hold> all = inOrder();
-			all.forEach((hold) -> waits.add((double) (hold.granted() - hold.asked())));
-			// After that, processes end one after the other.
-			long end = all.stream().mapToLong(Hold::asked).min().orElse(0) + this.time.toNanos();
+			all.forEach((hold) -> waits.add((double) (hold.granted() - hold.requested())));
+			// Ignore gaps after the measurement ends, when the processes stop one at a
+			// time.
+			long end = all.stream().mapToLong(Hold::requested).min().orElse(0) + this.time.toNanos();
 			for (int i = 1; i < all.size(); i++) {
 				long releasing = all.get(i - 1).releasing();
-				if (all.get(i).asked() - releasing < 0 && releasing - end < 0) {
+				if (all.get(i).requested() - releasing < 0 && releasing - end < 0) {
 					gaps.add((double) (all.get(i).granted() - releasing));
 				}
 			}
 			double mean = (double) all.size() / this.holds.size();
-			this.holds.values().forEach((own) -> shares.add(own.stream().filter(Hold::isGranted).count() / mean));
+			this.holds.values()
+				.forEach((threadHolds) -> shares.add(threadHolds.stream().filter(Hold::isGranted).count() / mean));
 		}
 
 	}

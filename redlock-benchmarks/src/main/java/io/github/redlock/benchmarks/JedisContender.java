@@ -10,8 +10,8 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.params.SetParams;
 
 /**
- * What people write by hand: {@code SET NX PX} and a compare-and-delete script on one
- * server, with a connection for each thread. No quorum, no waiting, no extension.
+ * A baseline that uses {@code SET NX PX} and a compare-and-delete script on a single
+ * server, with one connection per thread. It has no quorum, waiting or renewal.
  */
 final class JedisContender implements Contender {
 

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Many locks that nobody releases: what it costs to keep them, and whether all are kept.
+ * Measures the cost of renewing many held locks and counts the keys that expire.
  */
 final class KeepAlive {
 
@@ -16,8 +16,8 @@ final class KeepAlive {
 	private final Duration hold;
 
 	/**
-	 * A workload.
-	 * @param hold for how long to measure, several times the ttl
+	 * Create a workload.
+	 * @param hold the duration of the measurement, which should be several times the TTL
 	 */
 	KeepAlive(int locks, Duration ttl, Duration hold) {
 		this.locks = locks;
@@ -26,25 +26,25 @@ final class KeepAlive {
 	}
 
 	/**
-	 * One contender after the other, because each of them needs its time.
+	 * Run the contenders sequentially, because each measurement spans several TTLs.
 	 */
 	void run(Report report, String title, List<String> contenders, int rounds) throws InterruptedException {
-		Report.Table table = report.table(title, "locks kept in a second of processor time", "% of a core",
-				"taken in, s", "heap for each lock, bytes", "keys lost on all nodes");
+		Report.Table table = report.table(title, "locks sustained per core", "% of a core", "time to acquire all, s",
+				"heap per lock, bytes", "keys lost on all nodes");
 		for (String contender : contenders) {
 			List<Double> perSecond = new ArrayList<>();
 			List<Double> load = new ArrayList<>();
-			List<Double> taken = new ArrayList<>();
+			List<Double> acquireSeconds = new ArrayList<>();
 			List<Double> heap = new ArrayList<>();
 			long lost = 0;
 			for (int round = 0; round < rounds; round++) {
 				try (Nodes nodes = new Nodes(3);
 						WorkerProcess worker = new WorkerProcess(contender, nodes, this.ttl, "-Xmx1g")) {
-					worker.tell("KEEP kept- " + this.locks);
-					List<String> answer = worker.answer();
-					taken.add(Long.parseLong(answer.get(0)) / 1e3);
-					heap.add((double) Long.parseLong(answer.get(1)));
-					// The first extensions are not what it costs in the long run.
+					worker.send("KEEP kept- " + this.locks);
+					List<String> response = worker.readResponse();
+					acquireSeconds.add(Long.parseLong(response.get(0)) / 1e3);
+					heap.add((double) Long.parseLong(response.get(1)));
+					// Skip the first renewals to measure the steady state.
 					Thread.sleep(this.ttl.toMillis());
 					long keys = nodes.keys();
 					double before = cpuSeconds(worker);
@@ -55,14 +55,14 @@ final class KeepAlive {
 					lost += keys - nodes.keys();
 				}
 			}
-			table.add(contender, perSecond,
-					List.of(Report.spread(load), Report.spread(taken), Report.spread(heap), String.valueOf(lost)));
+			table.add(contender, perSecond, List.of(Report.spread(load), Report.spread(acquireSeconds),
+					Report.spread(heap), String.valueOf(lost)));
 		}
 	}
 
 	private static double cpuSeconds(WorkerProcess worker) {
-		worker.tell("CPU");
-		return Long.parseLong(worker.answer().get(0)) / 1e9;
+		worker.send("CPU");
+		return Long.parseLong(worker.readResponse().get(0)) / 1e9;
 	}
 
 }

@@ -16,30 +16,32 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Lock and unlock what nobody else wants: every resource is a fresh one.
+ * Measures uncontended acquisition and release. Each operation uses a new resource.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SampleTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class LockBenchmark {
 
-	/** Whose lock. */
+	/** The name of the lock implementation. */
 	@Param("redlock")
 	public String contender = "";
 
-	/** How many servers. */
+	/** The number of servers. */
 	@Param("3")
 	public int nodes;
 
-	/** Whether one of them is {@code frozen} or {@code killed}. */
-	@Param("no")
-	public String ill = "";
+	/**
+	 * The fault to inject into one server: {@code none}, {@code frozen} or {@code
+	 * killed}.
+	 */
+	@Param("none")
+	public String nodeFault = "";
 
 	private @Nullable Nodes servers;
 
 	private @Nullable Contender lock;
 
-	/** Start servers and connect. */
 	@Setup
 	public void start() throws Exception {
 		boolean tls = this.contender.contains("-tls");
@@ -48,7 +50,7 @@ public class LockBenchmark {
 		this.servers = servers;
 		this.lock = lock;
 		lock.unlock(Objects.requireNonNull(lock.lock("first")));
-		switch (this.ill) {
+		switch (this.nodeFault) {
 			case "frozen" -> servers.freeze(1);
 			case "killed" -> servers.kill(1);
 			default -> {
@@ -56,14 +58,12 @@ public class LockBenchmark {
 		}
 	}
 
-	/** Disconnect and stop the servers. */
 	@TearDown
 	public void stop() {
 		Objects.requireNonNull(this.lock).close();
 		Objects.requireNonNull(this.servers).close();
 	}
 
-	/** One lock and its release. */
 	@Benchmark
 	public void lockAndUnlock(Caller caller) throws Exception {
 		Contender lock = Objects.requireNonNull(this.lock);
@@ -71,7 +71,7 @@ public class LockBenchmark {
 	}
 
 	/**
-	 * A thread that locks.
+	 * Generates unique resource names for one benchmark thread.
 	 */
 	@State(Scope.Thread)
 	public static class Caller {

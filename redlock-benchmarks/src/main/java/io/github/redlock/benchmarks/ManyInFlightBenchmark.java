@@ -24,18 +24,19 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.core.DefaultRedlock;
 
 /**
- * Many locks at once, without a platform thread for each: futures, or virtual threads.
+ * Measures many concurrent lock operations that use futures or virtual threads instead of
+ * one platform thread each.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
 public class ManyInFlightBenchmark {
 
-	private static final int LOCKS_PER_THREAD = 500;
+	private static final int TASKS_PER_THREAD = 500;
 
-	private static final int LOCKS_EACH = 10;
+	private static final int LOCKS_PER_TASK = 10;
 
-	/** {@code futures} or {@code virtual-threads}. */
+	/** The concurrency model: {@code futures} or {@code virtual-threads}. */
 	@Param({ "futures", "virtual-threads" })
 	public String kind = "";
 
@@ -45,7 +46,6 @@ public class ManyInFlightBenchmark {
 
 	private @Nullable ExecutorService executor;
 
-	/** Start servers and connect. */
 	@Setup
 	public void start() {
 		this.servers = new Nodes(3);
@@ -54,18 +54,17 @@ public class ManyInFlightBenchmark {
 	}
 
 	/**
-	 * This is compiled for a Java that has none.
+	 * Create the executor reflectively, because this module is compiled for Java 17.
 	 */
 	private static ExecutorService virtualThreads() {
 		try {
 			return (ExecutorService) Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
 		}
 		catch (NoSuchMethodException | IllegalAccessException | InvocationTargetException ex) {
-			throw new IllegalStateException("There are no virtual threads before Java 21", ex);
+			throw new IllegalStateException("Virtual threads require Java 21 or later", ex);
 		}
 	}
 
-	/** Disconnect and stop the servers. */
 	@TearDown
 	public void stop() {
 		if (this.executor != null) {
@@ -75,31 +74,31 @@ public class ManyInFlightBenchmark {
 		Objects.requireNonNull(this.servers).close();
 	}
 
-	/** Each of two threads keeps half of a thousand locks in flight. */
+	/** Keep 500 lock operations in flight per benchmark thread. */
 	@Benchmark
-	@OperationsPerInvocation(LOCKS_PER_THREAD * LOCKS_EACH)
+	@OperationsPerInvocation(TASKS_PER_THREAD * LOCKS_PER_TASK)
 	public void lockAndUnlockMany(LockBenchmark.Caller caller) {
 		DefaultRedlock redlock = Objects.requireNonNull(this.lock).redlock();
 		ExecutorService executor = this.executor;
 		CompletableFuture<?>[] all = Stream.generate(caller::nextResource)
-			.limit(LOCKS_PER_THREAD)
+			.limit(TASKS_PER_THREAD)
 			.map((resource) -> (executor != null)
-					? CompletableFuture.runAsync(() -> lockOneAfterTheOther(redlock, resource), executor)
-					: lockOneAfterTheOther(redlock, resource, LOCKS_EACH))
+					? CompletableFuture.runAsync(() -> lockSequentially(redlock, resource), executor)
+					: lockSequentially(redlock, resource, LOCKS_PER_TASK))
 			.toArray(CompletableFuture[]::new);
 		CompletableFuture.allOf(all).join();
 	}
 
-	private static void lockOneAfterTheOther(DefaultRedlock redlock, String resource) {
-		for (int i = 0; i < LOCKS_EACH; i++) {
+	private static void lockSequentially(DefaultRedlock redlock, String resource) {
+		for (int i = 0; i < LOCKS_PER_TASK; i++) {
 			redlock.acquire(resource + "-" + i, Contender.TTL).release();
 		}
 	}
 
-	private static CompletableFuture<Boolean> lockOneAfterTheOther(DefaultRedlock redlock, String resource, int count) {
+	private static CompletableFuture<Boolean> lockSequentially(DefaultRedlock redlock, String resource, int count) {
 		return redlock.acquireAsync(resource + "-" + count, Contender.TTL)
 			.thenCompose(LockHandle::releaseAsync)
-			.thenCompose((valid) -> (count > 1) ? lockOneAfterTheOther(redlock, resource, count - 1)
+			.thenCompose((valid) -> (count > 1) ? lockSequentially(redlock, resource, count - 1)
 					: CompletableFuture.completedFuture(valid));
 	}
 

@@ -19,7 +19,7 @@ import redis.embedded.RedisServerBuilder;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Independent Redis servers on this machine, by default with network delay and fsync.
+ * Independent local Redis servers. Network delay and fsync are enabled by default.
  */
 final class Nodes implements AutoCloseable {
 
@@ -42,16 +42,13 @@ final class Nodes implements AutoCloseable {
 
 	private final List<Long> pids = new ArrayList<>();
 
-	/**
-	 * Start them.
-	 */
 	Nodes(int count) {
 		this(count, false);
 	}
 
 	/**
-	 * Start them.
-	 * @param tls whether each has a port for encrypted connections, too
+	 * Start the servers.
+	 * @param tls whether each server also listens on a TLS port
 	 */
 	Nodes(int count, boolean tls) {
 		for (int i = 0; i < count; i++) {
@@ -63,7 +60,7 @@ final class Nodes implements AutoCloseable {
 			if (tls) {
 				int tlsPort = freePort();
 				this.tlsPorts.add(delayed(tlsPort));
-				Certificate.OWN.settings(tlsPort).forEach(builder::setting);
+				Certificate.INSTANCE.settings(tlsPort).forEach(builder::setting);
 			}
 			RedisServer server = builder.build();
 			server.start();
@@ -108,7 +105,7 @@ final class Nodes implements AutoCloseable {
 		return this.ports;
 	}
 
-	/** Return new ports that add a further delay to each round trip. */
+	/** Return new proxy ports that add extra delay to each round trip. */
 	List<Integer> distantPorts(Duration delay) {
 		List<DelayProxy> added = this.ports.stream().map((port) -> new DelayProxy(port, delay.toNanos())).toList();
 		this.proxies.addAll(added);
@@ -120,7 +117,8 @@ final class Nodes implements AutoCloseable {
 	}
 
 	/**
-	 * The arguments of an application that locks on them.
+	 * Return the command-line arguments that configure an application to use these
+	 * servers.
 	 */
 	List<String> properties() {
 		List<String> properties = new ArrayList<>();
@@ -150,26 +148,26 @@ final class Nodes implements AutoCloseable {
 	}
 
 	/**
-	 * How many commands were carried out on all servers together, those inside of scripts
-	 * included.
+	 * Return the number of commands executed on all servers, including commands in
+	 * scripts.
 	 */
 	long commandsProcessed() {
 		return sum((jedis) -> Long.parseLong(field(jedis.info("stats"), "total_commands_processed")));
 	}
 
 	/**
-	 * How many keys there are on all servers together. Those of fencing tokens outlive
-	 * every measurement.
+	 * Return the number of keys on all servers. Fencing counters are included, but they
+	 * do not expire during a measurement.
 	 */
 	long keys() {
 		return sum(Jedis::dbSize);
 	}
 
-	private long sum(ToLongFunction<Jedis> question) {
+	private long sum(ToLongFunction<Jedis> query) {
 		long sum = 0;
 		for (int i = 0; i < this.ports.size(); i++) {
 			try (Jedis jedis = connect(i)) {
-				sum += question.applyAsLong(jedis);
+				sum += query.applyAsLong(jedis);
 			}
 		}
 		return sum;

@@ -38,21 +38,23 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
 /**
- * What meters and observations cost: calls of a method with the annotation, on distinct
- * resources, in an application without them and in one with them. Both are processes of
- * their own on the same servers, and run by turns, for a fraction of a second at a time:
- * what else the machine does then hits both slices of a pair alike, and who begins
- * changes with each pair. Each round has processes of its own, since two runs of one
- * program are not compiled alike.
+ * Measures the overhead of metrics and observations for annotated methods that lock
+ * distinct resources.
+ * <p>
+ * An instrumented application and an uninstrumented application run as separate processes
+ * against the same servers. They alternate in short time slices, so that background load
+ * affects both equally, and the order is reversed for each pair of slices. Each round
+ * starts new processes, because JIT compilation varies between runs.
  */
 final class ObservedCalls {
 
-	private static final String WITH = "with meters and observations";
+	private static final String WITH = "with metrics and observations";
 
 	private static final String WITHOUT = "without";
 
 	/**
-	 * Calls at once, and how long they warm up; many first, because these warm faster.
+	 * The warm-up time by thread count. The higher count runs first because it warms up
+	 * the JVM faster.
 	 */
 	private static final Map<Integer, Duration> WARM_UP = new LinkedHashMap<>();
 
@@ -76,7 +78,7 @@ final class ObservedCalls {
 			calls.round();
 		}
 		calls.results.forEach((threads, pairs) -> pairs.report(report,
-				"Meters and observations, " + threads + ((threads == 1) ? " thread" : " threads") + ", 3 nodes"));
+				"Metrics and observations, " + threads + ((threads == 1) ? " thread" : " threads") + ", 3 nodes"));
 	}
 
 	private void round() {
@@ -105,22 +107,22 @@ final class ObservedCalls {
 	}
 
 	private static Slice slice(WorkerProcess process, int threads, Duration time) {
-		process.tell(threads + " " + time.toMillis());
-		String[] answer = process.answer().get(0).split(" ", 2);
-		return new Slice(Double.parseDouble(answer[0]), Double.parseDouble(answer[1]));
+		process.send(threads + " " + time.toMillis());
+		String[] response = process.readResponse().get(0).split(" ", 2);
+		return new Slice(Double.parseDouble(response[0]), Double.parseDouble(response[1]));
 	}
 
 	/**
-	 * What a process did for a while.
+	 * The result of one time slice.
 	 *
-	 * @param rate locks in a second
-	 * @param cpu microseconds of a processor that the process has used for a lock
+	 * @param rate the throughput in locks per second
+	 * @param cpu the CPU time per lock in microseconds
 	 */
 	private record Slice(double rate, double cpu) {
 	}
 
 	/**
-	 * Slices, as many of the one process as of the other.
+	 * Paired slices of the instrumented and uninstrumented processes.
 	 */
 	private static final class Pairs {
 
@@ -136,7 +138,7 @@ final class ObservedCalls {
 			return ratios;
 		}
 
-		/** The median of each round, which has processes of its own. */
+		/** Format the median throughput ratio of each round. */
 		private String rounds() {
 			List<String> rounds = new ArrayList<>();
 			List<Double> ratios = ratios();
@@ -147,8 +149,8 @@ final class ObservedCalls {
 		}
 
 		private void report(Report report, String title) {
-			Report.Table table = report.table(title, "locks/s", "95 % of confidence in that median",
-					"that in each round", "CPU of the client for a lock, us");
+			Report.Table table = report.table(title, "locks/s", "95% confidence interval of ratio", "ratio per round",
+					"client CPU per lock, us");
 			table.add(WITH, rates(this.with), List.of("-", "-", cpu(this.with)));
 			table.add(WITHOUT, rates(this.without), List.of(Report.confidence(ratios()), rounds(), cpu(this.without)));
 		}
@@ -168,9 +170,9 @@ final class ObservedCalls {
 	}
 
 	/**
-	 * An application that reads how many threads are to call, and for how many
-	 * milliseconds, and answers with the calls of a second and the microseconds of a
-	 * processor that one of them took.
+	 * An application that reads a thread count and a duration in milliseconds from
+	 * standard input. It prints the calls per second and the CPU time per call in
+	 * microseconds.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@EnableAutoConfiguration
@@ -224,15 +226,15 @@ final class ObservedCalls {
 				});
 			}
 			long sum = 0;
-			for (Future<Long> called : this.callers.invokeAll(calls)) {
-				sum += called.get();
+			for (Future<Long> result : this.callers.invokeAll(calls)) {
+				sum += result.get();
 			}
 			return sum * 1e9 / (System.nanoTime() - start) + " " + (system.getProcessCpuTime() - cpu) / 1e3 / sum;
 		}
 
 		/**
-		 * What Spring Boot's actuator makes: handlers of meters stand in a row, and the
-		 * first that supports an observation handles it.
+		 * Mirrors Spring Boot Actuator, which passes each observation to the first meter
+		 * handler that supports it.
 		 */
 		@Configuration(proxyBeanMethods = false)
 		@ConditionalOnBooleanProperty("observed")
@@ -246,12 +248,13 @@ final class ObservedCalls {
 			@Bean
 			ObservationRegistry observationRegistry(MeterRegistry meterRegistry,
 					ObjectProvider<ObservationHandler<Observation.Context>> handlers) {
-				ObservationHandler<Observation.Context> usual = DefaultMeterObservationHandler.builder(meterRegistry)
+				ObservationHandler<Observation.Context> defaultHandler = DefaultMeterObservationHandler
+					.builder(meterRegistry)
 					.build();
 				ObservationRegistry registry = ObservationRegistry.create();
 				registry.observationConfig()
 					.observationHandler(new FirstMatchingCompositeObservationHandler(
-							Stream.concat(handlers.orderedStream(), Stream.of(usual)).toList()));
+							Stream.concat(handlers.orderedStream(), Stream.of(defaultHandler)).toList()));
 				return registry;
 			}
 

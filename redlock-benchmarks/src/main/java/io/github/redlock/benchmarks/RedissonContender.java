@@ -12,8 +12,8 @@ import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
 
 /**
- * Redisson with its defaults: a {@code RedissonRedLock} on several servers, an
- * {@code RLock} on one.
+ * Redisson with default settings: a {@code RedissonRedLock} for several servers or an
+ * {@code RLock} for a single server.
  */
 final class RedissonContender implements Contender {
 
@@ -30,15 +30,15 @@ final class RedissonContender implements Contender {
 		return Redisson.create(config);
 	}
 
-	@SuppressWarnings("deprecation") // It is what Redisson has, and what people use.
-	private RLock of(String resource) {
+	@SuppressWarnings("deprecation") // RedissonRedLock is the only Redlock in Redisson
+	private RLock getLock(String resource) {
 		RLock[] locks = this.clients.stream().map((client) -> client.getLock(resource)).toArray(RLock[]::new);
 		return (locks.length > 1) ? new RedissonRedLock(locks) : locks[0];
 	}
 
 	@Override
 	public @Nullable Object lock(String resource) throws InterruptedException {
-		RLock lock = of(resource);
+		RLock lock = getLock(resource);
 		return lock.tryLock(WAIT.toMillis(), TimeUnit.MILLISECONDS) ? lock : null;
 	}
 

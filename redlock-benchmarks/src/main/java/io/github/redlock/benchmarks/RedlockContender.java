@@ -18,7 +18,7 @@ import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 
 /**
- * The lock of this project. It is extended automatically, as under the annotation.
+ * This library's lock, with automatic renewal as used by the annotation.
  */
 final class RedlockContender implements Contender {
 
@@ -35,7 +35,8 @@ final class RedlockContender implements Contender {
 	}
 
 	/**
-	 * A lock for so many holders. If that is not one, all callers want the same resource.
+	 * Create a contender with the given permit count. With more than one permit, all
+	 * callers lock the same resource.
 	 */
 	RedlockContender(List<Integer> ports, Duration ttl, int permits) {
 		this(nodes(ports, false), ttl, true, permits);
@@ -56,7 +57,7 @@ final class RedlockContender implements Contender {
 	static RedisLockNodes nodes(List<Integer> ports, boolean tls) {
 		JedisClientConfiguration client = tls ? JedisClientConfiguration.builder()
 			.useSsl()
-			.sslSocketFactory(Certificate.OWN.trusting().getSocketFactory())
+			.sslSocketFactory(Certificate.INSTANCE.createClientContext().getSocketFactory())
 			.build() : JedisClientConfiguration.defaultConfiguration();
 		RedisLockNodes nodes = new RedisLockNodes("redlock:");
 		for (int port : ports) {

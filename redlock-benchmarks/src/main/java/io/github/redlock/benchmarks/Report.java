@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Tables in Markdown, and a chart of what is in them.
+ * Writes benchmark results as Markdown tables and SVG charts.
  */
 final class Report {
 
@@ -22,22 +22,22 @@ final class Report {
 
 	private static final int WIDTH = LABEL_WIDTH + BAR_WIDTH + 90;
 
-	private final String head;
+	private final String header;
 
 	private final List<Table> tables = new ArrayList<>();
 
 	/**
-	 * Begin.
-	 * @param head where and with what it was measured
+	 * Create a report.
+	 * @param header a description of the environment and library versions
 	 */
-	Report(String head) {
-		this.head = head;
+	Report(String header) {
+		this.header = header;
 	}
 
 	/**
-	 * Begin a table of contenders that are compared by a rate.
-	 * @param rate what is counted
-	 * @param columns what else is told of each
+	 * Add a table that compares contenders by a rate.
+	 * @param rate the heading of the rate column
+	 * @param columns the headings of the additional columns
 	 */
 	Table table(String title, String rate, String... columns) {
 		Table table = new Table(title, rate, List.of(columns));
@@ -51,7 +51,7 @@ final class Report {
 	}
 
 	/**
-	 * Median, least and most.
+	 * Format the values as {@code median [min..max]}.
 	 */
 	static String spread(List<Double> values) {
 		Samples samples = Samples.of(values);
@@ -60,7 +60,7 @@ final class Report {
 	}
 
 	/**
-	 * Where the median would lie in 95 of 100 repetitions.
+	 * Format the 95% confidence interval of the median.
 	 */
 	static String confidence(List<Double> values) {
 		Samples samples = Samples.of(values);
@@ -70,7 +70,7 @@ final class Report {
 
 	void write(Path directory) throws IOException {
 		Files.createDirectories(directory);
-		StringBuilder text = new StringBuilder(this.head).append('\n');
+		StringBuilder text = new StringBuilder(this.header).append('\n');
 		this.tables.forEach((table) -> text.append('\n').append(table.markdown()));
 		Files.writeString(directory.resolve("results.md"), text);
 		Files.writeString(directory.resolve("chart.svg"), chart());
@@ -103,13 +103,13 @@ final class Report {
 			y += 3 * ROW_HEIGHT / 2;
 			bars.append(text(10, y - 6, "bold", table.title));
 			for (Map.Entry<String, Samples> row : table.waitTimes.entrySet()) {
-				boolean own = row.getKey().equals(table.reference());
+				boolean isBaseline = row.getKey().equals(table.baseline());
 				double median = row.getValue().quantile(0.5);
 				double p99 = row.getValue().quantile(0.99);
 				long width = Math.round(p99 / longest * BAR_WIDTH);
 				bars.append(text(20, y + 15, "normal", row.getKey()))
-					.append(bar(y, width, own ? "#9fd3c1" : "#d5dbe1"))
-					.append(bar(y, Math.round(median / longest * BAR_WIDTH), own ? "#2a7f62" : "#6b7785"))
+					.append(bar(y, width, isBaseline ? "#9fd3c1" : "#d5dbe1"))
+					.append(bar(y, Math.round(median / longest * BAR_WIDTH), isBaseline ? "#2a7f62" : "#6b7785"))
 					.append(text(LABEL_WIDTH + width + 6, y + 15, "normal", number(median) + " / " + number(p99)));
 				y += ROW_HEIGHT;
 			}
@@ -130,14 +130,14 @@ final class Report {
 
 	private static int chart(Table table, StringBuilder bars, int top) {
 		int y = top + ROW_HEIGHT;
-		bars.append(text(10, y - 6, "bold", table.title + " (" + table.rate + ", first = 1)"));
-		double most = table.rates.keySet().stream().mapToDouble((name) -> 1 / table.ratio(name)).max().orElse(1);
+		bars.append(text(10, y - 6, "bold", table.title + " (" + table.rate + ", relative to first row)"));
+		double max = table.rates.keySet().stream().mapToDouble((name) -> 1 / table.ratio(name)).max().orElse(1);
 		for (String name : table.rates.keySet()) {
-			double share = 1 / table.ratio(name);
-			long width = Math.max(Math.round(share / most * BAR_WIDTH), 1);
+			double relativeRate = 1 / table.ratio(name);
+			long width = Math.max(Math.round(relativeRate / max * BAR_WIDTH), 1);
 			bars.append(text(20, y + 15, "normal", name));
-			bars.append(bar(y, width, name.equals(table.reference()) ? "#2a7f62" : "#9aa5b1"));
-			bars.append(text(LABEL_WIDTH + width + 6, y + 15, "normal", number(share)));
+			bars.append(bar(y, width, name.equals(table.baseline()) ? "#2a7f62" : "#9aa5b1"));
+			bars.append(text(LABEL_WIDTH + width + 6, y + 15, "normal", number(relativeRate)));
 			y += ROW_HEIGHT;
 		}
 		return y;
@@ -149,8 +149,7 @@ final class Report {
 	}
 
 	/**
-	 * What was measured in one workload. The first one is what the others are compared
-	 * with.
+	 * The results of one workload. The first contender is the baseline.
 	 */
 	static final class Table {
 
@@ -174,32 +173,33 @@ final class Report {
 
 		/**
 		 * Add a contender.
-		 * @param rates one for each round
-		 * @param others as many as there are further columns
+		 * @param rates the rate in each round
+		 * @param others the values of the additional columns
 		 */
 		void add(String name, List<Double> rates, List<String> others) {
 			this.rates.put(name, rates);
 			this.others.put(name, others);
 		}
 
-		/** Add a contender's wait times, in milliseconds, to the chart of wait times. */
+		/** Add a contender's wait times, in milliseconds, to the wait time chart. */
 		void addWaitTimes(String name, Samples millis) {
 			this.waitTimes.put(name, millis);
 		}
 
-		private String reference() {
+		private String baseline() {
 			return this.rates.keySet().iterator().next();
 		}
 
 		/**
-		 * How many times the rate of the first is that of another, round by round.
+		 * Return the baseline's rate divided by the given contender's rate for each
+		 * round.
 		 */
 		private List<Double> ratios(String name) {
-			List<Double> first = this.rates.getOrDefault(reference(), List.of());
-			List<Double> own = this.rates.getOrDefault(name, List.of());
+			List<Double> first = this.rates.getOrDefault(baseline(), List.of());
+			List<Double> contender = this.rates.getOrDefault(name, List.of());
 			List<Double> ratios = new ArrayList<>();
-			for (int i = 0; i < own.size(); i++) {
-				ratios.add(first.get(i) / own.get(i));
+			for (int i = 0; i < contender.size(); i++) {
+				ratios.add(first.get(i) / contender.get(i));
 			}
 			return ratios;
 		}
@@ -210,7 +210,7 @@ final class Report {
 
 		private String markdown() {
 			StringBuilder text = new StringBuilder("## ").append(this.title).append("\n\n");
-			text.append("| | ").append(this.rate).append(" | ").append(reference()).append(" relative to this |");
+			text.append("| | ").append(this.rate).append(" | ").append(baseline()).append(" / this row |");
 			this.columns.forEach((column) -> text.append(' ').append(column).append(" |"));
 			text.append("\n| --- | --- | --- |").append(" --- |".repeat(this.columns.size())).append('\n');
 			this.rates.forEach((name, rates) -> {

@@ -6,15 +6,12 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Numbers, and which part of them is not larger than one.
+ * A collection of measurements that supports quantiles.
  */
 final class Samples {
 
 	private final List<Double> values = new ArrayList<>();
 
-	/**
-	 * These numbers, to begin with.
-	 */
 	static Samples of(Collection<Double> values) {
 		Samples samples = new Samples();
 		samples.values.addAll(values);
@@ -26,15 +23,15 @@ final class Samples {
 	}
 
 	/**
-	 * The smallest number that at least this share is not larger than.
-	 * @return not a number if there are none
+	 * Return the given quantile, using the nearest-rank method.
+	 * @return the quantile, or {@code NaN} if there are no samples
 	 */
-	double quantile(double share) {
+	double quantile(double fraction) {
 		if (this.values.isEmpty()) {
 			return Double.NaN;
 		}
 		Collections.sort(this.values);
-		int index = (int) Math.ceil(share * this.values.size()) - 1;
+		int index = (int) Math.ceil(fraction * this.values.size()) - 1;
 		return this.values.get(Math.max(index, 0));
 	}
 

@@ -12,8 +12,8 @@ import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 /**
- * ShedLock on one server, through Lettuce. It never waits, so it is measured only where
- * nobody has to.
+ * ShedLock on a single server, using Lettuce. ShedLock does not wait for locks, so it is
+ * measured only without contention.
  */
 final class ShedLockContender implements Contender {
 

@@ -12,7 +12,7 @@ import org.springframework.integration.redis.util.RedisLockRegistry;
 import org.springframework.integration.redis.util.RedisLockRegistry.RedisLockType;
 
 /**
- * The lock registry of Spring Integration on one server, through Lettuce.
+ * Spring Integration's lock registry on a single server, using Lettuce.
  */
 final class SpringIntegrationContender implements Contender {
 
@@ -20,12 +20,13 @@ final class SpringIntegrationContender implements Contender {
 
 	private final RedisLockRegistry registry;
 
-	SpringIntegrationContender(int port, boolean notices, Duration ttl) {
+	SpringIntegrationContender(int port, boolean pubSub, Duration ttl) {
 		this.connections = ShedLockContender.connections(port);
 		this.registry = new RedisLockRegistry(this.connections, "registry", ttl.toMillis());
-		// Every resource is a fresh one; the registry keeps an object for each.
+		// Each operation uses a new resource, and the registry caches one lock per
+		// resource.
 		this.registry.setCacheCapacity(10_000_000);
-		this.registry.setRedisLockType(notices ? RedisLockType.PUB_SUB_LOCK : RedisLockType.SPIN_LOCK);
+		this.registry.setRedisLockType(pubSub ? RedisLockType.PUB_SUB_LOCK : RedisLockType.SPIN_LOCK);
 	}
 
 	@Override
@@ -39,8 +40,8 @@ final class SpringIntegrationContender implements Contender {
 				if (!(ex.getCause() instanceof IllegalStateException)) {
 					throw ex;
 				}
-				// With many threads it takes locks for evicted that are not, and advises
-				// to obtain another one.
+				// With many threads, the registry can wrongly report a lock as evicted.
+				// Its error message recommends obtaining the lock again.
 			}
 		}
 	}

@@ -17,9 +17,10 @@ import java.util.concurrent.Semaphore;
 import com.sun.management.OperatingSystemMXBean;
 
 /**
- * A process with one contender that does what it reads from its input, and says when it
- * is done: {@code RUN} lets threads compete for a resource, {@code KEEP} takes many locks
- * and holds them, {@code CPU} tells the processor time so far.
+ * A process that runs one contender and executes commands from standard input. {@code
+ * RUN} makes threads compete for a resource, {@code KEEP} acquires and holds many locks,
+ * and {@code CPU} prints the CPU time used so far. Each response ends with a {@code DONE}
+ * line.
  */
 final class Worker {
 
@@ -27,7 +28,7 @@ final class Worker {
 
 	private final PrintStream out;
 
-	/** Held until the process ends. */
+	/** Locks that are held until the process exits. */
 	private final List<Object> kept = new ArrayList<>();
 
 	private Worker(Contender contender, PrintStream out) {
@@ -36,8 +37,9 @@ final class Worker {
 	}
 
 	/**
-	 * Begin.
-	 * @param args the contender, the ports of the servers, the ttl in milliseconds
+	 * Run the worker.
+	 * @param args the contender name, the comma-separated server ports and the TTL in
+	 * milliseconds
 	 */
 	public static void main(String[] args) throws Exception {
 		PrintStream out = System.out;
@@ -48,21 +50,21 @@ final class Worker {
 		out.println(WorkerProcess.DONE);
 		BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
 		for (String line = commands.readLine(); line != null; line = commands.readLine()) {
-			worker.carryOut(line.split(" "));
+			worker.execute(line.split(" "));
 			out.println(WorkerProcess.DONE);
 			out.flush();
 		}
-		// Whoever has started it is gone, and what it holds does not matter any more.
+		// The parent process has exited, so there is no need to release locks.
 		Runtime.getRuntime().halt(0);
 	}
 
-	private void carryOut(String[] command) throws Exception {
+	private void execute(String[] command) throws Exception {
 		switch (command[0]) {
 			case "RUN" -> compete(command[1], Integer.parseInt(command[2]),
 					Duration.ofMillis(Long.parseLong(command[3])), Duration.ofMillis(Long.parseLong(command[4])));
 			case "KEEP" -> keep(command[1], Integer.parseInt(command[2]));
 			case "CPU" -> this.out.println(cpuNanos());
-			default -> throw new IOException("There is no command " + command[0]);
+			default -> throw new IOException("Unknown command: " + command[0]);
 		}
 	}
 
@@ -76,18 +78,18 @@ final class Worker {
 		CountDownLatch done = new CountDownLatch(threads);
 		long[] end = new long[1];
 		for (int i = 0; i < threads; i++) {
-			List<Hold> own = new ArrayList<>();
-			holds.add(own);
+			List<Hold> threadHolds = new ArrayList<>();
+			holds.add(threadHolds);
 			int number = i;
 			new Thread(() -> {
 				try {
 					go.await();
 					while (System.nanoTime() - end[0] < 0) {
-						own.add(hold(resource, number, work));
+						threadHolds.add(hold(resource, number, work));
 					}
 				}
 				catch (Exception ex) {
-					throw new IllegalStateException("A thread has failed", ex);
+					throw new IllegalStateException("Worker thread failed", ex);
 				}
 				finally {
 					done.countDown();
@@ -97,14 +99,14 @@ final class Worker {
 		end[0] = System.nanoTime() + time.toNanos();
 		go.countDown();
 		done.await();
-		holds.forEach((own) -> own.forEach(this.out::println));
+		holds.forEach((threadHolds) -> threadHolds.forEach(this.out::println));
 	}
 
 	private Hold hold(String resource, int thread, Duration work) throws Exception {
-		long asked = System.nanoTime();
+		long requested = System.nanoTime();
 		Object lock = this.contender.lock(resource);
 		if (lock == null) {
-			return new Hold(thread, asked, 0, 0);
+			return new Hold(thread, requested, 0, 0);
 		}
 		long granted = System.nanoTime();
 		if (!work.isZero()) {
@@ -112,31 +114,31 @@ final class Worker {
 		}
 		long releasing = System.nanoTime();
 		this.contender.unlock(lock);
-		return new Hold(thread, asked, granted, releasing);
+		return new Hold(thread, requested, granted, releasing);
 	}
 
 	/**
-	 * Answers with the milliseconds that it took, and the bytes of heap for each lock.
+	 * Acquire the locks, then print the elapsed milliseconds and the heap bytes per lock.
 	 */
 	private void keep(String prefix, int count) throws InterruptedException {
 		long before = usedHeap();
 		long start = System.nanoTime();
 		int threads = 16;
 		CountDownLatch done = new CountDownLatch(threads);
-		Semaphore left = new Semaphore(count);
+		Semaphore remaining = new Semaphore(count);
 		for (int i = 0; i < threads; i++) {
-			String own = prefix + i + "-";
+			String threadPrefix = prefix + i + "-";
 			new Thread(() -> {
 				try {
-					for (int n = 0; left.tryAcquire(); n++) {
-						Object lock = this.contender.lock(own + n);
+					for (int n = 0; remaining.tryAcquire(); n++) {
+						Object lock = this.contender.lock(threadPrefix + n);
 						synchronized (this.kept) {
 							this.kept.add(lock);
 						}
 					}
 				}
 				catch (Exception ex) {
-					throw new IllegalStateException("A thread has failed", ex);
+					throw new IllegalStateException("Worker thread failed", ex);
 				}
 				finally {
 					done.countDown();
@@ -157,15 +159,15 @@ final class Worker {
 	}
 
 	/**
-	 * One lock held, or not: then it was granted at zero. Times are those of the
-	 * monotonic clock that the processes of a machine share on Linux and macOS.
+	 * One lock attempt. Timestamps come from the monotonic clock, which all processes on
+	 * a Linux or macOS host share.
 	 *
-	 * @param thread which thread of its process
-	 * @param asked when the lock was asked for
-	 * @param granted when it was granted
-	 * @param releasing when its release began
+	 * @param thread the index of the thread within its process
+	 * @param requested when the lock was requested
+	 * @param granted when the lock was granted, or zero if the attempt timed out
+	 * @param releasing when the release started
 	 */
-	record Hold(int thread, long asked, long granted, long releasing) {
+	record Hold(int thread, long requested, long granted, long releasing) {
 
 		static Hold parse(String line) {
 			Scanner parts = new Scanner(line);
@@ -178,7 +180,7 @@ final class Worker {
 
 		@Override
 		public String toString() {
-			return this.thread + " " + this.asked + " " + this.granted + " " + this.releasing;
+			return this.thread + " " + this.requested + " " + this.granted + " " + this.releasing;
 		}
 
 	}

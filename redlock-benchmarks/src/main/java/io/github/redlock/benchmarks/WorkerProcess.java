@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A {@link Worker}, or another process that answers like it, as seen from outside.
+ * Controls a {@link Worker} process, or another process that uses the same line protocol.
  */
 final class WorkerProcess implements AutoCloseable {
 
@@ -20,7 +20,7 @@ final class WorkerProcess implements AutoCloseable {
 
 	private final Process process;
 
-	private final BufferedReader answers;
+	private final BufferedReader responses;
 
 	private final Writer commands;
 
@@ -32,7 +32,7 @@ final class WorkerProcess implements AutoCloseable {
 	}
 
 	/**
-	 * Start another one that answers in the same way.
+	 * Start a main class that uses the same line protocol as {@link Worker}.
 	 */
 	WorkerProcess(Class<?> main, List<String> arguments, String... jvmOptions) {
 		List<String> command = jvm(jvmOptions);
@@ -44,13 +44,13 @@ final class WorkerProcess implements AutoCloseable {
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
 		}
-		this.answers = this.process.inputReader(StandardCharsets.UTF_8);
+		this.responses = this.process.inputReader(StandardCharsets.UTF_8);
 		this.commands = this.process.outputWriter(StandardCharsets.UTF_8);
-		answer();
+		readResponse();
 	}
 
 	/**
-	 * The beginning of a command line: this Java with this class path.
+	 * Return the start of a command that uses the current Java runtime and classpath.
 	 */
 	static List<String> jvm(String... options) {
 		List<String> command = new ArrayList<>();
@@ -60,7 +60,7 @@ final class WorkerProcess implements AutoCloseable {
 		return command;
 	}
 
-	void tell(String command) {
+	void send(String command) {
 		try {
 			this.commands.write(command + "\n");
 			this.commands.flush();
@@ -71,19 +71,19 @@ final class WorkerProcess implements AutoCloseable {
 	}
 
 	/**
-	 * Wait for the end of what it was told.
-	 * @return what it has said
+	 * Wait for the current command to complete.
+	 * @return the lines that the process printed
 	 */
-	List<String> answer() {
+	List<String> readResponse() {
 		List<String> lines = new ArrayList<>();
 		try {
-			String line = this.answers.readLine();
+			String line = this.responses.readLine();
 			while (!DONE.equals(line)) {
 				if (line == null) {
-					throw new IllegalStateException("A worker has ended; it said " + lines);
+					throw new IllegalStateException("Worker exited unexpectedly. Output: " + lines);
 				}
 				lines.add(line);
-				line = this.answers.readLine();
+				line = this.responses.readLine();
 			}
 		}
 		catch (IOException ex) {

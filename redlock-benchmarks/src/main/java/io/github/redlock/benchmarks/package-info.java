@@ -1,6 +1,7 @@
 /**
- * The lock beside others, on real Redis servers of its own, in one run: only ratios of
- * the same run mean anything. {@code Benchmarks} runs everything and writes the report.
+ * Benchmarks that compare this library with other lock implementations on real Redis
+ * servers. Only results from the same run are comparable. {@code Benchmarks} is the entry
+ * point.
  */
 @NullMarked
 package io.github.redlock.benchmarks;

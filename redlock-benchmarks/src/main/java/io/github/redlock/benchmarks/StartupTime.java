@@ -15,31 +15,31 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * How long an application takes to start, each time in a process of its own, without the
- * starter and with it.
+ * Measures application startup time with and without the starter. Each measurement uses a
+ * new process.
  */
-final class StartUp {
+final class StartupTime {
 
-	private static final int TIMES = 15;
+	private static final int RUNS = 15;
 
-	private StartUp() {
+	private StartupTime() {
 	}
 
 	static void run(Report report) {
 		Map<String, List<Double>> millis = new LinkedHashMap<>();
 		try (Nodes nodes = new Nodes(3); Nodes oneDown = new Nodes(3)) {
 			oneDown.kill(1);
-			Map<String, List<String>> kinds = new LinkedHashMap<>();
-			kinds.put("without the lock", List.of("--redlock.enabled=false"));
-			kinds.put("with the lock on three nodes", nodes.properties());
-			kinds.put("with one of them down", oneDown.properties());
-			for (int i = 0; i < TIMES; i++) {
-				kinds.forEach((kind, properties) -> millis.computeIfAbsent(kind, (key) -> new ArrayList<>())
+			Map<String, List<String>> scenarios = new LinkedHashMap<>();
+			scenarios.put("Redlock disabled", List.of("--redlock.enabled=false"));
+			scenarios.put("3 nodes", nodes.properties());
+			scenarios.put("3 nodes, one unavailable", oneDown.properties());
+			for (int i = 0; i < RUNS; i++) {
+				scenarios.forEach((scenario, properties) -> millis.computeIfAbsent(scenario, (key) -> new ArrayList<>())
 					.add(start(properties)));
 			}
 		}
-		Report.Table table = report.table("Start of an application", "starts a second", "milliseconds");
-		millis.forEach((kind, times) -> table.add(kind, times.stream().map((time) -> 1000 / time).toList(),
+		Report.Table table = report.table("Application startup", "startups/s", "startup time, ms");
+		millis.forEach((scenario, times) -> table.add(scenario, times.stream().map((time) -> 1000 / time).toList(),
 				List.of(Report.spread(times))));
 	}
 
@@ -58,7 +58,7 @@ final class StartUp {
 	}
 
 	/**
-	 * An application with nothing else in it. Its last word is how long it took.
+	 * An empty application that prints its startup time in milliseconds as its last line.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@EnableAutoConfiguration
