@@ -2,10 +2,9 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
 	<modelVersion>4.0.0</modelVersion>
 
-	<!--
-		An application as a user has it: Spring Boot's own management of versions, and the starter as it was built. It
-		is no module of the build above it, whose versions must not reach it. run.sh runs it with all versions.
-	-->
+	<!-- A standalone application that uses Spring Boot's dependency management and the built starter. It is not a
+	     module of the main build, so it does not inherit that build's versions. Use run.sh to test all supported
+	     versions. -->
 	<groupId>com.example</groupId>
 	<artifactId>shop</artifactId>
 	<version>1</version>
@@ -108,7 +107,7 @@
 	</build>
 
 	<profiles>
-		<!-- With what an application may have beside the lock; -Dbare is without. -->
+		<!-- Adds the optional dependencies. Disable this profile with -Dbare. -->
 		<profile>
 			<id>full</id>
 			<activation>
@@ -125,7 +124,7 @@
 					<groupId>org.springframework.boot</groupId>
 					<artifactId>spring-boot-starter-actuator</artifactId>
 				</dependency>
-				<!-- Brings Lettuce. -->
+				<!-- Provides Lettuce. -->
 				<dependency>
 					<groupId>org.springframework.boot</groupId>
 					<artifactId>spring-boot-starter-data-redis</artifactId>
@@ -138,7 +137,7 @@
 					<groupId>org.springframework.integration</groupId>
 					<artifactId>spring-integration-core</artifactId>
 				</dependency>
-				<!-- Nothing is started by them: LinkageTests looks for what the jar names. -->
+				<!-- Needed only so that LinkageTests can resolve the classes that the library references. -->
 				<dependency>
 					<groupId>org.springframework.boot</groupId>
 					<artifactId>spring-boot-docker-compose</artifactId>
@@ -173,10 +172,7 @@
 				</plugins>
 			</build>
 		</profile>
-		<!--
-			The tests of real servers, as they were compiled for the version of Spring Boot that the starter is built
-			with, against the classes of another one.
-		-->
+		<!-- Runs the precompiled Redis node tests against a different Spring Boot version. -->
 		<profile>
 			<id>nodes</id>
 			<build>

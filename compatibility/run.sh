@@ -1,26 +1,28 @@
 #!/usr/bin/env bash
-# Builds the starter once, with the versions of the build, and runs it unchanged with other ones. For each row of the
-# table that it prints (and leaves in compatibility/target/table.md) it runs, on real servers, one of
+# Builds the starter once and tests the same jars with different Spring Boot, Java and Redis versions. The results are
+# printed as a table and saved to compatibility/target/table.md. Each row runs one suite on real servers:
 #
-#   bare    the application in this folder, with nothing but the starter
-#   full    the same with the web, the actuator, Reactor, Lettuce and a Redis connection of its own
-#   nodes   the tests of nodes, as they were compiled for the versions of the build
+#   bare    the application in this directory, with only the starter
+#   full    the same application with Spring MVC, Actuator, Reactor, Lettuce and its own Redis connection
+#   nodes   the precompiled Redis node tests of the main build
 #
-#   compatibility/run.sh                   every row
-#   compatibility/run.sh '^3.5'            rows whose label matches; each label is printed before its row is run
+# Usage:
+#   compatibility/run.sh           run all rows
+#   compatibility/run.sh '^3.5'    run the rows whose label matches (each label is printed before its row runs)
 #
-#   JAVA_HOMES   JDKs to run with, separated by spaces; the one of the build, unless given
-#   SERVERS      the folder that scripts/servers.sh has made; target/servers, unless given
+# Environment:
+#   JAVA_HOMES   space-separated JDK directories (default: the JDK that runs the build)
+#   SERVERS      the directory created by scripts/servers.sh (default: target/servers)
 set -euo pipefail
 cd "$(dirname "$0")"
 
 filter=${1:-.}
 boots=(3.5.16 4.0.9 4.1.2 4.2.0)
 newest=4.2.0
-own_java=${JAVA_HOME:-$(dirname "$(dirname "$(readlink -f "$(command -v javac)")")")}
-read -r -a homes <<< "${JAVA_HOMES:-$own_java}"
+build_java=${JAVA_HOME:-$(dirname "$(dirname "$(readlink -f "$(command -v javac)")")")}
+read -r -a homes <<< "${JAVA_HOMES:-$build_java}"
 servers=$(realpath -m "${SERVERS:-../target/servers}")
-# What is built here goes into no repository that anybody else uses.
+# Install into a private repository to leave the user's local Maven repository unchanged.
 maven=(../mvnw -Dmaven.repo.local="$PWD/target/repository"
 	-Dmaven.repo.local.tail="${MAVEN_REPOSITORY:-$HOME/.m2/repository}")
 failed=0
@@ -28,7 +30,7 @@ failed=0
 mkdir -p target/logs
 table=target/table.md
 
-# run <java home> <boot> <bare, full or nodes> <server or nothing> <option of Maven>...
+# run <java home> <boot version> <bare|full|nodes> <server executable or ""> [maven option]...
 run() {
 	local home=$1 boot=$2 kind=$3 server=$4
 	shift 4
@@ -51,7 +53,7 @@ run() {
 	echo "| $(cat "$versions" 2> /dev/null || echo "$boot | | | | |") | $kind | $count $result |" | tee -a "$table"
 }
 
-JAVA_HOME=$own_java ../mvnw "${maven[@]:1}" -q -f .. install -DskipTests -pl redlock-spring-boot-starter -am
+JAVA_HOME=$build_java ../mvnw "${maven[@]:1}" -q -f .. install -DskipTests -pl redlock-spring-boot-starter -am
 
 {
 	echo "| Spring Boot | Java | Spring Data Redis | Jedis | Lettuce | server | tests | result |"
@@ -59,16 +61,16 @@ JAVA_HOME=$own_java ../mvnw "${maven[@]:1}" -q -f .. install -DskipTests -pl red
 } | tee "$table"
 
 for boot in "${boots[@]}"; do
-	run "$own_java" "$boot" bare ""
+	run "$build_java" "$boot" bare ""
 	for home in "${homes[@]}"; do
 		run "$home" "$boot" full ""
 	done
-	run "$own_java" "$boot" nodes ""
+	run "$build_java" "$boot" nodes ""
 done
 for kind in full nodes; do
 	for server in "$servers"/*/redis-server; do
 		if [[ -x $server ]]; then
-			run "$own_java" "$newest" $kind "$server"
+			run "$build_java" "$newest" $kind "$server"
 		fi
 	done
 done

@@ -8,8 +8,8 @@
 	</parent>
 
 	<artifactId>redlock-adapter-tests</artifactId>
-	<name>Redlock for Spring Boot: tests with other libraries</name>
-	<description>The adapters, and the recipes of docs/migrate, with the libraries that they are for.</description>
+	<name>Redlock for Spring Boot: adapter tests</name>
+	<description>Tests the adapters and the migration examples against the third-party libraries that they target.</description>
 
 	<dependencies>
 		<dependency>
@@ -29,7 +29,7 @@
 			<scope>test</scope>
 		</dependency>
 		<dependency>
-			<!-- The contract that every provider has to pass. -->
+			<!-- Provides the contract tests for ShedLock lock providers. -->
 			<groupId>net.javacrumbs.shedlock</groupId>
 			<artifactId>shedlock-test-support</artifactId>
 			<version>6.6.1</version>
@@ -62,7 +62,7 @@
 			<version>2.2.7</version>
 			<scope>test</scope>
 			<exclusions>
-				<!-- An old Spring Boot. -->
+				<!-- Excludes an outdated Spring Boot version. -->
 				<exclusion>
 					<groupId>*</groupId>
 					<artifactId>*</artifactId>
@@ -123,7 +123,7 @@
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-failsafe-plugin</artifactId>
 				<configuration>
-					<!-- They wait most of the time. -->
+					<!-- These tests mostly wait for servers, so run two JVMs in parallel. -->
 					<forkCount>2</forkCount>
 				</configuration>
 			</plugin>

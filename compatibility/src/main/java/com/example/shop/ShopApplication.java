@@ -4,7 +4,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 
 /**
- * The smallest application that locks.
+ * A minimal application that uses the starter.
  */
 @SpringBootApplication
 public class ShopApplication {

@@ -10,7 +10,7 @@ import io.github.redlock.annotation.LockFailurePolicy;
 import org.springframework.stereotype.Service;
 
 /**
- * Locks in each way that has code of its own.
+ * A service that covers the blocking, fallback and asynchronous forms of the annotation.
  */
 @Service
 public class Stock {
@@ -28,7 +28,7 @@ public class Stock {
 	}
 
 	private String sold(String item) {
-		return "held by somebody else";
+		return "held by another caller";
 	}
 
 	@DistributedLock(name = "stock", key = "#item", waitTime = 0)

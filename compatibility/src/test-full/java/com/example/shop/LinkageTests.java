@@ -31,12 +31,13 @@ import io.github.redlock.Redlock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Each class and method of libraries that the code of the lock names is there, also where
- * no test comes by. What is asked for by name at run time is not seen here.
+ * Verifies that the library classes and methods that the jar references exist in the
+ * tested dependency versions, including references that no test executes. Reflective
+ * lookups are not checked.
  */
 class LinkageTests {
 
-	/** Libraries that an application has here; others are optional. */
+	/** Package prefixes of the libraries that this application has on its classpath. */
 	private static final List<String> LIBRARIES = List.of("org/springframework/", "redis/clients/", "io/lettuce/",
 			"io/micrometer/common/", "io/micrometer/core/", "io/micrometer/observation/", "reactor/");
 
@@ -44,15 +45,15 @@ class LinkageTests {
 
 	private static boolean isExpected(String className) {
 		return LIBRARIES.stream().anyMatch(className::startsWith)
-				// The indicator of health is for Spring Boot 4, one kind of lock for Spring
-				// Integration 7.
+				// The health API requires Spring Boot 4, and DistributedLock requires
+				// Spring Integration 7.
 				&& !(SpringBootVersion.getVersion().startsWith("3.")
 						&& (className.startsWith("org/springframework/boot/health/")
 								|| className.endsWith("/support/locks/DistributedLock")));
 	}
 
 	@Test
-	void everythingNamedIsThere() throws Exception {
+	void allReferencedClassesAndMethodsExist() throws Exception {
 		JarURLConnection connection = (JarURLConnection) Redlock.class.getResource("Redlock.class").openConnection();
 		JarFile jar = connection.getJarFile();
 		List<JarEntry> classes = jar.stream().filter((entry) -> entry.getName().endsWith(".class")).toList();
@@ -69,14 +70,14 @@ class LinkageTests {
 		}
 	}
 
-	private void lookForClass(String className) {
+	private void checkClass(String className) {
 		if (isExpected(className) && !ClassUtils.isPresent(className.replace('/', '.'), null)) {
 			this.missing.add(className);
 		}
 	}
 
-	private void lookForMethod(String owner, String name, String descriptor) {
-		lookForClass(owner);
+	private void checkMethod(String owner, String name, String descriptor) {
+		checkClass(owner);
 		if (isExpected(owner) && ClassUtils.isPresent(owner.replace('/', '.'), null)) {
 			Class<?> type = ClassUtils.resolveClassName(owner.replace('/', '.'), null);
 			if (executables(type).noneMatch((each) -> name(each).equals(name) && descriptor(each).equals(descriptor))) {
@@ -86,12 +87,12 @@ class LinkageTests {
 	}
 
 	private static Stream<Executable> executables(Class<?> type) {
-		Stream<Class<?>> above = Stream.concat(Stream.ofNullable(type.getSuperclass()),
+		Stream<Class<?>> supertypes = Stream.concat(Stream.ofNullable(type.getSuperclass()),
 				Stream.of(type.getInterfaces()));
 		Stream<Executable> declared = Stream.concat(Arrays.stream(type.getDeclaredMethods()),
 				Arrays.stream(type.getDeclaredConstructors()));
 		Stream<Executable> object = type.isInterface() ? Arrays.stream(Object.class.getMethods()) : Stream.empty();
-		return Stream.concat(Stream.concat(declared, object), above.flatMap(LinkageTests::executables));
+		return Stream.concat(Stream.concat(declared, object), supertypes.flatMap(LinkageTests::executables));
 	}
 
 	private static String name(Executable executable) {
@@ -103,7 +104,7 @@ class LinkageTests {
 				: Type.getConstructorDescriptor((Constructor<?>) executable);
 	}
 
-	/** What a class names. */
+	/** Checks the types that a class declaration references. */
 	private final class References extends ClassVisitor {
 
 		private References() {
@@ -113,13 +114,13 @@ class LinkageTests {
 		@Override
 		public void visit(int version, int access, String name, String signature, String superName,
 				String[] interfaces) {
-			lookForClass(superName);
-			Arrays.stream(interfaces).forEach(LinkageTests.this::lookForClass);
+			checkClass(superName);
+			Arrays.stream(interfaces).forEach(LinkageTests.this::checkClass);
 		}
 
 		@Override
 		public FieldVisitor visitField(int access, String name, String descriptor, String signature, Object value) {
-			lookForClass(Type.getType(descriptor).getInternalName());
+			checkClass(Type.getType(descriptor).getInternalName());
 			return null;
 		}
 
@@ -128,14 +129,14 @@ class LinkageTests {
 				String[] exceptions) {
 			Arrays.stream(Type.getArgumentTypes(descriptor))
 				.map(Type::getInternalName)
-				.forEach(LinkageTests.this::lookForClass);
-			lookForClass(Type.getReturnType(descriptor).getInternalName());
+				.forEach(LinkageTests.this::checkClass);
+			checkClass(Type.getReturnType(descriptor).getInternalName());
 			return new Instructions();
 		}
 
 	}
 
-	/** What a method names. */
+	/** Checks the types and methods that a method body references. */
 	private final class Instructions extends MethodVisitor {
 
 		private Instructions() {
@@ -144,24 +145,24 @@ class LinkageTests {
 
 		@Override
 		public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-			lookForMethod(owner, name, descriptor);
+			checkMethod(owner, name, descriptor);
 		}
 
 		@Override
 		public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-			lookForClass(owner);
+			checkClass(owner);
 		}
 
 		@Override
 		public void visitTypeInsn(int opcode, String type) {
-			lookForClass(type);
+			checkClass(type);
 		}
 
 		@Override
 		public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
 			for (Object argument : arguments) {
 				if (argument instanceof Handle handle) {
-					lookForMethod(handle.getOwner(), handle.getName(), handle.getDesc());
+					checkMethod(handle.getOwner(), handle.getName(), handle.getDesc());
 				}
 			}
 		}

@@ -10,11 +10,11 @@ import io.github.redlock.adapter.RedlockLockRegistry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The registry of locks for Spring Integration 6 and 7. */
+/** Tests the {@link RedlockLockRegistry} with Spring Integration 6 and 7. */
 class LockRegistryTests {
 
 	@Test
-	void instancesExcludeEachOther() throws Exception {
+	void tryLockFailsWhileAnotherInstanceHoldsLock() throws Exception {
 		try (Shops shops = new Shops().onServers(Driver.DEFAULT)) {
 			Lock first = new RedlockLockRegistry(shops.start().getBean(Redlock.class), "shop").obtain("a");
 			Lock second = new RedlockLockRegistry(shops.start().getBean(Redlock.class), "shop").obtain("a");

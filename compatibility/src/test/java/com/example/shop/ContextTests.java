@@ -19,8 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 
 /**
- * What the lock does with the context of an application: locks in memory for its tests,
- * and a report of what it is configured wrong.
+ * Tests the in-memory test support and the failure analysis for invalid configuration.
  */
 @SpringBootTest
 @AutoConfigureRedlock
@@ -34,15 +33,15 @@ class ContextTests {
 	private Redlock redlock;
 
 	@Test
-	void locksAreInMemory() {
+	void usesInMemoryLocksInTestContext() {
 		LockHandle lock = this.redlock.acquire("stock:a", Duration.ofSeconds(20));
-		assertThat(this.stock.reserve("a")).isEqualTo("held by somebody else");
+		assertThat(this.stock.reserve("a")).isEqualTo("held by another caller");
 		assertThat(lock.release()).isTrue();
 		assertThat(this.stock.reserve("a")).isEqualTo("reserved");
 	}
 
 	@Test
-	void mistakeIsReported(CapturedOutput output) {
+	void startupFailsWhenPropertyIsUnknown(CapturedOutput output) {
 		assertThatException().isThrownBy(() -> new SpringApplicationBuilder(ShopApplication.class)
 			.run("--redlock.nodes=localhost:1", "--redlock.wait-tiem=5s", "--server.port=0"));
 		assertThat(output).contains("APPLICATION FAILED TO START").contains("redlock.wait-tiem");

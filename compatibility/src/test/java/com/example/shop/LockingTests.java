@@ -29,7 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Two instances of the application lock on the same servers.
+ * Tests two application instances that use the same Redis servers.
  */
 class LockingTests {
 
@@ -44,7 +44,7 @@ class LockingTests {
 		return Shops.hasLettuce() ? Stream.of(Driver.values()) : Stream.of(Driver.DEFAULT);
 	}
 
-	static Stream<String> ownConnections() {
+	static Stream<String> clientTypes() {
 		return Shops.hasLettuce() ? Stream.of("jedis", "lettuce") : Stream.of();
 	}
 
@@ -55,28 +55,30 @@ class LockingTests {
 
 	@ParameterizedTest
 	@MethodSource("drivers")
-	void servers(Driver driver) throws Exception {
+	void locksOverPlaintextConnections(Driver driver) throws Exception {
 		this.shops.onServers(driver);
-		excludes(3);
+		assertMutualExclusion(3);
 	}
 
 	@ParameterizedTest
 	@MethodSource("drivers")
-	void encryptedServers(Driver driver) throws Exception {
-		this.shops.onEncryptedServers(driver, this.directory);
-		excludes(3);
+	void locksOverTlsConnections(Driver driver) throws Exception {
+		this.shops.onTlsServers(driver, this.directory);
+		assertMutualExclusion(3);
 	}
 
 	@ParameterizedTest(allowZeroInvocations = true)
-	@MethodSource("ownConnections")
-	void connectionOfTheApplication(String clientType) throws Exception {
-		this.shops.onTheConnectionOfTheApplication(clientType);
-		excludes(1);
+	@MethodSource("clientTypes")
+	void locksOverApplicationConnection(String clientType) throws Exception {
+		this.shops.onApplicationConnection(clientType);
+		assertMutualExclusion(1);
 	}
 
-	/** With the driver that subscribes: the pause between two attempts is too long. */
+	/**
+	 * The retry delay exceeds the wait time, so only a notification can wake the waiter.
+	 */
 	@Test
-	void waiterHearsOfARelease() throws Exception {
+	void waiterIsNotifiedWhenLockIsReleased() throws Exception {
 		this.shops.onServers(Driver.DEFAULT).with("redlock.retry.delay=1m", "redlock.retry.jitter=0s");
 		Redlock holder = this.shops.start().getBean(Redlock.class);
 		Redlock waiter = this.shops.start().getBean(Redlock.class);
@@ -92,16 +94,16 @@ class LockingTests {
 		return this.shops.subscribers("redlock:waiters:*");
 	}
 
-	private void excludes(int nodes) throws Exception {
+	private void assertMutualExclusion(int nodes) throws Exception {
 		ConfigurableApplicationContext first = this.shops.start();
 		ConfigurableApplicationContext second = this.shops.start();
-		annotatedMethodExcludesOtherInstance(first.getBean(Stock.class), second, nodes);
-		lockIsExtendedAndReleased(first.getBean(Redlock.class), second.getBean(Redlock.class));
-		futureIsLockedUntilItCompletes(first.getBean(Stock.class), second.getBean(Stock.class));
-		nothingIsCountedTwice(first.getBean(Stock.class), second.getBean(Stock.class));
+		assertAnnotatedMethodExcludesOtherInstance(first.getBean(Stock.class), second, nodes);
+		assertLockCanBeExtendedAndReleased(first.getBean(Redlock.class), second.getBean(Redlock.class));
+		assertLockIsHeldUntilFutureCompletes(first.getBean(Stock.class), second.getBean(Stock.class));
+		assertNoLostUpdates(first.getBean(Stock.class), second.getBean(Stock.class));
 	}
 
-	private static void annotatedMethodExcludesOtherInstance(Stock stock, ConfigurableApplicationContext other,
+	private static void assertAnnotatedMethodExcludesOtherInstance(Stock stock, ConfigurableApplicationContext other,
 			int nodes) throws Exception {
 		CountDownLatch inside = new CountDownLatch(1);
 		CountDownLatch end = new CountDownLatch(1);
@@ -111,8 +113,9 @@ class LockingTests {
 			return "taken";
 		}));
 		awaitLatch(inside);
-		assertThat(other.getBean(Stock.class).reserve("a")).isEqualTo("held by somebody else");
-		// A quorum has decided; the last node may still be at it.
+		assertThat(other.getBean(Stock.class).reserve("a")).isEqualTo("held by another caller");
+		// A quorum has granted the lock, but the request to the last node may still be in
+		// flight.
 		await().atMost(TTL)
 			.untilAsserted(() -> assertThat(other.getBean(RedisLockNodes.class).inspect("stock:a")).hasSize(nodes)
 				.extracting(LockKeyReport::state)
@@ -122,7 +125,7 @@ class LockingTests {
 		assertThat(other.getBean(Stock.class).reserve("a")).isEqualTo("reserved");
 	}
 
-	private static void lockIsExtendedAndReleased(Redlock redlock, Redlock other) {
+	private static void assertLockCanBeExtendedAndReleased(Redlock redlock, Redlock other) {
 		LockHandle lock = redlock.acquire("b", TTL);
 		assertThat(other.tryAcquire("b", TTL)).isEmpty();
 		assertThat(lock.extend(TTL.multipliedBy(2)).remainingValidity()).isGreaterThan(TTL);
@@ -132,7 +135,7 @@ class LockingTests {
 		assertThat(next.release()).isTrue();
 	}
 
-	private static void futureIsLockedUntilItCompletes(Stock stock, Stock other) throws Exception {
+	private static void assertLockIsHeldUntilFutureCompletes(Stock stock, Stock other) throws Exception {
 		CompletableFuture<String> delivery = new CompletableFuture<>();
 		CompletableFuture<String> order = stock.order("c", delivery);
 		await().atMost(TTL).until(() -> other.reserve("c").startsWith("held"));
@@ -141,7 +144,7 @@ class LockingTests {
 		await().atMost(TTL).until(() -> other.reserve("c").equals("reserved"));
 	}
 
-	private static void nothingIsCountedTwice(Stock... stocks) throws Exception {
+	private static void assertNoLostUpdates(Stock... stocks) throws Exception {
 		int[] count = new int[1];
 		List<CompletableFuture<Void>> workers = new ArrayList<>();
 		for (Stock stock : stocks) {

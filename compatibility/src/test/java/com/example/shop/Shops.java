@@ -18,7 +18,7 @@ import io.github.redlock.testing.RedisServers;
 import io.github.redlock.testing.TlsServers;
 
 /**
- * Real servers, and instances of the application that lock on them.
+ * Starts real Redis servers and application instances that use them.
  */
 final class Shops implements AutoCloseable {
 
@@ -30,9 +30,9 @@ final class Shops implements AutoCloseable {
 
 	private final List<AutoCloseable> opened = new ArrayList<>();
 
-	private final List<String> properties = new ArrayList<>(List.of("redlock.connect-timeout=5s",
-			"redlock.command-timeout=2s", "server.port=0",
-			"management.endpoint.health.show-details=always", "management.endpoints.web.exposure.include=*"));
+	private final List<String> properties = new ArrayList<>(
+			List.of("redlock.connect-timeout=5s", "redlock.command-timeout=2s", "server.port=0",
+					"management.endpoint.health.show-details=always", "management.endpoints.web.exposure.include=*"));
 
 	private RedisServers servers;
 
@@ -40,13 +40,13 @@ final class Shops implements AutoCloseable {
 		return ClassUtils.isPresent("io.lettuce.core.RedisClient", null);
 	}
 
-	/** Three servers that are asked in clear text. */
+	/** Use three servers with plaintext connections. */
 	Shops onServers(Driver driver) {
 		this.servers = opened(new RedisServers(3));
 		return with(driver).with(this.servers.properties());
 	}
 
-	/** How many clients listen to a channel. */
+	/** Count the subscribed channels that match the pattern on all servers. */
 	long subscribers(String channelPattern) {
 		return this.servers.servers().stream().mapToLong((server) -> {
 			try (Jedis jedis = server.connect()) {
@@ -55,8 +55,8 @@ final class Shops implements AutoCloseable {
 		}).sum();
 	}
 
-	/** Three servers that speak TLS only. */
-	Shops onEncryptedServers(Driver driver, Path directory) throws Exception {
+	/** Use three servers that accept only TLS connections. */
+	Shops onTlsServers(Driver driver, Path directory) throws Exception {
 		TlsServers tls = new TlsServers(directory);
 		KeyStore keyStore = tls.certificateFor("ip:127.0.0.1");
 		with("spring.ssl.bundle.pem.nodes.truststore.certificate=file:" + tls.certificateFile(keyStore));
@@ -68,8 +68,8 @@ final class Shops implements AutoCloseable {
 		return with(driver);
 	}
 
-	/** The connection that the application has anyway. */
-	Shops onTheConnectionOfTheApplication(String clientType) {
+	/** Use the application's own {@code spring.data.redis} connection. */
+	Shops onApplicationConnection(String clientType) {
 		return with("spring.data.redis.port=" + opened(new RedisServer()).port(),
 				"spring.data.redis.client-type=" + clientType);
 	}
@@ -83,22 +83,22 @@ final class Shops implements AutoCloseable {
 		return (driver == Driver.LETTUCE) ? with("redlock.client-type=lettuce") : this;
 	}
 
-	/** Start one instance. */
-	ConfigurableApplicationContext start(Class<?>... more) {
-		return opened(new SpringApplicationBuilder(ShopApplication.class).sources(more)
+	/** Start an application instance with optional additional sources. */
+	ConfigurableApplicationContext start(Class<?>... sources) {
+		return opened(new SpringApplicationBuilder(ShopApplication.class).sources(sources)
 			.properties("spring.main.banner-mode=off")
 			.run(this.properties.stream().map((property) -> "--" + property).toArray(String[]::new)));
 	}
 
-	private <T extends AutoCloseable> T opened(T each) {
-		this.opened.add(0, each);
-		return each;
+	private <T extends AutoCloseable> T opened(T resource) {
+		this.opened.add(0, resource);
+		return resource;
 	}
 
 	@Override
 	public void close() throws Exception {
-		for (AutoCloseable each : this.opened) {
-			each.close();
+		for (AutoCloseable resource : this.opened) {
+			resource.close();
 		}
 	}
 

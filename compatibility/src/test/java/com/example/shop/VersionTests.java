@@ -16,7 +16,7 @@ import io.github.redlock.testing.RedisServer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Says what the other tests ran with, for the table of run.sh.
+ * Records the tested versions for the table that {@code run.sh} prints.
  */
 class VersionTests {
 
@@ -42,7 +42,7 @@ class VersionTests {
 	}
 
 	@Test
-	void versionsAreWrittenDown() throws Exception {
+	void recordsTestedVersions() throws Exception {
 		String versions = Stream
 			.of(SpringBootVersion.getVersion(), Integer.toString(Runtime.version().feature()),
 					versionOfJar("org.springframework.data.redis.connection.RedisConnectionFactory"),

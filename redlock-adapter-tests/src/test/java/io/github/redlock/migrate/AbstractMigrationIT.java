@@ -22,7 +22,10 @@ import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Instances of an application on three real servers. */
+/**
+ * Base class for tests that run several application instances against three Redis
+ * servers.
+ */
 abstract class AbstractMigrationIT {
 
 	private static final List<AutoCloseable> opened = new ArrayList<>();
@@ -31,7 +34,7 @@ abstract class AbstractMigrationIT {
 
 	protected static RedisServers servers;
 
-	/** Neither volatile nor atomic on purpose. */
+	/** Deliberately not volatile or atomic, so that overlapping holders lose updates. */
 	private static int counter;
 
 	@BeforeAll
@@ -39,7 +42,7 @@ abstract class AbstractMigrationIT {
 		servers = new RedisServers(3);
 	}
 
-	/** The lock of one instance, as docs/api.md makes it without Spring Boot. */
+	/** Create a standalone client that represents one application instance. */
 	protected static DefaultRedlock instance() {
 		List<Integer> ports = servers.servers().stream().map(RedisServer::port).toList();
 		Duration ttl = Duration.ofSeconds(3);
@@ -60,9 +63,9 @@ abstract class AbstractMigrationIT {
 	}
 
 	/**
-	 * Two threads with each lock count, and nothing but these locks guards the counter.
+	 * Increment the counter from two threads per lock and verify that no update is lost.
 	 */
-	protected static void assertThatTheyExcludeEachOther(Lock first, Lock second) throws Exception {
+	protected static void assertMutualExclusion(Lock first, Lock second) throws Exception {
 		counter = 0;
 		ExecutorService threads = Executors.newFixedThreadPool(4);
 		try {

@@ -30,10 +30,10 @@ import org.springframework.scheduling.annotation.Scheduled;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The batch job of docs/cookbook.md. */
+/** Tests a Spring Batch job that is guarded by {@link ScheduledLock}. */
 class BatchIT extends AbstractMigrationIT {
 
-	private static final List<String> done = new CopyOnWriteArrayList<>();
+	private static final List<String> executions = new CopyOnWriteArrayList<>();
 
 	@Configuration(proxyBeanMethods = false)
 	@EnableAutoConfiguration(excludeName = "com.baomidou.lock.spring.boot.autoconfigure.LockAutoConfiguration")
@@ -44,7 +44,7 @@ class BatchIT extends AbstractMigrationIT {
 		Job importOrders(JobRepository repository) {
 			return new JobBuilder("import-orders", repository)
 				.start(new StepBuilder("import", repository).tasklet((contribution, context) -> {
-					done.add("imported under " + CurrentLock.get().resources());
+					executions.add("imported under " + CurrentLock.get().resources());
 					return RepeatStatus.FINISHED;
 				}).build())
 				.build();
@@ -78,7 +78,7 @@ class BatchIT extends AbstractMigrationIT {
 	}
 
 	@Test
-	void oneInstanceRunsTheJob() throws Exception {
+	void jobRunsOnceWhenTriggeredOnTwoInstances() throws Exception {
 		List<CompletableFuture<Void>> ticks = new ArrayList<>();
 		List<ConfigurableApplicationContext> instances = new ArrayList<>();
 		CyclicBarrier tick = new CyclicBarrier(2);
@@ -108,7 +108,7 @@ class BatchIT extends AbstractMigrationIT {
 		finally {
 			instances.forEach(ConfigurableApplicationContext::close);
 		}
-		assertThat(done).containsExactly("imported under [import-orders]");
+		assertThat(executions).containsExactly("imported under [import-orders]");
 	}
 
 }

@@ -4,7 +4,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
-/** A snippet of docs/migrate/README.md, word for word; {@link RedissonIT} uses it. */
+/**
+ * Acquires both the old and the new lock during a rolling migration. The migration guide
+ * contains a copy of this code.
+ */
 record BothLocks(Lock old, Lock next) implements Lock {
 
 	@Override

@@ -31,7 +31,7 @@ import org.springframework.util.backoff.FixedBackOff;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Runs the cookbook's error handler in a Spring Kafka container with a mock broker. */
+/** Tests the documented error handler in a Spring Kafka container with a mock broker. */
 class KafkaRecipeIT extends AbstractMigrationIT {
 
 	private static final TopicPartition PARTITION = new TopicPartition("payments", 0);

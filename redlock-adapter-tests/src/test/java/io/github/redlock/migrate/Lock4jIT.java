@@ -16,7 +16,7 @@ import io.github.redlock.Redlock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What docs/migrate/lock4j.md says. */
+/** Verifies the examples in the lock4j migration guide. */
 class Lock4jIT extends AbstractMigrationIT {
 
 	static class RedlockExecutor implements LockExecutor<LockHandle> {
@@ -64,7 +64,7 @@ class Lock4jIT extends AbstractMigrationIT {
 	}
 
 	@Test
-	void templateLocksOnTheQuorum() throws Exception {
+	void templateAcquiresAndReleasesLockOnQuorum() throws Exception {
 		LockTemplate first = template();
 		LockTemplate second = template();
 		LockInfo lock = first.lock("a", 5000, 1000);

@@ -24,7 +24,7 @@ import org.redisson.config.Config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** What docs/migrate/redisson.md says. */
+/** Verifies the examples in the Redisson migration guide. */
 class RedissonIT extends AbstractMigrationIT {
 
 	private static RedisServer server;
@@ -45,14 +45,17 @@ class RedissonIT extends AbstractMigrationIT {
 		return Redisson.create(config);
 	}
 
-	/** Old instances beside those with both locks, and then these beside new ones. */
+	/**
+	 * Covers both migration steps: old lock with both locks, then both locks with new
+	 * lock.
+	 */
 	@Test
-	void instancesExcludeEachOtherInBothSteps() throws Exception {
+	void preservesMutualExclusionDuringRollingMigration() throws Exception {
 		RedissonClient redisson = redisson();
 		try {
 			Lock both = new BothLocks(redisson.getLock("a"), new RedlockLock(instance(), "a"));
-			assertThatTheyExcludeEachOther(redisson.getLock("a"), both);
-			assertThatTheyExcludeEachOther(new RedlockLock(instance(), "a"), both);
+			assertMutualExclusion(redisson.getLock("a"), both);
+			assertMutualExclusion(new RedlockLock(instance(), "a"), both);
 		}
 		finally {
 			redisson.shutdown();
@@ -60,17 +63,17 @@ class RedissonIT extends AbstractMigrationIT {
 	}
 
 	@Test
-	void bothLocksAreHeldOrNone() throws Exception {
+	void combinedLockAcquiresBothLocksOrNeither() throws Exception {
 		RedissonClient redisson = redisson();
 		try {
 			RLock old = redisson.getLock("b");
 			Redlock redlock = instance();
 			Lock both = new BothLocks(old, new RedlockLock(redlock, "b"));
-			LockHandle theirs = instance().acquire("b", Duration.ofSeconds(30));
+			LockHandle otherHolder = instance().acquire("b", Duration.ofSeconds(30));
 			assertThat(both.tryLock()).isFalse();
 			assertThat(both.tryLock(10, TimeUnit.MILLISECONDS)).isFalse();
 			assertThat(old.isLocked()).isFalse();
-			theirs.release();
+			otherHolder.release();
 			both.lockInterruptibly();
 			assertThat(old.isLocked()).isTrue();
 			assertThat(CurrentLock.find(redlock, "b")).isPresent();
@@ -83,9 +86,9 @@ class RedissonIT extends AbstractMigrationIT {
 		}
 	}
 
-	/** The table of the page says so. */
+	/** Verifies the behavior that the migration guide describes for Redisson. */
 	@Test
-	void lossIsFoundOutByUnlockingThere() {
+	void redissonUnlockThrowsWhenLockWasLost() {
 		RedissonClient redisson = redisson();
 		try {
 			RLock lock = redisson.getLock("c");
@@ -98,10 +101,10 @@ class RedissonIT extends AbstractMigrationIT {
 		}
 	}
 
-	private final List<String> done = new ArrayList<>();
+	private final List<String> payments = new ArrayList<>();
 
 	private void pay(long token) {
-		this.done.add("paid with a token " + (token > 0));
+		this.payments.add((token > 0) ? "paid" : "missing token");
 	}
 
 	private void lockAndUnlock(Redlock redlock) {
@@ -126,11 +129,11 @@ class RedissonIT extends AbstractMigrationIT {
 	}
 
 	@Test
-	void snippetsRun() {
+	void examplesAcquireAndReleaseLock() {
 		Redlock redlock = instance();
 		lockAndUnlock(redlock);
 		waitWithALease(redlock);
-		assertThat(this.done).containsExactly("paid with a token true", "paid with a token true");
+		assertThat(this.payments).containsExactly("paid", "paid");
 		assertThat(servers.holding("redlock:order:42")).isZero();
 	}
 

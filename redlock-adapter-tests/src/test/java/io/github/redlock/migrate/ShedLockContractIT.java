@@ -9,7 +9,7 @@ import io.github.redlock.adapter.RedlockLockProvider;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What ShedLock asks of each provider. */
+/** Runs ShedLock's provider contract tests against {@link RedlockLockProvider}. */
 class ShedLockContractIT extends AbstractExtensibleLockProviderIntegrationTest {
 
 	private static ExtensibleLockProvider provider;

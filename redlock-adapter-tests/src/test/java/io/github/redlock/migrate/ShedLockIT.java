@@ -33,10 +33,10 @@ import org.springframework.context.annotation.Configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What docs/migrate/shedlock.md says. */
+/** Verifies the examples in the ShedLock migration guide. */
 class ShedLockIT extends AbstractMigrationIT {
 
-	private static final List<String> done = new CopyOnWriteArrayList<>();
+	private static final List<String> executions = new CopyOnWriteArrayList<>();
 
 	@Configuration(proxyBeanMethods = false)
 	@EnableAutoConfiguration(excludeName = "com.baomidou.lock.spring.boot.autoconfigure.LockAutoConfiguration")
@@ -64,7 +64,7 @@ class ShedLockIT extends AbstractMigrationIT {
 
 		@DistributedLock(name = "send-reports")
 		public void write(long token) {
-			done.add("written with a token " + (token > 0));
+			executions.add((token > 0) ? "written" : "missing token");
 		}
 
 	}
@@ -93,7 +93,7 @@ class ShedLockIT extends AbstractMigrationIT {
 	}
 
 	@Test
-	void oneInstanceRunsTheJobAtEachTick() throws Exception {
+	void jobRunsOnceWhenTriggeredOnTwoInstances() throws Exception {
 		List<CompletableFuture<Void>> ticks = new ArrayList<>();
 		try (ConfigurableApplicationContext first = application();
 				ConfigurableApplicationContext second = application()) {
@@ -109,8 +109,8 @@ class ShedLockIT extends AbstractMigrationIT {
 				each.get(30, TimeUnit.SECONDS);
 			}
 		}
-		assertThat(done).containsExactly("written with a token true");
-		// The other instance may have been first on one node.
+		assertThat(executions).containsExactly("written");
+		// The other instance may have won the race on one node.
 		assertThat(servers.holding("redlock:send-reports")).as("lockAtLeastFor").isGreaterThanOrEqualTo(2);
 	}
 
@@ -145,7 +145,7 @@ class ShedLockIT extends AbstractMigrationIT {
 		});
 	}
 
-	/** The provider that an application had before. */
+	/** An in-memory substitute for the application's previous provider. */
 	private static final class OldProvider implements LockProvider {
 
 		private final Map<String, LockConfiguration> locked = new ConcurrentHashMap<>();
@@ -159,23 +159,23 @@ class ShedLockIT extends AbstractMigrationIT {
 	}
 
 	@Test
-	void instancesExcludeEachOtherInBothSteps() {
+	void preservesMutualExclusionDuringRollingMigration() {
 		OldProvider old = new OldProvider();
 		LockProvider next = new RedlockLockProvider(instance());
 		LockProvider both = bothProviders(old, new RedlockLockProvider(instance()));
 		List<String> ran = new ArrayList<>();
 		run(both, () -> {
-			run(old, () -> ran.add("old beside both"));
-			run(next, () -> ran.add("new beside both"));
+			run(old, () -> ran.add("old overlapped both"));
+			run(next, () -> ran.add("new overlapped both"));
 			ran.add("both");
 		});
-		run(next, () -> run(both, () -> ran.add("both beside new")));
-		run(old, () -> run(both, () -> ran.add("both beside old")));
+		run(next, () -> run(both, () -> ran.add("both overlapped new")));
+		run(old, () -> run(both, () -> ran.add("both overlapped old")));
 		run(both, () -> ran.add("both again"));
 		assertThat(ran).containsExactly("both", "both again");
 	}
 
-	/** On a thread of its own: ShedLock lets a job call itself. */
+	/** Run the job on a new thread, because ShedLock is reentrant within a thread. */
 	private static void run(LockProvider provider, Runnable job) {
 		CompletableFuture
 			.runAsync(

@@ -45,7 +45,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
-/** What docs/migrate/spring-integration.md says. */
+/** Verifies the examples in the Spring Integration migration guide. */
 class SpringIntegrationIT extends AbstractMigrationIT {
 
 	private static final int GROUPS = 20;
@@ -88,7 +88,7 @@ class SpringIntegrationIT extends AbstractMigrationIT {
 	}
 
 	@Test
-	void oneInstanceLeadsAndAnotherFollowsIt() {
+	void secondInstanceBecomesLeaderWhenFirstStops() {
 		try (var first = new AnnotationConfigApplicationContext(Instance.class)) {
 			await().until(() -> isLeader(first));
 			try (var second = new AnnotationConfigApplicationContext(Instance.class)) {
@@ -101,19 +101,19 @@ class SpringIntegrationIT extends AbstractMigrationIT {
 	}
 
 	@Test
-	void leaderWhoseLockIsLostIsRevokedAndMayLeadAgain() {
+	void leadershipIsRevokedAndRegainedAfterLockLoss() {
 		try (var instance = new AnnotationConfigApplicationContext(Instance.class)) {
 			await().until(() -> isLeader(instance));
 			int before = revoked.get();
-			servers.holdAll("redlock:shop:leader", "theirs", 1);
+			servers.holdAll("redlock:shop:leader", "other-client", 1);
 			await().atMost(Duration.ofSeconds(30)).until(() -> revoked.get() > before);
 			await().until(() -> isLeader(instance));
 		}
 	}
 
-	/** Both instances get messages of each group, which are in one store. */
+	/** Both instances receive messages from every group and share one message store. */
 	@Test
-	void groupOfMessagesIsReleasedOnce() throws Exception {
+	void aggregatorsOnTwoInstancesReleaseEachGroupOnce() throws Exception {
 		MessageGroupStore store = new SimpleMessageStore();
 		QueueChannel out = new QueueChannel();
 		ExecutorService threads = Executors.newFixedThreadPool(4);
@@ -159,7 +159,7 @@ class SpringIntegrationIT extends AbstractMigrationIT {
 	}
 
 	@Test
-	void locksOfOneKeyAreOneAndThoseOfOthersAreNot() throws InterruptedException {
+	void registryLocksEachKeyIndependently() throws InterruptedException {
 		Redlock redlock = instance();
 		LockRegistry<Lock> locks = new RedlockLockRegistry(redlock, "shop");
 		locks.obtain("a").lock();
@@ -176,11 +176,11 @@ class SpringIntegrationIT extends AbstractMigrationIT {
 	}
 
 	/**
-	 * Instances with the old registry beside those with both, and then these beside new
-	 * ones.
+	 * Covers both migration steps: old registry with both registries, then both
+	 * registries with new registry.
 	 */
 	@Test
-	void instancesExcludeEachOtherInBothSteps() throws Exception {
+	void preservesMutualExclusionDuringRollingMigration() throws Exception {
 		try (RedisServer server = new RedisServer().permit("+@all", "~*", "&*")) {
 			JedisConnectionFactory connections = new JedisConnectionFactory(
 					new RedisStandaloneConfiguration("localhost", server.port()));
@@ -189,23 +189,23 @@ class SpringIntegrationIT extends AbstractMigrationIT {
 			RedisLockRegistry old = new RedisLockRegistry(connections, "shop");
 			RedlockLockRegistry next = new RedlockLockRegistry(instance(), "shop");
 			LockRegistry<Lock> both = (key) -> new BothLocks(old.obtain(key), next.obtain(key));
-			assertThatTheyExcludeEachOther(new RedisLockRegistry(connections, "shop").obtain("a"), both.obtain("a"));
-			assertThatTheyExcludeEachOther(new RedlockLockRegistry(instance(), "shop").obtain("a"), both.obtain("a"));
+			assertMutualExclusion(new RedisLockRegistry(connections, "shop").obtain("a"), both.obtain("a"));
+			assertMutualExclusion(new RedlockLockRegistry(instance(), "shop").obtain("a"), both.obtain("a"));
 			old.destroy();
 			connections.destroy();
 		}
 	}
 
 	@Test
-	void timeToLiveIsThatOfTheCall() throws InterruptedException {
+	void lockUsesTtlPassedByCaller() throws InterruptedException {
 		Redlock redlock = instance();
 		DistributedLock lock = (DistributedLock) new RedlockLockRegistry(redlock, "shop").obtain("c");
 		lock.lock(Duration.ofSeconds(2));
 		LockHandle held = CurrentLock.get();
 		assertThat(held.ttl()).isEqualTo(Duration.ofSeconds(2));
-		assertThat(lock.tryLock(Duration.ZERO, Duration.ofSeconds(5))).as("entered again").isTrue();
+		assertThat(lock.tryLock(Duration.ZERO, Duration.ofSeconds(5))).as("reentrant acquisition").isTrue();
 		lock.unlock();
-		servers.holdAll("redlock:shop:c", "theirs", 10_000);
+		servers.holdAll("redlock:shop:c", "other-client", 10_000);
 		await().until(() -> !held.isValid());
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::unlock);
 	}

@@ -28,10 +28,9 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * What there is beside the lock itself: answers to web requests, reactive methods, and
- * what operators see.
+ * Tests the optional integrations: web requests, reactive methods and Actuator.
  */
-class OperatorTests {
+class OptionalIntegrationTests {
 
 	private static final Duration TTL = Duration.ofSeconds(20);
 
@@ -53,13 +52,16 @@ class OperatorTests {
 		}
 
 		@DistributedLock(name = "mail", waitTime = 0)
-		public Mono<String> mail(Mono<String> answer) {
-			return answer;
+		public Mono<String> mail(Mono<String> result) {
+			return result;
 		}
 
 	}
 
-	/** On Spring Boot 3, Spring Data Redis alone makes it check a server. */
+	/**
+	 * Spring Boot 3 registers a Redis health indicator whenever Spring Data Redis is
+	 * present.
+	 */
 	private static boolean isSpringBoot3() {
 		return SpringBootVersion.getVersion().startsWith("3.");
 	}
@@ -67,7 +69,7 @@ class OperatorTests {
 	@BeforeEach
 	void start() {
 		if (!isSpringBoot3()) {
-			// The application has a connection of its own that leads nowhere.
+			// The application's own Redis connection does not point to a running server.
 			this.shops.with("management.health.redis.enabled=false");
 		}
 		this.context = this.shops.onServers(Driver.DEFAULT).start(Desk.class);
@@ -86,28 +88,30 @@ class OperatorTests {
 	}
 
 	@Test
-	void requestWithoutALockIsAConflict() throws Exception {
+	void requestReturnsConflictWhenLockIsHeld() throws Exception {
 		assertThat(get("/desk").body()).isEqualTo("served");
 		LockHandle lock = this.redlock.acquire("desk", TTL);
-		HttpResponse<String> refused = get("/desk");
-		assertThat(refused.statusCode()).isEqualTo(409);
-		assertThat(refused.headers().firstValue("Content-Type"))
+		HttpResponse<String> rejected = get("/desk");
+		assertThat(rejected.statusCode()).isEqualTo(409);
+		assertThat(rejected.headers().firstValue("Content-Type"))
 			.hasValueSatisfying((type) -> assertThat(type).startsWith("application/problem+json"));
 		lock.release();
 	}
 
 	@Test
-	void metersAndObservationsAreThere() throws Exception {
+	void recordsMetricsAndObservationsForLockedMethod() throws Exception {
 		get("/desk");
 		assertThat(get("/actuator/metrics/redlock.acquire").body()).contains("acquired").contains("\"desk\"");
 		assertThat(get("/actuator/metrics/redlock.nodes.voting").body()).contains("3.0");
 		assertThat(get("/actuator/metrics/redlock.section").statusCode()).isEqualTo(200);
-		assertThat(get("/actuator/metrics/redlock.section.active").statusCode()).as("timed by the starter").isEqualTo(404);
-		assertThat(get("/actuator/metrics/http.server.requests").statusCode()).as("timed by Spring Boot").isEqualTo(200);
+		assertThat(get("/actuator/metrics/redlock.section.active").statusCode()).as("timed by the starter")
+			.isEqualTo(404);
+		assertThat(get("/actuator/metrics/http.server.requests").statusCode()).as("timed by Spring Boot")
+			.isEqualTo(200);
 	}
 
 	@Test
-	void endpointShowsLocks() throws Exception {
+	void endpointReportsHeldAndFreeLocks() throws Exception {
 		LockHandle lock = this.redlock.acquire("order:1", TTL);
 		assertThat(get("/actuator/redlock").body()).contains("order:1");
 		assertThat(get("/actuator/redlock/redlock?resource=order:1").body()).contains("HELD").doesNotContain("FREE");
@@ -116,7 +120,7 @@ class OperatorTests {
 	}
 
 	@Test
-	void healthShowsTheNodes() throws Exception {
+	void healthReportsAvailableNodes() throws Exception {
 		assertThat(get("/actuator/health").body()).contains("\"UP\"").doesNotContain("\"DOWN\"");
 		HttpResponse<String> health = get("/actuator/health/redlock");
 		assertThat(health.statusCode()).isEqualTo(200);
@@ -124,7 +128,7 @@ class OperatorTests {
 	}
 
 	@Test
-	void springBoot3ChecksTheConnectionOfAnApplicationThatHasOne() throws Exception {
+	void springBoot3RegistersRedisHealthOnlyWhenConnectionIsConfigured() throws Exception {
 		assumeTrue(isSpringBoot3());
 		assertThat(get("/actuator/health/redis").statusCode()).isEqualTo(404);
 		this.context = this.shops.with("spring.data.redis.port=1").start(Desk.class);
@@ -133,11 +137,11 @@ class OperatorTests {
 
 	@Test
 	void reactiveMethodIsLockedUntilItCompletes() {
-		Sinks.One<String> answer = Sinks.one();
-		Mono<String> mail = this.context.getBean(Desk.class).mail(answer.asMono()).cache();
+		Sinks.One<String> result = Sinks.one();
+		Mono<String> mail = this.context.getBean(Desk.class).mail(result.asMono()).cache();
 		mail.subscribe();
 		await().atMost(TTL).until(() -> this.redlock.tryAcquire("mail", TTL).map(LockHandle::release).isEmpty());
-		answer.tryEmitValue("sent");
+		result.tryEmitValue("sent");
 		assertThat(mail.block(TTL)).isEqualTo("sent");
 		await().atMost(TTL).until(() -> this.redlock.tryAcquire("mail", TTL).map(LockHandle::release).isPresent());
 	}
