@@ -9,7 +9,7 @@
 	<packaging>pom</packaging>
 
 	<name>Redlock for Spring Boot</name>
-	<description>The quorum lock over independent Redis nodes, as a Spring Boot starter.</description>
+	<description>Distributed locks for Spring Boot, backed by a quorum of independent Redis nodes.</description>
 	<url>https://github.com/redlock/redlock-spring-boot</url>
 	<licenses>
 		<license>
@@ -38,12 +38,12 @@
 	</modules>
 
 	<properties>
-		<!-- The name of the jar in the Java module system. -->
+		<!-- The automatic module name of the jar. -->
 		<redlock.module>io.github.redlock</redlock.module>
 		<maven.compiler.release>17</maven.compiler.release>
 		<project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
 		<project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
-		<!-- Tests are over before the best code would pay. -->
+		<!-- Test JVMs are too short-lived to benefit from the optimizing compiler. -->
 		<argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
 		<project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
 
@@ -54,19 +54,20 @@
 		<luaj.version>3.0.1</luaj.version>
 		<lincheck.version>3.7</lincheck.version>
 		<blockhound.version>1.0.17.RELEASE</blockhound.version>
-		<!-- That of the Boot above. -->
+		<!-- Must match the Kotlin version that Spring Boot manages. -->
 		<kotlin.version>2.4.21</kotlin.version>
 		<spring-javaformat.version>0.0.48</spring-javaformat.version>
-		<!-- The newest pair that runs on Java 17; the profile jdk21 below raises it. -->
+		<!-- The latest versions that run on Java 17. The jdk21 profile overrides them. -->
 		<error-prone.version>2.42.0</error-prone.version>
 		<nullaway.version>0.12.10</nullaway.version>
 		<error-prone-annotations.version>2.42.0</error-prone-annotations.version>
 
-		<!-- Off everywhere, on in redlock-sample-app: so the run goal works from the root without an install. -->
+		<!-- Enabled only in redlock-sample-app, so that the run goal works from the root directory without an
+		     install. -->
 		<spring-boot.run.skip>true</spring-boot.run.skip>
 		<spring-boot.test-run.skip>true</spring-boot.test-run.skip>
 
-		<!-- Modules that are published say false. This pom is not: theirs are flattened and have no parent. -->
+		<!-- Published modules override this. The parent is not published, because the published POMs are flattened. -->
 		<maven.deploy.skip>true</maven.deploy.skip>
 	</properties>
 
@@ -151,9 +152,10 @@
 						<showWarnings>true</showWarnings>
 						<failOnWarning>true</failOnWarning>
 						<compilerArgs>
-							<!-- All of them; "processing" alone speaks of processors, not of code: it wants one for each annotation. -->
+							<!-- The "processing" category is excluded because it warns about every annotation that
+							     has no processor. -->
 							<arg>-Xlint:all,-processing</arg>
-							<!-- Else the JVM generates classes for each concatenation while an application starts. -->
+							<!-- Avoids generating classes for string concatenation during application startup. -->
 							<arg>-XDstringConcat=inline</arg>
 							<arg>-XDcompilePolicy=simple</arg>
 							<arg>--should-stop=ifError=FLOW</arg>
@@ -193,7 +195,7 @@
 							<include>**/*Tests.java</include>
 						</includes>
 						<trimStackTrace>false</trimStackTrace>
-						<!-- Two JVMs share the classes: most of them use one thread. -->
+						<!-- Most tests are single-threaded, so run two JVMs in parallel. -->
 						<forkCount>2</forkCount>
 					</configuration>
 				</plugin>
@@ -237,7 +239,7 @@
 					<version>3.1.4</version>
 				</plugin>
 				<plugin>
-					<!-- Sets the version of all modules, and with it the time stamp in the jars. -->
+					<!-- Updates the version of all modules and the build timestamp in the jars. -->
 					<groupId>org.codehaus.mojo</groupId>
 					<artifactId>versions-maven-plugin</artifactId>
 					<version>2.25.1</version>
@@ -268,11 +270,11 @@
 							<rules>
 								<requireMavenVersion>
 									<version>[3.9,)</version>
-									<message>Use the wrapper: ./mvnw</message>
+									<message>Maven 3.9 or later is required. Use the Maven wrapper: ./mvnw</message>
 								</requireMavenVersion>
 								<requireJavaVersion>
 									<version>[17,)</version>
-									<message>Java 17 or newer is needed to build and to run Redlock for Spring Boot.</message>
+									<message>Java 17 or later is required to build and run Redlock for Spring Boot.</message>
 								</requireJavaVersion>
 								<dependencyConvergence/>
 								<banDuplicatePomDependencyVersions/>
@@ -287,15 +289,15 @@
 				<version>3.6.1</version>
 				<executions>
 					<execution>
-						<!-- The run goal goes through test-compile; whoever only runs the sample compiles no tests. -->
-						<id>no-tests-for-the-run-goal</id>
+						<!-- The run goal triggers test-compile. Skip compiling tests when only running the sample. -->
+						<id>skip-tests-for-run-goal</id>
 						<phase>validate</phase>
 						<goals>
 							<goal>regex-property</goal>
 						</goals>
 						<configuration>
 							<name>maven.test.skip</name>
-							<!-- With text in front, so that the list of goals is taken as text. -->
+							<!-- The prefix forces Maven to convert the goal list to a string. -->
 							<value>goals: ${session.goals}</value>
 							<regex>^goals: \[(clean, )?spring-boot:run\]$</regex>
 							<replacement>true</replacement>
@@ -326,7 +328,7 @@
 
 	<profiles>
 		<profile>
-			<!-- Tests with the tag "long" are for the profile of that name, and for whoever names them. -->
+			<!-- Excludes tests tagged "long" unless the long profile is active or -Dtest is set. -->
 			<id>short</id>
 			<activation>
 				<property>
@@ -361,15 +363,15 @@
 			</modules>
 		</profile>
 		<profile>
-			<!-- What a release is made of; CONTRIBUTING, "Releasing", says how. -->
+			<!-- Builds the release artifacts. See CONTRIBUTING.md. -->
 			<id>release</id>
 			<properties>
-				<!-- Only modules that are published get what a repository asks for. -->
+				<!-- Only published modules need sources, Javadoc, an SBOM and a flattened POM. -->
 				<maven.source.skip>${maven.deploy.skip}</maven.source.skip>
 				<maven.javadoc.skip>${maven.deploy.skip}</maven.javadoc.skip>
 				<cyclonedx.skip>${maven.deploy.skip}</cyclonedx.skip>
 				<flatten.skip>${maven.deploy.skip}</flatten.skip>
-				<!-- Deploying fills a folder. Nothing is published from here. -->
+				<!-- Deploy to a local staging directory instead of a remote repository. -->
 				<altDeploymentRepository>staging::file://${maven.multiModuleProjectDirectory}/target/staging</altDeploymentRepository>
 			</properties>
 			<build>
@@ -395,7 +397,8 @@
 						</executions>
 					</plugin>
 					<plugin>
-						<!-- The published pom: no parent, no build, and the version of each dependency. -->
+						<!-- Creates the published POM, with resolved dependency versions and without a parent or
+						     build section. -->
 						<groupId>org.codehaus.mojo</groupId>
 						<artifactId>flatten-maven-plugin</artifactId>
 						<version>1.9.0</version>
@@ -435,7 +438,7 @@
 							<quiet>true</quiet>
 							<doctitle>${project.parent.name} ${project.version}</doctitle>
 							<windowtitle>${project.parent.name} ${project.version}</windowtitle>
-							<!-- The default has the year of the build. -->
+							<!-- The default footer contains the current year, which is not reproducible. -->
 							<bottom>${project.parent.name}, ${project.url}</bottom>
 						</configuration>
 						<executions>
@@ -447,7 +450,7 @@
 						</executions>
 					</plugin>
 					<plugin>
-						<!-- The bill of materials: what an application gets, and what it may add. -->
+						<!-- Generates the software bill of materials (SBOM), including optional dependencies. -->
 						<groupId>org.cyclonedx</groupId>
 						<artifactId>cyclonedx-maven-plugin</artifactId>
 						<version>2.9.3</version>
@@ -470,7 +473,7 @@
 			</build>
 		</profile>
 		<profile>
-			<!-- Beside "release", by whoever has the key: -Prelease,sign. -->
+			<!-- Signs the release artifacts with a GPG key. Use -Prelease,sign. -->
 			<id>sign</id>
 			<build>
 				<plugins>

@@ -9,7 +9,7 @@
 
 	<artifactId>redlock-spring-boot-autoconfigure</artifactId>
 	<name>Redlock for Spring Boot: auto-configuration</name>
-	<description>The lock, its annotation and its auto-configuration.</description>
+	<description>Redlock API, annotations and Spring Boot auto-configuration.</description>
 
 	<properties>
 		<maven.deploy.skip>false</maven.deploy.skip>
@@ -38,7 +38,7 @@
 		</dependency>
 
 		<dependency>
-			<!-- For the compiler only: what each monitor guards. -->
+			<!-- Compile-time only, for @GuardedBy. -->
 			<groupId>com.google.errorprone</groupId>
 			<artifactId>error_prone_annotations</artifactId>
 			<scope>provided</scope>
@@ -59,24 +59,24 @@
 			<optional>true</optional>
 		</dependency>
 		<dependency>
-			<!-- For answers to web requests, where the application has it. -->
+			<!-- Optional web integration. -->
 			<groupId>org.springframework</groupId>
 			<artifactId>spring-web</artifactId>
 			<optional>true</optional>
 		</dependency>
 		<dependency>
-			<!-- For tests of applications. -->
+			<!-- Required by the test support. -->
 			<groupId>org.springframework</groupId>
 			<artifactId>spring-test</artifactId>
 			<optional>true</optional>
 		</dependency>
 		<dependency>
-			<!-- Only for the compiler: annotations on what operators see. -->
+			<!-- Compile-time only, for annotations on Actuator responses. -->
 			<groupId>com.fasterxml.jackson.core</groupId>
 			<artifactId>jackson-annotations</artifactId>
 			<scope>provided</scope>
 		</dependency>
-		<!-- Libraries that ask for a lock in a form of their own. -->
+		<!-- Optional libraries for which adapters are provided. -->
 		<dependency>
 			<groupId>net.javacrumbs.shedlock</groupId>
 			<artifactId>shedlock-core</artifactId>
@@ -87,7 +87,7 @@
 			<artifactId>spring-integration-core</artifactId>
 			<optional>true</optional>
 		</dependency>
-		<!-- What operators see: each is used where the application has it. -->
+		<!-- Optional health, endpoint, metrics and tracing support. -->
 		<dependency>
 			<groupId>org.springframework.boot</groupId>
 			<artifactId>spring-boot-health</artifactId>
@@ -108,7 +108,7 @@
 			<artifactId>micrometer-tracing</artifactId>
 			<optional>true</optional>
 		</dependency>
-		<!-- Nodes that are started for the application, in tests and in development. -->
+		<!-- Optional service connections for development and tests. -->
 		<dependency>
 			<groupId>org.springframework.boot</groupId>
 			<artifactId>spring-boot-testcontainers</artifactId>
@@ -175,7 +175,7 @@
 			<scope>test</scope>
 		</dependency>
 		<dependency>
-			<!-- For the recipes of docs/cookbook.md. -->
+			<!-- Used by the JDBC examples in the documentation. -->
 			<groupId>org.springframework</groupId>
 			<artifactId>spring-jdbc</artifactId>
 			<scope>test</scope>
@@ -240,7 +240,7 @@
 				<directory>src/test/resources</directory>
 			</testResource>
 			<testResource>
-				<!-- For the jar of the contract. -->
+				<!-- Included in the contract jar. -->
 				<directory>${maven.multiModuleProjectDirectory}</directory>
 				<targetPath>META-INF</targetPath>
 				<includes>
@@ -272,7 +272,7 @@
 				<executions>
 					<execution>
 						<id>coroutines-under-test</id>
-						<!-- Before the Java tests, which call them. -->
+						<!-- Compiled before the Java tests that call these classes. -->
 						<phase>process-test-resources</phase>
 						<goals>
 							<goal>test-compile</goal>
@@ -292,7 +292,8 @@
 				<artifactId>maven-jar-plugin</artifactId>
 				<executions>
 					<execution>
-						<!-- What whoever implements LockNode tests it with; ContractJarIT looks at what is in it. -->
+						<!-- Packages the contract tests for LockNode implementations. ContractJarIT verifies the
+						     contents. -->
 						<id>contract</id>
 						<goals>
 							<goal>test-jar</goal>
@@ -304,7 +305,8 @@
 								<include>io/github/redlock/spi/LockNodeContract*.class</include>
 								<include>io/github/redlock/testing/Garbage*.class</include>
 							</includes>
-							<!-- It shares a package with the jar that has the name of the module. -->
+							<!-- Omit the automatic module name, because this jar shares a package with the main
+							     jar. -->
 							<archive combine.self="override">
 								<addMavenDescriptor>false</addMavenDescriptor>
 							</archive>
@@ -322,12 +324,12 @@
 							<excludes>
 								<exclude>**/NonBlockingIT.java</exclude>
 							</excludes>
-							<!-- Two JVMs share the classes: most of them wait for servers. -->
+							<!-- Most integration tests wait for servers, so run two JVMs in parallel. -->
 							<forkCount>2</forkCount>
 						</configuration>
 					</execution>
 					<execution>
-						<!-- In a JVM of its own: BlockHound changes the classes of the JDK. -->
+						<!-- Runs in a separate JVM, because BlockHound instruments JDK classes. -->
 						<id>blockhound</id>
 						<goals>
 							<goal>integration-test</goal>
@@ -351,7 +353,7 @@
 
 	<profiles>
 		<profile>
-			<!-- Compares the API with that of a release: -Dapi.baseline=0.1.0. -->
+			<!-- Checks API compatibility with a release, for example -Dapi.baseline=0.1.0. -->
 			<id>api</id>
 			<activation>
 				<property>
@@ -408,7 +410,8 @@
 							<targetClasses>
 								<param>io.github.redlock.core.*</param>
 							</targetClasses>
-							<!-- Its arithmetic means nothing; it only keeps variables on the stack. -->
+							<!-- Its arithmetic only keeps variables on the stack, so mutations have no observable
+							     effect. -->
 							<excludedClasses>
 								<param>io.github.redlock.core.StackReserve</param>
 							</excludedClasses>
@@ -418,7 +421,7 @@
 							<excludedTestClasses>
 								<param>io.github.redlock.core.BadInputTests</param>
 							</excludedTestClasses>
-							<!-- They take seconds, and each change that no test notices would pay for them. -->
+							<!-- These tests are slow and would run for every surviving mutant. -->
 							<excludedGroups>
 								<param>long</param>
 							</excludedGroups>

@@ -9,7 +9,7 @@
 
 	<artifactId>redlock-spring-boot-starter</artifactId>
 	<name>Redlock for Spring Boot: starter</name>
-	<description>Everything an application needs for @DistributedLock, with Jedis as the driver.</description>
+	<description>Starter for using Redlock distributed locks with the Jedis driver.</description>
 
 	<properties>
 		<redlock.module>io.github.redlock.starter</redlock.module>
@@ -38,14 +38,14 @@
 				<artifactId>maven-enforcer-plugin</artifactId>
 				<executions>
 					<execution>
-						<id>enforce-what-the-starter-brings</id>
+						<id>enforce-allowed-dependencies</id>
 						<goals>
 							<goal>enforce</goal>
 						</goals>
 						<configuration>
 							<rules>
 								<bannedDependencies>
-									<message>The starter brings a jar that docs/dependencies.md does not defend. Leave it out, or add it there and here.</message>
+									<message>The starter has a transitive dependency that is not on the allowlist. Exclude the dependency, or add it to this rule if it is required.</message>
 									<excludes>
 										<exclude>*</exclude>
 									</excludes>
@@ -106,7 +106,7 @@
 						<artifactId>maven-jar-plugin</artifactId>
 						<executions>
 							<execution>
-								<!-- There is no class to describe, but repositories ask for a jar of this kind. -->
+								<!-- The starter has no classes, but artifact repositories require a Javadoc jar. -->
 								<id>javadoc-jar</id>
 								<phase>package</phase>
 								<goals>

@@ -1,10 +1,12 @@
 #!/usr/bin/env bash
-# Builds the committed state twice, in two folders with names of different length, and compares every artifact by its
-# checksum: jars, published poms, bills of materials. Prints the checksums, or what differs and then fails.
+# Verifies that the build is reproducible. Builds a commit twice, in directories whose names differ in length, and
+# compares the checksums of all jars, published POMs and SBOMs. Prints the checksums, or prints the differences and
+# fails.
 #
-#   scripts/reproducible.sh                  the commit that is checked out
-#   scripts/reproducible.sh v0.1.0           another commit or tag
-#   scripts/reproducible.sh HEAD -ntp        further options of Maven; with -o there are no bills of materials
+# Usage:
+#   scripts/reproducible.sh              check the current commit
+#   scripts/reproducible.sh v0.1.0       check another commit or tag
+#   scripts/reproducible.sh HEAD -ntp    pass options to Maven (offline builds with -o do not generate SBOMs)
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -14,7 +16,7 @@ work=target/reproducible
 rm -rf "$work"
 mkdir -p "$work"
 
-# build <folder> <option of Maven>...
+# build <directory> [maven option]...
 build() {
 	local copy=$work/$1
 	shift
@@ -25,24 +27,24 @@ build() {
 		-type f -not -path '*/classes/*' -print0 | LC_ALL=C sort -z | xargs -0 sha256sum) > "$copy.sha256"
 }
 
-build one "$@"
-build another-one "$@"
+build first "$@"
+build second-build "$@"
 
-for needed in starter autoconfigure; do
+for module in starter autoconfigure; do
 	for kind in .jar -sources.jar -javadoc.jar -cyclonedx.json -cyclonedx.xml; do
-		if ! grep -q "/redlock-spring-boot-$needed-[0-9][A-Za-z0-9.]*\(-SNAPSHOT\)\?$kind\$" "$work/one.sha256"; then
-			echo "redlock-spring-boot-$needed has no artifact that ends in $kind" >&2
+		if ! grep -q "/redlock-spring-boot-$module-[0-9][A-Za-z0-9.]*\(-SNAPSHOT\)\?$kind\$" "$work/first.sha256"; then
+			echo "redlock-spring-boot-$module is missing an artifact with the suffix $kind" >&2
 			exit 1
 		fi
 	done
 done
-if ! grep -q -- '-contract\.jar$' "$work/one.sha256"; then
-	echo "redlock-spring-boot-autoconfigure has no jar of the contract of its nodes" >&2
+if ! grep -q -- '-contract\.jar$' "$work/first.sha256"; then
+	echo "redlock-spring-boot-autoconfigure is missing the contract jar" >&2
 	exit 1
 fi
-if ! diff "$work/one.sha256" "$work/another-one.sha256"; then
-	echo "The builds in $work/one and $work/another-one of commit $commit differ, see above." >&2
+if ! diff "$work/first.sha256" "$work/second-build.sha256"; then
+	echo "The builds of commit $commit in $work/first and $work/second-build differ. See the differences above." >&2
 	exit 1
 fi
-cat "$work/one.sha256"
-echo "$(wc -l < "$work/one.sha256") artifacts of commit $commit are the same in both builds."
+cat "$work/first.sha256"
+echo "$(wc -l < "$work/first.sha256") artifacts of commit $commit are identical in both builds."

@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
-# Fetches servers of other versions from Debian and unpacks them into a folder. Nothing is installed: each
-# server is started by the dynamic linker of its own suite, with the libraries of that suite beside it.
+# Downloads Redis and Valkey servers for compatibility tests and unpacks them without installing them. Each Debian
+# server runs with the dynamic linker and libraries of its own Debian suite.
 #
-#   scripts/servers.sh [folder]            the folder is target/servers by default
+# Usage:
+#   scripts/servers.sh [directory]    (default: target/servers)
 #   DEBIAN_MIRROR=http://... scripts/servers.sh
 #
-# For each server there is then <folder>/<name>/redis-server, which goes into -Dredis.server. Needs apt-get and
-# dpkg-deb (Debian, Ubuntu), not root. Packages are verified by apt against the Debian keyring.
-# Redis 6.2 and 8.8 come from conda-forge and need micromamba.
+# Creates <directory>/<name>/redis-server for each server. Pass that path to the tests with -Dredis.server. Requires
+# apt-get and dpkg-deb (Debian or Ubuntu), but not root access. Packages are verified against the Debian keyring. Redis
+# 6.2 and 8.8 come from conda-forge and require micromamba.
 set -euo pipefail
 
 mirror=${DEBIAN_MIRROR:-http://deb.debian.org/debian}
@@ -40,7 +41,7 @@ fetch() {
 	local linker libraries_folder
 	linker=$(cd "$target" && find root -name 'ld-linux-*.so.*' | head -n 1)
 	libraries_folder=$(cd "$target" && dirname "$(find root -name libjemalloc.so.2)")
-	# It becomes the server itself, so that signals to the process that is started reach the server.
+	# The wrapper uses exec so that the server receives the signals sent to the wrapper's process ID.
 	cat > "$target/redis-server" <<-SCRIPT
 		#!/bin/sh
 		here=\$(dirname "\$0")
@@ -59,7 +60,7 @@ fetch redis-8 trixie redis
 fetch valkey-8 trixie valkey
 fetch valkey-9 sid valkey
 
-# Debian has neither of these versions.
+# Debian does not package these versions.
 for version in 6.2 8.8; do
 	name=redis-$version
 	if [[ ! -x $folder/$name/redis-server ]]; then

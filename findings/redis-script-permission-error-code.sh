@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
-# A right that a user lacks, met by a command inside of a Lua script.
+# Redis reports a missing ACL permission inside a Lua script as ERR instead of NOPERM.
 #
-# Expected: the error of the plain command, which begins with the code NOPERM, so that a client can tell it by its code.
-# Happens:  the code is ERR. Redis 7.0.15 says "ERR The user executing the script can't run this command or subcommand"
-#           there, and NOPERM for the same command outside of a script. What the script wrote before stays written.
-#           A client that looks at the code only takes a lasting lack of a right for an error of this one call.
-# Seen on:  Redis 7.0.15 (the static server for Linux in org.signal:embedded-redis:0.9.1, from Maven Central).
+# Expected: The error code is NOPERM, as it is outside a script, so that clients can identify the error by its code.
+# Actual:   Redis 7.0.15 replies "ERR The user executing the script can't run this command or subcommand". Earlier
+#           writes by the script are not rolled back. A client that checks only the error code mistakes a
+#           permanent permission problem for a transient error.
+# Seen on:  Redis 7.0.15 (the static Linux server in org.signal:embedded-redis:0.9.1).
 # Source:   https://redis.io/docs/latest/operate/oss_and_stack/management/security/acl/ and the replies below.
 #
-# Needs bash, a JDK, and unzip or the jar tool of the JDK.
+# Requires bash and a JDK.
 set -euo pipefail
 project=$(cd "$(dirname "$0")/.." && pwd)
 folder=$(mktemp -d)
@@ -26,7 +26,7 @@ port=27015
 server=$!
 until grep -q 'Ready to accept connections' server.log; do sleep 0.1; done
 
-# One command, as an array of bulk strings; prints the reply's first line.
+# Send one command as a RESP array of bulk strings and print the first line of the reply.
 say() {
 	exec 3<>"/dev/tcp/127.0.0.1/$port"
 	printf '*%d\r\n' $# >&3

@@ -1,13 +1,14 @@
 #!/bin/bash
-# Spring Data Redis: a pipeline over Lettuce loses every answer if one command is refused.
+# Spring Data Redis loses all results of a Lettuce pipeline if one command fails.
 #
-# Expected: RedisPipelineException.getPipelineResult() has "both the results of the successful statements but also the
-#           exceptions of the incorrect ones", as its documentation says.
-# Happens:  so it is with Jedis. With Lettuce the list is empty, although the server has carried out the other commands:
-#           who retries the batch repeats them, and who does not never learns what they returned.
-# Versions: spring-data-redis 4.2.0, lettuce-core 7.8.0.RELEASE, jedis 8.0.2, on Java 17 and Redis 7.0.15
-# Source:   LettuceConnection.closePipeline() waits with LettuceFutures.awaitAll(), which throws at the first error
-# Needs:    java and javac 17 or newer, mvn, redis-server
+# Expected: RedisPipelineException.getPipelineResult() contains "both the results of the successful statements but also
+#           the exceptions of the incorrect ones", as documented.
+# Actual:   Jedis behaves as documented. With Lettuce, the list is empty although the server executed the other
+#           commands. A caller that retries the pipeline executes them twice. Otherwise, their results are lost.
+# Seen on:  spring-data-redis 4.2.0, lettuce-core 7.8.0.RELEASE and jedis 8.0.2, with Java 17 and Redis 7.0.15.
+# Source:   LettuceConnection.closePipeline() calls LettuceFutures.awaitAll(), which throws on the first error.
+#
+# Requires bash, JDK 17 or later, mvn, python3 and redis-server.
 set -eu
 work=$(mktemp -d)
 trap 'kill "$server" 2>/dev/null || true; rm -rf "$work"' EXIT
@@ -69,7 +70,7 @@ public class Finding {
 		byte[] counter = ("counter:" + driver).getBytes();
 		connection.openPipeline();
 		connection.stringCommands().incr(counter);
-		connection.listCommands().lLen(counter); // a counter is no list
+		connection.listCommands().lLen(counter); // fails: the key is not a list
 		connection.stringCommands().incr(counter);
 		int answers;
 		try {

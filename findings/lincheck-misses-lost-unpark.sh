@@ -1,15 +1,15 @@
 #!/usr/bin/env bash
-# A thread that parks and is never woken, under a model checker.
+# Lincheck's model checker does not detect a missing LockSupport.unpark.
 #
-# Expected: Lincheck finds the deadlock, as it does where the thread waits at a monitor that nobody notifies: both programs
-#           stand still on a plain JVM.
-# Happens:  the one that parks passes, however often it is run. Its model checker lets LockSupport.park return at once,
-#           which the specification of park allows, so that a thread that looks again in a loop needs no wake-up.
-#           A lost LockSupport.unpark has to be looked for by other means.
-# Seen on:  org.jetbrains.lincheck:lincheck:3.7, from Maven Central, on Java 17.
-# Source:   the Javadoc of LockSupport.park ("spuriously") and the output below.
+# Expected: Lincheck reports a deadlock for a parked thread that is never unparked, as it does for a thread that waits
+#           on a monitor that is never notified. Both programs hang on a regular JVM.
+# Actual:   The program that parks passes in every run. The model checker lets LockSupport.park return immediately,
+#           which the specification allows, so a thread that rechecks its condition in a loop needs no wakeup.
+#           A missing unpark must be detected in another way.
+# Seen on:  org.jetbrains.lincheck:lincheck:3.7 on Java 17.
+# Source:   The Javadoc of LockSupport.park ("spuriously") and the output below.
 #
-# Needs bash and a JDK 17 or later.
+# Requires bash and JDK 17 or later.
 set -euo pipefail
 project=$(cd "$(dirname "$0")/.." && pwd)
 folder=$(mktemp -d)
@@ -59,7 +59,7 @@ public class LostWakeUp {
 			}
 		}
 
-		/** Wakes nobody. */
+		/** Deliberately does not wake the waiting thread. */
 		public void open() {
 			this.open = true;
 		}
@@ -76,7 +76,7 @@ public class LostWakeUp {
 			}
 		}
 
-		/** Wakes nobody. */
+		/** Deliberately does not wake the waiting thread. */
 		public synchronized void open() {
 			this.open = true;
 		}
