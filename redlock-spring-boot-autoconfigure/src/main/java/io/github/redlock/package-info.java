@@ -8,8 +8,7 @@
  * <dt>Threads</dt>
  * <dd>A {@link io.github.redlock.Redlock}, its handles and its signals may be used by any
  * thread at any time. Options, votes and reports are immutable. Builders are not
- * thread-safe. A {@link io.github.redlock.RedlockListener} may block, a
- * {@link io.github.redlock.RedlockObserver} must not.</dd>
+ * thread-safe.</dd>
  * <dt>Null</dt>
  * <dd>No argument and no result is {@code null} unless it is marked
  * {@link org.jspecify.annotations.Nullable}.</dd>

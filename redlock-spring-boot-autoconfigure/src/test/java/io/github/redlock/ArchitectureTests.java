@@ -41,7 +41,8 @@ class ArchitectureTests {
 	@Test
 	void apiAndSpiKnowTheJdkOnly() {
 		only(ROOT + ".spi", "java..", "org.jspecify..", ROOT, ROOT + ".spi");
-		only(ROOT, "java..", "org.jspecify..", ROOT, ROOT + ".spi");
+		only(ROOT + ".event", "java..", "org.jspecify..", ROOT, ROOT + ".event");
+		only(ROOT, "java..", "org.jspecify..", ROOT + ".event", ROOT, ROOT + ".spi");
 		only(ROOT + ".annotation", "java..", "org.jspecify..", "org.springframework.core.annotation..",
 				"org.springframework.aot.hint.annotation..", ROOT, ROOT + ".annotation");
 	}
@@ -49,7 +50,7 @@ class ArchitectureTests {
 	@Test
 	void coreKnowsNeitherSpringNorRedis() {
 		only(ROOT + ".core", "java..", "org.jspecify..", "com.google.errorprone.annotations..", "org.slf4j..", ROOT,
-				ROOT + ".internal.concurrent", ROOT + ".spi", ROOT + ".core");
+				ROOT + ".internal.concurrent", ROOT + ".event", ROOT + ".spi", ROOT + ".core");
 	}
 
 	@Test

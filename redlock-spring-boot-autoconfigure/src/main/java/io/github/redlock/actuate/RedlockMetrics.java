@@ -8,18 +8,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockNotAcquiredException.Reason;
+import io.github.redlock.RedlockStatus.NodeStatus;
+import io.github.redlock.core.DefaultRedlock;
+import io.github.redlock.spi.RedlockObserver;
+import io.github.redlock.spi.Vote;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
-
-import io.github.redlock.LockHandle;
-import io.github.redlock.LockNotAcquiredException.Reason;
-import io.github.redlock.RedlockObserver;
-import io.github.redlock.RedlockStatus.NodeStatus;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.spi.Vote;
 
 /**
  * The meters of a lock client. Tags are the set of nodes and the name of the section,

@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 import io.github.redlock.AsyncLockCallback;
 import io.github.redlock.LockCallback;
 import io.github.redlock.LockOptions;
-import io.github.redlock.UsingInterceptor;
+import io.github.redlock.spi.UsingInterceptor;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 

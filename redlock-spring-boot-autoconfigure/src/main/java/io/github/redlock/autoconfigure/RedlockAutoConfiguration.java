@@ -4,13 +4,13 @@ import java.util.List;
 
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockListener;
-import io.github.redlock.RedlockObserver;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
 import io.github.redlock.autoconfigure.RedlockProperties.Mode;
 import io.github.redlock.core.DefaultRedlock;
 import io.github.redlock.core.SystemTime;
 import io.github.redlock.memory.InMemoryLocks;
 import io.github.redlock.redis.RedisLockNodes;
+import io.github.redlock.spi.RedlockObserver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,14 +76,9 @@ public final class RedlockAutoConfiguration {
 	}
 
 	@Bean
-	RedlockEventPublisher redlockEventPublisher(ApplicationEventPublisher eventPublisher) {
-		return new RedlockEventPublisher(eventPublisher);
-	}
-
-	@Bean
-	@ConditionalOnBooleanProperty("redlock.lock-events")
-	LockEventPublisher lockEventPublisher(ApplicationEventPublisher eventPublisher) {
-		return new LockEventPublisher(eventPublisher);
+	RedlockEventPublisher redlockEventPublisher(ApplicationEventPublisher eventPublisher,
+			RedlockProperties properties) {
+		return new RedlockEventPublisher(eventPublisher, properties.lockEvents());
 	}
 
 	@Bean

@@ -4,35 +4,27 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 
+import io.github.redlock.RedlockListener;
+import io.github.redlock.event.LockAcquiredEvent;
+import io.github.redlock.event.LockExtendedEvent;
+import io.github.redlock.event.LockLostEvent;
+import io.github.redlock.event.LockReleasedEvent;
+import io.github.redlock.event.RedlockEvent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.context.ApplicationEventPublisher;
 
-import io.github.redlock.LockHandle;
-import io.github.redlock.LockLostException;
-import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.LockReleaseException;
-import io.github.redlock.RedlockListener;
-import io.github.redlock.event.LockLostEvent;
-import io.github.redlock.event.LockNotAcquiredEvent;
-import io.github.redlock.event.LockReleaseFailedEvent;
-import io.github.redlock.event.NodeDownEvent;
-import io.github.redlock.event.NodeErrorEvent;
-import io.github.redlock.event.NodeUpEvent;
-import io.github.redlock.event.NodesConflictEvent;
-import io.github.redlock.event.QuorumLostEvent;
-import io.github.redlock.event.QuorumRegainedEvent;
-
 /**
- * Publishes everything that goes wrong as application events. What goes right happens too
- * often for that, unless somebody asks for it ({@link LockEventPublisher}).
+ * Republishes events as Spring application events. Events of successful lock operations
+ * are frequent, so they are published only if {@code redlock.lock-events} is enabled.
  * <p>
- * Each set of nodes has a publisher of its own, and no monitor is held while an event is
- * published: a slow {@code @EventListener} delays the next event of its set, and nothing
- * of another one. Events of one set keep their order.
+ * Each node set has its own publisher, and no monitor is held while an event is
+ * published. A slow {@code @EventListener} therefore delays only later events of the same
+ * set.
  * <p>
  * Until the listeners are registered, {@value #MAX_EARLY} events per set are buffered.
  * Further events are dropped, except for lock losses.
@@ -43,9 +35,14 @@ final class RedlockEventPublisher implements RedlockListener {
 
 	private static final Logger logger = LoggerFactory.getLogger(RedlockEventPublisher.class);
 
+	private static final Set<Class<?>> LOCK_EVENTS = Set.of(LockAcquiredEvent.class, LockExtendedEvent.class,
+			LockReleasedEvent.class);
+
 	private final ApplicationEventPublisher publisher;
 
-	/** The publishers of further sets. Used in the monitor. */
+	private final boolean lockEvents;
+
+	/** The publishers of the individual node sets. Guarded by this object. */
 	private final List<RedlockEventPublisher> others = new ArrayList<>();
 
 	private final Deque<Object> waiting = new ArrayDeque<>();
@@ -54,26 +51,27 @@ final class RedlockEventPublisher implements RedlockListener {
 
 	private boolean started;
 
-	/** A thread publishes an event. */
+	/** Whether a thread is currently publishing an event. */
 	private boolean publishing;
 
-	RedlockEventPublisher(ApplicationEventPublisher publisher) {
+	RedlockEventPublisher(ApplicationEventPublisher publisher, boolean lockEvents) {
 		this.publisher = publisher;
+		this.lockEvents = lockEvents;
 	}
 
 	/**
-	 * A publisher for one more set of nodes, which starts together with this one.
+	 * Create a publisher for one node set that starts together with this publisher.
 	 */
 	synchronized RedlockEventPublisher forAnotherSet() {
-		RedlockEventPublisher other = new RedlockEventPublisher(this.publisher);
+		RedlockEventPublisher other = new RedlockEventPublisher(this.publisher, this.lockEvents);
 		other.started = this.started;
 		this.others.add(other);
 		return other;
 	}
 
 	/**
-	 * Everybody who listens is there: publish what has happened so far, such as a node
-	 * that could not be reached, and from now on at once.
+	 * Publish the buffered events and stop buffering. Called once all listeners are
+	 * registered.
 	 */
 	void start() {
 		List<RedlockEventPublisher> all = new ArrayList<>();
@@ -82,7 +80,7 @@ final class RedlockEventPublisher implements RedlockListener {
 			all.addAll(this.others);
 			this.started = true;
 		}
-		// First all of them: while a listener is slow here, the other sets go on.
+		// Start all sets first, so that a slow listener does not delay the other sets.
 		all.forEach(RedlockEventPublisher::markStarted);
 		all.forEach(RedlockEventPublisher::publishWaiting);
 	}
@@ -90,12 +88,17 @@ final class RedlockEventPublisher implements RedlockListener {
 	private synchronized void markStarted() {
 		this.started = true;
 		if (this.dropped > 0) {
-			logger.warn("{} events of locks and nodes were dropped before the application was ready for them",
-					this.dropped);
+			logger.warn("Dropped {} Redlock events because the buffer was full during startup", this.dropped);
 		}
 	}
 
-	private void publish(Object event) {
+	@Override
+	public boolean supportsEventType(Class<? extends RedlockEvent> eventType) {
+		return this.lockEvents || !LOCK_EVENTS.contains(eventType);
+	}
+
+	@Override
+	public void onEvent(RedlockEvent event) {
 		synchronized (this) {
 			if (this.waiting.size() < MAX_EARLY || event instanceof LockLostEvent) {
 				this.waiting.add(event);
@@ -108,7 +111,7 @@ final class RedlockEventPublisher implements RedlockListener {
 	}
 
 	/**
-	 * Publish what waits, in order, unless another thread does.
+	 * Publish the buffered events in order, unless another thread is already doing so.
 	 */
 	private void publishWaiting() {
 		for (Object event = take(); event != null; event = take()) {
@@ -116,7 +119,8 @@ final class RedlockEventPublisher implements RedlockListener {
 				this.publisher.publishEvent(event);
 			}
 			catch (Throwable ex) {
-				logger.warn("A listener of {} failed; no lock is affected", event.getClass().getSimpleName(), ex);
+				logger.warn("An application listener failed to handle {}; locks are not affected",
+						event.getClass().getSimpleName(), ex);
 			}
 			finally {
 				setPublishing(false);
@@ -135,51 +139,6 @@ final class RedlockEventPublisher implements RedlockListener {
 
 	private synchronized void setPublishing(boolean publishing) {
 		this.publishing = publishing;
-	}
-
-	@Override
-	public void quorumLost(int voting, int quorum) {
-		publish(new QuorumLostEvent(voting, quorum));
-	}
-
-	@Override
-	public void quorumRegained(int voting, int quorum) {
-		publish(new QuorumRegainedEvent(voting, quorum));
-	}
-
-	@Override
-	public void nodesConflict(String problem) {
-		publish(new NodesConflictEvent(problem));
-	}
-
-	@Override
-	public void acquireFailed(List<String> resources, LockNotAcquiredException error) {
-		publish(new LockNotAcquiredEvent(resources, error));
-	}
-
-	@Override
-	public void lost(LockHandle lock, LockLostException error) {
-		publish(new LockLostEvent(lock, error));
-	}
-
-	@Override
-	public void releaseFailed(LockHandle lock, LockReleaseException error) {
-		publish(new LockReleaseFailedEvent(lock, error));
-	}
-
-	@Override
-	public void nodeError(String node, Throwable error) {
-		publish(new NodeErrorEvent(node, error));
-	}
-
-	@Override
-	public void nodeDown(String node, Throwable error) {
-		publish(new NodeDownEvent(node, error));
-	}
-
-	@Override
-	public void nodeUp(String node) {
-		publish(new NodeUpEvent(node));
 	}
 
 }

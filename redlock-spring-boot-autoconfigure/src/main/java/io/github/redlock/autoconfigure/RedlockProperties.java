@@ -39,8 +39,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * that is there.
  * @param ownerInValues Whether the value of a lock names its owner in front of its random
  * part: the application, in containers with the name of the pod, and the process number.
- * @param lockEvents Whether every lock that is acquired or released is an application
- * event too. What goes wrong always is.
+ * @param lockEvents Whether to publish an application event for each acquisition,
+ * extension and release. Failures and node events are always published.
  * @param asyncRelease Whether a release returns without waiting for the nodes, which
  * saves one round trip. A loss that only the release reveals is then reported as an event
  * instead of an exception.

@@ -1,7 +1,7 @@
 package io.github.redlock.core;
 
 import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -9,9 +9,24 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 import io.github.redlock.RedlockListener;
-import io.github.redlock.RedlockObserver;
+import io.github.redlock.event.LockAcquiredEvent;
+import io.github.redlock.event.LockExtendedEvent;
+import io.github.redlock.event.LockLostEvent;
+import io.github.redlock.event.LockNotAcquiredEvent;
+import io.github.redlock.event.LockReleaseFailedEvent;
+import io.github.redlock.event.LockReleasedEvent;
+import io.github.redlock.event.NodeDownEvent;
+import io.github.redlock.event.NodeErrorEvent;
+import io.github.redlock.event.NodeListConflictEvent;
+import io.github.redlock.event.NodeUpEvent;
+import io.github.redlock.event.QuorumLostEvent;
+import io.github.redlock.event.QuorumRegainedEvent;
+import io.github.redlock.event.RedlockEvent;
+import io.github.redlock.spi.RedlockObserver;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,28 +42,46 @@ final class EventDispatcher {
 	/** The number of undelivered events per listener above which only losses are kept. */
 	static final int CAPACITY = 10_000;
 
+	/** Listed explicitly because a native image may lack the permitted subclasses. */
+	static final List<Class<?>> EVENT_TYPES = List.of(LockAcquiredEvent.class, LockNotAcquiredEvent.class,
+			LockExtendedEvent.class, LockLostEvent.class, LockReleasedEvent.class, LockReleaseFailedEvent.class,
+			NodeErrorEvent.class, NodeDownEvent.class, NodeUpEvent.class, QuorumLostEvent.class,
+			QuorumRegainedEvent.class, NodeListConflictEvent.class);
+
 	private static final Logger logger = LoggerFactory.getLogger(EventDispatcher.class);
 
-	private final Map<EventKind, List<Recipient>> recipients = new EnumMap<>(EventKind.class);
+	private final Map<Class<?>, List<Recipient>> recipients = new HashMap<>();
+
+	private final String nodeSet;
 
 	private final List<RedlockObserver> observers;
 
 	private final AtomicBoolean warned = new AtomicBoolean();
 
-	EventDispatcher(List<RedlockListener> listeners, Executor executor, List<RedlockObserver> observers) {
+	EventDispatcher(String nodeSet, List<RedlockListener> listeners, Executor executor,
+			List<RedlockObserver> observers) {
+		this.nodeSet = nodeSet;
 		this.observers = observers;
 		for (RedlockListener listener : listeners) {
 			Recipient recipient = new Recipient(listener, executor);
-			for (EventKind kind : EventKind.heardBy(listener)) {
-				this.recipients.computeIfAbsent(kind, (first) -> new ArrayList<>()).add(recipient);
+			for (Class<?> type : EVENT_TYPES) {
+				if (listener.supportsEventType(type.asSubclass(RedlockEvent.class))) {
+					this.recipients.computeIfAbsent(type, (first) -> new ArrayList<>()).add(recipient);
+				}
 			}
 		}
 	}
 
-	void fire(EventKind kind, Consumer<RedlockListener> event) {
-		List<Recipient> interested = this.recipients.get(kind);
+	/**
+	 * Queue an event for the listeners that support its type.
+	 * @param factory creates the event from the name of the node set; called at most
+	 * once, on a callback thread
+	 */
+	<E extends RedlockEvent> void fire(Class<E> type, Function<String, E> factory) {
+		List<Recipient> interested = this.recipients.get(type);
 		if (interested != null) {
-			interested.forEach((recipient) -> recipient.submit(kind, event));
+			LazyEvent event = new LazyEvent(this.nodeSet, factory);
+			interested.forEach((recipient) -> recipient.submit(event, type != LockLostEvent.class));
 		}
 	}
 
@@ -57,7 +90,7 @@ final class EventDispatcher {
 	}
 
 	/**
-	 * What an observer throws harms neither a lock nor the other observers.
+	 * Call the observers. An exception affects neither the lock nor other observers.
 	 */
 	void observe(Consumer<RedlockObserver> observation) {
 		for (RedlockObserver observer : this.observers) {
@@ -66,10 +99,35 @@ final class EventDispatcher {
 			}
 			catch (RuntimeException | Error ex) {
 				if (this.warned.compareAndSet(false, true)) {
-					logger.warn("An observer failed; no lock is affected. This is said once", ex);
+					logger.warn(
+							"Failed to record lock metrics; locks are not affected. Further failures are not logged",
+							ex);
 				}
 			}
 		}
+	}
+
+	/** Defers the cost of an event, such as a stack trace, until its first delivery. */
+	private static final class LazyEvent {
+
+		private final String nodeSet;
+
+		private final Function<String, ? extends RedlockEvent> factory;
+
+		private @Nullable RedlockEvent event;
+
+		private LazyEvent(String nodeSet, Function<String, ? extends RedlockEvent> factory) {
+			this.nodeSet = nodeSet;
+			this.factory = factory;
+		}
+
+		private synchronized RedlockEvent get() {
+			if (this.event == null) {
+				this.event = this.factory.apply(this.nodeSet);
+			}
+			return this.event;
+		}
+
 	}
 
 	private static final class Recipient {
@@ -90,8 +148,8 @@ final class EventDispatcher {
 			this.executor = executor;
 		}
 
-		private synchronized void submit(EventKind kind, Consumer<RedlockListener> event) {
-			if (this.pending < CAPACITY || kind == EventKind.LOST) {
+		private synchronized void submit(LazyEvent event, boolean droppable) {
+			if (this.pending < CAPACITY || !droppable) {
 				this.pending++;
 				this.last = this.last.thenRunAsync(() -> deliver(event), this.executor);
 			}
@@ -103,9 +161,9 @@ final class EventDispatcher {
 			}
 		}
 
-		private void deliver(Consumer<RedlockListener> event) {
+		private void deliver(LazyEvent event) {
 			try {
-				event.accept(this.listener);
+				this.listener.onEvent(event.get());
 			}
 			catch (Throwable ex) {
 				logger.warn("Listener {} failed; the lock is not affected", name(), ex);

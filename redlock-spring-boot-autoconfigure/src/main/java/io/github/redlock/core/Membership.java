@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import io.github.redlock.RedlockStatus.MembershipStatus;
 import io.github.redlock.core.Heartbeat.State;
+import io.github.redlock.event.NodeListConflictEvent;
 import io.github.redlock.spi.MembershipStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -343,7 +344,8 @@ final class Membership implements ActiveLocks.KeyListener {
 		if (conflict.isPresent() && before.conflict().isEmpty()) {
 			logger.error("{}: {}. Correct the wrong list, and change only one node per rolling update.", this.name,
 					conflict.get());
-			this.nodes.events.fire(EventKind.NODES_CONFLICT, (listener) -> listener.nodesConflict(conflict.get()));
+			this.nodes.events.fire(NodeListConflictEvent.class,
+					(set) -> new NodeListConflictEvent(set, conflict.get()));
 		}
 		if (conflict.isEmpty() && before.conflict().isPresent()) {
 			logger.info("{}: the node list conflict is no longer detected", this.name);

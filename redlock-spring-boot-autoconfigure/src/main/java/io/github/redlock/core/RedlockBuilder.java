@@ -1,12 +1,12 @@
 package io.github.redlock.core;
 
-import java.util.concurrent.FutureTask;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -14,10 +14,10 @@ import java.util.random.RandomGenerator;
 import io.github.redlock.LockOptions;
 import io.github.redlock.LockRules;
 import io.github.redlock.RedlockListener;
-import io.github.redlock.RedlockObserver;
-import io.github.redlock.UsingInterceptor;
 import io.github.redlock.spi.LockNode;
+import io.github.redlock.spi.RedlockObserver;
 import io.github.redlock.spi.TimeSource;
+import io.github.redlock.spi.UsingInterceptor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -296,7 +296,7 @@ public final class RedlockBuilder {
 		List<Runnable> onClose = new ArrayList<>();
 		TimeSource time = (this.time != null) ? this.time : ownTime(onClose);
 		Executor callbacks = (this.callbackExecutor != null) ? submittingFrom(time, this.callbackExecutor) : time;
-		EventDispatcher events = new EventDispatcher(this.listeners, new Caller(callbacks),
+		EventDispatcher events = new EventDispatcher(this.name, this.listeners, new Caller(callbacks),
 				this.observers.stream().map((each) -> each.forClient(this.name)).toList());
 		NodeGroup group = new NodeGroup(this.name, this.nodes, this.commandTimeout, time, this.random, events);
 		group.ttls.rejectIfAboveQuarantine(this.defaultTtl);

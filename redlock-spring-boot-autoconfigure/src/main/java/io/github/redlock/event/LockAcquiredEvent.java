@@ -1,12 +1,19 @@
 package io.github.redlock.event;
 
-import io.github.redlock.LockHandle;
+import java.util.List;
+import java.util.OptionalLong;
 
 /**
- * A lock was acquired. Published with {@code redlock.lock-events=true} only.
+ * Published when a lock has been acquired.
+ * <p>
+ * Published as a Spring application event only if {@code redlock.lock-events=true}.
  *
- * @param lock the lock
+ * @param nodeSet the name of the node set
+ * @param lockId correlates the events of one lock; unique within this JVM
+ * @param resources the locked resources
+ * @param fencingToken the fencing token of the lock, if it has one
  * @since 0.1.0
  */
-public record LockAcquiredEvent(LockHandle lock) {
+public record LockAcquiredEvent(String nodeSet, long lockId, List<String> resources,
+		OptionalLong fencingToken) implements RedlockEvent {
 }

@@ -1,14 +1,21 @@
 package io.github.redlock.event;
 
-import io.github.redlock.LockHandle;
+import java.util.List;
+import java.util.OptionalLong;
+
 import io.github.redlock.LockLostException;
 
 /**
- * A lock was lost before its release.
+ * Published once when a lock has been lost before its release. The lock is already
+ * invalid. This event is never dropped.
  *
- * @param lock the lock, invalid by now
- * @param error how it was lost
+ * @param nodeSet the name of the node set
+ * @param lockId correlates the events of one lock; unique within this JVM
+ * @param resources the locked resources
+ * @param fencingToken the fencing token of the lock, if it has one
+ * @param error the reason for the loss
  * @since 0.1.0
  */
-public record LockLostEvent(LockHandle lock, LockLostException error) {
+public record LockLostEvent(String nodeSet, long lockId, List<String> resources, OptionalLong fencingToken,
+		LockLostException error) implements RedlockEvent {
 }

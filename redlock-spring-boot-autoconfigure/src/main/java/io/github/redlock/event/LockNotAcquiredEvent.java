@@ -5,11 +5,13 @@ import java.util.List;
 import io.github.redlock.LockNotAcquiredException;
 
 /**
- * An acquisition failed for good.
+ * Published when an acquisition has failed and will not be retried.
  *
- * @param resources what was to be locked
- * @param error why there is no lock
+ * @param nodeSet the name of the node set
+ * @param resources the requested resources
+ * @param error the reason for the failure
  * @since 0.1.0
  */
-public record LockNotAcquiredEvent(List<String> resources, LockNotAcquiredException error) {
+public record LockNotAcquiredEvent(String nodeSet, List<String> resources,
+		LockNotAcquiredException error) implements RedlockEvent {
 }

@@ -1,14 +1,21 @@
 package io.github.redlock.event;
 
-import io.github.redlock.LockHandle;
+import java.util.List;
+import java.util.OptionalLong;
 
 /**
- * A release was confirmed by a quorum. Published with {@code redlock.lock-events=true}
- * only.
+ * Published when a lock has been released on a quorum of nodes or handed off to a waiter
+ * in this JVM.
+ * <p>
+ * Published as a Spring application event only if {@code redlock.lock-events=true}.
  *
- * @param lock the lock, invalid by now
- * @param wasValid {@code false} if the lock had been lost before
+ * @param nodeSet the name of the node set
+ * @param lockId correlates the events of one lock; unique within this JVM
+ * @param resources the locked resources
+ * @param fencingToken the fencing token of the lock, if it has one
+ * @param wasValid {@code false} if the release revealed that the lock had been lost
  * @since 0.1.0
  */
-public record LockReleasedEvent(LockHandle lock, boolean wasValid) {
+public record LockReleasedEvent(String nodeSet, long lockId, List<String> resources, OptionalLong fencingToken,
+		boolean wasValid) implements RedlockEvent {
 }

@@ -1,11 +1,13 @@
 package io.github.redlock.event;
 
 /**
- * A node was marked down.
+ * Published when a node has become unavailable. The node is excluded from voting until it
+ * responds to a probe.
  *
- * @param node the node's name
- * @param error the last error
+ * @param nodeSet the name of the node set
+ * @param node the name of the node
+ * @param error the most recent failure
  * @since 0.1.0
  */
-public record NodeDownEvent(String node, Throwable error) {
+public record NodeDownEvent(String nodeSet, String node, Throwable error) implements RedlockEvent {
 }

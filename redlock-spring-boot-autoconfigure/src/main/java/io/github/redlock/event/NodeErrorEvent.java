@@ -1,12 +1,15 @@
 package io.github.redlock.event;
 
 /**
- * A node that was asked did not give a usable answer, even if the quorum made it
- * harmless.
+ * Published when a request to a node has failed, even if the operation still reached a
+ * quorum. This is the equivalent of the {@code error} event of node-redlock, except that
+ * contention is not an error. Requests that are skipped because the node is already down
+ * are not reported.
  *
- * @param node the node's name
- * @param error what went wrong
+ * @param nodeSet the name of the node set
+ * @param node the name of the node
+ * @param error the cause of the failure
  * @since 0.1.0
  */
-public record NodeErrorEvent(String node, Throwable error) {
+public record NodeErrorEvent(String nodeSet, String node, Throwable error) implements RedlockEvent {
 }

@@ -1,10 +1,11 @@
 package io.github.redlock.event;
 
 /**
- * A node that was down votes again.
+ * Published when a node that was down is available again.
  *
- * @param node the node's name
+ * @param nodeSet the name of the node set
+ * @param node the name of the node
  * @since 0.1.0
  */
-public record NodeUpEvent(String node) {
+public record NodeUpEvent(String nodeSet, String node) implements RedlockEvent {
 }

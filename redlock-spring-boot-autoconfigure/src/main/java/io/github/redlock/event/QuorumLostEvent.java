@@ -1,11 +1,13 @@
 package io.github.redlock.event;
 
 /**
- * Fewer nodes vote than a quorum: nothing can be acquired or extended.
+ * Published when too few nodes are available for a quorum. Locks cannot be acquired or
+ * extended until a {@link QuorumRegainedEvent} follows.
  *
- * @param voting how many nodes vote
- * @param quorum how many have to
+ * @param nodeSet the name of the node set
+ * @param availableNodes the number of available nodes
+ * @param quorum the number of nodes required for a quorum
  * @since 0.1.0
  */
-public record QuorumLostEvent(int voting, int quorum) {
+public record QuorumLostEvent(String nodeSet, int availableNodes, int quorum) implements RedlockEvent {
 }

@@ -1,11 +1,12 @@
 package io.github.redlock.event;
 
 /**
- * As many nodes vote again as a quorum needs.
+ * Published when enough nodes are available for a quorum again.
  *
- * @param voting how many nodes vote
- * @param quorum how many have to
+ * @param nodeSet the name of the node set
+ * @param availableNodes the number of available nodes
+ * @param quorum the number of nodes required for a quorum
  * @since 0.1.0
  */
-public record QuorumRegainedEvent(int voting, int quorum) {
+public record QuorumRegainedEvent(String nodeSet, int availableNodes, int quorum) implements RedlockEvent {
 }

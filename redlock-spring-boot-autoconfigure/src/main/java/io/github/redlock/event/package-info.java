@@ -1,10 +1,9 @@
 /**
- * Application events: what an application may want to react to with an
- * {@code @EventListener}, without knowing {@link io.github.redlock.RedlockListener}.
+ * Events of locks, nodes and the quorum. Receive them with an {@code @EventListener}
+ * method or a {@link io.github.redlock.RedlockListener}.
  * <p>
- * Events are immutable and may be handed to other threads. They are published on a
- * callback thread of the lock, those of one set of nodes in order. A later release may
- * add events, and components to their records.
+ * Events are published asynchronously on a callback thread, in order for each node set. A
+ * later release may add event types, and components to the existing records.
  */
 @NullMarked
 package io.github.redlock.event;

@@ -2,20 +2,34 @@ package io.github.redlock.autoconfigure;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
+import io.github.redlock.LockLostException;
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockListener;
+import io.github.redlock.event.LockAcquiredEvent;
+import io.github.redlock.event.LockExtendedEvent;
 import io.github.redlock.event.LockLostEvent;
+import io.github.redlock.event.LockReleasedEvent;
 import io.github.redlock.event.NodeDownEvent;
 import io.github.redlock.event.NodeErrorEvent;
 import io.github.redlock.event.NodeUpEvent;
+import io.github.redlock.event.RedlockEvent;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationListener;
+
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /** Application events of several sets of nodes, before and after the start. */
 @Timeout(60)
@@ -23,13 +37,16 @@ class RedlockEventPublisherTests {
 
 	private static final Throwable ERROR = new IllegalStateException("as intended");
 
+	private static final LockLostEvent LOSS = new LockLostEvent("set", 1, List.of("a"), OptionalLong.empty(),
+			new LockLostException(List.of("a"), "as intended", null));
+
 	private final LinkedBlockingQueue<Object> published = new LinkedBlockingQueue<>();
 
 	private final CountDownLatch slow = new CountDownLatch(1);
 
 	private final CountDownLatch begun = new CountDownLatch(1);
 
-	private final RedlockEventPublisher publisher = new RedlockEventPublisher(this::publish);
+	private final RedlockEventPublisher publisher = new RedlockEventPublisher(this::publish, false);
 
 	private final RedlockEventPublisher first = this.publisher.forAnotherSet();
 
@@ -37,7 +54,7 @@ class RedlockEventPublisherTests {
 
 	/** A listener that takes its time for whatever is called slow, and fails at times. */
 	private void publish(Object event) {
-		if (event.equals(new NodeUpEvent("slow"))) {
+		if (event.equals(new NodeUpEvent("set", "slow"))) {
 			this.begun.countDown();
 			try {
 				this.slow.await();
@@ -46,7 +63,7 @@ class RedlockEventPublisherTests {
 				throw new IllegalStateException(ex);
 			}
 		}
-		if (event.equals(new NodeUpEvent("bad"))) {
+		if (event.equals(new NodeUpEvent("set", "bad"))) {
 			throw new AssertionError("a bug of the listener");
 		}
 		this.published.add(event);
@@ -67,73 +84,99 @@ class RedlockEventPublisherTests {
 	@Test
 	void slowListenerOfOneSetDelaysNoOtherSet() throws Exception {
 		this.publisher.start();
-		start(() -> this.first.nodeUp("slow"));
+		start(() -> this.first.onEvent(new NodeUpEvent("set", "slow")));
 		this.begun.await();
-		start(() -> this.second.nodeUp("other"));
-		assertThat(this.published.poll(20, TimeUnit.SECONDS)).isEqualTo(new NodeUpEvent("other"));
+		start(() -> this.second.onEvent(new NodeUpEvent("set", "other")));
+		assertThat(this.published.poll(20, TimeUnit.SECONDS)).isEqualTo(new NodeUpEvent("set", "other"));
 	}
 
 	@Test
 	void slowListenerAtTheStartDelaysNoOtherSet() throws Exception {
-		this.first.nodeUp("slow");
-		this.second.nodeDown("early", ERROR);
+		this.first.onEvent(new NodeUpEvent("set", "slow"));
+		this.second.onEvent(new NodeDownEvent("set", "early", ERROR));
 		start(this.publisher::start);
 		this.begun.await();
-		start(() -> this.second.nodeUp("early"));
-		assertThat(this.published.poll(20, TimeUnit.SECONDS)).isEqualTo(new NodeDownEvent("early", ERROR));
-		assertThat(this.published.poll(20, TimeUnit.SECONDS)).isEqualTo(new NodeUpEvent("early"));
+		start(() -> this.second.onEvent(new NodeUpEvent("set", "early")));
+		assertThat(this.published.poll(20, TimeUnit.SECONDS)).isEqualTo(new NodeDownEvent("set", "early", ERROR));
+		assertThat(this.published.poll(20, TimeUnit.SECONDS)).isEqualTo(new NodeUpEvent("set", "early"));
 	}
 
 	@Test
 	void eventsOfASetKeepTheirOrderAtTheStart() throws Exception {
-		this.first.nodeUp("slow");
-		this.first.nodeUp("second");
+		this.first.onEvent(new NodeUpEvent("set", "slow"));
+		this.first.onEvent(new NodeUpEvent("set", "second"));
 		Thread start = start(this.publisher::start);
 		this.begun.await();
-		this.first.nodeUp("third");
+		this.first.onEvent(new NodeUpEvent("set", "third"));
 		assertThat(this.published).isEmpty();
 		this.slow.countDown();
 		start.join();
-		assertThat(this.published).containsExactly(new NodeUpEvent("slow"), new NodeUpEvent("second"),
-				new NodeUpEvent("third"));
+		assertThat(this.published).containsExactly(new NodeUpEvent("set", "slow"), new NodeUpEvent("set", "second"),
+				new NodeUpEvent("set", "third"));
 	}
 
 	@Test
 	void listenerThatFailsCostsNeitherTheStartNorLaterEvents() {
-		this.first.nodeUp("bad");
-		this.first.nodeUp("early");
+		this.first.onEvent(new NodeUpEvent("set", "bad"));
+		this.first.onEvent(new NodeUpEvent("set", "early"));
 		this.publisher.start();
-		this.first.nodeUp("bad");
-		this.first.nodeUp("late");
-		assertThat(this.published).containsExactly(new NodeUpEvent("early"), new NodeUpEvent("late"));
+		this.first.onEvent(new NodeUpEvent("set", "bad"));
+		this.first.onEvent(new NodeUpEvent("set", "late"));
+		assertThat(this.published).containsExactly(new NodeUpEvent("set", "early"), new NodeUpEvent("set", "late"));
 	}
 
 	@Test
 	void setThatIsMadeLaterPublishesAtOnce() {
 		this.publisher.start();
-		this.publisher.forAnotherSet().nodeUp("late");
-		assertThat(this.published).containsExactly(new NodeUpEvent("late"));
+		this.publisher.forAnotherSet().onEvent(new NodeUpEvent("set", "late"));
+		assertThat(this.published).containsExactly(new NodeUpEvent("set", "late"));
 	}
 
 	@Test
 	void earlyEventsAreBoundedExceptForLosses() {
-		this.first.nodeDown("down", ERROR);
-		IntStream.range(0, 3 * RedlockEventPublisher.MAX_EARLY).forEach((i) -> this.first.nodeError("node" + i, ERROR));
-		this.first.lost(null, null);
+		this.first.onEvent(new NodeDownEvent("set", "down", ERROR));
+		IntStream.range(0, 3 * RedlockEventPublisher.MAX_EARLY)
+			.forEach((i) -> this.first.onEvent(new NodeErrorEvent("set", "node" + i, ERROR)));
+		this.first.onEvent(LOSS);
 		this.publisher.start();
 		List<Object> events = new ArrayList<>(this.published);
 		assertThat(events).hasSize(RedlockEventPublisher.MAX_EARLY + 1)
-			.startsWith(new NodeDownEvent("down", ERROR))
-			.endsWith(new LockLostEvent(null, null));
+			.startsWith(new NodeDownEvent("set", "down", ERROR))
+			.endsWith(LOSS);
 	}
 
 	@Test
 	void earlyFailureTakesThePlaceOfNothingMoreImportant() {
-		IntStream.range(0, RedlockEventPublisher.MAX_EARLY).forEach((i) -> this.first.nodeUp("node" + i));
-		this.first.nodeError("error", ERROR);
+		IntStream.range(0, RedlockEventPublisher.MAX_EARLY)
+			.forEach((i) -> this.first.onEvent(new NodeUpEvent("set", "node" + i)));
+		this.first.onEvent(new NodeErrorEvent("set", "error", ERROR));
 		this.publisher.start();
 		assertThat(this.published).hasSize(RedlockEventPublisher.MAX_EARLY)
-			.doesNotContain(new NodeErrorEvent("error", ERROR));
+			.doesNotContain(new NodeErrorEvent("set", "error", ERROR));
+	}
+
+	@Test
+	void successfulOperationsAreOnlyPublishedOnRequest() {
+		RedlockListener all = new RedlockEventPublisher(this::publish, true).forAnotherSet();
+		assertThat(List.of(LockAcquiredEvent.class, LockExtendedEvent.class, LockReleasedEvent.class))
+			.noneMatch(this.first::supportsEventType)
+			.allMatch(all::supportsEventType);
+	}
+
+	@Test
+	void listenerBeanAndApplicationListenerReceiveSameEventWithNodeSet() {
+		List<RedlockEvent> direct = new CopyOnWriteArrayList<>();
+		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
+			.withPropertyValues("redlock.mode=in-memory", "redlock.lock-events=true", "redlock.sets.orders.nodes=a:1")
+			.withBean(RedlockListener.class, () -> direct::add)
+			.run((context) -> {
+				context.addApplicationListener(ApplicationListener.forPayload(this.published::add));
+				context.getBean("ordersRedlock", Redlock.class).acquire("a").release();
+				await().until(() -> direct.size() == 2 && this.published.size() == 2);
+				assertThat(direct).extracting(RedlockEvent::nodeSet).containsOnly("orders");
+				assertThat(this.published.poll()).isSameAs(direct.get(0)).isInstanceOf(LockAcquiredEvent.class);
+				assertThat(this.published.poll()).isSameAs(direct.get(1)).isInstanceOf(LockReleasedEvent.class);
+			});
 	}
 
 }

@@ -15,6 +15,9 @@ import io.github.redlock.Redlock;
 import io.github.redlock.RedlockListener;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.chaos.Event.Type;
+import io.github.redlock.event.NodeListConflictEvent;
+import io.github.redlock.event.QuorumLostEvent;
+import io.github.redlock.event.RedlockEvent;
 import io.github.redlock.spi.LockRequest;
 import io.github.redlock.testing.Permits;
 
@@ -141,13 +144,13 @@ final class ChaosApplication implements RedlockListener {
 	}
 
 	@Override
-	public void quorumLost(int voting, int quorum) {
-		record(Type.QUORUM_ALARM, 0, voting, "");
-	}
-
-	@Override
-	public void nodesConflict(String problem) {
-		record(Type.CONFLICT_ALARM, 0, 0, problem);
+	public void onEvent(RedlockEvent event) {
+		if (event instanceof QuorumLostEvent lost) {
+			record(Type.QUORUM_ALARM, 0, lost.availableNodes(), "");
+		}
+		else if (event instanceof NodeListConflictEvent conflict) {
+			record(Type.CONFLICT_ALARM, 0, 0, conflict.description());
+		}
 	}
 
 }

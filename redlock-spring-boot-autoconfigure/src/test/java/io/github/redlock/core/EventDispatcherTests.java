@@ -1,12 +1,11 @@
 package io.github.redlock.core;
 
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
+import java.util.OptionalLong;
 import java.util.stream.IntStream;
 
 import ch.qos.logback.classic.Level;
@@ -16,24 +15,28 @@ import ch.qos.logback.core.read.ListAppender;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.RedlockListener;
+import io.github.redlock.event.LockAcquiredEvent;
+import io.github.redlock.event.LockExtendedEvent;
+import io.github.redlock.event.LockLostEvent;
+import io.github.redlock.event.LockNotAcquiredEvent;
+import io.github.redlock.event.NodeDownEvent;
+import io.github.redlock.event.NodeUpEvent;
+import io.github.redlock.event.RedlockEvent;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeCluster.Recorder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.mockito.Mockito;
 import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Events on their way to listeners that are slow, fail, or hear only some of them. */
+/** Tests for {@link EventDispatcher}. */
 @Timeout(60)
 class EventDispatcherTests {
 
 	private static final Duration TTL = Duration.ofSeconds(9);
-
-	private static final Set<EventKind> EVERYTHING = EnumSet.allOf(EventKind.class);
 
 	private final FakeCluster cluster = new FakeCluster(3);
 
@@ -62,11 +65,7 @@ class EventDispatcherTests {
 	}
 
 	private EventDispatcher dispatcher(RedlockListener... listeners) {
-		return new EventDispatcher(List.of(listeners), this.tasks::add, List.of());
-	}
-
-	private LockHandle lock() {
-		return this.cluster.client().acquire("a", TTL);
+		return new EventDispatcher("redlock", List.of(listeners), this.tasks::add, List.of());
 	}
 
 	private static LockLostException loss() {
@@ -83,8 +82,8 @@ class EventDispatcherTests {
 	void listenerThatBlocksDelaysNoOther() {
 		Recorder other = new Recorder();
 		EventDispatcher events = dispatcher(this.recorder, other);
-		events.fire(EventKind.NODE_DOWN, (listener) -> listener.nodeDown("node0", loss()));
-		events.fire(EventKind.NODE_UP, (listener) -> listener.nodeUp("node0"));
+		events.fire(NodeDownEvent.class, (set) -> new NodeDownEvent(set, "node0", loss()));
+		events.fire(NodeUpEvent.class, (set) -> new NodeUpEvent(set, "node0"));
 		// The first one does not return.
 		this.tasks.remove();
 		runAll();
@@ -94,17 +93,17 @@ class EventDispatcherTests {
 
 	private static void fill(EventDispatcher events) {
 		IntStream.range(0, EventDispatcher.CAPACITY)
-			.forEach((i) -> events.fire(EventKind.NODE_DOWN,
-					(listener) -> listener.nodeDown(String.valueOf(i), loss())));
+			.forEach((i) -> events.fire(NodeDownEvent.class,
+					(set) -> new NodeDownEvent(set, String.valueOf(i), loss())));
 	}
 
 	@Test
 	void fullQueueDropsEverythingExceptLosses() {
-		LockHandle lock = lock();
 		EventDispatcher events = dispatcher(this.recorder);
 		fill(events);
-		events.fire(EventKind.ACQUIRED, (listener) -> listener.acquired(lock));
-		events.fire(EventKind.LOST, (listener) -> listener.lost(lock, loss()));
+		events.fire(NodeUpEvent.class, (set) -> new NodeUpEvent(set, "dropped"));
+		events.fire(LockLostEvent.class,
+				(set) -> new LockLostEvent(set, 1, List.of("a"), OptionalLong.empty(), loss()));
 		runAll();
 		assertThat(this.recorder.events()).hasSize(EventDispatcher.CAPACITY + 1)
 			.startsWith("nodeDown 0")
@@ -118,7 +117,7 @@ class EventDispatcherTests {
 			fill(events);
 			assertThat(this.log.list).isEmpty();
 			IntStream.range(0, 5)
-				.forEach((i) -> events.fire(EventKind.NODE_UP, (listener) -> listener.nodeUp("node" + i)));
+				.forEach((i) -> events.fire(NodeUpEvent.class, (set) -> new NodeUpEvent(set, "node" + i)));
 			assertThat(this.log.list).extracting(ILoggingEvent::getLevel).containsExactly(Level.WARN);
 			runAll();
 			assertThat(this.log.list).hasSize(2);
@@ -129,61 +128,48 @@ class EventDispatcherTests {
 	}
 
 	@Test
-	void nothingIsQueuedForAListenerThatDoesNothingWithIt() {
-		LockHandle lock = lock();
-		EventDispatcher events = dispatcher(new RedlockListener() {
+	void unsupportedEventIsNeitherCreatedNorQueued() {
+		EventDispatcher events = dispatcher(new Recorder() {
 
 			@Override
-			public void lost(LockHandle lost, LockLostException error) {
-				EventDispatcherTests.this.recorder.lost(lost, error);
+			public boolean supportsEventType(Class<? extends RedlockEvent> type) {
+				return type == NodeUpEvent.class;
 			}
 
 		});
-		events.fire(EventKind.ACQUIRED, (listener) -> listener.acquired(lock));
-		events.fire(EventKind.ACQUIRE_FAILED, (listener) -> {
-			throw new AssertionError("nobody wants the exception");
+		events.fire(NodeDownEvent.class, (set) -> {
+			throw new AssertionError("no listener supports this event");
 		});
-		events.fire(EventKind.NODE_DOWN, (listener) -> listener.nodeDown("node0", loss()));
 		assertThat(this.tasks).isEmpty();
-		events.fire(EventKind.LOST, (listener) -> listener.lost(lock, loss()));
-		runAll();
-		assertThat(this.recorder.events()).containsExactly("lost [a]");
+		events.fire(NodeUpEvent.class, (set) -> new NodeUpEvent(set, "node0"));
+		assertThat(this.tasks).hasSize(1);
 	}
 
 	@Test
-	void methodsAreFoundWhereverTheyAreDeclared() {
-		assertThat(EventKind.heardBy(new Recorder())).isEqualTo(EVERYTHING);
-		assertThat(EventKind.heardBy(new Recorder() {
-		})).as("in a superclass").isEqualTo(EVERYTHING);
-		assertThat(EventKind.heardBy(new Alarm() {
-		})).as("in another interface").containsExactly(EventKind.LOST);
+	void everyEventTypeIsDispatchedAndNoneExposesHandle() {
+		assertThat(EventDispatcher.EVENT_TYPES).containsExactlyInAnyOrder(RedlockEvent.class.getPermittedSubclasses())
+			.allSatisfy((type) -> assertThat(type.getRecordComponents())
+				.noneMatch((each) -> each.getType() == LockHandle.class));
 	}
 
 	@Test
-	void standInsHearEverything() {
-		assertThat(EventKind.heardBy(Mockito.mock(RedlockListener.class))).isEqualTo(EVERYTHING);
-		Object proxy = Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] { RedlockListener.class },
-				(self, method, arguments) -> null);
-		assertThat(EventKind.heardBy((RedlockListener) proxy)).isEqualTo(EVERYTHING);
-		assertThat(EventKind.heardBy(new RedlockListener() {
-		})).as("nobody registers a listener for nothing").isEqualTo(EVERYTHING);
-	}
-
-	/** A kind whose method is not found would be delivered to everybody. */
-	@Test
-	void everyMethodHasItsKind() {
-		assertThat(RedlockListener.class.getMethods()).hasSameSizeAs(EventKind.values());
-		assertThat(EventKind.heardBy(new Alarm() {
-		})).as("all others are found by their names").hasSize(1);
-	}
-
-	private interface Alarm extends RedlockListener {
-
-		@Override
-		default void lost(LockHandle lock, LockLostException error) {
-			throw new IllegalStateException("as intended");
-		}
-
+	void lockEventsIdentifyLockWithoutExposingItsValue() {
+		List<RedlockEvent> events = new ArrayList<>();
+		DefaultRedlock redlock = this.cluster.client((builder) -> builder.name("orders").listener(events::add));
+		LockHandle lock = redlock.acquire("a", TTL);
+		assertThat(redlock.tryAcquire("a", TTL)).isEmpty();
+		lock.extend();
+		this.cluster.time().advance(TTL.multipliedBy(2));
+		assertThat(events)
+			.hasExactlyElementsOfTypes(LockAcquiredEvent.class, LockNotAcquiredEvent.class, LockExtendedEvent.class,
+					LockLostEvent.class)
+			.allSatisfy((event) -> {
+				assertThat(event.nodeSet()).isEqualTo("orders");
+				assertThat(event.toString()).doesNotContain(lock.value());
+			});
+		LockLostEvent lost = (LockLostEvent) events.get(3);
+		assertThat(lost.lockId()).isEqualTo(((LockAcquiredEvent) events.get(0)).lockId());
+		assertThat(lost.fencingToken()).hasValue(lock.fencingToken());
 	}
 
 }

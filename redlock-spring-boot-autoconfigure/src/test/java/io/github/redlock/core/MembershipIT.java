@@ -16,11 +16,11 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockConfigurationException;
-import io.github.redlock.RedlockListener;
 import io.github.redlock.RedlockStatus.MembershipStatus;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockBuilderCustomizer;
 import io.github.redlock.autoconfigure.TestConnections;
+import io.github.redlock.event.NodeListConflictEvent;
 import io.github.redlock.redis.RedisLockNodes;
 import io.github.redlock.testing.RedisServers;
 import org.awaitility.Awaitility;
@@ -86,13 +86,10 @@ class MembershipIT {
 		RedlockBuilder builder = new RedlockBuilder().nodes(nodes.nodes())
 			.name("redlock")
 			.membershipPeriod(PERIOD)
-			.listener(new RedlockListener() {
-
-				@Override
-				public void nodesConflict(String problem) {
-					MembershipIT.this.conflicts.add(problem);
+			.listener((event) -> {
+				if (event instanceof NodeListConflictEvent conflict) {
+					this.conflicts.add(conflict.description());
 				}
-
 			});
 		customizer.accept(builder);
 		DefaultRedlock redlock = builder.build();

@@ -43,7 +43,7 @@ class NodeGuardTests {
 
 	private NodeGuard guard(FakeLockNode node, TimeSource time) {
 		return new NodeGuard(node, 0, Parts.quorum(3), TIMEOUT, time,
-				new EventDispatcher(List.of(this.recorder), this.time, List.of()));
+				new EventDispatcher("redlock", List.of(this.recorder), this.time, List.of()));
 	}
 
 	private void send(NodeGuard guard, LockCommand command, LockRequest request, Consumer<Vote> onVote) {

@@ -22,7 +22,8 @@ class NodeHealthTests {
 	private final List<String> probes = new ArrayList<>();
 
 	private final NodeHealth health = new NodeHealth("n1", this.time,
-			new EventDispatcher(List.of(), Runnable::run, List.of()), Parts.quorum(3), () -> this.probes.add("probe"));
+			new EventDispatcher("redlock", List.of(), Runnable::run, List.of()), Parts.quorum(3),
+			() -> this.probes.add("probe"));
 
 	private void fail(Reason reason, String message, String cause) {
 		this.health.failed(

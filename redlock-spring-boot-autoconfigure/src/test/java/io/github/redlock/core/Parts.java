@@ -38,7 +38,7 @@ final class Parts {
 	 */
 	static Client client(List<? extends LockNode> nodes, TimeSource time, RedlockListener... listeners) {
 		NodeGroup group = new NodeGroup("redlock", nodes, TIMEOUT, time, () -> 0,
-				new EventDispatcher(List.of(listeners), Runnable::run, List.of()));
+				new EventDispatcher("redlock", List.of(listeners), Runnable::run, List.of()));
 		return new Client(group, new WaitQueues(group), new ActiveLocks(Runnable::run, false), new Admission(group),
 				() -> "v", new FencingTokens(time::wallClockMicros), 0.3, Runnable::run);
 	}

@@ -11,10 +11,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 import io.github.redlock.LockHandle;
-import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException.Reason;
-import io.github.redlock.LockReleaseException;
 import io.github.redlock.RedlockListener;
+import io.github.redlock.event.LockLostEvent;
+import io.github.redlock.event.LockReleaseFailedEvent;
+import io.github.redlock.event.LockReleasedEvent;
+import io.github.redlock.event.NodeUpEvent;
+import io.github.redlock.event.RedlockEvent;
 import io.github.redlock.spi.LockCommand;
 import io.github.redlock.spi.LockNode;
 import io.github.redlock.spi.LockRequest;
@@ -197,18 +200,12 @@ class RaceChecks {
 	void eventsKeepTheirOrder() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			List<String> heard = new ArrayList<>();
-			EventDispatcher events = new EventDispatcher(List.of(new RedlockListener() {
-
-				@Override
-				public void nodeUp(String node) {
-					heard.add(node);
-				}
-
-			}), Runnable::run, List.of());
+			EventDispatcher events = new EventDispatcher("redlock",
+					List.of((event) -> heard.add(((NodeUpEvent) event).node())), Runnable::run, List.of());
 			together(() -> {
-				events.fire(EventKind.NODE_UP, (listener) -> listener.nodeUp("1"));
-				events.fire(EventKind.NODE_UP, (listener) -> listener.nodeUp("2"));
-			}, () -> events.fire(EventKind.NODE_UP, (listener) -> listener.nodeUp("3")));
+				events.fire(NodeUpEvent.class, (set) -> new NodeUpEvent(set, "1"));
+				events.fire(NodeUpEvent.class, (set) -> new NodeUpEvent(set, "2"));
+			}, () -> events.fire(NodeUpEvent.class, (set) -> new NodeUpEvent(set, "3")));
 			check(heard.size() == 3 && heard.indexOf("1") < heard.indexOf("2"), heard);
 		});
 	}
@@ -347,18 +344,14 @@ class RaceChecks {
 		private final AtomicInteger released = new AtomicInteger();
 
 		@Override
-		public void lost(LockHandle lock, LockLostException error) {
-			this.lost.incrementAndGet();
+		public boolean supportsEventType(Class<? extends RedlockEvent> type) {
+			return type == LockLostEvent.class || type == LockReleasedEvent.class
+					|| type == LockReleaseFailedEvent.class;
 		}
 
 		@Override
-		public void released(LockHandle lock, boolean wasValid) {
-			this.released.incrementAndGet();
-		}
-
-		@Override
-		public void releaseFailed(LockHandle lock, LockReleaseException error) {
-			this.released.incrementAndGet();
+		public void onEvent(RedlockEvent event) {
+			((event instanceof LockLostEvent) ? this.lost : this.released).incrementAndGet();
 		}
 
 		@Override

@@ -10,7 +10,7 @@ import io.github.redlock.LockCallback;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockStatus;
-import io.github.redlock.UsingInterceptor;
+import io.github.redlock.spi.UsingInterceptor;
 import io.github.redlock.testing.FakeLockNode;
 import io.github.redlock.testing.VirtualTime;
 import org.junit.jupiter.api.Test;

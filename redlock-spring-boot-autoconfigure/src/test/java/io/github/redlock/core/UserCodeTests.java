@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import io.github.redlock.LockHandle;
-import io.github.redlock.RedlockListener;
+import io.github.redlock.event.LockAcquiredEvent;
 import io.github.redlock.memory.InMemoryLocks;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,15 +43,11 @@ class UserCodeTests {
 	@BeforeEach
 	void build() {
 		this.before = Thread.currentThread().getContextClassLoader();
-		this.redlock = withLoader("owner",
-				() -> new RedlockBuilder().nodes(this.nodes.newNodes()).listener(new RedlockListener() {
-
-					@Override
-					public void acquired(LockHandle lock) {
-						see("listener");
-					}
-
-				}).build());
+		this.redlock = withLoader("owner", () -> new RedlockBuilder().nodes(this.nodes.newNodes()).listener((event) -> {
+			if (event instanceof LockAcquiredEvent) {
+				see("listener");
+			}
+		}).build());
 		this.nodes.register(this.redlock);
 	}
 

@@ -14,11 +14,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.github.redlock.LockHandle;
-import io.github.redlock.LockLostException;
-import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.LockReleaseException;
 import io.github.redlock.RedlockListener;
+import io.github.redlock.event.RedlockEvent;
 import io.github.redlock.testing.FakeCluster;
+import io.github.redlock.testing.FakeCluster.Recorder;
 import io.github.redlock.testing.FakeLockNode;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -276,55 +275,11 @@ class UserCodeThreadTests {
 	/** Hears one kind of event. */
 	private record OneEvent(UserCodeThreadTests test, String kind) implements RedlockListener {
 
-		private void heard(String heard) {
-			if (heard.equals(this.kind)) {
+		@Override
+		public void onEvent(RedlockEvent event) {
+			if (Recorder.describe(event).startsWith(this.kind + " ")) {
 				this.test.userCode();
 			}
-		}
-
-		@Override
-		public void acquired(LockHandle lock) {
-			heard("acquired");
-		}
-
-		@Override
-		public void acquireFailed(List<String> resources, LockNotAcquiredException error) {
-			heard("acquireFailed");
-		}
-
-		@Override
-		public void extended(LockHandle lock, Duration remaining) {
-			heard("extended");
-		}
-
-		@Override
-		public void lost(LockHandle lock, LockLostException error) {
-			heard("lost");
-		}
-
-		@Override
-		public void released(LockHandle lock, boolean wasValid) {
-			heard("released");
-		}
-
-		@Override
-		public void releaseFailed(LockHandle lock, LockReleaseException error) {
-			heard("releaseFailed");
-		}
-
-		@Override
-		public void nodeError(String node, Throwable error) {
-			heard("nodeError");
-		}
-
-		@Override
-		public void nodeDown(String node, Throwable error) {
-			heard("nodeDown");
-		}
-
-		@Override
-		public void nodeUp(String node) {
-			heard("nodeUp");
 		}
 
 	}

@@ -13,6 +13,7 @@ import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.LockReleaseException;
+import io.github.redlock.event.LockAcquiredEvent;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeCluster.Recorder;
 import io.github.redlock.testing.FakeLockNode;
@@ -308,11 +309,8 @@ class UsingTests {
 
 	@Test
 	void listenerThatThrowsHurtsNobody() {
-		DefaultRedlock redlock = this.cluster.client((builder) -> builder.listener(new Recorder() {
-			@Override
-			public void acquired(LockHandle lock) {
-				throw new IllegalStateException("a bug of the listener");
-			}
+		DefaultRedlock redlock = this.cluster.client((builder) -> builder.listener((event) -> {
+			throw new IllegalStateException("a bug in the listener");
 		}).listener(this.recorder));
 		assertThat(redlock.acquire("a", TTL).release()).isTrue();
 		advance(Duration.ofMillis(1));
@@ -322,12 +320,11 @@ class UsingTests {
 	@Test
 	void listenerThatThrowsAnErrorGoesOnHearing() {
 		List<String> heard = new ArrayList<>();
-		DefaultRedlock redlock = this.cluster.client((builder) -> builder.listener(new Recorder() {
-			@Override
-			public void acquired(LockHandle lock) {
+		DefaultRedlock redlock = this.cluster.client((builder) -> builder.listener((event) -> {
+			if (event instanceof LockAcquiredEvent) {
 				heard.add("acquired");
-				throw new AssertionError("a bug of the listener");
 			}
+			throw new AssertionError("a bug in the listener");
 		}));
 		redlock.acquire("a", TTL);
 		redlock.acquire("b", TTL);

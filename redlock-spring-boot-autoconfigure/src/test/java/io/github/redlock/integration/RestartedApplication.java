@@ -42,7 +42,7 @@ public class RestartedApplication implements Consumer<String[]> {
 
 	@Bean
 	RedlockListener listener() {
-		return new RedlockListener() {
+		return (event) -> {
 		};
 	}
 

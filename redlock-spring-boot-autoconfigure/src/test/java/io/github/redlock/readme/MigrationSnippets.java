@@ -15,6 +15,7 @@ import io.github.redlock.NodeResult;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockListener;
 import io.github.redlock.event.NodeErrorEvent;
+import io.github.redlock.event.RedlockEvent;
 
 import org.springframework.context.event.EventListener;
 
@@ -114,8 +115,10 @@ class MigrationSnippets {
 		}
 
 		@Override
-		public void nodeError(String node, Throwable error) {
-			this.seen.add(node + ": " + error);
+		public void onEvent(RedlockEvent event) {
+			if (event instanceof NodeErrorEvent failure) {
+				this.seen.add(failure.node() + ": " + failure.error());
+			}
 		}
 
 	}

@@ -113,7 +113,7 @@ class MigrationTests {
 	@Test
 	void errorOfANodeIsAnApplicationEvent() {
 		new ApplicationContextRunner().withBean(NodeErrors.class).run((context) -> {
-			context.publishEvent(new NodeErrorEvent("node0", new IllegalStateException("broken")));
+			context.publishEvent(new NodeErrorEvent("redlock", "node0", new IllegalStateException("broken")));
 			assertThat(context.getBean(NodeErrors.class).seen()).hasSize(1);
 		});
 	}

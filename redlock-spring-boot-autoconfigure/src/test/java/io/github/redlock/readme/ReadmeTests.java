@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.CurrentLock;
@@ -124,7 +125,9 @@ class ReadmeTests {
 		LockHandle lock = cluster.client().acquire("a");
 		cluster.time().advance(Duration.ofMinutes(1));
 		this.runner.withBean(Redlock.class, cluster::client).withBean(Listening.class).run((context) -> {
-			lock.lost().thenAccept((error) -> context.publishEvent(new LockLostEvent(lock, error)));
+			lock.lost()
+				.thenAccept((error) -> context
+					.publishEvent(new LockLostEvent("redlock", 1, lock.resources(), OptionalLong.empty(), error)));
 			assertThat(context.getBean(Listening.class).alarm().raised()).isNotNull();
 		});
 	}

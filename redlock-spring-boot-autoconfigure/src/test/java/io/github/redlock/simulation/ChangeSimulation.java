@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
-import io.github.redlock.RedlockListener;
+import io.github.redlock.event.NodeListConflictEvent;
 import io.github.redlock.spi.MembershipStore;
 
 /**
@@ -230,13 +230,10 @@ final class ChangeSimulation {
 				.add(new Member(this.world, this.oracle, process, this.servers.get(server),
 						Scenario.random(this.seed, "link" + server, number)));
 		}
-		process.setRedlock(process.builder(this.oracle).listener(new RedlockListener() {
-
-			@Override
-			public void nodesConflict(String problem) {
-				ChangeSimulation.this.world.fail("false alarm: " + problem);
+		process.setRedlock(process.builder(this.oracle).listener((event) -> {
+			if (event instanceof NodeListConflictEvent conflict) {
+				this.world.fail("false alarm: " + conflict.description());
 			}
-
 		}).failOnConflict(true).commandTimeout(COMMAND_TIMEOUT).build());
 		return process;
 	}

@@ -331,9 +331,11 @@ final class Mutants {
 				.edit(RENEWAL, "return this.settings.autoExtend() &&", "return false &&"),
 			// Loss
 			Mutant.of("the loss is reported twice")
-				.edit(HANDLE, "listener.lost(this, error)",
-						"{ listener.lost(this, error); listener.lost(this, error); }"),
-			Mutant.of("the loss is not reported").edit(HANDLE, "listener.lost(this, error)", "{ }"),
+				.edit(HANDLE, "observeEnd(RedlockObserver.End.LOST);",
+						"this.nodes.events.fire(LockLostEvent.class, (set) -> new LockLostEvent(set, this.id, this.resources, optionalToken(), error));"),
+			Mutant.of("the loss is not reported")
+				.edit(HANDLE, "this.nodes.events.fire(LockLostEvent.class,",
+						"if (error == null) this.nodes.events.fire(LockLostEvent.class,"),
 			Mutant.of("what is left of a lost lock is not released")
 				.likelyFoundBy(913)
 				.edit(HANDLE, "		if (release) {", "		if (false) {"),

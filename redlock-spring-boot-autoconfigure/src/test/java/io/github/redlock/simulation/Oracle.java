@@ -6,14 +6,23 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 import io.github.redlock.LockAttempt;
 import io.github.redlock.LockHandle;
-import io.github.redlock.LockLostException;
-import io.github.redlock.LockReleaseException;
 import io.github.redlock.NodeResult;
-import io.github.redlock.RedlockListener;
+import io.github.redlock.event.LockAcquiredEvent;
+import io.github.redlock.event.LockExtendedEvent;
+import io.github.redlock.event.LockLostEvent;
+import io.github.redlock.event.LockReleaseFailedEvent;
+import io.github.redlock.event.LockReleasedEvent;
+import io.github.redlock.event.NodeDownEvent;
+import io.github.redlock.event.NodeUpEvent;
+import io.github.redlock.event.RedlockEvent;
+import io.github.redlock.spi.RedlockObserver;
 import io.github.redlock.testing.Permits;
+
+import org.springframework.test.util.ReflectionTestUtils;
 
 /**
  * What must always hold, looked at after every step.
@@ -58,7 +67,10 @@ final class Oracle {
 	/** By value, when a node was last asked to keep it. */
 	private final Map<String, Long> lastAsked = new HashMap<>();
 
-	private final Map<LockHandle, Events> events = new LinkedHashMap<>();
+	private final Map<Long, Events> events = new LinkedHashMap<>();
+
+	/** The handles by the ID that events use. */
+	private final Map<Long, LockHandle> handles = new HashMap<>();
 
 	private long troubleUntil;
 
@@ -341,70 +353,74 @@ final class Oracle {
 				this.world.fail("lost for nothing: " + holder + " is extended, nothing is wrong, and it is not valid");
 			}
 		}
-		Events events = this.events.get(holder.lock);
+		Events events = this.events.get(idOf(holder.lock));
 		if (process.activeNanos() - holder.invalidSince > SLACK_NANOS && (events == null || events.lost == 0)) {
 			this.world.fail("silent loss: " + holder + " is not valid, and nobody was told");
 		}
 	}
 
-	/** Who writes down what a process is told. */
-	RedlockListener listener(SimulatedProcess process) {
-		return new RedlockListener() {
+	/** Return an observer that records the handles, which events do not expose. */
+	RedlockObserver observer() {
+		return new RedlockObserver() {
 
 			@Override
-			public void acquired(LockHandle lock) {
-				eventsOf(lock).acquired++;
-			}
-
-			@Override
-			public void extended(LockHandle lock, Duration remaining) {
-				Oracle.this.statistics.extended();
-				Oracle.this.world.trace(() -> process + " extended " + lock.value());
-			}
-
-			@Override
-			public void lost(LockHandle lock, LockLostException error) {
-				Oracle.this.statistics.lost();
-				Oracle.this.world.trace(() -> process + " lost " + lock.value() + ": " + error.getMessage());
-				eventsOf(lock).lost++;
-				process.observe(() -> {
-					if (lock.isValid()) {
-						Oracle.this.world.fail("a lock that is reported lost is valid: " + lock.value());
-					}
-				});
-			}
-
-			@Override
-			public void released(LockHandle lock, boolean wasValid) {
-				Oracle.this.world.trace(() -> process + " released " + lock.value() + ", was valid: " + wasValid);
-				Events events = eventsOf(lock);
-				events.released++;
-				if (!wasValid) {
-					events.releasedLost++;
-				}
-			}
-
-			@Override
-			public void releaseFailed(LockHandle lock, LockReleaseException error) {
-				Oracle.this.world.trace(() -> process + " could not release " + lock.value());
-				eventsOf(lock).releaseFailed++;
-			}
-
-			@Override
-			public void nodeDown(String node, Throwable error) {
-				Oracle.this.world.trace(() -> process + " takes " + node + " for down: " + error.getMessage());
-			}
-
-			@Override
-			public void nodeUp(String node) {
-				Oracle.this.world.trace(() -> process + " takes " + node + " for up");
-			}
-
-			private Events eventsOf(LockHandle lock) {
-				return Oracle.this.events.computeIfAbsent(lock, (key) -> new Events(process));
+			public void acquired(String name, LockHandle lock, Duration took, Duration queued) {
+				Oracle.this.handles.put(idOf(lock), lock);
 			}
 
 		};
+	}
+
+	private static long idOf(LockHandle lock) {
+		return (Long) Objects.requireNonNull(ReflectionTestUtils.getField(lock, "id"));
+	}
+
+	/** Record an event that a process has received. */
+	void onEvent(SimulatedProcess process, RedlockEvent event) {
+		if (event instanceof LockAcquiredEvent acquired) {
+			eventsOf(process, acquired.lockId()).acquired++;
+		}
+		else if (event instanceof LockExtendedEvent extended) {
+			this.statistics.extended();
+			this.world.trace(() -> process + " extended " + valueOf(extended.lockId()));
+		}
+		else if (event instanceof LockLostEvent lost) {
+			this.statistics.lost();
+			this.world.trace(() -> process + " lost " + valueOf(lost.lockId()) + ": " + lost.error().getMessage());
+			eventsOf(process, lost.lockId()).lost++;
+			process.observe(() -> {
+				LockHandle lock = this.handles.get(lost.lockId());
+				if (lock != null && lock.isValid()) {
+					this.world.fail("a lock that is reported lost is valid: " + lock.value());
+				}
+			});
+		}
+		else if (event instanceof LockReleasedEvent released) {
+			this.world.trace(
+					() -> process + " released " + valueOf(released.lockId()) + ", was valid: " + released.wasValid());
+			Events events = eventsOf(process, released.lockId());
+			events.released++;
+			events.releasedLost += released.wasValid() ? 0 : 1;
+		}
+		else if (event instanceof LockReleaseFailedEvent failed) {
+			this.world.trace(() -> process + " could not release " + valueOf(failed.lockId()));
+			eventsOf(process, failed.lockId()).releaseFailed++;
+		}
+		else if (event instanceof NodeDownEvent down) {
+			this.world.trace(() -> process + " marked " + down.node() + " down: " + down.error().getMessage());
+		}
+		else if (event instanceof NodeUpEvent up) {
+			this.world.trace(() -> process + " marked " + up.node() + " up");
+		}
+	}
+
+	private Events eventsOf(SimulatedProcess process, long lockId) {
+		return this.events.computeIfAbsent(lockId, (key) -> new Events(process));
+	}
+
+	private String valueOf(long lockId) {
+		LockHandle lock = this.handles.get(lockId);
+		return (lock != null) ? lock.value() : "an unknown lock";
 	}
 
 	/**
@@ -440,10 +456,11 @@ final class Oracle {
 
 	/** Every lock that was acquired has ended once, and its owner was told how. */
 	void checkEvents() {
-		this.events.forEach((lock, events) -> {
-			boolean lostIsDone = lock.lost().toCompletableFuture().isDone();
+		this.events.forEach((id, events) -> {
+			LockHandle lock = this.handles.get(id);
+			boolean lostIsDone = (lock != null) ? lock.lost().toCompletableFuture().isDone() : events.lost == 1;
 			if (!events.process.hasEnded() && !(events.areRight() && lostIsDone == (events.lost == 1))) {
-				this.world.fail("events: " + lock.value() + " was reported " + events);
+				this.world.fail("events: " + valueOf(id) + " was reported " + events);
 			}
 		});
 	}

@@ -8,8 +8,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.LongConsumer;
 
+import io.github.redlock.RedlockListener;
 import io.github.redlock.core.DefaultRedlock;
 import io.github.redlock.core.RedlockBuilder;
+import io.github.redlock.event.LockNotAcquiredEvent;
+import io.github.redlock.event.NodeErrorEvent;
+import io.github.redlock.event.RedlockEvent;
 import io.github.redlock.spi.TimeSource;
 
 /**
@@ -95,7 +99,19 @@ final class SimulatedProcess implements TimeSource {
 			String value = this + "-" + attempt[0]++;
 			oracle.attempt(this, value);
 			return value;
-		}).listener(oracle.listener(this));
+		}).listener(new RedlockListener() {
+
+			@Override
+			public boolean supportsEventType(Class<? extends RedlockEvent> type) {
+				return type != LockNotAcquiredEvent.class && type != NodeErrorEvent.class;
+			}
+
+			@Override
+			public void onEvent(RedlockEvent event) {
+				oracle.onEvent(SimulatedProcess.this, event);
+			}
+
+		}).observer(oracle.observer());
 	}
 
 	DefaultRedlock redlock() {

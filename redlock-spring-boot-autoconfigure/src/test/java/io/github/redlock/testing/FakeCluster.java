@@ -7,13 +7,21 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-import io.github.redlock.LockHandle;
-import io.github.redlock.LockLostException;
-import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.LockReleaseException;
 import io.github.redlock.RedlockListener;
 import io.github.redlock.core.DefaultRedlock;
 import io.github.redlock.core.RedlockBuilder;
+import io.github.redlock.event.LockAcquiredEvent;
+import io.github.redlock.event.LockExtendedEvent;
+import io.github.redlock.event.LockLostEvent;
+import io.github.redlock.event.LockNotAcquiredEvent;
+import io.github.redlock.event.LockReleaseFailedEvent;
+import io.github.redlock.event.LockReleasedEvent;
+import io.github.redlock.event.NodeDownEvent;
+import io.github.redlock.event.NodeErrorEvent;
+import io.github.redlock.event.NodeUpEvent;
+import io.github.redlock.event.QuorumLostEvent;
+import io.github.redlock.event.QuorumRegainedEvent;
+import io.github.redlock.event.RedlockEvent;
 
 /**
  * A set of {@link FakeLockNode fake nodes} that share one {@link VirtualTime}.
@@ -94,63 +102,45 @@ public final class FakeCluster {
 		}
 
 		@Override
-		public void acquired(LockHandle lock) {
-			this.events.add("acquired " + lock.resources());
+		public void onEvent(RedlockEvent event) {
+			this.events.add(describe(event));
 		}
 
-		@Override
-		public void acquireFailed(List<String> resources, LockNotAcquiredException error) {
-			this.events.add("acquireFailed " + resources + " " + error.getReason());
-		}
-
-		@Override
-		public void extended(LockHandle lock, Duration remaining) {
-			this.events.add("extended " + lock.resources());
-		}
-
-		@Override
-		public void lost(LockHandle lock, LockLostException error) {
-			this.events.add("lost " + lock.resources());
-		}
-
-		@Override
-		public void released(LockHandle lock, boolean wasValid) {
-			this.events.add("released " + lock.resources() + " " + wasValid);
-		}
-
-		@Override
-		public void releaseFailed(LockHandle lock, LockReleaseException error) {
-			this.events.add("releaseFailed " + lock.resources());
-		}
-
-		@Override
-		public void nodeError(String node, Throwable error) {
-			this.events.add("nodeError " + node);
-		}
-
-		@Override
-		public void nodeDown(String node, Throwable error) {
-			this.events.add("nodeDown " + node);
-		}
-
-		@Override
-		public void quorumLost(int voting, int quorum) {
-			this.events.add("quorumLost " + voting + " of " + quorum);
-		}
-
-		@Override
-		public void quorumRegained(int voting, int quorum) {
-			this.events.add("quorumRegained " + voting + " of " + quorum);
-		}
-
-		@Override
-		public void nodesConflict(String problem) {
-			this.events.add("nodesConflict");
-		}
-
-		@Override
-		public void nodeUp(String node) {
-			this.events.add("nodeUp " + node);
+		public static String describe(RedlockEvent event) {
+			if (event instanceof LockAcquiredEvent e) {
+				return "acquired " + e.resources();
+			}
+			if (event instanceof LockNotAcquiredEvent e) {
+				return "acquireFailed " + e.resources() + " " + e.error().getReason();
+			}
+			if (event instanceof LockExtendedEvent e) {
+				return "extended " + e.resources();
+			}
+			if (event instanceof LockLostEvent e) {
+				return "lost " + e.resources();
+			}
+			if (event instanceof LockReleasedEvent e) {
+				return "released " + e.resources() + " " + e.wasValid();
+			}
+			if (event instanceof LockReleaseFailedEvent e) {
+				return "releaseFailed " + e.resources();
+			}
+			if (event instanceof NodeErrorEvent e) {
+				return "nodeError " + e.node();
+			}
+			if (event instanceof NodeDownEvent e) {
+				return "nodeDown " + e.node();
+			}
+			if (event instanceof NodeUpEvent e) {
+				return "nodeUp " + e.node();
+			}
+			if (event instanceof QuorumLostEvent e) {
+				return "quorumLost " + e.availableNodes() + " of " + e.quorum();
+			}
+			if (event instanceof QuorumRegainedEvent e) {
+				return "quorumRegained " + e.availableNodes() + " of " + e.quorum();
+			}
+			return "nodesConflict";
 		}
 
 	}

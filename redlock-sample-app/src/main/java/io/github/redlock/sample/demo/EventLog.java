@@ -80,37 +80,37 @@ class EventLog {
 
 	@EventListener
 	void on(QuorumLostEvent event) {
-		add(Level.ERROR, "Quorum lost: locks cannot be acquired (available nodes: " + event.voting() + ", required: "
-				+ event.quorum() + ")");
+		add(Level.ERROR, "Quorum lost: locks cannot be acquired (available nodes: " + event.availableNodes()
+				+ ", required: " + event.quorum() + ")");
 	}
 
 	@EventListener
 	void on(QuorumRegainedEvent event) {
-		add(Level.SUCCESS, "Quorum restored: " + event.voting() + " nodes are available");
+		add(Level.SUCCESS, "Quorum restored: " + event.availableNodes() + " nodes are available");
 	}
 
 	@EventListener
 	void on(LockAcquiredEvent event) {
-		if (!isTicketPurchase(event.lock().resources()) && !event.lock().resources().contains("sales-report")) {
-			add(Level.INFO, "Acquired " + text(event.lock().resources()) + ", token " + event.lock().fencingToken());
+		if (!isTicketPurchase(event.resources()) && !event.resources().contains("sales-report")) {
+			add(Level.INFO, "Acquired " + text(event.resources()) + ", token " + event.fencingToken().orElse(0));
 		}
 	}
 
 	@EventListener
 	void on(LockReleasedEvent event) {
-		if (event.wasValid() && !isTicketPurchase(event.lock().resources())) {
-			add(Level.INFO, "Released " + text(event.lock().resources()) + ", token " + event.lock().fencingToken());
+		if (event.wasValid() && !isTicketPurchase(event.resources())) {
+			add(Level.INFO, "Released " + text(event.resources()) + ", token " + event.fencingToken().orElse(0));
 		}
 	}
 
 	@EventListener
 	void on(LockLostEvent event) {
-		add(Level.WARNING, "Lost " + text(event.lock().resources()) + ", token " + event.lock().fencingToken());
+		add(Level.WARNING, "Lost " + text(event.resources()) + ", token " + event.fencingToken().orElse(0));
 	}
 
 	@EventListener
 	void on(LockReleaseFailedEvent event) {
-		add(Level.WARNING, "Release of " + text(event.lock().resources())
+		add(Level.WARNING, "Release of " + text(event.resources())
 				+ " was not confirmed by a quorum; the remaining keys will expire");
 	}
 

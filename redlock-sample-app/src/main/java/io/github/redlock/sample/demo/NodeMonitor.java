@@ -9,19 +9,18 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-import org.jspecify.annotations.Nullable;
-
-import org.springframework.stereotype.Component;
-
 import io.github.redlock.LockHandle;
-import io.github.redlock.RedlockObserver;
 import io.github.redlock.RedlockStatus;
 import io.github.redlock.RedlockStatus.NodeStatus;
 import io.github.redlock.core.DefaultRedlock;
 import io.github.redlock.sample.demo.InstanceView.LockView;
 import io.github.redlock.sample.demo.InstanceView.NodeState;
 import io.github.redlock.sample.demo.InstanceView.NodeView;
+import io.github.redlock.spi.RedlockObserver;
 import io.github.redlock.spi.Vote;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.stereotype.Component;
 
 /**
  * Converts the client status into views for the page. An available node is reported as

@@ -1,16 +1,17 @@
-package io.github.redlock;
+package io.github.redlock.spi;
 
 import java.util.concurrent.CompletableFuture;
 
+import io.github.redlock.AsyncLockCallback;
+import io.github.redlock.LockCallback;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Goes around the blocks that a client runs under its locks ({@link Redlock#using} and
- * {@link Redlock#usingAsync}), from the call to the end of the release. It sees a block
- * as a whole, which a {@link RedlockObserver} does not. It runs on the calling thread and
- * has to run the block exactly once; what it throws comes out.
- * <p>
- * Thread-safe implementations only.
+ * Internal hook that wraps {@link Redlock#using} and {@link Redlock#usingAsync} in an
+ * observation, so that the core does not depend on Micrometer. Implementations must be
+ * thread-safe and must run the block exactly once, on the calling thread.
  *
  * @since 0.1.0
  */

@@ -1,0 +1,12 @@
+package io.github.redlock.event;
+
+/**
+ * Published when another running instance uses an incompatible node list, so that both
+ * instances could hold the same lock.
+ *
+ * @param nodeSet the name of the node set
+ * @param description a message that names both node lists
+ * @since 0.1.0
+ */
+public record NodeListConflictEvent(String nodeSet, String description) implements RedlockEvent {
+}
