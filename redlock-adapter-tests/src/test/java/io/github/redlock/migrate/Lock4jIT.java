@@ -48,7 +48,7 @@ class Lock4jIT extends AbstractMigrationIT {
 				return lock.release();
 			}
 			catch (LockReleaseException ex) {
-				// The work is done. The release is sent again.
+				// The release is retried in the background.
 				return true;
 			}
 		}

@@ -130,7 +130,7 @@ class RedlockMetricsTests {
 
 	@Test
 	void everyNameIsDocumented() throws IOException, IllegalAccessException {
-		assertThat(Files.readString(OPERATIONS.resolveSibling("operations.md"))).contains(names());
+		assertThat(Files.readString(OPERATIONS.resolve("monitoring.md"))).contains(names());
 	}
 
 }

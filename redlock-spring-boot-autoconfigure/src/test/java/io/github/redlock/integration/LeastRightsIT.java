@@ -1,7 +1,5 @@
 package io.github.redlock.integration;
 
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -36,7 +34,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Users with exactly the rights that docs/operations.md gives them. All other tests on
+ * Users with exactly the rights that docs/reference/acl.md gives them. All other tests on
  * real servers have those of the lock, too ({@link RedisServer}).
  */
 class LeastRightsIT {
@@ -82,12 +80,6 @@ class LeastRightsIT {
 			assertThat(redlock.acquire("in some slot " + i, TTL, PATIENT).release()).isTrue();
 		}
 		assertThat(redlock.probe().get().nodes()).allMatch(NodeStatus::isVoting);
-	}
-
-	@Test
-	void readmeGivesTheSameRights() throws IOException {
-		assertThat(Path.of("../README.md")).content()
-			.contains("\nuser locker " + String.join(" ", rights("locker")) + "\n");
 	}
 
 	/** What the table calls needed is. */

@@ -42,10 +42,11 @@ class AlertRulesTests {
 
 	@Test
 	void eachAlertLeadsToItsParagraph() throws IOException {
-		String page = Files.readString(Document.ROOT.resolve("docs/operations.md"));
+		String page = Files.readString(Document.ROOT.resolve("docs/operations/monitoring.md"));
 		String rules = Files.readString(RULES);
 		assertThat(alerts()).allSatisfy((alert) -> {
-			assertThat(rules).contains("docs/operations.md#" + alert.toLowerCase(java.util.Locale.ROOT) + "\n");
+			assertThat(rules)
+				.contains("docs/operations/monitoring.md#" + alert.toLowerCase(java.util.Locale.ROOT) + "\n");
 			assertThat(page).contains("### " + alert + "\n");
 		});
 	}

@@ -21,7 +21,7 @@ import io.github.redlock.autoconfigure.RedlockProperties;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** docs/properties.md says what the configuration metadata in the jar says. */
+/** Checks that the properties page matches the configuration metadata. */
 class PropertiesPageTests {
 
 	private static final Map<String, Class<?>> ENTRIES = Map.of("redlock.nodes[].", RedlockProperties.Node.class,
@@ -32,12 +32,12 @@ class PropertiesPageTests {
 
 	private static Map<String, Row> rows() {
 		Map<String, Row> rows = new TreeMap<>();
-		for (String line : Document.of("docs/properties.md").prose()) {
+		for (String line : Document.of("docs/reference/properties.md").prose()) {
 			if (line.startsWith("| `redlock.") || line.startsWith("| `management.")) {
 				String[] cells = line.substring(1, line.lastIndexOf('|')).split("\\|");
-				assertThat(cells).as(line).hasSize(5);
+				assertThat(cells).as(line).hasSize(4);
 				String name = cells[0].replace('`', ' ').strip();
-				Row before = rows.put(name, new Row(cells[1].strip(), cells[2].strip(), cells[4].strip()));
+				Row before = rows.put(name, new Row(cells[1].strip(), cells[2].strip(), cells[3].strip()));
 				assertThat(before).as("%s is listed once", name).isNull();
 			}
 		}
@@ -102,7 +102,7 @@ class PropertiesPageTests {
 			case "java.lang.Boolean" -> "boolean";
 			case "java.lang.Integer" -> "integer";
 			case "java.lang.Double" -> "number";
-			case "java.lang.String" -> "text";
+			case "java.lang.String" -> "string";
 			case "java.time.Duration" -> "duration";
 			case "java.util.List" -> "list";
 			case "java.util.Map" -> "map";

@@ -95,7 +95,7 @@ class ReadmeTests {
 
 	@Test
 	void yamlSnippetConfiguresTwoSetsOfNodes() throws IOException {
-		List<PropertySource<?>> sources = yaml("docs/properties.md", "sets:");
+		List<PropertySource<?>> sources = yaml("docs/reference/properties.md", "sets:");
 		new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class, SslAutoConfiguration.class))
 			.withInitializer((context) -> sources

@@ -177,7 +177,7 @@ public final class RedisServer implements AutoCloseable {
 	/** Return the documented ACL rules of the given user, excluding the password. */
 	public static List<String> documentedRights(String user) {
 		String prefix = "user " + user + " on >secret ";
-		try (Stream<String> lines = Files.lines(Path.of("..", "docs", "operations.md"))) {
+		try (Stream<String> lines = Files.lines(Path.of("..", "docs", "reference", "acl.md"))) {
 			return lines.filter((line) -> line.startsWith(prefix))
 				.findFirst()
 				.map((line) -> List.of(line.substring(prefix.length()).split(" ")))
