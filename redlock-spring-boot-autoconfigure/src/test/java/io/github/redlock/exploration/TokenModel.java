@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * model does not check mutual exclusion, which depends on timing. It checks token
  * ordering, which protects the resource if mutual exclusion fails.
  * <p>
- * Optionally, one client locks a second resource that shares the fencing counter. Clients
+ * Optionally, one client locks another resource that shares the fencing counter. Clients
  * can also set the key and raise the counter with two separate commands instead of one
  * atomic script.
  */
@@ -296,8 +296,8 @@ final class TokenModel {
 	 * first
 	 * @param countsPerNode whether to use the naive scheme, in which each node counts its
 	 * grants and the token is the highest count
-	 * @param sharedCounter whether the last client locks a second resource that shares
-	 * the fencing counter
+	 * @param sharedCounter whether the last client locks another resource that shares the
+	 * fencing counter
 	 * @param twoCommands whether the key and the counter are set by separate commands
 	 * @param requiresRaise whether a vote is rejected if the second command cannot raise
 	 * the counter
@@ -313,7 +313,7 @@ final class TokenModel {
 		}
 
 		/**
-		 * Return a copy in which one client locks a second resource that shares the
+		 * Return a copy in which one client locks another resource that shares the
 		 * counter.
 		 */
 		Rules withSharedCounter() {

@@ -28,7 +28,7 @@ open class CoroutineSeats(private val store: CoroutineSeatStore, private val red
 	}
 
 	open suspend fun reserveByHand(seat: String): Int = coroutineScope {
-		redlock.usingAsync("seat:$seat", Duration.ofSeconds(10)) { lock, _ ->
+		redlock.usingAsync("seat:$seat", Duration.ofSeconds(10)) { lock ->
 			future { store.reserve(seat, lock.fencingToken()) }
 		}.await()
 	}
