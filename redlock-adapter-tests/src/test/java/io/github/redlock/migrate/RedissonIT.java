@@ -76,10 +76,10 @@ class RedissonIT extends AbstractMigrationIT {
 			otherHolder.release();
 			both.lockInterruptibly();
 			assertThat(old.isLocked()).isTrue();
-			assertThat(CurrentLock.find(redlock, "b")).isPresent();
+			assertThat(CurrentLock.get().resources()).containsExactly("b");
 			both.unlock();
 			assertThat(old.isLocked()).isFalse();
-			assertThat(CurrentLock.find(redlock, "b")).isEmpty();
+			assertThat(CurrentLock.find()).isEmpty();
 		}
 		finally {
 			redisson.shutdown();
