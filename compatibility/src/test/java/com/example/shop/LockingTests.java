@@ -83,8 +83,8 @@ class LockingTests {
 		Redlock holder = this.shops.start().getBean(Redlock.class);
 		Redlock waiter = this.shops.start().getBean(Redlock.class);
 		LockHandle held = holder.acquire("a", TTL);
-		CompletableFuture<LockHandle> waiting = waiter.acquireAsync(List.of("a"), TTL,
-				LockOptions.builder().waitTime(Duration.ofSeconds(40)).build());
+		CompletableFuture<LockHandle> waiting = waiter.acquireAsync(List.of("a"),
+				LockOptions.builder().ttl(TTL).waitTime(Duration.ofSeconds(40)).build());
 		await().atMost(Duration.ofSeconds(20)).until(() -> subscribers() > 0);
 		held.release();
 		assertThat(waiting.get(20, TimeUnit.SECONDS).release()).isTrue();

@@ -5,17 +5,14 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 
+import io.github.redlock.spi.LockRules;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings of one lock that differ from those of the {@link Redlock}. They hold for its
- * whole life: wait time and retry count bound the acquisition; delay and jitter set the
- * pauses between attempts to acquire and to extend; the drift factor counts for every
- * validity. A release is sent again until it is confirmed, whatever the options. What is
- * not set is inherited.
- * <p>
- * Immutable, thread-safe, meant to be shared. <pre>{@code
- * LockOptions patient = LockOptions.builder().waitTime(Duration.ofSeconds(10)).build();
+ * The settings of one lock that differ from the defaults of its {@link Redlock}. They
+ * apply for the lifetime of the lock. Instances are immutable and can be shared.
+ * <pre>{@code
+ * LockOptions options = LockOptions.builder().waitTime(Duration.ofSeconds(10)).build();
  * }</pre>
  *
  * @since 0.1.0
@@ -23,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class LockOptions {
 
 	/**
-	 * The largest drift factor accepted; at 0.5, half of every ttl would be thrown away.
+	 * The maximum drift factor, which reserves half of the TTL.
 	 */
 	public static final double MAX_DRIFT_FACTOR = 0.5;
 
@@ -35,7 +32,7 @@ public final class LockOptions {
 
 	private static final LockOptions DEFAULTS = builder().build();
 
-	/** Nobody else has it, so that it does not change any more. */
+	/** A private copy that is never modified. */
 	private final Builder settings;
 
 	private LockOptions(Builder builder) {
@@ -43,15 +40,15 @@ public final class LockOptions {
 	}
 
 	/**
-	 * Inherit everything.
-	 * @return options in which nothing is set
+	 * Return options that inherit all settings from the client.
+	 * @return options without any settings
 	 */
 	public static LockOptions defaults() {
 		return DEFAULTS;
 	}
 
 	/**
-	 * Start with nothing set.
+	 * Create a builder without any settings.
 	 * @return a new builder
 	 */
 	public static Builder builder() {
@@ -59,7 +56,7 @@ public final class LockOptions {
 	}
 
 	/**
-	 * Start with what is set here.
+	 * Create a builder that is initialized with these options.
 	 * @return a new builder
 	 */
 	public Builder toBuilder() {
@@ -67,80 +64,98 @@ public final class LockOptions {
 	}
 
 	/**
-	 * What the lock is for, for metrics and status: one name for many resources.
-	 * @return the name, if set
+	 * Return a copy of these options with the given {@linkplain Builder#ttl TTL}.
+	 * @param ttl a positive whole number of milliseconds, at most {@link Redlock#MAX_TTL}
+	 * @return the new options
+	 * @throws IllegalArgumentException if the TTL is out of range
+	 */
+	public LockOptions withTtl(Duration ttl) {
+		return toBuilder().ttl(ttl).build();
+	}
+
+	/**
+	 * Return the name used in metrics and status reports.
+	 * @return the value, if set
 	 */
 	public Optional<String> name() {
 		return Optional.ofNullable(this.settings.name);
 	}
 
 	/**
-	 * How long an acquisition may wait.
-	 * @return the wait time, if set
+	 * Return the TTL.
+	 * @return the value, if set
+	 */
+	public Optional<Duration> ttl() {
+		return Optional.ofNullable(this.settings.ttl);
+	}
+
+	/**
+	 * Return the maximum time to wait for the lock.
+	 * @return the value, if set
 	 */
 	public Optional<Duration> waitTime() {
 		return Optional.ofNullable(this.settings.waitTime);
 	}
 
 	/**
-	 * How often a failed attempt is repeated, or the time that this takes.
-	 * @return the retry count, if set
+	 * Return the number of retries after a failed attempt.
+	 * @return the value, if set
 	 */
 	public Optional<Integer> retryCount() {
 		return Optional.ofNullable(this.settings.retryCount);
 	}
 
 	/**
-	 * How long to pause between two attempts.
-	 * @return the retry delay, if set
+	 * Return the delay between attempts.
+	 * @return the value, if set
 	 */
 	public Optional<Duration> retryDelay() {
 		return Optional.ofNullable(this.settings.retryDelay);
 	}
 
 	/**
-	 * By how much the pause varies.
-	 * @return the retry jitter, if set
+	 * Return the maximum random variation of the retry delay.
+	 * @return the value, if set
 	 */
 	public Optional<Duration> retryJitter() {
 		return Optional.ofNullable(this.settings.retryJitter);
 	}
 
 	/**
-	 * The part of the ttl that is given up for clocks of different speed.
-	 * @return the drift factor, if set
+	 * Return the fraction of the TTL that is reserved for clock drift.
+	 * @return the value, if set
 	 */
 	public Optional<Double> driftFactor() {
 		return Optional.ofNullable(this.settings.driftFactor);
 	}
 
 	/**
-	 * Whether an interrupt ends the waiting.
-	 * @return the switch, if set
+	 * Return whether an interrupt ends the wait for the lock.
+	 * @return the value, if set
 	 */
 	public Optional<Boolean> interruptible() {
 		return Optional.ofNullable(this.settings.interruptible);
 	}
 
 	/**
-	 * Whether the lock is extended until it is released.
-	 * @return the switch, if set
+	 * Return whether the lock is renewed until it is released.
+	 * @return the value, if set
 	 */
 	public Optional<Boolean> autoExtend() {
 		return Optional.ofNullable(this.settings.autoExtend);
 	}
 
 	/**
-	 * How long the resource stays locked even if the lock is released earlier.
-	 * @return the minimum, if set
+	 * Return the minimum time for which the resource stays locked.
+	 * @return the value, if set
 	 */
 	public Optional<Duration> holdAtLeast() {
 		return Optional.ofNullable(this.settings.holdAtLeast);
 	}
 
 	/**
-	 * When the lock ends however often it is extended.
-	 * @return the maximum, if set
+	 * Return the maximum time for which the lock can be held.
+	 * @return the value, if set
 	 */
 	public Optional<Duration> maxHold() {
 		return Optional.ofNullable(this.settings.maxHold);
@@ -171,7 +186,7 @@ public final class LockOptions {
 	}
 
 	/**
-	 * Whether the other options have the same settings, with the same values.
+	 * Return whether the other object has the same settings.
 	 */
 	@Override
 	public boolean equals(@Nullable Object other) {
@@ -185,11 +200,14 @@ public final class LockOptions {
 	}
 
 	/**
-	 * Collects the settings and checks each one as it is given. Not thread-safe.
+	 * A builder that validates each setting and throws an
+	 * {@link IllegalArgumentException} for a value that is out of range. Not thread-safe.
 	 */
 	public static final class Builder {
 
 		private @Nullable String name;
+
+		private @Nullable Duration ttl;
 
 		private @Nullable Duration waitTime;
 
@@ -220,6 +238,7 @@ public final class LockOptions {
 
 		private Builder(Builder other) {
 			this.name = other.name;
+			this.ttl = other.ttl;
 			this.waitTime = other.waitTime;
 			this.retryCount = other.retryCount;
 			this.retryDelay = other.retryDelay;
@@ -235,32 +254,45 @@ public final class LockOptions {
 		}
 
 		private @Nullable Object[] all() {
-			return new @Nullable Object[] { this.name, this.waitTime, this.retryCount, this.retryDelay,
+			return new @Nullable Object[] { this.name, this.ttl, this.waitTime, this.retryCount, this.retryDelay,
 					this.retryJitter, this.driftFactor, this.interruptible, this.autoExtend, this.holdAtLeast,
 					this.maxHold, this.mode, this.permits, this.asyncRelease };
 		}
 
 		/**
-		 * What the lock is for. It is a tag of each metric, so the same name is to be
-		 * used for all resources of a kind: {@code pay}, and not {@code pay order 42}.
-		 * @param name not blank; none by default, and for annotated methods their class
-		 * and name
-		 * @return this
+		 * Set the name used in metrics and status reports. Because it becomes a metric
+		 * tag, use one name for all resources of a kind: {@code pay}, not
+		 * {@code pay order 42}.
+		 * @param name a non-blank name; by default there is none, and annotated methods
+		 * use their class and method name
+		 * @return this builder
 		 */
 		public Builder name(String name) {
 			if (name.isBlank()) {
-				throw new IllegalArgumentException(
-						"name \"" + name + "\" is blank; leave it out, or say what is locked");
+				throw new IllegalArgumentException("name \"" + name + "\" is blank; omit it or specify a name");
 			}
 			this.name = name;
 			return this;
 		}
 
 		/**
-		 * How long an acquisition may wait, whatever the retry count says. With zero
-		 * there is exactly one attempt.
-		 * @param waitTime zero or more
-		 * @return this
+		 * Set how long the nodes keep the lock unless it is extended. For a renewed lock,
+		 * the TTL is the time until the lock expires if its process dies.
+		 * @param ttl a positive whole number of milliseconds, at most
+		 * {@link Redlock#MAX_TTL}; defaults to {@code redlock.ttl}, which is 30 seconds
+		 * @return this builder
+		 */
+		public Builder ttl(Duration ttl) {
+			this.ttl = LockRules.require("ttl", ttl, LockRules::ttl);
+			return this;
+		}
+
+		/**
+		 * Set the maximum time to wait for the lock. A wait time takes precedence over
+		 * the retry count.
+		 * @param waitTime zero (do not wait) or more; defaults to
+		 * {@code redlock.wait-time}, which is not set
+		 * @return this builder
 		 */
 		public Builder waitTime(Duration waitTime) {
 			this.waitTime = LockRules.require("waitTime", waitTime, LockRules::waitTime);
@@ -268,11 +300,12 @@ public final class LockOptions {
 		}
 
 		/**
-		 * How many more attempts follow a failed one, or, once a release has ended a
-		 * pause early, the time that they would take. Without effect where a wait time is
-		 * set, here or in the defaults.
-		 * @param retryCount zero or more, or -1 to go on without limit
-		 * @return this
+		 * Set the number of retries after a failed attempt. If the nodes send release
+		 * notifications, the caller instead waits for as long as these retries would
+		 * take. Ignored if a wait time is set, here or in the defaults.
+		 * @param retryCount zero or more, or -1 for no limit; defaults to
+		 * {@code redlock.retry.count}
+		 * @return this builder
 		 */
 		public Builder retryCount(int retryCount) {
 			this.retryCount = LockRules.require("retryCount", retryCount, LockRules::retryCount);
@@ -280,12 +313,11 @@ public final class LockOptions {
 		}
 
 		/**
-		 * How long to pause before the next attempt. Where the nodes tell of releases,
-		 * that is the first pause; each one after it is twice as long, up to 5 s or this
-		 * delay, and ends with the ttl of the holder. The time is bounded then, by what
-		 * the retries would have taken.
-		 * @param retryDelay zero or more
-		 * @return this
+		 * Set the delay between attempts to acquire or extend the lock. If the nodes send
+		 * release notifications, a waiting caller doubles the delay after each attempt,
+		 * up to 5 seconds or this delay, whichever is longer.
+		 * @param retryDelay zero or more; defaults to {@code redlock.retry.delay}
+		 * @return this builder
 		 */
 		public Builder retryDelay(Duration retryDelay) {
 			this.retryDelay = LockRules.require("retryDelay", retryDelay, LockRules::retryPause);
@@ -293,10 +325,10 @@ public final class LockOptions {
 		}
 
 		/**
-		 * The most by which a pause is made longer or shorter, at random, so that
-		 * competitors do not stay in step.
-		 * @param retryJitter zero or more
-		 * @return this
+		 * Set the maximum random time that is added to or subtracted from each retry
+		 * delay, so that competing callers do not retry in lockstep.
+		 * @param retryJitter zero or more; defaults to {@code redlock.retry.jitter}
+		 * @return this builder
 		 */
 		public Builder retryJitter(Duration retryJitter) {
 			this.retryJitter = LockRules.require("retryJitter", retryJitter, LockRules::retryPause);
@@ -304,9 +336,10 @@ public final class LockOptions {
 		}
 
 		/**
-		 * The part of the ttl that is given up because clocks run at different speed.
-		 * @param driftFactor from 0 to {@value LockOptions#MAX_DRIFT_FACTOR}
-		 * @return this
+		 * Set the fraction of the TTL that is reserved for clock drift.
+		 * @param driftFactor from 0 to {@value LockOptions#MAX_DRIFT_FACTOR}; defaults to
+		 * {@code redlock.drift-factor}, which is 0.01
+		 * @return this builder
 		 */
 		public Builder driftFactor(double driftFactor) {
 			this.driftFactor = LockRules.require("driftFactor", driftFactor, LockRules::driftFactor);
@@ -314,11 +347,12 @@ public final class LockOptions {
 		}
 
 		/**
-		 * Whether an interrupt of the waiting thread ends the waiting. If not, the caller
-		 * keeps its place among those who wait, and its interrupt flag is set again at
-		 * the end. Without effect on asynchronous calls.
-		 * @param interruptible the switch, on by default
-		 * @return this
+		 * Set whether an interrupt ends the wait for the lock. If not, the caller keeps
+		 * its position in the queue, and its interrupt flag is restored afterwards. Has
+		 * no effect on asynchronous calls.
+		 * @param interruptible whether the wait is interruptible; defaults to
+		 * {@code true}
+		 * @return this builder
 		 */
 		public Builder interruptible(boolean interruptible) {
 			this.interruptible = interruptible;
@@ -326,12 +360,13 @@ public final class LockOptions {
 		}
 
 		/**
-		 * Whether the lock is extended, again and again, until it is released. By default
-		 * {@code acquire} and {@code tryAcquire} do not, {@code using} and the annotation
-		 * do. A handle that nobody releases is extended for as long as the process lives,
-		 * unless there is a {@link #maxHold maxHold}.
-		 * @param autoExtend the switch
-		 * @return this
+		 * Set whether the lock is renewed until it is released. A renewed handle that is
+		 * never released remains held for the life of the process, unless {@link #maxHold
+		 * maxHold} is set.
+		 * @param autoExtend whether to renew the lock; by default, the {@code acquire}
+		 * and {@code tryAcquire} methods of {@link Redlock} do not renew it, and all
+		 * other forms do
+		 * @return this builder
 		 */
 		public Builder autoExtend(boolean autoExtend) {
 			this.autoExtend = autoExtend;
@@ -339,16 +374,12 @@ public final class LockOptions {
 		}
 
 		/**
-		 * Keep the resource locked for at least this long, counted from the acquisition:
-		 * a lock that is released earlier is not deleted on the nodes, but expires there
-		 * when the time is over. For jobs that may be done before the clock of another
-		 * machine has reached the time at which they are due. The release does not wait;
-		 * a lock that was lost, or whose process died, is not kept.
-		 * <p>
-		 * Longer than the ttl only with auto-extension.
-		 * @param holdAtLeast zero or more, at most {@link Redlock#MAX_TTL}; by default
-		 * the release deletes the lock
-		 * @return this
+		 * Set the minimum time, measured from the acquisition, for which the resource
+		 * stays locked. An earlier release returns without waiting, and the keys expire
+		 * when this time has elapsed. The minimum does not apply if the lock is lost or
+		 * its process dies, and it may exceed the TTL only if the lock is renewed.
+		 * @param holdAtLeast from zero (the default) to {@link Redlock#MAX_TTL}
+		 * @return this builder
 		 */
 		public Builder holdAtLeast(Duration holdAtLeast) {
 			this.holdAtLeast = LockRules.require("holdAtLeast", holdAtLeast, LockRules::holdAtLeast);
@@ -356,11 +387,11 @@ public final class LockOptions {
 		}
 
 		/**
-		 * The longest that a lock may be held, counted from the acquisition. No extension
-		 * carries it further: the lock is lost then, which is reported as every loss is,
-		 * and others can have the resource although its holder may be stuck.
-		 * @param maxHold positive, not less than holdAtLeast; without limit by default
-		 * @return this
+		 * Set the maximum time, measured from the acquisition, for which the lock can be
+		 * held. After this time, the lock is lost regardless of extensions, and another
+		 * caller can acquire it even if the holder is still running.
+		 * @param maxHold a positive duration, at least holdAtLeast; unlimited by default
+		 * @return this builder
 		 */
 		public Builder maxHold(Duration maxHold) {
 			this.maxHold = LockRules.require("maxHold", maxHold, LockRules::maxHold);

@@ -3,37 +3,36 @@ package io.github.redlock;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes locks on a quorum of independent Redis nodes, by the Redlock algorithm.
- * <p>
- * Thread-safe. Locks are not re-entrant here: a second {@code acquire} of the same
- * resource waits for the first, whichever thread asks. (The annotation re-enters.)
- * Several resources given in one call are locked together or not at all, so two callers
- * that name them in different order cannot block each other; a resource named twice
- * counts once. <pre>{@code
- * String receipt = redlock.using("order:42", Duration.ofSeconds(10), (lock) -> {
- *     String result = pay(42);
- *     lock.ensureValid();
- *     return result;
- * });
+ * Acquires distributed locks on a quorum of independent Redis nodes. Thread-safe.
+ * <pre>{@code
+ * redlock.run("report", (lock) -> reports.rebuild());
  * }</pre>
- * <h2>What every method has in common</h2>
+ * <p>
+ * The blocking scoped forms ({@code run}, {@code using}, {@code Lock} and annotated
+ * methods) renew the lock, set {@link CurrentLock} and reenter each other on the same
+ * thread. {@code usingAsync} renews the lock but never reenters. The {@code acquire}
+ * methods are the low-level form: they are not reentrant, and the caller extends and
+ * releases the lock.
+ * <p>
+ * Each operation accepts a resource, a resource and a TTL, a resource and
+ * {@link LockOptions}, or several resources and options.
  * <ul>
- * <li>A resource is any non-blank string. The ttl is a positive whole number of
- * milliseconds, at most {@link #MAX_TTL}, that leaves some validity after drift. Anything
- * else is an {@link IllegalArgumentException}, thrown at once by the asynchronous forms
- * too, and nothing is locked.</li>
- * <li>Where {@link LockOptions} are given they hold for the whole life of that lock.</li>
- * <li>An asynchronous form never blocks the calling thread. Its future completes on a
- * thread where dependent actions may block; so do those of its {@code ...Async} methods,
- * which never run on the calling thread, as others do if it has completed already.
- * Cancelling the future, or completing it in any other way, gives up the acquisition;
- * nothing stays locked.</li>
+ * <li>Several resources are locked together or not at all, so their order cannot cause a
+ * deadlock. Duplicates are ignored.</li>
+ * <li>A resource is any non-blank string. A TTL is a positive whole number of
+ * milliseconds, at most {@link #MAX_TTL}, and longer than the clock drift allowance.
+ * Invalid arguments cause an immediate {@link IllegalArgumentException}, even in the
+ * asynchronous methods.</li>
+ * <li>The asynchronous methods never block the calling thread. Their futures complete on
+ * a thread that may block. Canceling or otherwise completing such a future abandons the
+ * acquisition and leaves nothing locked.</li>
  * </ul>
  *
  * @see <a href=
@@ -43,237 +42,391 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Redlock {
 
-	/** The longest ttl accepted. */
+	/** The maximum TTL. */
 	Duration MAX_TTL = Duration.ofDays(3650);
 
 	/**
-	 * The ttl of the methods that take none.
-	 * @return the configured default, 30 seconds unless set
-	 */
-	Duration defaultTtl();
-
-	/**
-	 * What holds where the options of a call set nothing.
-	 * @return the configured defaults, complete but for a wait time and a maxHold that
-	 * there may not be
+	 * Return the default lock options, including the default TTL (30 seconds unless
+	 * configured).
+	 * @return the options that apply unless a call overrides them
 	 */
 	LockOptions defaultOptions();
 
 	/**
-	 * Find out, for instance at start-up, whether a ttl and options would be accepted
-	 * together.
-	 * @param ttl the ttl
-	 * @param options what differs from the defaults
-	 * @throws IllegalArgumentException if they would be rejected, or if the TTL exceeds a
-	 * nonzero restart quarantine, which a lock call only warns about
-	 */
-	void check(Duration ttl, LockOptions options);
-
-	/**
-	 * Wait for a lock.
-	 * <p>
-	 * Blocks for at most the wait time plus one attempt; without a wait time for at most
-	 * retryCount + 1 attempts plus retryCount x (retryDelay + retryJitter). An attempt
-	 * takes at most one command timeout, and another one each time that a fencing token
-	 * turns out to be out of date, which is bounded. If it fails, the release has been
-	 * sent to every node, unreachable ones included; a key whose release is lost goes by
-	 * its ttl.
-	 * @param resources what to lock, at least one
-	 * @param ttl how long the nodes keep the lock unless it is extended
-	 * @param options what differs from the defaults; auto-extension is off unless set
-	 * @return the lock, valid at this moment
-	 * @throws LockNotAcquiredException if there is no lock; the reason tells a held
-	 * resource from a missing quorum. An interrupt ends the waiting with this exception,
-	 * and the interrupt flag is set again
-	 */
-	LockHandle acquire(Collection<String> resources, Duration ttl, LockOptions options);
-
-	/**
-	 * {@link #acquire(Collection, Duration, LockOptions) Wait} for a lock.
-	 * @param resource what to lock
-	 * @return the lock, with the {@link #defaultTtl()}
-	 * @throws LockNotAcquiredException if there is no lock
+	 * Acquire a lock, with the default options.
+	 * @param resource the resource to lock
+	 * @return the lock
+	 * @throws LockNotAcquiredException if the lock was not acquired
+	 * @see #acquire(Collection, LockOptions)
 	 */
 	default LockHandle acquire(String resource) {
-		return acquire(Collections.singletonList(resource), defaultTtl(), LockOptions.defaults());
+		return acquire(resource, LockOptions.defaults());
 	}
 
 	/**
-	 * {@link #acquire(Collection, Duration, LockOptions) Wait} for a lock.
-	 * @param resource what to lock
+	 * Acquire a lock, with the given TTL.
+	 * @param resource the resource to lock
 	 * @param ttl how long the nodes keep the lock unless it is extended
 	 * @return the lock
-	 * @throws LockNotAcquiredException if there is no lock
+	 * @throws LockNotAcquiredException if the lock was not acquired
+	 * @see #acquire(Collection, LockOptions)
 	 */
 	default LockHandle acquire(String resource, Duration ttl) {
-		return acquire(Collections.singletonList(resource), ttl, LockOptions.defaults());
+		return acquire(resource, LockOptions.defaults().withTtl(ttl));
 	}
 
 	/**
-	 * {@link #acquire(Collection, Duration, LockOptions) Wait} for a lock.
-	 * @param resource what to lock
-	 * @param ttl how long the nodes keep the lock unless it is extended
-	 * @param options what differs from the defaults
+	 * Acquire a lock, with the given options.
+	 * @param resource the resource to lock
+	 * @param options the settings that differ from the defaults
 	 * @return the lock
-	 * @throws LockNotAcquiredException if there is no lock
+	 * @throws LockNotAcquiredException if the lock was not acquired
+	 * @see #acquire(Collection, LockOptions)
 	 */
-	default LockHandle acquire(String resource, Duration ttl, LockOptions options) {
-		return acquire(Collections.singletonList(resource), ttl, options);
+	default LockHandle acquire(String resource, LockOptions options) {
+		return acquire(Collections.singletonList(resource), options);
 	}
 
 	/**
-	 * {@link #acquire(Collection, Duration, LockOptions) Wait} for a lock on several
-	 * resources.
-	 * @param resources what to lock, at least one
-	 * @param ttl how long the nodes keep the lock unless it is extended
-	 * @return the lock
-	 * @throws LockNotAcquiredException if there is no lock
-	 */
-	default LockHandle acquire(Collection<String> resources, Duration ttl) {
-		return acquire(resources, ttl, LockOptions.defaults());
-	}
-
-	/**
-	 * {@link #acquire(Collection, Duration, LockOptions)} without blocking.
-	 * @param resources what to lock, at least one
-	 * @param ttl how long the nodes keep the lock unless it is extended
-	 * @param options what differs from the defaults
-	 * @return the lock, or exceptionally a {@link LockNotAcquiredException}
-	 */
-	CompletableFuture<LockHandle> acquireAsync(Collection<String> resources, Duration ttl, LockOptions options);
-
-	/**
-	 * {@link #acquire(String, Duration)} without blocking.
-	 * @param resource what to lock
-	 * @param ttl how long the nodes keep the lock unless it is extended
-	 * @return the lock, or exceptionally a {@link LockNotAcquiredException}
-	 */
-	default CompletableFuture<LockHandle> acquireAsync(String resource, Duration ttl) {
-		return acquireAsync(Collections.singletonList(resource), ttl, LockOptions.defaults());
-	}
-
-	/**
-	 * Ask for a lock that somebody else may have.
+	 * Acquire a lock, waiting if necessary. The lock is not reentrant and, unless
+	 * {@link LockOptions.Builder#autoExtend autoExtend} is set, it is not renewed.
 	 * <p>
-	 * Waits only if these options have a wait time; those of the defaults do not count,
-	 * and neither does a retry count. Without one, this blocks for a few round trips, or
-	 * as long as one {@link #acquire(Collection, Duration, LockOptions) attempt} may
-	 * take, and an interrupt has nothing to end, and is kept. Of several callers who ask
-	 * for a free resource at the same moment, one gets it.
-	 * @param resources what to lock, at least one
-	 * @param ttl how long the nodes keep the lock unless it is extended
-	 * @param options what differs from the defaults; auto-extension is off unless set
-	 * @return the lock, or empty if somebody else has it, or gets it just now
-	 * @throws LockNotAcquiredException for every other reason, a missing quorum above
-	 * all: an outage must not pass for contention
+	 * Blocks for at most the wait time plus one attempt. Without a wait time, the retry
+	 * settings limit the wait, by default to less than a second. If the acquisition
+	 * fails, no part of the lock remains held. An interrupt ends the wait with a
+	 * {@link LockNotAcquiredException} and leaves the interrupt flag set.
+	 * @param resources the resources to lock together, at least one
+	 * @param options the settings that differ from the defaults
+	 * @return the lock
+	 * @throws LockNotAcquiredException if the lock was not acquired
 	 */
-	Optional<LockHandle> tryAcquire(Collection<String> resources, Duration ttl, LockOptions options);
+	LockHandle acquire(Collection<String> resources, LockOptions options);
 
 	/**
-	 * {@link #tryAcquire(Collection, Duration, LockOptions) Ask} without waiting.
-	 * @param resource what to lock
-	 * @return the lock, with the {@link #defaultTtl()}, or empty if somebody else has it
-	 * @throws LockNotAcquiredException for every other reason
+	 * Acquire a lock if it is available, with the default options.
+	 * @param resource the resource to lock
+	 * @return the lock, or empty if another caller holds it or is ahead in the queue
+	 * @throws LockNotAcquiredException for any reason other than contention, such as a
+	 * missing quorum
+	 * @see #tryAcquire(Collection, LockOptions)
 	 */
 	default Optional<LockHandle> tryAcquire(String resource) {
-		return tryAcquire(Collections.singletonList(resource), defaultTtl(), LockOptions.defaults());
+		return tryAcquire(resource, LockOptions.defaults());
 	}
 
 	/**
-	 * {@link #tryAcquire(Collection, Duration, LockOptions) Ask} without waiting.
-	 * @param resource what to lock
+	 * Acquire a lock if it is available, with the given TTL.
+	 * @param resource the resource to lock
 	 * @param ttl how long the nodes keep the lock unless it is extended
-	 * @return the lock, or empty if somebody else has it
-	 * @throws LockNotAcquiredException for every other reason
+	 * @return the lock, or empty if another caller holds it or is ahead in the queue
+	 * @throws LockNotAcquiredException for any reason other than contention, such as a
+	 * missing quorum
+	 * @see #tryAcquire(Collection, LockOptions)
 	 */
 	default Optional<LockHandle> tryAcquire(String resource, Duration ttl) {
-		return tryAcquire(Collections.singletonList(resource), ttl, LockOptions.defaults());
+		return tryAcquire(resource, LockOptions.defaults().withTtl(ttl));
 	}
 
 	/**
-	 * {@link #tryAcquire(Collection, Duration, LockOptions)} without blocking.
-	 * @param resources what to lock, at least one
-	 * @param ttl how long the nodes keep the lock unless it is extended
-	 * @param options what differs from the defaults
-	 * @return the lock or empty, or exceptionally a {@link LockNotAcquiredException}
+	 * Acquire a lock if it is available, with the given options.
+	 * @param resource the resource to lock
+	 * @param options the settings that differ from the defaults
+	 * @return the lock, or empty if another caller holds it or is ahead in the queue
+	 * @throws LockNotAcquiredException for any reason other than contention, such as a
+	 * missing quorum
+	 * @see #tryAcquire(Collection, LockOptions)
 	 */
-	CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Collection<String> resources, Duration ttl,
-			LockOptions options);
+	default Optional<LockHandle> tryAcquire(String resource, LockOptions options) {
+		return tryAcquire(Collections.singletonList(resource), options);
+	}
 
 	/**
-	 * {@link #tryAcquire(String, Duration)} without blocking.
-	 * @param resource what to lock
+	 * Acquire a lock if it is available. Waits only if the given options specify a wait
+	 * time; the default wait time and the retry count do not apply. Without a wait time,
+	 * the call takes a few round trips and is not interruptible. If several callers
+	 * request a free resource simultaneously, one of them gets it.
+	 * @param resources the resources to lock together, at least one
+	 * @param options the settings that differ from the defaults
+	 * @return the lock, or empty if another caller holds it or is ahead in the queue
+	 * @throws LockNotAcquiredException for any reason other than contention, such as a
+	 * missing quorum
+	 */
+	Optional<LockHandle> tryAcquire(Collection<String> resources, LockOptions options);
+
+	/**
+	 * Acquire a lock without blocking, with the default options.
+	 * @param resource the resource to lock
+	 * @return a future that completes with the lock or a {@link LockNotAcquiredException}
+	 * @see #acquireAsync(Collection, LockOptions)
+	 */
+	default CompletableFuture<LockHandle> acquireAsync(String resource) {
+		return acquireAsync(resource, LockOptions.defaults());
+	}
+
+	/**
+	 * Acquire a lock without blocking, with the given TTL.
+	 * @param resource the resource to lock
 	 * @param ttl how long the nodes keep the lock unless it is extended
-	 * @return the lock or empty, or exceptionally a {@link LockNotAcquiredException}
+	 * @return a future that completes with the lock or a {@link LockNotAcquiredException}
+	 * @see #acquireAsync(Collection, LockOptions)
+	 */
+	default CompletableFuture<LockHandle> acquireAsync(String resource, Duration ttl) {
+		return acquireAsync(resource, LockOptions.defaults().withTtl(ttl));
+	}
+
+	/**
+	 * Acquire a lock without blocking, with the given options.
+	 * @param resource the resource to lock
+	 * @param options the settings that differ from the defaults
+	 * @return a future that completes with the lock or a {@link LockNotAcquiredException}
+	 * @see #acquireAsync(Collection, LockOptions)
+	 */
+	default CompletableFuture<LockHandle> acquireAsync(String resource, LockOptions options) {
+		return acquireAsync(Collections.singletonList(resource), options);
+	}
+
+	/**
+	 * Acquire a lock without blocking. See {@link #acquire(Collection, LockOptions)}.
+	 * @param resources the resources to lock together, at least one
+	 * @param options the settings that differ from the defaults
+	 * @return a future that completes with the lock or a {@link LockNotAcquiredException}
+	 */
+	CompletableFuture<LockHandle> acquireAsync(Collection<String> resources, LockOptions options);
+
+	/**
+	 * Acquire a lock if it is available, without blocking, with the default options.
+	 * @param resource the resource to lock
+	 * @return a future that completes with the lock, an empty result or a
+	 * {@link LockNotAcquiredException}
+	 * @see #tryAcquireAsync(Collection, LockOptions)
+	 */
+	default CompletableFuture<Optional<LockHandle>> tryAcquireAsync(String resource) {
+		return tryAcquireAsync(resource, LockOptions.defaults());
+	}
+
+	/**
+	 * Acquire a lock if it is available, without blocking, with the given TTL.
+	 * @param resource the resource to lock
+	 * @param ttl how long the nodes keep the lock unless it is extended
+	 * @return a future that completes with the lock, an empty result or a
+	 * {@link LockNotAcquiredException}
+	 * @see #tryAcquireAsync(Collection, LockOptions)
 	 */
 	default CompletableFuture<Optional<LockHandle>> tryAcquireAsync(String resource, Duration ttl) {
-		return tryAcquireAsync(Collections.singletonList(resource), ttl, LockOptions.defaults());
+		return tryAcquireAsync(resource, LockOptions.defaults().withTtl(ttl));
 	}
 
 	/**
-	 * Run a routine on the calling thread while a lock is held, extending the lock until
-	 * the routine ends, then release it.
-	 * <p>
-	 * The routine's result or exception comes out unchanged. If the lock was lost
-	 * meanwhile, a routine that returned normally is answered with a
-	 * {@link LockLostException}; to one that threw, the loss is attached as suppressed. A
-	 * release that too few nodes confirmed is reported to listeners and never hides the
-	 * result.
-	 * @param resources what to lock, at least one
-	 * @param ttl how long the nodes keep the lock between two extensions
-	 * @param options what differs from the defaults; auto-extension is on unless set
-	 * @param callback the routine
-	 * @param <T> what the routine returns
-	 * @param <X> what the routine may throw
-	 * @return the routine's result
-	 * @throws X whatever the routine throws
-	 * @throws LockNotAcquiredException if there is no lock; the routine did not run
-	 * @throws LockLostException if the lock was lost while the routine ran
+	 * Acquire a lock if it is available, without blocking, with the given options.
+	 * @param resource the resource to lock
+	 * @param options the settings that differ from the defaults
+	 * @return a future that completes with the lock, an empty result or a
+	 * {@link LockNotAcquiredException}
+	 * @see #tryAcquireAsync(Collection, LockOptions)
 	 */
-	<T extends @Nullable Object, X extends Throwable> T using(Collection<String> resources, Duration ttl,
-			LockOptions options, LockCallback<T, X> callback) throws X;
+	default CompletableFuture<Optional<LockHandle>> tryAcquireAsync(String resource, LockOptions options) {
+		return tryAcquireAsync(Collections.singletonList(resource), options);
+	}
 
 	/**
-	 * {@link #using(Collection, Duration, LockOptions, LockCallback) Run} a routine under
-	 * a lock.
-	 * @param resource what to lock
-	 * @param ttl how long the nodes keep the lock between two extensions
-	 * @param callback the routine
-	 * @param <T> what the routine returns
-	 * @param <X> what the routine may throw
-	 * @return the routine's result
-	 * @throws X whatever the routine throws
+	 * Acquire a lock if it is available, without blocking. See
+	 * {@link #tryAcquire(Collection, LockOptions)}.
+	 * @param resources the resources to lock together, at least one
+	 * @param options the settings that differ from the defaults
+	 * @return a future that completes with the lock, an empty result or a
+	 * {@link LockNotAcquiredException}
+	 */
+	CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Collection<String> resources, LockOptions options);
+
+	/**
+	 * Run a callback under a lock, with the default options.
+	 * @param resource the resource to lock
+	 * @param callback the critical section
+	 * @param <X> the exception that the callback may throw
+	 * @throws X if the callback throws it
+	 * @see #run(Collection, LockOptions, LockRunnable)
+	 */
+	default <X extends Throwable> void run(String resource, LockRunnable<X> callback) throws X {
+		run(resource, LockOptions.defaults(), callback);
+	}
+
+	/**
+	 * Run a callback under a lock, with the given TTL.
+	 * @param resource the resource to lock
+	 * @param ttl how long the nodes keep the lock unless it is extended
+	 * @param callback the critical section
+	 * @param <X> the exception that the callback may throw
+	 * @throws X if the callback throws it
+	 * @see #run(Collection, LockOptions, LockRunnable)
+	 */
+	default <X extends Throwable> void run(String resource, Duration ttl, LockRunnable<X> callback) throws X {
+		run(resource, LockOptions.defaults().withTtl(ttl), callback);
+	}
+
+	/**
+	 * Run a callback under a lock, with the given options.
+	 * @param resource the resource to lock
+	 * @param options the settings that differ from the defaults
+	 * @param callback the critical section
+	 * @param <X> the exception that the callback may throw
+	 * @throws X if the callback throws it
+	 * @see #run(Collection, LockOptions, LockRunnable)
+	 */
+	default <X extends Throwable> void run(String resource, LockOptions options, LockRunnable<X> callback) throws X {
+		run(Collections.singletonList(resource), options, callback);
+	}
+
+	/**
+	 * Run a callback without a result under a lock. See
+	 * {@link #using(Collection, LockOptions, LockCallback)}.
+	 * @param resources the resources to lock together, at least one
+	 * @param options the settings that differ from the defaults
+	 * @param callback the critical section
+	 * @param <X> the exception that the callback may throw
+	 * @throws X if the callback throws it
+	 * @throws LockNotAcquiredException if the lock was not acquired; the callback did not
+	 * run
+	 * @throws LockLostException if the lock was lost while the callback ran
+	 * @throws IllegalStateException if the thread would wait for itself, because it holds
+	 * a read lock and requests an exclusive lock, or holds only some of the resources
+	 */
+	default <X extends Throwable> void run(Collection<String> resources, LockOptions options, LockRunnable<X> callback)
+			throws X {
+		Objects.requireNonNull(callback, "callback must not be null");
+		this.<Boolean, X>using(resources, options, (lock) -> {
+			callback.run(lock);
+			return true;
+		});
+	}
+
+	/**
+	 * Compute a result under a lock, with the default options.
+	 * @param resource the resource to lock
+	 * @param callback the critical section
+	 * @param <T> the result type
+	 * @param <X> the exception that the callback may throw
+	 * @return the result of the callback
+	 * @throws X if the callback throws it
+	 * @see #using(Collection, LockOptions, LockCallback)
+	 */
+	default <T extends @Nullable Object, X extends Throwable> T using(String resource, LockCallback<T, X> callback)
+			throws X {
+		return using(resource, LockOptions.defaults(), callback);
+	}
+
+	/**
+	 * Compute a result under a lock, with the given TTL.
+	 * @param resource the resource to lock
+	 * @param ttl how long the nodes keep the lock unless it is extended
+	 * @param callback the critical section
+	 * @param <T> the result type
+	 * @param <X> the exception that the callback may throw
+	 * @return the result of the callback
+	 * @throws X if the callback throws it
+	 * @see #using(Collection, LockOptions, LockCallback)
 	 */
 	default <T extends @Nullable Object, X extends Throwable> T using(String resource, Duration ttl,
 			LockCallback<T, X> callback) throws X {
-		return using(Collections.singletonList(resource), ttl, LockOptions.defaults(), callback);
+		return using(resource, LockOptions.defaults().withTtl(ttl), callback);
 	}
 
 	/**
-	 * {@link #using(Collection, Duration, LockOptions, LockCallback)} without blocking.
-	 * The routine is started on a thread where it may block; the lock is released when
-	 * the routine's stage completes, and then the future completes. Cancelling the future
-	 * gives up the acquisition, or cancels the routine's stage.
-	 * @param resources what to lock, at least one
-	 * @param ttl how long the nodes keep the lock between two extensions
-	 * @param options what differs from the defaults; auto-extension is on unless set
-	 * @param callback the routine
-	 * @param <T> what the routine completes with
-	 * @return the routine's result, or exceptionally what {@code using} throws
+	 * Compute a result under a lock, with the given options.
+	 * @param resource the resource to lock
+	 * @param options the settings that differ from the defaults
+	 * @param callback the critical section
+	 * @param <T> the result type
+	 * @param <X> the exception that the callback may throw
+	 * @return the result of the callback
+	 * @throws X if the callback throws it
+	 * @see #using(Collection, LockOptions, LockCallback)
 	 */
-	<T> CompletableFuture<T> usingAsync(Collection<String> resources, Duration ttl, LockOptions options,
-			AsyncLockCallback<T> callback);
+	default <T extends @Nullable Object, X extends Throwable> T using(String resource, LockOptions options,
+			LockCallback<T, X> callback) throws X {
+		return using(Collections.singletonList(resource), options, callback);
+	}
 
 	/**
-	 * {@link #using(String, Duration, LockCallback)} without blocking.
-	 * @param resource what to lock
-	 * @param ttl how long the nodes keep the lock between two extensions
-	 * @param callback the routine
-	 * @param <T> what the routine completes with
-	 * @return the routine's result, or exceptionally what {@code using} throws
+	 * Run a callback on the calling thread under a lock. The lock is renewed while the
+	 * callback runs, is available from {@link CurrentLock}, and is released afterwards.
+	 * If the thread already holds the resources, the callback reenters that lock, and the
+	 * TTL and other options of the outer scope remain in effect.
+	 * <p>
+	 * The result or exception of the callback is propagated unchanged. If the lock was
+	 * lost, a {@link LockLostException} replaces the result or is added to the exception
+	 * as suppressed. An unconfirmed release is logged and published, but never hides the
+	 * result.
+	 * @param resources the resources to lock together, at least one
+	 * @param options the settings that differ from the defaults
+	 * @param callback the critical section
+	 * @param <T> the result type
+	 * @param <X> the exception that the callback may throw
+	 * @return the result of the callback
+	 * @throws X if the callback throws it
+	 * @throws LockNotAcquiredException if the lock was not acquired; the callback did not
+	 * run
+	 * @throws LockLostException if the lock was lost while the callback ran
+	 * @throws IllegalStateException if the thread would wait for itself, because it holds
+	 * a read lock and requests an exclusive lock, or holds only some of the resources
+	 */
+	<T extends @Nullable Object, X extends Throwable> T using(Collection<String> resources, LockOptions options,
+			LockCallback<T, X> callback) throws X;
+
+	/**
+	 * Run an asynchronous callback under a lock, with the default options.
+	 * @param resource the resource to lock
+	 * @param callback the critical section
+	 * @param <T> the result type
+	 * @return a future that completes after the release, with the result of the callback
+	 * or an exception as described for {@code using}
+	 * @see #usingAsync(Collection, LockOptions, AsyncLockCallback)
+	 */
+	default <T> CompletableFuture<T> usingAsync(String resource, AsyncLockCallback<T> callback) {
+		return usingAsync(resource, LockOptions.defaults(), callback);
+	}
+
+	/**
+	 * Run an asynchronous callback under a lock, with the given TTL.
+	 * @param resource the resource to lock
+	 * @param ttl how long the nodes keep the lock unless it is extended
+	 * @param callback the critical section
+	 * @param <T> the result type
+	 * @return a future that completes after the release, with the result of the callback
+	 * or an exception as described for {@code using}
+	 * @see #usingAsync(Collection, LockOptions, AsyncLockCallback)
 	 */
 	default <T> CompletableFuture<T> usingAsync(String resource, Duration ttl, AsyncLockCallback<T> callback) {
-		return usingAsync(Collections.singletonList(resource), ttl, LockOptions.defaults(), callback);
+		return usingAsync(resource, LockOptions.defaults().withTtl(ttl), callback);
 	}
+
+	/**
+	 * Run an asynchronous callback under a lock, with the given options.
+	 * @param resource the resource to lock
+	 * @param options the settings that differ from the defaults
+	 * @param callback the critical section
+	 * @param <T> the result type
+	 * @return a future that completes after the release, with the result of the callback
+	 * or an exception as described for {@code using}
+	 * @see #usingAsync(Collection, LockOptions, AsyncLockCallback)
+	 */
+	default <T> CompletableFuture<T> usingAsync(String resource, LockOptions options, AsyncLockCallback<T> callback) {
+		return usingAsync(Collections.singletonList(resource), options, callback);
+	}
+
+	/**
+	 * Run an asynchronous callback under a lock, without blocking. The callback starts on
+	 * a thread that may block, and the lock is renewed until the returned stage
+	 * completes. This method never reenters a lock: if the calling thread holds the
+	 * resource, the callback starts after that lock is released. Canceling the future
+	 * cancels the acquisition or the stage.
+	 * @param resources the resources to lock together, at least one
+	 * @param options the settings that differ from the defaults
+	 * @param callback the critical section
+	 * @param <T> the result type
+	 * @return a future that completes after the release, with the result of the callback
+	 * or an exception as described for {@code using}
+	 */
+	<T> CompletableFuture<T> usingAsync(Collection<String> resources, LockOptions options,
+			AsyncLockCallback<T> callback);
 
 }

@@ -58,7 +58,7 @@ class LockOptionsTests {
 		Duration negative = Duration.ofMillis(-1);
 		assertThatIllegalArgumentException().isThrownBy(() -> builder.waitTime(negative))
 			.withMessageContaining("waitTime")
-			.withMessageContaining("PT-0.001S");
+			.withMessageContaining("-1ms");
 		assertThatIllegalArgumentException().isThrownBy(() -> builder.retryDelay(negative))
 			.withMessageContaining("retryDelay");
 		assertThatIllegalArgumentException().isThrownBy(() -> builder.retryJitter(negative))

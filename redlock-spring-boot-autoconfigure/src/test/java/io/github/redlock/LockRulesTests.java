@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 
+import io.github.redlock.spi.LockRules;
+import io.github.redlock.spi.LockRules.Violation;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-
-import io.github.redlock.LockRules.Violation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -35,7 +35,7 @@ class LockRulesTests {
 				arguments(LockRules.ttl(ms(-1)), "is not positive"),
 				arguments(LockRules.ttl(nanos(1_000_001)), "is not a whole number of milliseconds"),
 				arguments(LockRules.ttl(Redlock.MAX_TTL), null),
-				arguments(LockRules.ttl(Redlock.MAX_TTL.plusMillis(1)), "is longer than PT87600H"),
+				arguments(LockRules.ttl(Redlock.MAX_TTL.plusMillis(1)), "is longer than 3650d"),
 				arguments(LockRules.waitTime(Duration.ZERO), null),
 				arguments(LockRules.waitTime(nanos(-1)), "is negative"), arguments(LockRules.retryCount(-1), null),
 				arguments(LockRules.retryCount(-2), "is below -1"),
@@ -52,30 +52,31 @@ class LockRulesTests {
 				arguments(LockRules.holdAtLeast(Duration.ZERO), null),
 				arguments(LockRules.holdAtLeast(nanos(-1)), "is negative"),
 				arguments(LockRules.holdAtLeast(Redlock.MAX_TTL), null),
-				arguments(LockRules.holdAtLeast(Redlock.MAX_TTL.plusNanos(1)), "is longer than PT87600H"),
+				arguments(LockRules.holdAtLeast(Redlock.MAX_TTL.plusNanos(1)), "is longer than 3650d"),
 				arguments(LockRules.maxHold(nanos(1)), null),
 				arguments(LockRules.maxHold(Duration.ZERO), "is not positive"),
 				arguments(LockRules.maxHold(nanos(-1)), "is not positive"),
 				arguments(LockRules.maxHold(ms(5), ms(5)), null),
-				arguments(LockRules.maxHold(ms(5), ms(6)), "is less than holdAtLeast = PT0.006S"),
+				arguments(LockRules.maxHold(ms(5), ms(6)), "is less than holdAtLeast = 6ms"),
 				arguments(LockRules.timeout(ms(1)), null),
 				arguments(LockRules.timeout(nanos(999_999)), "is less than a millisecond"),
 				arguments(LockRules.timeout(Duration.ofDays(1)), null),
-				arguments(LockRules.timeout(Duration.ofDays(1).plusNanos(1)), "is longer than PT24H"),
+				arguments(LockRules.timeout(Duration.ofDays(1).plusNanos(1)), "is longer than 1d"),
 				arguments(LockRules.keyPrefix(""), null), arguments(LockRules.keyPrefix("{app}:"), null),
 				arguments(LockRules.keyPrefix("a}:"), null),
 				arguments(LockRules.keyPrefix("a{b"), "has a { without a hash tag in braces"),
 				arguments(LockRules.keyPrefix("a{}{b}"), "has a { without a hash tag in braces"),
-				arguments(LockRules.keyPrefix("\ud800"), "has half of a surrogate pair and has no form in UTF-8"),
+				arguments(LockRules.keyPrefix("\ud800"),
+						"contains an unpaired surrogate and cannot be encoded in UTF-8"),
 				arguments(LockRules.resource("a b"), null), arguments(LockRules.resource(null), "is null or blank"),
 				arguments(LockRules.resource(" "), "is null or blank"),
 				arguments(LockRules.resource("fence:{a"), RESERVED),
 				arguments(LockRules.resource("lock-queue:{a"), RESERVED),
 				arguments(LockRules.resource("a:fence"), null), arguments(LockRules.resource("\ud83d\udcb0"), null),
 				arguments(LockRules.resource("\ud83d"),
-						"has half of a surrogate pair and could be taken for another resource"),
+						"contains an unpaired surrogate and cannot be encoded in UTF-8"),
 				arguments(LockRules.resource("a\udcb0"),
-						"has half of a surrogate pair and could be taken for another resource"));
+						"contains an unpaired surrogate and cannot be encoded in UTF-8"));
 	}
 
 	@ParameterizedTest
@@ -88,11 +89,11 @@ class LockRulesTests {
 	@Test
 	void exceptionNamesArgumentValueAndRemedy() {
 		assertThatIllegalArgumentException().isThrownBy(() -> LockRules.require("ttl", Duration.ZERO, LockRules::ttl))
-			.withMessage("ttl = PT0S is not positive; use a ttl of some seconds");
+			.withMessage("ttl = 0s is not positive; use a TTL such as 30s");
 		assertThatIllegalArgumentException()
 			.isThrownBy(() -> LockOptions.builder().maxHold(ms(5)).holdAtLeast(ms(6)).build())
-			.withMessage("maxHold = PT0.005S is less than holdAtLeast = PT0.006S; make maxHold at least as long as"
-					+ " holdAtLeast");
+			.withMessage(
+					"maxHold = 5ms is less than holdAtLeast = 6ms; make maxHold at least as long as" + " holdAtLeast");
 		assertThatNullPointerException().isThrownBy(() -> LockRules.require("ttl", null, LockRules::ttl))
 			.withMessage("ttl must not be null");
 	}

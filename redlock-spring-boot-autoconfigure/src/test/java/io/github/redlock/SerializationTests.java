@@ -51,7 +51,7 @@ class SerializationTests {
 
 	private LockNotAcquiredException notAcquired() {
 		return catchThrowableOfType(LockNotAcquiredException.class,
-				() -> this.redlock.acquire(List.of("b", "a"), TTL, NO_WAIT));
+				() -> this.redlock.acquire(List.of("b", "a"), NO_WAIT.withTtl(TTL)));
 	}
 
 	private LockReleaseException notReleased(Supplier<RuntimeException> error) {
@@ -62,7 +62,7 @@ class SerializationTests {
 
 	@Test
 	void lossKeepsItsResources() throws Exception {
-		LockHandle lock = this.redlock.acquire(List.of("b", "a"), TTL);
+		LockHandle lock = this.redlock.acquire(List.of("b", "a"), LockOptions.defaults().withTtl(TTL));
 		this.cluster.time().advance(TTL);
 		LockLostException lost = catchThrowableOfType(LockLostException.class, lock::close);
 		LockLostException copy = roundTrip(lost);

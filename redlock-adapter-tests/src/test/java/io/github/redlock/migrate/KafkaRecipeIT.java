@@ -72,8 +72,7 @@ class KafkaRecipeIT extends AbstractMigrationIT {
 				majority.forEach(RedisServer::thaw);
 				servers.flushAll();
 			}
-			redlock.acquire("payment", redlock.defaultTtl(), LockOptions.builder().waitTime(Duration.ZERO).build())
-				.close();
+			redlock.acquire("payment", LockOptions.builder().waitTime(Duration.ZERO).build()).close();
 			this.steps.add("processed");
 		});
 		var container = new KafkaMessageListenerContainer<>(new MockConsumerFactory<>(Broker::new), properties);

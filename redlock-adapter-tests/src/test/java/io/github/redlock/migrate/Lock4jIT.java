@@ -38,8 +38,8 @@ class Lock4jIT extends AbstractMigrationIT {
 				.waitTime(Duration.ofMillis(acquireTimeout))
 				.autoExtend(expire <= 0)
 				.build();
-			Duration ttl = (expire > 0) ? Duration.ofMillis(expire) : this.redlock.defaultTtl();
-			return this.redlock.tryAcquire(List.of(key), ttl, options).orElse(null);
+			Duration ttl = (expire > 0) ? Duration.ofMillis(expire) : this.redlock.defaultOptions().ttl().orElseThrow();
+			return this.redlock.tryAcquire(List.of(key), options.withTtl(ttl)).orElse(null);
 		}
 
 		@Override

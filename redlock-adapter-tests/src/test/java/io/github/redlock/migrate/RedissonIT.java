@@ -120,7 +120,7 @@ class RedissonIT extends AbstractMigrationIT {
 
 	private void waitWithALease(Redlock redlock) {
 		LockOptions options = LockOptions.builder().waitTime(Duration.ofSeconds(5)).build();
-		Optional<LockHandle> lock = redlock.tryAcquire(List.of("order:42"), Duration.ofSeconds(10), options);
+		Optional<LockHandle> lock = redlock.tryAcquire(List.of("order:42"), options.withTtl(Duration.ofSeconds(10)));
 		lock.ifPresent((held) -> {
 			try (held) {
 				pay(held.fencingToken());

@@ -208,7 +208,7 @@ final class Contention {
 				.mode((permits == LockRequest.SHARED) ? LockMode.READ : LockMode.EXCLUSIVE)
 				.permits((permits == LockRequest.SHARED) ? 1 : permits)
 				.build();
-			return this.redlock.tryAcquire(List.of(resource), Contender.TTL, options)
+			return this.redlock.tryAcquire(resource, options.withTtl(Contender.TTL))
 				.<Runnable>map((lock) -> lock::close)
 				.orElse(null);
 		}

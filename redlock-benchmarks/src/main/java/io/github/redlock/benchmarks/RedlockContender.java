@@ -79,8 +79,7 @@ final class RedlockContender implements Contender {
 	@Override
 	public @Nullable Object lock(String resource) {
 		try {
-			return this.redlock.acquire((this.permits == 1) ? resource : "shared", this.redlock.defaultTtl(),
-					this.options);
+			return this.redlock.acquire((this.permits == 1) ? resource : "shared", this.options);
 		}
 		catch (LockNotAcquiredException ex) {
 			return null;

@@ -40,10 +40,12 @@ class SeatTransferService {
 	int transfer(String from, String to, int count) {
 		Assert.isTrue(count > 0, () -> "'count' must be positive, but was " + count);
 		Assert.isTrue(!from.equals(to), () -> "'to' must differ from the source show '" + from + "'");
-		return this.redlock.using(List.of("show:" + from, "show:" + to), Duration.ofSeconds(10), OPTIONS, (lock) -> {
-			Integer transferred = this.transaction.execute((status) -> transfer(from, to, count, lock.fencingToken()));
-			return (transferred != null) ? transferred : 0;
-		});
+		return this.redlock.using(List.of("show:" + from, "show:" + to), OPTIONS.withTtl(Duration.ofSeconds(10)),
+				(lock) -> {
+					Integer transferred = this.transaction
+						.execute((status) -> transfer(from, to, count, lock.fencingToken()));
+					return (transferred != null) ? transferred : 0;
+				});
 	}
 
 	private int transfer(String from, String to, int count, long token) {

@@ -72,7 +72,7 @@ public class RedlockLock implements Lock {
 	 * @param resource what to lock
 	 */
 	public RedlockLock(Redlock redlock, String resource) {
-		this(redlock, resource, redlock.defaultTtl(), LockOptions.defaults());
+		this(redlock, resource, redlock.defaultOptions().ttl().orElseThrow(), LockOptions.defaults());
 	}
 
 	/**
@@ -163,7 +163,7 @@ public class RedlockLock implements Lock {
 	private boolean enter(LockOptions.Builder options) {
 		LockHandle outer = outer();
 		Optional<LockHandle> lock = (outer != null) ? Optional.of(outer)
-				: this.redlock.tryAcquire(List.of(this.resource), this.ttl, options.build());
+				: this.redlock.tryAcquire(List.of(this.resource), options.build().withTtl(this.ttl));
 		lock.ifPresent((held) -> entered(held, outer == null));
 		return lock.isPresent();
 	}

@@ -66,7 +66,7 @@ public final class RedlockLockProvider implements ExtensibleLockProvider {
 	 */
 	@Override
 	public Optional<SimpleLock> lock(LockConfiguration configuration) {
-		return this.redlock.tryAcquire(List.of(configuration.getName()), ttl(configuration), NOT_EXTENDED)
+		return this.redlock.tryAcquire(List.of(configuration.getName()), NOT_EXTENDED.withTtl(ttl(configuration)))
 			.map((lock) -> new JobLock(configuration, lock, HeldLock.enter(this.redlock, lock)));
 	}
 

@@ -62,8 +62,8 @@ public final class RedlockLockRegistry implements LockRegistry<Lock> {
 					+ ClassUtils.getDescriptiveType(lockKey));
 		}
 		String resource = this.name + ':' + key;
-		return DISTRIBUTED_LOCKS ? new WithTtl(this.redlock, resource)
-				: new RedlockLock(this.redlock, resource, this.redlock.defaultTtl(), LockOptions.defaults(), true);
+		return DISTRIBUTED_LOCKS ? new WithTtl(this.redlock, resource) : new RedlockLock(this.redlock, resource,
+				this.redlock.defaultOptions().ttl().orElseThrow(), LockOptions.defaults(), true);
 	}
 
 	/**
@@ -72,7 +72,7 @@ public final class RedlockLockRegistry implements LockRegistry<Lock> {
 	private static final class WithTtl extends RedlockLock implements DistributedLock {
 
 		private WithTtl(Redlock redlock, String resource) {
-			super(redlock, resource, redlock.defaultTtl(), LockOptions.defaults(), true);
+			super(redlock, resource, redlock.defaultOptions().ttl().orElseThrow(), LockOptions.defaults(), true);
 		}
 
 		@Override

@@ -12,13 +12,13 @@ import java.util.stream.Stream;
 
 import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
-import io.github.redlock.LockRules;
-import io.github.redlock.LockRules.Violation;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.LockFailurePolicy;
 import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.aop.DistributedLockAttributes.Reactions;
+import io.github.redlock.spi.LockRules;
+import io.github.redlock.spi.LockRules.Violation;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;

@@ -42,7 +42,7 @@ record DistributedLockAttributes(Method method, ResultKind kind, List<LockKeyExp
 	 * The ttl where this lock takes it.
 	 */
 	Duration actualTtl() {
-		return (this.ttl != null) ? this.ttl : this.redlock.get().defaultTtl();
+		return (this.ttl != null) ? this.ttl : defaults().ttl().orElse(Duration.ofSeconds(30));
 	}
 
 	/**

@@ -9,6 +9,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
+import io.github.redlock.LockOptions;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.annotation.LockFailurePolicy;
+import io.github.redlock.spi.OptionsValidator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,10 +29,6 @@ import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.transaction.interceptor.BeanFactoryTransactionAttributeSourceAdvisor;
 import org.springframework.util.ClassUtils;
-
-import io.github.redlock.LockOptions;
-import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.annotation.LockFailurePolicy;
 
 /**
  * Looks at every bean once all singletons exist, lazy and prototype beans included, and
@@ -164,7 +164,9 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 		checkHoldAtLeast(attributes, locked);
 		Duration ttl = attributes.actualTtl();
 		try {
-			attributes.redlock().get().check(ttl, attributes.actualOptions());
+			if (attributes.redlock().get() instanceof OptionsValidator validator) {
+				validator.validate(attributes.actualOptions().withTtl(ttl));
+			}
 		}
 		catch (IllegalArgumentException ex) {
 			throw locked.invalid("ttl", ttl, "cannot work: " + ex.getMessage(),

@@ -46,13 +46,15 @@ record LockedCall(DistributedLockAttributes attributes, List<String> resources, 
 	}
 
 	LockHandle acquire() {
-		return stubbed(redlock().acquire(this.resources, this.attributes.actualTtl(), this.attributes.actualOptions()),
+		return stubbed(
+				redlock().acquire(this.resources, this.attributes.actualOptions().withTtl(this.attributes.actualTtl())),
 				"acquire; the method was not run");
 	}
 
 	CompletableFuture<LockHandle> acquireAsync() {
 		return stubbed(
-				redlock().acquireAsync(this.resources, this.attributes.actualTtl(), this.attributes.actualOptions()),
+				redlock().acquireAsync(this.resources,
+						this.attributes.actualOptions().withTtl(this.attributes.actualTtl())),
 				"acquireAsync; the method was not run");
 	}
 

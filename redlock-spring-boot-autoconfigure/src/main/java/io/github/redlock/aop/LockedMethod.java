@@ -6,10 +6,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-import org.jspecify.annotations.Nullable;
-
-import io.github.redlock.LockRules.Violation;
 import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.spi.LockRules.Violation;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A method in the words of an error message: {@code com.example.Orders.pay(Order)}.

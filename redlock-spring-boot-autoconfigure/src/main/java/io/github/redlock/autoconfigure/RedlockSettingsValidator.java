@@ -11,11 +11,11 @@ import java.util.function.Function;
 
 import javax.net.ssl.SSLParameters;
 
-import io.github.redlock.LockRules;
-import io.github.redlock.LockRules.Violation;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Sentinel;
+import io.github.redlock.spi.LockRules;
+import io.github.redlock.spi.LockRules.Violation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,7 +86,8 @@ final class RedlockSettingsValidator {
 	private static <T> void require(String property, @Nullable T value, Function<T, Optional<Violation>> rule) {
 		if (value != null) {
 			rule.apply(value).ifPresent((violation) -> {
-				throw new RedlockConfigurationException(property + " = " + value + " " + violation.why() + ".",
+				throw new RedlockConfigurationException(
+						property + " = " + LockRules.format(value) + " " + violation.why() + ".",
 						violation.remedy() + ".");
 			});
 		}

@@ -4,8 +4,8 @@ import java.time.Duration;
 
 import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
-import io.github.redlock.LockRules;
 import io.github.redlock.spi.LockRequest;
+import io.github.redlock.spi.LockRules;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,15 +37,9 @@ record LockSettings(String name, @Nullable Duration waitTime, int retryCount, Du
 				options.retryJitter().orElse(this.retryJitter), options.driftFactor().orElse(this.driftFactor),
 				options.autoExtend().orElse(autoExtendByDefault && this.autoExtend),
 				options.holdAtLeast().orElse(this.holdAtLeast), options.maxHold().orElse(this.maxHold),
-				permits(options), options.asyncRelease().orElse(this.asyncRelease));
-	}
-
-	private int permits(LockOptions options) {
-		LockMode mode = options.mode().orElse(null);
-		if (mode == LockMode.READ) {
-			return LockRequest.SHARED;
-		}
-		return options.permits().orElse((mode != null && this.permits == LockRequest.SHARED) ? 1 : this.permits);
+				(options.mode().orElse(null) == LockMode.READ) ? LockRequest.SHARED
+						: options.permits().orElse(this.permits),
+				options.asyncRelease().orElse(this.asyncRelease));
 	}
 
 	/**
@@ -70,8 +64,8 @@ record LockSettings(String name, @Nullable Duration waitTime, int retryCount, Du
 	void check(Duration ttl) {
 		Validity.check(ttl, this.driftFactor);
 		if (!this.autoExtend && this.holdAtLeast.compareTo(ttl) > 0) {
-			throw new IllegalArgumentException("holdAtLeast " + this.holdAtLeast + " is longer than the ttl " + ttl
-					+ ", and the lock is not extended: it could be over before; use a longer ttl or autoExtend");
+			throw new IllegalArgumentException("holdAtLeast = " + LockRules.format(this.holdAtLeast) + " exceeds ttl = "
+					+ LockRules.format(ttl) + ", but the lock is not renewed; increase the TTL or enable autoExtend");
 		}
 		if (this.maxHold != null) {
 			LockRules.require("maxHold", this.maxHold, (maximum) -> LockRules.maxHold(maximum, this.holdAtLeast));

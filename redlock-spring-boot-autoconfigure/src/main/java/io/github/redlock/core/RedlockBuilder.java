@@ -12,9 +12,9 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 import io.github.redlock.LockOptions;
-import io.github.redlock.LockRules;
 import io.github.redlock.RedlockListener;
 import io.github.redlock.spi.LockNode;
+import io.github.redlock.spi.LockRules;
 import io.github.redlock.spi.RedlockObserver;
 import io.github.redlock.spi.TimeSource;
 import io.github.redlock.spi.UsingInterceptor;
@@ -166,7 +166,12 @@ public final class RedlockBuilder {
 	 * @return this
 	 */
 	public RedlockBuilder defaults(LockOptions options) {
-		this.options = Objects.requireNonNull(options, "options must not be null");
+		Objects.requireNonNull(options, "options must not be null");
+		if (options.mode().isPresent() || options.permits().isPresent()) {
+			throw new IllegalArgumentException("mode and permits cannot be default options; set them per lock");
+		}
+		this.options = options;
+		options.ttl().ifPresent(this::defaultTtl);
 		return this;
 	}
 
@@ -306,8 +311,10 @@ public final class RedlockBuilder {
 				new Membership.Settings(this.membershipPeriod, this.failOnConflict, this.fencing), active);
 		Client client = new Client(group, new WaitQueues(group), active, new Admission(group), values,
 				this.fencing ? new FencingTokens(time::wallClockMicros) : null, this.extendAfter, callbacks);
-		DefaultRedlock redlock = new DefaultRedlock(client, membership, new DefaultRedlock.Config(this.name,
-				this.defaultTtl, defaults.over(this.options), defaults, this.interceptor, onClose, this.closeTimeout));
+		DefaultRedlock redlock = new DefaultRedlock(client, membership,
+				new DefaultRedlock.Config(this.name, this.defaultTtl,
+						defaults.over(this.options).withTtl(this.defaultTtl), defaults, this.interceptor, onClose,
+						this.closeTimeout));
 		if (values instanceof LockValues own) {
 			own.prepare();
 		}

@@ -2,7 +2,7 @@ package io.github.redlock.core;
 
 import java.time.Duration;
 
-import io.github.redlock.LockRules;
+import io.github.redlock.spi.LockRules;
 
 /**
  * Ttl, drift and deadline; arithmetic only, in nanoseconds.
@@ -40,8 +40,8 @@ final class Validity {
 		LockRules.require("ttl", ttl, LockRules::ttl);
 		if (ttl.toNanos() <= driftNanos(ttl, driftFactor)) {
 			throw new IllegalArgumentException(
-					"ttl " + ttl + " leaves no validity: drift takes " + Duration.ofNanos(driftNanos(ttl, driftFactor))
-							+ " of it (2 ms and " + driftFactor + " of the ttl); use a longer ttl");
+					"ttl = " + LockRules.format(ttl) + " leaves no validity after the clock drift allowance (2ms plus "
+							+ driftFactor + " of the TTL); increase the TTL");
 		}
 	}
 

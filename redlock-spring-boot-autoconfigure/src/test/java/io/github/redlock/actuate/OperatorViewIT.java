@@ -209,11 +209,11 @@ class OperatorViewIT {
 	@Test
 	void endpointShowsLocksAndWhoHasThem() throws Exception {
 		start();
-		LockHandle lock = redlock().acquire(List.of("order:42"), TTL,
-				LockOptions.builder().name("pay").autoExtend(true).build());
+		LockHandle lock = redlock().acquire(List.of("order:42"),
+				LockOptions.builder().ttl(TTL).name("pay").autoExtend(true).build());
 		lock.extend();
-		redlock().acquireAsync(List.of("order:42"), TTL,
-				LockOptions.builder().name("refund").waitTime(Duration.ofMinutes(1)).build());
+		redlock().acquireAsync(List.of("order:42"),
+				LockOptions.builder().ttl(TTL).name("refund").waitTime(Duration.ofMinutes(1)).build());
 		String thread = "\"thread\":\"" + Thread.currentThread().getName() + "\"";
 		assertThat(get("/redlock")).contains("\"quorum\":2", "\"voting\":3")
 			.containsPattern("\"held\":\\[\\{\"resources\":\\[\"order:42\"],\"name\":\"pay\",\"heldForMillis\":\\d+,"
@@ -238,8 +238,8 @@ class OperatorViewIT {
 	void allWhoHoldAResourceAreNamed() throws Exception {
 		start();
 		LockOptions shared = LockOptions.builder().mode(LockMode.READ).build();
-		LockHandle lock = redlock().acquire(List.of("catalogue"), TTL, shared);
-		LockHandle another = redlock().acquire(List.of("catalogue"), TTL, shared);
+		LockHandle lock = redlock().acquire(List.of("catalogue"), shared.withTtl(TTL));
+		LockHandle another = redlock().acquire(List.of("catalogue"), shared.withTtl(TTL));
 		String process = "shop[^\"]*:" + ProcessHandle.current().pid();
 		assertThat(get(keys("catalogue"))).contains("\"state\":\"HELD\"")
 			.containsPattern("\"owner\":\"" + process + ", " + process + "\"")
@@ -252,7 +252,7 @@ class OperatorViewIT {
 	@Test
 	void operatorFreesAResourceAndItsHolderLearnsOfThat() throws Exception {
 		start("management.endpoint.redlock.access=unrestricted", "redlock.owner-in-values=false");
-		LockHandle lock = redlock().acquire(List.of("a/b"), TTL, LockOptions.builder().autoExtend(true).build());
+		LockHandle lock = redlock().acquire(List.of("a/b"), LockOptions.builder().ttl(TTL).autoExtend(true).build());
 		assertThat(lock.value()).matches("[0-9a-f]{32}");
 		HttpResponse<String> freed = send("DELETE", keys("a/b"));
 		assertThat(freed.statusCode()).isEqualTo(200);

@@ -60,17 +60,18 @@ class RedlockMetricsTests {
 	private void useAll() {
 		this.metrics.bind(new RedlockSet("orders", this.redlock, null));
 		LockOptions extended = LockOptions.builder().name("pay").autoExtend(true).build();
-		LockHandle lost = this.redlock.acquire(List.of("a"), TTL, extended);
-		LockHandle unconfirmed = this.redlock.acquire(List.of("b"), TTL.multipliedBy(10), LockOptions.defaults());
-		this.redlock.acquireAsync(List.of("b"), TTL,
-				LockOptions.builder().waitTime(Duration.ofSeconds(1)).name("wait").build());
+		LockHandle lost = this.redlock.acquire(List.of("a"), extended.withTtl(TTL));
+		LockHandle unconfirmed = this.redlock.acquire(List.of("b"),
+				LockOptions.defaults().withTtl(TTL.multipliedBy(10)));
+		this.redlock.acquireAsync(List.of("b"),
+				LockOptions.builder().ttl(TTL).waitTime(Duration.ofSeconds(1)).name("wait").build());
 		this.cluster.time().advance(Duration.ofSeconds(2));
 		this.cluster.nodes().subList(0, 2).forEach((node) -> node.refuse(true));
 		this.cluster.time().advance(TTL);
 		assertThat(lost.isValid()).isFalse();
 		assertThatExceptionOfType(RuntimeException.class).isThrownBy(unconfirmed::release);
 		assertThatExceptionOfType(LockNotAcquiredException.class)
-			.isThrownBy(() -> this.redlock.acquire(List.of("c"), TTL, LockOptions.defaults()));
+			.isThrownBy(() -> this.redlock.acquire(List.of("c"), LockOptions.defaults().withTtl(TTL)));
 	}
 
 	@Test

@@ -25,11 +25,11 @@ class RedlockLockRegistryTests {
 			Lock lock = new RedlockLockRegistry(redlock, "shop").obtain("leader");
 			lock.lock();
 			for (int heartbeat = 0; heartbeat < 3; heartbeat++) {
-				nodeClock.addAndGet(redlock.defaultTtl().toNanos() / 2);
+				nodeClock.addAndGet(redlock.defaultOptions().ttl().orElseThrow().toNanos() / 2);
 				assertThat(lock.tryLock()).isTrue();
 				lock.unlock();
 			}
-			nodeClock.addAndGet(redlock.defaultTtl().toNanos());
+			nodeClock.addAndGet(redlock.defaultOptions().ttl().orElseThrow().toNanos());
 			assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::tryLock);
 			assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::unlock);
 		}

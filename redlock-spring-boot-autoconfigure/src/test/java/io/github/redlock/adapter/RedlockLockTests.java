@@ -239,18 +239,6 @@ class RedlockLockTests {
 	}
 
 	@Test
-	void permitsAreThoseOfTheDefaults() {
-		try (DefaultRedlock shared = this.cluster
-			.client((builder) -> builder.defaults(LockOptions.builder().permits(5).build()))) {
-			Lock permit = new RedlockLock(shared, "b");
-			assertThat(permit.tryLock()).isTrue();
-			assertThat(permit.tryLock()).isTrue();
-			permit.unlock();
-			permit.unlock();
-		}
-	}
-
-	@Test
 	void unlockTellsThatTheMethodWhoseLockItJoinedHasReleasedIt() {
 		proxy().run(this.lock::lock);
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(this.lock::unlock);

@@ -188,7 +188,7 @@ class BeanOverrideTests {
 			LockHandle lock = mock(LockHandle.class);
 			given(lock.isValid()).willReturn(true);
 			given(lock.release()).willReturn(true);
-			given(this.redlock.acquire(anyCollection(), any(), any())).willReturn(lock);
+			given(this.redlock.acquire(anyCollection(), any())).willReturn(lock);
 			assertThat(this.service.book("1")).isEqualTo("booked 1 true");
 			verify(lock).release();
 		}
@@ -196,13 +196,13 @@ class BeanOverrideTests {
 		/** A stub that forgets something is an error, and nobody waits for ever. */
 		@Test
 		void isStubbedInPart() {
-			given(this.redlock.acquireAsync(anyCollection(), any(), any()))
+			given(this.redlock.acquireAsync(anyCollection(), any()))
 				.willReturn(CompletableFuture.completedFuture(mock(LockHandle.class)));
 			assertThatExceptionOfType(ExecutionException.class)
 				.isThrownBy(() -> this.service.bookLater("1").get(20, TimeUnit.SECONDS))
 				.withMessageContaining("If it is a mock");
 			LockHandle broken = mock(LockHandle.class);
-			given(this.redlock.acquireAsync(anyCollection(), any(), any()))
+			given(this.redlock.acquireAsync(anyCollection(), any()))
 				.willReturn(CompletableFuture.completedFuture(broken));
 			given(broken.releaseAsync()).willReturn(null);
 			assertThatExceptionOfType(ExecutionException.class)

@@ -503,9 +503,9 @@ class DistributedLockStartUpTests {
 	void boundsOfHoldingThatCannotWorkAreRefused() {
 		assertRefused(NegativeHoldAtLeast.class, "holdAtLeast", "PT-0.001S", "negative");
 		assertRefused(ZeroMaxHold.class, "maxHold", "PT0S", "not positive");
-		assertRefused(MaxHoldBelowHoldAtLeast.class, "maxHold", "PT30S", "PT1M",
+		assertRefused(MaxHoldBelowHoldAtLeast.class, "maxHold", "maxHold", "1m",
 				"Make maxHold at least as long as holdAtLeast");
-		assertRefused(HoldAtLeastBeyondTtl.class, "holdAtLeast PT6S", "PT5S");
+		assertRefused(HoldAtLeastBeyondTtl.class, "holdAtLeast = 6s", "5s");
 		assertRefused(TwoMaxHolds.class, "maxHoldString");
 	}
 

@@ -57,7 +57,7 @@ class ObservedUsingTests {
 	}
 
 	private <T, X extends Throwable> T pay(Redlock redlock, LockCallback<T, X> routine) throws X {
-		return redlock.using(List.of("a"), TTL, PAY, routine);
+		return redlock.using(List.of("a"), PAY.withTtl(TTL), routine);
 	}
 
 	private void assertOne(String section, String outcome) {
@@ -111,8 +111,8 @@ class ObservedUsingTests {
 	void lockThatTheRoutineDoesNotGetIsAnErrorOfItsOwn() {
 		run((redlock, locks) -> {
 			locks.hold("b", Duration.ofHours(1));
-			assertThatExceptionOfType(LockNotAcquiredException.class)
-				.isThrownBy(() -> pay(redlock, (lock) -> redlock.acquire("b", TTL, PAY.toBuilder().name("b").build())));
+			assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(
+					() -> pay(redlock, (lock) -> redlock.acquire("b", PAY.toBuilder().name("b").build().withTtl(TTL))));
 			assertOne("pay", "acquired");
 		});
 	}
@@ -122,7 +122,7 @@ class ObservedUsingTests {
 		run((redlock, locks) -> {
 			CompletableFuture<String> work = new CompletableFuture<>();
 			CompletableFuture<String> seen = new CompletableFuture<>();
-			CompletableFuture<String> result = redlock.usingAsync(List.of("a"), TTL, PAY, (lock) -> {
+			CompletableFuture<String> result = redlock.usingAsync(List.of("a"), PAY.withTtl(TTL), (lock) -> {
 				seen.complete(current());
 				return work;
 			});
@@ -141,7 +141,7 @@ class ObservedUsingTests {
 	void asynchronousSectionWithoutALockSaysWhy() {
 		run((redlock, locks) -> {
 			locks.hold("a", Duration.ofHours(1));
-			CompletableFuture<String> result = redlock.usingAsync(List.of("a"), TTL, PAY,
+			CompletableFuture<String> result = redlock.usingAsync(List.of("a"), PAY.withTtl(TTL),
 					(lock) -> CompletableFuture.completedFuture("not this"));
 			assertThat(result).failsWithin(Duration.ofSeconds(20))
 				.withThrowableThat()
@@ -156,7 +156,7 @@ class ObservedUsingTests {
 		run((redlock, locks) -> {
 			CompletableFuture<String> work = new CompletableFuture<>();
 			CompletableFuture<String> begun = new CompletableFuture<>();
-			CompletableFuture<String> result = redlock.usingAsync(List.of("a"), TTL, PAY, (lock) -> {
+			CompletableFuture<String> result = redlock.usingAsync(List.of("a"), PAY.withTtl(TTL), (lock) -> {
 				begun.complete("yes");
 				return work;
 			});
@@ -175,8 +175,8 @@ class ObservedUsingTests {
 	@Test
 	void callThatIsRefusedIsASectionThatFailed() {
 		run((redlock, locks) -> {
-			assertThat(org.assertj.core.api.Assertions.catchThrowable(
-					() -> redlock.usingAsync(List.of(" "), TTL, PAY, (lock) -> CompletableFuture.completedFuture(1))))
+			assertThat(org.assertj.core.api.Assertions.catchThrowable(() -> redlock.usingAsync(List.of(" "),
+					PAY.withTtl(TTL), (lock) -> CompletableFuture.completedFuture(1))))
 				.isInstanceOf(IllegalArgumentException.class);
 			assertOne("pay", "unknown");
 			assertError();

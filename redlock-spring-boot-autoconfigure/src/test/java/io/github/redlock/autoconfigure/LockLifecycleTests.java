@@ -204,7 +204,8 @@ class LockLifecycleTests {
 	@Test
 	void holdersAreWaitedForAndNamed() {
 		List<String> log = Warnings.during(Level.INFO, () -> this.runner.run((context) -> {
-			LockHandle lock = context.getBean(Redlock.class).acquire(List.of("order:42", "order:43"), TTL);
+			LockHandle lock = context.getBean(Redlock.class)
+				.acquire(List.of("order:42", "order:43"), LockOptions.defaults().withTtl(TTL));
 			LockHandle other = context.getBean("otherRedlock", Redlock.class).acquire("invoice", TTL);
 			CompletableFuture<Boolean> valid = new CompletableFuture<>();
 			Thread closer = closing(context.getSourceApplicationContext());
@@ -225,7 +226,7 @@ class LockLifecycleTests {
 			Redlock redlock = context.getBean(Redlock.class);
 			Thread waiter = new Thread(() -> {
 				try {
-					redlock.acquire("busy", TTL, LockOptions.builder().waitTime(Duration.ofHours(1)).build());
+					redlock.acquire("busy", LockOptions.builder().ttl(TTL).waitTime(Duration.ofHours(1)).build());
 				}
 				catch (LockNotAcquiredException ex) {
 					told.complete(ex.getReason());
@@ -246,7 +247,7 @@ class LockLifecycleTests {
 		this.runner.run((context) -> {
 			ConfigurableApplicationContext source = context.getSourceApplicationContext();
 			LockHandle lock = context.getBean(Redlock.class)
-				.acquire("left behind", TTL, LockOptions.builder().autoExtend(true).build());
+				.acquire("left behind", LockOptions.builder().ttl(TTL).autoExtend(true).build());
 			Thread stopper = new Thread(() -> {
 				source.pause();
 				source.restart();
@@ -275,7 +276,7 @@ class LockLifecycleTests {
 				assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> {
 					context.getBean(InMemoryLocks.class).hold("busy", Duration.ofHours(1));
 					context.getBean(Redlock.class)
-						.acquire("busy", TTL, LockOptions.builder().waitTime(Duration.ofMillis(1)).build());
+						.acquire("busy", LockOptions.builder().ttl(TTL).waitTime(Duration.ofMillis(1)).build());
 				});
 			});
 		}

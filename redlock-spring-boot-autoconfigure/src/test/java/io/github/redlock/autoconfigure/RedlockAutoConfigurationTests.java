@@ -69,7 +69,8 @@ class RedlockAutoConfigurationTests {
 			assertThat(context).hasSingleBean(Redlock.class);
 			assertThat(context.getBean(RedisLockNodes.class).nodes()).extracting(LockNode::name)
 				.containsExactly("127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3");
-			assertThat(context.getBean(Redlock.class).defaultTtl()).isEqualTo(Duration.ofSeconds(30));
+			assertThat(context.getBean(Redlock.class).defaultOptions().ttl().orElseThrow())
+				.isEqualTo(Duration.ofSeconds(30));
 		});
 	}
 
@@ -186,7 +187,8 @@ class RedlockAutoConfigurationTests {
 		this.runner.withPropertyValues(THREE)
 			.withPropertyValues("redlock.ttl=10s")
 			.withBean(RedlockBuilderCustomizer.class, () -> (builder) -> builder.defaultTtl(Duration.ofSeconds(5)))
-			.run((context) -> assertThat(context.getBean(Redlock.class).defaultTtl()).isEqualTo(Duration.ofSeconds(5)));
+			.run((context) -> assertThat(context.getBean(Redlock.class).defaultOptions().ttl().orElseThrow())
+				.isEqualTo(Duration.ofSeconds(5)));
 	}
 
 	@Test
@@ -241,7 +243,7 @@ class RedlockAutoConfigurationTests {
 				assertThat(held.getAttempts()).hasSize(2);
 				assertThat(cluster.time().elapsed().minus(start)).isEqualTo(Duration.ofMillis(50));
 				lock.release();
-				redlock.using("b", redlock.defaultTtl(), (used) -> {
+				redlock.using("b", redlock.defaultOptions().ttl().orElseThrow(), (used) -> {
 					cluster.clearLogs();
 					cluster.time().advance(Duration.ofMillis(4999));
 					assertThat(cluster.node(0).log()).isEmpty();
@@ -284,26 +286,25 @@ class RedlockAutoConfigurationTests {
 					"redlock.connect-timeout=100ms", "redlock.command-timeout=50ms",
 					"redlock.auto-extend.enabled=false", "redlock.auto-extend.after=0.5",
 					"redlock.fencing.enabled=false", "redlock.key-prefix=")
-			.run((context) -> assertThat(context.getBean(Redlock.class).defaultTtl())
+			.run((context) -> assertThat(context.getBean(Redlock.class).defaultOptions().ttl().orElseThrow())
 				.isEqualTo(Duration.ofSeconds(10)));
 	}
 
 	@ParameterizedTest
-	@CsvSource(delimiter = '|', value = { "redlock.ttl=0s|redlock.ttl = PT0S", "redlock.ttl=-1s|redlock.ttl = PT-1S",
+	@CsvSource(delimiter = '|', value = { "redlock.ttl=0s|redlock.ttl = 0s", "redlock.ttl=-1s|redlock.ttl = -1s",
 			"redlock.ttl=500us|whole number of milliseconds", "redlock.ttl=2ms|leaves no validity",
 			"redlock.ttl=4000d|longer than", "redlock.drift-factor=NaN|redlock.drift-factor = NaN",
 			"redlock.drift-factor=-0.1|redlock.drift-factor = -0.1",
 			"redlock.drift-factor=0.6|redlock.drift-factor = 0.6", "redlock.retry.count=-2|redlock.retry.count = -2",
-			"redlock.retry.delay=-1ms|redlock.retry.delay = PT-0.001S",
-			"redlock.retry.jitter=-1ms|redlock.retry.jitter = PT-0.001S",
-			"redlock.wait-time=-1s|redlock.wait-time = PT-1S",
-			"redlock.connect-timeout=0s|redlock.connect-timeout = PT0S",
-			"redlock.command-timeout=0s|redlock.command-timeout = PT0S",
+			"redlock.retry.delay=-1ms|redlock.retry.delay = -1ms",
+			"redlock.retry.jitter=-1ms|redlock.retry.jitter = -1ms", "redlock.wait-time=-1s|redlock.wait-time = -1s",
+			"redlock.connect-timeout=0s|redlock.connect-timeout = 0s",
+			"redlock.command-timeout=0s|redlock.command-timeout = 0s",
 			"redlock.auto-extend.after=0|redlock.auto-extend.after = 0.0",
 			"redlock.auto-extend.after=0.95|redlock.auto-extend.after = 0.95",
 			"redlock.key-prefix=a{b|redlock.key-prefix = a{b has a { without a hash tag",
 			"redlock.sets.x.key-prefix={}|redlock.sets.x.key-prefix = {} has a { without a hash tag",
-			"redlock.command-timeout=2d|longer than PT24H" })
+			"redlock.command-timeout=2d|longer than 1d" })
 	void valueThatCannotWorkIsRefusedByName(String property, String inMessage) {
 		assertRefused(property, inMessage);
 	}

@@ -109,7 +109,7 @@ final class ChaosApplication implements RedlockListener {
 		LockOptions options = Permits.set(LockOptions.builder(), permits).waitTime(waitTime).autoExtend(true).build();
 		record(Type.CALL, call, waitTime.toNanos(), resource);
 		try {
-			LockHandle lock = redlock.acquire(resource, ttl, options);
+			LockHandle lock = redlock.acquire(resource, options.withTtl(ttl));
 			record(Type.GRANTED, call, permits, "");
 			if (permits == 1) {
 				record(Type.TOKEN, call, lock.fencingToken(), "");

@@ -48,8 +48,8 @@ class AcquisitionTests {
 		Duration ttl = Duration.ofSeconds(10);
 		LockOptions endless = LockOptions.builder().retryCount(-1).build();
 		LockHandle holder = redlock.acquire("a", ttl);
-		CompletableFuture<LockHandle> first = redlock.acquireAsync(List.of("a"), ttl, endless);
-		CompletableFuture<LockHandle> second = redlock.acquireAsync(List.of("a"), ttl, endless);
+		CompletableFuture<LockHandle> first = redlock.acquireAsync(List.of("a"), endless.withTtl(ttl));
+		CompletableFuture<LockHandle> second = redlock.acquireAsync(List.of("a"), endless.withTtl(ttl));
 		cluster.time().advance(Duration.ofMillis(1));
 		holder.release();
 		cluster.time().advance(Duration.ofMillis(1));

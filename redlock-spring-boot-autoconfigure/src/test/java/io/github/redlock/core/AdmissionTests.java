@@ -31,7 +31,7 @@ class AdmissionTests {
 
 	private CompletableFuture<LockHandle> ask(String resource) {
 		LockOptions options = LockOptions.builder().waitTime(Duration.ofSeconds(5)).autoExtend(false).build();
-		return this.redlock.acquireAsync(List.of(resource), TTL, options);
+		return this.redlock.acquireAsync(List.of(resource), options.withTtl(TTL));
 	}
 
 	private List<CompletableFuture<LockHandle>> askAll() {
@@ -129,7 +129,7 @@ class AdmissionTests {
 	void extensionsThatAreDueTogetherDoNotFloodTheNodes() {
 		LockOptions extended = LockOptions.builder().autoExtend(true).build();
 		List<LockHandle> locks = IntStream.range(0, CROWD)
-			.mapToObj((i) -> this.redlock.acquire("a" + i, TTL, extended))
+			.mapToObj((i) -> this.redlock.acquire("a" + i, extended.withTtl(TTL)))
 			.toList();
 		this.cluster.nodes().forEach((node) -> node.latency(WAY, WAY));
 		this.cluster.clearLogs();

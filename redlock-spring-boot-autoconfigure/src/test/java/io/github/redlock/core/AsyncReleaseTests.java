@@ -44,7 +44,7 @@ class AsyncReleaseTests {
 
 	@Test
 	void optionOverridesDefault() {
-		this.redlock.acquire("a", TTL, LockOptions.builder().asyncRelease(false).build()).close();
+		this.redlock.acquire("a", LockOptions.builder().ttl(TTL).asyncRelease(false).build()).close();
 		assertThat(this.cluster.time().elapsed()).isEqualTo(ROUND_TRIP.multipliedBy(2));
 	}
 

@@ -91,7 +91,7 @@ class BadInputTests {
 				if (garbage.random().nextBoolean()) {
 					options.waitTime(garbage.duration());
 				}
-				lock = redlock.acquire("a", ttl, options.build());
+				lock = redlock.acquire("a", options.build().withTtl(ttl));
 			}
 			catch (IllegalArgumentException ex) {
 				assertThat(ex.getMessage()).containsAnyOf("ttl", "retry", "waitTime", "driftFactor");
@@ -131,7 +131,7 @@ class BadInputTests {
 					.retryDelay(garbage.duration())
 					.retryJitter(garbage.duration())
 					.build();
-				redlock.acquire("a", TTL, options).release();
+				redlock.acquire("a", options.withTtl(TTL)).release();
 				assertThat(cluster.time().elapsed()).isGreaterThan(Duration.ofSeconds(3));
 			}
 			catch (LockNotAcquiredException ex) {

@@ -37,7 +37,7 @@ class DowngradeTests {
 	private final Redlock redlock = this.cluster.client();
 
 	private CompletableFuture<LockHandle> waiter(Redlock client, LockOptions options) {
-		CompletableFuture<LockHandle> waiter = client.acquireAsync(A, TTL, options);
+		CompletableFuture<LockHandle> waiter = client.acquireAsync(A, options.withTtl(TTL));
 		advance(5);
 		return waiter;
 	}
@@ -48,7 +48,7 @@ class DowngradeTests {
 
 	@Test
 	void admitsLeadingReadersButNoWriterAndNoReaderBehindIt() {
-		LockHandle lock = this.redlock.acquire(A, TTL, WRITE);
+		LockHandle lock = this.redlock.acquire(A, WRITE.withTtl(TTL));
 		CompletableFuture<LockHandle> local = waiter(this.redlock, READ);
 		CompletableFuture<LockHandle> remote = waiter(this.cluster.client(), READ);
 		CompletableFuture<LockHandle> writer = waiter(this.cluster.client(), WRITE);
@@ -68,7 +68,7 @@ class DowngradeTests {
 
 	@Test
 	void downgradedLockIsNotHandedOffToALocalWriter() {
-		LockHandle first = this.redlock.acquire(A, TTL, WRITE);
+		LockHandle first = this.redlock.acquire(A, WRITE.withTtl(TTL));
 		CompletableFuture<LockHandle> second = waiter(this.redlock, WRITE);
 		CompletableFuture<LockHandle> reader = waiter(this.redlock, READ);
 		CompletableFuture<LockHandle> third = waiter(this.redlock, WRITE);
@@ -87,7 +87,7 @@ class DowngradeTests {
 
 	@Test
 	void nodeThatMissedTheDowngradeIsReleased() {
-		LockHandle lock = this.redlock.acquire(A, TTL, WRITE);
+		LockHandle lock = this.redlock.acquire(A, WRITE.withTtl(TTL));
 		advance(5);
 		this.cluster.node(2).refuse(true);
 		lock.downgrade();
@@ -99,17 +99,17 @@ class DowngradeTests {
 
 	@Test
 	void downgradeDuringAnExtensionKeepsTheLock() {
-		LockHandle lock = this.redlock.acquire(A, TTL, WRITE);
+		LockHandle lock = this.redlock.acquire(A, WRITE.withTtl(TTL));
 		this.cluster.nodes().forEach((node) -> node.latency(Duration.ofMillis(20), Duration.ofMillis(20)));
 		CompletableFuture<LockHandle> extension = lock.extendAsync(TTL);
 		assertThat(lock.downgrade().isValid()).isTrue();
 		assertThat(extension).isCompleted();
-		assertThat(this.cluster.client().acquire(A, TTL, READ).isValid()).isTrue();
+		assertThat(this.cluster.client().acquire(A, READ.withTtl(TTL)).isValid()).isTrue();
 	}
 
 	@Test
 	void lockIsLostIfNoQuorumConfirmsTheDowngrade() {
-		LockHandle lock = this.redlock.acquire(A, TTL, WRITE);
+		LockHandle lock = this.redlock.acquire(A, WRITE.withTtl(TTL));
 		this.cluster.node(1).refuse(true);
 		this.cluster.node(2).refuse(true);
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::downgrade);
@@ -120,7 +120,7 @@ class DowngradeTests {
 
 	@Test
 	void interruptedDowngradeContinuesInTheBackground() {
-		LockHandle lock = this.redlock.acquire(A, TTL, WRITE);
+		LockHandle lock = this.redlock.acquire(A, WRITE.withTtl(TTL));
 		CompletableFuture<LockHandle> reader = waiter(this.cluster.client(), READ);
 		Thread.currentThread().interrupt();
 		lock.downgrade();
@@ -131,13 +131,13 @@ class DowngradeTests {
 
 	@Test
 	void rejectsPermitsSeveralResourcesAndReleasedLocks() {
-		LockHandle permit = this.redlock.acquire(A, TTL, LockOptions.builder().permits(2).build());
-		LockHandle several = this.redlock.acquire(List.of("b", "c"), TTL, WRITE);
+		LockHandle permit = this.redlock.acquire(A, LockOptions.builder().ttl(TTL).permits(2).build());
+		LockHandle several = this.redlock.acquire(List.of("b", "c"), WRITE.withTtl(TTL));
 		for (LockHandle lock : List.of(permit, several)) {
 			assertThatIllegalStateException().isThrownBy(lock::downgrade).withMessageContaining("single resource");
 			assertThat(lock.release()).isTrue();
 		}
-		LockHandle released = this.redlock.acquire(A, TTL, WRITE);
+		LockHandle released = this.redlock.acquire(A, WRITE.withTtl(TTL));
 		released.close();
 		assertThatIllegalStateException().isThrownBy(released::downgrade).withMessageContaining("released");
 	}

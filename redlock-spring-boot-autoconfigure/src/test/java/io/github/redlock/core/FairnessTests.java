@@ -73,7 +73,8 @@ class FairnessTests {
 	private CompletableFuture<Long> use(DefaultRedlock client, LockOptions options, long holdMillis,
 			String... resources) {
 		long start = now();
-		return client.acquireAsync(List.of((resources.length > 0) ? resources : new String[] { "a" }), TTL, options)
+		return client
+			.acquireAsync(List.of((resources.length > 0) ? resources : new String[] { "a" }), options.withTtl(TTL))
 			.thenApply((lock) -> {
 				after(holdMillis, lock::releaseAsync);
 				return now() - start;
@@ -89,7 +90,7 @@ class FairnessTests {
 	}
 
 	private Optional<LockHandle> tryOnce(DefaultRedlock client, LockOptions options) {
-		return client.tryAcquire(List.of("a"), TTL, within(0, options));
+		return client.tryAcquire(List.of("a"), within(0, options).withTtl(TTL));
 	}
 
 	@ParameterizedTest
@@ -147,7 +148,7 @@ class FairnessTests {
 					LockRequest.NO_TOKEN, 1, 300, index, null);
 			this.cluster.nodes().forEach((node) -> node.ask(LockCommand.ACQUIRE, dead));
 		}
-		LockHandle live = this.one.acquire("a", TTL, permits(300));
+		LockHandle live = this.one.acquire("a", permits(300).withTtl(TTL));
 		pass(1100);
 		live.release();
 		assertThat(tryOnce(this.two, WRITE)).isPresent();
@@ -187,7 +188,7 @@ class FairnessTests {
 	@ValueSource(longs = { 0, 20, 900 })
 	void writerThatGivesUpDoesNotBlockReaders(long waitMillis) {
 		tryOnce(this.one, READ).orElseThrow();
-		assertThat(this.two.tryAcquire(List.of("a"), TTL, within(waitMillis, WRITE))).isEmpty();
+		assertThat(this.two.tryAcquire(List.of("a"), within(waitMillis, WRITE).withTtl(TTL))).isEmpty();
 		assertThat(tryOnce(this.one, READ)).isPresent();
 	}
 
@@ -254,9 +255,9 @@ class FairnessTests {
 
 	@Test
 	void permitIsHandedOffWithoutBeingReleased() {
-		LockHandle first = this.one.acquire("a", TTL, permits(2));
-		this.two.acquire("a", TTL, permits(2));
-		CompletableFuture<LockHandle> next = this.one.acquireAsync(List.of("a"), TTL, permits(2));
+		LockHandle first = this.one.acquire("a", permits(2).withTtl(TTL));
+		this.two.acquire("a", permits(2).withTtl(TTL));
+		CompletableFuture<LockHandle> next = this.one.acquireAsync(List.of("a"), permits(2).withTtl(TTL));
 		pass(10);
 		first.releaseAsync();
 		pass(0);

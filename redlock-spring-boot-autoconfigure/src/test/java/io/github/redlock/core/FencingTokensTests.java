@@ -129,7 +129,7 @@ class FencingTokensTests {
 		Redlock redlock = this.cluster.client();
 		long ahead = this.cluster.time().wallClockMicros() + Duration.ofDays(1).toNanos() / 1000;
 		this.cluster.nodes().forEach((node) -> node.fence("a", ahead));
-		LockHandle lock = redlock.acquire("a", TTL, NO_WAIT);
+		LockHandle lock = redlock.acquire("a", NO_WAIT.withTtl(TTL));
 		assertThat(lock.fencingToken()).isEqualTo(ahead + 1);
 		assertThat(this.cluster.time().elapsed()).isZero();
 		assertThat(lock.attempts()).as("both are on record").hasSize(2);
@@ -139,7 +139,8 @@ class FencingTokensTests {
 	void raisingTheTokenIsBounded() {
 		Redlock redlock = this.cluster.client();
 		this.cluster.nodes().forEach((node) -> node.fence("a", FencingTokens.MAX_TOKEN));
-		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> redlock.acquire("a", TTL, NO_WAIT))
+		assertThatExceptionOfType(LockNotAcquiredException.class)
+			.isThrownBy(() -> redlock.acquire("a", NO_WAIT.withTtl(TTL)))
 			.satisfies((ex) -> assertThat(ex.getAttempts().toString()).contains("STALE"))
 			.satisfies((ex) -> assertThat(ex.getAttempts()).hasSize(Backoff.MAX_CORRECTIONS + 1));
 		this.cluster.time().advance(Duration.ofMillis(1));
@@ -174,7 +175,7 @@ class FencingTokensTests {
 
 	@Test
 	void oneTokenServesAllResources() {
-		LockHandle lock = this.cluster.client().acquire(List.of("a", "b"), TTL);
+		LockHandle lock = this.cluster.client().acquire(List.of("a", "b"), LockOptions.defaults().withTtl(TTL));
 		assertThat(this.cluster.node(0).fenceOf("a")).isEqualTo(lock.fencingToken());
 		assertThat(this.cluster.node(0).fenceOf("b")).isEqualTo(lock.fencingToken());
 	}

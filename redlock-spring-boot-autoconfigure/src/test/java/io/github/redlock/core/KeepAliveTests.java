@@ -41,7 +41,7 @@ class KeepAliveTests {
 	private List<LockHandle> acquire(int count) {
 		List<LockHandle> locks = new ArrayList<>();
 		for (int i = 0; i < count; i++) {
-			locks.add(this.redlock.acquire("lock" + i, TTL, AUTO));
+			locks.add(this.redlock.acquire("lock" + i, AUTO.withTtl(TTL)));
 		}
 		this.cluster.clearLogs();
 		return locks;
@@ -57,7 +57,7 @@ class KeepAliveTests {
 		DefaultRedlock late = this.cluster.client((builder) -> builder.listener(this.recorder).extendAfter(0.9));
 		List<LockHandle> locks = new ArrayList<>();
 		for (int i = 0; i < 3000; i++) {
-			locks.add(late.acquire("late" + i, Duration.ofSeconds(3), AUTO));
+			locks.add(late.acquire("late" + i, AUTO.withTtl(Duration.ofSeconds(3))));
 		}
 		advance(Duration.ofSeconds(10));
 		assertThat(locks).allMatch(LockHandle::isValid);

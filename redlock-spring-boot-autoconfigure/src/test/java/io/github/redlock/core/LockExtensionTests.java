@@ -200,7 +200,7 @@ class LockExtensionTests {
 	/** [24] */
 	@Test
 	void lostLockIsNeverTakenAgain() {
-		LockHandle lock = this.redlock.acquire("a", TTL, AUTO);
+		LockHandle lock = this.redlock.acquire("a", AUTO.withTtl(TTL));
 		advance(ms(1));
 		this.cluster.nodes().forEach(FakeLockNode::wipe);
 		advance(ms(3000));
@@ -215,7 +215,7 @@ class LockExtensionTests {
 	/** [25] */
 	@Test
 	void autoExtensionGoesOnAfterErrorsWithinTheValidity() {
-		LockHandle lock = this.redlock.acquire("a", TTL, AUTO);
+		LockHandle lock = this.redlock.acquire("a", AUTO.withTtl(TTL));
 		advance(ms(2900));
 		this.cluster.nodes().forEach((node) -> node.failWith(new IllegalStateException("BUSY")));
 		advance(ms(4000));
@@ -229,7 +229,7 @@ class LockExtensionTests {
 	/** [26] */
 	@Test
 	void lossIsReportedOnceBeforeTheTtlRunsOut() {
-		LockHandle lock = this.redlock.acquire("a", TTL, AUTO);
+		LockHandle lock = this.redlock.acquire("a", AUTO.withTtl(TTL));
 		List<Duration> lostAt = new ArrayList<>();
 		lock.lost().thenAccept((error) -> lostAt.add(this.cluster.time().elapsed()));
 		advance(ms(3100));
@@ -256,7 +256,7 @@ class LockExtensionTests {
 
 	@Test
 	void validityEndsByTheClockEvenIfNoThreadEverRan() {
-		LockHandle lock = this.redlock.acquire("a", TTL, AUTO);
+		LockHandle lock = this.redlock.acquire("a", AUTO.withTtl(TTL));
 		this.cluster.time().pause(VALIDITY);
 		assertThat(lock.isValid()).isFalse();
 		assertThat(lock.remainingValidity()).isZero();
@@ -313,7 +313,7 @@ class LockExtensionTests {
 	@Test
 	void optionsOfTheCallApplyToExtensions() {
 		LockOptions options = LockOptions.builder().driftFactor(0.2).build();
-		LockHandle lock = this.redlock.acquire("a", TTL, options);
+		LockHandle lock = this.redlock.acquire("a", options.withTtl(TTL));
 		advance(ms(1000));
 		lock.extend();
 		assertThat(lock.remainingValidity()).isEqualTo(ms(9000 - 1800 - 2));
@@ -322,7 +322,7 @@ class LockExtensionTests {
 	/** [19] */
 	@Test
 	void workOfTenTimesTheTtlKeepsItsLock() {
-		LockHandle lock = this.redlock.acquire("a", TTL, AUTO);
+		LockHandle lock = this.redlock.acquire("a", AUTO.withTtl(TTL));
 		Redlock second = this.cluster.client();
 		for (int i = 0; i < 900; i++) {
 			advance(ms(100));
@@ -335,7 +335,7 @@ class LockExtensionTests {
 
 	@Test
 	void autoExtensionBeginsAfterAThirdOfTheTtl() {
-		this.redlock.acquire("a", TTL, AUTO);
+		this.redlock.acquire("a", AUTO.withTtl(TTL));
 		this.cluster.clearLogs();
 		advance(ms(2999));
 		assertThat(this.cluster.node(0).log()).isEmpty();
@@ -348,7 +348,7 @@ class LockExtensionTests {
 	@Test
 	void autoExtensionBeginsWhereItIsConfigured() {
 		Redlock late = this.cluster.client((builder) -> builder.extendAfter(0.5));
-		late.acquire("a", TTL, AUTO);
+		late.acquire("a", AUTO.withTtl(TTL));
 		this.cluster.clearLogs();
 		advance(ms(4499));
 		assertThat(this.cluster.node(0).log()).isEmpty();
@@ -359,15 +359,15 @@ class LockExtensionTests {
 	@Test
 	void autoExtensionComesBeforeTheDeadlineEvenWithTheLargestDrift() {
 		Redlock drifting = this.cluster.client((builder) -> builder.extendAfter(0.9));
-		LockHandle lock = drifting.acquire("a", TTL,
-				LockOptions.builder().autoExtend(true).driftFactor(LockOptions.MAX_DRIFT_FACTOR).build());
+		LockHandle lock = drifting.acquire("a",
+				LockOptions.builder().ttl(TTL).autoExtend(true).driftFactor(LockOptions.MAX_DRIFT_FACTOR).build());
 		advance(Duration.ofMinutes(5));
 		assertThat(lock.isValid()).isTrue();
 	}
 
 	@Test
 	void autoExtensionTriesAgainSeveralTimesBeforeTheEnd() {
-		this.redlock.acquire("a", ms(600), AUTO);
+		this.redlock.acquire("a", AUTO.withTtl(ms(600)));
 		advance(ms(100));
 		this.cluster.nodes()
 			.forEach((node) -> node.failWith(Vote.Failed.Reason.REFUSED, new IllegalStateException("no")));
@@ -381,7 +381,7 @@ class LockExtensionTests {
 	/** [30] */
 	@Test
 	void nothingIsExtendedAfterTheRelease() {
-		LockHandle lock = this.redlock.acquire("a", TTL, AUTO);
+		LockHandle lock = this.redlock.acquire("a", AUTO.withTtl(TTL));
 		advance(ms(3100));
 		lock.release();
 		this.cluster.clearLogs();
@@ -396,7 +396,7 @@ class LockExtensionTests {
 	void releaseDuringAnExtensionLeavesNoKey(long releaseAfterMillis) {
 		this.cluster.node(0).latency(ms(10), ms(10));
 		this.cluster.node(1).latency(ms(3), ms(12));
-		LockHandle lock = this.redlock.acquire("a", TTL, AUTO);
+		LockHandle lock = this.redlock.acquire("a", AUTO.withTtl(TTL));
 		advance(ms(3000).minus(this.cluster.time().elapsed()));
 		CompletableFuture<LockHandle> extension = lock.extendAsync(TTL);
 		advance(ms(releaseAfterMillis));
@@ -598,7 +598,7 @@ class LockExtensionTests {
 	void thousandHeldLocksUseOneTimerEach() {
 		List<LockHandle> locks = new ArrayList<>();
 		for (int i = 0; i < 1000; i++) {
-			locks.add(this.redlock.acquire("lock" + i, TTL, AUTO));
+			locks.add(this.redlock.acquire("lock" + i, AUTO.withTtl(TTL)));
 		}
 		advance(Duration.ofSeconds(60));
 		assertThat(locks).allMatch(LockHandle::isValid);
@@ -610,7 +610,7 @@ class LockExtensionTests {
 
 	@Test
 	void lossSaysWhatTheNodesAnsweredToTheLastExtension() {
-		LockHandle lock = this.redlock.acquire("a", TTL, AUTO);
+		LockHandle lock = this.redlock.acquire("a", AUTO.withTtl(TTL));
 		this.cluster.node(0).refuse(true);
 		this.cluster.node(1).refuse(true);
 		advance(TTL);
@@ -618,7 +618,7 @@ class LockExtensionTests {
 			.withMessageContainingAll("before an extension was confirmed (quorum 2 of 3", "node0 FAILED",
 					"node1 FAILED", "node2 GRANTED");
 		FakeCluster other = new FakeCluster(3);
-		LockHandle notExtended = other.client().acquire("b", TTL, LockOptions.builder().autoExtend(false).build());
+		LockHandle notExtended = other.client().acquire("b", LockOptions.builder().ttl(TTL).autoExtend(false).build());
 		other.time().advance(TTL);
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> notExtended.ensureValid())
 			.withMessageContaining("not extended by itself");

@@ -62,7 +62,7 @@ class LockHoldTests {
 
 	@Test
 	void resourceStaysLockedForTheMinimumAndNoLonger() {
-		LockHandle lock = this.redlock.acquire("a", TTL, atLeast(MINUTE));
+		LockHandle lock = this.redlock.acquire("a", atLeast(MINUTE).withTtl(TTL));
 		advance(ms(5));
 		assertThat(lock.release()).isTrue();
 		assertThat(lock.isValid()).as("the holder is rid of it").isFalse();
@@ -74,14 +74,14 @@ class LockHoldTests {
 
 	@Test
 	void minimumMayBeShorterThanTheTtl() {
-		this.redlock.acquire("a", TTL, atLeast(Duration.ofSeconds(2))).close();
+		this.redlock.acquire("a", atLeast(Duration.ofSeconds(2)).withTtl(TTL)).close();
 		advance(Duration.ofSeconds(3));
 		assertThat(this.cluster.holding("a")).isZero();
 	}
 
 	@Test
 	void nothingIsExtendedWhileTheMinimumLasts() {
-		LockHandle lock = this.redlock.acquire("a", TTL, atLeast(MINUTE));
+		LockHandle lock = this.redlock.acquire("a", atLeast(MINUTE).withTtl(TTL));
 		lock.release();
 		this.cluster.clearLogs();
 		advance(MINUTE.multipliedBy(3));
@@ -91,7 +91,7 @@ class LockHoldTests {
 
 	@Test
 	void minimumThatHasPassedMakesAnOrdinaryRelease() {
-		LockHandle lock = this.redlock.acquire("a", TTL, atLeast(MINUTE));
+		LockHandle lock = this.redlock.acquire("a", atLeast(MINUTE).withTtl(TTL));
 		advance(MINUTE);
 		assertThat(lock.release()).isTrue();
 		assertThat(this.cluster.holding("a")).isZero();
@@ -100,7 +100,7 @@ class LockHoldTests {
 
 	@Test
 	void lockThatWasLostIsNotKept() {
-		LockHandle lock = this.redlock.acquire("a", TTL, atLeast(MINUTE));
+		LockHandle lock = this.redlock.acquire("a", atLeast(MINUTE).withTtl(TTL));
 		this.cluster.nodes().forEach((node) -> node.delete("a"));
 		advance(TTL);
 		assertThat(lock.release()).isFalse();
@@ -109,7 +109,8 @@ class LockHoldTests {
 
 	@Test
 	void lockThatNobodyGotIsNotKept() {
-		CompletableFuture<LockHandle> future = this.redlock.acquireAsync(java.util.List.of("a"), TTL, atLeast(MINUTE));
+		CompletableFuture<LockHandle> future = this.redlock.acquireAsync(java.util.List.of("a"),
+				atLeast(MINUTE).withTtl(TTL));
 		future.cancel(false);
 		advance(ms(1));
 		assertThat(this.cluster.holding("a")).isZero();
@@ -118,7 +119,7 @@ class LockHoldTests {
 	/** A node that comes back keeps the key for what is left of the minimum. */
 	@Test
 	void nodeThatMissedTheReleaseIsToldWhatIsLeft() {
-		LockHandle lock = this.redlock.acquire("a", TTL, atLeast(MINUTE));
+		LockHandle lock = this.redlock.acquire("a", atLeast(MINUTE).withTtl(TTL));
 		advance(ms(1));
 		this.cluster.node(0).refuse(true);
 		lock.release();
@@ -131,7 +132,7 @@ class LockHoldTests {
 
 	@Test
 	void nodeThatMissedTheReleaseIsToldAnOrdinaryOneOnceTheMinimumIsOver() {
-		LockHandle lock = this.redlock.acquire("a", TTL, atLeast(Duration.ofSeconds(3)));
+		LockHandle lock = this.redlock.acquire("a", atLeast(Duration.ofSeconds(3)).withTtl(TTL));
 		advance(ms(1));
 		this.cluster.node(0).refuse(true);
 		lock.release();
@@ -145,7 +146,7 @@ class LockHoldTests {
 	/** [32] */
 	@Test
 	void maximumEndsTheLockOfAStuckHolder() {
-		LockHandle lock = this.redlock.acquire("a", TTL, atMost(MINUTE));
+		LockHandle lock = this.redlock.acquire("a", atMost(MINUTE).withTtl(TTL));
 		advance(MINUTE.minus(ms(1)));
 		assertThat(lock.isValid()).isTrue();
 		assertThat(lock.remainingValidity()).isEqualTo(ms(1));
@@ -161,7 +162,7 @@ class LockHoldTests {
 
 	@Test
 	void maximumIsNotPassedByAnExtensionByHand() {
-		LockHandle lock = this.redlock.acquire("a", TTL, atMost(MINUTE));
+		LockHandle lock = this.redlock.acquire("a", atMost(MINUTE).withTtl(TTL));
 		advance(Duration.ofSeconds(50));
 		lock.extend(Duration.ofHours(1));
 		assertThat(lock.remainingValidity()).isBetween(Duration.ofSeconds(9), Duration.ofSeconds(10));
@@ -171,7 +172,7 @@ class LockHoldTests {
 
 	@Test
 	void maximumBelowTheTtlBoundsTheFirstValidityToo() {
-		LockHandle lock = this.redlock.acquire("a", TTL, atMost(Duration.ofSeconds(2)));
+		LockHandle lock = this.redlock.acquire("a", atMost(Duration.ofSeconds(2)).withTtl(TTL));
 		assertThat(lock.remainingValidity()).isLessThanOrEqualTo(Duration.ofSeconds(2));
 		advance(Duration.ofSeconds(2));
 		assertThat(lock.isValid()).isFalse();
@@ -183,7 +184,7 @@ class LockHoldTests {
 	void defaultMaximumHoldsForEveryLock() {
 		DefaultRedlock bounded = this.cluster
 			.client((builder) -> builder.defaults(LockOptions.builder().maxHold(MINUTE).build()));
-		bounded.acquire("a", TTL, LockOptions.builder().autoExtend(true).build());
+		bounded.acquire("a", LockOptions.builder().ttl(TTL).autoExtend(true).build());
 		advance(MINUTE.plusSeconds(1));
 		assertThat(this.cluster.holding("a")).isZero();
 		assertThat(this.cluster.time().scheduled()).isZero();
@@ -194,20 +195,20 @@ class LockHoldTests {
 		LockOptions.Builder builder = LockOptions.builder();
 		assertThatIllegalArgumentException().isThrownBy(() -> builder.holdAtLeast(ms(-1)))
 			.withMessageContaining("holdAtLeast")
-			.withMessageContaining("-0.001");
+			.withMessageContaining("-1ms");
 		assertThatIllegalArgumentException().isThrownBy(() -> builder.maxHold(Duration.ZERO))
-			.withMessageContaining("maxHold = PT0S is not positive");
+			.withMessageContaining("maxHold = 0s is not positive");
 		builder.maxHold(TTL).holdAtLeast(MINUTE);
 		assertThatIllegalArgumentException().isThrownBy(builder::build)
-			.withMessageContaining("PT9S")
-			.withMessageContaining("PT1M");
+			.withMessageContaining("9s")
+			.withMessageContaining("1m");
 		LockOptions notExtended = LockOptions.builder().holdAtLeast(MINUTE).build();
-		assertThatIllegalArgumentException().isThrownBy(() -> this.redlock.acquire("a", TTL, notExtended))
-			.withMessageContaining("holdAtLeast PT1M is longer than the ttl PT9S");
+		assertThatIllegalArgumentException().isThrownBy(() -> this.redlock.acquire("a", notExtended.withTtl(TTL)))
+			.withMessageContaining("holdAtLeast = 1m exceeds ttl = 9s");
 		DefaultRedlock bounded = this.cluster
 			.client((client) -> client.defaults(LockOptions.builder().maxHold(TTL).build()));
-		assertThatIllegalArgumentException().isThrownBy(() -> bounded.acquire("a", TTL, atLeast(MINUTE)))
-			.withMessageContaining("maxHold = PT9S is less than holdAtLeast = PT1M");
+		assertThatIllegalArgumentException().isThrownBy(() -> bounded.acquire("a", atLeast(MINUTE).withTtl(TTL)))
+			.withMessageContaining("maxHold = 9s is less than holdAtLeast = 1m");
 		assertThat(this.cluster.node(0).log()).doesNotContain("acquire [a]");
 	}
 

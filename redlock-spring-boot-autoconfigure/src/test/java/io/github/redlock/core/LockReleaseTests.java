@@ -125,7 +125,7 @@ class LockReleaseTests {
 	/** [39] */
 	@Test
 	void oneExpiredKeyDoesNotStopTheOthersFromBeingDeleted() {
-		LockHandle lock = this.redlock.acquire(List.of("a", "b"), TTL);
+		LockHandle lock = this.redlock.acquire(List.of("a", "b"), LockOptions.defaults().withTtl(TTL));
 		advance(ms(1));
 		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", ms(60_000)));
 		lock.release();
@@ -252,7 +252,7 @@ class LockReleaseTests {
 	/** [60] */
 	@Test
 	void nothingIsExtendedAfterTheClose() {
-		LockHandle lock = this.redlock.acquire("a", TTL, LockOptions.builder().autoExtend(true).build());
+		LockHandle lock = this.redlock.acquire("a", LockOptions.builder().ttl(TTL).autoExtend(true).build());
 		advance(TTL);
 		assertThat(lock.isValid()).isTrue();
 		this.redlock.close();
@@ -285,7 +285,7 @@ class LockReleaseTests {
 		int before = this.cluster.time().scheduled();
 		LockOptions extended = LockOptions.builder().autoExtend(true).build();
 		for (int i = 0; i < 1000; i++) {
-			this.redlock.acquire("a" + i % 100, TTL, extended).release();
+			this.redlock.acquire("a" + i % 100, extended.withTtl(TTL)).release();
 		}
 		advance(FakeCluster.COMMAND_TIMEOUT);
 		assertThat(this.cluster.time().scheduled()).isEqualTo(before);

@@ -156,7 +156,7 @@ class MembershipIT {
 
 		private void use(DefaultRedlock redlock, String resource) {
 			long asked = System.nanoTime();
-			try (LockHandle lock = redlock.acquire(resource, TTL, WAITING)) {
+			try (LockHandle lock = redlock.acquire(resource, WAITING.withTtl(TTL))) {
 				this.longest.accumulateAndGet(System.nanoTime() - asked, Math::max);
 				AtomicInteger inside = this.inside.computeIfAbsent(resource, (first) -> new AtomicInteger());
 				if (inside.incrementAndGet() > 1 && lock.isValid()) {

@@ -110,7 +110,7 @@ class ObserverTests {
 	@Test
 	void lockIsMeasuredFromItsCallToItsEnd() {
 		this.cluster.nodes().forEach((node) -> node.latency(Duration.ofMillis(2), Duration.ofMillis(3)));
-		LockHandle lock = this.redlock.acquire(List.of("a"), TTL, PAY);
+		LockHandle lock = this.redlock.acquire(List.of("a"), PAY.withTtl(TTL));
 		assertThat(this.seen).containsExactly("orders: acquired pay [a] in 5 queued 0");
 		pass(Duration.ofSeconds(1));
 		lock.release();
@@ -119,9 +119,9 @@ class ObserverTests {
 
 	@Test
 	void timeInTheQueueAndTheReasonOfAFailureAreMeasured() {
-		LockHandle lock = this.redlock.acquire(List.of("a"), TTL, LockOptions.builder().autoExtend(true).build());
-		CompletableFuture<LockHandle> waiting = this.redlock.acquireAsync(List.of("a"), TTL,
-				PAY.toBuilder().waitTime(Duration.ofSeconds(1)).build());
+		LockHandle lock = this.redlock.acquire(List.of("a"), LockOptions.builder().ttl(TTL).autoExtend(true).build());
+		CompletableFuture<LockHandle> waiting = this.redlock.acquireAsync(List.of("a"),
+				PAY.toBuilder().waitTime(Duration.ofSeconds(1)).build().withTtl(TTL));
 		pass(Duration.ofSeconds(2));
 		assertThat(waiting).isCompletedExceptionally();
 		assertThat(this.seen).contains("orders: not acquired pay HELD in 1000 queued 1000");
@@ -131,8 +131,8 @@ class ObserverTests {
 
 	@Test
 	void lossAndFailedExtensionsAndUnconfirmedReleasesAreMeasured() {
-		LockHandle lock = this.redlock.acquire(List.of("a"), TTL, PAY.toBuilder().autoExtend(true).build());
-		LockHandle another = this.redlock.acquire(List.of("b"), TTL.multipliedBy(10), PAY);
+		LockHandle lock = this.redlock.acquire(List.of("a"), PAY.toBuilder().autoExtend(true).build().withTtl(TTL));
+		LockHandle another = this.redlock.acquire(List.of("b"), PAY.withTtl(TTL.multipliedBy(10)));
 		this.cluster.nodes().subList(0, 2).forEach((node) -> node.refuse(true));
 		pass(TTL);
 		assertThat(lock.isValid()).isFalse();
@@ -144,8 +144,8 @@ class ObserverTests {
 
 	@Test
 	void statusShowsNodesLocksAndWaiters() {
-		LockHandle lock = this.redlock.acquire(List.of("a"), TTL, PAY.toBuilder().autoExtend(true).build());
-		this.redlock.acquireAsync(List.of("a"), TTL, PAY.toBuilder().waitTime(Duration.ofMinutes(1)).build());
+		LockHandle lock = this.redlock.acquire(List.of("a"), PAY.toBuilder().autoExtend(true).build().withTtl(TTL));
+		this.redlock.acquireAsync(List.of("a"), PAY.toBuilder().waitTime(Duration.ofMinutes(1)).build().withTtl(TTL));
 		this.cluster.node(2).refuse(true);
 		pass(Duration.ofSeconds(4));
 		RedlockStatus status = this.redlock.status();

@@ -48,7 +48,7 @@ class OverlappingSetsTests {
 		}
 
 		private Caller start() {
-			CompletionStage<LockHandle> asked = this.redlock.acquireAsync(this.resources, TTL, WAITING);
+			CompletionStage<LockHandle> asked = this.redlock.acquireAsync(this.resources, WAITING.withTtl(TTL));
 			asked.whenComplete((lock, error) -> {
 				if (error != null) {
 					this.failures++;
@@ -135,8 +135,8 @@ class OverlappingSetsTests {
 	@Test
 	void nobodyWaitsForWhatIsFree() {
 		LockHandle held = this.redlock.acquire("c", Duration.ofMinutes(1));
-		CompletableFuture<LockHandle> larger = this.redlock.acquireAsync(List.of("a", "c"), TTL,
-				WAITING.toBuilder().waitTime(Duration.ofMinutes(1)).build());
+		CompletableFuture<LockHandle> larger = this.redlock.acquireAsync(List.of("a", "c"),
+				WAITING.toBuilder().waitTime(Duration.ofMinutes(1)).build().withTtl(TTL));
 		List<Caller> busy = callers(2, "a");
 		run(Duration.ofSeconds(5));
 		assertThat(busy).allSatisfy((caller) -> assertThat(caller.failures).isZero());
@@ -152,8 +152,8 @@ class OverlappingSetsTests {
 
 	@Test
 	void releaseOfASetReachesTheWaiterForOneOfItsResources() {
-		LockHandle both = this.redlock.acquire(List.of("a", "b"), TTL, WAITING);
-		CompletableFuture<LockHandle> one = this.redlock.acquireAsync(List.of("a"), TTL, WAITING);
+		LockHandle both = this.redlock.acquire(List.of("a", "b"), WAITING.withTtl(TTL));
+		CompletableFuture<LockHandle> one = this.redlock.acquireAsync(List.of("a"), WAITING.withTtl(TTL));
 		this.cluster.time().advance(WORK);
 		both.release();
 		this.cluster.time().advance(WORK);

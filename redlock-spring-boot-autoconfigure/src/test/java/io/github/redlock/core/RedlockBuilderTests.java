@@ -48,7 +48,7 @@ class RedlockBuilderTests {
 
 	@Test
 	void everythingThatWasSetIsInForce() {
-		assertThat(this.redlock.defaultTtl()).isEqualTo(TTL);
+		assertThat(this.redlock.defaultOptions().ttl().orElseThrow()).isEqualTo(TTL);
 		assertThat(this.redlock.defaultOptions().retryCount()).hasValue(0);
 		LockHandle lock = this.redlock.acquire("a");
 		assertThat(lock.value()).isEqualTo("value1");
@@ -61,7 +61,7 @@ class RedlockBuilderTests {
 	@Test
 	void blocksPassThroughTheInterceptor() {
 		assertThat(this.redlock.<String, RuntimeException>using("a", TTL, (lock) -> "done")).isEqualTo("done");
-		CompletableFuture<String> later = this.redlock.usingAsync(List.of("a"), TTL, LockOptions.defaults(),
+		CompletableFuture<String> later = this.redlock.usingAsync(List.of("a"), LockOptions.defaults().withTtl(TTL),
 				(lock) -> CompletableFuture.completedFuture("later"));
 		this.time.advance(Duration.ofMillis(1));
 		assertThat(later).isCompletedWithValue("later");
@@ -71,8 +71,8 @@ class RedlockBuilderTests {
 	@Test
 	void statusTellsOfNodesLocksAndCallers() {
 		LockHandle lock = this.redlock.acquire("a");
-		CompletableFuture<LockHandle> waiting = this.redlock.acquireAsync(List.of("a"), TTL,
-				LockOptions.builder().waitTime(Duration.ofSeconds(5)).build());
+		CompletableFuture<LockHandle> waiting = this.redlock.acquireAsync(List.of("a"),
+				LockOptions.builder().ttl(TTL).waitTime(Duration.ofSeconds(5)).build());
 		this.time.advance(Duration.ofMillis(1));
 		RedlockStatus status = this.redlock.status();
 		assertThat(status.name()).isEqualTo("orders");

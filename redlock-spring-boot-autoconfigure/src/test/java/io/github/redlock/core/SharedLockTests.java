@@ -42,7 +42,7 @@ class SharedLockTests {
 	}
 
 	private Optional<LockHandle> take(Redlock redlock, LockOptions options) {
-		return redlock.tryAcquire(List.of("a"), TTL, options);
+		return redlock.tryAcquire(List.of("a"), options.withTtl(TTL));
 	}
 
 	private static Duration ms(long millis) {
@@ -96,7 +96,8 @@ class SharedLockTests {
 	@Test
 	void permitsGoWithOneResource() {
 		Redlock redlock = this.cluster.client();
-		assertThatIllegalArgumentException().isThrownBy(() -> redlock.acquire(List.of("a", "b"), TTL, permits(5)))
+		assertThatIllegalArgumentException()
+			.isThrownBy(() -> redlock.acquire(List.of("a", "b"), permits(5).withTtl(TTL)))
 			.withMessageContaining("covers one resource")
 			.withMessageContaining("[a, b]");
 		assertThatIllegalArgumentException().isThrownBy(() -> permits(0)).withMessageContaining("permits = 0");
@@ -104,8 +105,8 @@ class SharedLockTests {
 
 	@Test
 	void permitIsExtendedAndFreeAgainWhenItsHolderIsGone() {
-		LockHandle lock = this.cluster.client().acquire("a", TTL, patient(permits(2)));
-		LockHandle dying = this.cluster.client().acquire("a", TTL, permits(2));
+		LockHandle lock = this.cluster.client().acquire("a", patient(permits(2)).withTtl(TTL));
+		LockHandle dying = this.cluster.client().acquire("a", permits(2).withTtl(TTL));
 		this.cluster.time().advance(Duration.ofSeconds(9));
 		assertThat(take(this.cluster.client(), permits(2))).isEmpty();
 		this.cluster.time().advance(Duration.ofSeconds(2));
@@ -119,7 +120,7 @@ class SharedLockTests {
 
 	/** Hold it for a while, as soon as there is a place. */
 	private CompletableFuture<LockHandle> hold(DefaultRedlock redlock, LockOptions options, Duration time) {
-		CompletableFuture<LockHandle> lock = redlock.acquireAsync(List.of("a"), TTL, patient(options));
+		CompletableFuture<LockHandle> lock = redlock.acquireAsync(List.of("a"), patient(options).withTtl(TTL));
 		lock.thenAccept((handle) -> {
 			this.held.add(handle);
 			this.cluster.time().schedule(time.toNanos(), handle::releaseAsync);

@@ -7,13 +7,13 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.github.redlock.LockOptions;
+import io.github.redlock.spi.OptionsValidator;
+import io.github.redlock.testing.FakeCluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
-
-import io.github.redlock.LockOptions;
-import io.github.redlock.testing.FakeCluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -50,10 +50,11 @@ class ShortTtlWarningTests {
 	@Test
 	void everyShortTtlIsWarnedOfOnce() {
 		DefaultRedlock redlock = this.cluster.client();
-		redlock.check(FakeCluster.COMMAND_TIMEOUT.multipliedBy(3), LockOptions.defaults());
+		((OptionsValidator) redlock)
+			.validate(LockOptions.defaults().withTtl(FakeCluster.COMMAND_TIMEOUT.multipliedBy(3)));
 		assertThat(warned()).isEmpty();
 		for (int i = 0; i < 2; i++) {
-			redlock.check(Duration.ofMillis(599), LockOptions.defaults());
+			((OptionsValidator) redlock).validate(LockOptions.defaults().withTtl(Duration.ofMillis(599)));
 			redlock.acquire("a", Duration.ofMillis(598)).release();
 		}
 		assertThat(warned()).containsExactly(Duration.ofMillis(599), Duration.ofMillis(598));
@@ -63,7 +64,7 @@ class ShortTtlWarningTests {
 	void warningsComeToAnEnd() {
 		DefaultRedlock redlock = this.cluster.client();
 		for (int millis = 100; millis < 200; millis++) {
-			redlock.check(Duration.ofMillis(millis), LockOptions.defaults());
+			((OptionsValidator) redlock).validate(LockOptions.defaults().withTtl(Duration.ofMillis(millis)));
 		}
 		assertThat(warned()).hasSize(20);
 	}

@@ -27,8 +27,8 @@ class UnevenNodesTests {
 		this.cluster.node(2)
 			.hold("a", "loser", Duration.ofMillis(loserMillis))
 			.latency(Duration.ZERO, Duration.ofMillis(1));
-		LockHandle lock = this.redlock.acquire("a", TTL,
-				LockOptions.builder().permits(permits).autoExtend(true).build());
+		LockHandle lock = this.redlock.acquire("a",
+				LockOptions.builder().ttl(TTL).permits(permits).autoExtend(true).build());
 		this.cluster.time().advance(Duration.ofMillis(2 * loserMillis + 10));
 		assertThat(this.cluster.node(2).ttlOf("a")).isEqualTo(this.cluster.node(0).ttlOf("a")).isLessThan(TTL);
 		this.cluster.node(0).refuse(true);

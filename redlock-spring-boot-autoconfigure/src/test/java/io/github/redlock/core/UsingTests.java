@@ -75,7 +75,7 @@ class UsingTests {
 	void lockIsNotExtendedWhereThatIsSwitchedOff() {
 		LockOptions options = LockOptions.builder().autoExtend(false).build();
 		assertThatExceptionOfType(LockLostException.class)
-			.isThrownBy(() -> this.redlock.using(List.of("a"), TTL, options, (lock) -> {
+			.isThrownBy(() -> this.redlock.using(List.of("a"), options.withTtl(TTL), (lock) -> {
 				advance(TTL);
 				return null;
 			}));
@@ -360,7 +360,7 @@ class UsingTests {
 	void cancelledAsynchronousBlockStopsWaitingForItsLock() {
 		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
 		LockOptions patient = LockOptions.builder().retryDelay(Duration.ofMinutes(1)).build();
-		CompletableFuture<String> result = this.redlock.usingAsync(List.of("a"), TTL, patient,
+		CompletableFuture<String> result = this.redlock.usingAsync(List.of("a"), patient.withTtl(TTL),
 				(lock) -> CompletableFuture.completedFuture("ran"));
 		advance(Duration.ofSeconds(1));
 		assertThat(this.cluster.time().scheduled()).as("the pause and the subscription").isEqualTo(2);

@@ -49,7 +49,7 @@ class WaitingTests {
 	}
 
 	private CompletableFuture<LockHandle> ask(Duration ttl, LockOptions options) {
-		CompletableFuture<LockHandle> asked = this.redlock.acquireAsync(List.of("a"), ttl, options);
+		CompletableFuture<LockHandle> asked = this.redlock.acquireAsync(List.of("a"), options.withTtl(ttl));
 		pass(Duration.ofMillis(1));
 		return asked;
 	}
@@ -506,8 +506,8 @@ class WaitingTests {
 
 	@Test
 	void severalResourcesQueueInAnyOrder() {
-		LockHandle first = this.redlock.acquire(List.of("a", "b"), TTL, EXTENDED);
-		CompletableFuture<LockHandle> second = this.redlock.acquireAsync(List.of("b", "a"), TTL, EXTENDED);
+		LockHandle first = this.redlock.acquire(List.of("a", "b"), EXTENDED.withTtl(TTL));
+		CompletableFuture<LockHandle> second = this.redlock.acquireAsync(List.of("b", "a"), EXTENDED.withTtl(TTL));
 		pass(Duration.ofMillis(1));
 		release(first);
 		assertThat(got(second).isValid()).isTrue();

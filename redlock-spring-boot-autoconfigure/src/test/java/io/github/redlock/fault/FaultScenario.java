@@ -111,7 +111,7 @@ public final class FaultScenario implements Function<List<Integer>, Object> {
 	/** Acquire and release a lock, tolerating failures that the injected error causes. */
 	private void lockAndRelease(DefaultRedlock redlock, String resource) {
 		try {
-			Optional<LockHandle> lock = redlock.tryAcquire(List.of(resource), TTL, LockOptions.defaults());
+			Optional<LockHandle> lock = redlock.tryAcquire(List.of(resource), LockOptions.defaults().withTtl(TTL));
 			if (lock.isPresent()) {
 				long holding = this.servers.stream()
 					.filter((server) -> lock.get().value().equals(server.get("redlock:" + resource)))
@@ -136,7 +136,7 @@ public final class FaultScenario implements Function<List<Integer>, Object> {
 		CompletableFuture<Boolean> others = CompletableFuture.supplyAsync(() -> {
 			LockOptions options = LockOptions.builder().waitTime(Duration.ofSeconds(10)).build();
 			for (String resource : new String[] { "victim", "other" }) {
-				redlock.acquire(List.of(resource), TTL, options).release();
+				redlock.acquire(List.of(resource), options.withTtl(TTL)).release();
 			}
 			return true;
 		});

@@ -110,7 +110,7 @@ class StackOverflowIT {
 			try {
 				descend(depth, () -> {
 					Optional<LockHandle> lock = this.redlock.tryAcquire(List.of("overflowing" + random.nextInt(100)),
-							Duration.ofSeconds(2), AUTO_EXTEND);
+							AUTO_EXTEND.withTtl(Duration.ofSeconds(2)));
 					lock.ifPresent(LockHandle::release);
 				});
 			}

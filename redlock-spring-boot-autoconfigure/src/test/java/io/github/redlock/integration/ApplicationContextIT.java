@@ -154,7 +154,8 @@ class ApplicationContextIT {
 			this.servers.server(0).start();
 			this.servers.server(1).kill();
 			assertThat(redlock
-				.acquire("a", TTL, io.github.redlock.LockOptions.builder().waitTime(Duration.ofSeconds(20)).build())
+				.acquire("a",
+						io.github.redlock.LockOptions.builder().waitTime(Duration.ofSeconds(20)).build().withTtl(TTL))
 				.isValid()).isTrue();
 		});
 	}

@@ -103,7 +103,7 @@ class ClosedContextIT {
 			.withPropertyValues("redlock.client-type=" + driver, "redlock.release-held-on-close=" + release)
 			.withBean("lifecycleProcessor", DefaultLifecycleProcessor.class, ClosedContextIT::impatient)
 			.run((context) -> {
-				LockHandle lock = context.getBean(Redlock.class).acquire("job", TTL, EXTENDED);
+				LockHandle lock = context.getBean(Redlock.class).acquire("job", EXTENDED.withTtl(TTL));
 				lock.lost().thenRun(aborted::countDown);
 				await().until(() -> this.servers.holding("redlock:job") == 3);
 			}));
@@ -122,7 +122,7 @@ class ClosedContextIT {
 		this.runner.run((context) -> {
 			Redlock redlock = context.getBean(Redlock.class);
 			for (int i = 0; i < 10_000; i++) {
-				redlock.acquire("cycle" + i % 10, TTL, EXTENDED).release();
+				redlock.acquire("cycle" + i % 10, EXTENDED.withTtl(TTL)).release();
 				if (i == 100 || i == 9_999) {
 					during.add(connections(this.servers.server(0)) + threads().size());
 				}
@@ -145,11 +145,11 @@ class ClosedContextIT {
 			for (int round = 0; round < ROUNDS; round++) {
 				this.servers.server(0).kill();
 				for (int i = 0; i < 50; i++) {
-					redlock.acquire("flapping", TTL, EXTENDED).release();
+					redlock.acquire("flapping", EXTENDED.withTtl(TTL)).release();
 				}
 				this.servers.server(0).start();
 				await().atMost(Duration.ofSeconds(20)).until(() -> redlock.nodes().voting() == 3);
-				redlock.acquire("flapping", TTL, EXTENDED).release();
+				redlock.acquire("flapping", EXTENDED.withTtl(TTL)).release();
 				connections.add(this.servers.servers().stream().mapToLong(ClosedContextIT::connections).sum());
 				// Those of callbacks come and go with the load.
 				threads.add(threads().stream().filter((name) -> !name.startsWith("redlock-callback")).count());
@@ -167,7 +167,7 @@ class ClosedContextIT {
 	void severalContextsExcludeEachOtherAndEndByThemselves() {
 		Duration ttl = Duration.ofSeconds(2);
 		this.runner.run((first) -> {
-			LockHandle kept = first.getBean(Redlock.class).acquire("a", ttl, EXTENDED);
+			LockHandle kept = first.getBean(Redlock.class).acquire("a", EXTENDED.withTtl(ttl));
 			int alone = threads().size();
 			this.runner.run((second) -> {
 				Redlock redlock = second.getBean(Redlock.class);

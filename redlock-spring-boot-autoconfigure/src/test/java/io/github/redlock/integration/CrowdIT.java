@@ -38,11 +38,11 @@ class CrowdIT extends AbstractQuorumIT {
 	void waitersThatGiveUpTogetherDoNotLoseAnotherLock() {
 		start(3);
 		DefaultRedlock redlock = client((builder) -> builder.listener(this.recorder));
-		LockHandle other = redlock.acquire(List.of("other"), TTL, EXTENDED);
-		LockHandle wanted = redlock.acquire(List.of("wanted"), TTL, EXTENDED);
+		LockHandle other = redlock.acquire(List.of("other"), EXTENDED.withTtl(TTL));
+		LockHandle wanted = redlock.acquire(List.of("wanted"), EXTENDED.withTtl(TTL));
 		LockOptions patient = LockOptions.builder().waitTime(Duration.ofSeconds(2)).build();
 		List<CompletableFuture<LockHandle>> waiters = IntStream.range(0, MANY)
-			.mapToObj((i) -> redlock.acquireAsync(List.of("wanted"), TTL, patient))
+			.mapToObj((i) -> redlock.acquireAsync(List.of("wanted"), patient.withTtl(TTL)))
 			.toList();
 		await().atMost(Duration.ofSeconds(60))
 			.until(() -> waiters.stream().allMatch(CompletableFuture::isCompletedExceptionally));

@@ -68,8 +68,8 @@ class DeploymentChecksIT {
 				for (int i = 0; i < 5; i++) {
 					assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> redlock.tryAcquire("x"));
 					assertThat(redlock.nodes().voting()).isOne();
-					assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> redlock
-						.tryAcquire(List.of("pool"), redlock.defaultTtl(), LockOptions.builder().permits(2).build()));
+					assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(
+							() -> redlock.tryAcquire(List.of("pool"), LockOptions.builder().permits(2).build()));
 					assertThat(redlock.tryAcquire("other").orElseThrow().release()).isTrue();
 				}
 			});
@@ -104,7 +104,7 @@ class DeploymentChecksIT {
 				.build();
 			assertThat(String.join("\n",
 					Warnings.during(() -> context.getBean(Redlock.class)
-						.acquire("a", Duration.ofSeconds(8), options)
+						.acquire("a", options.withTtl(Duration.ofSeconds(8)))
 						.extend(Duration.ofSeconds(9))
 						.release(Duration.ofSeconds(10)))))
 				.contains("holdAtLeast 7000ms exceeds", "TTL 8000ms exceeds", "TTL 9000ms exceeds",

@@ -54,7 +54,7 @@ class FairWaitingIT extends AbstractQuorumIT {
 
 	/** Who hears of the next release. */
 	private CompletableFuture<LockHandle> waitFor(DefaultRedlock redlock) {
-		CompletableFuture<LockHandle> waiting = redlock.acquireAsync(List.of("a"), TTL, RARE_POLL);
+		CompletableFuture<LockHandle> waiting = redlock.acquireAsync(List.of("a"), RARE_POLL.withTtl(TTL));
 		awaitListeners(this.servers.servers().size() - 1, 1);
 		return waiting;
 	}
@@ -91,7 +91,7 @@ class FairWaitingIT extends AbstractQuorumIT {
 	void waiterLearnsHowLongALockStaysThatIsReleasedEarly() throws Exception {
 		start(3);
 		LockOptions atLeast = LockOptions.builder().holdAtLeast(Duration.ofSeconds(2)).build();
-		LockHandle held = client().acquire("a", TTL, atLeast);
+		LockHandle held = client().acquire("a", atLeast.withTtl(TTL));
 		CompletableFuture<LockHandle> waiting = waitFor(client());
 		assertThat(held.release()).isTrue();
 		assertThat(within(waiting).isValid()).isTrue();
@@ -111,7 +111,7 @@ class FairWaitingIT extends AbstractQuorumIT {
 		List<CompletableFuture<Boolean>> all = new ArrayList<>();
 		for (int i = 0; i < 5; i++) {
 			int client = i;
-			all.add(client().acquireAsync(List.of("a"), TTL, RARE_POLL).thenCompose((lock) -> {
+			all.add(client().acquireAsync(List.of("a"), RARE_POLL.withTtl(TTL)).thenCompose((lock) -> {
 				order.add(client);
 				return lock.releaseAsync();
 			}));
@@ -154,7 +154,7 @@ class FairWaitingIT extends AbstractQuorumIT {
 		assertThat(holder.tryAcquire("a")).isEmpty();
 		assertThat(waiter.tryAcquire("a")).isEmpty();
 		Awaitility.await().until(() -> recorder.events("nodeDown").size() == 2);
-		CompletableFuture<LockHandle> waiting = waiter.acquireAsync(List.of("a"), TTL, RARE_POLL);
+		CompletableFuture<LockHandle> waiting = waiter.acquireAsync(List.of("a"), RARE_POLL.withTtl(TTL));
 		awaitListeners(1, 1);
 		held.release();
 		assertThat(within(waiting).isValid()).isTrue();
@@ -181,8 +181,8 @@ class FairWaitingIT extends AbstractQuorumIT {
 			jedis.aclSetUser("default", "-subscribe", "-publish");
 		}
 		LockHandle held = client().acquire("a", TTL);
-		CompletableFuture<LockHandle> waiting = client().acquireAsync(List.of("a"), TTL,
-				LockOptions.builder().waitTime(Duration.ofMinutes(1)).build());
+		CompletableFuture<LockHandle> waiting = client().acquireAsync(List.of("a"),
+				LockOptions.builder().ttl(TTL).waitTime(Duration.ofMinutes(1)).build());
 		assertThat(held.release()).isTrue();
 		assertThat(within(waiting).release()).isTrue();
 	}
@@ -201,7 +201,7 @@ class FairWaitingIT extends AbstractQuorumIT {
 			.build();
 		List<CompletableFuture<Boolean>> all = new ArrayList<>();
 		for (int i = 0; i < 50; i++) {
-			all.add(redlock.acquireAsync(List.of("a"), TTL, options).thenCompose(LockHandle::releaseAsync));
+			all.add(redlock.acquireAsync(List.of("a"), options.withTtl(TTL)).thenCompose(LockHandle::releaseAsync));
 		}
 		awaitListeners(0, 1);
 		try (Jedis jedis = this.servers.server(0).connect()) {
@@ -239,7 +239,7 @@ class FairWaitingIT extends AbstractQuorumIT {
 			for (int j = 0; j < 3; j++) {
 				workers.add(CompletableFuture.runAsync(() -> {
 					while (total.incrementAndGet() <= 2000) {
-						LockHandle lock = redlock.acquire("a", TTL, options);
+						LockHandle lock = redlock.acquire("a", options.withTtl(TTL));
 						violations.addAndGet(inside.incrementAndGet() - 1);
 						turns.get(redlock).incrementAndGet();
 						inside.decrementAndGet();

@@ -70,14 +70,14 @@ class LeastRightsIT {
 
 	/** Everything that a lock does, and a look at who holds it. */
 	private static void assertLocks(DefaultRedlock redlock) throws Exception {
-		LockHandle lock = redlock.acquire(List.of("{a}1", "{a}2"), TTL, PATIENT);
+		LockHandle lock = redlock.acquire(List.of("{a}1", "{a}2"), PATIENT.withTtl(TTL));
 		lock.extend(TTL);
-		assertThat(redlock.tryAcquire(List.of("{a}1"), TTL, LockOptions.defaults())).isEmpty();
+		assertThat(redlock.tryAcquire(List.of("{a}1"), LockOptions.defaults().withTtl(TTL))).isEmpty();
 		assertThat(lock.release()).isTrue();
 		LockOptions kept = LockOptions.builder().holdAtLeast(Duration.ofMillis(100)).build();
-		assertThat(redlock.acquire("b", TTL, kept).release()).isTrue();
+		assertThat(redlock.acquire("b", kept.withTtl(TTL)).release()).isTrue();
 		for (int i = 0; i < 20; i++) {
-			assertThat(redlock.acquire("in some slot " + i, TTL, PATIENT).release()).isTrue();
+			assertThat(redlock.acquire("in some slot " + i, PATIENT.withTtl(TTL)).release()).isTrue();
 		}
 		assertThat(redlock.probe().get().nodes()).allMatch(NodeStatus::isVoting);
 	}
@@ -121,7 +121,7 @@ class LeastRightsIT {
 				DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
 				LockOptions five = LockOptions.builder().permits(5).waitTime(Duration.ZERO).build();
 				assertThatExceptionOfType(LockNotAcquiredException.class)
-					.isThrownBy(() -> redlock.acquire("a", TTL, five))
+					.isThrownBy(() -> redlock.acquire("a", five.withTtl(TTL)))
 					.withStackTraceContaining("refuses a right that the lock needs");
 				assertThat(redlock.tryAcquire("shared by others", TTL)).isEmpty();
 				assertLocks(redlock);

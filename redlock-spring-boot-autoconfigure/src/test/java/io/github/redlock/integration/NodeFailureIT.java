@@ -74,7 +74,7 @@ class NodeFailureIT extends AbstractQuorumIT {
 		redlock.acquire("warm-up", TTL).release();
 		fail(minority(size), failure);
 		for (int i = 0; i < 50; i++) {
-			LockHandle lock = redlock.acquire("a", TTL, NO_WAIT);
+			LockHandle lock = redlock.acquire("a", NO_WAIT.withTtl(TTL));
 			assertThat(lock.isValid()).isTrue();
 			assertThat(lock.attempts()).hasSize(1);
 			assertThat(lock.release()).isTrue();
@@ -87,7 +87,7 @@ class NodeFailureIT extends AbstractQuorumIT {
 		start(size);
 		Recorder recorder = new Recorder();
 		DefaultRedlock redlock = client((builder) -> builder.listener(recorder));
-		LockHandle lock = redlock.acquire("a", Duration.ofSeconds(2), AUTO);
+		LockHandle lock = redlock.acquire("a", AUTO.withTtl(Duration.ofSeconds(2)));
 		fail(minority(size), failure);
 		lock.extend();
 		await().atMost(Duration.ofSeconds(20)).until(() -> recorder.events("extended").size() >= 4);
@@ -116,8 +116,8 @@ class NodeFailureIT extends AbstractQuorumIT {
 		start(size);
 		DefaultRedlock redlock = client();
 		LockHandle holder = client().acquire("a", TTL);
-		CompletableFuture<LockHandle> waiting = redlock.acquireAsync(List.of("a"), TTL,
-				LockOptions.builder().waitTime(Duration.ofSeconds(20)).build());
+		CompletableFuture<LockHandle> waiting = redlock.acquireAsync(List.of("a"),
+				LockOptions.builder().ttl(TTL).waitTime(Duration.ofSeconds(20)).build());
 		fail(minority(size), failure);
 		holder.release();
 		await().atMost(Duration.ofSeconds(20)).until(waiting::isDone);
@@ -134,7 +134,8 @@ class NodeFailureIT extends AbstractQuorumIT {
 		Duration waitTime = Duration.ofSeconds(1);
 		LockOptions options = LockOptions.builder().waitTime(waitTime).build();
 		long start = System.nanoTime();
-		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> redlock.acquire("a", TTL, options))
+		assertThatExceptionOfType(LockNotAcquiredException.class)
+			.isThrownBy(() -> redlock.acquire("a", options.withTtl(TTL)))
 			.satisfies((ex) -> assertThat(ex.getReason()).isEqualTo(Reason.NO_QUORUM));
 		// One command timeout more at the most, and half a second for a machine that
 		// stalls.
@@ -149,10 +150,11 @@ class NodeFailureIT extends AbstractQuorumIT {
 		DefaultRedlock redlock = client();
 		redlock.acquire("warm-up", TTL).release();
 		fail(2, Failure.KILLED);
-		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> redlock.acquire("a", TTL, NO_WAIT));
+		assertThatExceptionOfType(LockNotAcquiredException.class)
+			.isThrownBy(() -> redlock.acquire("a", NO_WAIT.withTtl(TTL)));
 		this.servers.server(0).start();
 		this.servers.server(1).start();
-		LockHandle lock = redlock.acquire("a", TTL, LockOptions.builder().waitTime(Duration.ofSeconds(20)).build());
+		LockHandle lock = redlock.acquire("a", LockOptions.builder().ttl(TTL).waitTime(Duration.ofSeconds(20)).build());
 		assertThat(lock.isValid()).isTrue();
 	}
 
@@ -244,7 +246,7 @@ class NodeFailureIT extends AbstractQuorumIT {
 		await().until(() -> this.servers.holding("redlock:a") == 3);
 		this.servers.server(0).freeze();
 		lock.release();
-		assertThat(client().acquire("b", TTL, NO_WAIT).isValid()).isTrue();
+		assertThat(client().acquire("b", NO_WAIT.withTtl(TTL)).isValid()).isTrue();
 		this.servers.server(0).thaw();
 		await().atMost(Duration.ofSeconds(15)).until(() -> this.servers.holding("redlock:a") == 0);
 	}

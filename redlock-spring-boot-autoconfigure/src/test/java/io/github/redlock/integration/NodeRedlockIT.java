@@ -104,14 +104,14 @@ class NodeRedlockIT {
 	void theyHaveNothingThatSeveralOfUsHold() throws IOException {
 		LockOptions shared = LockOptions.builder().mode(LockMode.READ).build();
 		try (BufferedReader answers = this.process.inputReader(StandardCharsets.UTF_8)) {
-			LockHandle lock = this.redlock.acquire("a", TTL, shared);
-			LockHandle another = this.redlock.acquire("a", TTL, shared);
+			LockHandle lock = this.redlock.acquire("a", shared.withTtl(TTL));
+			LockHandle another = this.redlock.acquire("a", shared.withTtl(TTL));
 			assertThat(theirs(answers, "acquire a")).isFalse();
 			assertThat(lock.release()).isTrue();
 			assertThat(theirs(answers, "acquire a")).isFalse();
 			assertThat(another.release()).isTrue();
 			assertThat(theirs(answers, "acquire a")).isTrue();
-			assertThat(this.redlock.tryAcquire(List.of("a"), TTL, shared)).isEmpty();
+			assertThat(this.redlock.tryAcquire(List.of("a"), shared.withTtl(TTL))).isEmpty();
 			assertThat(theirs(answers, "release")).isTrue();
 		}
 	}

@@ -93,24 +93,24 @@ class NodeTopologyIT {
 			.run((context) -> {
 				DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
 				// In the second half of the slots.
-				LockHandle lock = redlock.acquire(List.of("foo"), TTL, EXTENDED);
+				LockHandle lock = redlock.acquire(List.of("foo"), EXTENDED.withTtl(TTL));
 				await().untilAsserted(() -> {
 					assertThat(has(server, "redlock:foo")).isTrue();
 					assertThat(has(sentinel.first(), "redlock:foo")).isTrue();
 				});
 				await().untilAsserted(() -> assertThat(redlock.probe().get().voting()).isEqualTo(3));
 				sentinel.first().kill();
-				assertThat(redlock.acquire(List.of("another"), TTL, EXTENDED).release()).isTrue();
+				assertThat(redlock.acquire(List.of("another"), EXTENDED.withTtl(TTL)).release()).isTrue();
 				await().atMost(Duration.ofSeconds(20))
 					.untilAsserted(() -> assertThat(redlock.probe().get().nodes()).as("after the failover of Sentinel")
 						.allMatch(NodeStatus::isVoting));
 				cluster.server(1).kill();
 				cluster.takeOver();
 				for (int i = 0; i < 20; i++) {
-					assertThat(redlock.acquire(List.of("some" + i), TTL, EXTENDED).release()).isTrue();
+					assertThat(redlock.acquire(List.of("some" + i), EXTENDED.withTtl(TTL)).release()).isTrue();
 				}
 				await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
-					try (LockHandle probe = redlock.acquire(List.of("foo2"), TTL, EXTENDED)) {
+					try (LockHandle probe = redlock.acquire(List.of("foo2"), EXTENDED.withTtl(TTL))) {
 						assertThat(redlock.probe().get().nodes()).as("after the failover of the cluster")
 							.allMatch(NodeStatus::isVoting);
 						assertThat(probe.attempts().get(0).results()).isNotEmpty();
@@ -156,12 +156,12 @@ class NodeTopologyIT {
 		RedisCluster cluster = this.opened.add(new RedisCluster());
 		runner(client, cluster(0, cluster)).run((context) -> {
 			DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
-			LockHandle lock = redlock.acquire(List.of("{order:42}:a", "{order:42}:b"), TTL, EXTENDED);
+			LockHandle lock = redlock.acquire(List.of("{order:42}:a", "{order:42}:b"), EXTENDED.withTtl(TTL));
 			assertThat(lock.extend(TTL).fencingToken()).isPositive();
-			assertThat(redlock.tryAcquire(List.of("{order:42}:b"), TTL, LockOptions.defaults())).isEmpty();
+			assertThat(redlock.tryAcquire(List.of("{order:42}:b"), LockOptions.defaults().withTtl(TTL))).isEmpty();
 			assertThat(lock.release()).isTrue();
 			assertThatExceptionOfType(LockNotAcquiredException.class)
-				.isThrownBy(() -> redlock.tryAcquire(List.of("a", "b"), TTL, LockOptions.defaults()))
+				.isThrownBy(() -> redlock.tryAcquire(List.of("a", "b"), LockOptions.defaults().withTtl(TTL)))
 				.withMessageContaining("hash tag");
 		});
 	}

@@ -358,7 +358,7 @@ class NodeTroubleIT extends AbstractQuorumIT {
 		start(1);
 		on(0, (jedis) -> jedis.aclSetUser("default", "-subscribe"));
 		client().acquire("a", TTL);
-		client().acquireAsync(List.of("a"), TTL, LockOptions.builder().waitTime(Duration.ofMinutes(1)).build());
+		client().acquireAsync(List.of("a"), LockOptions.builder().ttl(TTL).waitTime(Duration.ofMinutes(1)).build());
 		// Refused, and tried again twice.
 		on(0, (jedis) -> await().until(() -> jedis.aclLog()
 			.stream()

@@ -78,7 +78,7 @@ class ReshardingIT {
 					"redlock.nodes[2].cluster.nodes=127.0.0.1:" + this.cluster.server(0).port())
 			.run((context) -> {
 				DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
-				LockHandle lock = redlock.acquire(List.of(resource), TTL, EXTENDED);
+				LockHandle lock = redlock.acquire(List.of(resource), EXTENDED.withTtl(TTL));
 				await().until(() -> has(0, resource));
 				// Each step lasts longer than the ttl, so that extensions meet it.
 				this.cluster.moveToTheSecond(slot(resource), () -> {
@@ -92,7 +92,7 @@ class ReshardingIT {
 				});
 				assertThat(lock.release()).isTrue();
 				await().until(() -> !has(1, resource));
-				assertThat(redlock.acquire(List.of(resource), TTL, EXTENDED).release()).isTrue();
+				assertThat(redlock.acquire(List.of(resource), EXTENDED.withTtl(TTL)).release()).isTrue();
 			});
 	}
 

@@ -73,7 +73,7 @@ public class RestartedApplication implements Consumer<String[]> {
 				redlock.using("block", TTL, (lock) -> lock.resources().size());
 			}
 			String leftBehind = "left behind by " + getClass().getClassLoader().hashCode();
-			redlock.acquire(leftBehind, TTL, LockOptions.builder().autoExtend(true).build());
+			redlock.acquire(leftBehind, LockOptions.builder().ttl(TTL).autoExtend(true).build());
 			try {
 				redlock.acquire(leftBehind);
 				throw new IllegalStateException("acquired twice");

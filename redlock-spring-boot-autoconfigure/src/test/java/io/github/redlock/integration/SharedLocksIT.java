@@ -114,7 +114,7 @@ class SharedLocksIT {
 
 		private <T> T under(String resource, int permits, Supplier<T> work) {
 			LockOptions options = Permits.set(LockOptions.builder(), permits).waitTime(Duration.ofMinutes(1)).build();
-			return this.redlock.using(List.of(resource), Duration.ofSeconds(30), options, (lock) -> work.get());
+			return this.redlock.using(List.of(resource), options.withTtl(Duration.ofSeconds(30)), (lock) -> work.get());
 		}
 
 		private void use(int round) {

@@ -97,7 +97,7 @@ class SharedServerIT {
 				this.servers.server(1).kill();
 				LockOptions once = LockOptions.builder().waitTime(Duration.ZERO).build();
 				await().untilAsserted(() -> assertThatExceptionOfType(LockNotAcquiredException.class)
-					.isThrownBy(() -> redlock.acquire("b", TTL, once).release())
+					.isThrownBy(() -> redlock.acquire("b", once.withTtl(TTL)).release())
 					.satisfies((ex) -> assertThat(ex.getReason()).isEqualTo(Reason.NO_QUORUM)
 						.as("votes %s", ex.getAttempts()))
 					.withMessageContaining("it is the same server as node"));

@@ -45,8 +45,8 @@ class SimultaneousCallersIT extends AbstractQuorumIT {
 				futures.add(threads.submit(() -> {
 					for (int job = 0; job < jobs; job++) {
 						together.await();
-						Optional<LockHandle> lock = client.tryAcquire(List.of("job:" + job), Duration.ofSeconds(30),
-								options);
+						Optional<LockHandle> lock = client.tryAcquire(List.of("job:" + job),
+								options.withTtl(Duration.ofSeconds(30)));
 						if (lock.isPresent()) {
 							winners.get(job).incrementAndGet();
 						}

@@ -71,7 +71,7 @@ class StoppedContextIT {
 	void lockThatIsHeldKeepsWhatItNeeds() {
 		this.runner.run((context) -> {
 			DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
-			LockHandle lock = redlock.acquire(List.of("a"), TTL, LockOptions.builder().autoExtend(true).build());
+			LockHandle lock = redlock.acquire(List.of("a"), LockOptions.builder().ttl(TTL).autoExtend(true).build());
 			context.stop();
 			await().during(TTL.multipliedBy(2)).atMost(TTL.multipliedBy(3)).until(lock::isValid);
 			assertThat(lock.release()).isTrue();

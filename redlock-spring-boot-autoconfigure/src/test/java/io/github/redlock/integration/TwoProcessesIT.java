@@ -143,7 +143,7 @@ class TwoProcessesIT {
 			nodes.add("127.0.0.1:" + port, TestConnections.to(Integer.parseInt(port)));
 		}
 		DefaultRedlock redlock = new RedlockBuilder().nodes(nodes.nodes()).build();
-		redlock.acquire("ready-" + ProcessHandle.current().pid(), redlock.defaultTtl(), Competitor.OPTIONS).close();
+		redlock.acquire("ready-" + ProcessHandle.current().pid(), Competitor.OPTIONS).close();
 		System.out.println("ready");
 		new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
 		return redlock;
@@ -177,7 +177,7 @@ class TwoProcessesIT {
 		}
 
 		private static Hold hold(DefaultRedlock redlock) {
-			LockHandle lock = redlock.acquire("wanted", Duration.ofSeconds(30), OPTIONS);
+			LockHandle lock = redlock.acquire("wanted", OPTIONS.withTtl(Duration.ofSeconds(30)));
 			long granted = System.nanoTime();
 			long releasing = System.nanoTime();
 			lock.release();

@@ -96,8 +96,8 @@ class InMemoryLocksTests {
 	void lockEndsWithItsTtlAndWaitersGetIt() {
 		run((redlock, locks, service) -> {
 			LockHandle first = redlock.acquire("a", Duration.ofMillis(300));
-			LockHandle second = redlock.acquire("a", TTL,
-					LockOptions.builder().waitTime(Duration.ofSeconds(10)).build());
+			LockHandle second = redlock.acquire("a",
+					LockOptions.builder().ttl(TTL).waitTime(Duration.ofSeconds(10)).build());
 			assertThat(first.isValid()).isFalse();
 			assertThat(second.release()).isTrue();
 		});

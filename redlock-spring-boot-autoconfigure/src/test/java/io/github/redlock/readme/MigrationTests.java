@@ -92,12 +92,13 @@ class MigrationTests {
 	}
 
 	private String callbackExample() {
-		return this.redlock.using(List.of("foo", "bar"), Duration.ofSeconds(5), LockOptions.defaults(), (lock) -> {
-			update("foo");
-			lock.ensureValid();
-			update("bar");
-			return "done";
-		});
+		return this.redlock.using(List.of("foo", "bar"), LockOptions.defaults().withTtl(Duration.ofSeconds(5)),
+				(lock) -> {
+					update("foo");
+					lock.ensureValid();
+					update("bar");
+					return "done";
+				});
 	}
 
 	private void update(String resource) {

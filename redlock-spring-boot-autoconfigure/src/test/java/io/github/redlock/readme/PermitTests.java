@@ -126,7 +126,7 @@ class PermitTests {
 
 	private static void byHand(Redlock redlock, Outside partner, String article) {
 		LockOptions options = LockOptions.builder().permits(5).waitTime(Duration.ofSeconds(10)).build();
-		redlock.using(List.of("partner"), Duration.ofSeconds(30), options, (lock) -> partner.quote(article));
+		redlock.using(List.of("partner"), options.withTtl(Duration.ofSeconds(30)), (lock) -> partner.quote(article));
 	}
 
 	private final Outside outside = new Outside();
@@ -216,7 +216,7 @@ class PermitTests {
 			awaitBegun(1);
 			assertThat(this.outside.calls).last().isEqualTo("written with a token true");
 			LockOptions now = LockOptions.builder().mode(LockMode.READ).build();
-			assertThat(this.redlock.tryAcquire(List.of("catalogue"), Duration.ofSeconds(30), now)).isEmpty();
+			assertThat(this.redlock.tryAcquire(List.of("catalogue"), now.withTtl(Duration.ofSeconds(30)))).isEmpty();
 			this.outside.end.release();
 			join(writer);
 		});

@@ -214,8 +214,8 @@ class ReadmeSnippets {
 
 		void resources() {
 			LockOptions patient = LockOptions.builder().waitTime(Duration.ofSeconds(5)).build();
-			try (LockHandle lock = this.redlock.acquire(List.of("account:1", "account:2"), Duration.ofSeconds(10),
-					patient)) {
+			try (LockHandle lock = this.redlock.acquire(List.of("account:1", "account:2"),
+					patient.withTtl(Duration.ofSeconds(10)))) {
 				move(lock.fencingToken());
 				lock.extend(Duration.ofSeconds(20));
 			}

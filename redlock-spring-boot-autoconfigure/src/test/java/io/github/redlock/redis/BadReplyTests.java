@@ -97,7 +97,7 @@ class BadReplyTests {
 	private static void attempt(DefaultRedlock redlock, LockOptions options, List<Server> servers,
 			AtomicInteger granted, AtomicInteger refused) {
 		try {
-			LockHandle lock = redlock.acquire("a", Duration.ofSeconds(30), options);
+			LockHandle lock = redlock.acquire("a", options.withTtl(Duration.ofSeconds(30)));
 			granted.incrementAndGet();
 			assertThat(servers.stream().filter((server) -> lock.value().equals(server.valueOf("a"))).count())
 				.as("nodes behind a granted lock")

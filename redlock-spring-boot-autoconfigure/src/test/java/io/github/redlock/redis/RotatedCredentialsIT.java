@@ -96,7 +96,7 @@ class RotatedCredentialsIT {
 	}
 
 	private static void assertLocks(Redlock redlock) {
-		LockHandle lock = redlock.acquire("a", TTL, PATIENT);
+		LockHandle lock = redlock.acquire("a", PATIENT.withTtl(TTL));
 		assertThat(lock.release()).isTrue();
 	}
 
@@ -139,7 +139,7 @@ class RotatedCredentialsIT {
 		};
 		rotate.accept("one");
 		this.runner.withPropertyValues("redlock.client-type=" + driver).run((context) -> {
-			LockHandle lock = context.getBean(Redlock.class).acquire("a", TTL, PATIENT);
+			LockHandle lock = context.getBean(Redlock.class).acquire("a", PATIENT.withTtl(TTL));
 			rotate.accept("two");
 			assertThat(lock.extend().release()).isTrue();
 		});
@@ -163,7 +163,7 @@ class RotatedCredentialsIT {
 	/** The connection for notices uses what holds now, too. */
 	private static void assertHearsOfReleases(Redlock redlock, Jedis administrator, String user) throws Exception {
 		administrator.set("redlock:b", "stranger", SetParams.setParams().px(TTL.toMillis()));
-		CompletableFuture<LockHandle> waiting = redlock.acquireAsync(List.of("b"), TTL, PATIENT);
+		CompletableFuture<LockHandle> waiting = redlock.acquireAsync(List.of("b"), PATIENT.withTtl(TTL));
 		Awaitility.await()
 			.atMost(Duration.ofSeconds(20))
 			.until(() -> administrator.clientList(ClientType.PUBSUB).contains("user=" + user));

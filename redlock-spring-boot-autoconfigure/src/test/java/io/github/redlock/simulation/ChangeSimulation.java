@@ -245,7 +245,7 @@ final class ChangeSimulation {
 			if (process.isClosed()) {
 				return;
 			}
-			CompletionStage<LockHandle> asked = process.redlock().acquireAsync(List.of(resource), TTL, OPTIONS);
+			CompletionStage<LockHandle> asked = process.redlock().acquireAsync(List.of(resource), OPTIONS.withTtl(TTL));
 			asked.whenComplete((lock, error) -> {
 				if (lock == null) {
 					useAgain(process, resource, pauseMillis);

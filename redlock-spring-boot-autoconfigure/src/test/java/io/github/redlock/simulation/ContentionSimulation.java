@@ -313,7 +313,7 @@ public final class ContentionSimulation implements LongFunction<String> {
 		private void acquire(SimulatedProcess process, List<String> resources, LockOptions options,
 				Consumer<LockHandle> lockOrNull) {
 			process.redlock()
-				.acquireAsync(resources, TTL, options)
+				.acquireAsync(resources, options.withTtl(TTL))
 				.whenComplete((lock, error) -> lockOrNull.accept(lock));
 		}
 

@@ -297,12 +297,12 @@ final class Simulation {
 	}
 
 	private void acquireAsync(SimulatedProcess process, Ask ask) {
-		async(process, ask, (redlock) -> redlock.acquireAsync(ask.resources, ask.ttl, ask.options),
+		async(process, ask, (redlock) -> redlock.acquireAsync(ask.resources, ask.options.withTtl(ask.ttl)),
 				(lock) -> hold(process, lock, ask));
 	}
 
 	private void tryAcquireAsync(SimulatedProcess process, Ask ask) {
-		async(process, ask, (redlock) -> redlock.tryAcquireAsync(ask.resources, ask.ttl, ask.options),
+		async(process, ask, (redlock) -> redlock.tryAcquireAsync(ask.resources, ask.options.withTtl(ask.ttl)),
 				(lock) -> lock.ifPresent((handle) -> hold(process, handle, ask)));
 	}
 
@@ -355,19 +355,20 @@ final class Simulation {
 			return;
 		}
 		Call call = waiting(process, "usingAsync", ask.bound);
-		CompletableFuture<String> future = process.redlock().usingAsync(ask.resources, ask.ttl, ask.options, (lock) -> {
-			this.oracle.waited(call);
-			Holder holder = this.oracle.granted(process, null, lock, ask.autoExtended);
-			CompletableFuture<String> work = new CompletableFuture<>();
-			this.working.add(holder);
-			process.schedule(ask.holdNanos, () -> {
-				this.working.remove(holder);
-				this.oracle.releasing(holder);
-				work.complete("done");
+		CompletableFuture<String> future = process.redlock()
+			.usingAsync(ask.resources, ask.options.withTtl(ask.ttl), (lock) -> {
+				this.oracle.waited(call);
+				Holder holder = this.oracle.granted(process, null, lock, ask.autoExtended);
+				CompletableFuture<String> work = new CompletableFuture<>();
+				this.working.add(holder);
+				process.schedule(ask.holdNanos, () -> {
+					this.working.remove(holder);
+					this.oracle.releasing(holder);
+					work.complete("done");
+				});
+				work.whenComplete((result, error) -> this.oracle.releasing(holder));
+				return work;
 			});
-			work.whenComplete((result, error) -> this.oracle.releasing(holder));
-			return work;
-		});
 		this.futures.put(future, process);
 		future.whenComplete((result, error) -> {
 			this.oracle.waited(call);
@@ -401,7 +402,7 @@ final class Simulation {
 		Call call = waiting(process, "acquire", ask.bound);
 		LockHandle lock;
 		try {
-			lock = process.redlock().acquire(ask.resources, ask.ttl, ask.options);
+			lock = process.redlock().acquire(ask.resources, ask.options.withTtl(ask.ttl));
 		}
 		finally {
 			this.oracle.waited(call);
@@ -431,7 +432,7 @@ final class Simulation {
 		SimulatedProcess process = caller.process();
 		Call call = waiting(process, "using", ask.bound);
 		try {
-			process.redlock().<Void, InterruptedException>using(ask.resources, ask.ttl, ask.options, (lock) -> {
+			process.redlock().<Void, InterruptedException>using(ask.resources, ask.options.withTtl(ask.ttl), (lock) -> {
 				this.oracle.waited(call);
 				work(caller, lock, ask);
 				return null;
@@ -711,7 +712,7 @@ final class Simulation {
 		Call call = waiting(process, "acquire",
 				Duration.ofMillis(500).plus(this.scenario.commandTimeout().multipliedBy(2)));
 		CompletableFuture<LockHandle> future = process.redlock()
-			.acquireAsync(this.scenario.resources(), Duration.ofSeconds(30), options);
+			.acquireAsync(this.scenario.resources(), options.withTtl(Duration.ofSeconds(30)));
 		LockNotAcquiredException.Reason[] reason = new LockNotAcquiredException.Reason[1];
 		future.whenComplete((lock, error) -> {
 			this.oracle.waited(call);

@@ -95,7 +95,7 @@ class DemoTicketService {
 	 * token during the pause
 	 */
 	public boolean sellWithPause(String show, int buyer) throws InterruptedException {
-		LockHandle lock = this.redlock.acquire("show:" + show, SHORT_TTL, NO_RENEWAL);
+		LockHandle lock = this.redlock.acquire("show:" + show, NO_RENEWAL.withTtl(SHORT_TTL));
 		try {
 			long token = lock.fencingToken();
 			this.shows.registerToken(show, token);

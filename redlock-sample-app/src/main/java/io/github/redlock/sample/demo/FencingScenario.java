@@ -120,7 +120,7 @@ class FencingScenario {
 
 	private void runSteps() throws InterruptedException, ExecutionException, TimeoutException {
 		startStep(0);
-		LockHandle lock = this.redlock.acquire(RESOURCE, TTL, NO_RENEWAL);
+		LockHandle lock = this.redlock.acquire(RESOURCE, NO_RENEWAL.withTtl(TTL));
 		try {
 			long token = lock.fencingToken();
 			completeStep(0, "The lock has fencing token " + token + " and a TTL of " + TTL.toSeconds()
@@ -181,7 +181,7 @@ class FencingScenario {
 	}
 
 	private String sellAsClientB() throws InterruptedException {
-		LockHandle lock = this.redlock.acquire(RESOURCE, TTL, NO_RENEWAL);
+		LockHandle lock = this.redlock.acquire(RESOURCE, NO_RENEWAL.withTtl(TTL));
 		try {
 			long token = lock.fencingToken();
 			this.shows.registerToken(SHOW, token);

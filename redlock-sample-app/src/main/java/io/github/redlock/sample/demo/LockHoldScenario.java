@@ -70,7 +70,7 @@ class LockHoldScenario {
 	}
 
 	private void hold(String resource, Duration time) throws InterruptedException {
-		this.redlock.<Boolean, InterruptedException>using(List.of(resource), TTL, OPTIONS, (lock) -> {
+		this.redlock.<Boolean, InterruptedException>using(List.of(resource), OPTIONS.withTtl(TTL), (lock) -> {
 			long start = System.nanoTime();
 			while (lock.isValid() && System.nanoTime() - start < time.toNanos()) {
 				Thread.sleep(POLL_MILLIS);

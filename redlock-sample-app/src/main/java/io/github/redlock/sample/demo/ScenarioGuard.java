@@ -40,7 +40,7 @@ class ScenarioGuard {
 	 */
 	LockHandle acquire(String resource, String conflictMessage) {
 		try {
-			return this.redlock.acquire(resource, TTL, OPTIONS);
+			return this.redlock.acquire(resource, OPTIONS.withTtl(TTL));
 		}
 		catch (LockNotAcquiredException ex) {
 			if (ex.getReason() == Reason.HELD) {

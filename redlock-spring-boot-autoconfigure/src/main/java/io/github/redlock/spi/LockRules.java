@@ -1,31 +1,31 @@
-package io.github.redlock;
+package io.github.redlock.spi;
 
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which values can work. Each rule stands here once; calls, options, annotations and
- * properties ask here, and add the name of the argument, attribute or property that was
- * wrong. An application has no need of this class: whatever takes a value applies its
- * rule.
- *
- * @since 0.1.0
+ * The validation rules for arguments, options, annotation attributes and properties. Each
+ * rule returns a violation if the value is invalid; the caller adds the name of the
+ * value.
  */
 public final class LockRules {
 
-	/** The largest share of the ttl that may pass before the extension begins. */
+	/** The largest fraction of the TTL that may elapse before a renewal starts. */
 	private static final double MAX_EXTEND_AFTER = 0.9;
 
 	private static final Duration SHORTEST_TIMEOUT = Duration.ofMillis(1);
 
 	private static final Duration LONGEST_TIMEOUT = Duration.ofDays(1);
 
-	/** How the names of fence keys begin, after the prefix of all keys. */
+	/** The start of the names of fencing counter keys, after the key prefix. */
 	private static final String FENCE = "fence:{";
 
 	/** The start of the names of queue keys, after the key prefix. */
@@ -34,108 +34,55 @@ public final class LockRules {
 	private LockRules() {
 	}
 
-	/**
-	 * A ttl is a positive whole number of milliseconds, at most {@link Redlock#MAX_TTL}.
-	 * Whether it leaves any validity depends on the drift factor besides.
-	 * @param ttl the value
-	 * @return what is wrong, if anything is
-	 */
 	public static Optional<Violation> ttl(Duration ttl) {
 		if (ttl.isNegative() || ttl.isZero()) {
-			return violation("is not positive", "Use a ttl of some seconds");
+			return violation("is not positive", "Use a TTL such as 30s");
 		}
 		if (ttl.toNanosPart() % 1_000_000 != 0) {
-			return violation("is not a whole number of milliseconds", "Round it to milliseconds, the unit of Redis");
+			return violation("is not a whole number of milliseconds", "Round it to milliseconds");
 		}
-		return atMost(Redlock.MAX_TTL, ttl, "Use a ttl of some seconds");
+		return atMost(Redlock.MAX_TTL, ttl, "Use a TTL such as 30s");
 	}
 
-	/**
-	 * A wait time is zero or more.
-	 * @param waitTime the value
-	 * @return what is wrong, if anything is
-	 */
 	public static Optional<Violation> waitTime(Duration waitTime) {
-		return notNegative(waitTime, "Use zero for a single attempt, or leave it out for the default");
+		return notNegative(waitTime, "Use zero for a single attempt, or omit it to use the default");
 	}
 
-	/**
-	 * A retry count is zero or more, or -1 for no limit.
-	 * @param count the value
-	 * @return what is wrong, if anything is
-	 */
 	public static Optional<Violation> retryCount(int count) {
 		return (count < -1) ? violation("is below -1", "Use zero or more, or -1 for no limit") : Optional.empty();
 	}
 
-	/**
-	 * A retry delay or jitter is zero or more.
-	 * @param pause the value
-	 * @return what is wrong, if anything is
-	 */
 	public static Optional<Violation> retryPause(Duration pause) {
 		return notNegative(pause, "Use zero or more");
 	}
 
-	/**
-	 * A drift factor is between 0 and {@value LockOptions#MAX_DRIFT_FACTOR}.
-	 * @param factor the value
-	 * @return what is wrong, if anything is
-	 */
 	public static Optional<Violation> driftFactor(double factor) {
 		return (factor >= 0 && factor <= LockOptions.MAX_DRIFT_FACTOR) ? Optional.empty()
 				: violation("is not between 0 and " + LockOptions.MAX_DRIFT_FACTOR,
-						"Use 0.01, which suits clocks that are not broken");
+						"Use the default of 0.01 unless your clocks drift more");
 	}
 
-	/**
-	 * The share of the ttl that passes before the extension begins is above 0 and at most
-	 * 0.9.
-	 * @param share the value
-	 * @return what is wrong, if anything is
-	 */
 	public static Optional<Violation> extendAfter(double share) {
 		return (share > 0 && share <= MAX_EXTEND_AFTER) ? Optional.empty()
 				: violation("is not above 0 and at most " + MAX_EXTEND_AFTER,
-						"Use a third, which leaves two thirds of the ttl for trying again");
+						"Use the default of one third, which leaves two thirds of the TTL for retries");
 	}
 
-	/**
-	 * A minimum of holding is zero or more, and at most {@link Redlock#MAX_TTL}.
-	 * @param holdAtLeast the value
-	 * @return what is wrong, if anything is
-	 */
 	public static Optional<Violation> holdAtLeast(Duration holdAtLeast) {
-		String remedy = "Use some seconds, or leave it out";
+		String remedy = "Use a duration such as 30s, or omit it";
 		return notNegative(holdAtLeast, remedy).or(() -> atMost(Redlock.MAX_TTL, holdAtLeast, remedy));
 	}
 
-	/**
-	 * A maximum of holding is positive.
-	 * @param maxHold the value
-	 * @return what is wrong, if anything is
-	 */
 	public static Optional<Violation> maxHold(Duration maxHold) {
 		return (maxHold.isNegative() || maxHold.isZero())
-				? violation("is not positive", "Use some minutes, or leave it out") : Optional.empty();
+				? violation("is not positive", "Use a duration such as 10m, or omit it") : Optional.empty();
 	}
 
-	/**
-	 * A maximum of holding is at least as long as the minimum.
-	 * @param maxHold the maximum
-	 * @param holdAtLeast the minimum
-	 * @return what is wrong with the maximum, if anything is
-	 */
 	public static Optional<Violation> maxHold(Duration maxHold, Duration holdAtLeast) {
 		return (maxHold.compareTo(holdAtLeast) >= 0) ? Optional.empty() : violation(
-				"is less than holdAtLeast = " + holdAtLeast, "Make maxHold at least as long as holdAtLeast");
+				"is less than holdAtLeast = " + format(holdAtLeast), "Make maxHold at least as long as holdAtLeast");
 	}
 
-	/**
-	 * Check that a number of permits is from 1 to {@value LockOptions#MAX_PERMITS}.
-	 * @param permits the value
-	 * @return the violation, if any
-	 */
 	public static Optional<Violation> permits(int permits) {
 		if (permits > LockOptions.MAX_PERMITS) {
 			return violation("exceeds the maximum of " + LockOptions.MAX_PERMITS,
@@ -144,72 +91,49 @@ public final class LockRules {
 		return (permits < 1) ? violation("is not positive", "Use 1 for an exclusive lock") : Optional.empty();
 	}
 
-	/**
-	 * Check that a read lock does not specify a number of permits.
-	 * @param permits the value
-	 * @return the violation, if any
-	 */
 	public static Optional<Violation> readPermits(int permits) {
 		return (permits == 1) ? Optional.empty() : violation("cannot be combined with LockMode.READ",
 				"Remove permits for a read lock, or remove the mode for a semaphore");
 	}
 
-	/**
-	 * A timeout is between a millisecond and a day.
-	 * @param timeout the value
-	 * @return what is wrong, if anything is
-	 */
 	public static Optional<Violation> timeout(Duration timeout) {
-		String remedy = "Use some milliseconds, such as 200ms";
+		String remedy = "Use a duration such as 200ms";
 		return (timeout.compareTo(SHORTEST_TIMEOUT) < 0) ? violation("is less than a millisecond", remedy)
 				: atMost(LONGEST_TIMEOUT, timeout, remedy);
 	}
 
-	/**
-	 * A quarantine after a restart is zero or more, and at most {@link Redlock#MAX_TTL}.
-	 * @param quarantine the value
-	 * @return what is wrong, if anything is
-	 */
 	public static Optional<Violation> restartQuarantine(Duration quarantine) {
-		String remedy = "Use the longest ttl, or zero for no quarantine";
+		String remedy = "Use the longest TTL, or zero to disable the quarantine";
 		return notNegative(quarantine, remedy).or(() -> atMost(Redlock.MAX_TTL, quarantine, remedy));
 	}
 
 	/**
-	 * A prefix of keys has either no brace or a whole hash tag of Redis Cluster, so that
-	 * the fence of a resource lies in the slot of its lock key.
-	 * @param prefix the value; empty for no prefix
-	 * @return what is wrong, if anything is
+	 * Braces must form a hash tag, so that all keys of a resource share a Cluster slot.
 	 */
 	public static Optional<Violation> keyPrefix(String prefix) {
 		int open = prefix.indexOf('{');
 		if (open >= 0 && prefix.indexOf('}', open) <= open + 1) {
-			return violation("has a { without a hash tag in braces", "Close the brace, as in {app}:, or leave it out");
+			return violation("has a { without a hash tag in braces", "Close the brace, as in {app}:, or remove it");
 		}
 		return isText(prefix) ? Optional.empty()
-				: violation("has half of a surrogate pair and has no form in UTF-8", "Use plain text");
+				: violation("contains an unpaired surrogate and cannot be encoded in UTF-8", "Use plain text");
 	}
 
-	/**
-	 * A resource is text that is not blank and does not begin as the names of fence keys
-	 * do.
-	 * @param resource the name
-	 * @return what is wrong, if anything is
-	 */
 	public static Optional<Violation> resource(@Nullable String resource) {
 		if (resource == null || resource.isBlank()) {
-			return violation("is null or blank", "Name what to lock");
+			return violation("is null or blank", "Specify the resource to lock");
 		}
 		if (resource.startsWith(FENCE) || resource.startsWith(QUEUE)) {
 			return violation("begins with " + FENCE + " or " + QUEUE + ", which are reserved for internal keys",
 					"Use another name");
 		}
-		return isText(resource) ? Optional.empty() : violation(
-				"has half of a surrogate pair and could be taken for another resource", "Encode binary data");
+		return isText(resource) ? Optional.empty()
+				: violation("contains an unpaired surrogate and cannot be encoded in UTF-8",
+						"Encode binary data as text, such as Base64");
 	}
 
 	/**
-	 * Whether every character has a form in UTF-8.
+	 * Return whether the string can be encoded in UTF-8.
 	 */
 	private static boolean isText(String resource) {
 		int point;
@@ -229,7 +153,7 @@ public final class LockRules {
 	 * @param rule one of the rules of this class
 	 * @param <T> the type of the value
 	 * @return the value
-	 * @throws IllegalArgumentException if it breaks the rule, with name, value and remedy
+	 * @throws IllegalArgumentException if the value violates the rule
 	 * @throws NullPointerException if it is {@code null}, with its name
 	 */
 	public static <T> T require(String name, T value, Function<? super T, Optional<Violation>> rule) {
@@ -241,12 +165,35 @@ public final class LockRules {
 		return value;
 	}
 
+	/**
+	 * Format a value for a message. A duration uses the largest exact unit, as in 90s.
+	 */
+	public static String format(@Nullable Object value) {
+		if (!(value instanceof Duration duration)) {
+			return String.valueOf(value);
+		}
+		if (duration.getNano() != 0) {
+			return BigDecimal.valueOf(duration.getSeconds())
+				.movePointRight(3)
+				.add(BigDecimal.valueOf(duration.getNano(), 6))
+				.stripTrailingZeros()
+				.toPlainString() + "ms";
+		}
+		long seconds = duration.getSeconds();
+		if (seconds == 0 || seconds % 60 != 0) {
+			return seconds + "s";
+		}
+		return (seconds % 86_400 == 0) ? duration.toDays() + "d"
+				: (seconds % 3600 == 0) ? duration.toHours() + "h" : duration.toMinutes() + "m";
+	}
+
 	private static Optional<Violation> notNegative(Duration value, String remedy) {
 		return value.isNegative() ? violation("is negative", remedy) : Optional.empty();
 	}
 
 	private static Optional<Violation> atMost(Duration longest, Duration value, String remedy) {
-		return (value.compareTo(longest) > 0) ? violation("is longer than " + longest, remedy) : Optional.empty();
+		return (value.compareTo(longest) > 0) ? violation("is longer than " + format(longest), remedy)
+				: Optional.empty();
 	}
 
 	private static Optional<Violation> violation(String why, String remedy) {
@@ -254,21 +201,21 @@ public final class LockRules {
 	}
 
 	/**
-	 * What is wrong with a value, without its name.
+	 * A violated rule.
 	 *
 	 * @param why a phrase that follows name and value, such as "is negative"
-	 * @param remedy a sentence without its full stop
+	 * @param remedy the fix, as a sentence without a period
 	 */
 	public record Violation(String why, String remedy) {
 
 		/**
-		 * The exception for an argument.
+		 * Create the exception for an invalid argument.
 		 * @param name the argument's name
 		 * @param value its value
-		 * @return an exception whose message has name, value and remedy
+		 * @return an exception whose message contains the name, the value and the fix
 		 */
 		public IllegalArgumentException exception(String name, @Nullable Object value) {
-			return new IllegalArgumentException(name + " = " + value + " " + this.why + "; "
+			return new IllegalArgumentException(name + " = " + format(value) + " " + this.why + "; "
 					+ this.remedy.substring(0, 1).toLowerCase(Locale.ROOT) + this.remedy.substring(1));
 		}
 
