@@ -45,6 +45,7 @@ class MapLockNode implements LockNode {
 			case HEAL -> first(held(request), null, () -> set(request));
 			case RELEASE, ROLLBACK -> change(request, this.keys::remove);
 			case RELEASE_LATER -> change(request, (resource) -> hold(resource, request.value(), request.ttl()));
+			case SWAP -> Vote.Missing.INSTANCE;
 			case PROBE -> Vote.Granted.INSTANCE;
 		};
 	}

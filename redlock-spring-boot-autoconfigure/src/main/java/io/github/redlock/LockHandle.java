@@ -169,6 +169,26 @@ public interface LockHandle extends AutoCloseable {
 	LockHandle downgrade();
 
 	/**
+	 * Give up this handle but keep the resources locked, so that another request or
+	 * process can {@link Redlock#resume(String) resume} the lock. The lock expires one
+	 * {@link #ttl() TTL} from now (or at its {@code maxHold}) unless it is resumed. It is
+	 * no longer extended, and it outlives this process.
+	 * <p>
+	 * This handle becomes invalid at the start of the call. That is not a loss:
+	 * afterward, {@link #close()} and {@link #release()} do nothing. Blocks until a
+	 * quorum has confirmed, for at most one command timeout, and ignores interrupts.
+	 * @return a URL-safe reference of at most 4096 characters. Treat it as a secret,
+	 * because it is sufficient to take over the lock. It contains the resource names,
+	 * encoded but not encrypted
+	 * @throws IllegalStateException if the lock was already released or detached, if it
+	 * belongs to a scope such as a callback or an annotated method, or if the resource
+	 * names do not fit into a reference; the lock is unchanged
+	 * @throws LockLostException if the lock was already lost or no quorum confirmed; the
+	 * lock is then released
+	 */
+	String detach();
+
+	/**
 	 * Release the lock. It turns invalid on our side first; then every node is told. With
 	 * {@link LockOptions.Builder#holdAtLeast holdAtLeast} the nodes keep the resource
 	 * locked until that time is over.

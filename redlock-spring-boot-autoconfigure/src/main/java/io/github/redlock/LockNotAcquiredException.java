@@ -78,8 +78,17 @@ public class LockNotAcquiredException extends RedlockException {
 		/** Too few nodes answered. The resource may be free. */
 		NO_QUORUM,
 
-		/** A quorum granted the lock, but so late that no validity was left. */
+		/**
+		 * A quorum granted the lock so late that no validity was left, or a detached lock
+		 * expired before it was {@link Redlock#resume(String) resumed}.
+		 */
 		EXPIRED,
+
+		/**
+		 * The reference passed to {@link Redlock#resume(String)} has already been used or
+		 * does not match a lock on these nodes.
+		 */
+		NOT_FOUND,
 
 		/**
 		 * The waiting thread was interrupted (its interrupt flag is set again) or the

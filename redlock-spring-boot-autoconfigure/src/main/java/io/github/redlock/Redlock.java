@@ -429,4 +429,38 @@ public interface Redlock {
 	<T> CompletableFuture<T> usingAsync(Collection<String> resources, LockOptions options,
 			AsyncLockCallback<T> callback);
 
+	/**
+	 * Take over a lock that was {@link LockHandle#detach() detached} in this or another
+	 * process with the same nodes and key prefix. A reference works only once, and at
+	 * most one of several concurrent calls succeeds.
+	 * <p>
+	 * The lock keeps its resources, mode and fencing token. Its TTL, {@code holdAtLeast}
+	 * and {@code maxHold} also carry over unless the options set them. The TTL restarts,
+	 * whereas the hold times count from the original acquisition, measured with the wall
+	 * clocks of the two processes.
+	 * <p>
+	 * Makes a single attempt, which takes at most one command timeout and ignores
+	 * interrupts. The wait time and retry count do not apply.
+	 * @param reference the string returned by {@link LockHandle#detach()}
+	 * @param options the options of the new handle; auto-extension is off unless set
+	 * @return the lock, which the caller must release or detach again
+	 * @throws IllegalArgumentException if the reference is malformed, or if the options
+	 * set another mode or number of permits; the detached lock is unchanged
+	 * @throws LockNotAcquiredException with reason {@code NOT_FOUND} if the reference has
+	 * been used or matches no lock, {@code EXPIRED} if the lock has expired, or
+	 * {@code NO_QUORUM} if too few nodes confirmed. After {@code NO_QUORUM} it is safe to
+	 * retry, but the failed call may have released the lock
+	 */
+	LockHandle resume(String reference, LockOptions options);
+
+	/**
+	 * {@link #resume(String, LockOptions) Resume} a detached lock with the default
+	 * options.
+	 * @param reference the string returned by {@link LockHandle#detach()}
+	 * @return the lock, which the caller must release or detach again
+	 */
+	default LockHandle resume(String reference) {
+		return resume(reference, LockOptions.defaults());
+	}
+
 }

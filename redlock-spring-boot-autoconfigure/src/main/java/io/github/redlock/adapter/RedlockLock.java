@@ -16,6 +16,7 @@ import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
+import io.github.redlock.internal.concurrent.Scopable;
 import io.github.redlock.spi.HeldLock;
 import org.jspecify.annotations.Nullable;
 
@@ -164,7 +165,7 @@ public class RedlockLock implements Lock {
 		LockHandle outer = outer();
 		Optional<LockHandle> lock = (outer != null) ? Optional.of(outer)
 				: this.redlock.tryAcquire(List.of(this.resource), options.build().withTtl(this.ttl));
-		lock.ifPresent((held) -> entered(held, outer == null));
+		lock.ifPresent((held) -> entered(Scopable.mark(held), outer == null));
 		return lock.isPresent();
 	}
 

@@ -109,7 +109,7 @@ record DistributedLockAttributes(Method method, ResultKind kind, List<LockKeyExp
 			return switch (error.getReason()) {
 				case HELD -> this.onUnavailable;
 				case NO_QUORUM, EXPIRED -> this.onNoQuorum;
-				case INTERRUPTED, CLOSED -> LockFailurePolicy.THROW;
+				case INTERRUPTED, CLOSED, NOT_FOUND -> LockFailurePolicy.THROW;
 			};
 		}
 

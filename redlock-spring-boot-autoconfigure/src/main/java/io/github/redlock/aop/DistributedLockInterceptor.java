@@ -16,6 +16,7 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
+import io.github.redlock.internal.concurrent.Scopable;
 import io.github.redlock.spi.HeldLock;
 import io.micrometer.observation.ObservationRegistry;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -136,7 +137,7 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 		catch (LockNotAcquiredException ex) {
 			return call.instead(ex);
 		}
-		call.section().acquired(lock);
+		call.section().acquired(Scopable.mark(lock));
 		return run(call, lock, (error) -> end(call, lock, error));
 	}
 

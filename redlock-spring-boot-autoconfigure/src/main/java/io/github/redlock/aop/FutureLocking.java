@@ -16,6 +16,7 @@ import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockReleaseException;
 import io.github.redlock.RedlockException;
+import io.github.redlock.internal.concurrent.Scopable;
 import io.github.redlock.spi.HeldLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -119,7 +120,7 @@ final class FutureLocking {
 			HeldLock.releaseInBackground(lock);
 			return this.result;
 		}
-		this.call.section().acquired(lock);
+		this.call.section().acquired(Scopable.mark(lock));
 		cancelWhenLost(lock);
 		return FutureLocking.<@Nullable Object>then(start(lock), SAME_THREAD,
 				(value, failure) -> release(lock, value, failure));

@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.RedlockException;
+import io.github.redlock.internal.concurrent.Scopable;
 import io.github.redlock.spi.HeldLock;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
@@ -171,7 +172,7 @@ final class ReactiveLocking {
 		private Publisher<Object> held(LockHandle lock) {
 			// The future may tell this chain before it tells granted().
 			granted(lock);
-			this.call.section().acquired(lock);
+			this.call.section().acquired(Scopable.mark(lock));
 			return untilLost(lock, work(lock).takeUntilOther(this.cancelled.asMono()))
 				.onErrorResume((error) -> release(lock, error))
 				.concatWith(Mono.defer(() -> release(lock, null)));

@@ -91,6 +91,13 @@ record LockSettings(String name, @Nullable Duration waitTime, int retryCount, Du
 				: pause * this.retryCount;
 	}
 
+	/** Return these settings with the mode and hold times of a detached lock. */
+	LockSettings with(LockReference reference) {
+		return new LockSettings(this.name, this.waitTime, this.retryCount, this.retryDelay, this.retryJitter,
+				this.driftFactor, this.autoExtend, reference.holdAtLeast(), reference.maxHold(),
+				reference.request().permits(), this.asyncRelease);
+	}
+
 	/**
 	 * The same settings for a single attempt.
 	 */

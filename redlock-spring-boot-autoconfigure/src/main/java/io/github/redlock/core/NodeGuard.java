@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeGuard {
 
 	/** These may leave keys on the node. */
-	private static final Set<LockCommand> SETTING = EnumSet.of(LockCommand.ACQUIRE, LockCommand.HEAL);
+	private static final Set<LockCommand> SETTING = EnumSet.of(LockCommand.ACQUIRE, LockCommand.HEAL, LockCommand.SWAP);
 
 	/** These end a lease, and have to arrive for certain. */
 	private static final Set<LockCommand> RELEASING = EnumSet.of(LockCommand.RELEASE, LockCommand.RELEASE_LATER,

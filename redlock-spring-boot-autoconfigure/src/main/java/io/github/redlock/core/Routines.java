@@ -34,6 +34,7 @@ final class Routines {
 	 */
 	static <T extends @Nullable Object, X extends Throwable> T run(LockCallback<T, X> routine, DefaultLockHandle lock)
 			throws X {
+		lock.markScoped();
 		T result;
 		try {
 			result = routine.call(lock);
@@ -73,6 +74,7 @@ final class Routines {
 	}
 
 	private static <T> void start(AsyncLockCallback<T> routine, DefaultLockHandle lock, CompletableFuture<T> future) {
+		lock.markScoped();
 		CompletionStage<T> stage;
 		try {
 			stage = Objects.requireNonNull(routine.call(lock), "the routine returned null instead of a stage");

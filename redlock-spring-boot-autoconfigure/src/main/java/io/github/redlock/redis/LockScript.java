@@ -26,6 +26,8 @@ enum LockScript {
 
 	HEAL("request.lua", "holders.lua", "queue.lua", "heal.lua"),
 
+	SWAP("request.lua", "holders.lua", "swap.lua"),
+
 	RELEASE("request.lua", "release-uncontended.lua", "holders.lua", "queue.lua", "release.lua"),
 
 	INFO("info.lua"),

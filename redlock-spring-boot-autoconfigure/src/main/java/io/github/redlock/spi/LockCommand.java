@@ -34,6 +34,13 @@ public enum LockCommand {
 	HEAL,
 
 	/**
+	 * If the {@link LockRequest#previousValue() previous value} or the caller holds all
+	 * resources, make the caller their holder and restart the TTL. Otherwise, change
+	 * nothing. Results in {@link Vote.Granted} or {@link Vote.Missing}.
+	 */
+	SWAP,
+
+	/**
 	 * Release each resource that the caller holds, and leave the queues. Results in
 	 * {@link Vote.Granted} if the caller held all resources, and in {@link Vote.Missing}
 	 * otherwise.

@@ -22,10 +22,12 @@ import org.jspecify.annotations.Nullable;
  * @param index the permit index, starting at 1; 0 for exclusive and read locks
  * @param ticket the caller's position in the queue, or {@code null} if the caller ranks
  * last and does not wait
+ * @param previousValue the value that {@link LockCommand#SWAP} replaces, or an empty
+ * string
  * @since 0.1.0
  */
 public record LockRequest(List<String> resources, String value, Duration ttl, long token, int block, int permits,
-		int index, @Nullable Ticket ticket) {
+		int index, @Nullable Ticket ticket, String previousValue) {
 
 	/** The number of permits that represents a read lock. */
 	public static final int SHARED = Integer.MAX_VALUE;
@@ -46,9 +48,26 @@ public record LockRequest(List<String> resources, String value, Duration ttl, lo
 	 * @param permits the maximum number of concurrent holders
 	 * @param index the permit index
 	 * @param ticket the position in the queue, if any
+	 * @param previousValue the value to replace
 	 */
 	public LockRequest {
 		resources = List.copyOf(resources);
+	}
+
+	/**
+	 * Create a request without a previous value.
+	 * @param resources the resources
+	 * @param value the owner's random value
+	 * @param ttl the TTL of the lock keys
+	 * @param token the last reserved fencing token or {@link #NO_TOKEN}
+	 * @param block the number of reserved tokens
+	 * @param permits the maximum number of concurrent holders
+	 * @param index the permit index
+	 * @param ticket the position in the queue, if any
+	 */
+	public LockRequest(List<String> resources, String value, Duration ttl, long token, int block, int permits,
+			int index, @Nullable Ticket ticket) {
+		this(resources, value, ttl, token, block, permits, index, ticket, "");
 	}
 
 	/**
@@ -81,6 +100,18 @@ public record LockRequest(List<String> resources, String value, Duration ttl, lo
 	public LockRequest withTokens(long token, int block) {
 		return new LockRequest(this.resources, this.value, this.ttl, token, block, this.permits, this.index,
 				this.ticket);
+	}
+
+	/**
+	 * Return the {@link LockCommand#SWAP} request that replaces the value of this
+	 * request.
+	 * @param next the new value
+	 * @param ttl the new TTL of the lock keys
+	 * @return the request
+	 */
+	public LockRequest swappedFor(String next, Duration ttl) {
+		return new LockRequest(this.resources, next, ttl, this.token, this.block, this.permits, this.index, null,
+				this.value);
 	}
 
 	/**

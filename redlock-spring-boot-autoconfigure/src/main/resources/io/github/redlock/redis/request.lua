@@ -1,5 +1,5 @@
--- The keys and arguments of acquire.lua, extend.lua, heal.lua and release.lua. LockScript lists the files that are
--- concatenated to form each script.
+-- The keys and arguments of acquire.lua, extend.lua, heal.lua, swap.lua and release.lua. LockScript lists the files
+-- that are concatenated to form each script.
 --
 -- KEYS: one lock key per resource, then one queue key per resource, then the distinct fencing counters (if any)
 -- Reply: { status, highest ticket in the queues, detail }; trailing elements can be absent

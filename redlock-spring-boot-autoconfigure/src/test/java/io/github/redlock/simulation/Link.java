@@ -92,6 +92,11 @@ class Link extends BatchingLockNode implements Notifications {
 				checkNotReleased(command.name(), request);
 			}
 			case HEAL -> checkNotReleased(command.name(), request);
+			case SWAP -> {
+				this.oracle.asksFor(request.value(), request.ttl());
+				this.server.allowSwap(request.previousValue(), request.value());
+				checkNotReleased(command.name(), request);
+			}
 			case RELEASE, ROLLBACK -> {
 				this.released.add(request.value());
 				this.oracle.releaseSent(request.value());

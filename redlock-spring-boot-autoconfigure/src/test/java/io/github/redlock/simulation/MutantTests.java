@@ -67,6 +67,12 @@ class MutantTests {
 		return find(Mutants.CONTENTION, "ContentionSimulation", 0);
 	}
 
+	@TestFactory
+	@Tag("long")
+	Stream<DynamicTest> everyTransferMutantIsDetected() {
+		return find(Mutants.TRANSFERS, "TransferSimulation", 0);
+	}
+
 	private static Stream<DynamicTest> find(List<Mutant> mutants, String simulation, long firstSeed) {
 		// Not the common pool: with few processors it starts a thread for each of them.
 		ExecutorService executor = Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());

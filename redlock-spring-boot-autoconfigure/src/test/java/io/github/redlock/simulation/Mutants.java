@@ -437,4 +437,24 @@ final class Mutants {
 				.likelyFoundBy(7)
 				.edit(MEMBERSHIP, "peer.heartbeat().state() == State.RUNNING", "true"));
 
+	/** Mistakes in downgrading, detaching and resuming. */
+	static final List<Mutant> TRANSFERS = List.of(
+			Mutant.of("a reader downgrades the key of another holder")
+				.edit(LUA_HOLDERS, "callIfTypeMatches('GET', lock.key) == value", "true"),
+			Mutant.of("a downgraded lock is handed off to a writer")
+				.edit(HANDOFF, "request.permits() != LockRequest.SHARED && ", ""),
+			Mutant.of("a swap does not check the previous value")
+				.edit("redis/swap.lua", "if not found and not lock.owned then",
+						"if conflicts(lock) and not found then"),
+			Mutant.of("a swap keeps the previous reader")
+				.edit("redis/swap.lua", "redis.call('ZREM', lock.key, previousMember)", ""),
+			Mutant.of("a resume does not need a quorum")
+				.edit("core/Resumption.java", "if (!round.isWon())",
+						"if (round.votesOf(Vote.Granted.class).isEmpty())"),
+			Mutant.of("a detached lock is released")
+				.edit("core/Swap.java", "if (!round.isWon())", "if (!round.isWon() || value.startsWith(\"detached\"))"),
+			Mutant.of("a detached handle stays valid")
+				.edit(HANDLE, "this.state == State.HELD && this.renewal.remainingNanos() > 0",
+						"(this.state == State.HELD || this.detached) && this.renewal.remainingNanos() > 0"));
+
 }

@@ -34,6 +34,9 @@ final class SimulatedServer implements ScriptedRedis.Witness {
 
 	private final Set<String> strays = new HashSet<>();
 
+	/** The pairs of a previous value and the value that may replace it. */
+	private final Set<List<String>> swaps = new HashSet<>();
+
 	private final Map<String, List<Subscriber>> subscribers = new LinkedHashMap<>();
 
 	private long clockMillis = 1_700_000_000_000L;
@@ -201,12 +204,16 @@ final class SimulatedServer implements ScriptedRedis.Witness {
 				: (reply instanceof byte[] bytes) ? new String(bytes, StandardCharsets.UTF_8) : reply;
 	}
 
+	void allowSwap(String previous, String next) {
+		this.swaps.add(List.of(previous, next));
+	}
+
 	@Override
 	public void written(String key, String before, String by, long ttlMillis) {
 		if (isInternalKey(key) || key.endsWith("redlock-probe")) {
 			return;
 		}
-		if (before != null && !before.equals(by)) {
+		if (before != null && !before.equals(by) && !this.swaps.contains(List.of(before, by))) {
 			this.world
 				.fail("ownership: " + by + " writes to " + key + " on " + this.name + ", which is held by " + before);
 		}

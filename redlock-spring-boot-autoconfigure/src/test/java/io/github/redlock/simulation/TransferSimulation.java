@@ -1,0 +1,278 @@
+package io.github.redlock.simulation;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Random;
+import java.util.function.LongFunction;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockMode;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockOptions;
+import io.github.redlock.RedlockException;
+
+/**
+ * Simulates processes that downgrade, detach and resume locks on one resource. Several
+ * callers try each reference: concurrently, after it was used, and after it expired.
+ * Every third seed runs without faults. The invariants are:
+ * <ul>
+ * <li>A lock is never valid after a conflicting lock has been valid since its
+ * acquisition, even if it was detached in between.</li>
+ * <li>A detached lock excludes others until it expires or a caller tries to resume
+ * it.</li>
+ * <li>A reference is resumed at most once, with the same mode and fencing token.</li>
+ * <li>Without faults, no lock is lost.</li>
+ * <li>All callers finish, and all keys expire.</li>
+ * </ul>
+ */
+public final class TransferSimulation implements LongFunction<String> {
+
+	@Override
+	public String apply(long seed) {
+		return run(seed).failure();
+	}
+
+	static Result run(long seed) {
+		return new Run(seed).run();
+	}
+
+	/** The first violated invariant or {@code null}, and the successful operations. */
+	record Result(String failure, int downgrades, int resumes) {
+	}
+
+	private static final class Run {
+
+		private static final String RESOURCE = "a";
+
+		private static final Duration TTL = Duration.ofSeconds(1);
+
+		private static final Duration COMMAND_TIMEOUT = Duration.ofMillis(100);
+
+		private static final Duration LATENCY = Duration.ofMillis(10);
+
+		private static final int ACTIONS = 40;
+
+		private static final LockOptions OPTIONS = LockOptions.builder()
+			.waitTime(Duration.ofSeconds(1))
+			.autoExtend(true)
+			.build();
+
+		private final World world = new World(false);
+
+		private final Random random;
+
+		private final boolean calm;
+
+		private final List<SimulatedServer> servers = new ArrayList<>();
+
+		private final List<SimulatedProcess> processes = new ArrayList<>();
+
+		private final List<Caller> callers = new ArrayList<>();
+
+		private final List<Grant> grants = new ArrayList<>();
+
+		private int downgrades;
+
+		private int resumes;
+
+		private Run(long seed) {
+			this.random = Scenario.random(seed, "transfer", 0);
+			this.calm = seed % 3 == 0;
+			Scenario scenario = new Scenario(seed, List.of(1, 3, 3, 3, 4, 5).get(this.random.nextInt(6)), 3,
+					List.of(RESOURCE), List.of(TTL), true, EnumSet.of(Fault.KILL), LATENCY, COMMAND_TIMEOUT,
+					Duration.ZERO, 0, new int[0], 0, 0, Duration.ZERO, 0);
+			for (int i = 0; i < scenario.nodes(); i++) {
+				this.servers
+					.add(new SimulatedServer(this.world, "node" + i, Scenario.random(seed, "server", i), rate()));
+			}
+			Oracle oracle = new Oracle(this.world, scenario, this.servers, new Statistics());
+			this.servers.forEach((server) -> server.setOracle(oracle));
+			for (int i = 0; i < scenario.processes(); i++) {
+				SimulatedProcess process = new SimulatedProcess(this.world, "p" + i,
+						Scenario.random(seed, "process", i), rate(),
+						1_700_000_000_000_000L + this.random.nextInt(5_000_000), 0, Duration.ofMillis(1), (nanos) -> {
+						});
+				for (SimulatedServer server : this.servers) {
+					process.links()
+						.add(new Link(this.world, oracle, process, server, Scenario.random(seed, "link " + server, i),
+								LATENCY.toNanos(), COMMAND_TIMEOUT.multipliedBy(2), 0.3, 0.5));
+				}
+				process.setRedlock(process.builder(oracle).commandTimeout(COMMAND_TIMEOUT).build());
+				this.processes.add(process);
+			}
+			this.world.afterStep(this::check);
+		}
+
+		private double rate() {
+			return 1 + 0.0089 * (this.random.nextDouble() - 0.5);
+		}
+
+		private long upTo(long millis) {
+			return this.random.nextLong(Duration.ofMillis(millis).toNanos());
+		}
+
+		private <T> T anyOf(List<T> candidates) {
+			return candidates.get(this.random.nextInt(candidates.size()));
+		}
+
+		private Result run() {
+			try {
+				for (int i = 0; i < ACTIONS; i++) {
+					this.world.schedule(upTo(8000), () -> call(this::acquire));
+					if (!this.calm) {
+						this.world.schedule(upTo(8000), this::injectFault);
+					}
+				}
+				this.world.runUntil(Duration.ofSeconds(60).toNanos());
+				require(this.callers.stream().allMatch(Caller::hasEnded), "hang: a caller has not finished");
+				require(this.servers.stream().allMatch((server) -> server.redis().pttl(RESOURCE) == -2),
+						"leak: a lock key has not expired");
+				return new Result(this.world.failure(), this.downgrades, this.resumes);
+			}
+			finally {
+				this.callers.forEach(Caller::kill);
+			}
+		}
+
+		private void injectFault() {
+			Link link = anyOf(anyOf(this.processes).links());
+			switch (this.random.nextInt(9)) {
+				case 0 -> link.slowDown(upTo(300), upTo(500));
+				case 1 -> link.block(upTo(1000));
+				case 2 -> anyOf(this.servers).crash(true, upTo(300));
+				case 3 -> anyOf(this.servers).freeze(upTo(500));
+				case 4 -> anyOf(this.servers).redis().scriptFlush();
+				case 5 -> anyOf(this.processes).pauseFor(upTo(1500));
+				default -> link.breakConnection();
+			}
+		}
+
+		private void call(Work work) {
+			Caller caller = new Caller(this.world, anyOf(this.processes), "caller " + this.callers.size());
+			this.callers.add(caller);
+			caller.start(() -> {
+				try {
+					work.run(caller);
+				}
+				catch (RedlockException | InterruptedException ex) {
+					require(!this.calm || ex instanceof LockNotAcquiredException, "without a fault: " + ex);
+				}
+			});
+		}
+
+		private void acquire(Caller caller) throws InterruptedException {
+			LockOptions options = switch (this.random.nextInt(6)) {
+				case 0, 1 -> OPTIONS.toBuilder().mode(LockMode.READ).build();
+				case 2 -> OPTIONS.toBuilder().permits(Scenario.PERMITS).build();
+				default -> OPTIONS;
+			};
+			LockHandle lock = caller.process().redlock().acquire(List.of(RESOURCE), options.withTtl(TTL));
+			Grant grant = new Grant();
+			grant.mode = options.mode().orElse(LockMode.EXCLUSIVE);
+			grant.permits = options.permits().orElse(1);
+			this.grants.add(grant);
+			hold(caller, grant, lock);
+		}
+
+		private void hold(Caller caller, Grant grant, LockHandle lock) throws InterruptedException {
+			grant.process = caller.process();
+			grant.handle = lock;
+			try (lock) {
+				caller.work(upTo(anyOf(List.of(1, 30, 200))));
+				if (grant.isExclusive() && this.random.nextInt(3) == 0) {
+					grant.mode = LockMode.READ;
+					lock.downgrade();
+					this.downgrades++;
+					caller.work(upTo(anyOf(List.of(1, 30, 500))));
+				}
+				if (this.random.nextInt(3) == 0) {
+					detach(grant, lock);
+				}
+			}
+		}
+
+		private void detach(Grant grant, LockHandle lock) {
+			long start = this.world.now();
+			String reference = lock.detach();
+			grant.detachedUntil = start + TTL.toNanos() * 98 / 100;
+			long token = grant.isExclusive() ? lock.fencingToken() : 0;
+			boolean[] used = new boolean[1];
+			long soon = upTo(100);
+			for (long delay : List.of(soon, soon + upTo(10), upTo(3000))) {
+				if (this.random.nextInt(5) == 0) {
+					continue;
+				}
+				this.world.schedule(delay, () -> call((caller) -> {
+					grant.detachedUntil = used[0] ? grant.detachedUntil : 0;
+					LockHandle resumed = caller.process().redlock().resume(reference, OPTIONS);
+					require(!used[0], "resume: a reference was used twice");
+					require(resumed.mode() == grant.mode && (token == 0 || resumed.fencingToken() == token),
+							"resume: the mode or fencing token has changed");
+					used[0] = true;
+					this.resumes++;
+					hold(caller, grant, resumed);
+				}));
+			}
+		}
+
+		private void check() {
+			List<Grant> valid = this.grants.stream().filter((grant) -> grant.isValid(this.world.now())).toList();
+			require(valid.stream().filter((grant) -> grant.permits > 1).count() <= Scenario.PERMITS,
+					"exclusion: too many permits are held");
+			for (Grant grant : valid) {
+				require(!grant.superseded, "exclusion: a lock is valid although a conflicting lock has been granted");
+				for (Grant other : this.grants) {
+					other.superseded |= other != grant && (grant.isExclusive() || other.isExclusive())
+							&& other.wasValid;
+				}
+				grant.wasValid = true;
+			}
+		}
+
+		private void require(boolean condition, String violation) {
+			if (!condition) {
+				this.world.fail(violation);
+			}
+		}
+
+	}
+
+	/** One acquisition, followed through all of its handles. */
+	private static final class Grant {
+
+		private SimulatedProcess process;
+
+		private LockHandle handle;
+
+		private LockMode mode;
+
+		private int permits;
+
+		private long detachedUntil;
+
+		private boolean wasValid;
+
+		private boolean superseded;
+
+		private boolean isExclusive() {
+			return this.mode == LockMode.EXCLUSIVE && this.permits == 1;
+		}
+
+		private boolean isValid(long now) {
+			boolean[] valid = new boolean[1];
+			this.process.observe(() -> valid[0] = this.handle.isValid());
+			return valid[0] || now < this.detachedUntil;
+		}
+
+	}
+
+	@FunctionalInterface
+	private interface Work {
+
+		void run(Caller caller) throws InterruptedException;
+
+	}
+
+}

@@ -1,0 +1,36 @@
+package io.github.redlock.simulation;
+
+import java.util.List;
+import java.util.stream.LongStream;
+
+import io.github.redlock.simulation.TransferSimulation.Result;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Runs the {@link TransferSimulation} with fixed seeds. */
+class TransferSimulationTests {
+
+	@Test
+	void invariantsHoldForFewSeeds() {
+		run(0, 6);
+	}
+
+	@Test
+	@Tag("long")
+	void invariantsHoldForManySeeds() {
+		run(6, Integer.getInteger("simulation.transfer-seeds", 150));
+	}
+
+	private static void run(int from, int to) {
+		List<Result> results = LongStream.range(from, to).parallel().mapToObj((seed) -> {
+			Result result = TransferSimulation.run(seed);
+			assertThat(result.failure()).as("seed %d", seed).isNull();
+			return result;
+		}).toList();
+		assertThat(results.stream().mapToInt(Result::downgrades).sum()).isGreaterThan(to - from);
+		assertThat(results.stream().mapToInt(Result::resumes).sum()).isGreaterThan(to - from);
+	}
+
+}
