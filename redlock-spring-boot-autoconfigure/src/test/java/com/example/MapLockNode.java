@@ -64,7 +64,7 @@ class MapLockNode implements LockNode {
 			.filter((resource) -> valueOf(resource) != null && !request.value().equals(valueOf(resource)))
 			.map(this::ttlOf)
 			.max(Duration::compareTo)
-			.map((remaining) -> new Vote.Held(remaining, 0, ""))
+			.map((remaining) -> new Vote.Held(remaining, 0, "", ""))
 			.orElse(null);
 	}
 

@@ -1,6 +1,7 @@
 package io.github.redlock;
 
 import java.util.List;
+import java.util.Optional;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,8 @@ public class LockNotAcquiredException extends RedlockException {
 
 	private final Reason reason;
 
+	private final @Nullable String owner;
+
 	private final LockAttempt[] attempts;
 
 	/**
@@ -30,9 +33,24 @@ public class LockNotAcquiredException extends RedlockException {
 	 */
 	public LockNotAcquiredException(List<String> resources, Reason reason, List<LockAttempt> attempts, String message,
 			@Nullable Throwable cause) {
+		this(resources, reason, attempts, message, null, cause);
+	}
+
+	/**
+	 * Create an exception that names the owner of the conflicting lock.
+	 * @param resources the requested resources
+	 * @param reason the reason for the failure
+	 * @param attempts the attempts, first to last
+	 * @param message the detail message
+	 * @param owner the owner of the conflicting lock, if known
+	 * @param cause the last node error, if any
+	 */
+	public LockNotAcquiredException(List<String> resources, Reason reason, List<LockAttempt> attempts, String message,
+			@Nullable String owner, @Nullable Throwable cause) {
 		super(message, cause);
 		this.resources = List.copyOf(resources).toArray(String[]::new);
 		this.reason = reason;
+		this.owner = owner;
 		this.attempts = attempts.toArray(LockAttempt[]::new);
 	}
 
@@ -53,6 +71,18 @@ public class LockNotAcquiredException extends RedlockException {
 	}
 
 	/**
+	 * Return the owner of the exclusive lock that blocked the last attempt. The owner is
+	 * unknown if readers, permits or earlier waiters blocked the caller, or if the
+	 * holder's value names no owner.
+	 * @return the owner, or empty if it is unknown or the reason is not
+	 * {@link Reason#HELD}
+	 * @see Redlock#inspect(String)
+	 */
+	public Optional<String> getOwner() {
+		return Optional.ofNullable(this.owner);
+	}
+
+	/**
 	 * The attempts with every node's vote.
 	 * @return the attempts, first to last; of more than six, the first and the last five.
 	 * The message has their number
@@ -64,7 +94,7 @@ public class LockNotAcquiredException extends RedlockException {
 	@Override
 	LockNotAcquiredException withCause(@Nullable Throwable cause) {
 		return new LockNotAcquiredException(getResources(), this.reason, getAttempts(), String.valueOf(getMessage()),
-				cause);
+				this.owner, cause);
 	}
 
 	/**

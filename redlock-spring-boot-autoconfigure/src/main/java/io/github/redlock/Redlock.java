@@ -3,6 +3,7 @@ package io.github.redlock;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -462,5 +463,44 @@ public interface Redlock {
 	default LockHandle resume(String reference) {
 		return resume(reference, LockOptions.defaults());
 	}
+
+	/**
+	 * Look up who holds a resource, across all instances. A holder is reported unless the
+	 * responses rule out that a quorum of nodes has it, so leftover keys on a minority do
+	 * not count. A key that another client has set is reported as an exclusive lock.
+	 * <p>
+	 * Blocks for one round trip, or at most twice the sum of the connect timeout and the
+	 * command timeout if a node does not respond. No lock is changed.
+	 * @param resource the resource name, without the key prefix
+	 * @return a snapshot of the lock, or empty if the resource is free
+	 * @throws IllegalArgumentException if the name is blank or reserved
+	 * @throws IllegalStateException if this instance is closed
+	 * @throws RedlockException if fewer than a quorum of nodes respond, or if the thread
+	 * is interrupted; its interrupt flag is then set again
+	 */
+	Optional<LockInfo> inspect(String resource);
+
+	/**
+	 * Find the locks that any instance holds on resources with a name prefix. Holders are
+	 * determined as for {@link #inspect(String)}. If the key prefix is empty, keys that
+	 * do not have the format of a lock are ignored.
+	 * <p>
+	 * A result with fewer than {@code limit} elements is complete, except for locks that
+	 * were acquired or moved to another cluster shard during the call. A result with
+	 * {@code limit} elements may be truncated and is an arbitrary subset of the matches.
+	 * <p>
+	 * Uses {@code SCAN}, so the cost depends on the number of keys in the database. No
+	 * new step starts after 5 seconds or 2,000 {@code SCAN} calls per node, which cover
+	 * about two million keys. No lock is changed.
+	 * @param prefix the literal beginning of the resource names, or empty for all locks
+	 * @param limit the maximum number of results, from 1 to 10,000
+	 * @return the locks, sorted by resource name
+	 * @throws IllegalArgumentException if the limit is out of range
+	 * @throws IllegalStateException if this instance is closed
+	 * @throws RedlockException if fewer than a quorum of nodes respond, if the search
+	 * exceeds its bounds, or if the thread is interrupted; its interrupt flag is then set
+	 * again
+	 */
+	List<LockInfo> findLocks(String prefix, int limit);
 
 }

@@ -8,21 +8,25 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
-import org.springframework.boot.actuate.endpoint.Access;
-import org.springframework.boot.actuate.endpoint.annotation.DeleteOperation;
-import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
-import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
-import org.springframework.boot.actuate.endpoint.annotation.Selector;
-
+import io.github.redlock.LockInfo;
+import io.github.redlock.LockMode;
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockException;
 import io.github.redlock.RedlockStatus;
 import io.github.redlock.RedlockStatus.LockStatus;
 import io.github.redlock.RedlockStatus.WaiterStatus;
 import io.github.redlock.redis.LockKeyReport;
 import io.github.redlock.redis.RedisLockNodes;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.boot.actuate.endpoint.Access;
+import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
+import org.springframework.boot.actuate.endpoint.annotation.DeleteOperation;
+import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
+import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
+import org.springframework.boot.actuate.endpoint.annotation.Selector;
 
 /**
  * The endpoint {@code redlock}: nodes, locks and waiters of this application, and who has
@@ -37,6 +41,8 @@ import io.github.redlock.redis.RedisLockNodes;
  */
 @Endpoint(id = "redlock", defaultAccess = Access.READ_ONLY)
 public final class RedlockEndpoint {
+
+	private static final int MAX_LOCKS = 1000;
 
 	private static final Logger logger = LoggerFactory.getLogger(RedlockEndpoint.class);
 
@@ -62,15 +68,49 @@ public final class RedlockEndpoint {
 	}
 
 	/**
-	 * What the nodes say of a resource.
-	 * @param set the name of the set of nodes
-	 * @param resource the name of the resource, exactly
-	 * @return what each node says; {@code null}, which is "not found", if there is no
-	 * such set of Redis nodes
+	 * Look up who holds a resource, across all instances.
+	 * @param set the name of the node set
+	 * @param resource the exact resource name
+	 * @return the quorum's result and the state of each Redis node, or {@code null} (not
+	 * found) if there is no such set
 	 */
 	@ReadOperation
-	public @Nullable List<KeyDescription> resource(@Selector String set, String resource) {
-		return ask(set, (nodes) -> nodes.inspect(resource));
+	public @Nullable LocksDescription resource(@Selector String set, String resource) {
+		return describe(set, (redlock) -> redlock.inspect(resource).stream().toList(),
+				ask(set, (nodes) -> nodes.inspect(resource)));
+	}
+
+	/**
+	 * Find up to 1,000 locks by name prefix, across all instances.
+	 * @param set the name of the node set
+	 * @param view must be {@code locks}
+	 * @param prefix the literal beginning of the resource names, or empty for all locks
+	 * @return the locks, or {@code null} (not found) if there is no such set or view
+	 */
+	@ReadOperation
+	public @Nullable LocksDescription locks(@Selector String set, @Selector String view, String prefix) {
+		return view.equals("locks") ? describe(set, (redlock) -> redlock.findLocks(prefix, MAX_LOCKS + 1), null) : null;
+	}
+
+	private @Nullable LocksDescription describe(String set, Function<Redlock, List<LockInfo>> query,
+			@Nullable List<KeyDescription> nodes) {
+		try {
+			return this.sets.get()
+				.stream()
+				.filter((each) -> each.name().equals(set))
+				.findFirst()
+				.map((each) -> query.apply(each.redlock()))
+				.map((locks) -> new LocksDescription(
+						locks.stream().limit(MAX_LOCKS).map(LockInfoDescription::of).toList(), locks.size() > MAX_LOCKS,
+						null, nodes))
+				.orElse(null);
+		}
+		catch (RedlockException ex) {
+			return new LocksDescription(null, false, ex.getMessage(), nodes);
+		}
+		catch (IllegalArgumentException ex) {
+			throw new InvalidEndpointRequestException(String.valueOf(ex.getMessage()), "Invalid resource name", ex);
+		}
 	}
 
 	/**
@@ -175,6 +215,40 @@ public final class RedlockEndpoint {
 		static KeyDescription of(LockKeyReport report) {
 			return new KeyDescription(report.node(), report.state(), report.owner().orElse(null),
 					report.remaining().map(Duration::toMillis).orElse(null), report.error().orElse(null));
+		}
+
+	}
+
+	/**
+	 * The result of a query across all instances.
+	 *
+	 * @param locks the held locks, or {@code null} if the query failed
+	 * @param truncated whether more locks match than are listed
+	 * @param error the reason why the query failed, otherwise {@code null}
+	 * @param nodes the state of a single resource on each Redis node; {@code null} for a
+	 * prefix query and for in-memory locks
+	 */
+	public record LocksDescription(@Nullable List<LockInfoDescription> locks, boolean truncated, @Nullable String error,
+			@Nullable List<KeyDescription> nodes) {
+	}
+
+	/**
+	 * A lock that any instance holds; see {@link LockInfo}.
+	 *
+	 * @param resource the resource name
+	 * @param mode the lock mode
+	 * @param permits the number of semaphore permits in use
+	 * @param holders the number of holders
+	 * @param owners the known owners
+	 * @param remainingMillis the remaining TTL, or {@code null} if there is none
+	 * @param waiters the number of callers in the queue on the nodes
+	 */
+	public record LockInfoDescription(String resource, LockMode mode, int permits, int holders, List<String> owners,
+			@Nullable Long remainingMillis, int waiters) {
+
+		static LockInfoDescription of(LockInfo lock) {
+			return new LockInfoDescription(lock.resource(), lock.mode(), lock.permits(), lock.holders(), lock.owners(),
+					lock.remainingTtl().map(Duration::toMillis).orElse(null), lock.waiters());
 		}
 
 	}

@@ -98,6 +98,15 @@ final class Attempt {
 					(holder) -> !holder.isEmpty() && Collections.frequency(holders, holder) >= this.nodes.quorum.size);
 	}
 
+	/** Return the owner whose keys prevented a quorum, or {@code null} if unknown. */
+	@Nullable String blockingOwner() {
+		List<String> owners = this.firstRound.votesOf(Vote.Held.class).stream().map(Vote.Held::owner).toList();
+		return owners.stream()
+			.filter((owner) -> !owner.isEmpty() && Collections.frequency(owners, owner) > this.nodes.quorum.tolerated)
+			.findFirst()
+			.orElse(null);
+	}
+
 	/** Return the number of nodes on which it was this caller's turn. */
 	int countEligible() {
 		return count(Vote.Granted.class) + count(Vote.Stale.class) + count(Vote.Taken.class);

@@ -8,12 +8,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.github.redlock.spi.Inspectable;
 import io.github.redlock.spi.LockCommand;
 import io.github.redlock.spi.LockNode;
 import io.github.redlock.spi.LockRequest;
@@ -27,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * A node that keeps holders and waiters in memory and behaves like the Lua scripts.
  * Thread-safe.
  */
-final class InMemoryLockNode implements LockNode, Notifications {
+final class InMemoryLockNode implements LockNode, Notifications, Inspectable {
 
 	/** The number of requests between two sweeps for unused resources. */
 	private static final int SWEEP_EVERY = 1000;
@@ -36,6 +40,9 @@ final class InMemoryLockNode implements LockNode, Notifications {
 
 	private static final Comparator<Ticket> TICKET_ORDER = Comparator.comparingLong(Ticket::number)
 		.thenComparing(Ticket::client);
+
+	/** The format of lock values; see {@code owner.lua}. */
+	private static final Pattern VALUE = Pattern.compile("([!-~]{1,100}):[0-9a-f]{32}");
 
 	private final String name;
 
@@ -128,7 +135,13 @@ final class InMemoryLockNode implements LockNode, Notifications {
 			.max(Duration::compareTo)
 			.orElse(null);
 		if (retry != null) {
-			return new Vote.Held(retry, highestTicket(all), "");
+			String owner = all.stream()
+				.filter(blocked)
+				.flatMap((each) -> each.holders.values().stream())
+				.filter((holder) -> holder.request.isExclusive())
+				.map((holder) -> describe(holder).owner())
+				.reduce("", (known, next) -> next.isEmpty() ? known : next);
+			return new Vote.Held(retry, highestTicket(all), "", owner);
 		}
 		return all.get(0).isIndexTaken(request) ? new Vote.Taken(
 				all.get(0).takenPermits().boxed().reduce(BigInteger.ZERO, BigInteger::setBit, BigInteger::or),
@@ -170,6 +183,37 @@ final class InMemoryLockNode implements LockNode, Notifications {
 		return () -> {
 			// The listener is kept, because it costs nothing.
 		};
+	}
+
+	@Override
+	public Inspectable inspector() {
+		return this;
+	}
+
+	@Override
+	public synchronized CompletableFuture<State> inspect(String resource) {
+		Resource state = this.resources.getOrDefault(resource, new Resource()).purge();
+		return respond(new State(state.holders.values().stream().map(this::describe).toList(), state.waiters.size()));
+	}
+
+	@Override
+	public synchronized CompletableFuture<Page> scan(String prefix) {
+		return respond(
+				new Page(this.resources.keySet().stream().filter((each) -> each.startsWith(prefix)).toList(), null));
+	}
+
+	private <T> CompletableFuture<T> respond(T response) {
+		return this.down ? CompletableFuture.failedFuture(new IllegalStateException("simulated outage"))
+				: CompletableFuture.completedFuture(response);
+	}
+
+	private Holder describe(Entry holder) {
+		LockRequest request = holder.request;
+		Matcher value = VALUE.matcher(request.value());
+		return new Holder(request.value(),
+				request.isExclusive() ? Kind.EXCLUSIVE : (request.index() > 0) ? Kind.PERMIT : Kind.READ,
+				Math.max(holder.expiry - this.nanoTime.getAsLong(), 0) / 1_000_000,
+				value.matches() ? value.group(1) : "");
 	}
 
 	@Override

@@ -4,7 +4,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-import io.github.redlock.spi.Vote;
+import io.github.redlock.spi.Inspectable;
+import io.github.redlock.spi.Inspectable.Holder;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.core.NestedExceptionUtils;
 
 /**
  * What one node says of a resource.
@@ -19,26 +23,19 @@ import io.github.redlock.spi.Vote;
 public record LockKeyReport(String node, State state, Optional<String> owner, Optional<Duration> remaining,
 		Optional<String> error) {
 
-	/**
-	 * Read an answer of inspect.lua. Of a value only the part before the random one is
-	 * shown.
-	 */
-	static LockKeyReport of(String node, Object answer) {
-		List<String> texts = QueryCall.texts(answer);
-		if (texts.isEmpty()) {
-			Vote.Failed failure = (answer instanceof Vote.Failed failed) ? failed : NodeErrors.notAVote(answer);
-			return new LockKeyReport(node, State.UNKNOWN, Optional.empty(), Optional.empty(),
-					Optional.of(String.valueOf(failure.error())));
-		}
-		boolean held = texts.size() > 2;
-		long millis = Long.parseLong(texts.get(0));
-		Optional<String> owners = texts.stream()
-			.skip(2)
-			.filter((value) -> value.lastIndexOf(':') > 0)
-			.map((value) -> value.substring(0, value.lastIndexOf(':')))
-			.reduce((first, second) -> first + ", " + second);
-		return new LockKeyReport(node, held ? State.HELD : State.FREE, owners,
-				(held && millis >= 0) ? Optional.of(Duration.ofMillis(millis)) : Optional.empty(), Optional.empty());
+	static LockKeyReport of(String node, Inspectable.@Nullable State state, @Nullable Throwable error) {
+		List<Holder> holders = (state != null) ? state.holders() : List.of();
+		return new LockKeyReport(node, (state == null) ? State.UNKNOWN : holders.isEmpty() ? State.FREE : State.HELD,
+				holders.stream()
+					.map(Holder::owner)
+					.filter((owner) -> !owner.isEmpty())
+					.reduce((first, second) -> first + ", " + second),
+				holders.stream()
+					.map(Holder::ttlMillis)
+					.max(Long::compare)
+					.filter((ttl) -> ttl != Long.MAX_VALUE)
+					.map(Duration::ofMillis),
+				Optional.ofNullable(error).map((ex) -> NestedExceptionUtils.getMostSpecificCause(ex).toString()));
 	}
 
 	/**

@@ -20,7 +20,7 @@ import org.springframework.data.redis.connection.ReturnType;
  */
 enum LockScript {
 
-	ACQUIRE("request.lua", "acquire-uncontended.lua", "holders.lua", "queue.lua", "acquire.lua"),
+	ACQUIRE("request.lua", "acquire-uncontended.lua", "holders.lua", "queue.lua", "owner.lua", "acquire.lua"),
 
 	EXTEND("request.lua", "holders.lua", "queue.lua", "extend.lua"),
 
@@ -38,7 +38,11 @@ enum LockScript {
 
 	FENCE("fence.lua"),
 
-	INSPECT("inspect.lua");
+	MASTERS("masters.lua"),
+
+	SCAN("scan.lua"),
+
+	INSPECT("owner.lua", "inspect.lua");
 
 	/** The names of the files that make up the script, separated by commas. */
 	private final String files;

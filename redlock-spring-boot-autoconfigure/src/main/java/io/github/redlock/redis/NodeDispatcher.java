@@ -50,7 +50,7 @@ final class NodeDispatcher {
 
 	volatile boolean connecting;
 
-	private boolean cluster;
+	volatile boolean cluster;
 
 	/** Whether a single queued call should briefly wait for a second one. */
 	volatile boolean linger;

@@ -66,8 +66,10 @@ public sealed interface Vote {
 	 * @param highestTicket see {@link Vote#highestTicket()}
 	 * @param holder a digest that identifies the exclusive holder across nodes, or an
 	 * empty string if unknown
+	 * @param owner the owner that the exclusive holder's value names, or an empty string
+	 * if unknown
 	 */
-	record Held(Duration remaining, long highestTicket, String holder) implements Vote {
+	record Held(Duration remaining, long highestTicket, String holder, String owner) implements Vote {
 
 		/** The remaining time reported for a foreign key without a TTL: 2^40 ms. */
 		public static final Duration WITHOUT_EXPIRY = Duration.ofMillis(1L << 40);

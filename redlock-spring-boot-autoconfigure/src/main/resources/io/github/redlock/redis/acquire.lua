@@ -1,7 +1,8 @@
 -- Lock all resources or none. A request can be repeated, because the caller's own value counts as free.
 --   GRANTED
 --   HELD   another client holds a resource or is ahead in its queue; detail: ms until that holder or waiter expires,
---          followed by the SHA-1 of the value of an exclusive holder, if the request is exclusive too
+--          followed by the SHA-1 of the value of an exclusive holder (empty unless the request is exclusive too) and
+--          the owner that this value names
 --   TAKEN  the caller is eligible, but the permit index is in use; detail: the bitmap of taken permits
 --   STALE  the keys are set, but the client must store a higher token with extend.lua; detail: the fencing counter
 
@@ -25,13 +26,15 @@ for i = FIRST_COUNTER, #KEYS do
 	counter = math.max(counter, token)
 end
 
-local locks, queues, status, detail, holder = {}, {}, 'GRANTED', nil, nil
+local locks, queues, status, detail, holder, owner = {}, {}, 'GRANTED', nil, nil, nil
 for i = 1, resources do
 	local lock, queue = readLock(i), readQueue(i)
 	locks[i], queues[i] = lock, queue
 	if not lock.owned and not isEligible(lock, queue, waiter, permits) then
 		lock.rejected, status, detail = true, 'HELD', math.max(detail or 0, timeUntilRetry(lock, queue))
-		holder = lock.holder and redis.sha1hex(lock.holder) or holder
+		holder = lock.holder and redis.sha1hex(lock.holder) or holder or ''
+		local current = lock.holder or (lock.exclusive and callIfTypeMatches('GET', lock.key))
+		owner = current and redis.call('PTTL', lock.key) >= 0 and ownerOf(current) or owner
 	elseif isIndexTaken(lock) then
 		lock.rejected, status, detail = true, 'TAKEN', lock.bitmap
 	end
@@ -60,4 +63,4 @@ for i = 1, resources do
 	end
 	highestTicket = math.max(highestTicket, advanceQueue(locks[i], queues[i]))
 end
-return { status, highestTicket, detail, holder }
+return { status, highestTicket, detail, holder, owner }

@@ -1,29 +1,48 @@
--- Report the holders of a resource. With an argument, also delete the lock key if one of the holders seen earlier still
--- holds it. A delayed request therefore cannot affect the next holder.
--- KEYS: the lock key
+-- Report the holders and waiters of a resource. With an argument, also delete the lock key if one of the holders seen
+-- earlier still holds it. A delayed request therefore cannot affect the next holder.
+-- KEYS: the lock key, the queue key
 -- ARGV: [the digests from an earlier reply]
--- Reply: { TTL in ms or a negative number, the digests of the holders' values, the beginning of each value... }
-local MAX_HOLDERS, MAX_VALUE_LENGTH = 1000, 200
-local key, seen = KEYS[1], ARGV[1]
-local value, values = redis.pcall('GET', key), {}
-if type(value) ~= 'table' then
-	values[1] = value or nil
-elseif string.find(value.err, 'WRONGTYPE', 1, true) then
-	-- See holders.lua. A key that is neither a string nor a sorted set causes an error and is not deleted.
-	for _, member in ipairs(redis.call('ZRANGE', key, 0, MAX_HOLDERS)) do
-		values[#values + 1] = string.match(member, '^%d+:(.*)')
-	end
-else
+-- Reply: { number of waiters, "<digest of the value> <kind> <TTL in ms, or -1> <owner>" for each holder... }
+local MAX_HOLDERS, MAX_DIGESTED_LENGTH = 1000, 200
+local key, queue, seen = KEYS[1], KEYS[2], ARGV[1]
+local reply, known = { 0 }, false
+
+local function report(value, kind, ttl, owner)
+	local digest = redis.sha1hex(string.sub(value, 1, MAX_DIGESTED_LENGTH))
+	known = known or (seen and string.find(seen, digest, 1, true))
+	reply[#reply + 1] = string.format('%s %s %.0f %s', digest, kind, ttl, owner or '')
+end
+
+-- See holders.lua for the formats.
+local value, ttl = redis.pcall('GET', key), redis.call('PTTL', key)
+if type(value) == 'string' then
+	local owner = ttl >= 0 and ownerOf(value)
+	report(value, owner and 'EXCLUSIVE' or 'FOREIGN', ttl, owner)
+elseif value and not string.find(value.err, 'WRONGTYPE', 1, true) then
 	return value
+elseif value then
+	local header = redis.pcall('ZRANGE', key, 0, 0, 'WITHSCORES')
+	if ttl >= 0 and header[1] and string.sub(header[1], 1, 6) == 'shared' and tonumber(header[2]) <= 0 then
+		local time = redis.call('TIME')
+		local now = time[1] * 1000 + math.floor(time[2] / 1000)
+		local holders = redis.call('ZRANGEBYSCORE', key, now + 1, '+inf', 'WITHSCORES', 'LIMIT', 0, MAX_HOLDERS)
+		for i = 1, #holders, 2 do
+			local index, held = string.match(holders[i], '^(%d+):(.*)')
+			if index then
+				report(held, index == '0' and 'READ' or 'PERMIT', math.min(holders[i + 1] - now, ttl), ownerOf(held))
+			end
+		end
+	elseif seen then
+		return redis.error_reply('REDLOCK the key was not deleted, because its type is not that of a lock')
+	else
+		report('', 'FOREIGN', ttl)
+	end
 end
-local reply, digests, known = { redis.call('PTTL', key), '' }, {}, #values == 0
-for i, each in ipairs(values) do
-	digests[i] = redis.sha1hex(each)
-	known = known or (seen and string.find(seen, digests[i], 1, true))
-	reply[2 + i] = string.sub(each, 1, MAX_VALUE_LENGTH)
-end
-reply[2] = table.concat(digests, ' ')
-if seen and known then
+
+-- See queue.lua: the waiters are the first members of the set and have the score -3.
+local last = redis.call('ZREVRANGEBYSCORE', queue, -3, -3, 'LIMIT', 0, 1)[1]
+reply[1] = last and redis.call('ZRANK', queue, last) + 1 or 0
+if known then
 	redis.call('DEL', key)
 end
 return reply

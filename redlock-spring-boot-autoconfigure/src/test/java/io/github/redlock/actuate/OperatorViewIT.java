@@ -227,6 +227,13 @@ class OperatorViewIT {
 		assertThat(holder)
 			.contains("\"state\":\"HELD\"", "\"owner\":\"shop", ":" + ProcessHandle.current().pid() + "\"")
 			.doesNotContain(lock.value().substring(lock.value().lastIndexOf(':') + 1));
+		String info = "\"locks\":[{\"resource\":\"order:42\",\"mode\":\"EXCLUSIVE\",\"permits\":0,\"holders\":1,\"owners\":[\"shop";
+		assertThat(holder).contains(info);
+		assertThat(get("/redlock/redlock/locks?prefix=order:")).contains(info, "\"truncated\":false");
+		assertThat(get("/redlock/redlock/locks?prefix=")).contains(info);
+		assertThat(get("/redlock/redlock/locks?prefix=other")).contains("\"locks\":[]");
+		assertThat(send("GET", "/redlock/redlock/unknown?prefix=a").statusCode()).isEqualTo(404);
+		assertThat(send("GET", keys("fence:{1}")).statusCode()).isEqualTo(400);
 		assertThat(get(keys("order:43"))).contains("FREE").doesNotContain("HELD");
 		assertThat(send("GET", "/redlock/unknown?resource=a").statusCode()).isEqualTo(404);
 		assertThat(send("GET", "/redlock/redlock").statusCode()).isEqualTo(400);
@@ -267,6 +274,8 @@ class OperatorViewIT {
 		start();
 		this.servers.server(2).kill();
 		assertThat(get(keys("a"))).contains("UNKNOWN", "FREE");
+		this.servers.server(1).kill();
+		assertThat(get(keys("a"))).contains("1 of 3 nodes responded", "UNKNOWN").doesNotContain("\"locks\":[");
 	}
 
 	@Test

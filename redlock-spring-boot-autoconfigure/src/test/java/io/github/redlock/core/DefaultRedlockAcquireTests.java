@@ -96,7 +96,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	private static Stream<List<Vote>> everyCombination() {
-		Vote held = new Vote.Held(HOUR, 0, "");
+		Vote held = new Vote.Held(HOUR, 0, "", "");
 		Vote failed = new Vote.Failed(Vote.Failed.Reason.ERROR_REPLY, new IllegalStateException("LOADING"));
 		Vote silent = new Vote.Failed(Vote.Failed.Reason.TIMEOUT, new IllegalStateException("silent"));
 		Vote stale = new Vote.Stale(1);

@@ -142,7 +142,7 @@ class RaceChecks {
 			Fixture fixture = new Fixture();
 			Acquisition acquisition = fixture.acquire();
 			together(() -> acquisition.abort(Reason.INTERRUPTED, "test"),
-					() -> fixture.node.answer("acquire", new Vote.Held(Duration.ofSeconds(1), 0, "")),
+					() -> fixture.node.answer("acquire", new Vote.Held(Duration.ofSeconds(1), 0, "", "")),
 					() -> fixture.time.passAndRun(Duration.ofSeconds(1)));
 			check(acquisition.advance(), "the acquisition ends");
 			check(fixture.node.count("release") >= fixture.node.count("acquire"), fixture.node.log);
@@ -154,7 +154,7 @@ class RaceChecks {
 	void releaseAndNextCaller() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture();
-			Vote held = new Vote.Held(Duration.ofSeconds(1), 0, "");
+			Vote held = new Vote.Held(Duration.ofSeconds(1), 0, "", "");
 			Acquisition before = fixture.acquire();
 			fixture.node.answer("acquire", held);
 			fixture.time.passAndRun(Duration.ZERO);

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class VotingRoundTests {
 
-	private static final Vote HELD = new Vote.Held(Duration.ofSeconds(1), 0, "");
+	private static final Vote HELD = new Vote.Held(Duration.ofSeconds(1), 0, "", "");
 
 	private final List<Integer> heard = new ArrayList<>();
 

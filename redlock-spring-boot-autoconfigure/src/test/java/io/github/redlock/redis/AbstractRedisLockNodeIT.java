@@ -117,7 +117,7 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 	@Test
 	void operatorSeesAndFreesAnyValueWithoutLoadingIt() {
 		this.jedis.set("redlock:a", "owner:" + "x".repeat(1 << 20));
-		assertThat(this.nodes.inspect("a").get(0).owner()).hasValue("owner");
+		assertThat(this.nodes.inspect("a").get(0).owner()).isEmpty();
 		assertThat(this.nodes.free("a").get(0).state()).isEqualTo(LockKeyReport.State.HELD);
 		assertThat(this.nodes.inspect("a").get(0).state()).isEqualTo(LockKeyReport.State.FREE);
 	}

@@ -104,7 +104,7 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 		assertThat(await(node().ask(LockCommand.ACQUIRE, both))).isInstanceOf(Vote.Granted.class);
 		this.jedis.del("redlock:a");
 		this.jedis.hset("redlock:a", "field", "value");
-		Vote.Held held = new Vote.Held(Vote.Held.WITHOUT_EXPIRY, 0, "");
+		Vote.Held held = new Vote.Held(Vote.Held.WITHOUT_EXPIRY, 0, "", "");
 		assertThat(await(node().ask(LockCommand.ACQUIRE, request("v2", "a")))).isEqualTo(held);
 		assertThat(
 				await(node().ask(LockCommand.ACQUIRE, new LockRequest(List.of("a"), "v2", TTL, LockRequest.NO_TOKEN))))

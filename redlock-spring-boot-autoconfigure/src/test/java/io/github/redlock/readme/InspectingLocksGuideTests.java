@@ -1,0 +1,33 @@
+package io.github.redlock.readme;
+
+import java.util.List;
+import java.util.Optional;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockInfo;
+import io.github.redlock.core.DefaultRedlock;
+import io.github.redlock.core.RedlockBuilder;
+import io.github.redlock.memory.InMemoryLocks;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Runs the snippet of {@code docs/guide/inspecting-locks.md}. */
+class InspectingLocksGuideTests {
+
+	@Test
+	void findsHeldLock() {
+		try (DefaultRedlock redlock = new RedlockBuilder().nodes(new InMemoryLocks(System::nanoTime).newNodes())
+			.build()) {
+			LockHandle lock = redlock.acquire("order:42");
+			Optional<LockInfo> order = redlock.inspect("order:42");
+			List<LockInfo> orders = redlock.findLocks("order:", 100);
+			boolean mayBeTruncated = orders.size() == 100;
+			lock.close();
+			assertThat(order).isPresent();
+			assertThat(orders).hasSize(1);
+			assertThat(mayBeTruncated).isFalse();
+		}
+	}
+
+}
