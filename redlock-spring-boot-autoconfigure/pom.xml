@@ -59,10 +59,9 @@
 			<optional>true</optional>
 		</dependency>
 		<dependency>
-			<!-- Optional web integration. -->
 			<groupId>org.springframework</groupId>
 			<artifactId>spring-web</artifactId>
-			<optional>true</optional>
+			<scope>test</scope>
 		</dependency>
 		<dependency>
 			<!-- Required by the test support. -->
@@ -87,7 +86,7 @@
 			<artifactId>spring-integration-core</artifactId>
 			<optional>true</optional>
 		</dependency>
-		<!-- Optional health, endpoint, metrics and tracing support. -->
+		<!-- Optional health, endpoint and metrics support. -->
 		<dependency>
 			<groupId>org.springframework.boot</groupId>
 			<artifactId>spring-boot-health</artifactId>
@@ -106,7 +105,7 @@
 		<dependency>
 			<groupId>io.micrometer</groupId>
 			<artifactId>micrometer-tracing</artifactId>
-			<optional>true</optional>
+			<scope>test</scope>
 		</dependency>
 		<!-- Optional service connections for development and tests. -->
 		<dependency>
@@ -235,19 +234,6 @@
 	</dependencies>
 
 	<build>
-		<testResources>
-			<testResource>
-				<directory>src/test/resources</directory>
-			</testResource>
-			<testResource>
-				<!-- Included in the contract jar. -->
-				<directory>${maven.multiModuleProjectDirectory}</directory>
-				<targetPath>META-INF</targetPath>
-				<includes>
-					<include>LICENSE</include>
-				</includes>
-			</testResource>
-		</testResources>
 		<plugins>
 			<plugin>
 				<groupId>org.apache.maven.plugins</groupId>
@@ -283,33 +269,6 @@
 							<sourceDirs>
 								<sourceDir>src/test/kotlin</sourceDir>
 							</sourceDirs>
-						</configuration>
-					</execution>
-				</executions>
-			</plugin>
-			<plugin>
-				<groupId>org.apache.maven.plugins</groupId>
-				<artifactId>maven-jar-plugin</artifactId>
-				<executions>
-					<execution>
-						<!-- Packages the contract tests for LockNode implementations. ContractJarIT verifies the
-						     contents. -->
-						<id>contract</id>
-						<goals>
-							<goal>test-jar</goal>
-						</goals>
-						<configuration>
-							<classifier>contract</classifier>
-							<includes>
-								<include>META-INF/LICENSE</include>
-								<include>io/github/redlock/spi/LockNodeContract*.class</include>
-								<include>io/github/redlock/testing/Garbage*.class</include>
-							</includes>
-							<!-- Omit the automatic module name, because this jar shares a package with the main
-							     jar. -->
-							<archive combine.self="override">
-								<addMavenDescriptor>false</addMavenDescriptor>
-							</archive>
 						</configuration>
 					</execution>
 				</executions>

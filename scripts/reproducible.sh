@@ -38,10 +38,6 @@ for module in starter autoconfigure; do
 		fi
 	done
 done
-if ! grep -q -- '-contract\.jar$' "$work/first.sha256"; then
-	echo "redlock-spring-boot-autoconfigure is missing the contract jar" >&2
-	exit 1
-fi
 if ! diff "$work/first.sha256" "$work/second-build.sha256"; then
 	echo "The builds of commit $commit in $work/first and $work/second-build differ. See the differences above." >&2
 	exit 1

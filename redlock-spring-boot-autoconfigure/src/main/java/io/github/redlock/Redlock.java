@@ -1,5 +1,6 @@
 package io.github.redlock;
 
+import java.lang.reflect.Constructor;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -7,8 +8,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 import org.jspecify.annotations.Nullable;
+
+import org.springframework.data.redis.connection.RedisConnectionFactory;
 
 /**
  * Acquires distributed locks on a quorum of independent Redis nodes. Thread-safe.
@@ -41,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * Locks with Redis</a>
  * @since 0.1.0
  */
-public interface Redlock {
+public interface Redlock extends AutoCloseable {
 
 	/** The maximum TTL. */
 	Duration MAX_TTL = Duration.ofDays(3650);
@@ -502,5 +506,200 @@ public interface Redlock {
 	 * again
 	 */
 	List<LockInfo> findLocks(String prefix, int limit);
+
+	/**
+	 * Return a snapshot of the nodes, locks and waiters of this instance. Does not
+	 * contact Redis and never blocks.
+	 * @return the current status
+	 */
+	RedlockStatus status();
+
+	/**
+	 * Shut down this instance and close its connections. Waiting callers fail with a
+	 * {@link LockNotAcquiredException}, and later calls with an
+	 * {@link IllegalStateException}. Blocks up to the {@link Builder#closeTimeout close
+	 * timeout} until held locks are released. The remaining locks are reported as lost,
+	 * and by default their keys stay until they expire. Further calls have no effect.
+	 * <p>
+	 * Do not call this method on a Spring bean. The application context closes the bean
+	 * after the beans that use it.
+	 */
+	@Override
+	void close();
+
+	/**
+	 * Create a builder for an instance that is not auto-configured. <pre class="code">
+	 * Redlock redlock = Redlock.builder().node("redis://a").node("redis://b").node("redis://c").build();
+	 * </pre>
+	 * @return a new builder
+	 */
+	static Builder builder() {
+		try {
+			// Loaded by name so that the API does not depend on the implementation.
+			Constructor<?> constructor = Class.forName("io.github.redlock.autoconfigure.DefaultRedlockBuilder")
+				.getDeclaredConstructor();
+			constructor.setAccessible(true);
+			return (Builder) constructor.newInstance();
+		}
+		catch (ReflectiveOperationException ex) {
+			throw new IllegalStateException("Failed to load the Redlock implementation", ex);
+		}
+	}
+
+	/**
+	 * Builder for a {@link Redlock}. The defaults match those of the {@code redlock.*}
+	 * properties. A value that is out of range causes an
+	 * {@link IllegalArgumentException}. Not thread-safe, and not intended to be
+	 * implemented by applications.
+	 */
+	interface Builder {
+
+		/**
+		 * Add a standalone Redis server. The {@link Redlock} opens and closes its own
+		 * connections, using Jedis if it is on the classpath and Lettuce otherwise.
+		 * @param url {@code redis://user:password@host:port/database}, or
+		 * {@code rediss://} for TLS; only the host is required
+		 * @return this builder
+		 * @throws RedlockConfigurationException if the URL is invalid
+		 */
+		Builder node(String url);
+
+		/**
+		 * Add a node that uses an existing connection factory, for example for Sentinel,
+		 * Cluster or client certificates. The caller must destroy the factory after
+		 * closing the {@link Redlock}.
+		 * @param name the unique name of the node, such as {@code host:port}; all
+		 * instances must use the same name for the same server
+		 * @param connectionFactory a started factory
+		 * @return this builder
+		 */
+		Builder node(String name, RedisConnectionFactory connectionFactory);
+
+		/**
+		 * Set the name of the node set, which appears in events, logs and the status.
+		 * @param name the name; {@code redlock} by default
+		 * @return this builder
+		 */
+		Builder name(String name);
+
+		/**
+		 * Set the prefix of all Redis keys.
+		 * @param keyPrefix the prefix, which may be empty; {@code redlock:} by default
+		 * @return this builder
+		 */
+		Builder keyPrefix(String keyPrefix);
+
+		/**
+		 * Set the label that identifies this instance as the owner of its locks.
+		 * @param owner up to 100 ASCII characters, or an empty string for no label; the
+		 * host name and process ID by default
+		 * @return this builder
+		 */
+		Builder owner(String owner);
+
+		/**
+		 * Set the TTL for calls that do not specify one.
+		 * @param defaultTtl a positive number of whole milliseconds; 30s by default
+		 * @return this builder
+		 */
+		Builder defaultTtl(Duration defaultTtl);
+
+		/**
+		 * Set the options that apply unless a call overrides them.
+		 * @param options the options, which replace any defaults set earlier
+		 * @return this builder
+		 */
+		Builder defaultOptions(LockOptions options);
+
+		/**
+		 * Set the time allowed for opening a connection to a node.
+		 * @param connectTimeout between 1ms and 1d; 1s by default
+		 * @return this builder
+		 */
+		Builder connectTimeout(Duration connectTimeout);
+
+		/**
+		 * Set the time allowed for the response of a node.
+		 * @param commandTimeout between 1ms and 1d, and far below the TTL; 200ms by
+		 * default
+		 * @return this builder
+		 */
+		Builder commandTimeout(Duration commandTimeout);
+
+		/**
+		 * Set the minimum uptime of a server before it may grant locks.
+		 * @param restartQuarantine at least the longest TTL in use, or zero (the default)
+		 * to disable the quarantine
+		 * @return this builder
+		 */
+		Builder restartQuarantine(Duration restartQuarantine);
+
+		/**
+		 * Set the fraction of the TTL after which a lock is extended automatically.
+		 * @param fraction above 0 and at most 0.9; one third by default
+		 * @return this builder
+		 */
+		Builder extendAfter(double fraction);
+
+		/**
+		 * Set whether locks have fencing tokens. All instances must use the same setting.
+		 * @param fencing {@code true} by default
+		 * @return this builder
+		 */
+		Builder fencing(boolean fencing);
+
+		/**
+		 * Set whether {@link #build()} fails if a running instance uses an incompatible
+		 * node list. Otherwise, the conflict is only logged and published as an event.
+		 * @param fail {@code true} by default
+		 * @return this builder
+		 */
+		Builder failOnConflictingNodes(boolean fail);
+
+		/**
+		 * Set how long {@link Redlock#close()} waits for held locks to be released.
+		 * @param closeTimeout zero or more; 5s by default
+		 * @return this builder
+		 */
+		Builder closeTimeout(Duration closeTimeout);
+
+		/**
+		 * Set whether {@link Redlock#close()} releases the locks that are still held
+		 * after the close timeout. Their holders may still be running when another
+		 * instance acquires them.
+		 * @param release {@code false} by default
+		 * @return this builder
+		 */
+		Builder releaseHeldOnClose(boolean release);
+
+		/**
+		 * Set the executor for listeners, asynchronous callbacks and the dependent
+		 * actions of futures. These tasks may block. Rejected tasks run on the default
+		 * pool.
+		 * @param executor the executor; an unbounded pool of daemon threads by default
+		 * @return this builder
+		 */
+		Builder callbackExecutor(Executor executor);
+
+		/**
+		 * Add an event listener.
+		 * @param listener the listener
+		 * @return this builder
+		 */
+		Builder listener(RedlockListener listener);
+
+		/**
+		 * Create the {@link Redlock}, which the caller must close. Blocks while the nodes
+		 * are checked: typically for a few round trips, and for about 15 seconds at most.
+		 * An unreachable node is not an error and is retried in the background.
+		 * @return a new instance
+		 * @throws RedlockConfigurationException if there are no nodes, two nodes refer to
+		 * the same server, no Redis client library is present, the settings contradict
+		 * each other, or a running instance uses an incompatible node list; no
+		 * connections remain open
+		 */
+		Redlock build();
+
+	}
 
 }

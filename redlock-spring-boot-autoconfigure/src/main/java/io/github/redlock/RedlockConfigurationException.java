@@ -47,4 +47,12 @@ public class RedlockConfigurationException extends RedlockException {
 		return new RedlockConfigurationException(String.valueOf(getMessage()), this.action, cause);
 	}
 
+	/**
+	 * Append the action, so that it also appears in a stack trace.
+	 */
+	@Override
+	public String toString() {
+		return super.toString() + " " + this.action;
+	}
+
 }

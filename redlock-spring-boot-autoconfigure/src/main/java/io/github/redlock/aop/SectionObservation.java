@@ -11,7 +11,7 @@ import io.github.redlock.LockAttempt;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
-import io.micrometer.common.KeyValue;
+import io.micrometer.common.KeyValues;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.Observation.Event;
 import io.micrometer.observation.ObservationRegistry;
@@ -41,7 +41,7 @@ final class SectionObservation {
 	/** Of what is not observed. */
 	static final SectionObservation NONE = new SectionObservation(ObservationRegistry.NOOP, Observation.NOOP);
 
-	private static final Event ATTEMPT = Event.of("redlock.attempt", "asked the nodes");
+	private static final Event ATTEMPT = Event.of("attempt", "lock attempt");
 
 	private static final Logger logger = LoggerFactory.getLogger(SectionObservation.class);
 
@@ -74,7 +74,9 @@ final class SectionObservation {
 		String section = Objects.requireNonNull(options, "options must not be null").name().orElse("none");
 		Observation observation = Observation
 			.createNotStarted(NAME,
-					() -> new SectionContext(KeyValue.of("name", section), KeyValue.of("outcome", "unknown")), registry)
+					() -> new Observation.Context()
+						.addLowCardinalityKeyValues(KeyValues.of("name", section, "outcome", "unknown")),
+					registry)
 			.contextualName("lock " + section);
 		if (parent != null) {
 			observation.parentObservation(parent);
@@ -203,7 +205,7 @@ final class SectionObservation {
 			tell(() -> this.observation.event(ATTEMPT));
 		}
 		this.observation.lowCardinalityKeyValue("outcome", outcome);
-		tell(() -> this.observation.event(Event.of("redlock." + outcome, "lock " + outcome)));
+		tell(() -> this.observation.event(Event.of(outcome, "lock " + outcome)));
 	}
 
 	/**

@@ -1,5 +1,12 @@
 package io.github.redlock.autoconfigure;
 
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockListener;
+import io.github.redlock.aop.DistributedLockAdvisor;
+import io.github.redlock.aop.DistributedLockValidator;
+import io.github.redlock.aop.ProxyCheck;
+import io.github.redlock.autoconfigure.RedlockProperties.Annotation;
+
 import org.springframework.aop.config.AopConfigUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -20,14 +27,6 @@ import org.springframework.context.annotation.Role;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotationMetadata;
-
-import io.github.redlock.Redlock;
-import io.github.redlock.RedlockListener;
-import io.github.redlock.aop.DistributedLockAdvisor;
-import io.github.redlock.aop.DistributedLockValidator;
-import io.github.redlock.aop.ProxyCheck;
-import io.github.redlock.autoconfigure.RedlockProperties.Annotation;
-import io.github.redlock.redis.RedisLockNodes;
 
 /**
  * Auto-configuration of {@link io.github.redlock.annotation.DistributedLock}. Nothing has
@@ -67,7 +66,7 @@ public final class DistributedLockAutoConfiguration {
 	static DistributedLockValidator distributedLockValidator(DistributedLockAdvisor advisor, ProxyCheck proxyCheck,
 			ConfigurableListableBeanFactory beanFactory) {
 		return new DistributedLockValidator(advisor, beanFactory, proxyCheck, RedlockBuilderCustomizer.class,
-				RedlockListener.class, RedisLockNodes.class);
+				RedlockListener.class);
 	}
 
 	@Bean

@@ -61,11 +61,17 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 		List<RedlockProperties.Node> configured = this.configured.apply(binder);
 		Map<String, Credentials> credentials = RedlockProperties.currentCredentials(binder);
 		return IntStream.range(0, configured.size())
-			.mapToObj((i) -> node(this.property + "[" + i + "]", configured.get(i), credentials))
+			.mapToObj((i) -> node(this.property + "[" + i + "]", configured.get(i), credentials, this.sslBundles))
 			.toList();
 	}
 
-	private Node node(String property, RedlockProperties.Node node, Map<String, Credentials> credentials) {
+	/** Validate and convert a node that is specified only by a URL. */
+	static Node node(String label, String url) {
+		return node(label, RedlockProperties.Node.at(null, null, url), Map.of(), new DefaultSslBundleRegistry());
+	}
+
+	private static Node node(String property, RedlockProperties.Node node, Map<String, Credentials> credentials,
+			SslBundles bundles) {
 		Topology topology = topology(property, node);
 		RedisUrl address;
 		String kind = "";
@@ -92,7 +98,7 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 		return new Node(name, address.host(), address.port(),
 				one("redlock.credentials." + name + ".username", apart.username(), username),
 				one("redlock.credentials." + name + ".password", apart.password(), password),
-				(database != null) ? database : 0, sslBundle(property, node.ssl(), address.tls()), topology);
+				(database != null) ? database : 0, sslBundle(property, node.ssl(), address.tls(), bundles), topology);
 	}
 
 	private static Topology topology(String property, RedlockProperties.Node node) {
@@ -169,7 +175,8 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 		return (own != null) ? own : other;
 	}
 
-	private @Nullable SslBundle sslBundle(String property, RedlockProperties.Ssl ssl, boolean tlsUrl) {
+	private static @Nullable SslBundle sslBundle(String property, RedlockProperties.Ssl ssl, boolean tlsUrl,
+			SslBundles bundles) {
 		String name = StringUtils.hasText(ssl.bundle()) ? ssl.bundle() : null;
 		if (Boolean.FALSE.equals(ssl.enabled())) {
 			refuse(tlsUrl || name != null,
@@ -182,7 +189,7 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 			return (tlsUrl || ssl.enabled() != null) ? SslBundle.systemDefault() : null;
 		}
 		try {
-			return this.sslBundles.getBundle(name);
+			return bundles.getBundle(name);
 		}
 		catch (NoSuchSslBundleException ex) {
 			throw new RedlockConfigurationException(property + ".ssl.bundle = \"" + name + "\" is not defined.",

@@ -1,16 +1,10 @@
 package io.github.redlock.autoconfigure;
 
-import java.util.List;
-
 import io.github.redlock.Redlock;
-import io.github.redlock.RedlockListener;
-import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
 import io.github.redlock.autoconfigure.RedlockProperties.Mode;
 import io.github.redlock.core.DefaultRedlock;
 import io.github.redlock.core.SystemTime;
 import io.github.redlock.memory.InMemoryLocks;
-import io.github.redlock.redis.RedisLockNodes;
-import io.github.redlock.spi.RedlockObserver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +23,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportRuntimeHints;
-import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 
@@ -66,13 +59,11 @@ public final class RedlockAutoConfiguration {
 	}
 
 	@Bean
-	RedlockFactory redlockFactory(RedlockProperties properties, ObjectProvider<RedlockListener> listeners,
-			ObjectProvider<RedlockObserver> observers, ObjectProvider<RedlockBuilderCustomizer> customizers,
-			ObjectProvider<InMemoryLocks> inMemoryLocks, Environment environment, BeanFactory beanFactory) {
+	RedlockFactory redlockFactory(RedlockProperties properties, ObjectProvider<InMemoryLocks> inMemoryLocks,
+			Environment environment, BeanFactory beanFactory) {
 		RedlockSettingsValidator.checkUnits(environment);
 		RedlockSettingsValidator.check(properties);
-		return new RedlockFactory(properties, listeners, observers, customizers, environment, beanFactory,
-				inMemoryLocks.getIfAvailable());
+		return new RedlockFactory(properties, environment, beanFactory, inMemoryLocks.getIfAvailable());
 	}
 
 	@Bean
@@ -102,21 +93,9 @@ public final class RedlockAutoConfiguration {
 					sslBundles);
 		}
 
-		// Lazy, so that a test that puts a mock in the place of the lock needs no nodes.
 		@Bean(destroyMethod = "close")
-		@Lazy
-		@ConditionalOnMode(Mode.REDIS)
-		RedisLockNodes redlockNodes(RedlockFactory redlockFactory, ObjectProvider<RedlockConnectionDetails> beans,
-				ObjectProvider<RedisConnectionFactory> connectionFactory) {
-			RedlockConnectionDetails connectionDetails = ServiceConnectionDetails.join(beans);
-			List<Node> configured = connectionDetails.getNodes();
-			return configured.isEmpty() ? redlockFactory.nodes(connectionFactory) : redlockFactory
-				.nodes(RedlockFactory.PRIMARY, "redlock.nodes", connectionDetails, configured, null);
-		}
-
-		@Bean(destroyMethod = "close")
-		DefaultRedlock redlock(RedlockFactory redlockFactory, ObjectProvider<RedisLockNodes> redlockNodes) {
-			return redlockFactory.create(RedlockFactory.PRIMARY, redlockNodes.getIfAvailable());
+		DefaultRedlock redlock(RedlockFactory redlockFactory) {
+			return redlockFactory.createPrimary();
 		}
 
 	}

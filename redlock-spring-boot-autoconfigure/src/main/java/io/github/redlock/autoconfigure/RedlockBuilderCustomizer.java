@@ -1,10 +1,11 @@
 package io.github.redlock.autoconfigure;
 
-import io.github.redlock.core.RedlockBuilder;
+import io.github.redlock.Redlock;
 
 /**
- * A bean of this type changes the builder after the properties were applied. Several are
- * called in their order.
+ * Callback for beans that customize the builder of each auto-configured {@link Redlock}.
+ * Customizers are called in order, after the properties have been applied. They must not
+ * change the name or call {@code build()}.
  *
  * @since 0.1.0
  */
@@ -12,9 +13,9 @@ import io.github.redlock.core.RedlockBuilder;
 public interface RedlockBuilderCustomizer {
 
 	/**
-	 * Change the builder.
-	 * @param builder holds what the properties say
+	 * Customize the builder.
+	 * @param builder the builder, which already has the configured nodes and settings
 	 */
-	void customize(RedlockBuilder builder);
+	void customize(Redlock.Builder builder);
 
 }

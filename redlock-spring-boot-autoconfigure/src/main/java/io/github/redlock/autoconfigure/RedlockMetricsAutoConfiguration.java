@@ -1,36 +1,20 @@
 package io.github.redlock.autoconfigure;
 
+import io.github.redlock.actuate.RedlockMetrics;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.observation.Observation;
-import io.micrometer.observation.ObservationHandler;
-import io.micrometer.tracing.Tracer;
-import io.micrometer.tracing.handler.TracingAwareMeterObservationHandler;
 
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.core.Ordered;
-import org.springframework.core.annotation.Order;
-
-import io.github.redlock.actuate.RedlockMetrics;
-import io.github.redlock.aop.SectionTimer;
 
 /**
- * Auto-configuration of meters, where the application has a {@link MeterRegistry}.
- * <p>
- * The handler that times sections comes before the one of Spring Boot, which goes on
- * timing all other observations: the first one that supports an observation handles it.
- * Spring Boot 3.5 makes its own only where no bean is declared as a
- * {@code MeterObservationHandler}, and therefore ours is not declared as one.
- * <p>
- * Switched off by {@code redlock.metrics.enabled=false}.
+ * Auto-configuration for Redlock metrics. Requires a {@link MeterRegistry} bean and can
+ * be disabled with {@code redlock.metrics.enabled=false}.
  *
  * @since 0.1.0
  */
@@ -68,36 +52,6 @@ public final class RedlockMetricsAutoConfiguration {
 		@Bean
 		SmartInitializingSingleton redlockGauges(RedlockMetrics redlockMetrics, RedlockFactory redlockFactory) {
 			return () -> redlockFactory.sets().forEach(redlockMetrics::bind);
-		}
-
-	}
-
-	@Configuration(proxyBeanMethods = false)
-	@ConditionalOnMissingClass("io.micrometer.tracing.Tracer")
-	static final class Sections {
-
-		@Bean
-		@Order(Ordered.HIGHEST_PRECEDENCE)
-		ObservationHandler<Observation.Context> redlockSectionTimer(MeterRegistry meterRegistry) {
-			return new SectionTimer(meterRegistry);
-		}
-
-	}
-
-	/**
-	 * Samples name the trace that they come from.
-	 */
-	@Configuration(proxyBeanMethods = false)
-	@ConditionalOnClass(name = "io.micrometer.tracing.Tracer")
-	static final class TracedSections {
-
-		@Bean
-		@Order(Ordered.HIGHEST_PRECEDENCE)
-		ObservationHandler<Observation.Context> redlockSectionTimer(MeterRegistry meterRegistry,
-				ObjectProvider<Tracer> tracer) {
-			SectionTimer timer = new SectionTimer(meterRegistry);
-			Tracer available = tracer.getIfAvailable();
-			return (available != null) ? new TracingAwareMeterObservationHandler<>(timer, available) : timer;
 		}
 
 	}

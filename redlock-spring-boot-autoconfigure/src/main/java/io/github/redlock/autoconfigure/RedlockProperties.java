@@ -56,7 +56,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param credentials Logins by the name of the node, for those that are not to stand
  * beside its address.
  * @param annotation Annotated methods.
- * @param web Web requests.
  * @param metrics Meters.
  * @param retry What happens after a failed attempt.
  * @param autoExtend Extension of locks that are in use.
@@ -73,8 +72,8 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 		@DefaultValue("false") boolean asyncRelease, @DefaultValue("false") boolean releaseHeldOnClose,
 		@DefaultValue("fail") OnConflictingNodes onConflictingNodes, @Nullable Duration maxHold,
 		@DefaultValue Map<String, NodeSet> sets, @DefaultValue Map<String, Credentials> credentials,
-		@DefaultValue Annotation annotation, @DefaultValue Web web, @DefaultValue Metrics metrics,
-		@DefaultValue Retry retry, @DefaultValue AutoExtend autoExtend, @DefaultValue Fencing fencing) {
+		@DefaultValue Annotation annotation, @DefaultValue Metrics metrics, @DefaultValue Retry retry,
+		@DefaultValue AutoExtend autoExtend, @DefaultValue Fencing fencing) {
 
 	/**
 	 * The nodes as they are listed now: those of the bean stay what they were at the
@@ -222,7 +221,7 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 			return "Node[name=" + this.name + ", host=" + this.host + ", port=" + this.port + "]";
 		}
 
-		private static Node at(@Nullable String host, @Nullable Integer port, @Nullable String url) {
+		static Node at(@Nullable String host, @Nullable Integer port, @Nullable String url) {
 			return new Node(null, host, port, url, null, null, null, new Ssl(null, null),
 					new Sentinel(null, List.of(), null, null), new Cluster(List.of()));
 		}
@@ -328,15 +327,6 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	 * MeterRegistry.
 	 */
 	public record Metrics(@DefaultValue("true") boolean enabled) {
-	}
-
-	/**
-	 * Web requests.
-	 *
-	 * @param errorResponses Whether a request that finds no lock is answered with 409 or
-	 * 503, and one that loses it with 500, as a problem without a stack trace.
-	 */
-	public record Web(@DefaultValue("true") boolean errorResponses) {
 	}
 
 }

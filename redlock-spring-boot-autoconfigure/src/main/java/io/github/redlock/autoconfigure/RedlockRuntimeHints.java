@@ -2,6 +2,7 @@ package io.github.redlock.autoconfigure;
 
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 
@@ -13,8 +14,9 @@ final class RedlockRuntimeHints implements RuntimeHintsRegistrar {
 	@Override
 	public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
 		hints.resources().registerPattern("io/github/redlock/redis/*.lua");
-		// RedlockFactory looks for it by its name.
-		hints.reflection().registerTypeIfPresent(classLoader, RedlockFactory.JEDIS, (hint) -> {
+		// Both classes are looked up by name.
+		hints.reflection().registerType(DefaultRedlockBuilder.class, MemberCategory.INVOKE_DECLARED_CONSTRUCTORS);
+		hints.reflection().registerTypeIfPresent(classLoader, DefaultRedlockBuilder.JEDIS, (hint) -> {
 		});
 	}
 

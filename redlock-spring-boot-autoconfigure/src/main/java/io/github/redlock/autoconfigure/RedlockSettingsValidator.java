@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 import javax.net.ssl.SSLParameters;
 
@@ -33,15 +34,17 @@ final class RedlockSettingsValidator {
 
 	private static final Set<String> THIS_MACHINE = Set.of("localhost", "127.0.0.1", "::1", "0:0:0:0:0:0:0:1");
 
-	private static final Map<String, Integer> MIN_WITHOUT_UNIT = Map.of("ttl", 1000, "max-hold", 1000,
-			"restart-quarantine", 1000, "wait-time", 100, "connect-timeout", 100, "command-timeout", 100, "retry.delay",
-			10, "retry.jitter", 10);
+	/** The smallest number that is plausible as milliseconds. */
+	private static final Map<String, Long> MIN_WITHOUT_UNIT = Map.of("ttl", 1000L, "max-hold", Long.MAX_VALUE,
+			"restart-quarantine", Long.MAX_VALUE, "wait-time", 100L, "connect-timeout", 100L, "command-timeout", 100L,
+			"retry.delay", 10L, "retry.jitter", 10L);
 
 	private RedlockSettingsValidator() {
 	}
 
 	/**
-	 * Reject small numbers without a unit. They mean milliseconds, but suggest seconds.
+	 * Reject durations without a unit that are probably meant as seconds. Spring Boot
+	 * reads them as milliseconds.
 	 */
 	static void checkUnits(Environment environment) {
 		MIN_WITHOUT_UNIT.forEach((name, minimum) -> {
@@ -49,10 +52,14 @@ final class RedlockSettingsValidator {
 				.bind("redlock." + name, Object.class)
 				.map(Object::toString)
 				.orElseGet(() -> "");
-			if (text.matches("[1-9]\\d{0,2}") && Integer.parseInt(text) < minimum) {
+			long number = text.trim().matches("\\d{1,18}") ? Long.parseLong(text.trim()) : 0;
+			// Values such as 600 or 3600 are whole minutes in seconds, but odd in
+			// milliseconds.
+			boolean minutes = (name.equals("ttl") || name.equals("wait-time")) && number % 60 == 0 && number % 500 != 0;
+			if (number > 0 && (number < minimum || minutes)) {
 				throw new RedlockConfigurationException(
-						"redlock." + name + " = " + text + " has no unit and would mean " + text + " milliseconds.",
-						"Add the unit: " + text + "s or " + text + "ms.");
+						"redlock." + name + " = " + number + " has no unit, so it would be read as milliseconds.",
+						"Add a unit: " + number + "s for seconds, or " + number + "ms for milliseconds.");
 			}
 		});
 	}
@@ -79,7 +86,7 @@ final class RedlockSettingsValidator {
 			throw new RedlockConfigurationException(
 					"redlock.restart-quarantine = " + quarantine.toMillis() + "ms is shorter than redlock.ttl = "
 							+ properties.ttl().toMillis() + "ms, so a restarted node could grant a lock twice.",
-					"Set the quarantine to at least the longest TTL in use.");
+					"Set redlock.restart-quarantine to at least the longest TTL in use, or to 0 to disable it.");
 		}
 	}
 
@@ -95,9 +102,10 @@ final class RedlockSettingsValidator {
 
 	/**
 	 * Check the nodes of one client together.
-	 * @param property where they are listed
+	 * @param property identifies the node list in messages
+	 * @param factories the names of additional nodes that use a connection factory
 	 */
-	static void check(String property, List<Node> nodes) {
+	static void check(String property, List<Node> nodes, List<String> factories) {
 		Set<String> addresses = new HashSet<>();
 		Set<String> names = new HashSet<>();
 		for (Node node : nodes) {
@@ -108,18 +116,20 @@ final class RedlockSettingsValidator {
 						"List each independent Redis once.");
 			}
 			checkSsl(node);
-			if (!names.add(node.name())) {
-				throw new RedlockConfigurationException(property + " has the name " + node.name() + " twice.",
-						"Give each node a name of its own, or none.");
+		}
+		Stream.concat(nodes.stream().map(Node::name), factories.stream()).forEach((name) -> {
+			if (!names.add(name)) {
+				throw new RedlockConfigurationException(property + " has the name " + name + " twice.",
+						"Give each node a unique name.");
 			}
+		});
+		if (names.size() == 1) {
+			logger.warn("{}: only one Redis node is in use, so its failure or restart can break a lock."
+					+ " Use three or five independent nodes for critical locks.", property);
 		}
-		if (nodes.size() == 1) {
-			logger.warn("{} has one entry: one node is no quorum, and its failure or restart can break a"
-					+ " lock. Use three or five independent nodes for locks that matter.", property);
-		}
-		else if (!nodes.isEmpty() && nodes.size() % 2 == 0) {
-			logger.warn("{} has {} entries: an even number survives no more failures than one node less."
-					+ " Use an odd number.", property, nodes.size());
+		else if (names.size() % 2 == 0) {
+			logger.warn("{} has {} entries: an even number of nodes tolerates no more failures than one node fewer."
+					+ " Use an odd number.", property, names.size());
 		}
 	}
 

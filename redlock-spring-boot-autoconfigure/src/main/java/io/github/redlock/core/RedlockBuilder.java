@@ -21,8 +21,9 @@ import io.github.redlock.spi.UsingInterceptor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects nodes and settings. What is not set has the default of the property of the
- * same name. Not thread-safe.
+ * Assembles a {@link DefaultRedlock} from nodes of any kind. Applications use
+ * {@link io.github.redlock.Redlock#builder()} instead, which also validates the nodes.
+ * Not thread-safe.
  *
  * @since 0.1.0
  */
@@ -296,9 +297,19 @@ public final class RedlockBuilder {
 	 * work
 	 */
 	public DefaultRedlock build() {
+		return build(() -> {
+		});
+	}
+
+	/**
+	 * Build the client with resources that must be closed after its nodes.
+	 * @param closeResources called when the client is closed
+	 * @return a new client
+	 */
+	public DefaultRedlock build(Runnable closeResources) {
 		LockSettings defaults = settings();
 		defaults.check(this.defaultTtl);
-		List<Runnable> onClose = new ArrayList<>();
+		List<Runnable> onClose = new ArrayList<>(List.of(closeResources));
 		TimeSource time = (this.time != null) ? this.time : ownTime(onClose);
 		Executor callbacks = (this.callbackExecutor != null) ? submittingFrom(time, this.callbackExecutor) : time;
 		EventDispatcher events = new EventDispatcher(this.name, this.listeners, new Caller(callbacks),

@@ -7,11 +7,10 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-import io.github.redlock.autoconfigure.RedlockWebAutoConfiguration;
+
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 
 /**
  * Locks the methods with {@code @DistributedLock} in a test of a slice of the
@@ -33,8 +32,7 @@ import io.github.redlock.autoconfigure.RedlockWebAutoConfiguration;
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
 @Inherited
-@ImportAutoConfiguration({ RedlockAutoConfiguration.class, DistributedLockAutoConfiguration.class,
-		RedlockWebAutoConfiguration.class })
+@ImportAutoConfiguration({ RedlockAutoConfiguration.class, DistributedLockAutoConfiguration.class })
 public @interface AutoConfigureRedlock {
 
 }

@@ -332,7 +332,7 @@ class OperatorViewIT {
 		MeterRegistry meters = this.context.getBean(MeterRegistry.class);
 		assertThat(meters.get("redlock.section").tags("name", "invoice", "outcome", "acquired").timer().count())
 			.isEqualTo(1);
-		assertThat(meters.find("redlock.section.active").meters()).isEmpty();
+		assertThat(meters.get("redlock.section.acquired").tags("name", "invoice").counter().count()).isEqualTo(1);
 		assertThat(meters.get("other").timer().count()).isEqualTo(1);
 	}
 

@@ -1,14 +1,19 @@
 package io.github.redlock.aop;
 
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
+import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.autoconfigure.RedlockMetricsAutoConfiguration;
 import io.micrometer.core.instrument.Clock;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.observation.ObservationHandler;
+import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.micrometer.tracing.Span;
 import io.micrometer.tracing.Tracer;
 import io.micrometer.tracing.handler.DefaultTracingObservationHandler;
+import io.micrometer.tracing.handler.TracingAwareMeterObservationHandler;
 import io.micrometer.tracing.test.simple.SimpleTracer;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.tracer.common.SpanContext;
@@ -17,11 +22,6 @@ import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-
-import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
-import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-import io.github.redlock.autoconfigure.RedlockMetricsAutoConfiguration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -58,8 +58,9 @@ class ExemplarTests {
 			.withBean(Tracer.class, () -> this.tracer)
 			.withBean(Service.class)
 			.run((context) -> {
-				context.getBeanProvider(ObservationHandler.class)
-					.forEach(this.observations.observationConfig()::observationHandler);
+				this.observations.observationConfig()
+					.observationHandler(new TracingAwareMeterObservationHandler<>(
+							new DefaultMeterObservationHandler(this.meters), this.tracer));
 				context.getBean(Service.class).pay("a");
 				String trace = this.tracer.onlySpan().context().traceId();
 				assertThat(this.meters.scrape("application/openmetrics-text").lines())

@@ -240,7 +240,7 @@ class SectionObservationTests {
 			service.patient("a");
 			assertThat(tracer.onlySpan().getEvents()).extracting(java.util.Map.Entry::getValue)
 				.hasSizeGreaterThan(1)
-				.startsWith("asked the nodes")
+				.startsWith("lock attempt")
 				.endsWith("lock acquired")
 				.containsOnlyOnce("lock acquired");
 		});
@@ -254,7 +254,7 @@ class SectionObservationTests {
 			locks.hold("skipped:a", Duration.ofHours(1));
 			service.skipped("a");
 			assertThat(tracer.onlySpan().getEvents()).extracting(java.util.Map.Entry::getValue)
-				.containsExactly("asked the nodes", "lock held");
+				.containsExactly("lock attempt", "lock held");
 		});
 	}
 

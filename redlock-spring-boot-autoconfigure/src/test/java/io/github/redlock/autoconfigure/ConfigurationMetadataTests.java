@@ -25,13 +25,13 @@ class ConfigurationMetadataTests {
 		}
 		assertThat(properties).extracting((property) -> property.get("name"))
 			.containsExactlyInAnyOrder("redlock.enabled", "redlock.mode", "redlock.nodes", "redlock.sets",
-					"redlock.credentials", "redlock.web.error-responses", "redlock.max-hold",
-					"redlock.annotation.order", "redlock.annotation.on-unadvisable", "redlock.key-prefix",
-					"redlock.ttl", "redlock.drift-factor", "redlock.wait-time", "redlock.connect-timeout",
-					"redlock.command-timeout", "redlock.on-conflicting-nodes", "redlock.release-held-on-close",
-					"redlock.restart-quarantine", "redlock.retry.count", "redlock.retry.delay", "redlock.retry.jitter",
-					"redlock.auto-extend.enabled", "redlock.auto-extend.after", "redlock.fencing.enabled",
-					"redlock.client-type", "redlock.owner-in-values", "redlock.lock-events", "redlock.metrics.enabled",
+					"redlock.credentials", "redlock.max-hold", "redlock.annotation.order",
+					"redlock.annotation.on-unadvisable", "redlock.key-prefix", "redlock.ttl", "redlock.drift-factor",
+					"redlock.wait-time", "redlock.connect-timeout", "redlock.command-timeout",
+					"redlock.on-conflicting-nodes", "redlock.release-held-on-close", "redlock.restart-quarantine",
+					"redlock.retry.count", "redlock.retry.delay", "redlock.retry.jitter", "redlock.auto-extend.enabled",
+					"redlock.auto-extend.after", "redlock.fencing.enabled", "redlock.client-type",
+					"redlock.owner-in-values", "redlock.lock-events", "redlock.metrics.enabled",
 					"redlock.async-release", "management.health.redlock.enabled", "management.endpoint.redlock.access",
 					"management.endpoint.redlock.cache.time-to-live");
 		for (Map<String, Object> property : properties) {

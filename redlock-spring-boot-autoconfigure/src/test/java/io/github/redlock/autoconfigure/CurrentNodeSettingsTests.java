@@ -120,7 +120,7 @@ class CurrentNodeSettingsTests {
 	void rejectsUnsupportedTlsProtocolAtStartup() {
 		Node node = node("a", "one", SslBundle.of(SslStoreBundle.NONE, null, SslOptions.of(null, Set.of("TLSv9"))));
 		assertThatExceptionOfType(RedlockConfigurationException.class)
-			.isThrownBy(() -> RedlockSettingsValidator.check("redlock.nodes", List.of(node)))
+			.isThrownBy(() -> RedlockSettingsValidator.check("redlock.nodes", List.of(node), List.of()))
 			.withMessageContaining("TLSv9");
 	}
 

@@ -2,6 +2,8 @@ package io.github.redlock.autoconfigure;
 
 import java.util.Map;
 
+import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
+import io.github.redlock.spi.LockNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,10 +15,6 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
-
-import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
-import io.github.redlock.redis.RedisLockNodes;
-import io.github.redlock.spi.LockNode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.groups.Tuple.tuple;
@@ -59,7 +57,7 @@ class NodeConfigurationTests {
 					"redis1,redis://redis2:7|redis1:6379 redis2:7", "[::1]:7001,::2|::1:7001 ::2:6379" })
 	void nodesMayBeListedInOneLine(String nodes, String names) {
 		this.runner.withPropertyValues("redlock.nodes=" + nodes)
-			.run((context) -> assertThat(context.getBean(RedisLockNodes.class).nodes()).extracting(LockNode::name)
+			.run((context) -> assertThat(TestConnections.nodes(context).nodes()).extracting(LockNode::name)
 				.containsExactly(names.split(" ")));
 	}
 
@@ -89,7 +87,7 @@ class NodeConfigurationTests {
 	@Test
 	void shorterListInOneLineTakesThePlaceOfTheFile() {
 		with(THREE, Map.of("REDLOCK_NODES", "localhost:7001"))
-			.run((context) -> assertThat(context.getBean(RedisLockNodes.class).nodes()).extracting(LockNode::name)
+			.run((context) -> assertThat(TestConnections.nodes(context).nodes()).extracting(LockNode::name)
 				.containsExactly("localhost:7001"));
 	}
 
@@ -123,14 +121,14 @@ class NodeConfigurationTests {
 	@Test
 	void wholeListInTheEnvironmentTakesThePlaceOfTheFile() {
 		with(THREE, Map.of("REDLOCK_NODES_0_HOST", "a", "REDLOCK_NODES_1_HOST", "b", "REDLOCK_NODES_2_HOST", "c"))
-			.run((context) -> assertThat(context.getBean(RedisLockNodes.class).nodes()).extracting(LockNode::name)
+			.run((context) -> assertThat(TestConnections.nodes(context).nodes()).extracting(LockNode::name)
 				.containsExactly("a:6379", "b:6379", "c:6379"));
 	}
 
 	@Test
 	void listInOneLineTakesThePlaceOfTheFile() {
 		with(THREE, Map.of("REDLOCK_NODES", "a:1,b:2,c:3"))
-			.run((context) -> assertThat(context.getBean(RedisLockNodes.class).nodes()).extracting(LockNode::name)
+			.run((context) -> assertThat(TestConnections.nodes(context).nodes()).extracting(LockNode::name)
 				.containsExactly("a:1", "b:2", "c:3"));
 		assertRefused(with(Map.of("redlock.nodes", "a,b,c"), Map.of("REDLOCK_NODES_0_HOST", "d")),
 				"redlock.nodes has 1 of its entries in systemEnvironment and 3 in application.yml");
@@ -210,7 +208,7 @@ class NodeConfigurationTests {
 		assertRefused(
 				this.runner.withClassLoader(new FilteredClassLoader("io.lettuce"))
 					.withPropertyValues("redlock.nodes[0].host=a", "redlock.client-type=LETTUCE"),
-				"Lettuce is not on the class path", "io.lettuce:lettuce-core");
+				"Lettuce is not on the classpath", "io.lettuce:lettuce-core");
 	}
 
 	@Test
@@ -218,7 +216,7 @@ class NodeConfigurationTests {
 		this.runner
 			.withPropertyValues("redlock.mode=in-memory", "redlock.commandTimeout=1s", "redlock.key_prefix=a:",
 					"redlock.sets[my.set].nodes[0].ssl.enabled=false", "redlock.sets[my.set].nodes[0].host=b",
-					"redlock.auto-extend.after=0.5", "redlock.web.error-responses=false")
+					"redlock.auto-extend.after=0.5")
 			.run((context) -> assertThat(context).hasNotFailed());
 	}
 

@@ -179,13 +179,11 @@ class NodeSetTests {
 	@Test
 	void conditionsSayWhyThereIsNoRedisNode() {
 		this.runner.withPropertyValues("redlock.mode=inMemory")
-			.run((context) -> assertThat(conditions(context)).contains(
-					"@ConditionalOnMode (redis) redlock.mode is in-memory",
-					"@ConditionalOnMode (in-memory) redlock.mode is in-memory"));
+			.run((context) -> assertThat(conditions(context))
+				.contains("@ConditionalOnMode (in-memory) redlock.mode is in-memory"));
 		this.runner.withPropertyValues(NODES)
-			.run((context) -> assertThat(conditions(context)).contains(
-					"@ConditionalOnMode (redis) redlock.mode is redis",
-					"@ConditionalOnMode (in-memory) redlock.mode is redis"));
+			.run((context) -> assertThat(conditions(context))
+				.contains("@ConditionalOnMode (in-memory) redlock.mode is redis"));
 	}
 
 	private static List<String> conditions(AssertableApplicationContext context) {

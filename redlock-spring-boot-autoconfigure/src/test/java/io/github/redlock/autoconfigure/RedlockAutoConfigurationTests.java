@@ -10,7 +10,6 @@ import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.redis.RedisLockNodes;
 import io.github.redlock.spi.LockNode;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.Warnings;
@@ -67,7 +66,7 @@ class RedlockAutoConfigurationTests {
 	void listedNodesMakeARedlock() {
 		this.runner.withPropertyValues(THREE).run((context) -> {
 			assertThat(context).hasSingleBean(Redlock.class);
-			assertThat(context.getBean(RedisLockNodes.class).nodes()).extracting(LockNode::name)
+			assertThat(TestConnections.nodes(context).nodes()).extracting(LockNode::name)
 				.containsExactly("127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3");
 			assertThat(context.getBean(Redlock.class).defaultOptions().ttl().orElseThrow())
 				.isEqualTo(Duration.ofSeconds(30));
@@ -98,7 +97,7 @@ class RedlockAutoConfigurationTests {
 			.run((context) -> {
 				assertThat(context).hasSingleBean(RedisConnectionFactory.class).hasSingleBean(Redlock.class);
 				assertThat(context.getBean(JedisConnectionFactory.class).getPort()).isEqualTo(7777);
-				assertThat(context.getBean(RedisLockNodes.class).nodes()).hasSize(3);
+				assertThat(TestConnections.nodes(context).nodes()).hasSize(3);
 			});
 	}
 
@@ -106,14 +105,14 @@ class RedlockAutoConfigurationTests {
 	void applicationsOwnConnectionIsTheOnlyNodeWhereNoneIsListed() {
 		this.runner.withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class))
 			.withPropertyValues("spring.data.redis.client-type=jedis")
-			.run((context) -> assertThat(context.getBean(RedisLockNodes.class).nodes()).singleElement()
+			.run((context) -> assertThat(TestConnections.nodes(context).nodes()).singleElement()
 				.extracting(LockNode::name)
 				.isEqualTo("spring.data.redis"));
 		assertThat(Warnings
 			.during(() -> this.runner.withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class))
 				.withPropertyValues("spring.data.redis.client-type=jedis")
 				.run((context) -> assertThat(context).hasNotFailed())))
-			.anyMatch((warning) -> warning.contains("no quorum"))
+			.anyMatch((warning) -> warning.contains("only one Redis node"))
 			.noneMatch((warning) -> warning.contains("even number"));
 	}
 
@@ -154,7 +153,7 @@ class RedlockAutoConfigurationTests {
 	@Test
 	void ownRedlockBeanComesFirst() {
 		this.runner.withUserConfiguration(OwnRedlock.class).run((context) -> {
-			assertThat(context).hasSingleBean(Redlock.class).doesNotHaveBean(RedisLockNodes.class);
+			assertThat(context).hasSingleBean(Redlock.class);
 			assertThat(context).hasSingleBean(io.github.redlock.aop.DistributedLockAdvisor.class);
 		});
 	}
@@ -163,7 +162,7 @@ class RedlockAutoConfigurationTests {
 	void connectionDetailsReplaceTheProperties() {
 		this.runner.withUserConfiguration(OwnConnectionDetails.class)
 			.withPropertyValues(THREE)
-			.run((context) -> assertThat(context.getBean(RedisLockNodes.class).nodes()).singleElement()
+			.run((context) -> assertThat(TestConnections.nodes(context).nodes()).singleElement()
 				.extracting(LockNode::name)
 				.isEqualTo("container"));
 	}
@@ -212,17 +211,17 @@ class RedlockAutoConfigurationTests {
 			.run((context) -> {
 				assertThat(context).hasFailed();
 				assertThat(context.getStartupFailure()).hasRootCauseInstanceOf(RedlockConfigurationException.class)
-					.hasStackTraceContaining("Jedis is not on the class path");
+					.hasStackTraceContaining("Jedis is not on the classpath");
 			});
 	}
 
 	/** Fake nodes in virtual time behind everything that the properties set. */
 	private ApplicationContextRunner onFakeNodes(FakeCluster cluster) {
-		return this.runner.withPropertyValues(THREE)
-			.withBean(RedlockBuilderCustomizer.class,
-					() -> (builder) -> builder.nodes(cluster.nodes())
-						.time(cluster.time())
-						.callbackExecutor(Runnable::run));
+		return this.runner.withPropertyValues(THREE).withBean(RedlockBuilderCustomizer.class, () -> (builder) -> {
+			DefaultRedlockBuilder internal = (DefaultRedlockBuilder) builder;
+			internal.inMemoryNodes = cluster.nodes();
+			internal.core.time(cluster.time()).callbackExecutor(Runnable::run);
+		});
 	}
 
 	@Test
@@ -325,10 +324,10 @@ class RedlockAutoConfigurationTests {
 	}
 
 	@Test
-	void oneNodeIsAllowedAndSaidToBeNoQuorum() {
+	void singleNodeIsAllowedWithWarning() {
 		List<String> warnings = Warnings.during(() -> this.runner.withPropertyValues(java.util.Arrays.copyOf(THREE, 2))
 			.run((context) -> assertThat(context).hasSingleBean(Redlock.class)));
-		assertThat(warnings).anyMatch((warning) -> warning.contains("no quorum"));
+		assertThat(warnings).anyMatch((warning) -> warning.contains("only one Redis node"));
 	}
 
 	@ParameterizedTest
@@ -517,7 +516,7 @@ class RedlockAutoConfigurationTests {
 	void clientOfTheApplicationIsFoundWhereverItIsDeclared() {
 		for (ApplicationContextRunner each : List.of(this.runner.withUserConfiguration(Client.class),
 				this.runner.withConfiguration(AutoConfigurations.of(LateClient.class)))) {
-			each.run((context) -> assertThat(context.getBean(RedisLockNodes.class).nodes()).extracting(LockNode::name)
+			each.run((context) -> assertThat(TestConnections.nodes(context).nodes()).extracting(LockNode::name)
 				.containsExactly("spring.data.redis"));
 		}
 	}

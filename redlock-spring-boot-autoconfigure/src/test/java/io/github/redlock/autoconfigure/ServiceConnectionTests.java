@@ -8,6 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
+import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
+import io.github.redlock.testing.FakeContainer;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -28,11 +31,6 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-
-import io.github.redlock.RedlockConfigurationException;
-import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
-import io.github.redlock.redis.RedisLockNodes;
-import io.github.redlock.testing.FakeContainer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -80,7 +78,7 @@ class ServiceConnectionTests {
 						.stream()
 						.map((container) -> container.getMappedPort(6379))
 						.toList());
-				assertThat(context.getBean(RedisLockNodes.class).nodes()).extracting((node) -> node.name())
+				assertThat(TestConnections.nodes(context).nodes()).extracting((node) -> node.name())
 					.containsExactly("redlock-1", "redlock-2", "redlock-3");
 			});
 	}
@@ -94,7 +92,7 @@ class ServiceConnectionTests {
 			.withPropertyValues("redlock.nodes=elsewhere:1")
 			.run((context) -> {
 				assertThat(context.getBeansOfType(RedlockConnectionDetails.class)).hasSize(3);
-				assertThat(context.getBean(RedisLockNodes.class).nodes()).extracting((node) -> node.name())
+				assertThat(TestConnections.nodes(context).nodes()).extracting((node) -> node.name())
 					.containsExactly("shop-redlock-1-1", "shop-redlock-2-1", "shop-redlock-3-1");
 				assertThat(context.getBeansOfType(RedlockConnectionDetails.class)
 					.values()
@@ -118,8 +116,7 @@ class ServiceConnectionTests {
 					(Map<String, String>) service.get("labels")));
 		});
 		this.runner.withInitializer((context) -> start(context, services.toArray(RunningService[]::new)))
-			.run((context) -> assertThat(context.getBean(RedisLockNodes.class).nodes())
-				.extracting((node) -> node.name())
+			.run((context) -> assertThat(TestConnections.nodes(context).nodes()).extracting((node) -> node.name())
 				.containsExactly("redlock-1", "redlock-2", "redlock-3"));
 	}
 
@@ -142,8 +139,7 @@ class ServiceConnectionTests {
 				.isInstanceOf(RedlockConfigurationException.class)
 				.hasMessageContaining("2 beans of type RedlockConnectionDetails"));
 		both.withBean("own", RedlockConnectionDetails.class, () -> own, (definition) -> definition.setPrimary(true))
-			.run((context) -> assertThat(context.getBean(RedisLockNodes.class).nodes())
-				.extracting((node) -> node.name())
+			.run((context) -> assertThat(TestConnections.nodes(context).nodes()).extracting((node) -> node.name())
 				.containsExactly("own"));
 	}
 
@@ -153,7 +149,7 @@ class ServiceConnectionTests {
 			.withClassLoader(new FilteredClassLoader("org.testcontainers", "org.springframework.boot.testcontainers",
 					"org.springframework.boot.docker"))
 			.withPropertyValues("redlock.nodes=localhost:1,localhost:2,localhost:3")
-			.run((context) -> assertThat(context.getBean(RedisLockNodes.class).nodes()).hasSize(3));
+			.run((context) -> assertThat(TestConnections.nodes(context).nodes()).hasSize(3));
 	}
 
 	private static Service service(String name, int port, @Nullable String connection) {

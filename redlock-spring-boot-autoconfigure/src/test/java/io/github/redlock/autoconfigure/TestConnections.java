@@ -2,13 +2,17 @@ package io.github.redlock.autoconfigure;
 
 import java.security.KeyStore;
 import java.time.Duration;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
+import io.github.redlock.core.RedlockBuilder;
+import io.github.redlock.redis.RedisLockNodes;
 import io.github.redlock.testing.TlsServers;
 
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslStoreBundle;
+import org.springframework.context.ApplicationContext;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 
 /**
@@ -33,6 +37,16 @@ public final class TestConnections {
 
 	public static SslBundle trusting(KeyStore server) throws Exception {
 		return SslBundle.of(SslStoreBundle.of(null, null, TlsServers.trustStore(server)));
+	}
+
+	/** Return a customizer for settings that the public builder does not offer. */
+	public static RedlockBuilderCustomizer internal(Consumer<RedlockBuilder> customizer) {
+		return (builder) -> customizer.accept(((DefaultRedlockBuilder) builder).core);
+	}
+
+	/** Return the Redis nodes of the primary node set. */
+	public static RedisLockNodes nodes(ApplicationContext context) {
+		return context.getBean(RedlockFactory.class).sets().get(0).nodes();
 	}
 
 }

@@ -239,7 +239,7 @@ class MembershipIT {
 		ApplicationContextRunner runner = new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
 			.withBean(RedlockBuilderCustomizer.class,
-					() -> (builder) -> builder.membershipPeriod(PERIOD.multipliedBy(4)));
+					() -> TestConnections.internal((builder) -> builder.membershipPeriod(PERIOD.multipliedBy(4))));
 		for (int i = 0; i < servers.length; i++) {
 			runner = runner.withPropertyValues("redlock.nodes[" + i + "].name=n" + i,
 					"redlock.nodes[" + i + "].url=redis://127.0.0.1:" + this.servers.server(servers[i] - 1).port());

@@ -73,7 +73,7 @@ class SharedServerIT {
 				assertThat(context).hasFailed();
 				assertThat(context.getStartupFailure()).hasRootCauseInstanceOf(RedlockConfigurationException.class)
 					.rootCause()
-					.hasMessageContainingAll("cannot be a quorum of independent servers", "leads to the same server",
+					.hasMessageContainingAll("are not independent Redis servers", "leads to the same server",
 							String.valueOf(twin.port()), String.valueOf(this.servers.server(0).port()));
 			});
 	}

@@ -16,7 +16,6 @@ import io.github.redlock.annotation.LockFailurePolicy;
 import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-import io.github.redlock.redis.RedisLockNodes;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -73,7 +72,7 @@ class InMemoryLocksTests {
 	@Test
 	void noRedisIsNeeded() {
 		this.runner.run((context) -> {
-			assertThat(context).doesNotHaveBean(RedisConnectionFactory.class).doesNotHaveBean(RedisLockNodes.class);
+			assertThat(context).doesNotHaveBean(RedisConnectionFactory.class);
 			assertThat(context.getBean(Service.class).run("a")).isEqualTo("ran under [a]");
 		});
 	}

@@ -28,11 +28,11 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.springframework.test.web.servlet.request.MockMvcRequestBuilders.get;
 import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.content;
-import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.status;
 
 /**
  * Locked methods in slices of an application.
@@ -84,7 +84,8 @@ class AutoConfigureRedlockTests {
 		void isLocked() throws Exception {
 			this.mvc.perform(get("/locked")).andExpect(content().string("true"));
 			this.locks.hold("busy", java.time.Duration.ofHours(1));
-			this.mvc.perform(get("/busy")).andExpect(status().isConflict());
+			assertThatException().isThrownBy(() -> this.mvc.perform(get("/busy")))
+				.withCauseInstanceOf(LockNotAcquiredException.class);
 		}
 
 	}

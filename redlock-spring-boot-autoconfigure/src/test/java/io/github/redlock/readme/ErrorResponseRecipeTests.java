@@ -1,29 +1,24 @@
-package io.github.redlock.autoconfigure;
+package io.github.redlock.readme;
 
 import java.time.Duration;
 import java.util.List;
 
+import io.github.redlock.LockLostException;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
+import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.memory.InMemoryLocks;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.FilteredClassLoader;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.http.HttpStatus;
 import org.springframework.test.web.servlet.MockMvc;
 import org.springframework.test.web.servlet.setup.MockMvcBuilders;
-import org.springframework.web.ErrorResponse;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
-import org.springframework.web.server.ResponseStatusException;
 import org.springframework.web.servlet.config.annotation.EnableWebMvc;
 
-import io.github.redlock.LockLostException;
-import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.memory.InMemoryLocks;
-
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.hamcrest.Matchers.containsString;
 import static org.hamcrest.Matchers.not;
 import static org.springframework.test.web.servlet.request.MockMvcRequestBuilders.get;
@@ -32,17 +27,17 @@ import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.
 import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.status;
 
 /**
- * What a browser gets to see where a request finds no lock.
+ * Tests for the documented {@link LockErrorAdvice}.
  */
-class LockErrorResponsesTests {
+class ErrorResponseRecipeTests {
 
 	private static final AutoConfigurations CONFIGURATIONS = AutoConfigurations.of(RedlockAutoConfiguration.class,
-			DistributedLockAutoConfiguration.class, RedlockWebAutoConfiguration.class);
+			DistributedLockAutoConfiguration.class);
 
 	private final WebApplicationContextRunner runner = new WebApplicationContextRunner()
 		.withConfiguration(CONFIGURATIONS)
 		.withPropertyValues("redlock.mode=in-memory")
-		.withUserConfiguration(Web.class);
+		.withUserConfiguration(Web.class, LockErrorAdvice.class);
 
 	@Configuration(proxyBeanMethods = false)
 	@EnableWebMvc
@@ -59,12 +54,6 @@ class LockErrorResponsesTests {
 			return "done";
 		}
 
-		@GetMapping("/own-answer")
-		public String ownAnswer() {
-			throw new ResponseStatusException(HttpStatus.GONE, "own answer",
-					new LockLostException(List.of("secret-resource"), "redis1:6379 is gone", null));
-		}
-
 		@GetMapping("/lost")
 		public String lost() {
 			throw new LockLostException(List.of("secret-resource"), "redis1:6379 is gone", null);
@@ -77,7 +66,7 @@ class LockErrorResponsesTests {
 	}
 
 	@Test
-	void requestsAreAnsweredWithProblems() {
+	void lockFailuresAreMappedToProblemDetails() {
 		this.runner.withBean(Controller.class).run((context) -> {
 			MockMvc mvc = mvc(context);
 			InMemoryLocks locks = context.getBean(InMemoryLocks.class);
@@ -86,7 +75,7 @@ class LockErrorResponsesTests {
 			mvc.perform(get("/"))
 				.andExpect(status().isConflict())
 				.andExpect(header().string("Retry-After", "1"))
-				.andExpect(content().string(containsString("Somebody else is working on this")))
+				.andExpect(content().string(containsString("The resource is in use")))
 				.andExpect(content().string(not(containsString("secret"))));
 			locks.fail();
 			mvc.perform(get("/"))
@@ -98,27 +87,6 @@ class LockErrorResponsesTests {
 				.andExpect(header().doesNotExist("Retry-After"))
 				.andExpect(content().string(not(containsString("redis1"))));
 		});
-	}
-
-	@Test
-	void answerOfTheApplicationStays() {
-		this.runner.withBean(Controller.class)
-			.run((context) -> mvc(context).perform(get("/own-answer")).andExpect(status().isGone()));
-	}
-
-	@Test
-	void canBeSwitchedOffAndIsNotThereWithoutAWeb() {
-		this.runner.withPropertyValues("redlock.web.error-responses=false")
-			.run((context) -> assertThat(context).doesNotHaveBean(LockErrorResponses.class));
-		this.runner.withPropertyValues("redlock.enabled=false")
-			.run((context) -> assertThat(context).doesNotHaveBean(LockErrorResponses.class));
-		new ApplicationContextRunner().withConfiguration(CONFIGURATIONS)
-			.withPropertyValues("redlock.mode=in-memory")
-			.run((context) -> assertThat(context).doesNotHaveBean(LockErrorResponses.class));
-		new ApplicationContextRunner().withConfiguration(CONFIGURATIONS)
-			.withClassLoader(new FilteredClassLoader(ErrorResponse.class))
-			.withPropertyValues("redlock.mode=in-memory")
-			.run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean("lockErrorResponses"));
 	}
 
 }

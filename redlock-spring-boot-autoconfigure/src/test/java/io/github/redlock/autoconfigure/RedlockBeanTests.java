@@ -1,0 +1,78 @@
+package io.github.redlock.autoconfigure;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.Redlock;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.awaitility.Awaitility.await;
+
+/** Tests for the creation and shutdown of the {@link Redlock} bean. */
+@Timeout(60)
+class RedlockBeanTests {
+
+	private final ApplicationContextRunner runner = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
+		.withPropertyValues("redlock.mode=in-memory");
+
+	@Test
+	void proxiedBeanIsClosedAfterItsLocksAreReleased() {
+		this.runner.withBean(BeanPostProcessor.class, Proxying::new).run((context) -> {
+			Redlock redlock = context.getBean(Redlock.class);
+			assertThat(AopUtils.isJdkDynamicProxy(redlock)).isTrue();
+			RedlockLifecycle lifecycle = context.getBean(RedlockLifecycle.class);
+			LockHandle lock = redlock.acquire("a");
+			Thread closing = new Thread(context::close);
+			closing.start();
+			await().until(() -> !lifecycle.isRunning() && closing.getState() != Thread.State.RUNNABLE);
+			assertThat(redlock.acquire("b").release()).isTrue();
+			assertThat(lock.release()).isTrue();
+			closing.join();
+			assertThatIllegalStateException().isThrownBy(() -> redlock.acquire("a"));
+		});
+	}
+
+	@Test
+	void customizerCannotRenameNodeSet() {
+		this.runner.withBean(RedlockBuilderCustomizer.class, () -> (builder) -> builder.name("other"))
+			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("renamed the node set"));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "max-hold=3600", "max-hold=86400", "restart-quarantine=3600", "ttl=30", "ttl=3600",
+			"wait-time=5", "wait-time=600", "command-timeout=1" })
+	void implausibleDurationWithoutUnitIsRejected(String property) {
+		this.runner.withPropertyValues("redlock." + property)
+			.run((context) -> assertThat(context).getFailure()
+				.hasStackTraceContaining("redlock." + property.replace("=", " = ") + " has no unit")
+				.hasStackTraceContaining("Add a unit"));
+	}
+
+	@Test
+	void plausibleDurationsAreAccepted() {
+		this.runner
+			.withPropertyValues("redlock.ttl=30000", "redlock.wait-time=1500", "redlock.command-timeout=300",
+					"redlock.max-hold=3600s", "redlock.restart-quarantine=0")
+			.run((context) -> assertThat(context).hasNotFailed());
+	}
+
+	private static final class Proxying implements BeanPostProcessor {
+
+		@Override
+		public Object postProcessAfterInitialization(Object bean, String beanName) {
+			return (bean instanceof Redlock) ? new ProxyFactory(bean).getProxy() : bean;
+		}
+
+	}
+
+}
