@@ -508,6 +508,30 @@ public interface Redlock extends AutoCloseable {
 	List<LockInfo> findLocks(String prefix, int limit);
 
 	/**
+	 * Create a candidate for a leader election with the default TTL.
+	 * @param name the name of the election, which is also the locked resource
+	 * @return a new candidate that has not been started
+	 * @see #getLeaderElection(String, LockOptions)
+	 */
+	default LeaderElection getLeaderElection(String name) {
+		return getLeaderElection(name, LockOptions.defaults());
+	}
+
+	/**
+	 * Create a candidate for a leader election. The configured defaults for the wait
+	 * time, retries and hold times do not apply: a candidate waits indefinitely, and a
+	 * leader keeps the lock until it steps down or loses it.
+	 * @param name the name of the election, which is also the locked resource
+	 * @param options the lock options. The TTL bounds the time without a leader after a
+	 * crash. The retry delay defaults to 500ms
+	 * @return a new candidate that has not been started
+	 * @throws IllegalArgumentException if the name or the TTL is invalid, or if the
+	 * options set {@code waitTime}, {@code retryCount} or {@code maxHold}, request a read
+	 * lock or a semaphore, or disable {@code autoExtend}
+	 */
+	LeaderElection getLeaderElection(String name, LockOptions options);
+
+	/**
 	 * Return a snapshot of the nodes, locks and waiters of this instance. Does not
 	 * contact Redis and never blocks.
 	 * @return the current status
@@ -515,7 +539,8 @@ public interface Redlock extends AutoCloseable {
 	RedlockStatus status();
 
 	/**
-	 * Shut down this instance and close its connections. Waiting callers fail with a
+	 * Shut down this instance and close its connections. Leader elections are
+	 * {@linkplain LeaderElection#close() closed} first. Waiting callers fail with a
 	 * {@link LockNotAcquiredException}, and later calls with an
 	 * {@link IllegalStateException}. Blocks up to the {@link Builder#closeTimeout close
 	 * timeout} until held locks are released. The remaining locks are reported as lost,

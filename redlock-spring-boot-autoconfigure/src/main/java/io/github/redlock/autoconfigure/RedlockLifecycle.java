@@ -85,6 +85,7 @@ final class RedlockLifecycle implements SmartLifecycle {
 			return;
 		}
 		Collection<DefaultRedlock> redlocks = clients();
+		redlocks.forEach(DefaultRedlock::withdrawFromElections);
 		logHeld(redlocks.stream().flatMap((redlock) -> redlock.held().stream()).toList());
 		CompletableFuture<?>[] released = redlocks.stream()
 			.map((redlock) -> redlock.whenReleased().toCompletableFuture())

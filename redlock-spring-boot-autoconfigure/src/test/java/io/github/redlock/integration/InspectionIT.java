@@ -3,6 +3,7 @@ package io.github.redlock.integration;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 
 import io.github.redlock.LockHandle;
@@ -194,16 +195,21 @@ class InspectionIT {
 				locks.forEach(LockHandle::close);
 			});
 		}
-		// A master that cannot be scanned fails the search instead of shortening it.
+		// The first master hangs. The resource is on the second master.
 		runner.run((context) -> {
 			DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
 			redlock.acquire("{a}", WAITING).close();
 			try (Jedis jedis = cluster.server(0).connect()) {
-				jedis.aclSetUser("default", "-scan");
+				jedis.clientPause(30_000);
 			}
-			assertThatExceptionOfType(RedlockException.class).isThrownBy(() -> redlock.findLocks("", 100));
+			CompletableFuture<?> search = CompletableFuture.runAsync(() -> redlock.findLocks("", 100));
+			while (!search.isDone()) {
+				assertThat(redlock.tryAcquire("{a}").orElseThrow().release()).isTrue();
+			}
+			assertThatExceptionOfType(CompletionException.class).isThrownBy(search::join)
+				.withCauseInstanceOf(RedlockException.class);
 			assertThat(redlock.status().voting()).isEqualTo(1);
-			assertThat(redlock.tryAcquire("{a}").orElseThrow().release()).isTrue();
+			cluster.server(0).kill();
 		});
 	}
 
