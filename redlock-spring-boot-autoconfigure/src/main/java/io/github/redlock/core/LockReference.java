@@ -66,7 +66,7 @@ record LockReference(LockRequest request, long acquiredAtMicros, long expiresAtM
 		Matcher parts = FORMAT.matcher((text.length() <= MAX_LENGTH) ? text : "");
 		try {
 			if (parts.matches()) {
-				long[] numbers = Arrays.stream(parts.group(1).split("\\.")).mapToLong(Long::parseLong).toArray();
+				long[] numbers = Arrays.stream(parts.group(1).split("\\.", 0)).mapToLong(Long::parseLong).toArray();
 				List<String> resources = Arrays.stream(parts.group(2).split("\\.", -1))
 					.map((name) -> new String(Base64.getUrlDecoder().decode(name), StandardCharsets.UTF_8))
 					.toList();

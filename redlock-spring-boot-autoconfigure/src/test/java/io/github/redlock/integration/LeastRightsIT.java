@@ -71,7 +71,7 @@ class LeastRightsIT {
 	/** Everything that a lock does, and a look at who holds it. */
 	private static void assertLocks(DefaultRedlock redlock) throws Exception {
 		LockHandle lock = redlock.acquire(List.of("{a}1", "{a}2"), PATIENT.withTtl(TTL));
-		lock.extend(TTL);
+		lock = redlock.resume(lock.extend(TTL).detach());
 		assertThat(redlock.tryAcquire(List.of("{a}1"), LockOptions.defaults().withTtl(TTL))).isEmpty();
 		assertThat(lock.release()).isTrue();
 		LockOptions kept = LockOptions.builder().holdAtLeast(Duration.ofMillis(100)).build();

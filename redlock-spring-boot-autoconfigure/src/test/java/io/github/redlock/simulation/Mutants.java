@@ -442,6 +442,7 @@ final class Mutants {
 			Mutant.of("a reader downgrades the key of another holder")
 				.edit(LUA_HOLDERS, "callIfTypeMatches('GET', lock.key) == value", "true"),
 			Mutant.of("a downgraded lock is handed off to a writer")
+				.likelyFoundBy(6)
 				.edit(HANDOFF, "request.permits() != LockRequest.SHARED && ", ""),
 			Mutant.of("a swap does not check the previous value")
 				.edit("redis/swap.lua", "if not found and not lock.owned then",
@@ -454,6 +455,7 @@ final class Mutants {
 			Mutant.of("a detached lock is released")
 				.edit("core/Swap.java", "if (!round.isWon())", "if (!round.isWon() || value.startsWith(\"detached\"))"),
 			Mutant.of("a detached handle stays valid")
+				.likelyFoundBy(4)
 				.edit(HANDLE, "this.state == State.HELD && this.renewal.remainingNanos() > 0",
 						"(this.state == State.HELD || this.detached) && this.renewal.remainingNanos() > 0"));
 

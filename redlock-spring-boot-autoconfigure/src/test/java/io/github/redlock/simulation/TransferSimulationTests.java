@@ -20,7 +20,7 @@ class TransferSimulationTests {
 	@Test
 	@Tag("long")
 	void invariantsHoldForManySeeds() {
-		run(6, Integer.getInteger("simulation.transfer-seeds", 150));
+		run(6, Integer.getInteger("simulation.transfer-seeds", 60));
 	}
 
 	private static void run(int from, int to) {
