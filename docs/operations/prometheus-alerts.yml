@@ -1,5 +1,5 @@
-# Alert rules for the meters of Redlock for Spring Boot. What to do about each: monitoring.md#alerts.
-# Labels of the application, such as job, stay; those of its instances go.
+# Prometheus alert rules for Redlock for Spring Boot. See monitoring.md for the runbooks.
+# The rules aggregate over instances and keep application labels such as job.
 groups:
   - name: redlock
     rules:
@@ -9,24 +9,24 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.job }} can lock nothing on the nodes of {{ $labels.set }}"
+          summary: "{{ $labels.job }} cannot acquire locks: node set {{ $labels.set }} has no quorum"
           runbook_url: https://github.com/redlock/redlock-spring-boot/blob/main/docs/operations/monitoring.md#redlockquorumlost
-      - alert: RedlockNodesConflict
+      - alert: RedlockNodeListConflict
         expr: max without (instance, pod) (redlock_nodes_conflict) == 1
         labels:
           severity: critical
         annotations:
-          summary: "Instances of {{ $labels.job }} have nodes in {{ $labels.set }} that do not go together with those of others"
-          runbook_url: https://github.com/redlock/redlock-spring-boot/blob/main/docs/operations/monitoring.md#redlocknodesconflict
+          summary: "Instances of {{ $labels.job }} use incompatible node lists for node set {{ $labels.set }}"
+          runbook_url: https://github.com/redlock/redlock-spring-boot/blob/main/docs/operations/monitoring.md#redlocknodelistconflict
       - alert: RedlockNodeDown
-        expr: min without (instance, pod) (redlock_node_voting) == 0
+        expr: min without (instance, pod) (redlock_node_available) == 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "Node {{ $labels.node }} of {{ $labels.set }} does not vote for {{ $labels.job }}"
+          summary: "Redis node {{ $labels.node }} of node set {{ $labels.set }} is unavailable to {{ $labels.job }}"
           runbook_url: https://github.com/redlock/redlock-spring-boot/blob/main/docs/operations/monitoring.md#redlocknodedown
-      # A counter that is new may have been born with its first loss, which increase() does not see.
+      # The second clause detects a new counter that starts above zero, which increase() misses.
       - alert: RedlockLockLost
         expr: >
           sum without (instance, pod) (
@@ -36,9 +36,9 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.name }} of {{ $labels.job }} lost a lock while it was at work"
+          summary: "{{ $labels.job }} lost lock {{ $labels.name }} before releasing it"
           runbook_url: https://github.com/redlock/redlock-spring-boot/blob/main/docs/operations/monitoring.md#redlocklocklost
-      - alert: RedlockReleasesUnconfirmed
+      - alert: RedlockReleaseFailed
         expr: >
           sum without (instance, pod) (
             increase(redlock_releases_unconfirmed_total[5m]) > 0
@@ -47,13 +47,13 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Releases of {{ $labels.name }} of {{ $labels.job }} were not confirmed by the nodes of {{ $labels.set }}"
-          runbook_url: https://github.com/redlock/redlock-spring-boot/blob/main/docs/operations/monitoring.md#redlockreleasesunconfirmed
-      - alert: RedlockWaitersPileUp
+          summary: "Releases of lock {{ $labels.name }} in {{ $labels.job }} were not confirmed by a quorum of node set {{ $labels.set }}"
+          runbook_url: https://github.com/redlock/redlock-spring-boot/blob/main/docs/operations/monitoring.md#redlockreleasefailed
+      - alert: RedlockTooManyWaiters
         expr: sum without (instance, pod) (redlock_waiters) > 100
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "More than 100 callers of {{ $labels.job }} wait for locks of {{ $labels.set }}"
-          runbook_url: https://github.com/redlock/redlock-spring-boot/blob/main/docs/operations/monitoring.md#redlockwaiterspileup
+          summary: "More than 100 callers in {{ $labels.job }} are waiting for locks on node set {{ $labels.set }}"
+          runbook_url: https://github.com/redlock/redlock-spring-boot/blob/main/docs/operations/monitoring.md#redlocktoomanywaiters

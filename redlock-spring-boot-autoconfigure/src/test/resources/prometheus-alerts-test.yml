@@ -6,11 +6,11 @@ tests:
   - name: Node and quorum alerts fire when only one of two instances is affected
     interval: 30s
     input_series:
-      - series: redlock_node_voting{job="shop", instance="a", set="redlock", node="redis1:6379"}
+      - series: redlock_node_available{job="shop", instance="a", set="redlock", node="redis1:6379"}
         values: 1x100
-      - series: redlock_node_voting{job="shop", instance="a", set="redlock", node="redis2:6379"}
+      - series: redlock_node_available{job="shop", instance="a", set="redlock", node="redis2:6379"}
         values: 1x4 0x96
-      - series: redlock_node_voting{job="shop", instance="b", set="redlock", node="redis2:6379"}
+      - series: redlock_node_available{job="shop", instance="b", set="redlock", node="redis2:6379"}
         values: 1x100
       - series: redlock_quorum_margin{job="shop", instance="a", set="redlock"}
         values: 1x4 0x36 -1x59
@@ -33,7 +33,7 @@ tests:
   - name: No alert fires for a healthy single-node setup
     interval: 30s
     input_series:
-      - series: redlock_node_voting{job="shop", instance="a", set="redlock", node="redis1:6379"}
+      - series: redlock_node_available{job="shop", instance="a", set="redlock", node="redis1:6379"}
         values: 1x100
       - series: redlock_quorum_margin{job="shop", instance="a", set="redlock"}
         values: 0x100
@@ -56,7 +56,7 @@ tests:
         exp_samples:
           - labels: ALERTS{alertname="RedlockLockLost", alertstate="firing", job="shop", set="redlock", name="Service.pay", severity="critical"}
             value: 1
-          - labels: ALERTS{alertname="RedlockReleasesUnconfirmed", alertstate="firing", job="shop", set="redlock", name="Service.pay", severity="warning"}
+          - labels: ALERTS{alertname="RedlockReleaseFailed", alertstate="firing", job="shop", set="redlock", name="Service.pay", severity="warning"}
             value: 1
       - expr: ALERTS{alertstate="firing"}
         eval_time: 30m
@@ -102,7 +102,7 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 10m
         exp_samples:
-          - labels: ALERTS{alertname="RedlockWaitersPileUp", alertstate="firing", job="shop", set="redlock", severity="warning"}
+          - labels: ALERTS{alertname="RedlockTooManyWaiters", alertstate="firing", job="shop", set="redlock", severity="warning"}
             value: 1
       - expr: ALERTS{alertstate="firing"}
         eval_time: 42m
@@ -120,7 +120,7 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 12m
         exp_samples:
-          - labels: ALERTS{alertname="RedlockNodesConflict", alertstate="firing", job="shop", set="redlock", severity="critical"}
+          - labels: ALERTS{alertname="RedlockNodeListConflict", alertstate="firing", job="shop", set="redlock", severity="critical"}
             value: 1
       - expr: ALERTS
         eval_time: 30m

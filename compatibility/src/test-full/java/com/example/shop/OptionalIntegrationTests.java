@@ -102,7 +102,7 @@ class OptionalIntegrationTests {
 	void recordsMetricsAndObservationsForLockedMethod() throws Exception {
 		get("/desk");
 		assertThat(get("/actuator/metrics/redlock.acquire").body()).contains("acquired").contains("\"desk\"");
-		assertThat(get("/actuator/metrics/redlock.nodes.voting").body()).contains("3.0");
+		assertThat(get("/actuator/metrics/redlock.nodes.available").body()).contains("3.0");
 		assertThat(get("/actuator/metrics/redlock.section").statusCode()).isEqualTo(200);
 		assertThat(get("/actuator/metrics/redlock.section.active").statusCode()).isEqualTo(200);
 		assertThat(get("/actuator/metrics/http.server.requests").statusCode()).as("timed by Spring Boot")
@@ -123,7 +123,7 @@ class OptionalIntegrationTests {
 		assertThat(get("/actuator/health").body()).contains("\"UP\"").doesNotContain("\"DOWN\"");
 		HttpResponse<String> health = get("/actuator/health/redlock");
 		assertThat(health.statusCode()).isEqualTo(200);
-		assertThat(health.body()).contains("\"UP\"", "\"voting\":\"3 of 3\"", "\"unchangedFor\"");
+		assertThat(health.body()).contains("\"UP\"", "\"availableNodes\":3", "\"timeInStateMillis\"");
 	}
 
 	@Test

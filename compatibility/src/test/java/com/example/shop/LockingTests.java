@@ -11,6 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import com.example.shop.Shops.Driver;
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,12 +21,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import org.springframework.context.ConfigurableApplicationContext;
-
-import io.github.redlock.LockHandle;
-import io.github.redlock.LockOptions;
-import io.github.redlock.Redlock;
-import io.github.redlock.redis.LockKeyReport;
-import io.github.redlock.redis.RedisLockNodes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -114,12 +111,8 @@ class LockingTests {
 		}));
 		awaitLatch(inside);
 		assertThat(other.getBean(Stock.class).reserve("a")).isEqualTo("held by another caller");
-		// A quorum has granted the lock, but the request to the last node may still be in
-		// flight.
-		await().atMost(TTL)
-			.untilAsserted(() -> assertThat(other.getBean(RedisLockNodes.class).inspect("stock:a")).hasSize(nodes)
-				.extracting(LockKeyReport::state)
-				.containsOnly(LockKeyReport.State.HELD));
+		assertThat(other.getBean(Redlock.class).status().nodes()).hasSize(nodes);
+		await().atMost(TTL).until(() -> other.getBean(Redlock.class).inspect("stock:a").isPresent());
 		end.countDown();
 		assertThat(holder.get(20, TimeUnit.SECONDS)).isEqualTo("taken");
 		assertThat(other.getBean(Stock.class).reserve("a")).isEqualTo("reserved");

@@ -5,31 +5,29 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-import io.github.redlock.spi.Vote;
-
 /**
- * What one lock client knows at a moment, without asking a node. Values of locks are
- * never part of it. Immutable.
+ * An immutable snapshot of the local state of a {@link Redlock}. It never contains lock
+ * values. To find the locks of other instances, use {@link Redlock#findLocks}.
  *
- * @param name of the client, such as that of its set of nodes
- * @param quorum how many nodes have to vote
- * @param nodes the nodes in their order
- * @param held the locks that are held, in no order
- * @param waiting the callers that wait or are being served, in no order
- * @param membership how its list of nodes goes together with those of other clients
+ * @param name the name of the node set
+ * @param quorum the number of nodes required for a quorum
+ * @param nodes the nodes, in configuration order
+ * @param held the locks that this instance holds, in no particular order
+ * @param waiting the acquisitions in progress, in no particular order
+ * @param membership the result of comparing the node list with other instances
  * @since 0.1.0
  */
 public record RedlockStatus(String name, int quorum, List<NodeStatus> nodes, List<LockStatus> held,
 		List<WaiterStatus> waiting, MembershipStatus membership) {
 
 	/**
-	 * Copies the lists.
-	 * @param name of the client, such as that of its set of nodes
-	 * @param quorum how many nodes have to vote
-	 * @param nodes the nodes in their order
-	 * @param held the locks that are held, in no order
-	 * @param waiting the callers that wait or are being served, in no order
-	 * @param membership how its list of nodes goes together with those of other clients
+	 * Create a snapshot with copies of the lists.
+	 * @param name the name of the node set
+	 * @param quorum the number of nodes required for a quorum
+	 * @param nodes the nodes
+	 * @param held the held locks
+	 * @param waiting the acquisitions in progress
+	 * @param membership the result of comparing the node list with other instances
 	 */
 	public RedlockStatus {
 		nodes = List.copyOf(nodes);
@@ -38,72 +36,102 @@ public record RedlockStatus(String name, int quorum, List<NodeStatus> nodes, Lis
 	}
 
 	/**
-	 * How many nodes vote.
-	 * @return from none to all
+	 * Count the available nodes.
+	 * @return a number between zero and the number of nodes
 	 */
-	public int voting() {
-		return (int) this.nodes.stream().filter(NodeStatus::isVoting).count();
+	public int availableNodes() {
+		return (int) this.nodes.stream().filter(NodeStatus::available).count();
 	}
 
 	/**
-	 * How many more nodes may fail.
-	 * @return negative if there is no quorum
+	 * Return how many more node failures can be tolerated.
+	 * @return the margin, which is negative if there is no quorum
 	 */
 	public int margin() {
-		return voting() - this.quorum;
+		return availableNodes() - this.quorum;
 	}
 
 	/**
-	 * How the list of nodes goes together with those of other clients.
+	 * The result of comparing the node list with other instances.
 	 *
-	 * @param conflict which clients do not go together with this one, so that both could
-	 * hold the same lock, and the remedy, if there are any
-	 * @param unfinished why the next change of nodes must wait, if it must
+	 * @param conflict describes an incompatible node list of a running instance, if any
+	 * @param changeBlockedBy the reason why the node list must not be changed yet, if any
 	 */
-	public record MembershipStatus(Optional<String> conflict, Optional<String> unfinished) {
+	public record MembershipStatus(Optional<String> conflict, Optional<String> changeBlockedBy) {
 	}
 
 	/**
-	 * One node.
+	 * The state of a node.
 	 *
-	 * @param name its name
-	 * @param isVoting whether it votes
-	 * @param unchangedFor for how long it has, or has not
-	 * @param reason what kind of failure keeps it from voting, or cost its last vote, if
-	 * any does
-	 * @param error that failure in words
-	 * @param roundTrip how long the last probe took, if one was answered
-	 * @param server name and version of the server, if known
+	 * @param name the name of the node
+	 * @param available whether the node takes part in voting
+	 * @param timeInState the time since the availability last changed
+	 * @param reason the kind of the current or most recent failure, if any
+	 * @param error the description of that failure
+	 * @param roundTrip the duration of the last successful probe, if any
+	 * @param server the product name and version of the server, if known
 	 * @param warnings the unsafe server settings found when connecting
 	 */
-	public record NodeStatus(String name, boolean isVoting, Duration unchangedFor, Optional<Vote.Failed.Reason> reason,
+	public record NodeStatus(String name, boolean available, Duration timeInState, Optional<FailureReason> reason,
 			Optional<String> error, Optional<Duration> roundTrip, Optional<String> server, List<String> warnings) {
 	}
 
 	/**
-	 * One lock that is held.
+	 * A lock that this instance holds.
 	 *
-	 * @param resources what is locked
-	 * @param name the name of the section, empty for none
-	 * @param heldFor since the round that won it began
-	 * @param remainingValidity how much longer it is valid unless it is extended
-	 * @param extensions how often it was extended
-	 * @param token its fencing token, if it has one
-	 * @param thread the thread that asked for it
+	 * @param resources the locked resources
+	 * @param name the {@link LockOptions#name() lock name}, or an empty string
+	 * @param heldFor the time since the lock was acquired
+	 * @param remainingValidity the time until the lock expires unless it is extended
+	 * @param extensions the number of extensions
+	 * @param fencingToken the fencing token, if the lock has one
+	 * @param thread the name of the thread that requested the lock
 	 */
 	public record LockStatus(List<String> resources, String name, Duration heldFor, Duration remainingValidity,
-			int extensions, OptionalLong token, String thread) {
+			int extensions, OptionalLong fencingToken, String thread) {
 	}
 
 	/**
-	 * One caller that has no lock yet.
+	 * An acquisition in progress.
 	 *
-	 * @param resources what it wants to lock
-	 * @param name the name of the section, empty for none
-	 * @param waitingFor since its call
-	 * @param thread the thread that asked
+	 * @param resources the requested resources
+	 * @param name the {@link LockOptions#name() lock name}, or an empty string
+	 * @param waitingFor the time since the lock was requested
+	 * @param thread the name of the thread that requested the lock
 	 */
 	public record WaiterStatus(List<String> resources, String name, Duration waitingFor, String thread) {
+	}
+
+	/**
+	 * The kind of failure of a request to a node.
+	 */
+	public enum FailureReason {
+
+		/** The connection could not be opened, or it broke before the response. */
+		UNREACHABLE,
+
+		/** The node did not respond within the command timeout. */
+		TIMEOUT,
+
+		/** The node returned an unknown error or a malformed response. */
+		ERROR_REPLY,
+
+		/** The node rejected this request, for example because of its keys. */
+		REJECTED,
+
+		/**
+		 * The node responds but cannot grant locks, for example because it is a replica,
+		 * is out of memory, is loading its data, or denies authentication or a
+		 * permission.
+		 */
+		UNHEALTHY,
+
+		/** The uptime of the server is shorter than the restart quarantine. */
+		QUARANTINED,
+
+		/** The request was not sent because the node is already unavailable. */
+		DOWN
+
 	}
 
 }

@@ -1,10 +1,10 @@
 package io.github.redlock.actuate;
 
 import java.time.Duration;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -15,6 +15,7 @@ import io.github.redlock.RedlockException;
 import io.github.redlock.RedlockStatus;
 import io.github.redlock.RedlockStatus.LockStatus;
 import io.github.redlock.RedlockStatus.WaiterStatus;
+import io.github.redlock.core.DefaultRedlock;
 import io.github.redlock.redis.LockKeyReport;
 import io.github.redlock.redis.RedisLockNodes;
 import org.jspecify.annotations.Nullable;
@@ -29,14 +30,13 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 
 /**
- * The endpoint {@code redlock}: nodes, locks and waiters of this application, and who has
- * a resource according to the nodes. Values of locks are never shown. To free a resource
- * by order of an operator is switched off unless
- * {@code management.endpoint.redlock.access} is {@code unrestricted}.
+ * The {@code redlock} Actuator endpoint, which shows nodes, locks and waiters but never
+ * lock values. Forcing a release requires
+ * {@code management.endpoint.redlock.access=unrestricted}.
  * <p>
- * The name of a resource is a parameter and no part of the path, where servers and
- * frameworks would change it.
- *
+ * Resource names are query parameters, because servers and frameworks may normalize path
+ * segments.
+ * 
  * @since 0.1.0
  */
 @Endpoint(id = "redlock", defaultAccess = Access.READ_ONLY)
@@ -46,24 +46,24 @@ public final class RedlockEndpoint {
 
 	private static final Logger logger = LoggerFactory.getLogger(RedlockEndpoint.class);
 
-	private final Supplier<? extends Collection<RedlockSet>> sets;
+	private final Supplier<Map<String, Redlock>> sets;
 
 	/**
 	 * Create the endpoint.
-	 * @param sets the lock clients of the application
+	 * @param sets supplies the instances by the name of their node set
 	 */
-	public RedlockEndpoint(Supplier<? extends Collection<RedlockSet>> sets) {
+	public RedlockEndpoint(Supplier<Map<String, Redlock>> sets) {
 		this.sets = sets;
 	}
 
 	/**
-	 * What this application knows.
-	 * @return a description of each set, by name
+	 * Describe the local state of each node set, without contacting Redis.
+	 * @return the descriptions by the name of the node set
 	 */
 	@ReadOperation
 	public Map<String, SetDescription> sets() {
 		Map<String, SetDescription> sets = new LinkedHashMap<>();
-		this.sets.get().forEach((set) -> sets.put(set.name(), SetDescription.of(set.redlock().status())));
+		this.sets.get().forEach((name, redlock) -> sets.put(name, SetDescription.of(redlock.status())));
 		return sets;
 	}
 
@@ -77,7 +77,7 @@ public final class RedlockEndpoint {
 	@ReadOperation
 	public @Nullable LocksDescription resource(@Selector String set, String resource) {
 		return describe(set, (redlock) -> redlock.inspect(resource).stream().toList(),
-				ask(set, (nodes) -> nodes.inspect(resource)));
+				inspectNodes(set, resource, false));
 	}
 
 	/**
@@ -95,11 +95,8 @@ public final class RedlockEndpoint {
 	private @Nullable LocksDescription describe(String set, Function<Redlock, List<LockInfo>> query,
 			@Nullable List<KeyDescription> nodes) {
 		try {
-			return this.sets.get()
-				.stream()
-				.filter((each) -> each.name().equals(set))
-				.findFirst()
-				.map((each) -> query.apply(each.redlock()))
+			return Optional.ofNullable(this.sets.get().get(set))
+				.map(query)
 				.map((locks) -> new LocksDescription(
 						locks.stream().limit(MAX_LOCKS).map(LockInfoDescription::of).toList(), locks.size() > MAX_LOCKS,
 						null, nodes))
@@ -114,82 +111,115 @@ public final class RedlockEndpoint {
 	}
 
 	/**
-	 * Free a resource, whoever has it.
-	 * @param set the name of the set of nodes
-	 * @param resource the name of the resource, exactly
-	 * @return what was on each node before; {@code null}, which is "not found", if there
-	 * is no such set of Redis nodes
+	 * Force the release of a resource. The holder is not stopped and detects the loss
+	 * only at its next extension or release.
+	 * @param set the name of the node set
+	 * @param resource the exact resource name
+	 * @return the previous state of each node, or {@code null} (not found) if there is no
+	 * such set of Redis nodes
 	 */
 	@DeleteOperation
 	public @Nullable List<KeyDescription> free(@Selector String set, String resource) {
-		return ask(set, (nodes) -> {
-			logger.warn("{}: the resource {} is freed by order of an operator, whoever has it", set, resource);
-			return nodes.free(resource);
-		});
+		return inspectNodes(set, resource, true);
 	}
 
-	private @Nullable List<KeyDescription> ask(String set, Function<RedisLockNodes, List<LockKeyReport>> question) {
-		for (RedlockSet each : this.sets.get()) {
-			if (each.name().equals(set) && each.nodes() != null) {
-				return question.apply(each.nodes()).stream().map(KeyDescription::of).toList();
-			}
+	private @Nullable List<KeyDescription> inspectNodes(String set, String resource, boolean free) {
+		if (!(this.sets.get().get(set) instanceof DefaultRedlock redlock)) {
+			return null;
 		}
-		return null;
+		if (free) {
+			logger.warn("{}: forcing the release of '{}' through the Actuator endpoint", set, resource);
+		}
+		List<LockKeyReport> reports = RedisLockNodes.inspect(redlock.lockNodes(), resource, free);
+		return reports.isEmpty() ? null : reports.stream().map(KeyDescription::of).toList();
 	}
 
 	/**
-	 * One set of nodes.
-	 *
-	 * @param quorum how many nodes have to vote
-	 * @param voting how many do
-	 * @param conflict which other applications do not go together with this one, and the
-	 * remedy, {@code null} for none
-	 * @param nextChange whether the next change of the nodes may begin
-	 * @param nodes details of each node, by name
-	 * @param held the locks of this application
-	 * @param waiting its callers that have no lock yet
+	 * Whether a node may be added or removed now.
 	 */
-	public record SetDescription(int quorum, int voting, @Nullable String conflict, String nextChange,
-			Map<String, Object> nodes, List<LockDescription> held, List<WaiterDescription> waiting) {
+	public enum NextChange {
+
+		/** All instances use this node list, and the next change may begin. */
+		READY,
+
+		/** The previous change has not finished, or too few nodes respond. */
+		BLOCKED
+
+	}
+
+	/**
+	 * The state of a resource on one node.
+	 */
+	public enum KeyState {
+
+		/** The resource is not locked. */
+		FREE,
+
+		/** The resource is locked. */
+		HELD,
+
+		/** The request to the node failed. */
+		UNKNOWN
+
+	}
+
+	/**
+	 * The local state of a node set.
+	 * 
+	 * @param quorum the number of nodes required for a quorum
+	 * @param availableNodes the number of available nodes
+	 * @param conflict describes an incompatible node list of another instance, or
+	 * {@code null}
+	 * @param nextChange whether the node list may be changed now
+	 * @param nextChangeBlockedBy the reason why a change is blocked, or {@code null}
+	 * @param nodes the details of each node, by name
+	 * @param held the locks that this instance holds
+	 * @param waiting the acquisitions in progress in this instance
+	 */
+	public record SetDescription(int quorum, int availableNodes, @Nullable String conflict, NextChange nextChange,
+			@Nullable String nextChangeBlockedBy, Map<String, Object> nodes, List<LockDescription> held,
+			List<WaiterDescription> waiting) {
 
 		static SetDescription of(RedlockStatus status) {
-			return new SetDescription(status.quorum(), status.voting(), status.membership().conflict().orElse(null),
-					status.membership().unfinished().map("must wait: "::concat).orElse("may begin"),
-					SetHealth.nodes(status), status.held().stream().map(LockDescription::of).toList(),
+			String blockedBy = status.membership().changeBlockedBy().orElse(null);
+			return new SetDescription(status.quorum(), status.availableNodes(),
+					status.membership().conflict().orElse(null),
+					(blockedBy != null) ? NextChange.BLOCKED : NextChange.READY, blockedBy, RedlockHealth.nodes(status),
+					status.held().stream().map(LockDescription::of).toList(),
 					status.waiting().stream().map(WaiterDescription::of).toList());
 		}
 
 	}
 
 	/**
-	 * One lock that is held.
-	 *
-	 * @param resources what is locked
-	 * @param name the name of the section, empty for none
-	 * @param heldForMillis since the round that won it began
-	 * @param remainingMillis how much longer it is valid unless it is extended
-	 * @param extensions how often it was extended
-	 * @param token its fencing token, {@code null} for none
-	 * @param thread the thread that asked for it
+	 * A lock that this instance holds.
+	 * 
+	 * @param resources the locked resources
+	 * @param name the lock name, or an empty string
+	 * @param heldForMillis the time since the lock was acquired
+	 * @param remainingMillis the time until the lock expires unless it is extended
+	 * @param extensions the number of extensions
+	 * @param fencingToken the fencing token, or {@code null}
+	 * @param thread the name of the thread that requested the lock
 	 */
 	public record LockDescription(List<String> resources, String name, long heldForMillis, long remainingMillis,
-			int extensions, @Nullable Long token, String thread) {
+			int extensions, @Nullable Long fencingToken, String thread) {
 
 		static LockDescription of(LockStatus lock) {
 			return new LockDescription(lock.resources(), lock.name(), lock.heldFor().toMillis(),
 					lock.remainingValidity().toMillis(), lock.extensions(),
-					lock.token().isPresent() ? lock.token().getAsLong() : null, lock.thread());
+					lock.fencingToken().isPresent() ? lock.fencingToken().getAsLong() : null, lock.thread());
 		}
 
 	}
 
 	/**
-	 * One caller that has no lock yet.
-	 *
-	 * @param resources what it wants to lock
-	 * @param name the name of the section, empty for none
-	 * @param waitingForMillis since its call
-	 * @param thread the thread that asked
+	 * An acquisition in progress.
+	 * 
+	 * @param resources the requested resources
+	 * @param name the lock name, or an empty string
+	 * @param waitingForMillis the time since the lock was requested
+	 * @param thread the name of the thread that requested the lock
 	 */
 	public record WaiterDescription(List<String> resources, String name, long waitingForMillis, String thread) {
 
@@ -201,20 +231,21 @@ public final class RedlockEndpoint {
 	}
 
 	/**
-	 * What one node says of a resource.
-	 *
+	 * The state of a resource on one node.
+	 * 
 	 * @param node the name of the node
-	 * @param state {@code FREE}, {@code HELD} or {@code UNKNOWN}
-	 * @param owner the readable part of the value, {@code null} if it has none
-	 * @param remainingMillis until it is free, {@code null} if it does not end by itself
-	 * @param error why the node said nothing, {@code null} if it did
+	 * @param state whether the resource is held
+	 * @param owner the owner label, or {@code null} if it is unknown
+	 * @param remainingMillis the remaining TTL, or {@code null} if there is none
+	 * @param error the reason why the state is unknown, or {@code null}
 	 */
-	public record KeyDescription(String node, LockKeyReport.State state, @Nullable String owner,
-			@Nullable Long remainingMillis, @Nullable String error) {
+	public record KeyDescription(String node, KeyState state, @Nullable String owner, @Nullable Long remainingMillis,
+			@Nullable String error) {
 
 		static KeyDescription of(LockKeyReport report) {
-			return new KeyDescription(report.node(), report.state(), report.owner().orElse(null),
-					report.remaining().map(Duration::toMillis).orElse(null), report.error().orElse(null));
+			return new KeyDescription(report.node(), KeyState.valueOf(report.state().name()),
+					report.owner().orElse(null), report.remaining().map(Duration::toMillis).orElse(null),
+					report.error().orElse(null));
 		}
 
 	}

@@ -1,31 +1,34 @@
 package io.github.redlock.actuate;
 
+import io.github.redlock.Redlock;
+
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
 
 /**
- * {@link SetHealth} for Spring Boot 4.
+ * Health indicator for a {@link Redlock} on Spring Boot 4. The status is {@code UP} while
+ * a quorum of nodes is available. See {@link RedlockHealth} for the details.
  *
  * @since 0.1.0
  */
 public final class RedlockHealthIndicator extends AbstractHealthIndicator {
 
-	private final RedlockSet set;
+	private final Redlock redlock;
 
 	/**
 	 * Create an indicator.
-	 * @param set what to look at
+	 * @param redlock the instance to check
 	 */
-	public RedlockHealthIndicator(RedlockSet set) {
-		super("The nodes of the lock could not be looked at");
-		this.set = set;
+	public RedlockHealthIndicator(Redlock redlock) {
+		super("Redlock health check failed");
+		this.redlock = redlock;
 	}
 
 	@Override
 	protected void doHealthCheck(Health.Builder builder) {
-		SetHealth health = SetHealth.of(this.set);
-		builder.status(health.isUp() ? Status.UP : Status.DOWN).withDetails(health.details());
+		RedlockHealth health = RedlockHealth.of(this.redlock);
+		builder.status(health.up() ? Status.UP : Status.DOWN).withDetails(health.details());
 	}
 
 }

@@ -1,11 +1,7 @@
 /**
- * What an operator sees of locks and nodes: health, metrics and an endpoint. Each class
- * needs a library that is optional: Spring Boot's health or actuator module, or
- * Micrometer.
- * <p>
- * Thread-safe. Names of meters, tags and the fields of the endpoint are kept like the
- * API; the classes are made by the auto-configuration, and their constructors may change
- * with any release.
+ * Health indicator and Actuator endpoint. These classes require the corresponding
+ * optional Spring Boot modules, and they are thread-safe. In their output, states are
+ * enum constants and durations are numbers of milliseconds.
  */
 @NullMarked
 package io.github.redlock.actuate;

@@ -15,7 +15,6 @@ import io.github.redlock.Redlock;
 import io.github.redlock.Redlock.Builder;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.RedlockListener;
-import io.github.redlock.actuate.RedlockSet;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Cluster;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
 import io.github.redlock.autoconfigure.RedlockProperties.ClientType;

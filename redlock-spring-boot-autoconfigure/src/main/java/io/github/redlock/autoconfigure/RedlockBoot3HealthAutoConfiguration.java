@@ -7,6 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import io.github.redlock.Redlock;
+import io.github.redlock.actuate.RedlockHealth;
+
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -23,10 +26,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.util.ClassUtils;
-
-import io.github.redlock.Redlock;
-import io.github.redlock.actuate.RedlockSet;
-import io.github.redlock.actuate.SetHealth;
 
 /**
  * Health on Spring Boot 3.5, where its classes have other names than in Spring Boot 4,
@@ -123,7 +122,7 @@ public final class RedlockBoot3HealthAutoConfiguration {
 				case "health" -> health();
 				case "hashCode" -> System.identityHashCode(proxy);
 				case "equals" -> proxy == arguments[0];
-				case "toString" -> "health of the nodes of the lock";
+				case "toString" -> "RedlockHealthIndicator";
 				default -> InvocationHandler.invokeDefault(proxy, method, arguments);
 			};
 			return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] { type }, health);
@@ -134,9 +133,9 @@ public final class RedlockBoot3HealthAutoConfiguration {
 			// needed.
 			this.beanFactory.getBeansOfType(Redlock.class);
 			List<RedlockSet> sets = this.beanFactory.getBean(RedlockFactory.class).sets();
-			Map<String, SetHealth> all = new LinkedHashMap<>();
-			sets.forEach((set) -> all.put(set.name(), SetHealth.of(set)));
-			boolean up = all.values().stream().allMatch(SetHealth::isUp);
+			Map<String, RedlockHealth> all = new LinkedHashMap<>();
+			sets.forEach((set) -> all.put(set.name(), RedlockHealth.of(set.redlock())));
+			boolean up = all.values().stream().allMatch(RedlockHealth::up);
 			Map<String, ?> details = (all.size() == 1) ? all.values().iterator().next().details() : all;
 			Class<?> builder = ClassUtils.resolveClassName(BUILDER, null);
 			Object building = builder.getConstructor().newInstance();

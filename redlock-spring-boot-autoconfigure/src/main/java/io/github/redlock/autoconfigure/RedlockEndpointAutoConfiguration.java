@@ -38,7 +38,7 @@ public final class RedlockEndpointAutoConfiguration {
 		@Bean
 		@ConditionalOnMissingBean
 		RedlockEndpoint redlockEndpoint(RedlockFactory redlockFactory) {
-			return new RedlockEndpoint(redlockFactory::sets);
+			return new RedlockEndpoint(redlockFactory::clients);
 		}
 
 	}

@@ -2,7 +2,9 @@ package io.github.redlock.autoconfigure;
 
 import java.time.Duration;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
@@ -12,7 +14,6 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.RedlockListener;
-import io.github.redlock.actuate.RedlockSet;
 import io.github.redlock.aop.ObservedUsing;
 import io.github.redlock.autoconfigure.RedlockProperties.NodeSet;
 import io.github.redlock.autoconfigure.RedlockProperties.OnConflictingNodes;
@@ -67,6 +68,15 @@ final class RedlockFactory {
 	/** Return the node sets created so far, starting with the primary set. */
 	List<RedlockSet> sets() {
 		return List.copyOf(this.sets);
+	}
+
+	/**
+	 * Return the clients by the name of their node set, in the order of {@link #sets()}.
+	 */
+	Map<String, Redlock> clients() {
+		Map<String, Redlock> clients = new LinkedHashMap<>();
+		this.sets.forEach((set) -> clients.put(set.name(), set.redlock()));
+		return clients;
 	}
 
 	/** Close the connections of each node set as soon as it has no holders or waiters. */

@@ -1,7 +1,9 @@
 package io.github.redlock.autoconfigure;
 
-import java.util.List;
-import java.util.stream.Collectors;
+import java.util.Map;
+
+import io.github.redlock.Redlock;
+import io.github.redlock.actuate.RedlockHealthIndicator;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -15,10 +17,6 @@ import org.springframework.boot.health.contributor.HealthContributor;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-
-import io.github.redlock.Redlock;
-import io.github.redlock.actuate.RedlockHealthIndicator;
-import io.github.redlock.actuate.RedlockSet;
 
 /**
  * Auto-configuration of the health indicator {@code redlock}, where the application has
@@ -53,17 +51,15 @@ public final class RedlockHealthAutoConfiguration {
 			// All of them are to be there, also where beans are made when they are
 			// needed.
 			beanFactory.getBeansOfType(Redlock.class);
-			List<RedlockSet> sets = redlockFactory.sets();
+			Map<String, Redlock> sets = redlockFactory.clients();
 			if (sets.isEmpty()) {
 				HealthIndicator unknown = () -> Health.unknown()
-					.withDetail("nodes", "those of a bean of your own")
+					.withDetail("reason", "The Redlock bean is not auto-configured")
 					.build();
 				return unknown;
 			}
-			return (sets.size() == 1) ? new RedlockHealthIndicator(sets.get(0))
-					: CompositeHealthContributor.fromMap(
-							sets.stream().collect(Collectors.toMap(RedlockSet::name, (set) -> set)),
-							RedlockHealthIndicator::new);
+			return (sets.size() == 1) ? new RedlockHealthIndicator(sets.values().iterator().next())
+					: CompositeHealthContributor.fromMap(sets, RedlockHealthIndicator::new);
 		}
 
 	}

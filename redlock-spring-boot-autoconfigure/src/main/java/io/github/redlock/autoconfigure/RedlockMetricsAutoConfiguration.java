@@ -1,6 +1,5 @@
 package io.github.redlock.autoconfigure;
 
-import io.github.redlock.actuate.RedlockMetrics;
 import io.micrometer.core.instrument.MeterRegistry;
 
 import org.springframework.beans.factory.SmartInitializingSingleton;

@@ -187,8 +187,8 @@ final class NodeGuard {
 	NodeStatus status() {
 		Optional<Vote.Failed> failure = Optional.ofNullable(this.health.failure());
 		return new NodeStatus(this.node.name(), this.health.isVoting(), this.health.unchangedFor(),
-				failure.map(Vote.Failed::reason), failure.map((each) -> String.valueOf(each.error())),
-				Optional.ofNullable(this.roundTrip),
+				failure.map((each) -> each.reason().toFailureReason()),
+				failure.map((each) -> String.valueOf(each.error())), Optional.ofNullable(this.roundTrip),
 				(this.node instanceof DescribedServer described) ? described.server() : Optional.empty(),
 				(this.node instanceof DescribedServer described) ? described.warnings() : List.of());
 	}

@@ -5,6 +5,7 @@ import java.time.Duration;
 
 import io.github.redlock.NodeResult;
 import io.github.redlock.NodeResult.Status;
+import io.github.redlock.RedlockStatus.FailureReason;
 
 /**
  * One node's answer to one request. "Somebody else has it" and "the node is broken" are
@@ -162,7 +163,19 @@ public sealed interface Vote {
 			QUARANTINED,
 
 			/** The node is marked down; the request was not sent. */
-			DOWN
+			DOWN;
+
+			/**
+			 * Convert this reason for the status and the metrics.
+			 * @return the public equivalent
+			 */
+			public FailureReason toFailureReason() {
+				return switch (this) {
+					case REFUSED -> FailureReason.REJECTED;
+					case UNABLE -> FailureReason.UNHEALTHY;
+					default -> FailureReason.valueOf(name());
+				};
+			}
 
 		}
 

@@ -154,21 +154,22 @@ class OperatorViewIT {
 	void healthShowsWhoIsMissing() throws Exception {
 		start();
 		assertThat(get("/health/redlock"))
-			.contains("\"status\":\"UP\"", "\"voting\":\"3 of 3\"", "\"quorum\":2", "Redis 7.", "roundTripMillis")
-			.doesNotContain("degraded");
+			.contains("\"status\":\"UP\"", "\"availableNodes\":3", "\"state\":\"HEALTHY\"", "timeInStateMillis",
+					"\"quorum\":2", "Redis 7.", "roundTripMillis")
+			.doesNotContain("PT");
 		this.servers.server(0).kill();
 		await().untilAsserted(() -> assertThat(get("/health/redlock")).contains("\"status\":\"UP\"",
-				"\"voting\":\"2 of 3\"", "one more failure, and nothing can be locked", "UNREACHABLE"));
+				"\"availableNodes\":2", "\"state\":\"DEGRADED\"", "UNREACHABLE"));
 		this.servers.server(1).kill();
 		await().untilAsserted(
-				() -> assertThat(get("/health/redlock")).contains("\"status\":\"DOWN\"", "\"voting\":\"1 of 3\""));
+				() -> assertThat(get("/health/redlock")).contains("\"status\":\"DOWN\"", "\"availableNodes\":1"));
 		assertThat(send("GET", "/health").statusCode()).isEqualTo(503);
 		assertThat(send("GET", "/health/liveness").statusCode()).isEqualTo(200);
 		assertThat(send("GET", "/health/readiness").statusCode()).isEqualTo(200);
 		this.servers.server(0).start();
 		this.servers.server(1).start();
 		await().atMost(Duration.ofSeconds(20))
-			.untilAsserted(() -> assertThat(get("/health/redlock")).contains("\"voting\":\"3 of 3\""));
+			.untilAsserted(() -> assertThat(get("/health/redlock")).contains("\"availableNodes\":3"));
 		await().untilAsserted(() -> assertThat(this.context.getBean(Application.class).events())
 			.containsExactly("QuorumLostEvent", "QuorumRegainedEvent"));
 	}
@@ -176,7 +177,7 @@ class OperatorViewIT {
 	@Test
 	void readinessHasTheLocksWhereThatIsConfigured() throws Exception {
 		start("management.endpoint.health.group.readiness.include=readinessState,redlock");
-		assertThat(get("/health/readiness")).contains("\"status\":\"UP\"", "\"voting\":\"3 of 3\"");
+		assertThat(get("/health/readiness")).contains("\"status\":\"UP\"", "\"availableNodes\":3");
 		this.servers.server(0).kill();
 		this.servers.server(1).kill();
 		await().untilAsserted(() -> assertThat(send("GET", "/health/readiness").statusCode()).isEqualTo(503));
@@ -188,21 +189,21 @@ class OperatorViewIT {
 	void nodeInQuarantineIsShown() throws Exception {
 		start("redlock.restart-quarantine=4s", "redlock.ttl=4s");
 		await().atMost(Duration.ofSeconds(30))
-			.untilAsserted(() -> assertThat(get("/health/redlock")).contains("\"voting\":\"3 of 3\""));
+			.untilAsserted(() -> assertThat(get("/health/redlock")).contains("\"availableNodes\":3"));
 		this.servers.server(0).kill();
 		this.servers.server(0).start();
 		MeterRegistry meters = this.context.getBean(MeterRegistry.class);
 		await().untilAsserted(() -> {
 			redlock().acquire("a", TTL).release();
 			assertThat(get("/health/redlock"))
-				.contains("\"status\":\"UP\"", "\"voting\":\"2 of 3\"", "one more failure, and nothing can be locked",
+				.contains("\"status\":\"UP\"", "\"availableNodes\":2", "\"state\":\"DEGRADED\"",
 						"\"failure\":\"QUARANTINED\"", "was restarted", "redlock.restart-quarantine")
-				.doesNotContain("\"failure\":\"QUARANTINED\",\"voting\":true");
-			assertThat(meters.get(RedlockMetrics.NODES_QUARANTINED).gauge().value()).isEqualTo(1);
+				.doesNotContain("\"failure\":\"QUARANTINED\",\"available\":true");
+			assertThat(meters.get("redlock.nodes.quarantined").gauge().value()).isEqualTo(1);
 		});
 		await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
-			assertThat(get("/health/redlock")).contains("\"voting\":\"3 of 3\"");
-			assertThat(meters.get(RedlockMetrics.NODES_QUARANTINED).gauge().value()).isZero();
+			assertThat(get("/health/redlock")).contains("\"availableNodes\":3");
+			assertThat(meters.get("redlock.nodes.quarantined").gauge().value()).isZero();
 		});
 	}
 
@@ -215,10 +216,11 @@ class OperatorViewIT {
 		redlock().acquireAsync(List.of("order:42"),
 				LockOptions.builder().ttl(TTL).name("refund").waitTime(Duration.ofMinutes(1)).build());
 		String thread = "\"thread\":\"" + Thread.currentThread().getName() + "\"";
-		assertThat(get("/redlock")).contains("\"quorum\":2", "\"voting\":3")
+		assertThat(get("/redlock")).contains("\"quorum\":2", "\"availableNodes\":3")
+			.containsPattern("\"nextChange\":\"(READY|BLOCKED)\"")
 			.containsPattern("\"held\":\\[\\{\"resources\":\\[\"order:42\"],\"name\":\"pay\",\"heldForMillis\":\\d+,"
-					+ "\"remainingMillis\":1\\d{4},\"extensions\":1,\"token\":" + lock.fencingToken() + "," + thread
-					+ "}]")
+					+ "\"remainingMillis\":1\\d{4},\"extensions\":1,\"fencingToken\":" + lock.fencingToken() + ","
+					+ thread + "}]")
 			.containsPattern(
 					"\"waiting\":\\[\\{\"resources\":\\[\"order:42\"],\"name\":\"refund\",\"waitingForMillis\":\\d+,"
 							+ thread + "}]")
@@ -343,14 +345,14 @@ class OperatorViewIT {
 		service.pay(1);
 		service.bill(2);
 		MeterRegistry meters = this.context.getBean(MeterRegistry.class);
-		assertThat(meters.get(RedlockMetrics.ACQUIRE)
+		assertThat(meters.get("redlock.acquire")
 			.tags("set", "redlock", "name", "Service.pay", "outcome", "acquired")
 			.timer()
 			.count()).isEqualTo(1);
-		assertThat(meters.get(RedlockMetrics.HOLD).tags("name", "invoice").timer().count()).isEqualTo(1);
-		assertThat(meters.get(RedlockMetrics.NODES_VOTING).gauge().value()).isEqualTo(3);
-		assertThat(meters.get(RedlockMetrics.QUORUM_MARGIN).gauge().value()).isEqualTo(1);
-		assertThat(meters.get(RedlockMetrics.HELD).gauge().value()).isZero();
+		assertThat(meters.get("redlock.hold").tags("name", "invoice").timer().count()).isEqualTo(1);
+		assertThat(meters.get("redlock.nodes.available").gauge().value()).isEqualTo(3);
+		assertThat(meters.get("redlock.quorum.margin").gauge().value()).isEqualTo(1);
+		assertThat(meters.get("redlock.held").gauge().value()).isZero();
 		assertThat(meters.getMeters())
 			.allSatisfy((meter) -> assertThat(meter.getId().toString()).doesNotContain("order:"));
 		await().untilAsserted(() -> assertThat(this.context.getBean(Application.class).events())

@@ -3,7 +3,6 @@ package io.github.redlock.autoconfigure;
 import io.github.redlock.Redlock;
 import io.github.redlock.actuate.RedlockEndpoint;
 import io.github.redlock.actuate.RedlockHealthIndicator;
-import io.github.redlock.actuate.RedlockMetrics;
 import io.github.redlock.testing.FakeCluster;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -56,7 +55,7 @@ class OptionalLibrariesTests {
 			assertThat(composite.stream().map(CompositeHealthContributor.Entry::name))
 				.containsExactlyInAnyOrder("redlock", "other");
 			assertThat(context.getBean(RedlockEndpoint.class).sets()).containsOnlyKeys("redlock", "other");
-			assertThat(context.getBean(MeterRegistry.class).get(RedlockMetrics.NODES_VOTING).gauges()).hasSize(2);
+			assertThat(context.getBean(MeterRegistry.class).get(RedlockMetrics.NODES_AVAILABLE).gauges()).hasSize(2);
 		});
 	}
 

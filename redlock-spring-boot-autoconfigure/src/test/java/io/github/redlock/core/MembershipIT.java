@@ -105,7 +105,7 @@ class MembershipIT {
 	private static void awaitFinished(DefaultRedlock redlock) {
 		Awaitility.await()
 			.atMost(Duration.ofSeconds(30))
-			.untilAsserted(() -> assertThat(membership(redlock).unfinished()).isEmpty());
+			.untilAsserted(() -> assertThat(membership(redlock).changeBlockedBy()).isEmpty());
 	}
 
 	/** An application that locks all the time, whatever its nodes. */
@@ -257,7 +257,7 @@ class MembershipIT {
 			DefaultRedlock other = client(lists[1]);
 			other.acquire("a", TTL).release();
 			Awaitility.await().atMost(PERIOD.multipliedBy(6)).until(() -> this.conflicts.size() == 2);
-			assertThat(one.status().voting()).isEqualTo(lists[0].length);
+			assertThat(one.status().availableNodes()).isEqualTo(lists[0].length);
 			one.close();
 			Awaitility.await().atMost(PERIOD.multipliedBy(6)).until(() -> membership(other).conflict().isEmpty());
 			other.close();

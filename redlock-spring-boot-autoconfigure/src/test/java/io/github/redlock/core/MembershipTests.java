@@ -67,7 +67,7 @@ class MembershipTests {
 		assertFailsToStart(start("a1 a2 a4"), start("a1 a2 a4"));
 		assertThat(this.servers.get(4).pttl("fence:{0}:nodes:redlock:instances")).isNotPositive();
 		pass(20);
-		assertThat(running.nodes().membership().unfinished()).isEmpty();
+		assertThat(running.nodes().membership().changeBlockedBy()).isEmpty();
 	}
 
 	@Test
@@ -122,9 +122,9 @@ class MembershipTests {
 		this.hungAddresses.addAll(Set.of("b1", "b2", "b3"));
 		DefaultRedlock next = start("a1 a2 a3 a4");
 		pass(590);
-		assertThat(next.nodes().membership().unfinished().isPresent()).isEqualTo(blocks);
+		assertThat(next.nodes().membership().changeBlockedBy().isPresent()).isEqualTo(blocks);
 		pass(60);
-		assertThat(next.nodes().membership().unfinished()).isEmpty();
+		assertThat(next.nodes().membership().changeBlockedBy()).isEmpty();
 	}
 
 	@Test
@@ -134,9 +134,9 @@ class MembershipTests {
 		pass(6);
 		this.hungAddresses.clear();
 		pass(5);
-		assertThat(redlock.nodes().membership().unfinished()).isPresent();
+		assertThat(redlock.nodes().membership().changeBlockedBy()).isPresent();
 		pass(5);
-		assertThat(redlock.nodes().membership().unfinished()).isEmpty();
+		assertThat(redlock.nodes().membership().changeBlockedBy()).isEmpty();
 	}
 
 	/** Start an instance. The digit of an address selects the server. */

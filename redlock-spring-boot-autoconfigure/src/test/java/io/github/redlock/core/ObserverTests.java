@@ -9,6 +9,7 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockStatus;
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.RedlockStatus.LockStatus;
 import io.github.redlock.RedlockStatus.NodeStatus;
 import io.github.redlock.RedlockStatus.WaiterStatus;
@@ -150,18 +151,18 @@ class ObserverTests {
 		pass(Duration.ofSeconds(4));
 		RedlockStatus status = this.redlock.status();
 		assertThat(status.name()).isEqualTo("orders");
-		assertThat(status.voting()).isEqualTo(2);
+		assertThat(status.availableNodes()).isEqualTo(2);
 		assertThat(status.margin()).isZero();
 		assertThat(status.nodes()).element(2).satisfies((node) -> {
-			assertThat(node.isVoting()).isFalse();
-			assertThat(node.reason()).contains(Vote.Failed.Reason.UNREACHABLE);
+			assertThat(node.available()).isFalse();
+			assertThat(node.reason()).contains(FailureReason.UNREACHABLE);
 			assertThat(node.error()).hasValueSatisfying((error) -> assertThat(error).contains("connection refused"));
 		});
 		assertThat(status.held()).singleElement().satisfies((held) -> {
 			assertThat(held).extracting(LockStatus::name, LockStatus::resources, LockStatus::extensions)
 				.containsExactly("pay", List.of("a"), 1);
 			assertThat(held.heldFor()).isBetween(Duration.ofSeconds(4), Duration.ofSeconds(5));
-			assertThat(held.token()).hasValue(lock.fencingToken());
+			assertThat(held.fencingToken()).hasValue(lock.fencingToken());
 			assertThat(held.thread()).isEqualTo(Thread.currentThread().getName());
 		});
 		assertThat(status.waiting()).singleElement()
@@ -184,7 +185,7 @@ class ObserverTests {
 			.containsExactly(3L, -1L, 3L);
 		CompletableFuture<RedlockStatus> second = this.redlock.probe();
 		pass(FakeCluster.COMMAND_TIMEOUT.multipliedBy(2));
-		assertThat(second.join().nodes()).extracting(NodeStatus::isVoting).containsExactly(true, false, true);
+		assertThat(second.join().nodes()).extracting(NodeStatus::available).containsExactly(true, false, true);
 	}
 
 	@Test

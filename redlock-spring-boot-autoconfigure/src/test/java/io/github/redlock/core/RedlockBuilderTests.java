@@ -82,7 +82,7 @@ class RedlockBuilderTests {
 		assertThat(this.redlock.countHeld()).isEqualTo(1);
 		assertThat(this.redlock.countWaiting()).isEqualTo(1);
 		RedlockStatus nodes = this.redlock.nodes();
-		assertThat(nodes.nodes()).singleElement().satisfies((one) -> assertThat(one.isVoting()).isTrue());
+		assertThat(nodes.nodes()).singleElement().satisfies((one) -> assertThat(one.available()).isTrue());
 		assertThat(nodes.held()).isEmpty();
 		CompletableFuture<?> released = this.redlock.whenReleased().toCompletableFuture();
 		CompletableFuture<?> idle = this.redlock.whenIdle().toCompletableFuture();

@@ -148,7 +148,7 @@ class ClosedContextIT {
 					redlock.acquire("flapping", EXTENDED.withTtl(TTL)).release();
 				}
 				this.servers.server(0).start();
-				await().atMost(Duration.ofSeconds(20)).until(() -> redlock.nodes().voting() == 3);
+				await().atMost(Duration.ofSeconds(20)).until(() -> redlock.nodes().availableNodes() == 3);
 				redlock.acquire("flapping", EXTENDED.withTtl(TTL)).release();
 				connections.add(this.servers.servers().stream().mapToLong(ClosedContextIT::connections).sum());
 				// Those of callbacks come and go with the load.

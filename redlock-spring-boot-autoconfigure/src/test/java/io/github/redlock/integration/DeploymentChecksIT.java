@@ -10,8 +10,7 @@ import java.util.List;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
-import io.github.redlock.actuate.RedlockSet;
-import io.github.redlock.actuate.SetHealth;
+import io.github.redlock.actuate.RedlockHealth;
 import io.github.redlock.adapter.RedlockLockProvider;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
@@ -53,8 +52,8 @@ class DeploymentChecksIT {
 	@ValueSource(strings = { "jedis", "lettuce" })
 	void reportsUnsafeSettingsInHealthDetails(String driver) {
 		this.runner.withPropertyValues("redlock.client-type=" + driver).run((context) -> {
-			SetHealth health = SetHealth.of(new RedlockSet("redlock", context.getBean(DefaultRedlock.class), null));
-			assertThat(health.isUp()).isTrue();
+			RedlockHealth health = RedlockHealth.of(context.getBean(DefaultRedlock.class));
+			assertThat(health.up()).isTrue();
 			assertThat(health.details().toString()).contains("volatile-lru", "appendonly").doesNotContain("run_id");
 		});
 	}
@@ -67,7 +66,7 @@ class DeploymentChecksIT {
 				DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
 				for (int i = 0; i < 5; i++) {
 					assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> redlock.tryAcquire("x"));
-					assertThat(redlock.nodes().voting()).isOne();
+					assertThat(redlock.nodes().availableNodes()).isOne();
 					assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(
 							() -> redlock.tryAcquire(List.of("pool"), LockOptions.builder().permits(2).build()));
 					assertThat(redlock.tryAcquire("other").orElseThrow().release()).isTrue();

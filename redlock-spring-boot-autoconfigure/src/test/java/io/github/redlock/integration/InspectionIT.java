@@ -160,7 +160,7 @@ class InspectionIT {
 			assertThatExceptionOfType(RedlockException.class).isThrownBy(() -> redlock.findLocks("", 1))
 				.withMessageContaining("+scan");
 		}
-		assertThat(redlock.status().voting()).isEqualTo(1);
+		assertThat(redlock.status().availableNodes()).isEqualTo(1);
 		assertThat(redlock.inspect("a")).isPresent();
 	}
 
@@ -208,7 +208,7 @@ class InspectionIT {
 			}
 			assertThatExceptionOfType(CompletionException.class).isThrownBy(search::join)
 				.withCauseInstanceOf(RedlockException.class);
-			assertThat(redlock.status().voting()).isEqualTo(1);
+			assertThat(redlock.status().availableNodes()).isEqualTo(1);
 			cluster.server(0).kill();
 		});
 	}

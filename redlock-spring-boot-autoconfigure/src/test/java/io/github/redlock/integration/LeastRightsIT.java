@@ -79,7 +79,7 @@ class LeastRightsIT {
 		for (int i = 0; i < 20; i++) {
 			assertThat(redlock.acquire("in some slot " + i, PATIENT.withTtl(TTL)).release()).isTrue();
 		}
-		assertThat(redlock.probe().get().nodes()).allMatch(NodeStatus::isVoting);
+		assertThat(redlock.probe().get().nodes()).allMatch(NodeStatus::available);
 	}
 
 	/** What the table calls needed is. */
@@ -145,7 +145,7 @@ class LeastRightsIT {
 				assertLocks(redlock);
 				sentinel.first().kill();
 				await().atMost(Duration.ofSeconds(30))
-					.untilAsserted(() -> assertThat(redlock.probe().get().nodes()).allMatch(NodeStatus::isVoting));
+					.untilAsserted(() -> assertThat(redlock.probe().get().nodes()).allMatch(NodeStatus::available));
 				assertLocks(redlock);
 			});
 	}

@@ -98,12 +98,12 @@ class NodeTopologyIT {
 					assertThat(has(server, "redlock:foo")).isTrue();
 					assertThat(has(sentinel.first(), "redlock:foo")).isTrue();
 				});
-				await().untilAsserted(() -> assertThat(redlock.probe().get().voting()).isEqualTo(3));
+				await().untilAsserted(() -> assertThat(redlock.probe().get().availableNodes()).isEqualTo(3));
 				sentinel.first().kill();
 				assertThat(redlock.acquire(List.of("another"), EXTENDED.withTtl(TTL)).release()).isTrue();
 				await().atMost(Duration.ofSeconds(20))
 					.untilAsserted(() -> assertThat(redlock.probe().get().nodes()).as("after the failover of Sentinel")
-						.allMatch(NodeStatus::isVoting));
+						.allMatch(NodeStatus::available));
 				cluster.server(1).kill();
 				cluster.takeOver();
 				for (int i = 0; i < 20; i++) {
@@ -112,7 +112,7 @@ class NodeTopologyIT {
 				await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
 					try (LockHandle probe = redlock.acquire(List.of("foo2"), EXTENDED.withTtl(TTL))) {
 						assertThat(redlock.probe().get().nodes()).as("after the failover of the cluster")
-							.allMatch(NodeStatus::isVoting);
+							.allMatch(NodeStatus::available);
 						assertThat(probe.attempts().get(0).results()).isNotEmpty();
 					}
 				});

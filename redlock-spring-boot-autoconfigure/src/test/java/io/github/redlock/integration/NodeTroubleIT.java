@@ -122,7 +122,7 @@ class NodeTroubleIT extends AbstractQuorumIT {
 		assertThat(availabilityWarnings()).isNotEmpty()
 			.allSatisfy((line) -> assertThat(line).contains("does not answer").doesNotContainIgnoringCase("tls"));
 		this.servers.server(0).thaw();
-		await().untilAsserted(() -> assertThat(redlock.status().nodes().get(0).isVoting()).isTrue());
+		await().untilAsserted(() -> assertThat(redlock.status().nodes().get(0).available()).isTrue());
 		assertThat(redlock.status().nodes().get(0).error()).isEmpty();
 	}
 

@@ -87,7 +87,7 @@ class ReshardingIT {
 				});
 				await().during(TTL.plusMillis(500)).atMost(TTL.multipliedBy(3)).until(lock::isValid);
 				await().atMost(Duration.ofSeconds(10)).untilAsserted(() -> {
-					assertThat(redlock.probe().get().nodes()).allMatch(NodeStatus::isVoting);
+					assertThat(redlock.probe().get().nodes()).allMatch(NodeStatus::available);
 					assertThat(has(1, resource)).as("held by the new owner of the slot").isTrue();
 				});
 				assertThat(lock.release()).isTrue();

@@ -83,7 +83,7 @@ class TestcontainersIT {
 	private void assertVotes(int votes) {
 		await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
 			assertThat(this.redlock.acquire("a", Duration.ofSeconds(10)).release()).isTrue();
-			assertThat(this.redlock.status().nodes()).filteredOn((node) -> node.isVoting()).hasSize(votes);
+			assertThat(this.redlock.status().nodes()).filteredOn((node) -> node.available()).hasSize(votes);
 		});
 	}
 

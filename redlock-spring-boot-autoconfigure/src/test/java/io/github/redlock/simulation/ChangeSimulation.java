@@ -183,7 +183,7 @@ final class ChangeSimulation {
 	/** Ask a process that was restarted whether the change is finished. */
 	private boolean isFinishedWithin(int seconds) {
 		for (int i = 0; i < seconds && !this.world.failed(); i++) {
-			if (this.processes.get(0).redlock().nodes().membership().unfinished().isEmpty()) {
+			if (this.processes.get(0).redlock().nodes().membership().changeBlockedBy().isEmpty()) {
 				return true;
 			}
 			pass(1);

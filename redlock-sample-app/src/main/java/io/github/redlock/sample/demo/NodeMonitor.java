@@ -65,13 +65,13 @@ class NodeMonitor implements RedlockObserver {
 
 	private NodeView view(NodeStatus node) {
 		NodeState state = state(node);
-		return new NodeView(node.name(), state, node.unchangedFor().toMillis(),
+		return new NodeView(node.name(), state, node.timeInState().toMillis(),
 				node.roundTrip().map((time) -> time.toNanos() / NANOS_PER_MICRO).orElse(null),
 				node.server().orElse(null), (state != NodeState.UP) ? node.error().orElse(null) : null);
 	}
 
 	private NodeState state(NodeStatus node) {
-		if (!node.isVoting()) {
+		if (!node.available()) {
 			return NodeState.DOWN;
 		}
 		Long failed = this.failedAt.get(node.name());
@@ -88,9 +88,10 @@ class NodeMonitor implements RedlockObserver {
 		handles.forEach((lock) -> ttls.put(lock.fencingToken(), lock.ttl().toMillis()));
 		return status.held()
 			.stream()
-			.map((lock) -> new LockView(String.join(", ", lock.resources()), lock.thread(), lock.token().orElse(0),
-					lock.remainingValidity().toMillis(),
-					ttls.getOrDefault(lock.token().orElse(0), lock.remainingValidity().toMillis()), lock.extensions()))
+			.map((lock) -> new LockView(String.join(", ", lock.resources()), lock.thread(),
+					lock.fencingToken().orElse(0), lock.remainingValidity().toMillis(),
+					ttls.getOrDefault(lock.fencingToken().orElse(0), lock.remainingValidity().toMillis()),
+					lock.extensions()))
 			.filter((lock) -> lock.remainingMillis() > 0)
 			.sorted(Comparator.comparing(LockView::resource))
 			.toList();

@@ -1,4 +1,4 @@
-package io.github.redlock.actuate;
+package io.github.redlock.autoconfigure;
 
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -48,8 +48,9 @@ class RedlockMetricsTests {
 
 	private static List<String> names() throws IllegalAccessException {
 		List<String> names = new ArrayList<>();
-		for (Field field : RedlockMetrics.class.getFields()) {
-			if (Modifier.isStatic(field.getModifiers())) {
+		for (Field field : RedlockMetrics.class.getDeclaredFields()) {
+			if (Modifier.isStatic(field.getModifiers()) && !Modifier.isPrivate(field.getModifiers())
+					&& !field.isSynthetic()) {
 				names.add((String) field.get(null));
 			}
 		}

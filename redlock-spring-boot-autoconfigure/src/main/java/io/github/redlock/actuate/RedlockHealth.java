@@ -1,0 +1,102 @@
+package io.github.redlock.actuate;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockStatus;
+import io.github.redlock.RedlockStatus.NodeStatus;
+import io.github.redlock.core.DefaultRedlock;
+
+/**
+ * The health of a node set, independent of the Spring Boot version.
+ *
+ * @param up whether a quorum of nodes is available
+ * @param details the health details: {@code state}, {@code availableNodes},
+ * {@code totalNodes}, {@code quorum}, {@code quorumMargin}, {@code nodes} and, if node
+ * lists are incompatible, {@code conflict}
+ * @since 0.1.0
+ */
+public record RedlockHealth(boolean up, Map<String, Object> details) {
+
+	/** A safety net only: a silent node already fails after the command timeout. */
+	private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
+
+	private static final double NANOS_PER_MILLI = 1_000_000;
+
+	/**
+	 * Probe each available node once and report the result. Blocks for about one command
+	 * timeout at most.
+	 * @param redlock the instance to check; a proxy or a custom implementation is not
+	 * probed, and its {@link Redlock#status() status} is reported instead
+	 * @return the current health
+	 */
+	public static RedlockHealth of(Redlock redlock) {
+		Map<String, Object> details = new LinkedHashMap<>();
+		RedlockStatus status = probe(redlock, details);
+		details.put("state", (status.margin() < 0) ? State.NO_QUORUM
+				: (status.availableNodes() < status.nodes().size()) ? State.DEGRADED : State.HEALTHY);
+		details.put("availableNodes", status.availableNodes());
+		details.put("totalNodes", status.nodes().size());
+		details.put("quorum", status.quorum());
+		details.put("quorumMargin", status.margin());
+		status.membership().conflict().ifPresent((conflict) -> details.put("conflict", conflict));
+		details.put("nodes", nodes(status));
+		return new RedlockHealth(status.margin() >= 0, details);
+	}
+
+	private static RedlockStatus probe(Redlock redlock, Map<String, Object> details) {
+		try {
+			if (redlock instanceof DefaultRedlock client) {
+				return client.probe().get(PROBE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+			}
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+		catch (ExecutionException | TimeoutException ex) {
+			details.put("probeError", String.valueOf(ex));
+		}
+		return redlock.status();
+	}
+
+	/** Describe the nodes by name, for both the health details and the endpoint. */
+	static Map<String, Object> nodes(RedlockStatus status) {
+		Map<String, Object> nodes = new LinkedHashMap<>();
+		for (NodeStatus node : status.nodes()) {
+			Map<String, Object> details = new LinkedHashMap<>();
+			details.put("available", node.available());
+			details.put("timeInStateMillis", node.timeInState().toMillis());
+			node.server().ifPresent((server) -> details.put("server", server));
+			node.roundTrip().ifPresent((time) -> details.put("roundTripMillis", time.toNanos() / NANOS_PER_MILLI));
+			node.reason().ifPresent((reason) -> details.put("failure", reason));
+			node.error().ifPresent((error) -> details.put("error", error));
+			if (!node.warnings().isEmpty()) {
+				details.put("warnings", node.warnings());
+			}
+			nodes.put(node.name(), details);
+		}
+		return nodes;
+	}
+
+	/**
+	 * The values of the {@code state} detail.
+	 */
+	public enum State {
+
+		/** All nodes are available. */
+		HEALTHY,
+
+		/** Some nodes are unavailable, but locks can still be acquired. */
+		DEGRADED,
+
+		/** Too few nodes are available to acquire or extend locks. */
+		NO_QUORUM
+
+	}
+
+}

@@ -1,0 +1,196 @@
+package io.github.redlock.autoconfigure;
+
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockNotAcquiredException.Reason;
+import io.github.redlock.RedlockStatus.FailureReason;
+import io.github.redlock.RedlockStatus.NodeStatus;
+import io.github.redlock.core.DefaultRedlock;
+import io.github.redlock.spi.RedlockObserver;
+import io.github.redlock.spi.Vote;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
+
+/**
+ * Records the meters of a node set. Meters are tagged with the lock name but never with a
+ * resource, because the number of resources is unbounded. Thread-safe.
+ */
+final class RedlockMetrics implements RedlockObserver {
+
+	static final String ACQUIRE = "redlock.acquire";
+
+	static final String QUEUE = "redlock.queue";
+
+	static final String HOLD = "redlock.hold";
+
+	static final String LOST = "redlock.lost";
+
+	static final String EXTENSIONS_FAILED = "redlock.extensions.failed";
+
+	static final String RELEASES_UNCONFIRMED = "redlock.releases.unconfirmed";
+
+	static final String NODE_ERRORS = "redlock.node.errors";
+
+	static final String HELD = "redlock.held";
+
+	static final String WAITERS = "redlock.waiters";
+
+	static final String NODE_AVAILABLE = "redlock.node.available";
+
+	static final String NODES_AVAILABLE = "redlock.nodes.available";
+
+	static final String NODES_QUARANTINED = "redlock.nodes.quarantined";
+
+	static final String QUORUM_MARGIN = "redlock.quorum.margin";
+
+	static final String NODES_CONFLICT = "redlock.nodes.conflict";
+
+	private static final String NO_NAME = "none";
+
+	private final MeterRegistry registry;
+
+	private final String set;
+
+	/** Cached because a lookup in the registry is too slow for every lock. */
+	private final Map<Key, Timer> timers = new ConcurrentHashMap<>();
+
+	/** The lock names whose counters have been registered. */
+	private final Set<String> lockNames = ConcurrentHashMap.newKeySet();
+
+	RedlockMetrics(MeterRegistry registry) {
+		this(registry, "");
+	}
+
+	private RedlockMetrics(MeterRegistry registry, String set) {
+		this.registry = registry;
+		this.set = set;
+	}
+
+	@Override
+	public RedlockObserver forClient(String name) {
+		return new RedlockMetrics(this.registry, name);
+	}
+
+	/** Register the gauges of a node set. */
+	void bind(RedlockSet set) {
+		Tags tags = Tags.of("set", set.name());
+		DefaultRedlock redlock = set.redlock();
+		gauge(HELD, "Number of locks held by this instance", tags, redlock, DefaultRedlock::countHeld);
+		gauge(WAITERS, "Number of callers waiting for a lock in this instance", tags, redlock,
+				DefaultRedlock::countWaiting);
+		for (NodeStatus node : redlock.nodes().nodes()) {
+			gauge(NODE_AVAILABLE, "Whether the node is available (1) or not (0)", tags.and("node", node.name()),
+					redlock,
+					(each) -> count(each, (status) -> status.available() && status.name().equals(node.name())));
+		}
+		gauge(NODES_AVAILABLE, "Number of available nodes", tags, redlock, (each) -> each.nodes().availableNodes());
+		gauge(NODES_QUARANTINED, "Number of nodes in the restart quarantine", tags, redlock,
+				(each) -> count(each, (status) -> !status.available()
+						&& status.reason().filter(FailureReason.QUARANTINED::equals).isPresent()));
+		gauge(QUORUM_MARGIN, "Number of additional node failures that can be tolerated; negative without a quorum",
+				tags, redlock, (each) -> each.nodes().margin());
+		gauge(NODES_CONFLICT, "Whether another instance uses an incompatible node list (1) or not (0)", tags, redlock,
+				(each) -> each.nodes().membership().conflict().isPresent() ? 1 : 0);
+	}
+
+	private void gauge(String meter, String description, Tags tags, DefaultRedlock redlock,
+			ToDoubleFunction<DefaultRedlock> value) {
+		Gauge.builder(meter, redlock, value).description(description).tags(tags).register(this.registry);
+	}
+
+	private static long count(DefaultRedlock redlock, Predicate<NodeStatus> nodes) {
+		return redlock.nodes().nodes().stream().filter(nodes).count();
+	}
+
+	/**
+	 * Also register the failure counters, because a monitoring system cannot detect the
+	 * first increment of a counter that did not exist before.
+	 */
+	@Override
+	public void acquired(String name, LockHandle lock, Duration took, Duration queued) {
+		acquisition(name, "acquired", took, queued);
+		if (this.lockNames.add(name)) {
+			lost(name);
+			extensionsFailed(name);
+			releasesUnconfirmed(name);
+		}
+	}
+
+	@Override
+	public void notAcquired(String name, Reason reason, Duration took, Duration queued) {
+		acquisition(name, reason.name().toLowerCase(Locale.ROOT), took, queued);
+	}
+
+	private void acquisition(String name, String outcome, Duration took, Duration queued) {
+		timer(ACQUIRE, "Duration of lock acquisitions, including waiting", name, Tags.of("outcome", outcome))
+			.record(took);
+		if (!queued.isZero()) {
+			timer(QUEUE, "Time spent in the wait queue of this instance", name, Tags.empty()).record(queued);
+		}
+	}
+
+	@Override
+	public void extensionFailed(String name) {
+		extensionsFailed(name).increment();
+	}
+
+	@Override
+	public void ended(String name, End end, Duration held) {
+		timer(HOLD, "Time for which locks were held", name, Tags.empty()).record(held);
+		switch (end) {
+			case LOST -> lost(name).increment();
+			case UNCONFIRMED -> releasesUnconfirmed(name).increment();
+			case RELEASED -> {
+			}
+		}
+	}
+
+	@Override
+	public void nodeFailed(String node, Vote.Failed.Reason reason) {
+		counter(NODE_ERRORS, "Number of failed requests to a node", Tags.of("set", this.set, "node", node, "reason",
+				reason.toFailureReason().name().toLowerCase(Locale.ROOT)))
+			.increment();
+	}
+
+	private Counter lost(String name) {
+		return counter(LOST, "Number of locks lost before their release", tags(name));
+	}
+
+	private Counter extensionsFailed(String name) {
+		return counter(EXTENSIONS_FAILED, "Number of extension attempts that did not reach a quorum", tags(name));
+	}
+
+	private Counter releasesUnconfirmed(String name) {
+		return counter(RELEASES_UNCONFIRMED, "Number of releases not confirmed by a quorum", tags(name));
+	}
+
+	private Counter counter(String meter, String description, Tags tags) {
+		return Counter.builder(meter).description(description).tags(tags).register(this.registry);
+	}
+
+	private Timer timer(String meter, String description, String name, Tags more) {
+		return this.timers.computeIfAbsent(new Key(meter, name, more),
+				(key) -> Timer.builder(meter)
+					.description(description)
+					.tags(tags(name).and(more))
+					.register(this.registry));
+	}
+
+	private Tags tags(String name) {
+		return Tags.of("set", this.set, "name", name.isEmpty() ? NO_NAME : name);
+	}
+
+	private record Key(String meter, String name, Tags more) {
+	}
+
+}
