@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -21,8 +22,9 @@ class LeaderElectionGuideTests {
 	@Test
 	@Timeout(20)
 	void leaderStepsDownWithoutDelayingShutdown() {
-		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
-			.withPropertyValues("redlock.mode=in-memory")
+		new ApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class, LifecycleAutoConfiguration.class))
+			.withPropertyValues("redlock.mode=in-memory", "spring.lifecycle.timeout-per-shutdown-phase=1m")
 			.withBean(Indexer.class)
 			.withUserConfiguration(IndexerConfiguration.class)
 			.run((context) -> {
