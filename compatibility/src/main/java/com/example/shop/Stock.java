@@ -21,7 +21,7 @@ public class Stock {
 		return work.get();
 	}
 
-	@DistributedLock(name = "stock", key = "#item", waitTime = 0, onUnavailable = LockFailurePolicy.FALLBACK,
+	@DistributedLock(name = "stock", key = "#item", waitTime = 0, onContention = LockFailurePolicy.FALLBACK,
 			fallback = "sold")
 	public String reserve(String item) {
 		return "reserved";

@@ -36,7 +36,7 @@ public final class CurrentLock {
 		return find().orElseThrow(() -> new IllegalStateException(
 				"The current thread holds no distributed lock. Possible causes: self-invocation bypassed the proxy"
 						+ " of a @DistributedLock method; the code runs on another thread; it is part of a Mono, a Flux"
-						+ " or a coroutine (use ReactiveCurrentLock.get()); redlock.enabled is false; or a test slice"
+						+ " or a coroutine (use ReactiveCurrentLock.get()); or a test slice"
 						+ " lacks @AutoConfigureRedlock"));
 	}
 

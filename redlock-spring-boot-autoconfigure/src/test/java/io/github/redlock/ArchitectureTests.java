@@ -42,8 +42,8 @@ class ArchitectureTests {
 	void apiAndSpiKnowTheJdkOnly() {
 		only(ROOT + ".spi", "java..", "org.jspecify..", ROOT, ROOT + ".spi");
 		only(ROOT + ".event", "java..", "org.jspecify..", ROOT, ROOT + ".event");
-		only(ROOT, "java..", "org.jspecify..", "org.springframework.data.redis.connection", ROOT + ".event", ROOT,
-				ROOT + ".spi");
+		only(ROOT, "java..", "org.jspecify..", "reactor..", "org.springframework.data.redis.connection",
+				ROOT + ".event", ROOT, ROOT + ".spi");
 		only(ROOT + ".annotation", "java..", "org.jspecify..", "org.springframework.core.annotation..",
 				"org.springframework.aot.hint.annotation..", ROOT, ROOT + ".annotation");
 	}
@@ -163,6 +163,8 @@ class ArchitectureTests {
 			.resideInAPackage(ROOT + "..")
 			.and()
 			.doNotHaveSimpleName("SystemTime")
+			.and()
+			.doNotHaveSimpleName("DisabledLockHandle")
 			.should()
 			.callMethod(System.class, "nanoTime")
 			.orShould()

@@ -2,6 +2,7 @@ package io.github.redlock.annotation;
 
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
+import java.lang.annotation.Repeatable;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
@@ -10,251 +11,325 @@ import java.util.concurrent.TimeUnit;
 import io.github.redlock.LockMode;
 
 import org.springframework.aot.hint.annotation.Reflective;
+import org.springframework.core.annotation.AliasFor;
 
 /**
- * Runs a method while a distributed lock is held: acquires it before the method, extends
- * it while the method runs, releases it afterwards. <pre class="code">
- * &#64;DistributedLock(key = "'order:' + #order.id", ttl = 10_000)
+ * Indicates that a method runs under a distributed lock. The lock is acquired before the
+ * method, renewed while it runs, and released afterwards. <pre class="code">
+ * &#64;DistributedLock(name = "order", key = "#order.id", ttlString = "10s")
  * public Receipt pay(Order order) { ... }
  * </pre>
  * <p>
- * <b>What is locked.</b> The resource is the evaluated {@link #key()}; with a
- * {@link #name()} it is {@code name:key}; with a name alone, the name; with neither, the
- * method's fully qualified name. Several keys are locked together or not at all.
+ * The locked resource is the evaluated {@link #key()}, or {@code name:key} if a
+ * {@link #name()} is set. Without a key, the resource is the name or, by default, the
+ * fully qualified method name. The method can obtain its lock and fencing token from
+ * {@link io.github.redlock.CurrentLock} or {@link io.github.redlock.ReactiveCurrentLock}.
+ * All string attributes support <code>${...}</code> placeholders. An invalid declaration
+ * fails application startup.
+ *
+ * <h2>Failures</h2>
  * <p>
- * <b>What the caller sees.</b> The method's result or exception, unchanged. If there is
- * no lock to be had, the method does not run and a
- * {@link io.github.redlock.LockNotAcquiredException} is thrown, unless
- * {@link #onUnavailable()} says otherwise. If the lock was lost while the method ran, a
- * normal return becomes a {@link io.github.redlock.LockLostException}, and to an
- * exception the loss is attached as suppressed, unless {@link #onLost()} says otherwise.
- * A release that too few nodes confirmed is reported to listeners and attached to an
- * exception of the method, but never hides a result.
+ * If the lock cannot be acquired, the method does not run and a
+ * {@link io.github.redlock.LockNotAcquiredException} is thrown; see
+ * {@link #onContention()} and {@link #onNoQuorum()} for alternatives. If the lock is lost
+ * while the method runs, a {@link io.github.redlock.LockLostException} replaces the
+ * result; see {@link #onLost()}. A release that no quorum confirms is logged, but never
+ * replaces a result.
+ *
+ * <h2>Asynchronous methods</h2>
  * <p>
- * <b>Methods that finish later.</b> Where the method returns a
- * {@link java.util.concurrent.CompletableFuture}, {@code CompletionStage} or
- * {@code Future}, the lock is held until that completes; the caller gets its future at
- * once and is not blocked, and the method is called on a thread of the lock's executor as
- * soon as the lock is held. (With {@code @Async} it is called on the thread of that.) A
- * publisher, such as {@code Mono}, {@code Flux}, a type of RxJava, or a Kotlin
- * {@code Flow}, and a Kotlin {@code suspend} function take the lock anew with each
- * subscription, call the method then, and release on completion, error or cancellation;
- * these need Reactor on the class path. Cancelling what the caller got gives up waiting
- * or cancels the work, and the lock is released.
+ * If the method returns a {@code CompletableFuture}, {@code CompletionStage} or
+ * {@code Future}, the caller is not blocked and the lock is held until the future
+ * completes. The method runs on the lock's executor, or on the {@code @Async} executor if
+ * it has that annotation. If the method returns a publisher ({@code Mono}, {@code Flux},
+ * an RxJava type or a Kotlin {@code Flow}) or is a suspending function, each subscription
+ * acquires the lock, invokes the method, and releases the lock on completion, error or
+ * cancellation. This requires Reactor.
+ *
+ * <h2>Multiple locks</h2>
  * <p>
- * <b>Nesting.</b> A locked method called from others that hold all its resources, on the
- * same thread or in the same reactive chain, joins their locks, whatever its own
- * attributes, and does not wait for itself. (A blocking method somewhere inside a
- * reactive chain does not see the locks of that.) If it needs some of the held resources
- * and others besides, that is an {@link IllegalStateException}: lock them together in the
- * outer method. Inside the method, {@link io.github.redlock.CurrentLock} gives the lock
- * and its fencing token.
+ * This annotation is repeatable and can be used as a meta-annotation. A method runs under
+ * all locks that are declared on it, on the methods it overrides or implements, and on
+ * its class, superclasses and interfaces. A type-level annotation applies to the public
+ * methods of that type and its subtypes. If two declarations have the same {@code name},
+ * {@code key} and {@code redlock}, the more specific one replaces the other: a method
+ * overrides a type, and an implementation overrides an interface or superclass. If
+ * neither is more specific and their other attributes conflict, startup fails.
  * <p>
- * <b>Transactions.</b> The lock lies around a transaction of the same method: the release
- * comes after the commit or rollback. Where the caller has a transaction already, the
- * release waits for the end of that one; see {@link #releaseAfterTransaction()}.
+ * Locks with a wait time of zero, such as {@link ScheduledLock}, are acquired first,
+ * followed by the others. Within each group, locks are acquired in the natural order of
+ * their resource names, so that {@code transfer(a, b)} and {@code transfer(b, a)} cannot
+ * deadlock. Locks are released in reverse order. If one lock cannot be acquired, the
+ * earlier locks are released immediately, regardless of {@link #holdAtLeast()}, and the
+ * failure policy of that lock applies. {@code CurrentLock.get()} returns the lock of the
+ * first, most specific declaration; direct annotations precede composed annotations.
+ *
+ * <h2>Reentrancy</h2>
  * <p>
- * <b>Where it works.</b> On methods of Spring beans, called through the bean's proxy, and
- * on classes, where it stands for every public method that has no annotation of its own;
- * also on interfaces, superclasses, and as a meta-annotation, whose attributes
- * {@code @AliasFor} may rename or fix. On a private, static or final method the
- * application does not start, unless {@code redlock.annotation.on-unadvisable=warn}. A
- * call from within the same object does not pass through the proxy and takes no lock;
- * {@link io.github.redlock.CurrentLock#assertLocked(String...)} finds that out.
+ * If the calling thread or reactive chain already holds all requested resources, the
+ * method reenters the existing lock, which keeps its TTL and other settings. Requesting
+ * held resources together with new ones in one annotation, or upgrading a read lock,
+ * causes an {@link IllegalStateException}. A blocking method that is called from an
+ * operator of a reactive chain does not see the locks of that chain.
+ *
+ * <h2>Transactions</h2>
  * <p>
- * {@code ${...}} placeholders work in every string. Everything that can be checked is
- * checked at start-up.
+ * The lock surrounds the transaction of the same method, so it is released after the
+ * commit or rollback. If the lock is known to be lost before a commit, the transaction is
+ * rolled back, unless {@link #onLost()} is {@link LockLossPolicy#LOG LOG}. This also
+ * applies to transactions that start inside the method, through another
+ * {@code @Transactional} method or a {@code TransactionTemplate}, but not through a
+ * reactive {@code TransactionalOperator}. If the loss is detected after a commit,
+ * {@link io.github.redlock.LockLostException#isCommitted()} returns {@code true}. For a
+ * transaction that the caller started, see {@link #releaseAfterTransaction()}.
+ *
+ * <h2>Proxies</h2>
+ * <p>
+ * As with {@code @Transactional}, self-invocation bypasses the proxy, so no lock is
+ * acquired; {@link io.github.redlock.CurrentLock#assertLocked(String...)} detects this.
+ * Annotating a private, static or final method fails startup, unless
+ * {@code redlock.annotation.on-unadvisable} is {@code warn}. If {@code redlock.enabled}
+ * is {@code false}, methods run without locking and {@code CurrentLock} returns a handle
+ * that is never lost.
  *
  * @since 0.1.0
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ ElementType.METHOD, ElementType.TYPE })
+@Repeatable(DistributedLock.List.class)
 @Reflective
 public @interface DistributedLock {
 
-	/** The value of a number that is not set. */
+	/** Marks a numeric attribute as not set. */
 	long UNSET = Long.MIN_VALUE;
 
 	/**
-	 * What to lock. One of
-	 * <ul>
-	 * <li>a SpEL expression over parameters by name ({@code #order.id}) or position
-	 * ({@code #p0}, {@code #a0}), {@code #root.method}, {@code #root.target},
-	 * {@code #root.targetClass}, {@code #root.args}, and beans ({@code @bean});</li>
-	 * <li>a template, if it contains <code>#{</code>: <code>user-#{#id}</code>;</li>
-	 * <li>literal text, if it contains none of <code>#'"@()[]{}</code>:
-	 * {@code nightly-report}. Text that is the name of a parameter, or begins with it and
-	 * a dot, such as {@code order.id}, is refused: it is most likely meant as
-	 * {@code #order.id}.</li>
-	 * </ul>
-	 * Parameter names are those of the declaration that has the annotation, also where a
-	 * class that implements it uses others. Evaluated once, before the method runs.
-	 * <p>
-	 * A key has to be a name: text, a character, a number, a boolean, an enum constant, a
-	 * UUID, or a date or time of {@code java.time}. Numbers are written without zeros at
-	 * the end of a fraction, so that 1, 1.0 and 1.00 are one resource. A collection or
-	 * array gives one key per element. Anything else, also as a part of a text, and null,
-	 * blank and empty results are an {@link IllegalArgumentException}, or refused at
-	 * start-up where the declared types show it.
-	 * @return the expressions, none by default
+	 * Alias for {@link #key()}.
+	 * @return the keys
 	 */
+	@AliasFor("key")
+	String[] value() default {};
+
+	/**
+	 * The keys to lock, which are acquired together or not at all. Each key is one of the
+	 * following:
+	 * <ul>
+	 * <li>Literal text, if it contains none of <code>#'"@()[]{}</code>, for example
+	 * {@code nightly-report}. A literal that is the name of a parameter, or starts with
+	 * that name and a dot, is rejected because a {@code #} is probably missing.</li>
+	 * <li>A template, if it contains <code>#{</code>, for example
+	 * <code>user-#{#id}</code>.</li>
+	 * <li>A SpEL expression that can refer to parameters by name ({@code #order.id}) or
+	 * index ({@code #p0}, {@code #a0}), to beans ({@code @bean}), and to
+	 * {@code #root.method}, {@code #root.target}, {@code #root.targetClass} and
+	 * {@code #root.args}. Parameter names are taken from the annotated declaration.</li>
+	 * </ul>
+	 * <p>
+	 * Keys are evaluated once per call, before any lock is acquired. A key or key part
+	 * must be a string, character, number, boolean, enum constant, UUID,
+	 * {@code java.time} value, or a record of these types. Equal numbers such as 1 and
+	 * 1.0 produce the same key. A record produces its component values in declaration
+	 * order, separated by commas; if there are several, commas and backslashes in them
+	 * are escaped with a backslash. A collection or array produces one key per element.
+	 * Any other value, {@code null}, a blank string or an empty collection causes an
+	 * {@link IllegalArgumentException}, and the method does not run.
+	 * @return the keys, none by default
+	 */
+	@AliasFor("value")
 	String[] key() default {};
 
 	/**
-	 * A name put in front of every key, with a colon between.
-	 * @return the name, empty for none
+	 * The prefix of every key, separated from it by a colon. The name also identifies the
+	 * lock in metrics. It is literal text; an expression is rejected at startup.
+	 * @return the name, empty by default
 	 */
 	String name() default "";
 
 	/**
-	 * How long the nodes keep the lock between two extensions, in {@link #timeUnit()}.
-	 * Positive; at least 3 ms with the default drift factor. By default
-	 * {@code redlock.ttl} holds. Excludes {@link #ttlString()}.
-	 * @return the ttl
+	 * The lock's TTL in {@link #timeUnit()}, which bounds how long the resource stays
+	 * locked if the holder crashes. Must be positive. Defaults to {@code redlock.ttl}.
+	 * @return the TTL
 	 */
 	long ttl() default UNSET;
 
 	/**
-	 * The ttl as text: {@code 10s}, {@code PT10S}, a number in {@link #timeUnit()}, or a
-	 * placeholder for one of these. Excludes {@link #ttl()}.
-	 * @return the ttl, empty for none
+	 * The TTL as a string, such as {@code 10s}, {@code PT10S}, or a number in
+	 * {@link #timeUnit()}. Cannot be combined with {@link #ttl()}.
+	 * @return the TTL
 	 */
 	String ttlString() default "";
 
 	/**
-	 * How long to wait for the lock, in {@link #timeUnit()}. With zero, the caller does
-	 * not wait for a holder; of several simultaneous callers, one acquires a free lock.
-	 * By default {@code redlock.wait-time} holds, or, where that is not set, the retry
-	 * settings. Excludes {@link #waitTimeString()}.
+	 * The maximum time to wait for the lock, in {@link #timeUnit()}. If zero, the caller
+	 * does not wait for another holder. Defaults to {@code redlock.wait-time} or, if that
+	 * property is not set, to the retry settings.
 	 * @return the wait time
 	 */
 	long waitTime() default UNSET;
 
 	/**
-	 * The wait time as text; see {@link #ttlString()} for the forms. Excludes
+	 * The wait time in the format of {@link #ttlString()}. Cannot be combined with
 	 * {@link #waitTime()}.
-	 * @return the wait time, empty for none
+	 * @return the wait time
 	 */
 	String waitTimeString() default "";
 
 	/**
-	 * The unit of {@link #ttl()}, {@link #waitTime()} and of plain numbers in their text
-	 * forms.
+	 * The unit of all durations that are given as plain numbers. To catch a forgotten
+	 * unit, a positive number below 1000 milliseconds (100 for the wait time) is
+	 * rejected; write such a duration as a string, for example {@code "500ms"}.
 	 * @return the unit, milliseconds by default
 	 */
 	TimeUnit timeUnit() default TimeUnit.MILLISECONDS;
 
 	/**
-	 * Whether the lock is extended for as long as the method runs, unless
-	 * {@code redlock.auto-extend.enabled} switches that off for all. Where it is not
-	 * extended, the lock is lost when the ttl is over, and so reported.
+	 * Whether to renew the lock while the method runs. Without renewal, the lock is lost
+	 * when its TTL elapses. Setting {@code redlock.auto-extend.enabled} to {@code false}
+	 * disables renewal regardless of this attribute.
 	 * @return {@code true} by default
 	 */
 	boolean autoExtend() default true;
 
 	/**
-	 * How long the resource stays locked even if the method ends sooner, in
-	 * {@link #timeUnit()}, counted from the acquisition. The caller does not wait for it.
-	 * For scheduled jobs: one that is done in 5 ms must not start again on a machine
-	 * whose clock is behind. Not longer than the ttl unless the lock is extended.
-	 * Excludes {@link #holdAtLeastString()}.
-	 * @return the minimum, none by default
+	 * The minimum time that the resource stays locked, in {@link #timeUnit()} and
+	 * measured from the acquisition. The caller does not wait for this time to elapse.
+	 * Must not exceed the TTL if renewal is disabled.
+	 * @return the minimum hold time, none by default
 	 */
 	long holdAtLeast() default UNSET;
 
 	/**
-	 * The minimum as text; see {@link #ttlString()} for the forms. Excludes
-	 * {@link #holdAtLeast()}.
-	 * @return the minimum, empty for none
+	 * The minimum hold time in the format of {@link #ttlString()}. Cannot be combined
+	 * with {@link #holdAtLeast()}.
+	 * @return the minimum hold time
 	 */
 	String holdAtLeastString() default "";
 
 	/**
-	 * The longest that the lock is held, in {@link #timeUnit()}, counted from the
-	 * acquisition: auto-extension ends there, and the lock is lost, so that a holder that
-	 * is stuck does not keep it for ever. Positive, and not less than
-	 * {@link #holdAtLeast()}. By default {@code redlock.max-hold} holds. Excludes
-	 * {@link #maxHoldString()}.
-	 * @return the maximum
+	 * The maximum time that the lock is held, in {@link #timeUnit()} and measured from
+	 * the acquisition. After this time the lock is lost, so a stuck method cannot hold it
+	 * forever. Must be positive and not less than {@link #holdAtLeast()}. Defaults to
+	 * {@code redlock.max-hold}.
+	 * @return the maximum hold time
 	 */
 	long maxHold() default UNSET;
 
 	/**
-	 * The maximum as text; see {@link #ttlString()} for the forms. Excludes
-	 * {@link #maxHold()}.
-	 * @return the maximum, empty for none
+	 * The maximum hold time in the format of {@link #ttlString()}. Cannot be combined
+	 * with {@link #maxHold()}.
+	 * @return the maximum hold time
 	 */
 	String maxHoldString() default "";
 
 	/**
-	 * What happens when somebody else holds the lock and the waiting is over.
-	 * @return the reaction, an exception by default
+	 * The policy to apply if another caller still holds the lock when the wait ends. By
+	 * default, the {@link #fallback()} method is called if there is one, and an exception
+	 * is thrown otherwise.
+	 * @return the policy
 	 */
-	LockFailurePolicy onUnavailable() default LockFailurePolicy.THROW;
+	LockFailurePolicy onContention() default LockFailurePolicy.DEFAULT;
 
 	/**
-	 * What happens when the nodes cannot say: too few of them answered, or they answered
-	 * too late. An outage is not contention: if every instance skipped the method, nobody
-	 * would do its work. An interrupted wait always throws.
-	 * @return the reaction, an exception by default
+	 * The policy to apply if too few Redis nodes respond in time. By default, an
+	 * exception is thrown even if there is a {@link #fallback()} method, because during
+	 * an outage every instance would fall back and none would do the work. An interrupted
+	 * wait and a closed {@code Redlock} always cause an exception.
+	 * @return the policy
 	 */
-	LockFailurePolicy onNoQuorum() default LockFailurePolicy.THROW;
+	LockFailurePolicy onNoQuorum() default LockFailurePolicy.DEFAULT;
 
 	/**
-	 * The method called instead where a reaction is {@link LockFailurePolicy#FALLBACK}:
-	 * its name, of the same bean, with the same parameters and optionally a
-	 * {@link io.github.redlock.LockNotAcquiredException} (or a type above it) after them,
-	 * and a result that fits. It may be private. Checked at start-up.
-	 * @return the name, empty for none
+	 * The name of a method of the same bean to call instead if another caller holds the
+	 * lock. To call it during an outage as well, set {@link #onNoQuorum()} to
+	 * {@link LockFailurePolicy#FALLBACK FALLBACK}.
+	 * <p>
+	 * The fallback method must have the same parameters, optionally followed by a
+	 * {@link io.github.redlock.LockNotAcquiredException}, a compatible return type, and
+	 * no lock annotation. It is called through the proxy if possible, so that its own
+	 * advice, such as {@code @Transactional}, applies. A private method is called
+	 * directly.
+	 * @return the method name, empty by default
 	 */
 	String fallback() default "";
 
 	/**
-	 * What happens when the lock is lost while the method runs.
-	 * @return the reaction, an exception after the method by default
+	 * The policy to apply if the lock is lost while the method runs.
+	 * @return the policy, {@link LockLossPolicy#FAIL} by default
 	 */
 	LockLossPolicy onLost() default LockLossPolicy.FAIL;
 
 	/**
-	 * Whether the release waits for the end of a transaction that the caller had begun.
-	 * Otherwise it comes when the method ends, and the next holder may read what is not
-	 * committed yet. The lock is extended until then; if it is lost before the commit,
-	 * the transaction is rolled back with a {@link io.github.redlock.LockLostException}.
-	 * Only transactions that are bound to a thread are waited for, not those of a
-	 * reactive chain. A method with a transaction of its own ({@code REQUIRES_NEW}), or
-	 * with none ({@code NOT_SUPPORTED}), does not wait: what it did is committed when it
-	 * ends.
+	 * Whether to hold the lock until a transaction that the caller started has completed,
+	 * so that the next holder sees the committed data. Later calls in the same
+	 * transaction reenter the lock. If the lock is lost before the commit, the
+	 * transaction is rolled back, unless {@link #onLost()} is {@link LockLossPolicy#LOG
+	 * LOG}. Set this attribute to {@code false} on a read method if the same transaction
+	 * later needs the write lock.
+	 * <p>
+	 * The lock is always released when the method completes if it is a semaphore permit
+	 * ({@link #permits()} above 1, or {@link #permitsString()}), if the method is
+	 * asynchronous or reactive, or if its propagation is {@code REQUIRES_NEW} or
+	 * {@code NOT_SUPPORTED}.
 	 * @return {@code true} by default
 	 */
 	boolean releaseAfterTransaction() default true;
 
 	/**
 	 * The lock mode. Any number of callers can hold a {@link LockMode#READ read lock}
-	 * concurrently. A read lock requires a single key and has no fencing token.
+	 * concurrently. A read lock requires a single key, has no fencing token, and cannot
+	 * be combined with permits.
 	 * @return the mode, {@link LockMode#EXCLUSIVE} by default
 	 */
 	LockMode mode() default LockMode.EXCLUSIVE;
 
 	/**
-	 * The maximum number of concurrent callers across all instances. A value above 1
-	 * requires a single key, and the lock has no fencing token.
+	 * The maximum number of concurrent callers across all instances, from 1 to
+	 * {@value io.github.redlock.LockOptions#MAX_PERMITS}. A value above 1 requires a
+	 * single key, and the lock has no fencing token.
 	 * @return the number of permits, 1 by default
 	 */
 	int permits() default 1;
 
 	/**
-	 * A SpEL expression, with the same variables as {@link #key()}; where it is false,
-	 * the method runs without a lock.
-	 * @return the condition, empty for always
+	 * The number of permits as a placeholder, such as <code>${partner.permits}</code>, or
+	 * as a SpEL expression that is evaluated for each call, such as
+	 * {@code #tenant.maxCalls}. The expression can use the same variables as
+	 * {@link #key()}. An invalid result causes an {@link IllegalArgumentException}, and
+	 * the method does not run. Cannot be combined with {@link #permits()}.
+	 * @return the number of permits
+	 */
+	String permitsString() default "";
+
+	/**
+	 * A SpEL expression that decides whether a call acquires this lock. It can use the
+	 * same variables as {@link #key()}. If the result is {@code false}, the method runs
+	 * without this lock.
+	 * @return the condition, empty by default to always lock
 	 */
 	String condition() default "";
 
 	/**
-	 * The name of the {@link io.github.redlock.Redlock} bean that takes the lock, or a
-	 * qualifier of it; for nodes under {@code redlock.sets.<name>} that name.
-	 * @return the name, empty for the primary or only one
+	 * The name or qualifier of the {@link io.github.redlock.Redlock} bean to use. For
+	 * nodes that are configured under {@code redlock.sets.<name>}, use that name.
+	 * @return the bean name, empty by default for the primary bean
 	 */
 	String redlock() default "";
+
+	/**
+	 * Container for repeated {@link DistributedLock} annotations.
+	 */
+	@Documented
+	@Retention(RetentionPolicy.RUNTIME)
+	@Target({ ElementType.METHOD, ElementType.TYPE })
+	@interface List {
+
+		/**
+		 * The repeated annotations.
+		 * @return the annotations
+		 */
+		DistributedLock[] value();
+
+	}
 
 }

@@ -1,25 +1,31 @@
 package io.github.redlock.annotation;
 
 /**
- * What a call does when there is no lock to be had. In none of the cases does the method
- * itself run.
+ * Determines what happens if a lock cannot be acquired. The annotated method does not run
+ * under any of these policies.
  *
  * @since 0.1.0
  */
 public enum LockFailurePolicy {
 
-	/** Throw the {@link io.github.redlock.LockNotAcquiredException}. */
+	/**
+	 * Use {@link #FALLBACK} on contention if a {@link DistributedLock#fallback()
+	 * fallback} method is named, and {@link #THROW} in all other cases.
+	 */
+	DEFAULT,
+
+	/** Throw a {@link io.github.redlock.LockNotAcquiredException}. */
 	THROW,
 
 	/**
-	 * Return nothing: {@code null}, an empty {@code Optional}, collection, map or array,
-	 * a future completed with that, or an empty publisher. Not possible where the result
-	 * cannot be nothing: of a primitive type, a {@code Single}, a type of Kotlin that is
-	 * not nullable.
+	 * Return an empty result: {@code null}, an empty {@code Optional}, collection, map,
+	 * array or publisher, or a future that is completed with an empty result. Rejected at
+	 * startup if the return type has no empty value, such as a primitive, an RxJava
+	 * {@code Single} or a non-nullable Kotlin type.
 	 */
 	SKIP,
 
-	/** Call the {@link DistributedLock#fallback()} method instead. */
+	/** Call the {@link DistributedLock#fallback() fallback} method. */
 	FALLBACK
 
 }

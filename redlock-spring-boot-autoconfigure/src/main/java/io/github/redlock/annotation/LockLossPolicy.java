@@ -1,29 +1,30 @@
 package io.github.redlock.annotation;
 
 /**
- * What happens when a lock is lost while its method runs. Events and a warning in the log
- * come in every case.
+ * Determines what happens if a lock is lost while its method runs. Under every policy,
+ * the loss is logged as a warning and published as an event.
  *
  * @since 0.1.0
  */
 public enum LockLossPolicy {
 
 	/**
-	 * Let the method finish, then throw a {@link io.github.redlock.LockLostException}
-	 * instead of returning; to an exception of the method the loss is attached as
-	 * suppressed.
+	 * Let the method finish, roll back transactions that have not yet committed, and
+	 * throw a {@link io.github.redlock.LockLostException} instead of returning the
+	 * result. If the method throws an exception, the loss is added to it as a suppressed
+	 * exception.
 	 */
 	FAIL,
 
 	/**
-	 * Interrupt the thread that runs the method, or cancel the future, subscription or
-	 * coroutine it returned, then throw a {@link io.github.redlock.LockLostException},
-	 * whatever the method does about it; an exception of the method is attached to that
-	 * as suppressed. The interrupt never outlives the method.
+	 * Interrupt the method's thread, or cancel its future, subscription or coroutine.
+	 * Then roll back transactions that have not yet committed and throw a
+	 * {@link io.github.redlock.LockLostException}, with any exception from the method
+	 * added as suppressed. The interrupt is cleared when the method ends.
 	 */
 	INTERRUPT,
 
-	/** Only log the loss, and return what the method returns. */
+	/** Only log the loss. Transactions commit, and the method's result is returned. */
 	LOG
 
 }

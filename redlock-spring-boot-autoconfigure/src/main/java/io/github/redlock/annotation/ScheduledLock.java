@@ -9,65 +9,79 @@ import java.lang.annotation.Target;
 import org.springframework.core.annotation.AliasFor;
 
 /**
- * Lets one instance of an application run a scheduled job at each tick; the others skip
- * it. <pre class="code">
+ * Indicates that only one instance runs a scheduled task at each scheduled time. The
+ * other instances skip that execution. <pre class="code">
  * &#64;Scheduled(cron = "0 0 3 * * *")
  * &#64;ScheduledLock(name = "nightly-report", holdAtLeast = "1m")
  * public void report() { ... }
  * </pre>
  * <p>
- * A {@link DistributedLock} that skips the method while somebody else holds the lock, and
- * keeps the lock for a while after it. An outage of the nodes does not count as the turn
- * of another instance: it throws.
+ * This is a composed {@link DistributedLock} that does not wait and skips the method on
+ * contention. If too few Redis nodes are available, a
+ * {@link io.github.redlock.LockNotAcquiredException} is thrown instead. It can be
+ * combined with {@code @DistributedLock} on the same method. Durations are strings such
+ * as {@code 30s} or {@code PT30S}, and all strings support <code>${...}</code>
+ * placeholders.
  *
  * @since 0.1.0
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
-@DistributedLock(waitTime = 0, onUnavailable = LockFailurePolicy.SKIP)
+@DistributedLock(waitTime = 0, onContention = LockFailurePolicy.SKIP)
 public @interface ScheduledLock {
 
 	/**
-	 * The name of the job, the same on all instances.
+	 * The name of the task, which must be the same on all instances. It is literal text;
+	 * use {@link #key()} for a part that depends on the arguments.
 	 * @return the name
 	 */
 	@AliasFor(annotation = DistributedLock.class)
 	String name();
 
 	/**
-	 * Longer than the clocks of the instances may differ, shorter than the time between
-	 * two ticks. For the forms see {@link DistributedLock#ttlString()}.
-	 * @return how long the job counts as run
+	 * The keys that distinguish executions of the same task, for example {@code #tenant}.
+	 * The locked resource is {@code name:key}.
+	 * @return the keys in the format of {@link DistributedLock#key()}, none by default
+	 */
+	@AliasFor(annotation = DistributedLock.class)
+	String[] key() default {};
+
+	/**
+	 * The minimum time that the task stays locked, measured from its start. Choose a
+	 * value above the clock difference between instances and below the scheduling
+	 * interval.
+	 * @return the minimum hold time
 	 */
 	@AliasFor(annotation = DistributedLock.class, attribute = "holdAtLeastString")
 	String holdAtLeast();
 
 	/**
-	 * How many instances run the job at each tick.
-	 * @return the number, 1 by default
+	 * The number of instances that run the task at each scheduled time.
+	 * @return the number of permits, 1 by default
 	 */
 	@AliasFor(annotation = DistributedLock.class)
 	int permits() default 1;
 
 	/**
-	 * When a job that is stuck loses its lock.
-	 * @return the maximum, empty for {@code redlock.max-hold}
+	 * The time after which a task that is still running loses its lock. Defaults to
+	 * {@code redlock.max-hold}.
+	 * @return the maximum hold time
 	 */
 	@AliasFor(annotation = DistributedLock.class, attribute = "maxHoldString")
 	String maxHold() default "";
 
 	/**
-	 * How long the nodes keep the lock between two extensions, and so how soon another
-	 * instance may run the job if this one dies.
-	 * @return the ttl, empty for {@code redlock.ttl}
+	 * The lock's TTL, which bounds how long the task stays locked if the instance crashes
+	 * while running it. Defaults to {@code redlock.ttl}.
+	 * @return the TTL
 	 */
 	@AliasFor(annotation = DistributedLock.class, attribute = "ttlString")
 	String ttl() default "";
 
 	/**
-	 * What happens when the lock is lost while the job runs.
-	 * @return the reaction
+	 * The policy to apply if the lock is lost while the task runs.
+	 * @return the policy, {@link LockLossPolicy#FAIL} by default
 	 */
 	@AliasFor(annotation = DistributedLock.class)
 	LockLossPolicy onLost() default LockLossPolicy.FAIL;

@@ -1,11 +1,8 @@
 /**
- * {@link io.github.redlock.annotation.DistributedLock} on a method or class, and
- * {@link io.github.redlock.annotation.ScheduledLock} for jobs. Nothing here depends on
- * Spring's proxies; {@link io.github.redlock.aop} makes the annotations work.
- * <p>
- * New attributes have a default that leaves annotated methods as they are. Attributes are
- * checked when the application starts, and the lock of a method may be taken by any
- * number of threads.
+ * Annotations that run methods of Spring beans under a distributed lock:
+ * {@link io.github.redlock.annotation.DistributedLock} for general use and
+ * {@link io.github.redlock.annotation.ScheduledLock} for scheduled tasks. Both are
+ * enabled by auto-configuration and validated at startup.
  */
 @NullMarked
 package io.github.redlock.annotation;

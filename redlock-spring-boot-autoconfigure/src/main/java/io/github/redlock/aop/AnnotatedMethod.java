@@ -2,21 +2,19 @@ package io.github.redlock.aop;
 
 import java.lang.reflect.Method;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.annotation.ScheduledLock;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.core.ParameterNameDiscoverer;
-import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.MergedAnnotation;
-
-import io.github.redlock.annotation.DistributedLock;
 
 /**
  * The method that an expression speaks of. Who wrote the expression saw the parameters of
@@ -25,16 +23,17 @@ import io.github.redlock.annotation.DistributedLock;
  *
  * @param method the method of the target class, which runs
  * @param declaration the method next to the annotation, whose parameter names count
- * @param targetClass the class of the bean
+ * @param locked describes the method in error messages
  */
-record AnnotatedMethod(Method method, Method declaration, Class<?> targetClass) {
+record AnnotatedMethod(Method method, Method declaration, LockedMethod locked) {
 
 	static final ParameterNameDiscoverer PARAMETER_NAMES = new DefaultParameterNameDiscoverer();
 
 	static AnnotatedMethod of(MergedAnnotation<DistributedLock> annotation, Method method, Class<?> targetClass) {
+		LockedMethod locked = new LockedMethod(method, annotation.getRoot().getType().equals(ScheduledLock.class));
 		Object source = annotation.getSource();
 		if (source instanceof Method declaration) {
-			return new AnnotatedMethod(method, declaration, targetClass);
+			return new AnnotatedMethod(method, declaration, locked);
 		}
 		// The annotation of a class or an interface speaks of the methods that it
 		// declares.
@@ -42,7 +41,7 @@ record AnnotatedMethod(Method method, Method declaration, Class<?> targetClass) 
 			.filter((candidate) -> isImplementedBy(candidate, method, targetClass))
 			.findFirst()
 			.orElse(method) : method;
-		return new AnnotatedMethod(method, declaration, targetClass);
+		return new AnnotatedMethod(method, declaration, locked);
 	}
 
 	/**
@@ -63,27 +62,15 @@ record AnnotatedMethod(Method method, Method declaration, Class<?> targetClass) 
 		return (names != null) ? Arrays.stream(names).filter(Objects::nonNull).toList() : List.of();
 	}
 
-	/**
-	 * How expressions speak of the parameters: by position, and by name if the class file
-	 * has the names.
-	 * @return the variables, each with its type
-	 */
-	Map<String, ResolvableType> variables() {
-		Map<String, ResolvableType> variables = new LinkedHashMap<>();
-		List<String> names = parameterNames();
-		for (int i = 0; i < this.method.getParameterCount(); i++) {
-			ResolvableType type = ResolvableType.forMethodParameter(this.method, i, this.targetClass);
-			variables.put("#p" + i, type);
-			variables.put("#a" + i, type);
-			if (i < names.size()) {
-				variables.put("#" + names.get(i), type);
-			}
-		}
-		return variables;
-	}
-
-	LockedMethod locked() {
-		return new LockedMethod(this.method);
+	/** Return the variables that an expression can use. */
+	List<String> variables() {
+		Stream<String> indexed = IntStream.range(0, this.method.getParameterCount())
+			.boxed()
+			.flatMap((i) -> Stream.of("p" + i, "a" + i));
+		return Stream.of(parameterNames().stream(), indexed, Stream.of("root", "this"))
+			.flatMap((names) -> names)
+			.map((name) -> "#" + name)
+			.toList();
 	}
 
 }

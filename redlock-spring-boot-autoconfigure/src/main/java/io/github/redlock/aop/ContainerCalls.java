@@ -54,7 +54,7 @@ final class ContainerCalls {
 	 */
 	private static Optional<Class<?>> callback(Method method, Class<?> type) {
 		// The annotation of a class does not mean the setters for parts of the container.
-		boolean own = LockAnnotations.findOwn(method).isPresent();
+		boolean own = LockAnnotations.findOwn(method).findAny().isPresent();
 		// By default, stop(Runnable) calls stop().
 		Method stop = ClassUtils.getMethodIfAvailable(type, "stop", Runnable.class);
 		boolean stops = method.getName().equals("stop") && stop != null

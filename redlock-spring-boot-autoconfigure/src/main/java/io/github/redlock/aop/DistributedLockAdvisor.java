@@ -1,16 +1,16 @@
 package io.github.redlock.aop;
 
 import java.lang.reflect.Method;
-import java.util.Optional;
+import java.util.List;
 import java.util.function.Supplier;
+
+import io.github.redlock.Redlock;
+import io.github.redlock.annotation.DistributedLock;
 
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.Ordered;
-
-import io.github.redlock.Redlock;
-import io.github.redlock.annotation.DistributedLock;
 
 /**
  * Puts the lock around every method that has {@link DistributedLock}. Its order places it
@@ -36,11 +36,17 @@ public final class DistributedLockAdvisor extends DefaultPointcutAdvisor {
 	 * @param beanFactory resolves placeholders, and beans in key expressions
 	 */
 	public DistributedLockAdvisor(Supplier<Redlock> redlock, ConfigurableListableBeanFactory beanFactory) {
-		super(new LockedMethods(), new DistributedLockInterceptor(redlock, beanFactory));
+		this(redlock, beanFactory, true);
+	}
+
+	/** Create an advisor that only provides placeholder handles unless it is enabled. */
+	public DistributedLockAdvisor(Supplier<Redlock> redlock, ConfigurableListableBeanFactory beanFactory,
+			boolean enabled) {
+		super(new LockedMethods(), new DistributedLockInterceptor(redlock, beanFactory, enabled));
 		setOrder(ORDER);
 	}
 
-	Optional<DistributedLockAttributes> attributes(Method method, Class<?> targetClass) {
+	List<DistributedLockAttributes> attributes(Method method, Class<?> targetClass) {
 		return ((DistributedLockInterceptor) getAdvice()).attributes(method, targetClass);
 	}
 
@@ -52,7 +58,7 @@ public final class DistributedLockAdvisor extends DefaultPointcutAdvisor {
 
 		@Override
 		public boolean matches(Method method, Class<?> targetClass) {
-			return LockAnnotations.find(method, targetClass).isPresent();
+			return !LockAnnotations.find(method, targetClass).isEmpty();
 		}
 
 	}

@@ -1,31 +1,33 @@
 package io.github.redlock.aop;
 
-import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-
-import org.aopalliance.intercept.MethodInvocation;
-import org.jspecify.annotations.Nullable;
-
-import org.springframework.beans.factory.BeanFactory;
 
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.LockFailurePolicy;
 import io.github.redlock.annotation.LockLossPolicy;
+import io.github.redlock.spi.LockRules;
+import io.github.redlock.spi.LockRules.Violation;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.factory.BeanFactory;
 
 /**
  * The parsed annotation of one method: every placeholder resolved, every value checked.
  *
- * @param method the method of the target class
+ * @param locked the method of the target class
  * @param kind when its work is over
  * @param keys the keys, none if the name says it all
  * @param name put in front of the keys, or the resource itself; empty for none
  * @param condition whether to lock, {@code null} for always
+ * @param permits the number of permits per call, {@code null} if it is constant
  * @param ttl the ttl, {@code null} for the default
  * @param options wait time, auto-extension and the bounds of holding
  * @param reactions what happens where there is no lock or it is lost
@@ -34,9 +36,9 @@ import io.github.redlock.annotation.LockLossPolicy;
  * @param redlock takes the lock; asked for at the first call, since an advisor is made
  * before ordinary beans
  */
-record DistributedLockAttributes(Method method, ResultKind kind, List<LockKeyExpression> keys, String name,
-		@Nullable LockExpression condition, @Nullable Duration ttl, LockOptions options, Reactions reactions,
-		boolean releaseAfterTransaction, Supplier<Redlock> redlock) {
+record DistributedLockAttributes(LockedMethod locked, ResultKind kind, List<LockKeyExpression> keys, String name,
+		@Nullable LockExpression condition, @Nullable LockExpression permits, @Nullable Duration ttl,
+		LockOptions options, Reactions reactions, boolean releaseAfterTransaction, Supplier<Redlock> redlock) {
 
 	/**
 	 * The ttl where this lock takes it.
@@ -52,6 +54,29 @@ record DistributedLockAttributes(Method method, ResultKind kind, List<LockKeyExp
 	LockOptions actualOptions() {
 		boolean switchedOff = this.options.autoExtend().orElse(true) && !defaults().autoExtend().orElse(true);
 		return switchedOff ? this.options.toBuilder().autoExtend(false).build() : this.options;
+	}
+
+	/** Add the number of permits for one call to the given options. */
+	LockOptions withPermits(LockOptions options, MethodInvocation invocation, BeanFactory beanFactory) {
+		if (this.permits == null) {
+			return options;
+		}
+		String value = String.valueOf(ResourceName.of(this.permits.value(invocation, beanFactory)));
+		Optional<Violation> violation = checkPermits(value);
+		if (violation.isPresent()) {
+			throw this.permits.unusable(value + ", which " + violation.get().why(), null);
+		}
+		return options.toBuilder().permits(Integer.parseInt(value)).build();
+	}
+
+	static Optional<Violation> checkPermits(String value) {
+		try {
+			return LockRules.permits(Integer.parseInt(value));
+		}
+		catch (NumberFormatException ex) {
+			return Optional.of(new Violation("is not an integer from 1 to " + LockOptions.MAX_PERMITS,
+					"Use a number, a placeholder such as ${partner.permits}, or an expression such as #tenant.limit"));
+		}
 	}
 
 	/**
@@ -96,18 +121,18 @@ record DistributedLockAttributes(Method method, ResultKind kind, List<LockKeyExp
 	/**
 	 * What happens where there is no lock or it is lost.
 	 *
-	 * @param onUnavailable if somebody else has it
+	 * @param onContention if somebody else has it
 	 * @param onNoQuorum if the nodes cannot say
 	 * @param skipped what a skipped call returns, {@code null} if none is skipped
 	 * @param fallback the method called instead, {@code null} if there is none
 	 * @param onLost if it is lost
 	 */
-	record Reactions(LockFailurePolicy onUnavailable, LockFailurePolicy onNoQuorum, @Nullable SkippedResult skipped,
+	record Reactions(LockFailurePolicy onContention, LockFailurePolicy onNoQuorum, @Nullable SkippedResult skipped,
 			@Nullable FallbackMethod fallback, LockLossPolicy onLost) {
 
 		LockFailurePolicy to(LockNotAcquiredException error) {
 			return switch (error.getReason()) {
-				case HELD -> this.onUnavailable;
+				case HELD -> this.onContention;
 				case NO_QUORUM, EXPIRED -> this.onNoQuorum;
 				case INTERRUPTED, CLOSED, NOT_FOUND -> LockFailurePolicy.THROW;
 			};

@@ -3,21 +3,17 @@ package io.github.redlock.aop;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
-import io.github.redlock.internal.concurrent.Scopable;
-import io.github.redlock.spi.HeldLock;
+import io.github.redlock.annotation.LockLossPolicy;
 import io.micrometer.observation.ObservationRegistry;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -29,7 +25,7 @@ import org.springframework.core.MethodClassKey;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Runs a method under its lock.
+ * Runs a method under its locks.
  */
 final class DistributedLockInterceptor implements MethodInterceptor {
 
@@ -37,164 +33,137 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 
 	private final ConfigurableListableBeanFactory beanFactory;
 
-	/** Each method is read once. */
-	private final Map<MethodClassKey, DistributedLockAttributes> attributes = new ConcurrentHashMap<>();
+	private final boolean enabled;
+
+	private final Map<MethodClassKey, List<DistributedLockAttributes>> attributes = new ConcurrentHashMap<>();
 
 	private final Supplier<ObservationRegistry> observationRegistry;
 
-	DistributedLockInterceptor(Supplier<Redlock> redlock, ConfigurableListableBeanFactory beanFactory) {
+	DistributedLockInterceptor(Supplier<Redlock> redlock, ConfigurableListableBeanFactory beanFactory,
+			boolean enabled) {
 		this.redlock = redlock;
 		this.beanFactory = beanFactory;
+		this.enabled = enabled;
 		this.observationRegistry = SingletonSupplier.of(() -> beanFactory.getBeanProvider(ObservationRegistry.class)
 			.getIfAvailable(() -> ObservationRegistry.NOOP));
 	}
 
 	@Override
 	public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
-		DistributedLockAttributes attributes = attributes(invocation);
+		List<DistributedLockAttributes> declared = attributes(invocation);
+		DistributedLockAttributes first = declared.get(0);
 		try {
-			if (!attributes.applyTo(invocation, this.beanFactory)) {
+			List<LockClaim> claims = declared.stream()
+				.filter((attributes) -> attributes.applyTo(invocation, this.beanFactory))
+				.map((attributes) -> LockClaim.of(attributes, invocation, this.beanFactory, this.enabled))
+				.toList();
+			if (claims.isEmpty()) {
 				return invocation.proceed();
 			}
-			ObservationRegistry registry = this.observationRegistry.get();
-			LockedCall call = new LockedCall(attributes, attributes.resources(invocation, this.beanFactory), invocation,
-					SectionObservation.NONE);
-			if (attributes.kind() == ResultKind.PUBLISHER) {
-				return ReactiveLocking.run(call, registry);
+			ObservationRegistry registry = this.enabled ? this.observationRegistry.get() : ObservationRegistry.NOOP;
+			if (first.kind() == ResultKind.PUBLISHER) {
+				return ReactiveLocking.run(claims, invocation, registry);
 			}
-			LockedCall observed = call.observed(registry, null);
-			return (attributes.kind() == ResultKind.FUTURE)
-					? observed.section().<@Nullable Object>observeFuture(() -> FutureLocking.run(observed))
-					: observed.section().<@Nullable Object, Throwable>observe(() -> runOnThisThread(observed));
+			LockedCall call = new LockedCall(claims, invocation, registry, null);
+			return (first.kind() == ResultKind.FUTURE)
+					? call.section().<@Nullable Object>observeFuture(() -> FutureLocking.run(call))
+					: call.section().<@Nullable Object, Throwable>observe(() -> runOnThisThread(call));
 		}
 		catch (IllegalArgumentException | IllegalStateException | RedlockException ex) {
-			return failed(attributes, ex);
+			return switch (first.kind()) {
+				case VALUE, ASYNC -> throw ex;
+				case FUTURE -> CompletableFuture.failedFuture(ex);
+				case PUBLISHER -> ReactiveLocking.failed(first.locked().method(), ex);
+			};
 		}
 	}
 
 	/**
-	 * The attributes of a method.
-	 * @return the attributes, empty if the method is not locked
-	 * @throws io.github.redlock.RedlockConfigurationException if they cannot work
+	 * Return the attributes of each lock annotation that applies to a method.
+	 * @throws io.github.redlock.RedlockConfigurationException if an annotation is invalid
 	 */
-	Optional<DistributedLockAttributes> attributes(Method called, Class<?> targetClass) {
-		// Not the method that was called: through another proxy that may be an
-		// interface's.
+	List<DistributedLockAttributes> attributes(Method called, Class<?> targetClass) {
+		// Behind another proxy, the called method may be that of an interface.
 		Method method = LockAnnotations.specific(called, targetClass);
 		MethodClassKey key = new MethodClassKey(method, targetClass);
-		DistributedLockAttributes known = this.attributes.get(key);
-		if (known != null) {
-			return Optional.of(known);
+		// Not computeIfAbsent: reading can create beans that call locked methods.
+		List<DistributedLockAttributes> attributes = this.attributes.get(key);
+		if (attributes == null) {
+			attributes = LockAnnotations.findEffective(method, targetClass)
+				.stream()
+				.map((annotation) -> new AnnotationReader(annotation, method, targetClass, this.beanFactory)
+					.read(this.redlock))
+				.toList();
+			this.attributes.put(key, attributes);
 		}
-		Optional<DistributedLockAttributes> read = LockAnnotations.find(method, targetClass)
-			.map((annotation) -> new AnnotationReader(annotation, method, targetClass, this.beanFactory)
-				.read(this.redlock));
-		read.ifPresent((attributes) -> this.attributes.put(key, attributes));
-		return read;
+		return attributes;
 	}
 
 	/**
-	 * The attributes of the called method. The target may itself be a proxy, whose own
-	 * class or the called interface has the annotation.
+	 * Return the attributes of the called method. The target may itself be a proxy, with
+	 * the annotation on its own class or on the called interface.
 	 */
-	private DistributedLockAttributes attributes(MethodInvocation invocation) {
+	private List<DistributedLockAttributes> attributes(MethodInvocation invocation) {
 		Method method = invocation.getMethod();
 		Object target = invocation.getThis();
 		Stream<Class<?>> types = (target != null)
 				? Stream.of(AopUtils.getTargetClass(target), target.getClass(), method.getDeclaringClass())
 				: Stream.of(method.getDeclaringClass());
 		return types.map((type) -> attributes(method, type))
-			.flatMap(Optional::stream)
+			.filter((attributes) -> !attributes.isEmpty())
 			.findFirst()
 			.orElseThrow(() -> new IllegalStateException(
 					"No @DistributedLock found for " + new LockedMethod(method) + "; the method was not run"));
 	}
 
-	/**
-	 * Report what is wrong in the form of the method's result: an exception, a failed
-	 * future or a failed publisher.
-	 */
-	private static Object failed(DistributedLockAttributes attributes, RuntimeException error) {
-		return switch (attributes.kind()) {
-			case VALUE, ASYNC -> throw error;
-			case FUTURE -> CompletableFuture.failedFuture(error);
-			case PUBLISHER -> ReactiveLocking.failed(attributes, error);
-		};
-	}
-
 	private static @Nullable Object runOnThisThread(LockedCall call) throws Throwable {
-		List<LockHandle> outer = call.outer();
-		if (call.joins(outer)) {
-			// The outer method may only log the loss of its lock; this one has a reaction
-			// of its own.
-			return run(call, outer.get(0),
-					(error) -> call.outcomeOfJoined(outer.stream().filter(HeldLock::isLost).toList(), error));
-		}
-		LockHandle lock;
 		try {
-			lock = call.acquire();
+			for (LockClaim claim = call.next(); claim != null; claim = call.next()) {
+				try {
+					call.acquired(claim, claim.acquire());
+				}
+				catch (LockNotAcquiredException ex) {
+					return call.notAcquired(claim, ex);
+				}
+			}
+			Object result = null;
+			Throwable error = null;
+			try {
+				result = LossInterrupt.watch(call, () -> finished(call, call.proceed()));
+			}
+			catch (Throwable ex) {
+				error = ex;
+			}
+			Throwable outcome = call.release(error);
+			if (outcome != null) {
+				throw outcome;
+			}
+			return result;
 		}
-		catch (LockNotAcquiredException ex) {
-			return call.instead(ex);
+		finally {
+			call.close();
 		}
-		call.section().acquired(Scopable.mark(lock));
-		return run(call, lock, (error) -> end(call, lock, error));
 	}
 
-	/**
-	 * Run a method under a lock.
-	 * @param end says what to throw when it has ended, if anything
-	 */
-	private static @Nullable Object run(LockedCall call, LockHandle lock,
-			Function<@Nullable Throwable, @Nullable Throwable> end) throws Throwable {
-		Object result = null;
-		Throwable error = null;
-		try {
-			result = LossInterrupt.watch(call, lock, () -> finished(call, lock, call.proceed(lock)));
-		}
-		catch (Throwable ex) {
-			error = ex;
-		}
-		Throwable outcome = end.apply(error);
-		if (outcome != null) {
-			throw outcome;
-		}
-		return result;
-	}
-
-	/**
-	 * The end of a method that holds a lock: release now, or when the caller's
-	 * transaction ends.
-	 */
-	private static @Nullable Throwable end(LockedCall call, LockHandle lock, @Nullable Throwable error) {
-		DistributedLockAttributes attributes = call.attributes();
-		boolean kept = attributes.releaseAfterTransaction() && lock.isValid()
-				&& KeptLock.keep(new HeldLock(call.redlock(), lock, null), attributes.reactions().onLost());
-		return kept ? error : call.outcome(error, HeldLock.release(lock));
-	}
-
-	/**
-	 * Wait for the end of the work behind the result, and return the result.
-	 */
-	private static @Nullable Object finished(LockedCall call, LockHandle lock, @Nullable Object result)
-			throws Throwable {
-		Method method = call.attributes().method();
-		if (result != null && call.attributes().kind() == ResultKind.ASYNC) {
+	/** Wait until the work behind the result has finished, and return the result. */
+	private static @Nullable Object finished(LockedCall call, @Nullable Object result) throws Throwable {
+		if (result != null && call.kind() == ResultKind.ASYNC) {
 			Future<?> work = (result instanceof CompletionStage<?> stage) ? stage.toCompletableFuture()
 					: (Future<?>) result;
 			try {
-				FutureLocking.await(work, lock);
+				FutureLocking.await(work, call.locks(LockLossPolicy.values()));
 			}
 			finally {
-				if (call.isInterruptedOnLoss()) {
-					// Has no effect on work that has ended.
+				if (!call.locks(LockLossPolicy.INTERRUPT).isEmpty()) {
+					// Has no effect on work that has finished.
 					work.cancel(true);
 				}
 			}
 		}
-		else if (result != null && method.getReturnType() == Object.class && ResultKind.isUnfinished(result)) {
-			throw new IllegalStateException(new LockedMethod(method) + " returned a " + result.getClass().getName()
-					+ ", whose work may go on without the lock; declare that result type instead of Object");
+		else if (result != null && call.method().method().getReturnType() == Object.class
+				&& ResultKind.isUnfinished(result)) {
+			throw new IllegalStateException(call.method() + " returned a " + result.getClass().getName()
+					+ ", whose work may continue without the lock; declare that return type instead of Object");
 		}
 		return result;
 	}

@@ -16,12 +16,9 @@ import io.github.redlock.spi.OptionsValidator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import org.springframework.aop.Pointcut;
-import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.config.AopConfigUtils;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
-import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -132,17 +129,13 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 		for (Method method : methods) {
 			checkCaller(method, type, beanName);
 			this.proxyCheck.check(method, type);
-			checkAttributes(method, attributes(method, type));
+			this.advisor.attributes(method, type).forEach(DistributedLockValidator::checkAttributes);
 			checkTransaction(method, type);
 		}
 		Object bean = this.beanFactory.getSingleton(beanName);
 		if (bean != null && !ScopedProxyUtils.isScopedTarget(beanName)) {
 			checkProxied(beanName, bean, type, methods);
 		}
-	}
-
-	private DistributedLockAttributes attributes(Method method, Class<?> type) {
-		return this.advisor.attributes(method, type).orElseThrow();
 	}
 
 	/**
@@ -159,8 +152,8 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 							+ " leave this one without an annotation")));
 	}
 
-	private static void checkAttributes(Method method, DistributedLockAttributes attributes) {
-		LockedMethod locked = new LockedMethod(method);
+	private static void checkAttributes(DistributedLockAttributes attributes) {
+		LockedMethod locked = attributes.locked();
 		checkHoldAtLeast(attributes, locked);
 		Duration ttl = attributes.actualTtl();
 		try {
@@ -169,8 +162,8 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 			}
 		}
 		catch (IllegalArgumentException ex) {
-			throw locked.invalid("ttl", ttl, "cannot work: " + ex.getMessage(),
-					"Change the ttl, or what does not go with it: an attribute, or its default under redlock.*", ex);
+			throw locked.invalid("ttl", ttl, "is incompatible with other settings: " + ex.getMessage(),
+					"Change ttl, the conflicting attribute, or the corresponding redlock.* property", ex);
 		}
 	}
 
@@ -184,10 +177,10 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 			.waitTime()
 			.or(() -> attributes.defaults().waitTime())
 			.orElseGet(() -> longestWait(attributes.defaults()));
-		if (attributes.reactions().onUnavailable() == LockFailurePolicy.SKIP && !holdAtLeast.isZero()
+		if (attributes.reactions().onContention() == LockFailurePolicy.SKIP && !holdAtLeast.isZero()
 				&& !longestWait.isZero() && holdAtLeast.compareTo(longestWait) <= 0) {
 			throw locked.invalid("holdAtLeast", holdAtLeast,
-					"is not longer than callers wait for the lock, which is up to " + longestWait
+					"is not longer than callers wait for the lock, which is up to " + LockedMethod.print(longestWait)
 							+ ": a waiting caller would get the lock when it ends and run what it should skip",
 					"Make holdAtLeast longer, or waitTime shorter");
 		}
@@ -225,10 +218,6 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 			if (AopUtils.isJdkDynamicProxy(bean)) {
 				checkReachable(bean, method, type);
 			}
-			if (bean instanceof Advised advised) {
-				checkAsynchronous(advised, method, type);
-				checkFallback(advised, method, type);
-			}
 		}
 		if (!type.isInstance(bean) || isLocked(bean)) {
 			return;
@@ -249,35 +238,6 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 		logger
 			.info("The bean '{}' was put into the context as a finished object, such as the mock of a test: its methods"
 					+ " with @DistributedLock run without the lock.", beanName);
-	}
-
-	/**
-	 * A method with {@code @Async} waits for its future on the thread that calls it,
-	 * which must not be that of a user.
-	 */
-	private void checkAsynchronous(Advised proxy, Method method, Class<?> type) {
-		if (attributes(method, type).kind() == ResultKind.ASYNC && Stream.of(proxy.getAdvisors())
-			.noneMatch((other) -> other.getAdvice() instanceof AsyncExecutionInterceptor)) {
-			this.proxyCheck.report(new LockedMethod(method).unsuitable(
-					"the method has @Async, but nothing makes it asynchronous: its caller would wait for its future",
-					"Add @EnableAsync, or take @Async away"));
-		}
-	}
-
-	/**
-	 * A fallback past the proxy would silently lose its transaction and other advice.
-	 */
-	private void checkFallback(Advised proxy, Method method, Class<?> type) {
-		FallbackMethod fallback = attributes(method, type).reactions().fallback();
-		if (fallback != null && fallback.advisedBy(proxy) == null && Stream.of(proxy.getAdvisors())
-			.anyMatch((other) -> other instanceof PointcutAdvisor advice && advice.getPointcut() != Pointcut.TRUE
-					&& advice.getPointcut().getMethodMatcher().matches(fallback.method(), type))) {
-			this.proxyCheck.report(new LockedMethod(method).invalid("fallback", fallback.method().getName(),
-					"has annotations such as @Transactional, which would do nothing: the proxy of the bean does not"
-							+ " have the method",
-					"Make it protected or public, and where beans are proxied for their interfaces"
-							+ " (spring.aop.proxy-target-class=false), put it into one"));
-		}
 	}
 
 	/**

@@ -2,7 +2,6 @@ package io.github.redlock.aop;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -14,9 +13,7 @@ import java.util.function.Function;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.LockReleaseException;
-import io.github.redlock.RedlockException;
-import io.github.redlock.internal.concurrent.Scopable;
+import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.spi.HeldLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,51 +42,63 @@ final class FutureLocking {
 	}
 
 	/**
-	 * Begin to acquire, and run the method once that has succeeded; or run it under locks
-	 * that are held already.
+	 * Acquire or reenter the locks and then run the method.
 	 * @return the caller's future
 	 */
 	static CompletableFuture<@Nullable Object> run(LockedCall call) {
 		FutureLocking locking = new FutureLocking(call);
-		List<LockHandle> outer = call.outer();
-		if (call.joins(outer)) {
-			return locking.join(outer);
+		CompletionStage<@Nullable Object> unused = FutureLocking
+			.<@Nullable Object>then(locking.advance(), SAME_THREAD, locking::release)
+			.whenComplete(locking::complete);
+		locking.whenEnded(locking::cancelWork);
+		return locking.result;
+	}
+
+	/** Acquire the next lock, or run the method if all locks are held. */
+	private CompletionStage<@Nullable Object> advance() {
+		try {
+			LockClaim claim = this.call.next();
+			if (claim == null) {
+				cancelWhenLost(this.call.locks(LockLossPolicy.INTERRUPT));
+				return follow(LossInterrupt.watch(this.call, this.call::proceed));
+			}
+			CompletableFuture<LockHandle> acquisition = claim.acquireAsync();
+			whenEnded(() -> acquisition.cancel(false));
+			// Never run the method on the caller's thread, even if the lock is granted
+			// immediately: the method may wait for what the caller does next.
+			return then(acquisition, acquisition.defaultExecutor(), (lock, error) -> acquired(claim, lock, error));
 		}
-		CompletableFuture<LockHandle> acquisition = call.acquireAsync();
-		locking.whenEnded(() -> acquisition.cancel(false));
-		// Never run the method on the caller's thread, even if the lock is granted at
-		// once: the method may wait for what the caller does next.
-		return locking.endWith(then(acquisition, acquisition.defaultExecutor(), locking::acquired));
+		catch (Throwable ex) {
+			return CompletableFuture.failedFuture(ex);
+		}
 	}
 
-	private CompletableFuture<@Nullable Object> join(List<LockHandle> outer) {
-		Runnable end = KeptLock.join(outer);
-		outer.forEach(this::cancelWhenLost);
-		return endWith(FutureLocking.<@Nullable Object>then(start(outer.get(0)), SAME_THREAD, (value, error) -> {
-			try {
-				return end(value, this.call.outcomeOfJoined(outer, error));
-			}
-			finally {
-				end.run();
-			}
-		}));
+	private CompletionStage<@Nullable Object> acquired(LockClaim claim, @Nullable LockHandle lock,
+			@Nullable Throwable error) throws Throwable {
+		if (error instanceof LockNotAcquiredException notAcquired) {
+			return follow(this.call.notAcquired(claim, notAcquired));
+		}
+		if (error != null) {
+			throw error;
+		}
+		this.call.acquired(claim, LockClaim.stubbed(lock, "acquireAsync; the method was not run"));
+		return this.result.isDone() ? this.result : advance();
 	}
 
-	/**
-	 * Complete the caller's future with the last step. If the caller completes it before,
-	 * nobody waits for the work any more.
-	 */
-	private CompletableFuture<@Nullable Object> endWith(CompletionStage<@Nullable Object> last) {
-		last.whenComplete((value, error) -> {
-			if (error != null) {
-				this.result.completeExceptionally(cause(error));
-			}
-			else {
-				this.result.complete(value);
-			}
-		});
-		whenEnded(this::cancelWork);
-		return this.result;
+	private CompletionStage<@Nullable Object> release(@Nullable Object value, @Nullable Throwable error) {
+		return this.call.releaseAsync(error)
+			.thenCompose((outcome) -> (outcome != null) ? CompletableFuture.<@Nullable Object>failedFuture(outcome)
+					: CompletableFuture.<@Nullable Object>completedFuture(value));
+	}
+
+	private void complete(@Nullable Object value, @Nullable Throwable error) {
+		this.call.close();
+		if (error != null) {
+			this.result.completeExceptionally(LockedCall.cause(error));
+		}
+		else {
+			this.result.complete(value);
+		}
 	}
 
 	private void whenEnded(Runnable action) {
@@ -97,9 +106,9 @@ final class FutureLocking {
 		end.whenComplete((value, error) -> action.run());
 	}
 
-	private void cancelWhenLost(LockHandle lock) {
-		if (this.call.isInterruptedOnLoss()) {
-			LossWatch watch = new LossWatch(lock, () -> {
+	private void cancelWhenLost(List<LockHandle> locks) {
+		if (!locks.isEmpty()) {
+			LossWatch watch = new LossWatch(locks, () -> {
 				this.lost = true;
 				cancelWork();
 			});
@@ -107,60 +116,29 @@ final class FutureLocking {
 		}
 	}
 
-	private CompletionStage<@Nullable Object> acquired(@Nullable LockHandle granted, @Nullable Throwable error)
-			throws Throwable {
-		if (error instanceof LockNotAcquiredException notAcquired) {
-			return follow(this.call.instead(notAcquired), null);
-		}
-		if (error != null) {
-			throw error;
-		}
-		LockHandle lock = LockedCall.stubbed(granted, "acquireAsync; the method was not run");
-		if (this.result.isDone()) {
-			HeldLock.releaseInBackground(lock);
-			return this.result;
-		}
-		this.call.section().acquired(Scopable.mark(lock));
-		cancelWhenLost(lock);
-		return FutureLocking.<@Nullable Object>then(start(lock), SAME_THREAD,
-				(value, failure) -> release(lock, value, failure));
-	}
-
-	private CompletionStage<@Nullable Object> start(LockHandle lock) {
-		try {
-			return follow(LossInterrupt.watch(this.call, lock, () -> this.call.proceed(lock)), lock);
-		}
-		catch (Throwable ex) {
-			return CompletableFuture.failedFuture(ex);
-		}
-	}
-
 	/**
 	 * Follow a future to its end. One that is no stage cannot call back, and is waited
 	 * for on this thread, which may be blocked.
 	 */
-	private CompletionStage<@Nullable Object> follow(@Nullable Object returned, @Nullable LockHandle lock)
-			throws Throwable {
+	private CompletionStage<@Nullable Object> follow(@Nullable Object returned) throws Throwable {
 		this.work = (returned instanceof Future<?> future) ? future : null;
 		cancelWork();
 		if (returned instanceof CompletionStage<?> stage) {
 			return stage.thenApply((value) -> value);
 		}
 		if (returned instanceof Future<?> future) {
-			return CompletableFuture.completedFuture(await(future, lock));
+			return CompletableFuture.completedFuture(await(future, this.call.locks(LockLossPolicy.values())));
 		}
-		throw new IllegalStateException(
-				new LockedMethod(this.call.attributes().method()) + " returned null instead of a future");
+		throw new IllegalStateException(this.call.method() + " returned null instead of a future");
 	}
 
 	/**
 	 * Wait until a future completes. An interrupt does not end the waiting as long as the
 	 * lock is valid, because the work goes on and needs it; the interrupt flag is set
 	 * again.
-	 * @param lock {@code null} if the work has none
 	 * @throws LockLostException if this thread was interrupted, and the lock is over
 	 */
-	static @Nullable Object await(Future<?> future, @Nullable LockHandle lock) throws Throwable {
+	static @Nullable Object await(Future<?> future, List<LockHandle> locks) throws Throwable {
 		boolean interrupted = false;
 		try {
 			while (true) {
@@ -173,34 +151,22 @@ final class FutureLocking {
 				catch (TimeoutException ex) {
 					logger.debug("Interrupted, but the work behind {} goes on under its lock", future);
 				}
-				if (lock == null) {
-					throw new InterruptedException("interrupted while waiting for work without a lock");
+				if (locks.isEmpty()) {
+					throw new InterruptedException("Interrupted while waiting for a fallback");
 				}
-				if (!lock.isValid()) {
+				locks.stream().filter((lock) -> !lock.isValid()).findFirst().ifPresent((lock) -> {
 					throw HeldLock.loss(lock);
-				}
+				});
 			}
 		}
 		catch (ExecutionException ex) {
-			throw cause(ex);
+			throw LockedCall.cause(ex);
 		}
 		finally {
 			if (interrupted) {
 				Thread.currentThread().interrupt();
 			}
 		}
-	}
-
-	private CompletionStage<@Nullable Object> release(LockHandle lock, @Nullable Object value,
-			@Nullable Throwable error) {
-		String call = "releaseAsync, after the method was run";
-		return then(LockedCall.stubbed(lock.releaseAsync(), call), SAME_THREAD, (wasValid, failure) -> {
-			RedlockException problem = (failure instanceof LockReleaseException unconfirmed) ? unconfirmed : null;
-			if (failure == null && !LockedCall.stubbed(wasValid, call)) {
-				problem = HeldLock.loss(lock);
-			}
-			return end(value, this.call.outcome(error, problem));
-		});
 	}
 
 	/**
@@ -220,14 +186,6 @@ final class FutureLocking {
 		}
 	}
 
-	private static CompletionStage<@Nullable Object> end(@Nullable Object value, @Nullable Throwable outcome)
-			throws Throwable {
-		if (outcome != null) {
-			throw outcome;
-		}
-		return CompletableFuture.completedFuture(value);
-	}
-
 	/**
 	 * Go on when a stage has ended, in one way or the other.
 	 */
@@ -235,17 +193,12 @@ final class FutureLocking {
 			Executor executor, Step<T> step) {
 		return stage.handleAsync((value, error) -> {
 			try {
-				return step.run(value, (error != null) ? cause(error) : null);
+				return step.run(value, (error != null) ? LockedCall.cause(error) : null);
 			}
 			catch (Throwable ex) {
 				return CompletableFuture.<@Nullable Object>failedFuture(ex);
 			}
 		}, executor).thenCompose(Function.identity());
-	}
-
-	private static Throwable cause(Throwable error) {
-		boolean wrapped = error instanceof CompletionException || error instanceof ExecutionException;
-		return (wrapped && error.getCause() != null) ? error.getCause() : error;
 	}
 
 	/**

@@ -4,9 +4,11 @@ import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -76,44 +78,87 @@ final class LockAnnotations {
 	 */
 	static Set<Method> lockedMethods(Class<?> type) {
 		return (isCandidate(type) && occursIn(type))
-				? MethodIntrospector.selectMethods(type, (MethodFilter) (method) -> find(method, type).isPresent())
+				? MethodIntrospector.selectMethods(type, (MethodFilter) (method) -> !find(method, type).isEmpty())
 				: Set.of();
 	}
 
 	/**
-	 * The annotation that applies to a method: its own, also inherited or composed, or,
-	 * for a public method, that of its class.
+	 * Return all annotations that apply to a method, most specific first, including
+	 * inherited, composed and type-level annotations.
 	 */
-	static Optional<MergedAnnotation<DistributedLock>> find(Method method, Class<?> targetClass) {
+	static List<MergedAnnotation<DistributedLock>> find(Method method, Class<?> targetClass) {
 		if (!occursIn(targetClass) && !occursIn(method.getDeclaringClass())) {
-			return Optional.empty();
+			return List.of();
 		}
 		Method specific = specific(method, targetClass);
-		// A superclass that does not have the interface may provide its method.
+		// The method may come from a superclass that does not implement the interface.
 		Stream<Method> declared = ClassUtils.getAllInterfacesForClassAsSet(targetClass)
 			.stream()
 			.flatMap((type) -> Stream.of(type.getMethods()))
 			.filter((each) -> AnnotatedMethod.isImplementedBy(each, specific, targetClass));
-		return Stream.concat(Stream.of(specific), declared)
-			.map(LockAnnotations::findOwn)
-			.filter(MergedAnnotation::isPresent)
-			.findFirst()
-			.or(() -> findOnClass(specific, targetClass));
+		return Stream
+			.concat(Stream.concat(Stream.of(specific), declared).flatMap(LockAnnotations::findOwn),
+					findOnClass(specific, targetClass))
+			.toList();
 	}
 
 	/**
-	 * The annotation of a class holds for public methods of that class and of its
-	 * subclasses, but not for methods that it inherits.
+	 * Return the annotations that take effect, omitting duplicates and those that a more
+	 * specific declaration of the same lock overrides.
+	 * @throws io.github.redlock.RedlockConfigurationException if declarations conflict
 	 */
-	private static Optional<MergedAnnotation<DistributedLock>> findOnClass(Method method, Class<?> targetClass) {
+	static List<MergedAnnotation<DistributedLock>> findEffective(Method method, Class<?> targetClass) {
+		List<MergedAnnotation<DistributedLock>> all = find(method, targetClass);
+		Map<List<Object>, MergedAnnotation<DistributedLock>> effective = new LinkedHashMap<>();
+		for (MergedAnnotation<DistributedLock> each : all) {
+			if (all.stream().noneMatch((other) -> identity(other).equals(identity(each)) && overrides(other, each))) {
+				MergedAnnotation<DistributedLock> earlier = effective
+					.putIfAbsent(List.of(identity(each), each.getString("condition")), each);
+				if (earlier != null
+						&& !Arrays.deepEquals(earlier.asMap().values().toArray(), each.asMap().values().toArray())) {
+					throw new LockedMethod(method)
+						.unsuitable(
+								"the same lock is declared with different attributes on " + earlier.getSource()
+										+ " and on " + each.getSource(),
+								"Declare the lock once, on the implementing method");
+				}
+			}
+		}
+		return List.copyOf(effective.values());
+	}
+
+	private static List<Object> identity(MergedAnnotation<DistributedLock> annotation) {
+		return List.of(annotation.getString("redlock"), annotation.getString("name"),
+				List.of(annotation.getStringArray("key")));
+	}
+
+	private static boolean overrides(MergedAnnotation<?> first, MergedAnnotation<?> second) {
+		if ((first.getSource() instanceof Method) != (second.getSource() instanceof Method)) {
+			return first.getSource() instanceof Method;
+		}
+		Class<?> type = declaringType(first);
+		Class<?> other = declaringType(second);
+		return !type.equals(other) && (other.isAssignableFrom(type) || (other.isInterface() && !type.isInterface()));
+	}
+
+	private static Class<?> declaringType(MergedAnnotation<?> annotation) {
+		Object source = Objects.requireNonNull(annotation.getSource());
+		return (source instanceof Method method) ? method.getDeclaringClass() : (Class<?>) source;
+	}
+
+	/**
+	 * Find type-level annotations, which apply to the public methods of the annotated
+	 * type and its subtypes, but not to methods that the annotated class inherits.
+	 */
+	private static Stream<MergedAnnotation<DistributedLock>> findOnClass(Method method, Class<?> targetClass) {
 		boolean ordinary = Modifier.isPublic(method.getModifiers()) && !Modifier.isStatic(method.getModifiers())
 				&& !method.isSynthetic() && !ReflectionUtils.isObjectMethod(method);
-		MergedAnnotation<DistributedLock> ofClass = MergedAnnotations.from(targetClass, SearchStrategy.TYPE_HIERARCHY)
-			.get(DistributedLock.class);
-		boolean applies = ordinary && ofClass.getSource() instanceof Class<?> annotated
-				&& (annotated.isAssignableFrom(method.getDeclaringClass()) || (annotated.isInterface()
-						&& ClassUtils.hasMethod(annotated, method.getName(), method.getParameterTypes())));
-		return applies ? Optional.of(ofClass) : Optional.empty();
+		return MergedAnnotations.from(targetClass, SearchStrategy.TYPE_HIERARCHY)
+			.stream(DistributedLock.class)
+			.filter((annotation) -> ordinary && annotation.getSource() instanceof Class<?> annotated
+					&& (annotated.isAssignableFrom(method.getDeclaringClass()) || (annotated.isInterface() && Stream
+						.of(annotated.getMethods())
+						.anyMatch((declared) -> AnnotatedMethod.isImplementedBy(declared, method, targetClass)))));
 	}
 
 	/**
@@ -124,8 +169,8 @@ final class LockAnnotations {
 		return Proxy.isProxyClass(targetClass) ? method : AopUtils.getMostSpecificMethod(method, targetClass);
 	}
 
-	static MergedAnnotation<DistributedLock> findOwn(Method method) {
-		return MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY).get(DistributedLock.class);
+	static Stream<MergedAnnotation<DistributedLock>> findOwn(Method method) {
+		return MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY).stream(DistributedLock.class);
 	}
 
 }

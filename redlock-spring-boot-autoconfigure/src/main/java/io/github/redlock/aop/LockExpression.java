@@ -1,8 +1,6 @@
 package io.github.redlock.aop;
 
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -86,8 +84,7 @@ record LockExpression(String attribute, String text, AnnotatedMethod method, Spe
 	}
 
 	private void checkVariables() {
-		Set<String> known = new LinkedHashSet<>(this.method.variables().keySet());
-		known.addAll(List.of("#root", "#this"));
+		List<String> known = this.method.variables();
 		boolean named = !this.method.parameterNames().isEmpty() || this.method.method().getParameterCount() == 0;
 		nodes(this.node).filter(VariableReference.class::isInstance)
 			.map(SpelNode::toStringAST)
@@ -95,7 +92,7 @@ record LockExpression(String attribute, String text, AnnotatedMethod method, Spe
 			.findFirst()
 			.ifPresent((variable) -> {
 				throw this.method.locked()
-					.invalid(this.attribute, this.text, "uses " + variable + ", which is no parameter",
+					.invalid(this.attribute, this.text, "uses " + variable + ", which is not a parameter",
 							(named ? "Use" : "The names of the parameters are not in the class file: compile with"
 									+ " -parameters, or use") + " one of " + known);
 			});
@@ -147,8 +144,8 @@ record LockExpression(String attribute, String text, AnnotatedMethod method, Spe
 	}
 
 	IllegalArgumentException unusable(@Nullable String what, @Nullable Throwable cause) {
-		return new IllegalArgumentException("The " + this.attribute + " \"" + this.text + "\" of @DistributedLock on "
-				+ this.method.locked() + " gives " + what + "; the method was not run", cause);
+		return new IllegalArgumentException("The " + this.attribute + " \"" + this.text + "\" of "
+				+ this.method.locked().annotation() + " evaluated to " + what + "; the method was not run", cause);
 	}
 
 }

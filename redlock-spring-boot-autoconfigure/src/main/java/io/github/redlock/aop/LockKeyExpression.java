@@ -71,7 +71,6 @@ record LockKeyExpression(LockExpression expression, @Nullable Pattern missing) {
 						"Did you mean #" + text + "? If you do mean the text, write '" + text + "' in single quotes");
 		}
 		LockExpression expression = LockExpression.parse("key", literal ? "'" + text + "'" : text, method);
-		new KeyTypes(expression).check();
 		return new LockKeyExpression(expression, missing(expression.node()));
 	}
 
@@ -179,8 +178,9 @@ record LockKeyExpression(LockExpression expression, @Nullable Pattern missing) {
 	private static String name(@Nullable Object value, String missing) {
 		String name = ResourceName.of(value);
 		if (name == null) {
-			throw new NoName((value != null) ? "a " + value.getClass().getTypeName() + ", which is no name: "
-					+ ResourceName.RULE + ". " + ResourceName.REMEDY : missing);
+			throw new NoName((value != null)
+					? "a " + value.getClass().getTypeName() + ", which cannot be used as a key. " + ResourceName.RULE
+					: missing);
 		}
 		return name;
 	}

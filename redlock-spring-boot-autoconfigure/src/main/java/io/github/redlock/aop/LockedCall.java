@@ -1,16 +1,25 @@
 package io.github.redlock.aop;
 
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.Redlock;
+import io.github.redlock.LockReleaseException;
 import io.github.redlock.RedlockException;
 import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.aop.DistributedLockAttributes.Reactions;
+import io.github.redlock.internal.concurrent.Scopable;
 import io.github.redlock.spi.HeldLock;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
@@ -21,162 +30,238 @@ import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
 
 /**
- * One call of a locked method: what every kind of method does in the same way.
- *
- * @param attributes the annotation
- * @param resources what this call locks
- * @param invocation runs the method
- * @param section what is observed of this call
+ * One execution of a locked method, which tracks the locks that it has acquired or
+ * reentered. A publisher has one execution per subscription. Thread-safe.
  */
-record LockedCall(DistributedLockAttributes attributes, List<String> resources, MethodInvocation invocation,
-		SectionObservation section) {
+final class LockedCall {
+
+	private final List<LockClaim> declared;
+
+	private final MethodInvocation invocation;
+
+	private final SectionObservation section;
+
+	/** The claims that are not yet satisfied, in acquisition order. */
+	private final Deque<LockClaim> pending;
+
+	/** The satisfied claims that are not yet released, most recent first. */
+	private final Deque<Hold> holds = new ConcurrentLinkedDeque<>();
+
+	private volatile boolean started;
+
+	private boolean closed;
 
 	/**
-	 * The same call, observed from now on.
-	 * @param parent the observation that it is a part of, {@code null} for the current
-	 * one of this thread
+	 * Create a call and start observing it.
+	 * @param declared at least one claim, in declaration order
+	 * @param parent the parent observation, or {@code null} for the current one
 	 */
-	LockedCall observed(ObservationRegistry registry, @Nullable Observation parent) {
-		return new LockedCall(this.attributes, this.resources, this.invocation,
-				SectionObservation.start(registry, this.attributes.options(), parent));
+	LockedCall(List<LockClaim> declared, MethodInvocation invocation, ObservationRegistry registry,
+			@Nullable Observation parent) {
+		this.declared = declared;
+		this.invocation = invocation;
+		this.pending = new ArrayDeque<>(declared.stream().sorted(LockClaim.ORDER).toList());
+		this.section = SectionObservation.start(registry, declared.get(0).options(), parent);
 	}
 
-	Redlock redlock() {
-		return this.attributes.redlock().get();
+	SectionObservation section() {
+		return this.section;
 	}
 
-	LockHandle acquire() {
-		return stubbed(
-				redlock().acquire(this.resources, this.attributes.actualOptions().withTtl(this.attributes.actualTtl())),
-				"acquire; the method was not run");
+	LockedMethod method() {
+		return this.declared.get(0).attributes().locked();
 	}
 
-	CompletableFuture<LockHandle> acquireAsync() {
-		return stubbed(
-				redlock().acquireAsync(this.resources,
-						this.attributes.actualOptions().withTtl(this.attributes.actualTtl())),
-				"acquireAsync; the method was not run");
-	}
-
-	/**
-	 * What only a mock leaves out.
-	 * @param call the method that was called, and whether the locked one has run
-	 */
-	static <T> T stubbed(@Nullable T result, String call) {
-		if (result == null) {
-			throw new IllegalStateException("The Redlock bean or its lock returned null from " + call
-					+ ". If it is a mock, stub that, or test with redlock.mode=in-memory, which needs no mock");
-		}
-		return result;
-	}
-
-	boolean isInterruptedOnLoss() {
-		return this.attributes.reactions().onLost() == LockLossPolicy.INTERRUPT;
+	ResultKind kind() {
+		return this.declared.get(0).attributes().kind();
 	}
 
 	/**
-	 * Run the method with a lock that its thread can see. May be called again and again,
-	 * also on another thread.
+	 * Reenter locks that are already held until a claim needs a new lock.
+	 * @return that claim, or {@code null} if all claims are satisfied
 	 */
-	@Nullable Object proceed(LockHandle lock) throws Throwable {
-		MethodInvocation copy = ((ProxyMethodInvocation) this.invocation).invocableClone();
-		HeldLock held = HeldLock.push(redlock(), lock);
-		try {
-			// Aspects further inside ask for the invocation they belong to.
-			return this.section
-				.<@Nullable Object, Throwable>during(() -> ExposeInvocationInterceptor.INSTANCE.invoke(copy));
+	synchronized @Nullable LockClaim next() {
+		while (!this.pending.isEmpty()) {
+			if (this.closed) {
+				throw new CancellationException();
+			}
+			LockClaim claim = this.pending.getFirst();
+			List<LockHandle> locks = new ArrayList<>(claim.outer());
+			locks.addAll(claim.findIn(HeldLock.all(bind(null))));
+			if (locks.isEmpty()) {
+				return claim;
+			}
+			claim.checkReentry(locks);
+			this.holds.addFirst(new Hold(claim, locks, KeptLock.join(locks)));
+			this.pending.removeFirst();
+			this.section.joined();
 		}
-		finally {
-			HeldLock.pop(held);
-		}
+		return null;
 	}
 
 	/**
-	 * The locks of this thread that cover any of the resources.
+	 * Record the lock that was acquired for the claim from {@link #next()}. Repeated
+	 * calls have no effect.
 	 */
-	List<LockHandle> outer() {
-		List<HeldLock> held = HeldLock.all(HeldLock.current());
-		held.addAll(KeptLock.ofThisThread());
-		return HeldLock.findAnyOf(held, redlock(), this.resources);
-	}
-
-	/**
-	 * Whether locks that are held already cover this call.
-	 * @param outer those that cover some of it
-	 * @return {@code false} if there are none
-	 * @throws IllegalStateException if they cover a part only
-	 * @throws LockLostException if one of them is lost
-	 */
-	boolean joins(List<LockHandle> outer) {
-		if (outer.isEmpty()) {
-			return false;
-		}
-		List<String> held = outer.stream().flatMap((lock) -> lock.resources().stream()).distinct().toList();
-		if (!held.containsAll(this.resources)) {
-			throw new IllegalStateException("The caller holds " + held + " and now asks for " + this.resources
-					+ ": it would hold one lock while it waits for another. Lock them together in the outer method.");
-		}
-		for (LockHandle lock : outer) {
-			HeldLock.checkReentry(this.attributes.options(), lock);
-			if (!lock.isValid()) {
-				throw HeldLock.lostBefore(lock);
+	synchronized void acquired(LockClaim claim, LockHandle lock) {
+		if (this.pending.remove(claim)) {
+			this.holds.addFirst(new Hold(claim, List.of(Scopable.mark(lock)), null));
+			this.section.acquired(lock);
+			if (this.closed) {
+				close();
 			}
 		}
-		this.section.joined();
-		return true;
 	}
 
 	/**
-	 * React to a lock that was not acquired.
-	 * @param error why
+	 * Release the locks acquired so far and apply the failure policy of a claim.
 	 * @return the result of the fallback, or the empty result of a skipped call
-	 * @throws LockNotAcquiredException if that is the reaction
+	 * @throws LockNotAcquiredException if the policy is to throw
 	 */
-	@Nullable Object instead(LockNotAcquiredException error) throws Throwable {
+	@Nullable Object notAcquired(LockClaim claim, LockNotAcquiredException error) throws Throwable {
+		close();
 		this.section.notAcquired(error);
-		Reactions reactions = this.attributes.reactions();
+		Reactions reactions = claim.attributes().reactions();
 		return switch (reactions.to(error)) {
-			case THROW -> throw error;
+			case DEFAULT, THROW -> throw error;
 			case SKIP -> Objects.requireNonNull(reactions.skipped()).get();
 			case FALLBACK -> Objects.requireNonNull(reactions.fallback()).invoke(this.invocation, error);
 		};
 	}
 
-	/**
-	 * What the caller gets to see instead of a result.
-	 * @param error what the method threw, if it did
-	 * @param problem what went wrong with its lock, if anything did
-	 * @return nothing if the result is to come out
-	 */
-	@Nullable Throwable outcome(@Nullable Throwable error, @Nullable RedlockException problem) {
-		boolean lost = problem instanceof LockLostException;
-		if (error == null) {
-			return (lost && this.attributes.reactions().onLost() != LockLossPolicy.LOG) ? problem : null;
+	/** Return the held locks whose loss policy is one of the given policies. */
+	List<LockHandle> locks(LockLossPolicy... policies) {
+		return this.holds.stream()
+			.filter((hold) -> List.of(policies).contains(hold.claim().onLost()))
+			.flatMap((hold) -> hold.locks().stream())
+			.toList();
+	}
+
+	/** Stack the held locks on an outer scope, with the first declaration on top. */
+	@Nullable HeldLock bind(@Nullable HeldLock outer) {
+		HeldLock top = outer;
+		for (int i = this.declared.size() - 1; i >= 0; i--) {
+			LockClaim claim = this.declared.get(i);
+			for (Hold hold : this.holds) {
+				if (hold.claim().equals(claim)) {
+					top = new HeldLock(claim.redlock(), hold.locks().get(0), claim.onLost() != LockLossPolicy.LOG, top);
+				}
+			}
 		}
-		if (problem == null || (lost && error instanceof LockLostException)) {
-			return error;
+		return top;
+	}
+
+	/** Invoke the method with the locks bound to the current thread. */
+	@Nullable Object proceed() throws Throwable {
+		if (this.declared.size() > 1) {
+			// A lock may have been lost while the call waited for a later one.
+			locks(LockLossPolicy.FAIL, LockLossPolicy.INTERRUPT).forEach(LockHandle::ensureValid);
 		}
-		boolean replaces = lost && isInterruptedOnLoss();
-		Throwable first = replaces ? problem : error;
-		first.addSuppressed(replaces ? error : problem);
-		return first;
+		this.started = true;
+		MethodInvocation copy = ((ProxyMethodInvocation) this.invocation).invocableClone();
+		Runnable unbind = HeldLock.pushAll(this::bind);
+		try {
+			// Inner aspects look up the invocation that they belong to.
+			return this.section
+				.<@Nullable Object, Throwable>during(() -> ExposeInvocationInterceptor.INSTANCE.invoke(copy));
+		}
+		finally {
+			unbind.run();
+		}
 	}
 
 	/**
-	 * The same for a call that joined the lock of its caller. Its work may go on after
-	 * that caller has ended and released the lock; this must not go unnoticed.
-	 * @param outer the locks of the caller
-	 * @param error what the work ended with, if it failed
+	 * Release the locks in reverse order, or keep them until the caller's transaction
+	 * ends.
+	 * @param error the exception that the method threw, if any
+	 * @return the exception for the caller, or {@code null} to return the result
 	 */
-	@Nullable Throwable outcomeOfJoined(List<LockHandle> outer, @Nullable Throwable error) {
-		return outcome(error,
-				outer.stream()
-					.filter((lock) -> !lock.isValid())
-					.findFirst()
-					.map((lock) -> new LockLostException(lock.resources(), "The lock on " + lock.resources()
-							+ " was lost, or released by the method that had acquired it, before a nested method"
-							+ " that needs it had ended", null))
-					.orElse(null));
+	@Nullable Throwable release(@Nullable Throwable error) {
+		Hold hold = (this.started || error == null) ? this.holds.pollFirst() : null;
+		if (hold == null) {
+			return error;
+		}
+		LockClaim claim = hold.claim();
+		LockHandle lock = hold.locks().get(0);
+		// A lost lock is kept as well if it must prevent the commit.
+		boolean kept = hold.leave() == null && claim.attributes().releaseAfterTransaction()
+				&& (lock.isValid() || claim.onLost() != LockLossPolicy.LOG)
+				&& KeptLock.keep(new HeldLock(claim.redlock(), lock, false, null), claim.onLost());
+		return release(claim.outcome(error,
+				(kept || hold.leave() != null) ? hold.leave(HeldLock::isLost) : HeldLock.release(lock)));
+	}
+
+	/**
+	 * Release the locks in reverse order without blocking.
+	 * @param error the exception that the work failed with, if any
+	 * @return the exception for the caller, or {@code null} to return the result
+	 */
+	synchronized CompletableFuture<@Nullable Throwable> releaseAsync(@Nullable Throwable error) {
+		// Synchronized so that a concurrent close() returns only after this release is
+		// sent.
+		Hold hold = (this.started || error == null) ? this.holds.pollFirst() : null;
+		if (hold == null) {
+			close();
+			return CompletableFuture.completedFuture(error);
+		}
+		if (hold.leave() != null) {
+			// Asynchronous work can outlive the caller whose lock it has reentered.
+			return releaseAsync(hold.claim().outcome(error, hold.leave((lock) -> !lock.isValid())));
+		}
+		LockHandle lock = hold.locks().get(0);
+		String call = "releaseAsync, after the method was run";
+		return LockClaim.stubbed(lock.releaseAsync(), call).<@Nullable Throwable>handle((wasValid, failure) -> {
+			RedlockException problem = (failure != null && cause(failure) instanceof LockReleaseException unconfirmed)
+					? unconfirmed : null;
+			return hold.claim()
+				.outcome(error,
+						(failure == null && !LockClaim.stubbed(wasValid, call)) ? HeldLock.loss(lock) : problem);
+		}).thenCompose(this::releaseAsync);
+	}
+
+	/**
+	 * Release all remaining locks in the background, including one that is acquired
+	 * later. If the method has not run, {@code holdAtLeast} does not apply.
+	 */
+	synchronized void close() {
+		this.closed = true;
+		for (Hold hold = this.holds.pollFirst(); hold != null; hold = this.holds.pollFirst()) {
+			if (hold.leave() != null) {
+				hold.leave().run();
+			}
+			else if (!this.started && hold.locks().get(0) instanceof Scopable lock) {
+				lock.discard();
+			}
+			else {
+				HeldLock.releaseInBackground(hold.locks().get(0));
+			}
+		}
+	}
+
+	/** Unwrap the exception of a future. */
+	static Throwable cause(Throwable error) {
+		boolean wrapped = error instanceof CompletionException || error instanceof ExecutionException;
+		return (wrapped && error.getCause() != null) ? error.getCause() : error;
+	}
+
+	/**
+	 * A satisfied claim.
+	 *
+	 * @param claim the claim
+	 * @param locks the acquired lock, or the reentered locks
+	 * @param leave ends the reentry, {@code null} if the lock was acquired
+	 */
+	private record Hold(LockClaim claim, List<LockHandle> locks, @Nullable Runnable leave) {
+
+		/** Stop using the locks without releasing them, and return their loss, if any. */
+		@Nullable LockLostException leave(Predicate<LockHandle> lost) {
+			LockLostException loss = this.locks.stream().filter(lost).findFirst().map(HeldLock::loss).orElse(null);
+			if (this.leave != null) {
+				this.leave.run();
+			}
+			return loss;
+		}
+
 	}
 
 }

@@ -1,6 +1,7 @@
 package io.github.redlock.aop;
 
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Function;
@@ -10,12 +11,21 @@ import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.spi.LockRules.Violation;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.format.annotation.DurationFormat.Style;
+import org.springframework.format.datetime.standard.DurationFormatterUtils;
+
 /**
- * A method in the words of an error message: {@code com.example.Orders.pay(Order)}.
+ * Describes a locked method in error messages, in terms of the annotation that the
+ * application used.
  *
  * @param method the method
+ * @param scheduled whether the annotation is {@code @ScheduledLock}
  */
-record LockedMethod(Method method) {
+record LockedMethod(Method method, boolean scheduled) {
+
+	LockedMethod(Method method) {
+		this(method, false);
+	}
 
 	RedlockConfigurationException invalid(String attribute, @Nullable Object value, String why, String remedy) {
 		return invalid(attribute, value, why, remedy, null);
@@ -23,9 +33,20 @@ record LockedMethod(Method method) {
 
 	RedlockConfigurationException invalid(String attribute, @Nullable Object value, String why, String remedy,
 			@Nullable Throwable cause) {
+		// The duration attributes of @ScheduledLock have no "String" suffix.
 		return new RedlockConfigurationException(
-				"@DistributedLock on " + this + ": " + attribute + " = \"" + value + "\" " + why + ".", remedy + ".",
-				cause);
+				annotation() + ": " + (this.scheduled ? attribute.replace("String", "") : attribute) + " = \""
+						+ print(value) + "\" " + why + ".",
+				remedy + ".", cause);
+	}
+
+	static String print(@Nullable Object value) {
+		return (value instanceof Duration duration) ? DurationFormatterUtils.print(duration, Style.COMPOSITE)
+				: String.valueOf(value);
+	}
+
+	String annotation() {
+		return (this.scheduled ? "@ScheduledLock on " : "@DistributedLock on ") + this;
 	}
 
 	/**
@@ -38,7 +59,7 @@ record LockedMethod(Method method) {
 	}
 
 	RedlockConfigurationException unsuitable(String why, String remedy) {
-		return new RedlockConfigurationException("@DistributedLock on " + this + ": " + why + ".", remedy + ".");
+		return new RedlockConfigurationException("Cannot lock " + this + ": " + why + ".", remedy + ".");
 	}
 
 	/**

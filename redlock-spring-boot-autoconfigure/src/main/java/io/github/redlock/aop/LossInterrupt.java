@@ -1,12 +1,13 @@
 package io.github.redlock.aop;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import org.jspecify.annotations.Nullable;
-
 import io.github.redlock.LockHandle;
+import io.github.redlock.annotation.LockLossPolicy;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Interrupts a thread when its lock is lost, but never later than the work that the lock
@@ -30,15 +31,16 @@ final class LossInterrupt {
 	/**
 	 * Run the work on the current thread, interrupted on a loss if the call wants that.
 	 */
-	static @Nullable Object watch(LockedCall call, LockHandle lock, Work work) throws Throwable {
-		if (!call.isInterruptedOnLoss()) {
+	static @Nullable Object watch(LockedCall call, Work work) throws Throwable {
+		List<LockHandle> locks = call.locks(LockLossPolicy.INTERRUPT);
+		if (locks.isEmpty()) {
 			return work.run();
 		}
 		LossInterrupt outer = CURRENT.get();
 		LossInterrupt interrupt = (outer != null) ? outer : new LossInterrupt();
 		CURRENT.set(interrupt);
 		interrupt.begin(work);
-		LossWatch watch = new LossWatch(lock, () -> interrupt.interrupt(work));
+		LossWatch watch = new LossWatch(locks, () -> interrupt.interrupt(work));
 		try {
 			return work.run();
 		}

@@ -1,7 +1,9 @@
 package io.github.redlock.aop;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 import io.github.redlock.LockHandle;
 
@@ -17,10 +19,12 @@ final class LossWatch {
 	 * Begin to watch.
 	 * @param action run at most once, at once if the lock is lost already
 	 */
-	LossWatch(LockHandle lock, Runnable action) {
+	LossWatch(List<LockHandle> locks, Runnable action) {
 		// A future forgets what waits for it only if that waits for any of several, and
 		// another one completes (JDK-8160402).
-		CompletionStage<Object> first = CompletableFuture.anyOf(lock.lost().toCompletableFuture(), this.over);
+		CompletionStage<Object> first = CompletableFuture
+			.anyOf(Stream.concat(locks.stream().map((lock) -> lock.lost().toCompletableFuture()), Stream.of(this.over))
+				.toArray(CompletableFuture<?>[]::new));
 		first.whenComplete((end, error) -> {
 			if (end != this) {
 				action.run();

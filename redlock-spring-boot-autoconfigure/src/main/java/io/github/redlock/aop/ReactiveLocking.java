@@ -7,14 +7,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.RedlockException;
-import io.github.redlock.internal.concurrent.Scopable;
+import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.spi.HeldLock;
 import io.micrometer.observation.ObservationRegistry;
+import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
@@ -35,38 +34,40 @@ final class ReactiveLocking {
 	private ReactiveLocking() {
 	}
 
-	/**
-	 * A publisher that locks and runs the method whenever somebody subscribes.
-	 */
-	static Object run(LockedCall call, ObservationRegistry registry) {
-		ReactiveAdapter adapter = adapter(call.attributes());
-		// The context does not reach through every library; the call itself may come from
-		// a method that holds the lock.
-		List<LockHandle> caller = call.outer();
-		Flux<Object> locked = Flux.deferContextual((context) -> observed(call, registry, context,
-				(each) -> new Subscription(each, adapter).publisher(context, caller)));
+	/** Return a publisher that locks and runs the method for each subscription. */
+	static Object run(List<LockClaim> claims, MethodInvocation invocation, ObservationRegistry registry) {
+		ReactiveAdapter adapter = adapter(claims.get(0).attributes().locked().method());
+		Flux<Object> locked = Flux.deferContextual((context) -> {
+			LockedCall call = new LockedCall(
+					claims.stream().map((claim) -> claim.withOuter(outer(claim, context))).toList(), invocation,
+					registry, context.getOrDefault(SectionObservation.REACTOR_KEY, null));
+			Flux<Object> result = new Subscription(call, adapter).publisher();
+			return registry.isNoop() ? result : observed(result, call.section());
+		});
 		return adapter.fromPublisher(adapter.isMultiValue() ? locked : locked.singleOrEmpty());
 	}
 
 	/**
-	 * Each subscription is observed apart.
+	 * Find the locks to reenter: those of the chain, of the subscribing thread, or of the
+	 * thread that called the method, because not every library propagates the context.
 	 */
-	private static Publisher<Object> observed(LockedCall call, ObservationRegistry registry, ContextView context,
-			Function<LockedCall, Publisher<Object>> subscription) {
-		if (registry.isNoop()) {
-			return subscription.apply(call);
+	private static List<LockHandle> outer(LockClaim claim, ContextView context) {
+		List<LockHandle> outer = claim.findIn(HeldLock.all(context.getOrDefault(HeldLock.class, null)));
+		if (outer.isEmpty()) {
+			outer = claim.findOnThread();
 		}
-		LockedCall observed = call.observed(registry, context.getOrDefault(SectionObservation.REACTOR_KEY, null));
-		SectionObservation section = observed.section();
-		return Flux.defer(() -> subscription.apply(observed))
-			.doOnError(section::failed)
+		return (outer.isEmpty() && claim.outer().stream().allMatch(LockHandle::isValid)) ? claim.outer() : outer;
+	}
+
+	private static Flux<Object> observed(Flux<Object> result, SectionObservation section) {
+		return result.doOnError(section::failed)
 			.doOnTerminate(section::stop)
 			.doOnCancel(section::stop)
 			.contextWrite((inner) -> inner.put(SectionObservation.REACTOR_KEY, section.observation()));
 	}
 
-	static Object failed(DistributedLockAttributes attributes, RuntimeException error) {
-		ReactiveAdapter adapter = adapter(attributes);
+	static Object failed(Method method, RuntimeException error) {
+		ReactiveAdapter adapter = adapter(method);
 		return adapter.fromPublisher(adapter.isMultiValue() ? Flux.error(error) : Mono.error(error));
 	}
 
@@ -74,8 +75,7 @@ final class ReactiveLocking {
 	 * The adapter of what an interceptor sees: of a suspending function that is a Mono or
 	 * a Flux, which the proxy turns back.
 	 */
-	private static ReactiveAdapter adapter(DistributedLockAttributes attributes) {
-		Method method = attributes.method();
+	private static ReactiveAdapter adapter(Method method) {
 		Class<?> type = method.getReturnType();
 		if (KotlinDetector.isSuspendingFunction(method)) {
 			String result = new MethodParameter(method, -1).getParameterType().getName();
@@ -85,7 +85,7 @@ final class ReactiveLocking {
 	}
 
 	/**
-	 * One subscription, with a lock of its own.
+	 * One subscription, which acquires its own locks.
 	 */
 	private static final class Subscription {
 
@@ -93,11 +93,6 @@ final class ReactiveLocking {
 
 		private final ReactiveAdapter adapter;
 
-		private @Nullable LockHandle lock;
-
-		private boolean over;
-
-		/** Ends the work where the reader has seen enough. */
 		private final Sinks.Empty<Void> cancelled = Sinks.empty();
 
 		private Subscription(LockedCall call, ReactiveAdapter adapter) {
@@ -105,92 +100,49 @@ final class ReactiveLocking {
 			this.adapter = adapter;
 		}
 
-		private Publisher<Object> publisher(ContextView context, List<LockHandle> caller) {
-			List<LockHandle> outer = outer(context, caller);
-			if (this.call.joins(outer)) {
-				Flux<Object> joined = untilLost(outer.get(0), work(outer.get(0)))
-					.concatWith(errorOf(() -> this.call.outcomeOfJoined(outer, null)));
-				return Flux.using(() -> KeptLock.join(outer), (end) -> joined, Runnable::run);
-			}
-			return acquire().map(this::held)
-				.onErrorResume(LockNotAcquiredException.class, (error) -> Mono.just(instead(error)))
-				.flatMapMany(Function.identity())
-				.doFinally((signal) -> close())
-				.doOnCancel(this::cancel);
+		private Flux<Object> publisher() {
+			return Flux.defer(this::advance).doOnError((error) -> this.call.close()).doOnCancel(this::cancel);
 		}
 
 		/**
-		 * A reader that cancels goes on at once, perhaps with the next lock. So the work
-		 * ends and the release is sent before it does: operators in between may pass its
-		 * cancellation on later.
+		 * Stop the work and send the release immediately, because the subscriber may go
+		 * on to acquire the lock again before operators propagate its cancellation.
 		 */
 		private void cancel() {
 			this.cancelled.tryEmitEmpty();
-			close();
+			this.call.close();
 		}
 
-		/**
-		 * The locks of the chain, else of the subscribing thread, else of the method that
-		 * made the call, as long as that holds them.
-		 */
-		private List<LockHandle> outer(ContextView context, List<LockHandle> caller) {
-			List<LockHandle> outer = ReactiveCurrentLock.findAnyOf(context, this.call.redlock(), this.call.resources());
-			if (outer.isEmpty()) {
-				outer = this.call.outer();
+		/** Acquire the next lock, or run the method if all locks are held. */
+		private Publisher<Object> advance() {
+			LockClaim claim = this.call.next();
+			if (claim == null) {
+				return work().onErrorResume(this::release).concatWith(Mono.defer(() -> release(null)));
 			}
-			return (outer.isEmpty() && caller.stream().allMatch(LockHandle::isValid)) ? caller : outer;
-		}
-
-		private Mono<LockHandle> acquire() {
-			CompletableFuture<LockHandle> acquisition = this.call.acquireAsync();
-			CompletionStage<LockHandle> granted = acquisition;
-			granted.whenComplete((lock, error) -> granted(lock));
+			CompletableFuture<LockHandle> acquisition = claim.acquireAsync();
+			// Reactor drops a lock that arrives after a cancellation, so record it here
+			// too.
+			CompletionStage<Void> unused = acquisition.thenAccept(
+					(lock) -> Optional.ofNullable(lock).ifPresent((granted) -> this.call.acquired(claim, granted)));
 			return Mono.fromFuture(acquisition)
 				.switchIfEmpty(Mono
-					.fromSupplier(() -> LockedCall.stubbed((LockHandle) null, "acquireAsync; the method was not run")));
+					.fromSupplier(() -> LockClaim.stubbed((LockHandle) null, "acquireAsync; the method was not run")))
+				.doOnNext((lock) -> this.call.acquired(claim, lock))
+				.<Publisher<Object>>map((lock) -> Flux.defer(this::advance))
+				.onErrorResume(LockNotAcquiredException.class, (error) -> Mono.just(notAcquired(claim, error)))
+				.flatMapMany(Function.identity());
 		}
 
-		/**
-		 * A cancellation may come between the grant and the work, and Reactor then drops
-		 * the lock on the way. So any lock that was granted is released when this
-		 * subscription is over; a second release is harmless.
-		 */
-		private synchronized void granted(@Nullable LockHandle lock) {
-			this.lock = lock;
-			if (lock != null && this.over) {
-				HeldLock.releaseInBackground(lock);
-			}
-		}
-
-		private synchronized void close() {
-			this.over = true;
-			if (this.lock != null) {
-				HeldLock.releaseInBackground(this.lock);
-			}
-		}
-
-		private Publisher<Object> held(LockHandle lock) {
-			// The future may tell this chain before it tells granted().
-			granted(lock);
-			this.call.section().acquired(Scopable.mark(lock));
-			return untilLost(lock, work(lock).takeUntilOther(this.cancelled.asMono()))
-				.onErrorResume((error) -> release(lock, error))
-				.concatWith(Mono.defer(() -> release(lock, null)));
-		}
-
-		private Flux<Object> untilLost(LockHandle lock, Flux<Object> work) {
-			if (!this.call.isInterruptedOnLoss()) {
-				return work;
-			}
-			// First the end and then the error: an error of the other publisher would not
-			// cancel the work.
-			return work.takeUntilOther(Mono.create((lost) -> lost.onDispose(new LossWatch(lock, lost::success)::end)))
-				.concatWith(errorOf(() -> HeldLock.isLost(lock) ? HeldLock.loss(lock) : null));
-		}
-
-		private Flux<Object> work(LockHandle lock) {
-			return Flux.defer(() -> toPublisher(() -> this.call.proceed(lock)))
-				.contextWrite((inner) -> ReactiveCurrentLock.push(inner, this.call.redlock(), lock));
+		private Flux<Object> work() {
+			Flux<Object> work = Flux.defer(() -> toPublisher(this.call::proceed))
+				.contextWrite((context) -> context.putNonNull(HeldLock.class,
+						this.call.bind(context.getOrDefault(HeldLock.class, null))))
+				.takeUntilOther(this.cancelled.asMono());
+			List<LockHandle> locks = this.call.locks(LockLossPolicy.INTERRUPT);
+			// Only completion of the other publisher cancels the work. The release then
+			// reports the loss.
+			return locks.isEmpty() ? work : work
+				.takeUntilOther(Mono.create((lost) -> lost.onDispose(new LossWatch(locks, lost::success)::end)));
 		}
 
 		private Publisher<Object> toPublisher(LossInterrupt.Work work) {
@@ -202,28 +154,17 @@ final class ReactiveLocking {
 			}
 		}
 
-		/**
-		 * Release, and then end as the work did, unless something went wrong with the
-		 * lock.
-		 */
-		private Mono<Object> release(LockHandle lock, @Nullable Throwable error) {
-			return Mono.fromFuture(() -> lock.releaseAsync(), true)
-				.map((wasValid) -> Optional.<RedlockException>ofNullable(wasValid ? null : HeldLock.loss(lock)))
-				.onErrorResume(RedlockException.class, (problem) -> Mono.just(Optional.of(problem)))
-				.flatMap((problem) -> errorOf(() -> this.call.outcome(error, problem.orElse(null))));
+		private Mono<Object> release(@Nullable Throwable error) {
+			return Mono.fromFuture(this.call.releaseAsync(error), true).flatMap(Mono::error);
 		}
 
-		private Publisher<Object> instead(LockNotAcquiredException error) {
+		private Publisher<Object> notAcquired(LockClaim claim, LockNotAcquiredException error) {
 			return toPublisher(() -> {
-				Object result = this.call.instead(error);
-				boolean suspending = KotlinDetector.isSuspendingFunction(this.call.attributes().method());
-				// A suspending function that is skipped has a value for a result.
+				Object result = this.call.notAcquired(claim, error);
+				boolean suspending = KotlinDetector.isSuspendingFunction(this.call.method().method());
+				// The empty result of a skipped suspending function is a plain value.
 				return (result == null || result instanceof Publisher<?> || !suspending) ? result : Mono.just(result);
 			});
-		}
-
-		private static Mono<Object> errorOf(Supplier<@Nullable Throwable> error) {
-			return Mono.defer(() -> Mono.justOrEmpty(error.get()).flatMap(Mono::error));
 		}
 
 	}

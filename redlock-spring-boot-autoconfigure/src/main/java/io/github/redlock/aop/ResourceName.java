@@ -1,39 +1,29 @@
 package io.github.redlock.aop;
 
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.MonthDay;
 import java.time.ZoneId;
 import java.time.temporal.Temporal;
 import java.time.temporal.TemporalAmount;
-import java.util.Collection;
-import java.util.List;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.UUID;
 
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.core.ResolvableType;
-import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
- * Which values name a resource, and how each is written: text, characters, booleans,
- * numbers, enum constants, UUIDs, and what {@code java.time} has. Two equal values are
- * written in the same way, in each JVM. That cannot be said of other types: the text of a
- * class without {@code toString} is another one for each of its objects, and two URIs
- * that are equal may differ in case.
+ * Converts values to lock keys. Only types whose equal values produce the same text in
+ * every JVM are supported; {@code toString()} does not guarantee that in general.
  */
 final class ResourceName {
 
-	/** What can be a name, in the words of an error message. */
-	static final String RULE = "a name is a text, number, boolean, enum constant, UUID, or a date or time of java.time";
-
-	/** What to do about a key that is no name. */
-	static final String REMEDY = "Lock what names it, such as #order.id, or write it as text yourself";
-
-	/** Whose subclasses, or whose implementations, are names. */
-	private static final List<Class<?>> NAMES = List.of(String.class, CharSequence.class, Character.class,
-			Boolean.class, Number.class, Enum.class, UUID.class);
+	static final String RULE = "Use a string, number, boolean, enum, UUID, java.time value, or a record of non-null"
+			+ " values of these types, for example #order.id";
 
 	/** Numbers with a text that is the same in each JVM. */
 	private static final Set<Class<?>> NUMBERS = Set.of(Long.class, Integer.class, Short.class, Byte.class,
@@ -60,7 +50,29 @@ final class ResourceName {
 		if (value instanceof Enum<?> constant) {
 			return constant.name();
 		}
+		if (value instanceof Record) {
+			return ofRecord(value);
+		}
 		return (value instanceof Number number) ? ofNumber(number) : null;
+	}
+
+	/**
+	 * Join the components with commas. Type and component names are omitted so that
+	 * renaming them does not change the key during a rolling deployment.
+	 */
+	private static @Nullable String ofRecord(Object value) {
+		RecordComponent[] components = value.getClass().getRecordComponents();
+		StringJoiner key = new StringJoiner(",");
+		for (RecordComponent component : components) {
+			Method accessor = component.getAccessor();
+			ReflectionUtils.makeAccessible(accessor);
+			String part = of(ReflectionUtils.invokeMethod(accessor, value));
+			if (part == null) {
+				return null;
+			}
+			key.add((components.length > 1) ? part.replace("\\", "\\\\").replace(",", "\\,") : part);
+		}
+		return key.toString();
 	}
 
 	private static boolean isTime(Object value) {
@@ -81,30 +93,6 @@ final class ResourceName {
 		BigDecimal decimal = new BigDecimal(number.toString()).stripTrailingZeros();
 		boolean tooLong = Math.abs((long) decimal.scale()) > MAX_DIGITS || decimal.precision() > MAX_DIGITS;
 		return tooLong ? null : decimal.toPlainString();
-	}
-
-	/**
-	 * Whether a value of a declared type can be a name: the type is one, or above one, or
-	 * an interface, which a name may have.
-	 */
-	static boolean canBe(Class<?> declared) {
-		Class<?> type = ClassUtils.resolvePrimitiveIfNecessary(declared);
-		return type.isInterface() || type.getName().startsWith("java.time.")
-				|| NAMES.stream().anyMatch((name) -> name.isAssignableFrom(type) || type.isAssignableFrom(name));
-	}
-
-	/**
-	 * Whether a value of a declared type can be a name, or several.
-	 */
-	static boolean canBeOneOrMore(ResolvableType declared) {
-		if (declared.isArray()) {
-			Class<?> element = declared.getComponentType().toClass();
-			// These are the content of something, and not a list.
-			return element != byte.class && element != char.class && canBe(element);
-		}
-		Class<?> type = declared.toClass();
-		return Collection.class.isAssignableFrom(type) ? canBe(declared.asCollection().getGeneric().toClass())
-				: canBe(type);
 	}
 
 }

@@ -1,7 +1,9 @@
 package io.github.redlock.aop;
 
 import java.lang.reflect.Method;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -20,8 +22,6 @@ import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ClassUtils;
-
-import io.github.redlock.RedlockConfigurationException;
 
 /**
  * When the work of a method is over, by its result type.
@@ -132,12 +132,27 @@ enum ResultKind {
 	}
 
 	/**
-	 * Whether a type, or one inside it, is that of work which may go on.
+	 * Return whether a type or one of its type arguments represents work that may
+	 * continue after the method returns.
 	 */
 	static boolean mayBeUnfinished(ResolvableType type) {
+		return mayBeUnfinished(type, new HashSet<>());
+	}
+
+	private static boolean mayBeUnfinished(ResolvableType type, Set<Object> visited) {
 		Class<?> resolved = type.toClass();
-		return isFuture(resolved) || adapter(resolved) != null || isAny(PUBLISHERS, resolved)
-				|| isAny(UNFINISHED, resolved) || Stream.of(type.getGenerics()).anyMatch(ResultKind::mayBeUnfinished);
+		// Bounds can be recursive, as in <S extends Enum<S>>.
+		return visited.add(List.of(type.getType(), resolved)) && (isFuture(resolved) || adapter(resolved) != null
+				|| isAny(PUBLISHERS, resolved) || isAny(UNFINISHED, resolved)
+				|| Stream.of(type.getGenerics()).anyMatch((generic) -> mayBeUnfinished(generic, visited)));
+	}
+
+	/** Return whether advice sees a publisher that it can wrap as the method's result. */
+	static boolean isPublisher(Method method) {
+		Class<?> type = method.getReturnType();
+		ReactiveAdapter adapter = (REACTOR && !isFuture(type)) ? adapter(type) : null;
+		return KotlinDetector.isSuspendingFunction(method)
+				|| (adapter != null && type.isAssignableFrom(adapter.getReactiveType()));
 	}
 
 	private static boolean isFuture(Class<?> type) {

@@ -33,10 +33,9 @@ record SkippedResult(Class<?> type, boolean future) {
 
 	/**
 	 * The result of a method.
-	 * @param attribute where skipping was asked for
 	 * @throws io.github.redlock.RedlockConfigurationException if it cannot be nothing
 	 */
-	static SkippedResult of(Method method, Class<?> targetClass, ResultKind kind, String attribute) {
+	static SkippedResult of(Method method, Class<?> targetClass, ResultKind kind) {
 		boolean future = kind == ResultKind.FUTURE || kind == ResultKind.ASYNC;
 		boolean suspending = KotlinDetector.isSuspendingFunction(method);
 		ResolvableType returned = ResolvableType.forMethodReturnType(method, targetClass);
@@ -46,9 +45,9 @@ record SkippedResult(Class<?> type, boolean future) {
 		String problem = (kind == ResultKind.PUBLISHER && !suspending) ? problemOfPublisher(type)
 				: result.problem(method);
 		if (problem != null) {
-			throw new LockedMethod(method).invalid(attribute, "SKIP",
-					"does not go with the result type " + type.getName() + ", which " + problem,
-					"Return a List, Set, Map, an Optional such as OptionalInt, or what may be null, or use FALLBACK");
+			throw new LockedMethod(method).unsuitable(
+					"a skipped call needs an empty result, but the return type " + type.getName() + " " + problem,
+					"Return void, a List, Set or Map, an Optional such as OptionalInt, or a nullable type");
 		}
 		return result;
 	}

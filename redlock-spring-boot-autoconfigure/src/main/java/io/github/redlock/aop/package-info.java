@@ -4,7 +4,7 @@
  * algorithm of its own.
  * <p>
  * Applications use {@link io.github.redlock.CurrentLock} and
- * {@link io.github.redlock.aop.ReactiveCurrentLock}, whose methods see the lock of the
+ * {@link io.github.redlock.ReactiveCurrentLock}, whose methods see the lock of the
  * calling thread or reactive chain only. {@code DistributedLockAdvisor} and
  * {@code DistributedLockValidator} are public for the auto-configuration, and may change
  * with any release.

@@ -5,6 +5,7 @@ import io.github.redlock.RedlockListener;
 import io.github.redlock.aop.DistributedLockAdvisor;
 import io.github.redlock.aop.DistributedLockValidator;
 import io.github.redlock.aop.ProxyCheck;
+import io.github.redlock.aop.TransactionGuard;
 import io.github.redlock.autoconfigure.RedlockProperties.Annotation;
 
 import org.springframework.aop.config.AopConfigUtils;
@@ -53,6 +54,12 @@ public final class DistributedLockAutoConfiguration {
 		DistributedLockAdvisor advisor = new DistributedLockAdvisor(redlock::getObject, beanFactory);
 		advisor.setOrder(annotation(environment).order());
 		return advisor;
+	}
+
+	@Bean
+	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+	static TransactionGuard distributedLockTransactionGuard() {
+		return new TransactionGuard();
 	}
 
 	@Bean

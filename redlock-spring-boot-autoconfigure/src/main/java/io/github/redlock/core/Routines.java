@@ -82,7 +82,8 @@ final class Routines {
 		catch (Throwable ex) {
 			stage = CompletableFuture.failedFuture(ex);
 		}
-		stage.handle((result, error) -> lock.releaseThen((problem) -> end(future, result, error, problem)));
+		stage.handle((result, error) -> lock.releaseThen((problem) -> end(future, result, error,
+				(problem instanceof LockLostException lost && error == null) ? lock.forCaller(lost) : problem)));
 		cancelWith(future, stage);
 	}
 
@@ -107,8 +108,7 @@ final class Routines {
 			attach(problem, cause);
 			return future.completeExceptionally(cause);
 		}
-		return (problem instanceof LockLostException lost)
-				? future.completeExceptionally(DefaultLockHandle.forCaller(lost)) : future.complete(result);
+		return (problem instanceof LockLostException) ? future.completeExceptionally(problem) : future.complete(result);
 	}
 
 }

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 import io.github.redlock.LockHandle;
@@ -25,16 +26,20 @@ public final class HeldLock {
 
 	private static final ThreadLocal<@Nullable HeldLock> HELD = new ThreadLocal<>();
 
-	private final Redlock redlock;
+	/** The owner of the lock, {@code null} if locking is disabled. */
+	private final @Nullable Redlock redlock;
 
 	private final LockHandle lock;
 
 	/** The lock under which this one was taken, {@code null} for none. */
 	private final @Nullable HeldLock outer;
 
+	private final boolean guardsCommit;
+
 	private volatile boolean over;
 
-	public HeldLock(Redlock redlock, LockHandle lock, @Nullable HeldLock outer) {
+	public HeldLock(@Nullable Redlock redlock, LockHandle lock, boolean guardsCommit, @Nullable HeldLock outer) {
+		this.guardsCommit = guardsCommit;
 		this.redlock = redlock;
 		this.lock = lock;
 		this.outer = outer;
@@ -42,6 +47,11 @@ public final class HeldLock {
 
 	public LockHandle lock() {
 		return this.lock;
+	}
+
+	/** Return whether losing the lock rolls back transactions inside its scope. */
+	public boolean guardsCommit() {
+		return this.guardsCommit;
 	}
 
 	/**
@@ -86,7 +96,7 @@ public final class HeldLock {
 	 */
 	public static List<LockHandle> findAnyOf(Collection<HeldLock> held, Redlock redlock, Collection<String> resources) {
 		return held.stream()
-			.filter((each) -> each.redlock.equals(redlock))
+			.filter((each) -> redlock.equals(each.redlock))
 			.map(HeldLock::lock)
 			.filter((lock) -> lock.resources().stream().anyMatch(resources::contains))
 			.toList();
@@ -171,12 +181,27 @@ public final class HeldLock {
 	 */
 	public static Runnable enter(Redlock redlock, LockHandle lock) {
 		all(HELD.get()).stream().filter((earlier) -> earlier.isReplacedBy(lock)).forEach(HeldLock::end);
-		HeldLock held = push(redlock, lock);
-		return () -> pop(held);
+		// A lock that is never unlocked must not block all later commits on this thread.
+		return pushAll((outer) -> new HeldLock(redlock, lock, false, outer));
+	}
+
+	/**
+	 * Bind locks to the current thread until the returned action runs, on any thread.
+	 * @param stack stacks the new locks on the current innermost lock
+	 */
+	public static Runnable pushAll(UnaryOperator<@Nullable HeldLock> stack) {
+		HeldLock outer = current();
+		HeldLock top = stack.apply(outer);
+		HELD.set(top);
+		return () -> {
+			for (HeldLock held = top; held != null && !held.equals(outer); held = held.outer) {
+				pop(held);
+			}
+		};
 	}
 
 	public static HeldLock push(Redlock redlock, LockHandle lock) {
-		HeldLock held = new HeldLock(redlock, lock, current());
+		HeldLock held = new HeldLock(redlock, lock, true, current());
 		HELD.set(held);
 		return held;
 	}

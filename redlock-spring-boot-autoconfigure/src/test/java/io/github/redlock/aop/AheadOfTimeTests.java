@@ -27,7 +27,7 @@ class AheadOfTimeTests {
 
 	static class Service {
 
-		@DistributedLock(key = "#id", onUnavailable = LockFailurePolicy.FALLBACK, fallback = "busy")
+		@DistributedLock(key = "#id", onContention = LockFailurePolicy.FALLBACK, fallback = "busy")
 		public String run(String id) {
 			return "ran";
 		}

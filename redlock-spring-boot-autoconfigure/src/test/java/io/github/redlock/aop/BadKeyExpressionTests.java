@@ -40,7 +40,8 @@ class BadKeyExpressionTests {
 			String text = garbage.text();
 			LockKeyExpression expression;
 			try {
-				expression = LockKeyExpression.parse(text, new AnnotatedMethod(this.method, this.method, Shop.class));
+				expression = LockKeyExpression.parse(text,
+						new AnnotatedMethod(this.method, this.method, new LockedMethod(this.method)));
 			}
 			catch (RedlockConfigurationException ex) {
 				assertThat(ex).hasMessageContaining("Shop.sell(Object)").hasMessageContaining("key");

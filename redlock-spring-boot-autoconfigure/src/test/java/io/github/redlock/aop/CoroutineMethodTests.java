@@ -79,6 +79,19 @@ class CoroutineMethodTests {
 	}
 
 	@Test
+	void suspendingFunctionHoldsRepeatedLocks() {
+		run((bean) -> {
+			CompletableFuture<String> result = bean.suspending("b", this.work);
+			settle();
+			assertThat(this.cluster.holding("a") + this.cluster.holding("b")).isEqualTo(6);
+			this.work.getGo().complete("done");
+			settle();
+			assertThat(result).isCompletedWithValue("b done");
+			assertThat(this.cluster.holding("a") + this.cluster.holding("b")).isZero();
+		});
+	}
+
+	@Test
 	void twoFunctionsHoldTwoPermits() {
 		run((bean) -> {
 			List<CompletableFuture<String>> results = Stream.generate(() -> bean.together(this.work)).limit(2).toList();
@@ -248,7 +261,7 @@ class CoroutineMethodTests {
 		this.runner.withBean(SkippingNumber.class)
 			.run((context) -> assertThat(context).getFailure()
 				.hasMessageContaining("SkippingNumber.run")
-				.hasMessageContaining("Integer, which is not nullable"));
+				.hasMessageContaining("Integer is not nullable"));
 		this.runner.withBean(SkippingText.class)
 			.run((context) -> assertThat(context).getFailure()
 				.hasMessageContaining("SkippingText.run")

@@ -10,6 +10,14 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.annotation.LockFailurePolicy;
+import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
+import io.github.redlock.testing.FakeCluster;
+import io.github.redlock.testing.OtherPackage;
 import io.reactivex.rxjava3.core.Single;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -30,16 +38,6 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.PriorityOrdered;
-import org.springframework.scheduling.annotation.Async;
-
-import io.github.redlock.LockOptions;
-import io.github.redlock.Redlock;
-import io.github.redlock.RedlockConfigurationException;
-import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.annotation.LockFailurePolicy;
-import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
-import io.github.redlock.testing.FakeCluster;
-import io.github.redlock.testing.OtherPackage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
@@ -391,7 +389,7 @@ class DistributedLockStartUpTests {
 
 	@Test
 	void timeThatCannotWorkIsRefused() {
-		assertRefused(ZeroTtl.class, "ttl", "PT0S", "not positive");
+		assertRefused(ZeroTtl.class, "ttl", "0s", "not positive");
 		assertRefused(NegativeTtl.class, "ttl", "not positive");
 		assertRefused(FractionalTtl.class, "whole number of milliseconds");
 		assertRefused(TtlWithoutValidity.class, "leaves no validity");
@@ -456,7 +454,7 @@ class DistributedLockStartUpTests {
 	@Test
 	void permitsThatCannotWorkAreRefused() {
 		assertRefused(NoPermits.class, "permits = \"0\" is not positive");
-		assertRefused(PermitsForSeveralKeys.class, "permits = \"5\" goes with one key");
+		assertRefused(PermitsForSeveralKeys.class, "permits = \"5\" cannot be combined with several keys");
 	}
 
 	static class NegativeHoldAtLeast {
@@ -501,9 +499,9 @@ class DistributedLockStartUpTests {
 
 	@Test
 	void boundsOfHoldingThatCannotWorkAreRefused() {
-		assertRefused(NegativeHoldAtLeast.class, "holdAtLeast", "PT-0.001S", "negative");
-		assertRefused(ZeroMaxHold.class, "maxHold", "PT0S", "not positive");
-		assertRefused(MaxHoldBelowHoldAtLeast.class, "maxHold", "maxHold", "1m",
+		assertRefused(NegativeHoldAtLeast.class, "holdAtLeast", "-1ms", "negative");
+		assertRefused(ZeroMaxHold.class, "maxHold", "0s", "not positive");
+		assertRefused(MaxHoldBelowHoldAtLeast.class, "maxHoldString", "30s",
 				"Make maxHold at least as long as holdAtLeast");
 		assertRefused(HoldAtLeastBeyondTtl.class, "holdAtLeast = 6s", "5s");
 		assertRefused(TwoMaxHolds.class, "maxHoldString");
@@ -530,7 +528,7 @@ class DistributedLockStartUpTests {
 
 	static class FallbackWithoutMethod {
 
-		@DistributedLock(onUnavailable = LockFailurePolicy.FALLBACK)
+		@DistributedLock(onContention = LockFailurePolicy.FALLBACK)
 		public void run() {
 		}
 
@@ -538,7 +536,7 @@ class DistributedLockStartUpTests {
 
 	static class UselessFallback {
 
-		@DistributedLock(fallback = "other")
+		@DistributedLock(onContention = LockFailurePolicy.THROW, fallback = "other")
 		public void run() {
 		}
 
@@ -549,7 +547,7 @@ class DistributedLockStartUpTests {
 
 	static class UnknownFallback {
 
-		@DistributedLock(onUnavailable = LockFailurePolicy.FALLBACK, fallback = "other")
+		@DistributedLock(onContention = LockFailurePolicy.FALLBACK, fallback = "other")
 		public void run() {
 		}
 
@@ -568,7 +566,7 @@ class DistributedLockStartUpTests {
 
 	static class FallbackWithOtherResult {
 
-		@DistributedLock(onUnavailable = LockFailurePolicy.FALLBACK, fallback = "other")
+		@DistributedLock(onContention = LockFailurePolicy.FALLBACK, fallback = "other")
 		public List<String> run() {
 			return null;
 		}
@@ -581,7 +579,7 @@ class DistributedLockStartUpTests {
 
 	static class FallbackWithOtherException {
 
-		@DistributedLock(onUnavailable = LockFailurePolicy.FALLBACK, fallback = "other")
+		@DistributedLock(onContention = LockFailurePolicy.FALLBACK, fallback = "other")
 		public void run() {
 		}
 
@@ -592,7 +590,7 @@ class DistributedLockStartUpTests {
 
 	static class SkipsPrimitive {
 
-		@DistributedLock(onUnavailable = LockFailurePolicy.SKIP)
+		@DistributedLock(onContention = LockFailurePolicy.SKIP)
 		public int run() {
 			return 1;
 		}
@@ -610,7 +608,7 @@ class DistributedLockStartUpTests {
 
 	@Test
 	void fallbackThatCannotBeCalledIsRefused() {
-		assertRefused(FallbackWithoutMethod.class, "fallback", "names no method");
+		assertRefused(FallbackWithoutMethod.class, "fallback", "is required by the FALLBACK policy");
 		assertRefused(UselessFallback.class, "fallback", "other", "never be called");
 		assertRefused(UnknownFallback.class, "other", "no method of");
 		assertRefused(FallbackWithOtherParameters.class, "other", "other parameters", "(long)");
@@ -621,8 +619,8 @@ class DistributedLockStartUpTests {
 	/** [57] */
 	@Test
 	void skippingAPrimitiveIsRefused() {
-		assertRefused(SkipsPrimitive.class, "onUnavailable", "int", "OptionalInt");
-		assertRefused(SkipsPrimitiveInAnOutage.class, "onNoQuorum", "boolean");
+		assertRefused(SkipsPrimitive.class, "int", "OptionalInt");
+		assertRefused(SkipsPrimitiveInAnOutage.class, "boolean");
 	}
 
 	static class BlankCondition {
@@ -775,7 +773,7 @@ class DistributedLockStartUpTests {
 
 	static class SkipsQueue {
 
-		@DistributedLock(onUnavailable = LockFailurePolicy.SKIP)
+		@DistributedLock(onContention = LockFailurePolicy.SKIP)
 		public Queue<String> run() {
 			return null;
 		}
@@ -784,7 +782,7 @@ class DistributedLockStartUpTests {
 
 	static class SkipsSingle {
 
-		@DistributedLock(onUnavailable = LockFailurePolicy.SKIP)
+		@DistributedLock(onContention = LockFailurePolicy.SKIP)
 		public Single<String> run() {
 			return null;
 		}
@@ -793,13 +791,13 @@ class DistributedLockStartUpTests {
 
 	@Test
 	void skippingWhatCannotBeEmptyIsRefused() {
-		assertRefused(SkipsQueue.class, "onUnavailable", "java.util.Queue", "Return a List");
-		assertRefused(SkipsSingle.class, "onUnavailable", "Single", "cannot be empty");
+		assertRefused(SkipsQueue.class, "java.util.Queue", "a List");
+		assertRefused(SkipsSingle.class, "Single", "cannot be empty");
 	}
 
 	static class LockedFallback {
 
-		@DistributedLock(onUnavailable = LockFailurePolicy.FALLBACK, fallback = "other")
+		@DistributedLock(onContention = LockFailurePolicy.FALLBACK, fallback = "other")
 		public void run() {
 		}
 
@@ -811,7 +809,7 @@ class DistributedLockStartUpTests {
 
 	@Test
 	void fallbackWithALockOfItsOwnIsRefused() {
-		assertRefused(LockedFallback.class, "fallback", "other", "is locked itself");
+		assertRefused(LockedFallback.class, "fallback", "other", "is itself locked");
 	}
 
 	static class ReturnsConnectable {
@@ -843,7 +841,7 @@ class DistributedLockStartUpTests {
 
 	static class WaitsAndRunsAgain {
 
-		@DistributedLock(waitTime = 500, holdAtLeastString = "500ms", onUnavailable = LockFailurePolicy.SKIP)
+		@DistributedLock(waitTime = 500, holdAtLeastString = "500ms", onContention = LockFailurePolicy.SKIP)
 		public void run() {
 		}
 
@@ -904,24 +902,9 @@ class DistributedLockStartUpTests {
 		assertRefused(ReturnsStreamInside.class, "java.util.stream.Stream");
 	}
 
-	static class AsyncWithoutAsync {
-
-		@Async
-		@DistributedLock
-		public CompletableFuture<String> run() {
-			return null;
-		}
-
-	}
-
-	@Test
-	void asyncThatNothingMakesAsynchronousIsRefused() {
-		assertRefused(AsyncWithoutAsync.class, "@Async", "@EnableAsync");
-	}
-
 	static class FallbackThatGoesOn {
 
-		@DistributedLock(onUnavailable = LockFailurePolicy.FALLBACK, fallback = "other")
+		@DistributedLock(onContention = LockFailurePolicy.FALLBACK, fallback = "other")
 		public void run() {
 		}
 
@@ -954,14 +937,14 @@ class DistributedLockStartUpTests {
 			.withBean(Redlock.class, () -> new FakeCluster(3)
 				.client((builder) -> builder.defaults(LockOptions.builder().waitTime(Duration.ofMinutes(2)).build())))
 			.withBean(SkipsForAMinute.class)
-			.run((context) -> assertThat(context).getFailure().hasMessageContaining("PT2M"));
+			.run((context) -> assertThat(context).getFailure().hasMessageContaining("2m"));
 		this.runner.withBean(SkipsForAMinute.class).run((context) -> assertThat(context).hasNotFailed());
-		assertRefused(SkipsForHalfASecond.class, "holdAtLeast", "PT0.9S");
+		assertRefused(SkipsForHalfASecond.class, "holdAtLeast", "900ms");
 	}
 
 	static class SkipsForAMinute {
 
-		@DistributedLock(holdAtLeastString = "1m", onUnavailable = LockFailurePolicy.SKIP)
+		@DistributedLock(holdAtLeastString = "1m", onContention = LockFailurePolicy.SKIP)
 		public void run() {
 		}
 
@@ -969,7 +952,7 @@ class DistributedLockStartUpTests {
 
 	static class SkipsForHalfASecond {
 
-		@DistributedLock(holdAtLeastString = "500ms", onUnavailable = LockFailurePolicy.SKIP)
+		@DistributedLock(holdAtLeastString = "500ms", onContention = LockFailurePolicy.SKIP)
 		public void run() {
 		}
 

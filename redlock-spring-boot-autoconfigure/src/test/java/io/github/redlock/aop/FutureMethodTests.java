@@ -113,10 +113,10 @@ class FutureMethodTests {
 		LockHandle lock = this.cluster.client((builder) -> {
 		}).acquire("a", TTL);
 		Thread.currentThread().interrupt();
-		assertThat(FutureLocking.await(CompletableFuture.completedFuture("done"), lock)).isEqualTo("done");
+		assertThat(FutureLocking.await(CompletableFuture.completedFuture("done"), List.of(lock))).isEqualTo("done");
 		lock.release();
 		assertThatExceptionOfType(LockLostException.class)
-			.isThrownBy(() -> FutureLocking.await(new CompletableFuture<>(), lock));
+			.isThrownBy(() -> FutureLocking.await(new CompletableFuture<>(), List.of(lock)));
 		assertThat(Thread.interrupted()).isTrue();
 	}
 
@@ -169,7 +169,7 @@ class FutureMethodTests {
 			return work;
 		}
 
-		@DistributedLock(key = "a", waitTime = 0, onUnavailable = LockFailurePolicy.FALLBACK, fallback = "busy")
+		@DistributedLock(key = "a", waitTime = 0, onContention = LockFailurePolicy.FALLBACK, fallback = "busy")
 		public CompletableFuture<String> withFallback() {
 			return work;
 		}
@@ -436,7 +436,7 @@ class FutureMethodTests {
 			work.complete("done");
 			assertFailed(result).havingCause()
 				.isInstanceOf(LockLostException.class)
-				.withMessageContaining("before a nested method that needs it had ended");
+				.withMessageContaining("released while it was still in use");
 		});
 	}
 

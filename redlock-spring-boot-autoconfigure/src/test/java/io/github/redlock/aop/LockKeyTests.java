@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Date;
 import java.util.Iterator;
@@ -22,7 +21,6 @@ import java.util.stream.Stream;
 
 import io.github.redlock.CurrentLock;
 import io.github.redlock.Redlock;
-import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.testing.FakeCluster;
@@ -30,7 +28,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -91,6 +88,18 @@ class LockKeyTests {
 	}
 
 	record Line(int number, Order order) {
+	}
+
+	private record Id(Object value) {
+
+		@Override
+		public String toString() {
+			return "not the key";
+		}
+
+	}
+
+	record Pair(Object first, Object second) {
 	}
 
 	enum Colour {
@@ -156,7 +165,11 @@ class LockKeyTests {
 				arguments(1.5f, "1.5"), arguments(-0.0, "0"), arguments(new BigDecimal("1E+3"), "1000"),
 				arguments(Colour.RED, "RED"), arguments(uuid, uuid.toString()),
 				arguments(LocalDate.of(2026, 1, 2), "2026-01-02"), arguments(Instant.EPOCH, "1970-01-01T00:00:00Z"),
-				arguments(Duration.ofSeconds(90), "PT1M30S"), arguments(ZoneOffset.UTC, "Z"));
+				arguments(Duration.ofSeconds(90), "PT1M30S"), arguments(ZoneOffset.UTC, "Z"),
+				arguments(new Id("a,b"), "a,b"), arguments(new Pair(1.0, Colour.RED), "1,RED"),
+				arguments(new Pair("a,b", "c"), "a\\,b,c"), arguments(new Pair("a", "b,c"), "a,b\\,c"),
+				arguments(new Pair("a\\", "b"), "a\\\\,b"),
+				arguments(new Pair(new Pair("a", "b"), new Id(7)), "a\\,b,7"));
 	}
 
 	@ParameterizedTest
@@ -180,7 +193,7 @@ class LockKeyTests {
 				List.of(List.of("a")), new byte[] { 1, 2 }, "ab".toCharArray(), Map.of("a", "b"), Stream.of("a"),
 				List.of("a").iterator(), lambda, Optional.of("a"), new Object(), new Date(0), Double.NaN,
 				URI.create("http://Host/"), Path.of("a"), new BigDecimal("1E+2000000000"),
-				new Object[] { new Order("1") });
+				new Object[] { new Order("1") }, new Pair("a", null), new Id(Map.of()));
 	}
 
 	@ParameterizedTest
@@ -188,7 +201,8 @@ class LockKeyTests {
 	void anythingElseIsAnErrorThatNamesTheMethodTheExpressionAndTheType(Object value) {
 		with(Keys.class, (bean) -> {
 			assertThatIllegalArgumentException().isThrownBy(() -> bean.alone(value))
-				.withMessageContainingAll("Keys.alone(Object)", "\"#key\"", "which is no name", "such as #order.id");
+				.withMessageContainingAll("Keys.alone(Object)", "\"#key\"", "cannot be used as a key",
+						"for example #order.id");
 			for (String method : List.of("inText", "inTemplate", "inside")) {
 				assertThatIllegalArgumentException().isThrownBy(() -> call(bean, method, value))
 					.withMessageContainingAll("Keys." + method + "(Object)", value.getClass().getTypeName());
@@ -281,86 +295,6 @@ class LockKeyTests {
 		});
 	}
 
-	static class DeclaredOrder {
-
-		@DistributedLock(key = "#order")
-		public void run(Order order) {
-		}
-
-	}
-
-	static class DeclaredOrderInText {
-
-		@DistributedLock(key = "'order:' + #p0")
-		public void run(Order order) {
-		}
-
-	}
-
-	static class DeclaredList {
-
-		@DistributedLock(key = "#orders")
-		public void run(List<Order> orders) {
-		}
-
-	}
-
-	static class DeclaredListInText {
-
-		@DistributedLock(key = "orders-#{#orders}")
-		public void run(ArrayList<String> orders) {
-		}
-
-	}
-
-	static class DeclaredBytes {
-
-		@DistributedLock(key = "#content")
-		public void run(byte[] content) {
-		}
-
-	}
-
-	static class DeclaredProperty {
-
-		@DistributedLock(key = "#line.order")
-		public void run(Line line) {
-		}
-
-	}
-
-	static class DeclaredOptional {
-
-		@DistributedLock(key = "#order ?: 'none'")
-		public void run(Optional<Order> order) {
-		}
-
-	}
-
-	static class DeclaredGeneric extends GenericBase<Order> {
-
-	}
-
-	static class GenericBase<T> {
-
-		@DistributedLock(key = "#value")
-		public void run(T value) {
-		}
-
-	}
-
-	@ParameterizedTest
-	@ValueSource(
-			classes = { DeclaredOrder.class, DeclaredOrderInText.class, DeclaredList.class, DeclaredListInText.class,
-					DeclaredBytes.class, DeclaredProperty.class, DeclaredOptional.class, DeclaredGeneric.class })
-	void declaredTypeThatCanBeNoNameIsRefusedAtStartUp(Class<?> type) {
-		this.runner.withBean(type).run((context) -> {
-			assertThat(context).hasFailed();
-			assertThat(context.getStartupFailure()).isInstanceOf(RedlockConfigurationException.class)
-				.hasMessageContainingAll(".run(", "which is no name");
-		});
-	}
-
 	static class DeclaredNames {
 
 		@DistributedLock(key = { "#id", "#ids", "#line.order.id", "#line.number() + '/' + #colour", "#any", "#number" })
@@ -372,7 +306,7 @@ class LockKeyTests {
 	}
 
 	@Test
-	void declaredTypeThatMayBeANameIsNotRefused() {
+	void combinesKeysOfDifferentTypes() {
 		with(DeclaredNames.class,
 				(bean) -> assertThat(
 						bean.run(1, List.of("a", "b"), new Line(2, new Order("c")), Colour.RED, "any", 3.0))

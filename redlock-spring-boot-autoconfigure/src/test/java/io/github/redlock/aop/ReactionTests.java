@@ -18,7 +18,6 @@ import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.Redlock;
-import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.RedlockException;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.LockFailurePolicy;
@@ -86,7 +85,7 @@ class ReactionTests {
 
 	static class Booking {
 
-		@DistributedLock(key = "a", waitTime = 0, onUnavailable = LockFailurePolicy.FALLBACK, fallback = "queue")
+		@DistributedLock(key = "a", waitTime = 0, onContention = LockFailurePolicy.FALLBACK, fallback = "queue")
 		public String book(String id) {
 			return "booked";
 		}
@@ -110,7 +109,7 @@ class ReactionTests {
 	static class LockedDesk implements Desk {
 
 		@Override
-		@DistributedLock(key = "a", waitTime = 0, onUnavailable = LockFailurePolicy.FALLBACK, fallback = "queue")
+		@DistributedLock(key = "a", waitTime = 0, onContention = LockFailurePolicy.FALLBACK, fallback = "queue")
 		public String book(String id) {
 			return "booked";
 		}
@@ -149,34 +148,12 @@ class ReactionTests {
 			});
 	}
 
-	static class HiddenFallback {
-
-		@DistributedLock(key = "a", waitTime = 0, onUnavailable = LockFailurePolicy.FALLBACK, fallback = "queue")
-		public String book(String id) {
-			return "booked";
-		}
-
-		@Transactional
-		private String queue(String id) {
-			return "queued";
-		}
-
-	}
-
-	@Test
-	void fallbackThatWouldLoseItsTransactionIsRefused() {
-		this.runner.withUserConfiguration(Transactions.class)
-			.withBean(HiddenFallback.class)
-			.run((context) -> assertThat(context.getStartupFailure()).isInstanceOf(RedlockConfigurationException.class)
-				.hasMessageContainingAll("fallback", "queue", "@Transactional"));
-	}
-
 	@AfterEach
 	void clearInterrupt() {
 		Thread.interrupted();
 	}
 
-	@DistributedLock(key = "a", waitTime = 0, onUnavailable = LockFailurePolicy.SKIP)
+	@DistributedLock(key = "a", waitTime = 0, onContention = LockFailurePolicy.SKIP)
 	static class Skipping {
 
 		public void nothing() {
@@ -277,7 +254,7 @@ class ReactionTests {
 
 	static class Reacting {
 
-		@DistributedLock(key = "a", waitTime = 0, onUnavailable = LockFailurePolicy.SKIP,
+		@DistributedLock(key = "a", waitTime = 0, onContention = LockFailurePolicy.SKIP,
 				onNoQuorum = LockFailurePolicy.FALLBACK, fallback = "later")
 		public String run(String order) {
 			return "ran";
@@ -291,7 +268,7 @@ class ReactionTests {
 			throw new AssertionError("the one with the exception comes first");
 		}
 
-		@DistributedLock(key = "a", waitTime = 0, onUnavailable = LockFailurePolicy.FALLBACK, fallback = "busy")
+		@DistributedLock(key = "a", waitTime = 0, onContention = LockFailurePolicy.FALLBACK, fallback = "busy")
 		public String runOrBusy(String order) {
 			return "ran";
 		}
@@ -304,7 +281,7 @@ class ReactionTests {
 			return "busy " + order;
 		}
 
-		@DistributedLock(key = "a", waitTime = 0, onUnavailable = LockFailurePolicy.FALLBACK, fallback = "failing")
+		@DistributedLock(key = "a", waitTime = 0, onContention = LockFailurePolicy.FALLBACK, fallback = "failing")
 		public void runOrFail() throws java.io.IOException {
 		}
 
@@ -607,7 +584,7 @@ class ReactionTests {
 
 	abstract static class Finder<T> {
 
-		@DistributedLock(key = "a", waitTime = 0, onUnavailable = LockFailurePolicy.SKIP)
+		@DistributedLock(key = "a", waitTime = 0, onContention = LockFailurePolicy.SKIP)
 		public abstract T find();
 
 	}

@@ -12,6 +12,7 @@ import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.ReactiveCurrentLock;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.LockFailurePolicy;
@@ -134,12 +135,12 @@ class ReactiveMethodTests {
 			return Flux.just(id);
 		}
 
-		@DistributedLock(key = "a", waitTime = 0, onUnavailable = LockFailurePolicy.SKIP)
+		@DistributedLock(key = "a", waitTime = 0, onContention = LockFailurePolicy.SKIP)
 		public Flux<String> skipped() {
 			return called(Flux.just("ran"));
 		}
 
-		@DistributedLock(key = "a", waitTime = 0, onUnavailable = LockFailurePolicy.FALLBACK, fallback = "busy")
+		@DistributedLock(key = "a", waitTime = 0, onContention = LockFailurePolicy.FALLBACK, fallback = "busy")
 		public Mono<String> withFallback() {
 			return called(Mono.just("ran"));
 		}
@@ -492,7 +493,7 @@ class ReactiveMethodTests {
 		CompletableFuture<LockHandle> result = ReactiveCurrentLock.get().toFuture();
 		assertThatExceptionOfType(ExecutionException.class).isThrownBy(result::get)
 			.havingCause()
-			.withMessageContaining("past the proxy");
+			.withMessageContaining("self-invocation");
 	}
 
 	static class RxOuter {

@@ -77,7 +77,7 @@ class SectionObservationTests {
 			throw new IllegalStateException("as the work may");
 		}
 
-		@DistributedLock(name = "skipped", key = "#key", waitTime = 0, onUnavailable = LockFailurePolicy.SKIP)
+		@DistributedLock(name = "skipped", key = "#key", waitTime = 0, onContention = LockFailurePolicy.SKIP)
 		public void skipped(String key) {
 		}
 

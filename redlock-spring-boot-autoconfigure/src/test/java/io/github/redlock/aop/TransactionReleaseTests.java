@@ -194,9 +194,11 @@ class TransactionReleaseTests {
 	}
 
 	@Test
-	void lossDuringTheMethodComesOutAtItsEnd() {
-		run((bean, transaction) -> transaction.executeWithoutResult(
-				(status) -> assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> bean.run(this::lose))));
+	void lossDuringTheMethodPreventsTheCommitEvenIfTheCallerCatchesIt() {
+		run((bean, transaction) -> assertThatExceptionOfType(LockLostException.class).isThrownBy(
+				() -> transaction.executeWithoutResult((status) -> assertThatExceptionOfType(LockLostException.class)
+					.isThrownBy(() -> bean.run(this::lose)))));
+		assertThat(this.trace).containsExactly("begin free", "rollback free", "after free");
 	}
 
 	@Test

@@ -9,6 +9,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.github.redlock.CurrentLock;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.ScheduledLock;
 import io.github.redlock.testing.RedisServer;
 import io.github.redlock.testing.RedisServers;
@@ -29,6 +31,8 @@ import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -73,6 +77,17 @@ class ScheduledLockIT {
 			runs.incrementAndGet();
 		}
 
+		@DistributedLock(key = "#from", waitTime = 0)
+		@DistributedLock(key = "#to", waitTime = 0)
+		public void transfer(String from, String to, Runnable body) {
+			body.run();
+		}
+
+		@DistributedLock(key = "partner", permitsString = "#limit", waitTime = 0)
+		public void call(int limit, Runnable body) {
+			body.run();
+		}
+
 	}
 
 	private ConfigurableApplicationContext instance() {
@@ -107,6 +122,22 @@ class ScheduledLockIT {
 	}
 
 	/** The votes split more often then. */
+	@Test
+	void repeatedLocksAndEvaluatedPermitsApplyAcrossInstances() {
+		List<Job> jobs = this.instances.stream().map((instance) -> instance.getBean(Job.class)).toList();
+		Runnable unexpected = () -> fail("The method must not run");
+		jobs.get(0).transfer("b", "c", () -> {
+			assertContention(() -> jobs.get(1).transfer("a", "b", unexpected));
+			assertContention(() -> jobs.get(1).transfer("c", "d", unexpected));
+		});
+		jobs.get(0).call(2, () -> jobs.get(1).call(2, () -> assertContention(() -> jobs.get(2).call(2, unexpected))));
+	}
+
+	private static void assertContention(Runnable call) {
+		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(call::run)
+			.matches((ex) -> ex.getReason() == LockNotAcquiredException.Reason.HELD);
+	}
+
 	@Tag("long")
 	@Test
 	void jobRunsOncePerTickWithAMinorityDown() throws Exception {

@@ -56,7 +56,7 @@ class InMemoryLocksTests {
 
 	static class Service {
 
-		@DistributedLock(key = "#id", onUnavailable = LockFailurePolicy.SKIP)
+		@DistributedLock(key = "#id", onContention = LockFailurePolicy.SKIP)
 		public String run(String id) {
 			return "ran under " + CurrentLock.get().resources();
 		}

@@ -7,11 +7,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 import io.github.redlock.CurrentLock;
+import io.github.redlock.ReactiveCurrentLock;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.annotation.ScheduledLock;
-import io.github.redlock.aop.ReactiveCurrentLock;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 

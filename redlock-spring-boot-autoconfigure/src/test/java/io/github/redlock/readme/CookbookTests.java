@@ -195,14 +195,13 @@ class CookbookTests {
 			});
 	}
 
-	/** Why the last line of the recipe is there. */
 	@Test
-	void withoutTheLastLineTheLossComesOutAfterTheCommit() {
+	void lossBeforeTheCommitRollsBackWithoutAnExplicitCheck() {
 		this.runner.withBean(Unchecked.class, () -> new Unchecked(new HookedAccounts(this.jdbc, this::loseLocks)))
 			.run((context) -> {
 				assertThatExceptionOfType(LockLostException.class)
 					.isThrownBy(() -> context.getBean(Unchecked.class).withdraw("a", 30));
-				assertThat(balance()).isEqualTo(BALANCE - 30);
+				assertThat(balance()).isEqualTo(BALANCE);
 			});
 	}
 

@@ -11,11 +11,11 @@ import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
+import io.github.redlock.ReactiveCurrentLock;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.LockFailurePolicy;
 import io.github.redlock.annotation.ScheduledLock;
-import io.github.redlock.aop.ReactiveCurrentLock;
 import io.github.redlock.event.LockLostEvent;
 import org.testcontainers.containers.GenericContainer;
 import reactor.core.publisher.Mono;
@@ -85,7 +85,7 @@ class ReadmeSnippets {
 			this.accounts.move(from, to, amount);
 		}
 
-		@DistributedLock(key = "'invoice:' + #id", waitTime = 500, onUnavailable = LockFailurePolicy.FALLBACK,
+		@DistributedLock(key = "'invoice:' + #id", waitTime = 500, onContention = LockFailurePolicy.FALLBACK,
 				fallback = "later")
 		public String invoice(long id) {
 			return "sent " + id;

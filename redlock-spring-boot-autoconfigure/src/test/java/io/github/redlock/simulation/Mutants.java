@@ -408,7 +408,7 @@ final class Mutants {
 							this.shared = null;
 						}
 					};"""), Mutant.of("a nested call waits for its own lock")
-				.edit("aop/LockedCall.java", "if (outer.isEmpty()) {", "if (true) {"));
+				.edit("aop/LockedCall.java", "if (locks.isEmpty()) {", "if (true) {"));
 
 	/** Those that concern a change of the nodes. */
 	static final List<Mutant> CHANGES = List.of(

@@ -162,7 +162,7 @@ class AutoConfigureRedlockTests {
 			.contains("run without a lock in this test", "Controller", "Add @AutoConfigureRedlock");
 		assertThat(test.controller.isLocked()).isEqualTo("false");
 		assertThatIllegalStateException().isThrownBy(test.controller::needed)
-			.withMessageContaining("slice of the application without @AutoConfigureRedlock");
+			.withMessageContaining("slice lacks @AutoConfigureRedlock");
 	}
 
 	/** Spring Boot sets logging up again, so that this one is read from the output. */

@@ -2,6 +2,7 @@ package io.github.redlock.aop
 
 import io.github.redlock.LockHandle
 import io.github.redlock.LockNotAcquiredException
+import io.github.redlock.ReactiveCurrentLock
 import io.github.redlock.annotation.DistributedLock
 import io.github.redlock.annotation.LockFailurePolicy
 import io.github.redlock.annotation.LockLossPolicy
@@ -16,11 +17,13 @@ import kotlinx.coroutines.flow.toList
 import kotlinx.coroutines.future.future
 import kotlinx.coroutines.reactor.awaitSingle
 import kotlinx.coroutines.reactor.awaitSingleOrNull
+import org.springframework.transaction.annotation.Transactional
 
 /** What a Kotlin application annotates. */
 open class CoroutineService {
 
 	@DistributedLock(key = ["#id"], ttl = 9_000)
+	@DistributedLock("a", condition = "#id == 'b'")
 	open suspend fun suspending(id: String, work: Work): String {
 		work.seen.add(ReactiveCurrentLock.get().awaitSingle())
 		return "$id " + work.go.await()
@@ -30,6 +33,7 @@ open class CoroutineService {
 	open suspend fun together(work: Work): String = work.go.await()
 
 	@DistributedLock(key = ["a"], ttl = 9_000)
+	@Transactional
 	open suspend fun nothing(work: Work) {
 		work.go.await()
 	}
@@ -64,16 +68,16 @@ open class CoroutineService {
 		throw ex
 	}
 
-	@DistributedLock(key = ["a"], waitTime = 0, onUnavailable = LockFailurePolicy.SKIP)
+	@DistributedLock(key = ["a"], waitTime = 0, onContention = LockFailurePolicy.SKIP)
 	open suspend fun skipped(): String? = "ran"
 
-	@DistributedLock(key = ["a"], waitTime = 0, onUnavailable = LockFailurePolicy.FALLBACK, fallback = "busy")
+	@DistributedLock(key = ["a"], waitTime = 0, onContention = LockFailurePolicy.FALLBACK, fallback = "busy")
 	open suspend fun withFallback(id: String): String = "ran $id"
 
-	@DistributedLock(key = ["a"], waitTime = 0, onUnavailable = LockFailurePolicy.SKIP)
+	@DistributedLock(key = ["a"], waitTime = 0, onContention = LockFailurePolicy.SKIP)
 	open suspend fun skippedList(): List<String> = listOf("ran")
 
-	@DistributedLock(key = ["a"], waitTime = 0, onUnavailable = LockFailurePolicy.SKIP)
+	@DistributedLock(key = ["a"], waitTime = 0, onContention = LockFailurePolicy.SKIP)
 	open suspend fun skippedUnit() {
 	}
 
@@ -90,7 +94,7 @@ open class CoroutineService {
 /** A result that Kotlin takes for never null. */
 open class SkippingNumber {
 
-	@DistributedLock(onUnavailable = LockFailurePolicy.SKIP)
+	@DistributedLock(onContention = LockFailurePolicy.SKIP)
 	open suspend fun run(): Int = 1
 
 }
@@ -98,7 +102,7 @@ open class SkippingNumber {
 /** The same of a class. */
 open class SkippingText {
 
-	@DistributedLock(onUnavailable = LockFailurePolicy.SKIP)
+	@DistributedLock(onContention = LockFailurePolicy.SKIP)
 	open fun run(): String = "ran"
 
 }

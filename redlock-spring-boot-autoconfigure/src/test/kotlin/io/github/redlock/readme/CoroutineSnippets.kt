@@ -2,7 +2,7 @@ package io.github.redlock.readme
 
 import io.github.redlock.Redlock
 import io.github.redlock.annotation.DistributedLock
-import io.github.redlock.aop.ReactiveCurrentLock
+import io.github.redlock.ReactiveCurrentLock
 import kotlinx.coroutines.CoroutineScope
 import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.coroutineScope

@@ -9,6 +9,12 @@ public interface Scopable {
 	/** Reject all later attempts to detach this lock. */
 	void markScoped();
 
+	/** Release an unused lock without waiting, and ignore {@code holdAtLeast}. */
+	void discard();
+
+	/** Record that a transaction has committed under this lock. */
+	void markCommitted();
+
 	/**
 	 * Mark a lock as scoped. Has no effect on other objects, such as mocks.
 	 * @param lock the lock handle

@@ -1,0 +1,33 @@
+package io.github.redlock.autoconfigure;
+
+import io.github.redlock.Redlock;
+import io.github.redlock.aop.DistributedLockAdvisor;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Role;
+
+/**
+ * Auto-configuration that gives annotated methods a placeholder handle if
+ * {@code redlock.enabled} is {@code false}, so that their code runs unchanged.
+ */
+@AutoConfiguration(after = DistributedLockAutoConfiguration.class)
+@ConditionalOnBooleanProperty(name = "redlock.enabled", havingValue = false)
+@ConditionalOnMissingBean(Redlock.class)
+@Import(DistributedLockAutoConfiguration.ProxyCreatorRegistrar.class)
+final class DisabledLockAutoConfiguration {
+
+	@Bean
+	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+	static DistributedLockAdvisor disabledLockAdvisor(ObjectProvider<Redlock> redlock,
+			ConfigurableListableBeanFactory beanFactory) {
+		return new DistributedLockAdvisor(redlock::getObject, beanFactory, false);
+	}
+
+}
