@@ -1,6 +1,7 @@
 spring:
   application:
-    name: ticket-shop
+    # The application name is part of the lock owner, so the port identifies the holder on the demo page.
+    name: ticket-shop-${server.port:8080}
   main:
     banner-mode: "off"
   sql:

@@ -125,25 +125,18 @@ function updateButtons(buttons, process, owner) {
 
 // ---- Locks
 
-function collectLocks() {
-	const byResource = new Map();
-	const of = (resource) => {
-		if (!byResource.has(resource)) {
-			byResource.set(resource, { resource, holders: [], waiting: [] });
-		}
-		return byResource.get(resource);
-	};
-	for (const instance of state.instances) {
-		instance.locks.forEach((lock) => of(lock.resource).holders.push({ instance: instance.name, ...lock }));
-		Object.entries(instance.waiting).forEach(([resource, count]) =>
-			of(resource).waiting.push({ instance: instance.name, count }));
-	}
-	return Array.from(byResource.values()).sort((a, b) => a.resource < b.resource ? -1 : 1);
+/** Combine the locks found in Redis with the callers that are waiting on this instance. */
+function collectLocks({ held, localWaiters }) {
+	const locks = new Map(Object.keys(localWaiters).map((resource) => [resource, { resource, queued: 0 }]));
+	(held || []).forEach((lock) => locks.set(lock.resource, lock));
+	return Array.from(locks.values(), (lock) => ({ ...lock, localWaiters: localWaiters[lock.resource] || 0 }))
+		.sort((a, b) => a.resource < b.resource ? -1 : 1);
 }
 
 function renderLocks() {
-	const locks = collectLocks();
-	byId("locks-empty").hidden = locks.length > 0;
+	const locks = collectLocks(state.locks);
+	byId("locks-error").hidden = Boolean(state.locks.held);
+	byId("locks-empty").hidden = locks.length > 0 || !state.locks.held;
 	renderList(byId("locks"), locks.slice(0, MAX_LOCKS), (lock) => lock.resource, createLock, updateLock);
 }
 
@@ -156,28 +149,25 @@ function createLock(lock) {
 	return item;
 }
 
-const withoutHolder = () => state.instances.some((each) => availableNodes(each) >= each.quorum) ? "Waiting to be acquired"
-	: "Cannot be acquired until the quorum is restored";
-
 function updateLock(item, lock) {
-	const [first] = lock.holders;
+	const remaining = lock.remainingMillis || 0;
+	// Redis reports only the remaining TTL, so the bar is scaled to the highest value observed.
 	const bar = item.querySelector(".bar");
-	const fraction = first ? Math.min(1, first.remainingMillis / first.ttlMillis) : 0;
-	const previous = Number(bar.dataset.fraction || 0);
-	bar.dataset.fraction = fraction;
-	bar.firstElementChild.classList.toggle("jump", fraction > previous);
-	bar.firstElementChild.classList.toggle("low", fraction < 0.35);
-	bar.firstElementChild.style.transform = "scaleX(" + fraction.toFixed(3) + ")";
-	setAttribute(bar, "aria-valuemax", first ? first.ttlMillis : 1);
-	setAttribute(bar, "aria-valuenow", first ? Math.max(0, first.remainingMillis) : 0);
-	setAttribute(bar, "aria-valuetext", first ? seconds(first.remainingMillis) + " of " + seconds(first.ttlMillis) : "none");
-	setText(item.querySelector(".remaining"), first ? seconds(first.remainingMillis) + " of " + seconds(first.ttlMillis) : "");
-	setText(item.querySelector(".holder"), lock.holders.length === 0 ? withoutHolder() : lock.holders.map((holder) =>
-		holder.instance + ", " + holder.thread + " · token " + holder.token
-		+ (holder.extensions > 0 ? " · extended\u00a0" + holder.extensions + "×" : "")).join(" AND "));
-	const waiters = lock.waiting.reduce((sum, each) => sum + each.count, 0);
-	setText(item.querySelector(".waiting"), waiters === 0 ? "" : waiters + (waiters === 1 ? " waiter" : " waiters")
-		+ (state.instances.length > 1 ? ": " + lock.waiting.map((each) => each.count + " at " + each.instance).join(", ") : ""));
+	const max = Math.max(1, remaining, Number(bar.getAttribute("aria-valuemax")));
+	const fill = bar.firstElementChild;
+	fill.classList.toggle("jump", remaining > Number(bar.getAttribute("aria-valuenow")));
+	fill.classList.toggle("low", remaining / max < 0.35);
+	fill.style.transform = "scaleX(" + (remaining / max).toFixed(3) + ")";
+	setAttribute(bar, "aria-valuemax", max);
+	setAttribute(bar, "aria-valuenow", remaining);
+	setAttribute(bar, "aria-valuetext", seconds(remaining));
+	setText(item.querySelector(".remaining"), remaining > 0 ? "TTL " + seconds(remaining) : "");
+	setText(item.querySelector(".holder"), lock.owners
+		? "Held by " + (lock.owners.join(", ") || "an unknown client") : "Waiting to be acquired");
+	setText(item.querySelector(".waiting"), [
+		lock.localWaiters > 0 && lock.localWaiters + " waiting on this instance",
+		lock.queued > 0 && lock.queued + " queued in Redis"
+	].filter(Boolean).join(" · "));
 }
 
 // ---- Sale

@@ -2,9 +2,10 @@ package io.github.redlock.sample;
 
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.stream.Collectors;
 
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.annotation.LockFailurePolicy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,14 +13,10 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
-import io.github.redlock.LockHandle;
-import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.Redlock;
-
 /**
- * Writes a periodic sales report. Every instance schedules this job. The lock prevents
- * concurrent runs, and the {@code report} table prevents a second run for the same
- * period.
+ * Writes a periodic sales report. Every instance schedules this job. An instance skips
+ * its run if another instance holds the lock, and the {@code report} table prevents a
+ * second run for the same period.
  */
 @Component
 class SalesReportJob {
@@ -28,53 +25,33 @@ class SalesReportJob {
 
 	private static final Duration PERIOD = Duration.ofSeconds(10);
 
-	private final Redlock redlock;
-
 	private final ShowRepository shows;
 
 	private final String instance;
 
 	private final Clock clock = Clock.systemUTC();
 
-	SalesReportJob(Redlock redlock, ShowRepository shows, @Value("${server.port:8080}") String port) {
-		this.redlock = redlock;
+	SalesReportJob(ShowRepository shows, @Value("${server.port:8080}") String port) {
 		this.shows = shows;
 		this.instance = "instance on port " + port;
 	}
 
 	@Scheduled(cron = "*/10 * * * * *")
-	void write() {
-		try {
-			write(this.clock.millis() / PERIOD.toMillis());
+	@DistributedLock(key = "sales-report", ttl = 5_000, waitTime = 0, onContention = LockFailurePolicy.SKIP,
+			onNoQuorum = LockFailurePolicy.SKIP)
+	public void writeReport() {
+		long period = this.clock.millis() / PERIOD.toMillis();
+		if (this.shows.hasReport(period)) {
+			return;
 		}
-		catch (LockNotAcquiredException ex) {
-			logger.warn("Skipped the sales report: {}", ex.getMessage());
-		}
+		String text = this.shows.findAll().stream().map(SalesReportJob::describe).collect(Collectors.joining("; "));
+		this.shows.addReport(period, text, this.instance);
+		logger.info("Wrote sales report: {}", text);
 	}
 
-	/**
-	 * Write the report for the given period, unless it already exists or another instance
-	 * is writing it.
-	 * @return {@code true} if this call wrote the report
-	 */
-	boolean write(long period) {
-		Optional<LockHandle> acquired = this.redlock.tryAcquire("sales-report", Duration.ofSeconds(5));
-		if (acquired.isEmpty()) {
-			return false;
-		}
-		try (LockHandle lock = acquired.get()) {
-			if (this.shows.hasReport(period)) {
-				return false;
-			}
-			String text = this.shows.findAll()
-				.stream()
-				.map((show) -> show.name() + ": " + show.sold() + " of " + show.capacity() + " sold"
-						+ (show.isConsistent() ? "" : ", inconsistent seat count"))
-				.collect(Collectors.joining("; "));
-			this.shows.addReport(period, text, this.instance);
-			logger.info("Wrote sales report with fencing token {}: {}", lock.fencingToken(), text);
-			return true;
-		}
+	private static String describe(Show show) {
+		return show.name() + ": " + show.sold() + " of " + show.capacity() + " sold"
+				+ (show.isConsistent() ? "" : ", inconsistent seat count");
 	}
 
 }

@@ -17,7 +17,10 @@ import org.springframework.util.Assert;
 @Service
 class SeatTransferService {
 
-	private static final LockOptions OPTIONS = LockOptions.builder().waitTime(Duration.ofSeconds(30)).build();
+	private static final LockOptions OPTIONS = LockOptions.builder()
+		.ttl(Duration.ofSeconds(10))
+		.waitTime(Duration.ofSeconds(30))
+		.build();
 
 	private final Redlock redlock;
 
@@ -40,12 +43,10 @@ class SeatTransferService {
 	int transfer(String from, String to, int count) {
 		Assert.isTrue(count > 0, () -> "'count' must be positive, but was " + count);
 		Assert.isTrue(!from.equals(to), () -> "'to' must differ from the source show '" + from + "'");
-		return this.redlock.using(List.of("show:" + from, "show:" + to), OPTIONS.withTtl(Duration.ofSeconds(10)),
-				(lock) -> {
-					Integer transferred = this.transaction
-						.execute((status) -> transfer(from, to, count, lock.fencingToken()));
-					return (transferred != null) ? transferred : 0;
-				});
+		return this.redlock.using(List.of("show:" + from, "show:" + to), OPTIONS, (lock) -> {
+			Integer transferred = this.transaction.execute((status) -> transfer(from, to, count, lock.fencingToken()));
+			return (transferred != null) ? transferred : 0;
+		});
 	}
 
 	private int transfer(String from, String to, int count, long token) {

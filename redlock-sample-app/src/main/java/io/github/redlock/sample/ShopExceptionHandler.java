@@ -10,33 +10,15 @@ import org.springframework.http.ProblemDetail;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.RestControllerAdvice;
 
-import io.github.redlock.LockLostException;
-import io.github.redlock.LockNotAcquiredException;
-
 /**
- * Maps exceptions to problem details. Lock exception messages can contain node addresses
- * and lock owners, so they are logged rather than returned to the client.
+ * Maps application exceptions to problem details.
+ *
+ * @see LockErrorAdvice
  */
 @RestControllerAdvice
 class ShopExceptionHandler {
 
 	private static final Logger logger = LoggerFactory.getLogger(ShopExceptionHandler.class);
-
-	@ExceptionHandler
-	ProblemDetail handleLockNotAcquired(LockNotAcquiredException ex) {
-		logger.info("Rejected request: {}", ex.getMessage());
-		String detail = (ex.getReason() == LockNotAcquiredException.Reason.HELD)
-				? "The resource is locked by another request. Try again later."
-				: "Locking is temporarily unavailable. Try again later.";
-		return ProblemDetail.forStatusAndDetail(HttpStatus.SERVICE_UNAVAILABLE, detail);
-	}
-
-	@ExceptionHandler
-	ProblemDetail handleLockLost(LockLostException ex) {
-		logger.warn("Lock was lost while processing a request", ex);
-		return ProblemDetail.forStatusAndDetail(HttpStatus.INTERNAL_SERVER_ERROR,
-				"The lock was lost during processing. The request may have taken effect; check before retrying.");
-	}
 
 	@ExceptionHandler({ ShowRepository.StaleTokenException.class, DuplicateKeyException.class,
 			ConcurrencyFailureException.class })

@@ -1,6 +1,5 @@
 package io.github.redlock.sample;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -14,11 +13,6 @@ import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
-
-import io.github.redlock.LockHandle;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.core.RedlockBuilder;
-import io.github.redlock.memory.InMemoryLocks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -41,12 +35,7 @@ class FencingTests {
 
 	private final ShowRepository shows = new ShowRepository(this.jdbc);
 
-	private final InMemoryLocks locks = new InMemoryLocks(System::nanoTime);
-
-	private final DefaultRedlock redlock = new RedlockBuilder().nodes(this.locks.newNodes()).build();
-
 	FencingTests() {
-		this.locks.register(this.redlock);
 		new ResourceDatabasePopulator(new ClassPathResource("schema.sql")).execute(this.database);
 		this.jdbc.sql("INSERT INTO show (name, capacity, available) VALUES ('opera', :seats, :seats)")
 			.param("seats", SEATS)
@@ -55,7 +44,6 @@ class FencingTests {
 
 	@AfterEach
 	void close() {
-		this.redlock.close();
 		this.database.destroy();
 	}
 
@@ -63,29 +51,20 @@ class FencingTests {
 		return this.shows.find("opera").available();
 	}
 
-	private LockHandle lock() {
-		return this.redlock.acquire("show:opera", Duration.ofMinutes(1));
-	}
-
 	/**
-	 * Let the first holder lose its lock between its read and its write. The second
-	 * holder reads before the first holder writes.
+	 * Simulate a first holder that loses its lock between its read and its write. The
+	 * second holder reads before the first holder writes.
 	 */
 	private List<Holder> loseLockBetweenReadAndWrite(LongFunction<Holder> holderFactory) {
-		LockHandle lock = lock();
-		Holder first = holderFactory.apply(lock.fencingToken());
+		Holder first = holderFactory.apply(1);
 		first.prepare();
 		first.read();
-		this.locks.lose("show:opera");
-		try (LockHandle next = lock()) {
-			assertThat(next.fencingToken()).isGreaterThan(lock.fencingToken());
-			Holder second = holderFactory.apply(next.fencingToken());
-			second.prepare();
-			second.read();
-			first.write();
-			second.write();
-			return List.of(first, second);
-		}
+		Holder second = holderFactory.apply(2);
+		second.prepare();
+		second.read();
+		first.write();
+		second.write();
+		return List.of(first, second);
 	}
 
 	@Test

@@ -11,18 +11,28 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jdbc.core.simple.JdbcClient;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -30,6 +40,8 @@ import static org.awaitility.Awaitility.await;
  * instance.
  */
 class TicketShopIT {
+
+	private static final LockOptions WAIT = LockOptions.builder().waitTime(Duration.ofSeconds(30)).build();
 
 	private final HttpClient http = HttpClient.newHttpClient();
 
@@ -45,8 +57,8 @@ class TicketShopIT {
 		databasePort = ports.database();
 		first = new SpringApplicationBuilder(TicketShopApplication.class)
 			.run(ports.firstInstanceArguments("--server.port=0"));
-		second = new SpringApplicationBuilder(TicketShopApplication.class)
-			.run(ports.additionalInstanceArguments("--server.port=0", "--spring.profiles.active=nodes"));
+		second = new SpringApplicationBuilder(TicketShopApplication.class).run(ports.additionalInstanceArguments(
+				"--server.port=0", "--spring.profiles.active=nodes", "--spring.application.name=second-shop"));
 	}
 
 	@AfterAll
@@ -101,18 +113,48 @@ class TicketShopIT {
 	}
 
 	@Test
-	void writesOneReportPerPeriodAcrossInstances() throws Exception {
-		SalesReportJob onFirst = first.getBean(SalesReportJob.class);
-		SalesReportJob onSecond = second.getBean(SalesReportJob.class);
-		int written = 0;
-		for (long period = -1; period > -20; period--) {
-			long currentPeriod = period;
-			CompletableFuture<Boolean> other = CompletableFuture.supplyAsync(() -> onSecond.write(currentPeriod));
-			written += onFirst.write(currentPeriod) ? 1 : 0;
-			written += other.get(20, TimeUnit.SECONDS) ? 1 : 0;
-			written += onFirst.write(currentPeriod) ? 1 : 0;
+	void skipsSalesReportWhileAnotherInstanceHoldsLock() {
+		SalesReportJob job = second.getBean(SalesReportJob.class);
+		JdbcClient jdbc = second.getBean(JdbcClient.class);
+		IntSupplier reports = () -> jdbc.sql("SELECT COUNT(*) FROM report").query(Integer.class).single();
+		first.getBean(Redlock.class).run("sales-report", WAIT, (lock) -> {
+			jdbc.sql("DELETE FROM report").update();
+			job.writeReport();
+			assertThat(reports.getAsInt()).isZero();
+		});
+		await().until(() -> {
+			job.writeReport();
+			return reports.getAsInt() > 0;
+		});
+		assertThatNoException().as("second run in the same period").isThrownBy(job::writeReport);
+	}
+
+	@Test
+	void servesDemoPage() throws Exception {
+		HttpResponse<String> response = this.http.send(HttpRequest.newBuilder(uri(first, "/")).build(),
+				HttpResponse.BodyHandlers.ofString());
+		assertThat(response.statusCode()).isEqualTo(200);
+		assertThat(response.headers().firstValue("Content-Security-Policy")).isPresent();
+		assertThat(response.body()).contains("demo.js");
+	}
+
+	@Test
+	@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+	void demoStreamListsLockHeldByAnotherInstance() throws Exception {
+		HttpRequest request = HttpRequest.newBuilder(uri(first, "/demo/stream")).build();
+		try (LockHandle lock = second.getBean(Redlock.class).acquire("order:7", WAIT.withTtl(Duration.ofMinutes(1)));
+				Stream<String> lines = this.http.send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
+			JsonNode listed = lines.filter((line) -> line.startsWith("data:"))
+				.map((line) -> JsonMapper.shared().readTree(line.substring("data:".length())))
+				.flatMap((state) -> state.at("/locks/held").valueStream())
+				.filter((held) -> lock.resources().contains(held.path("resource").asString()))
+				.findFirst()
+				.orElseThrow();
+			assertThat(listed.path("owners").valueStream().map(JsonNode::asString)).singleElement()
+				.asString()
+				.startsWith("second-shop");
+			assertThat(listed.path("remainingMillis").asLong()).isBetween(1L, 60_000L);
 		}
-		assertThat(written).isEqualTo(19);
 	}
 
 	@Test

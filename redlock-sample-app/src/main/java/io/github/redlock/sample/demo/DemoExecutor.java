@@ -49,6 +49,23 @@ class DemoExecutor {
 		});
 	}
 
+	/**
+	 * Run a blocking task repeatedly on a dedicated thread until the context closes.
+	 */
+	void poll(String name, long delayMillis, Runnable task) {
+		run(name, () -> {
+			try {
+				while (!this.workers.isShutdown()) {
+					task.run();
+					Thread.sleep(delayMillis);
+				}
+			}
+			catch (InterruptedException ex) {
+				Thread.currentThread().interrupt();
+			}
+		});
+	}
+
 	ScheduledExecutorService scheduler() {
 		return this.scheduler;
 	}

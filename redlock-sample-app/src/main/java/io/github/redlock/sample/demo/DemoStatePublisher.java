@@ -6,6 +6,10 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockStatus;
+import io.github.redlock.sample.RedisProcess;
+import io.github.redlock.sample.RedisServers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,17 +17,13 @@ import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.boot.health.actuate.endpoint.HealthEndpoint;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.dao.DataAccessException;
 import org.springframework.stereotype.Component;
-
-import io.github.redlock.RedlockStatus;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.sample.RedisProcess;
-import io.github.redlock.sample.RedisServers;
 
 /**
  * Periodically stores the state of this instance in the shared database, combines it with
@@ -39,9 +39,13 @@ class DemoStatePublisher {
 
 	private static final Logger logger = LoggerFactory.getLogger(DemoStatePublisher.class);
 
-	private final DefaultRedlock redlock;
+	private final Redlock redlock;
 
 	private final NodeMonitor nodes;
+
+	private final LockMonitor locks;
+
+	private final HealthEndpoint health;
 
 	private final SaleMonitor saleMonitor;
 
@@ -69,11 +73,13 @@ class DemoStatePublisher {
 
 	private @Nullable Snapshot snapshot;
 
-	DemoStatePublisher(DefaultRedlock redlock, NodeMonitor nodes, SaleMonitor saleMonitor, FencingScenario fencing,
-			EventLog log, DemoRepository repository, DemoExecutor executor, LocalInstance instance, JsonMapper json,
-			ObjectProvider<RedisServers> servers) {
+	DemoStatePublisher(Redlock redlock, NodeMonitor nodes, LockMonitor locks, HealthEndpoint health,
+			SaleMonitor saleMonitor, FencingScenario fencing, EventLog log, DemoRepository repository,
+			DemoExecutor executor, LocalInstance instance, JsonMapper json, ObjectProvider<RedisServers> servers) {
 		this.redlock = redlock;
 		this.nodes = nodes;
+		this.locks = locks;
+		this.health = health;
 		this.saleMonitor = saleMonitor;
 		this.fencing = fencing;
 		this.log = log;
@@ -86,6 +92,9 @@ class DemoStatePublisher {
 
 	@EventListener(ApplicationReadyEvent.class)
 	void start() {
+		// The health check probes each node, which updates its status and round-trip time
+		this.executor.poll("node-probe", PERIOD_MILLIS, () -> this.health.healthForPath("redlock"));
+		this.executor.poll("lock-query", PERIOD_MILLIS, this.locks::refresh);
 		this.refreshTask = this.executor.scheduler()
 			.scheduleWithFixedDelay(this::refresh, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
 	}
@@ -107,7 +116,6 @@ class DemoStatePublisher {
 
 	private void refresh() {
 		try {
-			this.nodes.probe(this.redlock);
 			String localState = this.json.writeValueAsString(view());
 			synchronize(localState);
 		}
@@ -119,8 +127,7 @@ class DemoStatePublisher {
 	private InstanceView view() {
 		RedlockStatus status = this.redlock.status();
 		return new InstanceView(this.instance.id(), this.instance.name(), this.instance.port(), status.quorum(),
-				this.nodes.nodes(status), serverStates(), NodeMonitor.locks(status, this.redlock.held()),
-				NodeMonitor.waiting(status), this.fencing.progress());
+				this.nodes.nodes(status), serverStates(), this.fencing.progress());
 	}
 
 	private Map<String, String> serverStates() {
@@ -150,8 +157,8 @@ class DemoStatePublisher {
 			this.databaseFailureLogged = true;
 		}
 		publish("{\"id\":" + this.json.writeValueAsString(id) + ",\"databaseAvailable\":" + databaseAvailable
-				+ ",\"sales\":" + this.json.writeValueAsString(sales) + ",\"instances\":[" + String.join(",", instances)
-				+ "]}");
+				+ ",\"locks\":" + this.json.writeValueAsString(this.locks.view()) + ",\"sales\":"
+				+ this.json.writeValueAsString(sales) + ",\"instances\":[" + String.join(",", instances) + "]}");
 	}
 
 	private void readEvents() {
@@ -183,7 +190,7 @@ class DemoStatePublisher {
 	 * The data displayed on the page at one point in time.
 	 *
 	 * @param sequence the sequence number of the snapshot
-	 * @param state the instance and sale state as JSON
+	 * @param state the instance, lock, and sale state as JSON
 	 * @param lastEventId the ID of the most recent log entry
 	 * @param events the recent log entries as JSON
 	 */

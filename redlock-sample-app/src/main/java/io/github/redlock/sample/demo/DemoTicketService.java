@@ -32,6 +32,7 @@ class DemoTicketService {
 	private static final int POLL_MILLIS = 20;
 
 	private static final LockOptions NO_RENEWAL = LockOptions.builder()
+		.ttl(SHORT_TTL)
 		.waitTime(Duration.ofSeconds(60))
 		.autoExtend(false)
 		.build();
@@ -95,7 +96,7 @@ class DemoTicketService {
 	 * token during the pause
 	 */
 	public boolean sellWithPause(String show, int buyer) throws InterruptedException {
-		LockHandle lock = this.redlock.acquire("show:" + show, NO_RENEWAL.withTtl(SHORT_TTL));
+		LockHandle lock = this.redlock.acquire("show:" + show, NO_RENEWAL);
 		try {
 			long token = lock.fencingToken();
 			this.shows.registerToken(show, token);

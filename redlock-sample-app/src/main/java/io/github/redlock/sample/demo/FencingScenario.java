@@ -45,7 +45,11 @@ class FencingScenario {
 
 	private static final int POLL_MILLIS = 50;
 
-	private static final LockOptions NO_RENEWAL = LockOptions.builder().waitTime(TIMEOUT).autoExtend(false).build();
+	private static final LockOptions NO_RENEWAL = LockOptions.builder()
+		.ttl(TTL)
+		.waitTime(TIMEOUT)
+		.autoExtend(false)
+		.build();
 
 	private static final List<String> STEPS = List.of("Client A acquires the lock", "Client A reads the inventory",
 			"Client A pauses", "The lock expires", "Client B acquires the lock and sells a seat",
@@ -97,10 +101,9 @@ class FencingScenario {
 
 	private void run(LockHandle scenarioLock) {
 		try (scenarioLock) {
-			this.redlock.using(RESOURCE, TTL, (lock) -> {
+			this.redlock.run(RESOURCE, TTL, (lock) -> {
 				this.shows.registerToken(SHOW, lock.fencingToken());
 				this.repository.reset(SHOW);
-				return true;
 			});
 			runSteps();
 			update(ScenarioProgress::finish);
@@ -120,7 +123,7 @@ class FencingScenario {
 
 	private void runSteps() throws InterruptedException, ExecutionException, TimeoutException {
 		startStep(0);
-		LockHandle lock = this.redlock.acquire(RESOURCE, NO_RENEWAL.withTtl(TTL));
+		LockHandle lock = this.redlock.acquire(RESOURCE, NO_RENEWAL);
 		try {
 			long token = lock.fencingToken();
 			completeStep(0, "The lock has fencing token " + token + " and a TTL of " + TTL.toSeconds()
@@ -181,7 +184,7 @@ class FencingScenario {
 	}
 
 	private String sellAsClientB() throws InterruptedException {
-		LockHandle lock = this.redlock.acquire(RESOURCE, NO_RENEWAL.withTtl(TTL));
+		LockHandle lock = this.redlock.acquire(RESOURCE, NO_RENEWAL);
 		try {
 			long token = lock.fencingToken();
 			this.shows.registerToken(SHOW, token);

@@ -15,12 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param nodes the node status as seen by this instance
  * @param servers the process state of each embedded server started by this instance,
  * keyed by node name
- * @param locks the locks held by this instance
- * @param waiting the number of waiting callers, keyed by resource
  * @param fencing the progress of the last fencing scenario run on this instance
  */
 record InstanceView(String id, String name, int port, int quorum, List<NodeView> nodes, Map<String, String> servers,
-		List<LockView> locks, Map<String, Integer> waiting, ScenarioProgress fencing) {
+		ScenarioProgress fencing) {
 
 	/**
 	 * The status of a Redis node as seen by one instance.
@@ -56,19 +54,6 @@ record InstanceView(String id, String name, int port, int quorum, List<NodeView>
 		 */
 		DOWN
 
-	}
-
-	/**
-	 * A lock held by this instance.
-	 *
-	 * @param resource the locked resource
-	 * @param thread the name of the thread that acquired the lock
-	 * @param token the fencing token
-	 * @param remainingMillis the remaining validity
-	 * @param ttlMillis the TTL
-	 * @param extensions the number of times the lock has been extended
-	 */
-	record LockView(String resource, String thread, long token, long remainingMillis, long ttlMillis, int extensions) {
 	}
 
 }

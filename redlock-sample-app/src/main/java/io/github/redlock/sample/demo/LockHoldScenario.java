@@ -1,7 +1,6 @@
 package io.github.redlock.sample.demo;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.github.redlock.LockOptions;
@@ -23,7 +22,7 @@ class LockHoldScenario {
 
 	private static final Duration TTL = Duration.ofSeconds(3);
 
-	private static final LockOptions OPTIONS = LockOptions.builder().waitTime(Duration.ofMinutes(10)).build();
+	private static final LockOptions OPTIONS = LockOptions.builder().ttl(TTL).waitTime(Duration.ofMinutes(10)).build();
 
 	private static final int POLL_MILLIS = 50;
 
@@ -70,12 +69,11 @@ class LockHoldScenario {
 	}
 
 	private void hold(String resource, Duration time) throws InterruptedException {
-		this.redlock.<Boolean, InterruptedException>using(List.of(resource), OPTIONS.withTtl(TTL), (lock) -> {
+		this.redlock.run(resource, OPTIONS, (lock) -> {
 			long start = System.nanoTime();
 			while (lock.isValid() && System.nanoTime() - start < time.toNanos()) {
 				Thread.sleep(POLL_MILLIS);
 			}
-			return true;
 		});
 	}
 

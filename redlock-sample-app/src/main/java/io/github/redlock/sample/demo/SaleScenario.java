@@ -67,10 +67,9 @@ class SaleScenario {
 		LockHandle lock = this.guard.acquire(RESOURCE, "A sale is already running. Wait for it to finish.");
 		boolean started = false;
 		try {
-			this.redlock.using("show:" + SHOW, TTL, (show) -> {
-				this.shows.registerToken(SHOW, show.fencingToken());
+			this.redlock.run("show:" + SHOW, TTL, (showLock) -> {
+				this.shows.registerToken(SHOW, showLock.fencingToken());
 				this.repository.reset(SHOW);
-				return true;
 			});
 			long sale = this.repository.addSale(locked, allocate(buyers));
 			this.log.add(Level.INFO, "Sale " + sale + " started " + (locked ? "with the lock: " : "without the lock: ")

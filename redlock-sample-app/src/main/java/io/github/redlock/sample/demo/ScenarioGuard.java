@@ -24,6 +24,7 @@ class ScenarioGuard {
 	 * released.
 	 */
 	private static final LockOptions OPTIONS = LockOptions.builder()
+		.ttl(TTL)
 		.waitTime(Duration.ofSeconds(1))
 		.autoExtend(true)
 		.build();
@@ -40,7 +41,7 @@ class ScenarioGuard {
 	 */
 	LockHandle acquire(String resource, String conflictMessage) {
 		try {
-			return this.redlock.acquire(resource, OPTIONS.withTtl(TTL));
+			return this.redlock.acquire(resource, OPTIONS);
 		}
 		catch (LockNotAcquiredException ex) {
 			if (ex.getReason() == Reason.HELD) {

@@ -214,7 +214,8 @@ class DemoPageIT {
 		this.page.click(button(1, "kill"));
 		waitFor(this.page, containsText("#quorum", "quorum lost"));
 		this.page.click("#hold-start");
-		waitFor(this.page, containsText("#locks", "until the quorum is restored"));
+		waitFor(this.page, "!document.getElementById('locks-error').hidden && "
+				+ containsText("#locks", "1 waiting on this instance"));
 		this.page.click("#fencing-start");
 		waitFor(this.page, containsText("#toast", "Failed to acquire the lock"));
 		// The browser logs failed requests to the console
@@ -233,9 +234,8 @@ class DemoPageIT {
 		this.page.click("#hold-start");
 		waitFor(this.page, "document.querySelector(\"" + lock + "\")");
 		this.page.click("#hold-start");
-		waitFor(this.page, containsText(lock + " .waiting", "1 waiter"));
-		waitFor(this.page, containsText(lock + " .holder", "token"));
-		waitFor(this.page, containsText(lock + " .holder", "extended"));
+		waitFor(this.page, containsText(lock + " .waiting", "1 waiting on this instance"));
+		waitFor(this.page, containsText(lock + " .holder", "Held by ticket-shop"));
 		// The remaining TTL decreases and is reset on renewal
 		this.page.evaluate("""
 				window.samples = [];
@@ -258,8 +258,7 @@ class DemoPageIT {
 		other.click("#hold-start");
 		for (Browser.Page each : List.of(this.page, other)) {
 			waitFor(each, "document.querySelector(\"#locks > li[data-key='order:7']\")");
-			waitFor(each, containsText("#locks > li[data-key='order:7'] .holder",
-					"port " + ShopInstances.port(shops.second())));
+			waitFor(each, containsText("#locks > li[data-key='order:7'] .holder", ShopInstances.SECOND_NAME));
 			waitFor(each, containsText("#log", "Acquired order:7"));
 		}
 		assertThat(this.page.evaluate("document.querySelector('#instances a').href").asString())

@@ -3,14 +3,14 @@ package io.github.redlock.sample.demo;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-
-import org.junit.jupiter.api.Test;
+import java.util.concurrent.TimeoutException;
 
 import io.github.redlock.RedlockStatus;
 import io.github.redlock.RedlockStatus.NodeStatus;
+import io.github.redlock.event.NodeErrorEvent;
 import io.github.redlock.sample.demo.InstanceView.NodeState;
 import io.github.redlock.sample.demo.InstanceView.NodeView;
-import io.github.redlock.spi.Vote;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -51,9 +51,9 @@ class NodeMonitorTests {
 
 	@Test
 	void reportsRecentlyFailedNodeAsDegraded() {
-		this.monitor.nodeFailed("b:1", Vote.Failed.Reason.TIMEOUT);
+		this.monitor.on(new NodeErrorEvent("redlock", "b:1", new TimeoutException()));
 		assertThat(view(true, Duration.ofMillis(2)).state()).isEqualTo(NodeState.UP);
-		this.monitor.nodeFailed("a:1", Vote.Failed.Reason.TIMEOUT);
+		this.monitor.on(new NodeErrorEvent("redlock", "a:1", new TimeoutException()));
 		assertThat(view(true, Duration.ofMillis(2)).state()).isEqualTo(NodeState.DEGRADED);
 	}
 

@@ -17,6 +17,13 @@ import io.github.redlock.sample.TicketShopApplication;
  */
 final class ShopInstances implements AutoCloseable {
 
+	static final String SECOND_NAME = "ticket-shop-8081";
+
+	/**
+	 * Keeps the name of the build machine out of the screenshots.
+	 */
+	private static final String HOST_NAME = "--HOSTNAME=localhost";
+
 	private static final int NODES = 3;
 
 	/**
@@ -38,8 +45,8 @@ final class ShopInstances implements AutoCloseable {
 
 	ShopInstances() throws IOException {
 		this.ports = SCREENSHOTS ? new ShopPorts(List.of(7101, 7102, 7103), 7100) : ShopPorts.free(NODES);
-		this.first = new SpringApplicationBuilder(TicketShopApplication.class)
-			.run(this.ports.firstInstanceArguments("--server.port=" + (SCREENSHOTS ? 8080 : 0), COMMAND_TIMEOUT));
+		this.first = new SpringApplicationBuilder(TicketShopApplication.class).run(this.ports
+			.firstInstanceArguments("--server.port=" + (SCREENSHOTS ? 8080 : 0), COMMAND_TIMEOUT, HOST_NAME));
 		this.second = startInstance("join");
 	}
 
@@ -47,8 +54,9 @@ final class ShopInstances implements AutoCloseable {
 	 * Start an additional instance that uses the embedded servers of the first instance.
 	 */
 	ConfigurableApplicationContext startInstance(String profile) {
-		return new SpringApplicationBuilder(TicketShopApplication.class).run(this.ports.additionalInstanceArguments(
-				"--server.port=" + (SCREENSHOTS ? 8081 : 0), COMMAND_TIMEOUT, "--spring.profiles.active=" + profile));
+		return new SpringApplicationBuilder(TicketShopApplication.class)
+			.run(this.ports.additionalInstanceArguments("--server.port=" + (SCREENSHOTS ? 8081 : 0), COMMAND_TIMEOUT,
+					HOST_NAME, "--spring.application.name=" + SECOND_NAME, "--spring.profiles.active=" + profile));
 	}
 
 	static String address(ConfigurableApplicationContext instance) {

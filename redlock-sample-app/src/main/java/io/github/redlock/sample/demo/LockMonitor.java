@@ -1,0 +1,90 @@
+package io.github.redlock.sample.demo;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.stereotype.Component;
+
+import io.github.redlock.LockInfo;
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockException;
+
+/**
+ * Uses {@link Redlock#findLocks} to list the locks held by all instances. This class is
+ * thread-safe.
+ */
+@Component
+@ConditionalOnDemo
+class LockMonitor {
+
+	private static final int MAX_LOCKS = 50;
+
+	private static final Logger logger = LoggerFactory.getLogger(LockMonitor.class);
+
+	private final Redlock redlock;
+
+	private volatile @Nullable List<LockView> held = List.of();
+
+	LockMonitor(Redlock redlock) {
+		this.redlock = redlock;
+	}
+
+	/**
+	 * Query the nodes for the current locks. This method blocks while a node is slow to
+	 * respond.
+	 */
+	void refresh() {
+		try {
+			this.held = this.redlock.findLocks("", MAX_LOCKS).stream().map(LockView::of).toList();
+		}
+		catch (RedlockException ex) {
+			logger.debug("Failed to list locks", ex);
+			this.held = null;
+		}
+	}
+
+	LocksView view() {
+		Map<String, Integer> localWaiters = new TreeMap<>();
+		this.redlock.status()
+			.waiting()
+			.forEach((waiter) -> waiter.resources()
+				.forEach((resource) -> localWaiters.merge(resource, 1, Integer::sum)));
+		return new LocksView(this.held, localWaiters);
+	}
+
+	/**
+	 * The content of the lock panel.
+	 *
+	 * @param held the locks held by all instances, or {@code null} if the last query
+	 * failed
+	 * @param localWaiters the number of waiting callers on this instance, keyed by
+	 * resource
+	 */
+	record LocksView(@Nullable List<LockView> held, Map<String, Integer> localWaiters) {
+	}
+
+	/**
+	 * A lock held by any instance.
+	 *
+	 * @param resource the locked resource
+	 * @param owners the instances that hold the lock
+	 * @param remainingMillis the remaining TTL, or {@code null} if the lock does not
+	 * expire
+	 * @param queued the number of callers in the wait queue in Redis
+	 */
+	record LockView(String resource, List<String> owners, @Nullable Long remainingMillis, int queued) {
+
+		static LockView of(LockInfo lock) {
+			return new LockView(lock.resource(), lock.owners(),
+					lock.remainingTtl().map(Duration::toMillis).orElse(null), lock.waiters());
+		}
+
+	}
+
+}
