@@ -2,6 +2,9 @@ package com.example.shop;
 
 import java.time.Duration;
 
+import io.github.redlock.LockHandle;
+import io.github.redlock.Redlock;
+import io.github.redlock.test.AutoConfigureRedlock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -10,10 +13,6 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-
-import io.github.redlock.LockHandle;
-import io.github.redlock.Redlock;
-import io.github.redlock.test.AutoConfigureRedlock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;

@@ -4,7 +4,7 @@ import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockProperties.Mode;
 import io.github.redlock.core.DefaultRedlock;
 import io.github.redlock.core.SystemTime;
-import io.github.redlock.memory.InMemoryLocks;
+import io.github.redlock.memory.InMemoryNodes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,11 +59,11 @@ public final class RedlockAutoConfiguration {
 	}
 
 	@Bean
-	RedlockFactory redlockFactory(RedlockProperties properties, ObjectProvider<InMemoryLocks> inMemoryLocks,
+	RedlockFactory redlockFactory(RedlockProperties properties, ObjectProvider<InMemoryNodes> inMemoryNodes,
 			Environment environment, BeanFactory beanFactory) {
 		RedlockSettingsValidator.checkUnits(environment);
 		RedlockSettingsValidator.check(properties);
-		return new RedlockFactory(properties, environment, beanFactory, inMemoryLocks.getIfAvailable());
+		return new RedlockFactory(properties, environment, beanFactory, inMemoryNodes.getIfAvailable());
 	}
 
 	@Bean
@@ -105,7 +105,7 @@ public final class RedlockAutoConfiguration {
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnMode(Mode.IN_MEMORY)
-	@ConditionalOnMissingBean(InMemoryLocks.class)
+	@ConditionalOnMissingBean(InMemoryNodes.class)
 	static final class InMemory {
 
 		@Bean(destroyMethod = "close")
@@ -114,11 +114,11 @@ public final class RedlockAutoConfiguration {
 		}
 
 		@Bean
-		InMemoryLocks inMemoryLocks(SystemTime redlockTime, RedlockProperties properties) {
+		InMemoryNodes inMemoryNodes(SystemTime redlockTime, RedlockProperties properties) {
 			logger.warn(
 					"redlock.mode is in-memory: locks exclude nobody outside this application context. Use it for tests"
 							+ " only.");
-			return new InMemoryLocks(redlockTime::nanoTime);
+			return new InMemoryNodes(redlockTime::nanoTime);
 		}
 
 	}

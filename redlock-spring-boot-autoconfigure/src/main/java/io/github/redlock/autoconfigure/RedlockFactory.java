@@ -18,7 +18,7 @@ import io.github.redlock.aop.ObservedUsing;
 import io.github.redlock.autoconfigure.RedlockProperties.NodeSet;
 import io.github.redlock.autoconfigure.RedlockProperties.OnConflictingNodes;
 import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.memory.InMemoryLocks;
+import io.github.redlock.memory.InMemoryNodes;
 import io.github.redlock.redis.RedisLockNodes;
 import io.github.redlock.spi.RedlockObserver;
 import io.micrometer.observation.ObservationRegistry;
@@ -55,14 +55,14 @@ final class RedlockFactory {
 
 	private final BeanFactory beanFactory;
 
-	private final @Nullable InMemoryLocks inMemoryLocks;
+	private final @Nullable InMemoryNodes inMemoryNodes;
 
 	RedlockFactory(RedlockProperties properties, Environment environment, BeanFactory beanFactory,
-			@Nullable InMemoryLocks inMemoryLocks) {
+			@Nullable InMemoryNodes inMemoryNodes) {
 		this.properties = properties;
 		this.environment = environment;
 		this.beanFactory = beanFactory;
-		this.inMemoryLocks = inMemoryLocks;
+		this.inMemoryNodes = inMemoryNodes;
 	}
 
 	/** Return the node sets created so far, starting with the primary set. */
@@ -125,8 +125,8 @@ final class RedlockFactory {
 
 	private DefaultRedlock start(DefaultRedlockBuilder builder) {
 		RedlockSet set = builder.start();
-		if (this.inMemoryLocks != null) {
-			this.inMemoryLocks.register(set.redlock());
+		if (this.inMemoryNodes != null) {
+			this.inMemoryNodes.register(set.redlock());
 		}
 		this.sets.add(set.name().equals(PRIMARY) ? 0 : this.sets.size(), set);
 		return set.redlock();
@@ -163,8 +163,8 @@ final class RedlockFactory {
 		DefaultRedlockBuilder builder = new DefaultRedlockBuilder();
 		builder.beans = this.beanFactory;
 		builder.clientType = this.properties.clientType();
-		if (this.inMemoryLocks != null) {
-			builder.inMemoryNodes = this.inMemoryLocks.newNodes();
+		if (this.inMemoryNodes != null) {
+			builder.inMemoryNodes = this.inMemoryNodes.newNodes();
 		}
 		else {
 			builder.nodes(property, details.get());
@@ -180,7 +180,7 @@ final class RedlockFactory {
 			.extendAfter(this.properties.autoExtend().after())
 			.fencing(this.properties.fencing().enabled())
 			.releaseHeldOnClose(this.properties.releaseHeldOnClose())
-			.closeTimeout((this.inMemoryLocks != null) ? Duration.ZERO : closeTimeout())
+			.closeTimeout((this.inMemoryNodes != null) ? Duration.ZERO : closeTimeout())
 			.failOnConflictingNodes(this.properties.onConflictingNodes() == OnConflictingNodes.FAIL);
 		builder.core.interceptor(new ObservedUsing(SingletonSupplier.of(this::observations)));
 		beans(RedlockObserver.class).forEach(builder.core::observer);

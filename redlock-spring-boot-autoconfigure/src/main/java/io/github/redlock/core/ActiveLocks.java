@@ -1,6 +1,7 @@
 package io.github.redlock.core;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -155,6 +156,28 @@ final class ActiveLocks {
 		this.held.forEach((lock) -> lock.abandon(this.releaseOnClose));
 	}
 
+	/** Return the current acquisitions and locks, for {@link #revokeSince}. */
+	Set<Object> checkpoint() {
+		Set<Object> all = new HashSet<>(this.waiting);
+		all.addAll(this.held);
+		return all;
+	}
+
+	/** See {@code DefaultRedlock.checkpoint()}. */
+	void revokeSince(Set<Object> checkpoint, Set<String> threads) {
+		for (Waiter waiter : this.waiting) {
+			if (!checkpoint.contains(waiter)
+					&& (!waiter.isAutoExtended() || threads.contains(waiter.status().thread()))) {
+				waiter.abort(Reason.CLOSED, "the test has ended");
+			}
+		}
+		for (Holder lock : this.held) {
+			if (!checkpoint.contains(lock) && (!lock.isAutoExtended() || threads.contains(lock.status().thread()))) {
+				lock.revoke();
+			}
+		}
+	}
+
 	private static void end(Waiter acquisition) {
 		acquisition.abort(Reason.CLOSED, "the Redlock is closed");
 	}
@@ -205,6 +228,8 @@ final class ActiveLocks {
 
 		WaiterStatus status();
 
+		boolean isAutoExtended();
+
 		/**
 		 * End without the lock, unless it has ended already.
 		 */
@@ -218,6 +243,11 @@ final class ActiveLocks {
 	interface Holder extends LockHandle {
 
 		LockStatus status();
+
+		boolean isAutoExtended();
+
+		/** Report the lock as lost and delete its keys, because a test has ended. */
+		void revoke();
 
 		/**
 		 * The client closes: report the lock as lost.

@@ -251,6 +251,18 @@ final class InMemoryLockNode implements LockNode, Notifications, Inspectable {
 		this.fences.remove(slot(resource));
 	}
 
+	/** Return the values of all holders by resource. */
+	synchronized Map<String, List<String>> holders() {
+		Map<String, List<String>> holders = new HashMap<>();
+		this.resources.forEach((name, resource) -> holders.put(name, List.copyOf(resource.holders.keySet())));
+		return holders;
+	}
+
+	synchronized void delete(String resource, String value) {
+		resource(resource).holders.remove(value);
+		resource(resource).notifyWaiters();
+	}
+
 	private static int slot(String resource) {
 		return Math.floorMod(resource.hashCode(), FENCES);
 	}

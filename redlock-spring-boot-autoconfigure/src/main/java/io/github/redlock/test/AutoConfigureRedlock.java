@@ -13,18 +13,17 @@ import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 
 /**
- * Locks the methods with {@code @DistributedLock} in a test of a slice of the
- * application, such as {@code @WebMvcTest} or {@code @DataJpaTest}, which leaves most
- * auto-configuration out and would run them without a lock. The locks are in memory; no
- * Redis is needed. <pre class="code">
+ * Enables in-memory locks in a test, so that no Redis server is needed. Test slices such
+ * as {@code @WebMvcTest} and {@code @DataJpaTest} need this annotation, because they
+ * would otherwise run annotated methods without a lock. <pre class="code">
  * &#64;WebMvcTest(OrderController.class)
  * &#64;AutoConfigureRedlock
  * class OrderControllerTests { ... }
  * </pre>
  * <p>
- * With {@code @SpringBootTest} it switches to locks in memory, like
- * {@code redlock.mode=in-memory}. {@link io.github.redlock.memory.InMemoryLocks} can be
- * injected.
+ * With {@code @SpringBootTest}, it is equivalent to {@code redlock.mode=in-memory}.
+ * Inject {@link InMemoryLocks} to simulate contention and failures. The locks are reset
+ * after each test method.
  *
  * @since 0.1.0
  */
@@ -32,7 +31,8 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
 @Inherited
-@ImportAutoConfiguration({ RedlockAutoConfiguration.class, DistributedLockAutoConfiguration.class })
+@ImportAutoConfiguration({ RedlockAutoConfiguration.class, DistributedLockAutoConfiguration.class,
+		InMemoryLocksAutoConfiguration.class })
 public @interface AutoConfigureRedlock {
 
 }

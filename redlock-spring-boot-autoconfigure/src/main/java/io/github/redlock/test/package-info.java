@@ -1,6 +1,5 @@
 /**
- * For tests of applications: locked methods in a slice of one. Needs Spring's test
- * framework.
+ * In-memory locks for application tests.
  */
 @NullMarked
 package io.github.redlock.test;

@@ -10,7 +10,7 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockException;
 import io.github.redlock.core.DefaultRedlock;
 import io.github.redlock.core.RedlockBuilder;
-import io.github.redlock.memory.InMemoryLocks;
+import io.github.redlock.memory.InMemoryNodes;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeLockNode;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -41,7 +41,7 @@ class RedlockLockProviderTests {
 	/** An extension that has timed out can still succeed in the background. */
 	@Test
 	void extendsLockWhoseTtlIsLongerThanShedLockKnows() {
-		try (DefaultRedlock redlock = new RedlockBuilder().nodes(new InMemoryLocks(System::nanoTime).newNodes())
+		try (DefaultRedlock redlock = new RedlockBuilder().nodes(new InMemoryNodes(System::nanoTime).newNodes())
 			.build()) {
 			SimpleLock lock = new RedlockLockProvider(redlock)
 				.lock(new LockConfiguration(Instant.now(), "job", Duration.ofSeconds(30), Duration.ZERO))

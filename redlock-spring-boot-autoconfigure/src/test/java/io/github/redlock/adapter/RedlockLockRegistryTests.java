@@ -7,7 +7,7 @@ import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.core.DefaultRedlock;
 import io.github.redlock.core.RedlockBuilder;
-import io.github.redlock.memory.InMemoryLocks;
+import io.github.redlock.memory.InMemoryNodes;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,7 +19,7 @@ class RedlockLockRegistryTests {
 	@Test
 	void reentryExtendsLockAndDetectsDeletedKeys() {
 		AtomicLong nodeClock = new AtomicLong();
-		try (DefaultRedlock redlock = new RedlockBuilder().nodes(new InMemoryLocks(nodeClock::get).newNodes())
+		try (DefaultRedlock redlock = new RedlockBuilder().nodes(new InMemoryNodes(nodeClock::get).newNodes())
 			.defaults(LockOptions.builder().autoExtend(false).build())
 			.build()) {
 			Lock lock = new RedlockLockRegistry(redlock, "shop").obtain("leader");

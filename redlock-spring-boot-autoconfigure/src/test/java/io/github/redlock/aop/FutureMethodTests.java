@@ -21,7 +21,7 @@ import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.core.DefaultRedlock;
 import io.github.redlock.core.RedlockBuilder;
-import io.github.redlock.memory.InMemoryLocks;
+import io.github.redlock.memory.InMemoryNodes;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeCluster.Recorder;
 import io.github.redlock.testing.FakeLockNode;
@@ -552,7 +552,7 @@ class FutureMethodTests {
 	/** The lock may be there before the caller has its future. */
 	@Test
 	void methodNeverRunsOnTheThreadOfItsCaller() {
-		DefaultRedlock redlock = new RedlockBuilder().nodes(new InMemoryLocks(System::nanoTime).newNodes()).build();
+		DefaultRedlock redlock = new RedlockBuilder().nodes(new InMemoryNodes(System::nanoTime).newNodes()).build();
 		try (redlock) {
 			new ApplicationContextRunner()
 				.withConfiguration(

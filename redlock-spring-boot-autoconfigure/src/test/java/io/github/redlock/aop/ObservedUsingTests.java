@@ -11,7 +11,7 @@ import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-import io.github.redlock.memory.InMemoryLocks;
+import io.github.redlock.memory.InMemoryNodes;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.tck.TestObservationRegistry;
@@ -47,7 +47,7 @@ class ObservedUsingTests {
 	private void run(BlockTest test) {
 		this.runner.withBean(ObservationRegistry.class, () -> this.registry).run((context) -> {
 			assertThat(context).hasNotFailed();
-			test.accept(context.getBean(Redlock.class), context.getBean(InMemoryLocks.class));
+			test.accept(context.getBean(Redlock.class), context.getBean(InMemoryNodes.class));
 		});
 	}
 
@@ -211,7 +211,7 @@ class ObservedUsingTests {
 
 	private interface BlockTest {
 
-		void accept(Redlock redlock, InMemoryLocks locks) throws Exception;
+		void accept(Redlock redlock, InMemoryNodes locks) throws Exception;
 
 	}
 

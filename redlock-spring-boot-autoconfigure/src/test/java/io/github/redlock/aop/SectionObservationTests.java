@@ -6,6 +6,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.annotation.LockFailurePolicy;
+import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
+import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.memory.InMemoryNodes;
 import io.micrometer.common.KeyValue;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
@@ -23,13 +29,6 @@ import reactor.core.publisher.Mono;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-
-import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.annotation.LockFailurePolicy;
-import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
-import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-import io.github.redlock.memory.InMemoryLocks;
 
 import static io.micrometer.observation.tck.TestObservationRegistryAssert.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -102,7 +101,7 @@ class SectionObservationTests {
 	private void run(SectionTest test) {
 		this.runner.run((context) -> {
 			assertThat(context).hasNotFailed();
-			test.accept(context.getBean(Service.class), context.getBean(InMemoryLocks.class));
+			test.accept(context.getBean(Service.class), context.getBean(InMemoryNodes.class));
 		});
 	}
 
@@ -295,7 +294,7 @@ class SectionObservationTests {
 
 	private interface SectionTest {
 
-		void accept(Service service, InMemoryLocks locks) throws Exception;
+		void accept(Service service, InMemoryNodes locks) throws Exception;
 
 	}
 

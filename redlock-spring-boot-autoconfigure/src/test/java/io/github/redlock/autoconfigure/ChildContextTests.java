@@ -4,7 +4,7 @@ import io.github.redlock.CurrentLock;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.memory.InMemoryLocks;
+import io.github.redlock.memory.InMemoryNodes;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Autowired;
@@ -104,7 +104,7 @@ class ChildContextTests {
 		assertThat(service.isLockedElsewhere()).isTrue();
 		assertThat(service.redlock()).isSameAs(child.getParent().getBean(Redlock.class));
 		assertThat(service.other()).isSameAs(child.getParent().getBean("otherRedlock"));
-		assertThat(child.getBean(InMemoryLocks.class)).isSameAs(child.getParent().getBean(InMemoryLocks.class));
+		assertThat(child.getBean(InMemoryNodes.class)).isSameAs(child.getParent().getBean(InMemoryNodes.class));
 		assertThat(child.getParent().getBean(ParentService.class).depth()).isEqualTo(1);
 	}
 

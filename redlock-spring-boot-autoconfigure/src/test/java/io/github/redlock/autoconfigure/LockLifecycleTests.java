@@ -18,7 +18,7 @@ import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.memory.InMemoryLocks;
+import io.github.redlock.memory.InMemoryNodes;
 import io.github.redlock.testing.Warnings;
 import jakarta.annotation.PreDestroy;
 import org.junit.jupiter.api.Test;
@@ -222,7 +222,7 @@ class LockLifecycleTests {
 	void callersThatOnlyWaitAreNotWaitedForButTold() {
 		CompletableFuture<Reason> told = new CompletableFuture<>();
 		this.runner.run((context) -> {
-			context.getBean(InMemoryLocks.class).hold("busy", Duration.ofHours(1));
+			context.getBean(InMemoryNodes.class).hold("busy", Duration.ofHours(1));
 			Redlock redlock = context.getBean(Redlock.class);
 			Thread waiter = new Thread(() -> {
 				try {
@@ -274,7 +274,7 @@ class LockLifecycleTests {
 			this.runner.withBean(Service.class).run((context) -> {
 				context.getBean(Service.class).run("restart");
 				assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> {
-					context.getBean(InMemoryLocks.class).hold("busy", Duration.ofHours(1));
+					context.getBean(InMemoryNodes.class).hold("busy", Duration.ofHours(1));
 					context.getBean(Redlock.class)
 						.acquire("busy", LockOptions.builder().ttl(TTL).waitTime(Duration.ofMillis(1)).build());
 				});

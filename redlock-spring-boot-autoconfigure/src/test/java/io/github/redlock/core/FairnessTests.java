@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
-import io.github.redlock.memory.InMemoryLocks;
+import io.github.redlock.memory.InMemoryNodes;
 import io.github.redlock.spi.LockCommand;
 import io.github.redlock.spi.LockRequest;
 import io.github.redlock.spi.Ticket;
@@ -291,7 +291,7 @@ class FairnessTests {
 
 	@Test
 	void inMemoryWriterWaitsOnlyForCurrentReaders() {
-		InMemoryLocks locks = new InMemoryLocks(this.cluster.time()::nanoTime);
+		InMemoryNodes locks = new InMemoryNodes(this.cluster.time()::nanoTime);
 		DefaultRedlock client = new RedlockBuilder().nodes(locks.newNodes()).time(this.cluster.time()).build();
 		use(client, READ, 50);
 		CompletableFuture<Long> write = use(client, WRITE, 10);

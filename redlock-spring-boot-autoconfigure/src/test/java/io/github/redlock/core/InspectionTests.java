@@ -12,7 +12,7 @@ import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
-import io.github.redlock.memory.InMemoryLocks;
+import io.github.redlock.memory.InMemoryNodes;
 import io.github.redlock.spi.Inspectable;
 import io.github.redlock.spi.LockCommand;
 import io.github.redlock.spi.LockNode;
@@ -37,7 +37,7 @@ class InspectionTests {
 	@RegisterExtension
 	private final Opened opened = new Opened();
 
-	private final InMemoryLocks memory = new InMemoryLocks(System::nanoTime);
+	private final InMemoryNodes memory = new InMemoryNodes(System::nanoTime);
 
 	private final List<LockNode> nodes = this.memory.newNodes();
 

@@ -17,7 +17,7 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
-import io.github.redlock.memory.InMemoryLocks;
+import io.github.redlock.memory.InMemoryNodes;
 import io.github.redlock.spi.LockNode;
 import io.github.redlock.spi.TimeSource;
 import io.github.redlock.testing.Opened;
@@ -43,7 +43,7 @@ class LeaderElectionTests {
 	@RegisterExtension
 	private final Opened opened = new Opened();
 
-	private final InMemoryLocks memory = new InMemoryLocks(System::nanoTime);
+	private final InMemoryNodes memory = new InMemoryNodes(System::nanoTime);
 
 	private final List<LockNode> nodes = this.memory.newNodes();
 

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.event.LockAcquiredEvent;
-import io.github.redlock.memory.InMemoryLocks;
+import io.github.redlock.memory.InMemoryNodes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,7 +32,7 @@ class UserCodeTests {
 
 	private final SystemTime time = new SystemTime();
 
-	private final InMemoryLocks nodes = new InMemoryLocks(this.time::nanoTime);
+	private final InMemoryNodes nodes = new InMemoryNodes(this.time::nanoTime);
 
 	private final Map<String, ClassLoader> seen = new ConcurrentHashMap<>();
 

@@ -42,14 +42,14 @@ class InMemoryLocksTests {
 
 	private interface BeanTest {
 
-		void accept(Redlock redlock, InMemoryLocks locks, Service service) throws Exception;
+		void accept(Redlock redlock, InMemoryNodes locks, Service service) throws Exception;
 
 	}
 
 	private void run(BeanTest test) {
 		this.runner.run((context) -> {
 			assertThat(context).hasNotFailed();
-			test.accept(context.getBean(Redlock.class), context.getBean(InMemoryLocks.class),
+			test.accept(context.getBean(Redlock.class), context.getBean(InMemoryNodes.class),
 					context.getBean(Service.class));
 		});
 	}
@@ -132,7 +132,8 @@ class InMemoryLocksTests {
 			assertThat(lock.isValid()).isFalse();
 			assertThat(lock.lost().toCompletableFuture().get(10, TimeUnit.SECONDS))
 				.isInstanceOf(LockLostException.class);
-			assertThatIllegalStateException().isThrownBy(() -> locks.lose("a")).withMessageContaining("Nobody here");
+			assertThatIllegalStateException().isThrownBy(() -> locks.lose("a"))
+				.withMessageContaining("does not hold it");
 		});
 	}
 

@@ -5,12 +5,10 @@ import java.util.List;
 
 import io.github.redlock.LockLostException;
 import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
-import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-import io.github.redlock.memory.InMemoryLocks;
+import io.github.redlock.test.AutoConfigureRedlock;
+import io.github.redlock.test.InMemoryLocks;
 import org.junit.jupiter.api.Test;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.test.web.servlet.MockMvc;
@@ -31,16 +29,13 @@ import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.
  */
 class ErrorResponseRecipeTests {
 
-	private static final AutoConfigurations CONFIGURATIONS = AutoConfigurations.of(RedlockAutoConfiguration.class,
-			DistributedLockAutoConfiguration.class);
-
 	private final WebApplicationContextRunner runner = new WebApplicationContextRunner()
-		.withConfiguration(CONFIGURATIONS)
 		.withPropertyValues("redlock.mode=in-memory")
 		.withUserConfiguration(Web.class, LockErrorAdvice.class);
 
 	@Configuration(proxyBeanMethods = false)
 	@EnableWebMvc
+	@AutoConfigureRedlock
 	static class Web {
 
 	}

@@ -2,6 +2,8 @@ package io.github.redlock.readme;
 
 import java.time.Duration;
 
+import io.github.redlock.readme.ReadmeSnippets.Annotated;
+import io.github.redlock.test.InMemoryLocks;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Autowired;
@@ -9,9 +11,6 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
-
-import io.github.redlock.memory.InMemoryLocks;
-import io.github.redlock.readme.ReadmeSnippets.Annotated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -3,7 +3,7 @@ package io.github.redlock.readme;
 import io.github.redlock.LeaderElection;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-import io.github.redlock.memory.InMemoryLocks;
+import io.github.redlock.memory.InMemoryNodes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -29,7 +29,7 @@ class LeaderElectionGuideTests {
 			.withUserConfiguration(IndexerConfiguration.class)
 			.run((context) -> {
 				Indexer indexer = context.getBean(Indexer.class);
-				InMemoryLocks locks = context.getBean(InMemoryLocks.class);
+				InMemoryNodes locks = context.getBean(InMemoryNodes.class);
 				await().until(() -> indexer.token > 0);
 				assertThat(context.getBean(LeaderElection.class).isLeader()).isTrue();
 				context.close();

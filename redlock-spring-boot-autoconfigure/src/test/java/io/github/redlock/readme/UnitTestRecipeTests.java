@@ -5,11 +5,9 @@ import java.time.Duration;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.core.RedlockBuilder;
-import io.github.redlock.memory.InMemoryLocks;
+import io.github.redlock.Redlock;
+import io.github.redlock.test.InMemoryLocks;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,18 +18,13 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  */
 class UnitTestRecipeTests {
 
-	private final InMemoryLocks locks = new InMemoryLocks(System::nanoTime);
+	private final InMemoryLocks locks = InMemoryLocks.create();
 
-	private final DefaultRedlock redlock = new RedlockBuilder().nodes(this.locks.newNodes()).build();
-
-	@BeforeEach
-	void register() {
-		this.locks.register(this.redlock);
-	}
+	private final Redlock redlock = this.locks.getRedlock();
 
 	@AfterEach
 	void close() {
-		this.redlock.close();
+		this.locks.close();
 	}
 
 	@Test

@@ -5,7 +5,6 @@ import java.util.List;
 import io.github.redlock.CurrentLock;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.memory.InMemoryLocks;
 import io.github.redlock.testing.Warnings;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;

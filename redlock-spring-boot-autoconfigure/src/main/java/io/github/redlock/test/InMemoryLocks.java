@@ -1,0 +1,147 @@
+package io.github.redlock.test;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+import io.github.redlock.Redlock;
+import io.github.redlock.core.DefaultRedlock;
+import io.github.redlock.core.RedlockBuilder;
+import io.github.redlock.core.SystemTime;
+import io.github.redlock.memory.InMemoryNodes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Simulates contention, outages and lost locks in tests. The in-memory locks support
+ * TTLs, waiting, extension and fencing tokens like the real ones, but they exclude no one
+ * outside their application context. Thread-safe.
+ * <p>
+ * With {@link AutoConfigureRedlock @AutoConfigureRedlock} or
+ * {@code redlock.mode=in-memory}, inject the bean of this type, which applies to all node
+ * sets. In a test without Spring, call {@link #create()}.
+ * <p>
+ * The Spring TestContext Framework resets the bean after each test method. It ends a
+ * simulated outage, removes {@link #hold simulated holders} and the keys left by
+ * {@code holdAtLeast} or {@code detach}, and revokes the locks that were acquired during
+ * the test and are still held. Two kinds of locks survive: locks that were already held
+ * before the test, and auto-extended locks of background threads, such as a leader
+ * election or a running scheduled task. If tests share a context in parallel, the reset
+ * waits until none of them is running.
+ *
+ * @since 0.1.0
+ */
+public final class InMemoryLocks implements AutoCloseable {
+
+	private final InMemoryNodes nodes;
+
+	private final Supplier<Redlock> redlock;
+
+	private final Set<String> testThreads = new HashSet<>();
+
+	private int runningTests;
+
+	private @Nullable Consumer<Set<String>> reset;
+
+	InMemoryLocks(InMemoryNodes nodes, Supplier<Redlock> redlock) {
+		this.nodes = nodes;
+		this.redlock = redlock;
+	}
+
+	/**
+	 * Create in-memory locks for a test without Spring.
+	 * @return a new instance, which the caller must close
+	 */
+	public static InMemoryLocks create() {
+		SystemTime time = new SystemTime();
+		InMemoryNodes nodes = new InMemoryNodes(time::nanoTime);
+		DefaultRedlock redlock = new RedlockBuilder().nodes(nodes.newNodes()).time(time).build(time::close);
+		nodes.register(redlock);
+		return new InMemoryLocks(nodes, () -> redlock);
+	}
+
+	/**
+	 * Return the {@link Redlock} to pass to the code under test.
+	 * @return the primary bean, or an instance with default settings after
+	 * {@link #create()}
+	 */
+	public Redlock getRedlock() {
+		return this.redlock.get();
+	}
+
+	/**
+	 * Simulate another client that holds an exclusive lock. A local holder loses its lock
+	 * at its next extension or release.
+	 * @param resource the resource name; {@code name:key} for an annotation with both
+	 * attributes
+	 * @param ttl how long the lock is held unless it is {@link #free freed}
+	 */
+	public void hold(String resource, Duration ttl) {
+		this.nodes.hold(resource, ttl);
+	}
+
+	/**
+	 * Delete the lock of a resource, regardless of its holder.
+	 * @param resource the resource name
+	 */
+	public void free(String resource) {
+		this.nodes.free(resource);
+	}
+
+	/**
+	 * Simulate an outage of all nodes until {@link #recover()} is called.
+	 */
+	public void fail() {
+		this.nodes.fail();
+	}
+
+	/**
+	 * End a simulated outage. The nodes keep their keys.
+	 */
+	public void recover() {
+		this.nodes.recover();
+	}
+
+	/**
+	 * Make the local holders of a resource lose their locks. The locks are invalid when
+	 * this method returns.
+	 * @param resource the resource name
+	 * @throws IllegalStateException if this application does not hold the resource
+	 */
+	public void lose(String resource) {
+		this.nodes.lose(resource);
+	}
+
+	/**
+	 * Determine whether any client holds a resource.
+	 * @param resource the resource name
+	 * @return {@code true} if the resource is locked on a quorum of nodes
+	 */
+	public boolean isHeld(String resource) {
+		return this.nodes.isHeld(resource);
+	}
+
+	/**
+	 * Close the {@link #getRedlock() Redlock}. Call this only after {@link #create()}.
+	 */
+	@Override
+	public void close() {
+		getRedlock().close();
+	}
+
+	synchronized void beforeTest() {
+		if (this.runningTests++ == 0) {
+			this.reset = this.nodes.checkpoint();
+			this.testThreads.clear();
+		}
+		this.testThreads.add(Thread.currentThread().getName());
+	}
+
+	synchronized void afterTest() {
+		if (--this.runningTests == 0 && this.reset != null) {
+			this.reset.accept(this.testThreads);
+		}
+	}
+
+}
