@@ -86,9 +86,14 @@ final class FutureLocking {
 	}
 
 	private CompletionStage<@Nullable Object> release(@Nullable Object value, @Nullable Throwable error) {
-		return this.call.releaseAsync(error)
-			.thenCompose((outcome) -> (outcome != null) ? CompletableFuture.<@Nullable Object>failedFuture(outcome)
-					: CompletableFuture.<@Nullable Object>completedFuture(value));
+		return FutureLocking.<@Nullable Throwable>then(this.call.releaseAsync(error), SAME_THREAD,
+				(outcome, failure) -> {
+					Throwable thrown = (failure != null) ? failure : outcome;
+					if (thrown != null) {
+						throw thrown;
+					}
+					return CompletableFuture.completedFuture(value);
+				});
 	}
 
 	private void complete(@Nullable Object value, @Nullable Throwable error) {
