@@ -9,6 +9,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
 
 import org.jspecify.annotations.Nullable;
 
@@ -293,7 +295,8 @@ public interface Redlock extends AutoCloseable {
 	 * run
 	 * @throws LockLostException if the lock was lost while the callback ran
 	 * @throws IllegalStateException if the thread would wait for itself, because it holds
-	 * a read lock and requests an exclusive lock, or holds only some of the resources
+	 * a read lock and requests an exclusive lock, holds only some of the resources, or is
+	 * inside an asynchronous scope on one of them
 	 */
 	default <X extends Throwable> void run(Collection<String> resources, LockOptions options, LockRunnable<X> callback)
 			throws X {
@@ -372,7 +375,8 @@ public interface Redlock extends AutoCloseable {
 	 * run
 	 * @throws LockLostException if the lock was lost while the callback ran
 	 * @throws IllegalStateException if the thread would wait for itself, because it holds
-	 * a read lock and requests an exclusive lock, or holds only some of the resources
+	 * a read lock and requests an exclusive lock, holds only some of the resources, or is
+	 * inside an asynchronous scope on one of them
 	 */
 	<T extends @Nullable Object, X extends Throwable> T using(Collection<String> resources, LockOptions options,
 			LockCallback<T, X> callback) throws X;
@@ -433,6 +437,94 @@ public interface Redlock extends AutoCloseable {
 	 */
 	<T> CompletableFuture<T> usingAsync(Collection<String> resources, LockOptions options,
 			AsyncLockCallback<T> callback);
+
+	/**
+	 * Return a {@link Lock} with the default options.
+	 * @param name the resource to lock
+	 * @return the lock, which is not yet acquired
+	 * @see #getLock(String, LockOptions)
+	 */
+	default Lock getLock(String name) {
+		return getLock(name, LockOptions.defaults());
+	}
+
+	/**
+	 * Return a reentrant, thread-safe {@link Lock}. All objects for the same name and
+	 * mode from this client are interchangeable. While locked, the lock is renewed and
+	 * its handle is available from {@link CurrentLock}.
+	 * <ul>
+	 * <li>{@code lock} and {@code lockInterruptibly} wait indefinitely, even during an
+	 * outage. {@code tryLock} returns {@code false} only for contention, and throws a
+	 * {@link LockNotAcquiredException} if too few nodes respond. All of them throw that
+	 * exception if the client is closed while they wait.</li>
+	 * <li>If the lock was lost, reentry and {@code unlock} throw a
+	 * {@link LockLostException}. The unlock still takes effect.</li>
+	 * <li>{@code unlock} throws an {@link IllegalMonitorStateException} if the thread has
+	 * not locked. The resource is released when no other scope of the thread needs
+	 * it.</li>
+	 * <li>If the thread terminates without unlocking, the lock is reported as lost and
+	 * released at its next renewal.</li>
+	 * <li>Conditions are not supported.</li>
+	 * </ul>
+	 * @param name the resource to lock
+	 * @param options the settings that differ from the defaults; the methods of
+	 * {@code Lock} determine how long to wait and whether the wait is interruptible
+	 * @return the lock, which is not yet acquired
+	 * @throws IllegalArgumentException if the name is invalid or a wait time is set
+	 */
+	Lock getLock(String name, LockOptions options);
+
+	/**
+	 * Return a {@link ReadWriteLock} with the default options.
+	 * @param name the resource to lock
+	 * @return the pair of locks, which are not yet acquired
+	 * @see #getReadWriteLock(String, LockOptions)
+	 */
+	default ReadWriteLock getReadWriteLock(String name) {
+		return getReadWriteLock(name, LockOptions.defaults());
+	}
+
+	/**
+	 * Return a fair {@link ReadWriteLock} whose locks behave as described for
+	 * {@link #getLock(String, LockOptions) getLock}. The write lock is the exclusive lock
+	 * on the resource.
+	 * <p>
+	 * A thread that holds the write lock can also acquire the read lock. Unlocking the
+	 * write lock then {@linkplain LockHandle#downgrade() downgrades} the lock atomically.
+	 * A thread that holds only the read lock cannot upgrade: any request for the write
+	 * lock throws an {@link IllegalStateException} and leaves the read lock held.
+	 * @param name the resource to lock
+	 * @param options the settings that differ from the defaults
+	 * @return the pair of locks, which are not yet acquired
+	 * @throws IllegalArgumentException if the name is invalid, or if a wait time, a mode
+	 * or permits are set
+	 */
+	ReadWriteLock getReadWriteLock(String name, LockOptions options);
+
+	/**
+	 * Return a semaphore with the default options.
+	 * @param name the resource
+	 * @param permits the maximum number of concurrent holders, from 1 to
+	 * {@value LockOptions#MAX_PERMITS}
+	 * @return the semaphore
+	 */
+	default DistributedSemaphore getSemaphore(String name, int permits) {
+		return getSemaphore(name, permits, LockOptions.defaults());
+	}
+
+	/**
+	 * Return a semaphore. This method does not contact the nodes.
+	 * @param name the resource
+	 * @param permits the maximum number of concurrent holders, from 1 to
+	 * {@value LockOptions#MAX_PERMITS}
+	 * @param options the settings of each permit that differ from the defaults
+	 * @return the semaphore
+	 * @throws IllegalArgumentException if the name or the number is invalid, or if the
+	 * options specify a read lock or another number of permits
+	 */
+	default DistributedSemaphore getSemaphore(String name, int permits, LockOptions options) {
+		return new DistributedSemaphore(this, name, permits, options);
+	}
 
 	/**
 	 * Take over a lock that was {@link LockHandle#detach() detached} in this or another

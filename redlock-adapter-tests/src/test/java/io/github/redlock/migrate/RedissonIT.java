@@ -11,7 +11,6 @@ import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
-import io.github.redlock.adapter.RedlockLock;
 import io.github.redlock.testing.RedisServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -53,9 +52,9 @@ class RedissonIT extends AbstractMigrationIT {
 	void preservesMutualExclusionDuringRollingMigration() throws Exception {
 		RedissonClient redisson = redisson();
 		try {
-			Lock both = new BothLocks(redisson.getLock("a"), new RedlockLock(instance(), "a"));
+			Lock both = new BothLocks(redisson.getLock("a"), instance().getLock("a"));
 			assertMutualExclusion(redisson.getLock("a"), both);
-			assertMutualExclusion(new RedlockLock(instance(), "a"), both);
+			assertMutualExclusion(instance().getLock("a"), both);
 		}
 		finally {
 			redisson.shutdown();
@@ -68,7 +67,7 @@ class RedissonIT extends AbstractMigrationIT {
 		try {
 			RLock old = redisson.getLock("b");
 			Redlock redlock = instance();
-			Lock both = new BothLocks(old, new RedlockLock(redlock, "b"));
+			Lock both = new BothLocks(old, redlock.getLock("b"));
 			LockHandle otherHolder = instance().acquire("b", Duration.ofSeconds(30));
 			assertThat(both.tryLock()).isFalse();
 			assertThat(both.tryLock(10, TimeUnit.MILLISECONDS)).isFalse();
@@ -108,7 +107,7 @@ class RedissonIT extends AbstractMigrationIT {
 	}
 
 	private void lockAndUnlock(Redlock redlock) {
-		Lock lock = new RedlockLock(redlock, "order:42");
+		Lock lock = redlock.getLock("order:42");
 		lock.lock();
 		try {
 			pay(CurrentLock.get().fencingToken());

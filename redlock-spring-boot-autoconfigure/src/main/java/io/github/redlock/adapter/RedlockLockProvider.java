@@ -9,7 +9,8 @@ import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.LockReleaseException;
 import io.github.redlock.Redlock;
-import io.github.redlock.spi.HeldLock;
+import io.github.redlock.internal.concurrent.Scopable;
+import io.github.redlock.spi.ThreadHold;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
@@ -67,7 +68,20 @@ public final class RedlockLockProvider implements ExtensibleLockProvider {
 	@Override
 	public Optional<SimpleLock> lock(LockConfiguration configuration) {
 		return this.redlock.tryAcquire(List.of(configuration.getName()), NOT_EXTENDED.withTtl(ttl(configuration)))
-			.map((lock) -> new JobLock(configuration, lock, HeldLock.enter(this.redlock, lock)));
+			.map((lock) -> new JobLock(configuration, lock, bind(lock)));
+	}
+
+	/** Make the lock reentrant on this thread until the returned action runs. */
+	private Runnable bind(LockHandle lock) {
+		Object tag = List.of(this.redlock, lock.resources());
+		ThreadHold expired = ThreadHold.find(tag);
+		if (expired != null) {
+			// ShedLock allows a lock to expire without being unlocked.
+			expired.exit((unused) -> null);
+		}
+		ThreadHold hold = ThreadHold.first(this.redlock, Scopable.mark(lock));
+		hold.bind(tag);
+		return () -> hold.exit((unused) -> null);
 	}
 
 	private static Duration ttl(LockConfiguration configuration) {

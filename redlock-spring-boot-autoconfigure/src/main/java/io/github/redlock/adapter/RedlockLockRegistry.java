@@ -1,24 +1,27 @@
 package io.github.redlock.adapter;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
+import io.github.redlock.spi.ThreadHold;
 
 import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.util.ClassUtils;
 
 /**
- * Spring Integration's registry of locks, for leader election, aggregators and whatever
- * else asks for one: {@code new RedlockLockRegistry(redlock, "orders")}.
+ * A Spring Integration {@link LockRegistry} for leader election, aggregators and other
+ * components: {@code new RedlockLockRegistry(redlock, "orders")}.
  * <p>
- * Its locks are {@link RedlockLock}s, which are extended until they are unlocked: nothing
- * that is held is evicted, and there is nothing to renew. With Spring Integration 7 they
- * are {@link DistributedLock}s as well; their time to live is how long a lock stays if
- * its process ends, and does not end it otherwise.
+ * Its locks behave like those from {@link Redlock#getLock(String)} and are renewed until
+ * they are unlocked. With Spring Integration 7, they also implement
+ * {@link DistributedLock}; the TTL is then the time until a lock expires if its process
+ * dies.
  * <p>
  * Reentering a lock confirms and extends it on the nodes, because leader election uses
  * reentry as its heartbeat. It throws a {@link io.github.redlock.RedlockException} if the
@@ -62,17 +65,74 @@ public final class RedlockLockRegistry implements LockRegistry<Lock> {
 					+ ClassUtils.getDescriptiveType(lockKey));
 		}
 		String resource = this.name + ':' + key;
-		return DISTRIBUTED_LOCKS ? new WithTtl(this.redlock, resource) : new RedlockLock(this.redlock, resource,
-				this.redlock.defaultOptions().ttl().orElseThrow(), LockOptions.defaults(), true);
+		return DISTRIBUTED_LOCKS ? new WithTtl(this.redlock, resource)
+				: new ConfirmingLock(this.redlock, resource, LockOptions.defaults());
 	}
 
-	/**
-	 * Loaded only where there is such an interface.
-	 */
-	private static final class WithTtl extends RedlockLock implements DistributedLock {
+	/** A lock that confirms each reentry on the nodes. */
+	private static class ConfirmingLock implements Lock {
+
+		private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(2);
+
+		final Redlock redlock;
+
+		final String resource;
+
+		private final Lock delegate;
+
+		ConfirmingLock(Redlock redlock, String resource, LockOptions options) {
+			this.redlock = redlock;
+			this.resource = resource;
+			this.delegate = redlock.getLock(resource, options);
+		}
+
+		private Lock confirmed() {
+			ThreadHold.find(this.redlock, List.of(this.resource))
+				.forEach((lock) -> Extensions.extend(lock, lock.ttl(), CONFIRMATION_TIMEOUT));
+			return this.delegate;
+		}
+
+		@Override
+		public void lock() {
+			confirmed().lock();
+		}
+
+		@Override
+		public void lockInterruptibly() throws InterruptedException {
+			confirmed().lockInterruptibly();
+		}
+
+		@Override
+		public boolean tryLock() {
+			return confirmed().tryLock();
+		}
+
+		@Override
+		public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
+			return confirmed().tryLock(time, unit);
+		}
+
+		@Override
+		public void unlock() {
+			this.delegate.unlock();
+		}
+
+		@Override
+		public Condition newCondition() {
+			return this.delegate.newCondition();
+		}
+
+	}
+
+	/** Loaded only if Spring Integration has the {@link DistributedLock} interface. */
+	private static final class WithTtl extends ConfirmingLock implements DistributedLock {
 
 		private WithTtl(Redlock redlock, String resource) {
-			super(redlock, resource, redlock.defaultOptions().ttl().orElseThrow(), LockOptions.defaults(), true);
+			super(redlock, resource, LockOptions.defaults());
+		}
+
+		private Lock withTtl(Duration ttl) {
+			return new ConfirmingLock(this.redlock, this.resource, LockOptions.defaults().withTtl(ttl));
 		}
 
 		@Override
@@ -82,7 +142,7 @@ public final class RedlockLockRegistry implements LockRegistry<Lock> {
 
 		@Override
 		public boolean tryLock(Duration waitTime, Duration ttl) throws InterruptedException {
-			return withTtl(ttl).tryLock(waitTime.toMillis(), TimeUnit.MILLISECONDS);
+			return withTtl(ttl).tryLock(TimeUnit.NANOSECONDS.convert(waitTime), TimeUnit.NANOSECONDS);
 		}
 
 	}

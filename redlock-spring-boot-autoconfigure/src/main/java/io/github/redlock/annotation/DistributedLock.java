@@ -66,11 +66,16 @@ import org.springframework.core.annotation.AliasFor;
  *
  * <h2>Reentrancy</h2>
  * <p>
- * If the calling thread or reactive chain already holds all requested resources, the
- * method reenters the existing lock, which keeps its TTL and other settings. Requesting
- * held resources together with new ones in one annotation, or upgrading a read lock,
- * causes an {@link IllegalStateException}. A blocking method that is called from an
- * operator of a reactive chain does not see the locks of that chain.
+ * A blocking method reenters a lock that its thread holds through another annotated
+ * method, {@code Redlock.run}, {@code Redlock.using} or a {@code Lock}. A reactive method
+ * reenters a lock of its Reactor context, which RxJava does not propagate. The existing
+ * lock keeps its TTL and other settings. Requesting held resources together with new ones
+ * in one annotation, or upgrading a read lock, causes an {@link IllegalStateException}.
+ * <p>
+ * Asynchronous scopes never reenter by thread. A method that returns a future or a
+ * publisher waits for a lock that the calling thread holds. If the body of such a method
+ * directly makes a blocking call that locks the same resource, that call throws an
+ * {@code IllegalStateException}.
  *
  * <h2>Transactions</h2>
  * <p>

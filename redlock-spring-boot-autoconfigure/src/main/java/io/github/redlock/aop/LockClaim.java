@@ -6,7 +6,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.LockHandle;
@@ -29,7 +28,8 @@ import org.springframework.beans.factory.BeanFactory;
  * @param redlock acquires the lock, {@code null} if locking is disabled
  * @param resources the evaluated resources
  * @param options the options, including the evaluated number of permits
- * @param outer the locks of the caller that cover any of the resources
+ * @param outer the locks of the reactive chain that cover any of the resources, or a
+ * placeholder if locking is disabled
  */
 record LockClaim(DistributedLockAttributes attributes, @Nullable Redlock redlock, List<String> resources,
 		LockOptions options, List<LockHandle> outer) {
@@ -51,20 +51,12 @@ record LockClaim(DistributedLockAttributes attributes, @Nullable Redlock redlock
 		List<String> resources = attributes.resources(invocation, beanFactory);
 		LockOptions options = attributes.withPermits(enabled ? attributes.actualOptions() : attributes.options(),
 				invocation, beanFactory);
-		LockClaim claim = new LockClaim(attributes, enabled ? attributes.redlock().get() : null, resources, options,
-				List.of());
-		return claim.withOuter(enabled ? claim.findOnThread() : List.of(new DisabledLockHandle(resources, options)));
+		return new LockClaim(attributes, enabled ? attributes.redlock().get() : null, resources, options,
+				enabled ? List.of() : List.of(new DisabledLockHandle(resources, options)));
 	}
 
 	LockClaim withOuter(List<LockHandle> outer) {
 		return new LockClaim(this.attributes, this.redlock, this.resources, this.options, outer);
-	}
-
-	/** Return the locks of the current thread that cover any of the resources. */
-	List<LockHandle> findOnThread() {
-		List<HeldLock> held = HeldLock.all(HeldLock.current());
-		held.addAll(KeptLock.ofThisThread());
-		return findIn(held);
 	}
 
 	List<LockHandle> findIn(List<HeldLock> held) {
@@ -99,33 +91,6 @@ record LockClaim(DistributedLockAttributes attributes, @Nullable Redlock redlock
 					+ ". If it is a mock, stub that method, or test with redlock.mode=in-memory instead");
 		}
 		return result;
-	}
-
-	/**
-	 * Check that this claim can reenter the given locks.
-	 * @throws IllegalStateException if they cover only some resources or would have to be
-	 * upgraded
-	 * @throws LockLostException if one of them is no longer valid
-	 */
-	void checkReentry(List<LockHandle> locks) {
-		List<String> held = locks.stream().flatMap((lock) -> lock.resources().stream()).distinct().toList();
-		if (!held.containsAll(this.resources)) {
-			throw new IllegalStateException("The caller holds " + held + " and now requests " + this.resources
-					+ ", so it would hold one lock while waiting for another. Lock them together in the outer method.");
-		}
-		for (LockHandle lock : locks) {
-			if (lock.mode() == LockMode.READ && !this.options.mode().equals(Optional.of(LockMode.READ))
-					&& KeptLock.ofThisThread().stream().anyMatch((kept) -> kept.lock().equals(lock))) {
-				throw new IllegalStateException("Cannot upgrade the read lock on " + lock.resources() + " for "
-						+ this.attributes.locked()
-						+ ": an earlier call holds the read lock until the current transaction ends. Set"
-						+ " releaseAfterTransaction = false on the read method, or acquire the write lock first");
-			}
-			HeldLock.checkReentry(this.options, lock);
-			if (!lock.isValid()) {
-				throw HeldLock.lostBefore(lock);
-			}
-		}
 	}
 
 	/**

@@ -16,11 +16,13 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockReleaseException;
+import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
 import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.aop.DistributedLockAttributes.Reactions;
 import io.github.redlock.internal.concurrent.Scopable;
 import io.github.redlock.spi.HeldLock;
+import io.github.redlock.spi.ThreadHold;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import org.aopalliance.intercept.MethodInvocation;
@@ -86,17 +88,37 @@ final class LockedCall {
 				throw new CancellationException();
 			}
 			LockClaim claim = this.pending.getFirst();
-			List<LockHandle> locks = new ArrayList<>(claim.outer());
-			locks.addAll(claim.findIn(HeldLock.all(bind(null))));
-			if (locks.isEmpty()) {
+			Hold hold = reenter(claim);
+			if (hold == null) {
 				return claim;
 			}
-			claim.checkReentry(locks);
-			this.holds.addFirst(new Hold(claim, locks, KeptLock.join(locks)));
+			this.holds.addFirst(hold);
 			this.pending.removeFirst();
 			this.section.joined();
 		}
 		return null;
+	}
+
+	private @Nullable Hold reenter(LockClaim claim) {
+		Redlock owner = threadOwner(claim);
+		if (owner != null) {
+			ThreadHold thread = ThreadHold.reenter(owner, claim.resources(), claim.options());
+			return (thread != null) ? new Hold(claim, thread.locks(), true, thread) : null;
+		}
+		List<LockHandle> locks = new ArrayList<>(claim.outer());
+		locks.addAll(claim.findIn(HeldLock.all(bind(null))));
+		if (locks.isEmpty()) {
+			return null;
+		}
+		HeldLock.checkReentry(claim.resources(), claim.options(), locks);
+		return new Hold(claim, locks, true, null);
+	}
+
+	/**
+	 * Return the client of a claim if this call blocks and can thus reenter by thread.
+	 */
+	private @Nullable Redlock threadOwner(LockClaim claim) {
+		return (kind() == ResultKind.VALUE || kind() == ResultKind.ASYNC) ? claim.redlock() : null;
 	}
 
 	/**
@@ -105,7 +127,9 @@ final class LockedCall {
 	 */
 	synchronized void acquired(LockClaim claim, LockHandle lock) {
 		if (this.pending.remove(claim)) {
-			this.holds.addFirst(new Hold(claim, List.of(Scopable.mark(lock)), null));
+			Redlock owner = threadOwner(claim);
+			this.holds.addFirst(new Hold(claim, List.of(Scopable.mark(lock)), false,
+					(owner != null) ? ThreadHold.first(owner, lock) : null));
 			this.section.acquired(lock);
 			if (this.closed) {
 				close();
@@ -182,13 +206,13 @@ final class LockedCall {
 			return error;
 		}
 		LockClaim claim = hold.claim();
-		LockHandle lock = hold.locks().get(0);
+		ThreadHold thread = hold.thread();
 		// A lost lock is kept as well if it must prevent the commit.
-		boolean kept = hold.leave() == null && claim.attributes().releaseAfterTransaction()
-				&& (lock.isValid() || claim.onLost() != LockLossPolicy.LOG)
-				&& KeptLock.keep(new HeldLock(claim.redlock(), lock, false, null), claim.onLost());
+		boolean stays = thread == null || (claim.attributes().releaseAfterTransaction()
+				&& (hold.locks().get(0).isValid() || claim.onLost() != LockLossPolicy.LOG)
+				&& KeptLock.keep(thread, claim.onLost()));
 		return release(claim.outcome(error,
-				(kept || hold.leave() != null) ? hold.leave(HeldLock::isLost) : HeldLock.release(lock)));
+				stays ? hold.findLoss(HeldLock::isLost) : Objects.requireNonNull(thread).exit(HeldLock::release)));
 	}
 
 	/**
@@ -204,9 +228,9 @@ final class LockedCall {
 			close();
 			return CompletableFuture.completedFuture(error);
 		}
-		if (hold.leave() != null) {
+		if (hold.reentered()) {
 			// Asynchronous work can outlive the caller whose lock it has reentered.
-			return releaseAsync(hold.claim().outcome(error, hold.leave((lock) -> !lock.isValid())));
+			return releaseAsync(hold.claim().outcome(error, hold.findLoss((lock) -> !lock.isValid())));
 		}
 		LockHandle lock = hold.locks().get(0);
 		String call = "releaseAsync, after the method was run";
@@ -226,16 +250,23 @@ final class LockedCall {
 	synchronized void close() {
 		this.closed = true;
 		for (Hold hold = this.holds.pollFirst(); hold != null; hold = this.holds.pollFirst()) {
-			if (hold.leave() != null) {
-				hold.leave().run();
+			if (hold.thread() != null) {
+				hold.thread().exit(this::releaseInBackground);
 			}
-			else if (!this.started && hold.locks().get(0) instanceof Scopable lock) {
-				lock.discard();
-			}
-			else {
-				HeldLock.releaseInBackground(hold.locks().get(0));
+			else if (!hold.reentered()) {
+				releaseInBackground(hold.locks().get(0));
 			}
 		}
+	}
+
+	private @Nullable RedlockException releaseInBackground(LockHandle lock) {
+		if (!this.started && lock instanceof Scopable unused) {
+			unused.discard();
+		}
+		else {
+			HeldLock.releaseInBackground(lock);
+		}
+		return null;
 	}
 
 	/** Unwrap the exception of a future. */
@@ -249,17 +280,13 @@ final class LockedCall {
 	 *
 	 * @param claim the claim
 	 * @param locks the acquired lock, or the reentered locks
-	 * @param leave ends the reentry, {@code null} if the lock was acquired
+	 * @param reentered whether the locks were already held
+	 * @param thread the hold of a blocking call, otherwise {@code null}
 	 */
-	private record Hold(LockClaim claim, List<LockHandle> locks, @Nullable Runnable leave) {
+	private record Hold(LockClaim claim, List<LockHandle> locks, boolean reentered, @Nullable ThreadHold thread) {
 
-		/** Stop using the locks without releasing them, and return their loss, if any. */
-		@Nullable LockLostException leave(Predicate<LockHandle> lost) {
-			LockLostException loss = this.locks.stream().filter(lost).findFirst().map(HeldLock::loss).orElse(null);
-			if (this.leave != null) {
-				this.leave.run();
-			}
-			return loss;
+		@Nullable LockLostException findLoss(Predicate<LockHandle> lost) {
+			return this.locks.stream().filter(lost).findFirst().map(HeldLock::loss).orElse(null);
 		}
 
 	}

@@ -47,16 +47,10 @@ final class ReactiveLocking {
 		return adapter.fromPublisher(adapter.isMultiValue() ? locked : locked.singleOrEmpty());
 	}
 
-	/**
-	 * Find the locks to reenter: those of the chain, of the subscribing thread, or of the
-	 * thread that called the method, because not every library propagates the context.
-	 */
+	/** Find the locks to reenter. Only the context counts, never the current thread. */
 	private static List<LockHandle> outer(LockClaim claim, ContextView context) {
-		List<LockHandle> outer = claim.findIn(HeldLock.all(context.getOrDefault(HeldLock.class, null)));
-		if (outer.isEmpty()) {
-			outer = claim.findOnThread();
-		}
-		return (outer.isEmpty() && claim.outer().stream().allMatch(LockHandle::isValid)) ? claim.outer() : outer;
+		return (claim.redlock() != null) ? claim.findIn(HeldLock.all(context.getOrDefault(HeldLock.class, null)))
+				: claim.outer();
 	}
 
 	private static Flux<Object> observed(Flux<Object> result, SectionObservation section) {

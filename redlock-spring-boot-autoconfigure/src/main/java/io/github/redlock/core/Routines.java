@@ -1,6 +1,5 @@
 package io.github.redlock.core;
 
-import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -11,7 +10,11 @@ import io.github.redlock.AsyncLockCallback;
 import io.github.redlock.LockCallback;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
+import io.github.redlock.internal.concurrent.Scopable;
+import io.github.redlock.spi.HeldLock;
+import io.github.redlock.spi.ThreadHold;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,27 +31,30 @@ final class Routines {
 	}
 
 	/**
-	 * Run a routine on this thread.
-	 * @return its result
-	 * @throws LockLostException if the lock was lost meanwhile
+	 * Run a callback on the current thread, and then end its hold.
+	 * @throws LockLostException if the lock was lost in the meantime
 	 */
-	static <T extends @Nullable Object, X extends Throwable> T run(LockCallback<T, X> routine, DefaultLockHandle lock)
+	static <T extends @Nullable Object, X extends Throwable> T run(LockCallback<T, X> routine, ThreadHold hold)
 			throws X {
-		lock.markScoped();
 		T result;
 		try {
-			result = routine.call(lock);
+			hold.bind(null);
+			result = routine.call(Scopable.mark(hold.locks().get(0)));
 		}
 		catch (Throwable ex) {
-			attach(lock.releaseAndWait(Duration.ZERO), ex);
+			attach(hold.exit(HeldLock::release), ex);
 			throw ex;
 		}
-		lock.close();
+		if (hold.exit(HeldLock::release) instanceof LockLostException loss) {
+			throw loss;
+		}
 		return result;
 	}
 
 	private static void attach(@Nullable RedlockException problem, Throwable error) {
-		if (problem != null && !problem.equals(error) && !problem.equals(error.getCause())) {
+		// Each report of a loss is a new exception with the original loss as its cause.
+		if (problem != null && !problem.equals(error) && !problem.equals(error.getCause())
+				&& !(error instanceof LockLostException && Objects.equals(problem.getCause(), error.getCause()))) {
 			error.addSuppressed(problem);
 		}
 	}
@@ -58,14 +64,15 @@ final class Routines {
 	 * @param future told its result, once the lock is released; whoever cancels it
 	 * cancels the routine
 	 */
-	static <T> void start(AsyncLockCallback<T> routine, Acquisition ended, CompletableFuture<T> future) {
+	static <T> void start(Redlock redlock, AsyncLockCallback<T> routine, Acquisition ended,
+			CompletableFuture<T> future) {
 		try {
 			DefaultLockHandle lock = ended.lockOrThrow();
 			if (future.isDone()) {
 				lock.discard();
 			}
 			else {
-				start(routine, lock, future);
+				start(redlock, routine, lock, future);
 			}
 		}
 		catch (LockNotAcquiredException ex) {
@@ -73,15 +80,18 @@ final class Routines {
 		}
 	}
 
-	private static <T> void start(AsyncLockCallback<T> routine, DefaultLockHandle lock, CompletableFuture<T> future) {
+	private static <T> void start(Redlock redlock, AsyncLockCallback<T> routine, DefaultLockHandle lock,
+			CompletableFuture<T> future) {
 		lock.markScoped();
 		CompletionStage<T> stage;
+		Runnable unbind = HeldLock.pushAll((outer) -> new HeldLock(redlock, lock, true, outer));
 		try {
 			stage = Objects.requireNonNull(routine.call(lock), "the routine returned null instead of a stage");
 		}
 		catch (Throwable ex) {
 			stage = CompletableFuture.failedFuture(ex);
 		}
+		unbind.run();
 		stage.handle((result, error) -> lock.releaseThen((problem) -> end(future, result, error,
 				(problem instanceof LockLostException lost && error == null) ? lock.forCaller(lost) : problem)));
 		cancelWith(future, stage);

@@ -2,7 +2,6 @@ package io.github.redlock.spi;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -19,8 +18,9 @@ import io.github.redlock.RedlockException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock and the {@link Redlock} that took it: a lock on the same resource on other nodes
- * is another lock.
+ * A lock that is visible to the running code, and the {@link Redlock} that acquired it.
+ * The locks of a thread or of a Reactor context form a chain from the innermost scope
+ * outwards. Visibility does not imply reentry by thread; see {@link ThreadHold}.
  */
 public final class HeldLock {
 
@@ -31,8 +31,8 @@ public final class HeldLock {
 
 	private final LockHandle lock;
 
-	/** The lock under which this one was taken, {@code null} for none. */
-	private final @Nullable HeldLock outer;
+	/** The lock of the surrounding scope, if any. */
+	private volatile @Nullable HeldLock outer;
 
 	private final boolean guardsCommit;
 
@@ -55,22 +55,7 @@ public final class HeldLock {
 	}
 
 	/**
-	 * What it was held for has ended. Any thread.
-	 */
-	void end() {
-		this.over = true;
-	}
-
-	/**
-	 * Whether its thread has the same resource by another lock now: it was left to its
-	 * end.
-	 */
-	boolean isReplacedBy(LockHandle next) {
-		return !this.lock.isValid() && !Collections.disjoint(this.lock.resources(), next.resources());
-	}
-
-	/**
-	 * The first one that is not over: this, or one of those around it.
+	 * Return the first lock of a chain whose scope has not ended.
 	 */
 	public static @Nullable HeldLock innermost(@Nullable HeldLock first) {
 		HeldLock held = first;
@@ -81,7 +66,7 @@ public final class HeldLock {
 	}
 
 	/**
-	 * A lock and those around it.
+	 * Return the locks of a chain, innermost first.
 	 */
 	public static List<HeldLock> all(@Nullable HeldLock innermost) {
 		List<HeldLock> all = new ArrayList<>();
@@ -92,7 +77,7 @@ public final class HeldLock {
 	}
 
 	/**
-	 * Those that cover any of the resources.
+	 * Return the locks of a client that cover any of the resources.
 	 */
 	public static List<LockHandle> findAnyOf(Collection<HeldLock> held, Redlock redlock, Collection<String> resources) {
 		return held.stream()
@@ -103,8 +88,8 @@ public final class HeldLock {
 	}
 
 	/**
-	 * Release.
-	 * @return what went wrong: a loss, an unconfirmed release, or nothing
+	 * Release a lock.
+	 * @return the loss or the unconfirmed release, if any
 	 */
 	public static @Nullable RedlockException release(LockHandle lock) {
 		try {
@@ -116,7 +101,7 @@ public final class HeldLock {
 	}
 
 	/**
-	 * Release a lock that protects nothing. What goes wrong is logged and published.
+	 * Release a lock without waiting. Failures are logged and published.
 	 */
 	public static void releaseInBackground(LockHandle lock) {
 		CompletionStage<Boolean> unused = lock.releaseAsync();
@@ -145,44 +130,44 @@ public final class HeldLock {
 	}
 
 	/**
-	 * What a nested method gets that would need a lock which is over.
+	 * Check that a request can reenter the given locks.
+	 * @throws IllegalStateException if they cover only some of the resources, or admit
+	 * more concurrent holders than requested
+	 * @throws LockLostException if one of them is no longer valid
 	 */
-	public static LockLostException lostBefore(LockHandle lock) {
-		return new LockLostException(lock.resources(), "Lost the lock on " + lock.resources()
-				+ " before a nested method that needs it was called; the method was not run", null);
+	public static void checkReentry(Collection<String> resources, LockOptions options, List<LockHandle> locks) {
+		List<String> held = locks.stream().flatMap((lock) -> lock.resources().stream()).distinct().toList();
+		if (!held.containsAll(resources)) {
+			throw new IllegalStateException("The caller holds " + held + " and now requests " + resources
+					+ ", so it would hold one lock while waiting for another. Lock them together in the outer scope");
+		}
+		for (LockHandle lock : locks) {
+			if (options.mode().orElse(null) != LockMode.READ
+					&& (lock.mode() == LockMode.READ || options.permits().orElse(1) < lock.permits())) {
+				throw upgrade(lock, options, false);
+			}
+			if (!lock.isValid()) {
+				throw new LockLostException(lock.resources(), "Cannot reenter the lock on " + lock.resources()
+						+ " because it was lost or released; the nested call was not run", findLoss(lock));
+			}
+		}
 	}
 
-	/**
-	 * Reject reentry if the held lock admits more concurrent holders than requested.
-	 * @throws IllegalStateException if the caller would wait for itself
-	 */
-	public static void checkReentry(LockOptions requested, LockHandle held) {
-		if (requested.mode().orElse(null) == LockMode.READ) {
-			return;
-		}
-		int permits = requested.permits().orElse(1);
-		if (held.mode() == LockMode.READ || permits < held.permits()) {
-			throw new IllegalStateException("Cannot upgrade "
-					+ ((held.mode() == LockMode.READ) ? "the read lock" : "one of " + held.permits() + " permits")
-					+ " on " + held.resources() + " to "
-					+ ((permits == 1) ? "an exclusive (write) lock" : "one of " + permits + " permits")
-					+ ", because the caller would wait for itself. Release the held lock first,"
-					+ " or acquire the more restrictive lock in the outer scope");
-		}
+	static IllegalStateException upgrade(LockHandle held, LockOptions options, boolean keptByTransaction) {
+		int permits = options.permits().orElse(1);
+		return new IllegalStateException("Cannot upgrade "
+				+ ((held.permits() > 1) ? "one of " + held.permits() + " permits" : "the read lock") + " on "
+				+ held.resources() + " to " + ((permits > 1) ? "one of " + permits + " permits" : "a write lock")
+				+ ", because the caller would wait for itself. "
+				+ (keptByTransaction
+						? "An earlier call holds the read lock until the current transaction ends. Set"
+								+ " releaseAfterTransaction = false on the read method, or acquire the write lock first"
+						: "Release the held lock first, or acquire the more restrictive lock in the outer scope"));
 	}
 
 	/** Return the innermost lock of the current thread. */
 	public static @Nullable HeldLock current() {
 		return innermost(HELD.get());
-	}
-
-	/**
-	 * Bind a lock to the current thread until the returned action runs, on any thread.
-	 */
-	public static Runnable enter(Redlock redlock, LockHandle lock) {
-		all(HELD.get()).stream().filter((earlier) -> earlier.isReplacedBy(lock)).forEach(HeldLock::end);
-		// A lock that is never unlocked must not block all later commits on this thread.
-		return pushAll((outer) -> new HeldLock(redlock, lock, false, outer));
 	}
 
 	/**
@@ -193,28 +178,20 @@ public final class HeldLock {
 		HeldLock outer = current();
 		HeldLock top = stack.apply(outer);
 		HELD.set(top);
+		List<HeldLock> pushed = new ArrayList<>(1);
+		for (HeldLock held = top; held != null && !held.equals(outer); held = held.outer) {
+			pushed.add(held);
+		}
 		return () -> {
-			for (HeldLock held = top; held != null && !held.equals(outer); held = held.outer) {
-				pop(held);
+			pushed.forEach((held) -> held.over = true);
+			HeldLock innermost = current();
+			HELD.set(innermost);
+			// Unlink scopes that ended out of order, so that the chain cannot grow
+			// forever.
+			for (HeldLock held = innermost; held != null; held = held.outer) {
+				held.outer = innermost(held.outer);
 			}
 		};
-	}
-
-	public static HeldLock push(Redlock redlock, LockHandle lock) {
-		HeldLock held = new HeldLock(redlock, lock, true, current());
-		HELD.set(held);
-		return held;
-	}
-
-	public static void pop(HeldLock held) {
-		held.end();
-		HeldLock innermost = current();
-		if (innermost != null) {
-			HELD.set(innermost);
-		}
-		else {
-			HELD.remove();
-		}
 	}
 
 	public static void assertLocked(@Nullable HeldLock innermost, List<String> wanted) {
@@ -225,9 +202,9 @@ public final class HeldLock {
 			.flatMap((lock) -> lock.resources().stream())
 			.collect(Collectors.toSet());
 		if (!covered.containsAll(wanted)) {
-			throw new IllegalStateException("Expected to run under a lock on " + wanted + ", but there is one on "
+			throw new IllegalStateException("Expected a lock on " + wanted + ", but the caller holds "
 					+ held.stream().flatMap((lock) -> lock.resources().stream()).toList()
-					+ ": the method was called from within its own object, past the proxy");
+					+ ". Self-invocation may have bypassed the proxy");
 		}
 		for (LockHandle lock : covering) {
 			if (!lock.isValid()) {

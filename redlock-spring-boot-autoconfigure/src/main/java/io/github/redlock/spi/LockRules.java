@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LockRules {
 
+	/** The wait time of a caller that waits indefinitely. */
+	public static final Duration FOREVER = Duration.ofSeconds(Long.MAX_VALUE);
+
 	/** The largest fraction of the TTL that may elapse before a renewal starts. */
 	private static final double MAX_EXTEND_AFTER = 0.9;
 
@@ -163,6 +166,12 @@ public final class LockRules {
 			throw violation.get().exception(name, value);
 		}
 		return value;
+	}
+
+	/** Enable renewal unless the options or the defaults of the client disable it. */
+	public static LockOptions renewedByDefault(LockOptions options, Redlock redlock) {
+		boolean autoExtend = options.autoExtend().or(() -> redlock.defaultOptions().autoExtend()).orElse(true);
+		return options.toBuilder().autoExtend(autoExtend).build();
 	}
 
 	/**

@@ -2,7 +2,7 @@ package io.github.redlock.test;
 
 import java.util.List;
 
-import io.github.redlock.spi.HeldLock;
+import io.github.redlock.spi.ThreadHold;
 
 import org.springframework.test.context.TestContext;
 import org.springframework.test.context.support.AbstractTestExecutionListener;
@@ -24,15 +24,15 @@ final class RedlockTestExecutionListener extends AbstractTestExecutionListener {
 	public void beforeTestMethod(TestContext testContext) {
 		if (testContext.hasApplicationContext()) {
 			testContext.getApplicationContext().getBeanProvider(InMemoryLocks.class).ifUnique((locks) -> {
-				List<HeldLock> before = HeldLock.all(HeldLock.current());
+				List<ThreadHold> before = ThreadHold.all();
 				locks.beforeTest();
 				testContext.setAttribute(CLEANUP, (Runnable) () -> {
 					// Otherwise, the next test would reenter a Lock that was not
 					// unlocked.
-					HeldLock.all(HeldLock.current())
+					ThreadHold.all()
 						.stream()
 						.filter((held) -> !before.contains(held))
-						.forEach(HeldLock::pop);
+						.forEach((held) -> held.exit((unused) -> null));
 					locks.afterTest();
 				});
 			});

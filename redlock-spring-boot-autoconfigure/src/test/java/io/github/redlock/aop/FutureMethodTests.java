@@ -375,27 +375,12 @@ class FutureMethodTests {
 		});
 	}
 
-	record Left(CompletableFuture<String> future) {
-	}
-
 	static class Outer {
 
 		private final Service inner;
 
 		Outer(Service inner) {
 			this.inner = inner;
-		}
-
-		@DistributedLock(key = "a", ttl = 9_000)
-		public String waiting() {
-			CompletableFuture<String> result = this.inner.future();
-			work.complete("done");
-			return result.join();
-		}
-
-		@DistributedLock(key = "a", ttl = 9_000)
-		public Left leaving() {
-			return new Left(this.inner.future());
 		}
 
 		@DistributedLock(key = { "a", "b" }, ttl = 9_000)
@@ -406,37 +391,12 @@ class FutureMethodTests {
 	}
 
 	@Test
-	void nestedMethodJoinsTheLockOfItsCaller() {
-		this.runner.withBean(Outer.class).run((context) -> {
-			assertThat(context.getBean(Outer.class).waiting()).isEqualTo("done");
-			settle();
-			assertThat(this.recorder.events("acquired")).hasSize(1);
-		});
-	}
-
-	@Test
-	void nestedFutureJoinsTheLockOfAFuture() {
+	void nestedFutureDoesNotReenterLockOfOuterFuture() {
 		this.runner.withBean(Outer.class).run((context) -> {
 			CompletableFuture<String> result = context.getBean(Outer.class).nested();
-			settle();
 			work.complete("done");
-			settle();
-			assertThat(result).isCompletedWithValue("done");
-			assertThat(this.recorder.events("acquired")).containsExactly("acquired [a, b]");
-		});
-	}
-
-	/**
-	 * Work that goes on after the lock it joined is not protected any more, and says so.
-	 */
-	@Test
-	void nestedWorkThatOutlivesTheLockOfItsCallerFails() {
-		this.runner.withBean(Outer.class).run((context) -> {
-			CompletableFuture<String> result = context.getBean(Outer.class).leaving().future();
-			work.complete("done");
-			assertFailed(result).havingCause()
-				.isInstanceOf(LockLostException.class)
-				.withMessageContaining("released while it was still in use");
+			this.cluster.time().advance(Duration.ofSeconds(5));
+			assertFailed(result).withCauseInstanceOf(LockNotAcquiredException.class);
 		});
 	}
 

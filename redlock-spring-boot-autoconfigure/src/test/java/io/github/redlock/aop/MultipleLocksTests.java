@@ -106,8 +106,7 @@ class MultipleLocksTests {
 				.isCompletedWithValue(List.of("b"));
 			assertThat(settled(kind.transfer(bean, "a", "b", () -> CurrentLock.get().resources())))
 				.isCompletedWithValue(List.of("a"));
-			assertThat(settled(kind.transfer(bean, "a", "b", () -> bean.value("b", "a", () -> "nested"))))
-				.isCompletedWithValue("nested");
+			assertThat(bean.value("a", "b", () -> bean.value("b", "a", () -> "nested"))).isEqualTo("nested");
 			assertThat(settled(kind.transfer(bean, "a", "a", () -> "same"))).isCompletedWithValue("same");
 			assertThat(CurrentLock.find()).isEmpty();
 			assertThat(held("a", "b")).isEmpty();

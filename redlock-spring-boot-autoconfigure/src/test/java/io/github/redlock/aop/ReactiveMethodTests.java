@@ -455,8 +455,9 @@ class ReactiveMethodTests {
 		}
 
 		@DistributedLock(key = "a", ttl = 9_000)
-		public Left leaving() {
-			return new Left(this.inner.mono().toFuture());
+		public Mono<Left> leaving() {
+			return Mono
+				.deferContextual((context) -> Mono.just(new Left(this.inner.mono().contextWrite(context).toFuture())));
 		}
 
 	}
@@ -480,7 +481,9 @@ class ReactiveMethodTests {
 	@Test
 	void nestedWorkThatOutlivesTheLockOfItsCallerFails() {
 		this.runner.withBean(Outer.class).run((context) -> {
-			CompletableFuture<String> result = context.getBean(Outer.class).leaving().future();
+			CompletableFuture<Left> outer = context.getBean(Outer.class).leaving().toFuture();
+			settle();
+			CompletableFuture<String> result = outer.join().future();
 			one.tryEmitValue("done");
 			settle();
 			assertThatExceptionOfType(ExecutionException.class).isThrownBy(result::get)
@@ -511,19 +514,19 @@ class ReactiveMethodTests {
 
 	}
 
-	/** The Reactor context does not reach through RxJava. */
+	/** RxJava does not propagate the Reactor context, and the thread does not count. */
 	@Test
-	void nestedMethodOfAnotherLibraryJoinsTheLockOfItsCaller() {
+	void nestedRxJavaMethodDoesNotReenter() {
 		this.runner.withBean(RxOuter.class).run((context) -> {
 			CompletableFuture<String> result = context.getBean(RxOuter.class)
 				.nested()
 				.toCompletionStage()
 				.toCompletableFuture();
-			settle();
 			one.tryEmitValue("done");
-			settle();
-			assertThat(result).isCompletedWithValue("done");
-			assertThat(this.recorder.events("acquired")).hasSize(1);
+			this.cluster.time().advance(Duration.ofSeconds(5));
+			assertThat(result).failsWithin(Duration.ZERO)
+				.withThrowableThat()
+				.withCauseInstanceOf(LockNotAcquiredException.class);
 		});
 	}
 

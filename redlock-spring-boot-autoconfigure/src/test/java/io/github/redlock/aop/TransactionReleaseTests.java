@@ -6,17 +6,18 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.CurrentLock;
+import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
+import io.github.redlock.spi.ThreadHold;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeCluster.Recorder;
 import io.github.redlock.testing.FakeLockNode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import reactor.core.publisher.Mono;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
@@ -77,7 +78,7 @@ class TransactionReleaseTests {
 	@AfterEach
 	void nothingIsLeftOnTheThread() {
 		assertThat(CurrentLock.find()).isEmpty();
-		assertThat(KeptLock.ofThisThread()).isEmpty();
+		assertThat(ThreadHold.find(this.redlock, List.of("a"))).isEmpty();
 	}
 
 	@Test
@@ -123,47 +124,47 @@ class TransactionReleaseTests {
 		assertThat(this.recorder.events("acquired")).hasSize(1);
 	}
 
-	/** Nobody waits for it, and the method that took the lock has ended. */
 	@Test
-	void asynchronousWorkThatHasJoinedTheLockKeepsItAfterTheCommit() {
-		CompletableFuture<String> future = new CompletableFuture<>();
-		CompletableFuture<String> mono = new CompletableFuture<>();
+	void asyncMethodWaitsForLockKeptByTransaction() {
 		run((bean, transaction) -> {
-			transaction.executeWithoutResult((status) -> {
+			CompletableFuture<String> result = transaction.execute((status) -> {
 				bean.run(() -> {
 				});
-				bean.future(future);
-				bean.mono(mono).subscribe();
+				CompletableFuture<String> started = bean.future(CompletableFuture.completedFuture("done"));
+				this.cluster.time().advance(Duration.ofSeconds(1));
+				assertThat(started).isNotDone();
+				return started;
 			});
-			this.trace.add("committed " + held());
-			future.complete("done");
-			this.cluster.time().advance(Duration.ofMillis(1));
-			this.trace.add("one is done " + held());
-			mono.complete("done");
-			this.cluster.time().advance(Duration.ofMillis(1));
+			this.cluster.time().advance(Duration.ofSeconds(10));
+			assertThat(result).isCompletedWithValue("done");
 		});
-		assertThat(this.trace).containsExactly("begin free", "commit held", "committed held", "one is done held",
-				"after free");
-		assertThat(this.recorder.events("acquired")).hasSize(1);
-		assertThat(this.recorder.events("released")).hasSize(1);
 	}
 
 	@Test
-	void workThatHasJoinedIsCancelledWhenTheLockIsLost() {
-		CompletableFuture<String> future = new CompletableFuture<>();
-		CompletableFuture<String> mono = new CompletableFuture<>();
-		run((bean, transaction) -> {
-			transaction.executeWithoutResult((status) -> {
-				bean.run(() -> {
-				});
-				bean.cancelledFuture(future);
-				bean.cancelledMono(mono).onErrorComplete().subscribe();
+	void callbackReentersLockKeptByTransaction() {
+		run((bean, transaction) -> transaction.executeWithoutResult((status) -> {
+			bean.run(() -> {
 			});
-			assertThat(future).isNotDone();
-			lose();
-		});
-		assertThat(future).isCancelled();
-		assertThat(mono).isCancelled();
+			this.redlock.run("a", LockHandle::ensureValid);
+		}));
+		assertThat(this.trace).containsExactly("begin free", "commit held", "after free");
+		assertThat(this.recorder.events("acquired")).hasSize(1);
+	}
+
+	@Test
+	void methodKeepsReenteredLockUntilCommit() {
+		run((bean, transaction) -> transaction
+			.executeWithoutResult((status) -> this.redlock.run("a", (lock) -> bean.run(lock::ensureValid))));
+		assertThat(this.trace).containsExactly("begin free", "commit held", "after free");
+	}
+
+	@Test
+	void commitDoesNotReleaseLockOfSurroundingCallback() {
+		run((bean, transaction) -> this.redlock.run("a", (lock) -> {
+			transaction.executeWithoutResult((status) -> bean.run(lock::ensureValid));
+			this.trace.add("committed " + held());
+		}));
+		assertThat(this.trace).containsExactly("begin held", "commit held", "committed held", "after free");
 	}
 
 	/** The work was not protected to the end: it must not be committed. */
@@ -237,24 +238,9 @@ class TransactionReleaseTests {
 			body.run();
 		}
 
-		@DistributedLock(key = "a")
+		@DistributedLock(key = "a", waitTimeString = "1m")
 		public CompletableFuture<String> future(CompletableFuture<String> work) {
 			return work;
-		}
-
-		@DistributedLock(key = "a")
-		public Mono<String> mono(CompletableFuture<String> work) {
-			return Mono.fromFuture(work);
-		}
-
-		@DistributedLock(key = "a", onLost = LockLossPolicy.INTERRUPT)
-		public CompletableFuture<String> cancelledFuture(CompletableFuture<String> work) {
-			return work;
-		}
-
-		@DistributedLock(key = "a", onLost = LockLossPolicy.INTERRUPT)
-		public Mono<String> cancelledMono(CompletableFuture<String> work) {
-			return Mono.fromFuture(work);
 		}
 
 		@DistributedLock(key = "a", onLost = LockLossPolicy.LOG)

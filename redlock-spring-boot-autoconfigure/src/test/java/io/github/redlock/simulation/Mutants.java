@@ -367,7 +367,7 @@ final class Mutants {
 				.edit(LUA_RELEASE, "\tif locks[i].owned then", "if locks[i].exclusive then"),
 			Mutant.of("an exception of the body keeps the lock")
 				.likelyFoundBy(3)
-				.edit(ROUTINES, "attach(lock.releaseAndWait(Duration.ZERO), ex);", ""),
+				.edit(ROUTINES, "attach(hold.exit(HeldLock::release), ex);", ""),
 			Mutant.of("a key that holds another value is extended")
 				.likelyFoundBy(10)
 				.edit(LUA_EXTEND, "locks[i] = readLock(i)",
@@ -392,23 +392,11 @@ final class Mutants {
 				.edit("redis/Batch.java", "Set<LockScript> loaded",
 						"Collections.reverse(pending()); Collections.reverse(this.replies.subList(this.firstPending, this.replies.size())); Set<LockScript> loaded"),
 			// Annotation
-			Mutant.of("re-entry counts across threads").edit("spi/HeldLock.java", "HELD = new ThreadLocal<>();", """
-					HELD = new ThreadLocal<>() {
-						private HeldLock shared;
-						@Override
-						public HeldLock get() {
-							return this.shared;
-						}
-						@Override
-						public void set(HeldLock value) {
-							this.shared = value;
-						}
-						@Override
-						public void remove() {
-							this.shared = null;
-						}
-					};"""), Mutant.of("a nested call waits for its own lock")
-				.edit("aop/LockedCall.java", "if (locks.isEmpty()) {", "if (true) {"));
+			Mutant.of("reentry is shared across threads")
+				.edit("spi/ThreadHold.java", "ThreadLocal.withInitial(() -> new ArrayDeque<>(2));",
+						"ThreadLocal.withInitial(java.util.Optional.of(new ArrayDeque<ThreadHold>())::get);"),
+			Mutant.of("a nested call waits for its own lock")
+				.edit("aop/LockedCall.java", "Hold hold = reenter(claim);", "Hold hold = null;"));
 
 	/** Those that concern a change of the nodes. */
 	static final List<Mutant> CHANGES = List.of(

@@ -1,8 +1,6 @@
-package io.github.redlock.adapter;
+package io.github.redlock.core;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
@@ -13,34 +11,22 @@ import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
-import io.github.redlock.Redlock;
-import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.aop.DistributedLockAdvisor;
-import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.spi.HeldLock;
 import io.github.redlock.testing.FakeCluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-
-import org.springframework.aop.framework.ProxyFactory;
-import org.springframework.beans.factory.support.DefaultListableBeanFactory;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /** What {@link Lock} promises, as far as a distributed one can. */
-class RedlockLockTests {
+class DefaultLockTests {
 
 	private final FakeCluster cluster = new FakeCluster(3);
 
 	private final DefaultRedlock redlock = this.cluster.client();
 
-	private final Lock lock = new RedlockLock(this.redlock, "a");
+	private final Lock lock = this.redlock.getLock("a");
 
 	@AfterEach
 	void nothingIsLeftOnTheThread() {
@@ -69,7 +55,7 @@ class RedlockLockTests {
 	@Test
 	void threadEntersAgainAndUnlocksAsOften() throws InterruptedException {
 		this.lock.lock();
-		new RedlockLock(this.redlock, "a").lockInterruptibly();
+		this.redlock.getLock("a").lockInterruptibly();
 		assertThat(this.lock.tryLock()).isTrue();
 		assertThat(this.lock.tryLock(1, TimeUnit.SECONDS)).isTrue();
 		for (int i = 0; i < 3; i++) {
@@ -79,12 +65,12 @@ class RedlockLockTests {
 		this.lock.unlock();
 		assertThat(isHeld()).isFalse();
 		assertThatExceptionOfType(IllegalMonitorStateException.class).isThrownBy(this.lock::unlock)
-			.withMessageContaining("has not locked a");
+			.withMessageContaining("has not locked 'a'");
 	}
 
 	@Test
 	void locksAreUnlockedInAnyOrder() {
-		Lock other = new RedlockLock(this.redlock, "b");
+		Lock other = this.redlock.getLock("b");
 		this.lock.lock();
 		other.lock();
 		this.lock.unlock();
@@ -166,84 +152,27 @@ class RedlockLockTests {
 	@Test
 	void optionsHoldForTheLock() {
 		LockOptions options = LockOptions.builder().maxHold(seconds(20)).build();
-		Lock bounded = new RedlockLock(this.redlock, "a", seconds(10), options);
+		Lock bounded = this.redlock.getLock("a", options.withTtl(seconds(10)));
 		bounded.lock();
 		assertThat(CurrentLock.get().ttl()).isEqualTo(seconds(10));
 		this.cluster.time().advance(seconds(21));
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(bounded::unlock).withMessageContaining("at most");
 		assertThatIllegalArgumentException()
-			.isThrownBy(() -> new RedlockLock(this.redlock, " ", seconds(10), options).lock());
+			.isThrownBy(() -> this.redlock.getLock(" ", options.withTtl(seconds(10))).lock());
 		assertThatExceptionOfType(UnsupportedOperationException.class).isThrownBy(this.lock::newCondition);
 	}
 
 	@Test
-	void annotatedMethodAndLockOfItsThreadAreOne() {
-		List<String> seen = new ArrayList<>();
-		new ApplicationContextRunner()
-			.withConfiguration(
-					AutoConfigurations.of(DistributedLockAutoConfiguration.class, AopAutoConfiguration.class))
-			.withBean(Redlock.class, () -> this.redlock)
-			.withBean(Service.class)
-			.run((context) -> {
-				Service service = context.getBean(Service.class);
-				this.lock.lock();
-				service.run(() -> seen.add("method in lock " + isHeld()));
-				assertThat(isHeld()).as("still locked").isTrue();
-				this.lock.unlock();
-				service.run(() -> {
-					this.lock.lock();
-					seen.add("lock in method " + isHeld());
-					this.lock.unlock();
-					seen.add("method " + isHeld());
-				});
-				seen.add("after " + isHeld());
-			});
-		assertThat(seen).containsExactly("method in lock true", "lock in method true", "method true", "after false");
-	}
-
-	static class Service {
-
-		@DistributedLock(key = "'a'", waitTimeString = "0s")
-		void run(Runnable work) {
-			work.run();
-		}
-
-	}
-
-	private Service proxy() {
-		ProxyFactory factory = new ProxyFactory(new Service());
-		factory.addAdvisor(new DistributedLockAdvisor(() -> this.redlock, new DefaultListableBeanFactory()));
-		return (Service) factory.getProxy();
-	}
-
-	/** What it has read under the lost one would be written with a newer token. */
-	@Test
-	void threadThatHasLostItsLockDoesNotGetAnotherOne() {
-		Runnable leave = HeldLock.enter(this.redlock, this.redlock.acquire("a", seconds(5)));
-		this.cluster.time().advance(seconds(10));
-		assertThatExceptionOfType(LockLostException.class).isThrownBy(this.lock::lock);
-		assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> proxy().run(() -> {
-		}));
-		leave.run();
-		this.lock.lock();
-		this.lock.unlock();
-	}
-
-	/** Some take a lock and leave it to its end. */
-	@Test
-	void nextLockOfTheThreadReplacesOneThatWasLeftToItsEnd() {
-		HeldLock.enter(this.redlock, this.redlock.acquire("a", seconds(5)));
-		this.cluster.time().advance(seconds(10));
-		HeldLock.enter(this.redlock, this.redlock.acquire("a", seconds(5))).run();
-		assertThat(CurrentLock.find()).isEmpty();
-	}
-
-	@Test
-	void unlockTellsThatTheMethodWhoseLockItJoinedHasReleasedIt() {
-		proxy().run(this.lock::lock);
-		assertThatExceptionOfType(LockLostException.class).isThrownBy(this.lock::unlock);
-		this.lock.lock();
-		this.lock.unlock();
+	void lockIsReleasedAfterItsThreadTerminates() throws InterruptedException {
+		FakeCluster.Recorder recorder = new FakeCluster.Recorder();
+		Lock abandoned = this.cluster.client((builder) -> builder.listener(recorder)).getLock("a");
+		Thread thread = new Thread(abandoned::lock);
+		thread.start();
+		thread.join();
+		assertThat(isHeld()).isTrue();
+		this.cluster.time().advance(seconds(11));
+		assertThat(isHeld()).isFalse();
+		assertThat(recorder.events("lost")).hasSize(1);
 	}
 
 }

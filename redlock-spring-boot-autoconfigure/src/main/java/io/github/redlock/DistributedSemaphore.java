@@ -1,0 +1,104 @@
+package io.github.redlock;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+import io.github.redlock.spi.LockRules;
+
+/**
+ * A semaphore that limits the number of concurrent holders across all instances.
+ * <pre>{@code
+ * try (LockHandle permit = redlock.getSemaphore("partner", 5).acquire()) {
+ *     partner.call();
+ * }
+ * }</pre>
+ * <p>
+ * Each call acquires its own permit, even on a thread that already holds one. A permit is
+ * renewed until its handle is released, which any thread can do, and it expires after its
+ * TTL if the process dies. Permits are granted in arrival order, have no fencing token
+ * and are not visible through {@link CurrentLock}.
+ * <p>
+ * Instances are immutable and thread-safe.
+ *
+ * @since 0.1.0
+ * @see Redlock#getSemaphore(String, int, LockOptions)
+ */
+public final class DistributedSemaphore {
+
+	private final Redlock redlock;
+
+	private final String name;
+
+	private final LockOptions options;
+
+	DistributedSemaphore(Redlock redlock, String name, int permits, LockOptions options) {
+		if (options.permits().orElse(permits) != permits || options.mode().orElse(null) == LockMode.READ) {
+			throw new IllegalArgumentException(
+					"The options conflict with a semaphore of " + permits + " permits; remove their mode and permits");
+		}
+		this.redlock = redlock;
+		this.name = LockRules.require("name", name, LockRules::resource);
+		this.options = LockRules.renewedByDefault(options, redlock)
+			.toBuilder()
+			.permits(permits)
+			.waitTime(options.waitTime().orElse(LockRules.FOREVER))
+			.build();
+	}
+
+	/**
+	 * Acquire a permit. Waits indefinitely, even during an outage, unless the options of
+	 * this semaphore specify a wait time.
+	 * @return the permit
+	 * @throws LockNotAcquiredException if the wait time elapses, the client is closed, or
+	 * the thread is interrupted, in which case its interrupt flag remains set
+	 */
+	public LockHandle acquire() {
+		return this.redlock.acquire(this.name, this.options);
+	}
+
+	/**
+	 * Acquire a permit without blocking. Canceling the future ends the wait.
+	 * @return a future that completes with the permit, or exceptionally as described for
+	 * {@link #acquire()}
+	 */
+	public CompletableFuture<LockHandle> acquireAsync() {
+		return this.redlock.acquireAsync(this.name, this.options);
+	}
+
+	/**
+	 * Acquire a permit if one is available now.
+	 * @return the permit, or empty if all permits are in use or reserved for waiters
+	 * @throws LockNotAcquiredException for any other reason, such as a missing quorum
+	 */
+	public Optional<LockHandle> tryAcquire() {
+		return this.redlock.tryAcquire(this.name,
+				this.options.toBuilder().waitTime(Duration.ZERO).interruptible(false).build());
+	}
+
+	/**
+	 * Acquire a permit if one becomes available within the given time.
+	 * @param waitTime the maximum time to wait, zero or more
+	 * @return the permit, or empty if none became available
+	 * @throws LockNotAcquiredException for any other reason, such as a missing quorum or
+	 * an interrupt
+	 */
+	public Optional<LockHandle> tryAcquire(Duration waitTime) {
+		return this.redlock.tryAcquire(this.name, this.options.toBuilder().waitTime(waitTime).build());
+	}
+
+	/**
+	 * Return the number of unused permits, for monitoring. This method queries the nodes,
+	 * and the result can be out of date immediately.
+	 * @return the number of permits that no instance holds; 0 while the resource is
+	 * locked exclusively or for reading
+	 * @throws RedlockException if no quorum of nodes responds
+	 */
+	public int availablePermits() {
+		int permits = this.options.permits().orElseThrow();
+		return this.redlock.inspect(this.name)
+			.map((info) -> (info.permits() == 0) ? 0 : Math.max(permits - info.permits(), 0))
+			.orElse(permits);
+	}
+
+}
