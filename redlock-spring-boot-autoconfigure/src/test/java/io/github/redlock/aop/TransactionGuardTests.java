@@ -147,6 +147,20 @@ class TransactionGuardTests {
 	}
 
 	@Test
+	void guardsTransactionsInsideUsing() {
+		TransactionTemplate template = new TransactionTemplate(this.manager);
+		run(this.manager, (bean) -> {
+			assertRolledBack(() -> this.redlock.run("a", (lock) -> bean.transaction(this::writeAndLose)));
+			assertRolledBack(
+					() -> this.redlock.run("a", (lock) -> template.executeWithoutResult((status) -> writeAndLose())));
+			assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> this.redlock.run("a", (lock) -> {
+				bean.transaction(this::write);
+				lose();
+			})).matches(LockLostException::isCommitted);
+		});
+	}
+
+	@Test
 	void rollsBackTheTransactionOfAMethodThatReturnsAFuture() {
 		run(this.manager, (bean) -> {
 			CompletableFuture<String> result = bean.future(this::writeAndLose);
