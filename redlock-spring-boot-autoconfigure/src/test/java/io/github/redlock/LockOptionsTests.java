@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
-/** Number 14 of docs/traps.md: what cannot work is refused when it is configured. */
+/** Tests the validation of lock options. */
 class LockOptionsTests {
 
 	@Test

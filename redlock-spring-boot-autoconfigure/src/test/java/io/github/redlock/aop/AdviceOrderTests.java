@@ -37,10 +37,7 @@ import io.github.redlock.testing.FakeCluster.Recorder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Where the lock lies among the advice of Spring, all of it on one method. Numbers 51 and
- * 53 of docs/traps.md; the table is in docs/annotation.md.
- */
+/** Tests the order of the lock advice relative to Spring's other advice. */
 class AdviceOrderTests {
 
 	private static final List<String> trace = new CopyOnWriteArrayList<>();

@@ -126,7 +126,6 @@ class BeanScopeTests {
 
 	}
 
-	/** [58] */
 	@Test
 	void beanThatIsProxiedTwiceIsLockedOnce() {
 		this.runner.withBean("secondCreator", DefaultAdvisorAutoProxyCreator.class)

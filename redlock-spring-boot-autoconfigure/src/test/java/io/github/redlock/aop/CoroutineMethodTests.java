@@ -22,9 +22,7 @@ import io.github.redlock.testing.FakeLockNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/**
- * Annotated suspending functions and flows of Kotlin. Number 54 of docs/traps.md.
- */
+/** Tests annotated Kotlin suspending functions and flows. */
 class CoroutineMethodTests {
 
 	private static final Duration TTL = Duration.ofSeconds(9);
@@ -255,7 +253,6 @@ class CoroutineMethodTests {
 		});
 	}
 
-	/** [57] */
 	@Test
 	void skippingWhatIsNeverNullIsRefused() {
 		this.runner.withBean(SkippingNumber.class)

@@ -100,7 +100,6 @@ class DistributedLockStartUpTests {
 
 	}
 
-	/** [56] */
 	@Test
 	void methodThatNoProxyCanInterceptIsRefused() {
 		assertRefused(PrivateMethod.class, "private", "ordinary method");
@@ -616,7 +615,6 @@ class DistributedLockStartUpTests {
 		assertRefused(FallbackWithOtherException.class, "other", "LockNotAcquiredException");
 	}
 
-	/** [57] */
 	@Test
 	void skippingAPrimitiveIsRefused() {
 		assertRefused(SkipsPrimitive.class, "int", "OptionalInt");

@@ -39,9 +39,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/**
- * Annotated methods on fake nodes. Numbers in brackets: see docs/traps.md.
- */
+/** Tests annotated methods on fake nodes. */
 class DistributedLockTests {
 
 	private final FakeCluster cluster = new FakeCluster(3);
@@ -214,7 +212,6 @@ class DistributedLockTests {
 		});
 	}
 
-	/** [47] */
 	@Test
 	void keyIsEvaluatedOnceBeforeTheBody() {
 		with(Keys.class, (keys) -> {
@@ -233,7 +230,6 @@ class DistributedLockTests {
 
 	}
 
-	/** [48] */
 	@Test
 	void keyThatCannotBeUsedIsAnErrorAndTheBodyDoesNotRun() {
 		with(BadAtRuntime.class, (bean) -> {
@@ -341,7 +337,6 @@ class DistributedLockTests {
 		return this.cluster.time().elapsed();
 	}
 
-	/** [45] */
 	@Test
 	void lockIsHeldDuringTheMethodAndGoneAfterIt() {
 		with(Worker.class, (worker) -> {
@@ -356,7 +351,6 @@ class DistributedLockTests {
 		});
 	}
 
-	/** [46] */
 	@Test
 	void bodyDoesNotRunWithoutTheLock() {
 		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
@@ -399,7 +393,6 @@ class DistributedLockTests {
 		});
 	}
 
-	/** [40] */
 	@Test
 	void exceptionOfTheBodyComesOutUnchangedWithTheProblemOfTheReleaseSuppressed() {
 		IOException mine = new IOException("mine");
@@ -414,7 +407,6 @@ class DistributedLockTests {
 		});
 	}
 
-	/** [41] */
 	@Test
 	void resultComesOutEvenIfTheReleaseFails() {
 		with(Worker.class, (worker) -> {
@@ -533,7 +525,6 @@ class DistributedLockTests {
 			.run((context) -> test.accept(context.getBean(Outer.class)));
 	}
 
-	/** [50] */
 	@Test
 	void nestedCallWithTheSameResourceJoins() {
 		withOuter((outer) -> {
@@ -548,7 +539,6 @@ class DistributedLockTests {
 		});
 	}
 
-	/** [49] */
 	@Test
 	void nestedCallsWithOtherResourcesAreReleasedInReverseOrder() {
 		withOuter((outer) -> {
@@ -697,7 +687,6 @@ class DistributedLockTests {
 
 	}
 
-	/** [55] */
 	@Test
 	void annotationIsFoundOnClassInterfaceSuperclassBridgeAndComposed() {
 		with(OnClass.class, (bean) -> {
@@ -725,7 +714,6 @@ class DistributedLockTests {
 		});
 	}
 
-	/** [55], with a JDK proxy */
 	@Test
 	void annotationIsFoundThroughAJdkProxy() {
 		seen.clear();
@@ -914,7 +902,7 @@ class DistributedLockTests {
 		with(SampleService.class, (bean) -> assertThat(bean.isLocked()).isTrue());
 	}
 
-	/** [55]: the class that has the method does not have the interface. */
+	/** The class that has the method does not have the interface. */
 	@Test
 	void annotationOnAnInterfaceIsFoundWhereASuperclassProvidesTheMethod() {
 		with(Joins.class, (bean) -> {

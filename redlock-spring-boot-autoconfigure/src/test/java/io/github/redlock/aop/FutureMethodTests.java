@@ -47,9 +47,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/**
- * Annotated methods that return a future. Number 54 of docs/traps.md.
- */
+/** Tests annotated methods that return a future. */
 class FutureMethodTests {
 
 	private static final Duration TTL = Duration.ofSeconds(9);

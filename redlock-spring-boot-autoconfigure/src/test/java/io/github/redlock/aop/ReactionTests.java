@@ -47,10 +47,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/**
- * What annotated methods do where there is no lock, where it is lost, and where none is
- * wanted. Numbers in brackets: see docs/traps.md.
- */
+/** Tests the failure policies, loss policies and conditions of annotated methods. */
 class ReactionTests {
 
 	private static final Duration HOUR = Duration.ofHours(1);
@@ -206,7 +203,6 @@ class ReactionTests {
 
 	}
 
-	/** [57] */
 	@Test
 	void skippedMethodReturnsNothingInTheWayOfItsType() {
 		holdElsewhere();
@@ -501,7 +497,6 @@ class ReactionTests {
 
 	}
 
-	/** [56] */
 	@Test
 	void assertionFindsOutThatTheProxyWasPassedBy() {
 		with(Asserting.class, (bean) -> {

@@ -39,9 +39,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/**
- * Annotated methods that return a publisher. Number 54 of docs/traps.md.
- */
+/** Tests annotated methods that return a publisher. */
 class ReactiveMethodTests {
 
 	private static final Duration TTL = Duration.ofSeconds(9);

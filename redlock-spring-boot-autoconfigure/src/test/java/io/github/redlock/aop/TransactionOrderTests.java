@@ -24,7 +24,7 @@ import io.github.redlock.testing.FakeCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/** Number 51 of docs/traps.md: the release comes after the end of the transaction. */
+/** Tests that a lock is released after its transaction has ended. */
 class TransactionOrderTests {
 
 	private final FakeCluster cluster = new FakeCluster(3);

@@ -35,9 +35,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/**
- * Number 52 of docs/traps.md: a locked method inside a transaction of its caller.
- */
+/** Tests locked methods that run inside a caller's transaction. */
 class TransactionReleaseTests {
 
 	private final FakeCluster cluster = new FakeCluster(3);

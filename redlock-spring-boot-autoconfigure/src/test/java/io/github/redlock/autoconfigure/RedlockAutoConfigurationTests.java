@@ -511,7 +511,6 @@ class RedlockAutoConfigurationTests {
 
 	}
 
-	/** [59] */
 	@Test
 	void clientOfTheApplicationIsFoundWhereverItIsDeclared() {
 		for (ApplicationContextRunner each : List.of(this.runner.withUserConfiguration(Client.class),

@@ -33,10 +33,7 @@ import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
-/**
- * Acquisition on fake nodes in virtual time. Numbers in brackets are those of the list of
- * failures known from other lock libraries, kept in docs/traps.md.
- */
+/** Tests acquisition on fake nodes in virtual time. */
 class DefaultRedlockAcquireTests {
 
 	private static final Duration TTL = Duration.ofSeconds(10);
@@ -173,7 +170,6 @@ class DefaultRedlockAcquireTests {
 		assertThat(cluster.time().elapsed()).isEqualTo(Duration.ofNanos(Backoff.MIN_GRACE_NANOS));
 	}
 
-	/** [2] */
 	@Test
 	void hangingNodeCostsNoLatency() {
 		FakeCluster cluster = new FakeCluster(3);
@@ -212,7 +208,6 @@ class DefaultRedlockAcquireTests {
 		assertThat(cluster.time().elapsed()).isEqualTo(FakeCluster.COMMAND_TIMEOUT);
 	}
 
-	/** [1] */
 	@Test
 	void quorumThatComesTooLateIsNoLockAndIsReleasedEverywhere() {
 		FakeCluster cluster = new FakeCluster(3);
@@ -235,7 +230,6 @@ class DefaultRedlockAcquireTests {
 		assertThat(lock.remainingValidity()).isEqualTo(Duration.ofNanos(1));
 	}
 
-	/** [3] */
 	@Test
 	void minorityIsReleasedBeforeTheNextAttempt() {
 		FakeCluster cluster = new FakeCluster(3);
@@ -250,7 +244,7 @@ class DefaultRedlockAcquireTests {
 		assertThat(cluster.node(0).valueOf("a")).isNull();
 	}
 
-	/** [3]: the vote must be won on the nodes that were won before. */
+	/** The vote must be won on the nodes that were won before. */
 	@Test
 	void ownLeftoverNeverBlocksTheNextAttempt() {
 		FakeCluster cluster = new FakeCluster(3);
@@ -262,7 +256,6 @@ class DefaultRedlockAcquireTests {
 		assertThat(cluster.holding("a", lock.value())).isEqualTo(3);
 	}
 
-	/** [4] */
 	@Test
 	void voteThatArrivesAfterTheFailureIsCleanedUp() {
 		FakeCluster cluster = new FakeCluster(3);
@@ -278,7 +271,6 @@ class DefaultRedlockAcquireTests {
 		assertThat(cluster.node(0).valueOf("a")).isNull();
 	}
 
-	/** [5] */
 	@Test
 	void requestWhoseReplyWasLostIsTakenAsMaybeDoneAndReleased() {
 		FakeCluster cluster = new FakeCluster(3);
@@ -294,7 +286,6 @@ class DefaultRedlockAcquireTests {
 		assertThat(cluster.node(0).valueOf("a")).isNull();
 	}
 
-	/** [6] */
 	@Test
 	void validityCountsFromTheWinningAttempt() {
 		FakeCluster cluster = new FakeCluster(3);
@@ -306,7 +297,6 @@ class DefaultRedlockAcquireTests {
 		assertThat(lock.remainingValidity()).isEqualTo(ms(10_000 - 100 - 2));
 	}
 
-	/** [8] */
 	@Test
 	void movingTheWallClockChangesNoDeadline() {
 		FakeCluster cluster = new FakeCluster(3);
@@ -335,7 +325,6 @@ class DefaultRedlockAcquireTests {
 		assertThat(second.fencingToken()).isGreaterThan(lock.fencingToken());
 	}
 
-	/** [9] */
 	@ParameterizedTest
 	@ValueSource(ints = { 2, 3, 4, 5 })
 	void ofTwoContendersOneWinsWithinABoundedTime(int size) {
@@ -354,7 +343,6 @@ class DefaultRedlockAcquireTests {
 		assertThat(one.isCompletedExceptionally() ^ two.isCompletedExceptionally()).isTrue();
 	}
 
-	/** [10] */
 	@Test
 	void quorumIsCountedFromConfiguredNodes() {
 		FakeCluster cluster = new FakeCluster(5);
@@ -368,7 +356,6 @@ class DefaultRedlockAcquireTests {
 		assertThat(error.getAttempts().get(0).nodeCount()).isEqualTo(5);
 	}
 
-	/** [11] */
 	@Test
 	void nodeThatWasDownAtStartUpVotesOnceItIsBack() {
 		FakeCluster cluster = new FakeCluster(3);
@@ -381,7 +368,6 @@ class DefaultRedlockAcquireTests {
 		assertThat(redlock.acquire("a", NO_WAIT.withTtl(TTL)).isValid()).isTrue();
 	}
 
-	/** [12] */
 	@Test
 	void withoutWaitTimeThereIsOneAttemptAndNoPause() {
 		FakeCluster cluster = new FakeCluster(3);
@@ -394,7 +380,6 @@ class DefaultRedlockAcquireTests {
 		assertThat(cluster.time().elapsed()).isZero();
 	}
 
-	/** [13] */
 	@Test
 	void waitTimeBoundsTheWaitingWhateverTheRetryCountSays() {
 		FakeCluster cluster = new FakeCluster(3);
@@ -470,7 +455,6 @@ class DefaultRedlockAcquireTests {
 			.isThrownBy(() -> ((OptionsValidator) redlock).validate(LockOptions.defaults().withTtl(Duration.ZERO)));
 	}
 
-	/** [14] */
 	@Test
 	void retryDelayAndJitterOfZeroWork() {
 		FakeCluster cluster = new FakeCluster(3);
@@ -509,7 +493,6 @@ class DefaultRedlockAcquireTests {
 		assertThat(cluster.time().elapsed()).isEqualTo(ms(41));
 	}
 
-	/** [15] */
 	@Test
 	void ttlThatCannotWorkIsRefused() {
 		Redlock redlock = new FakeCluster(3).client();
@@ -545,7 +528,6 @@ class DefaultRedlockAcquireTests {
 		assertThat(cluster.node(0).log()).containsExactly("probe");
 	}
 
-	/** [16] */
 	@Test
 	void heldAndNoQuorumAreDifferentAndShowEveryNode() {
 		FakeCluster cluster = new FakeCluster(3);
@@ -580,7 +562,6 @@ class DefaultRedlockAcquireTests {
 		assertThat(cluster.time().elapsed()).isBetween(Duration.ofSeconds(2), ms(2200));
 	}
 
-	/** [17] */
 	@Test
 	void interruptEndsTheWaitingAndLeavesNothing() {
 		FakeCluster cluster = new FakeCluster(3);
@@ -666,7 +647,6 @@ class DefaultRedlockAcquireTests {
 		assertThat(cluster.holding("a")).isZero();
 	}
 
-	/** [18] */
 	@Test
 	void ttlIsTheSameAfterManyFailedRounds() {
 		FakeCluster cluster = new FakeCluster(3);
@@ -903,7 +883,6 @@ class DefaultRedlockAcquireTests {
 		assertThat(idle).isCompleted();
 	}
 
-	/** [61] */
 	@Test
 	void asynchronousCallersOfOneClientDoNotShareAHold() {
 		FakeCluster cluster = new FakeCluster(3);

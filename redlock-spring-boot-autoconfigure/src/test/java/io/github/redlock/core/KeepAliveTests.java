@@ -16,10 +16,7 @@ import io.github.redlock.testing.FakeLockNode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Several locks that are extended at the same time. Numbers in brackets: see
- * docs/traps.md.
- */
+/** Tests several locks that are extended at the same time. */
 class KeepAliveTests {
 
 	private static final Duration TTL = Duration.ofSeconds(9);
@@ -157,7 +154,6 @@ class KeepAliveTests {
 		assertThat(this.cluster.holding("lock1")).isZero();
 	}
 
-	/** [30] */
 	@Test
 	void releasedLockIsNotExtendedAnyMore() {
 		List<LockHandle> locks = acquire(3);

@@ -29,10 +29,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/**
- * Extension, by hand and automatic, and the loss of a lock. Numbers in brackets: see
- * docs/traps.md.
- */
+/** Tests manual and automatic extension, and lock loss. */
 class LockExtensionTests {
 
 	private static final Duration TTL = Duration.ofSeconds(9);
@@ -61,7 +58,6 @@ class LockExtensionTests {
 		this.cluster.time().advance(duration);
 	}
 
-	/** [7] */
 	@Test
 	void newValidityCountsFromTheStartOfTheExtension() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
@@ -85,7 +81,6 @@ class LockExtensionTests {
 		assertThat(this.cluster.node(0).fenceOf("a")).isEqualTo(token);
 	}
 
-	/** [20] */
 	@Test
 	void extensionNeedsAQuorum() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
@@ -102,7 +97,7 @@ class LockExtensionTests {
 		assertThat(this.cluster.holding("a")).as("what is left of a lost lock is released").isZero();
 	}
 
-	/** [20]: granted by all, but with no time left */
+	/** Granted by all, but with no time left */
 	@Test
 	void extensionThatComesTooLateLosesTheLock() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
@@ -156,7 +151,6 @@ class LockExtensionTests {
 		assertThat(this.cluster.node(0).log()).doesNotContain("extend [a]");
 	}
 
-	/** [21] */
 	@Test
 	void failedExtensionLeavesTheLockAndALaterOnePossible() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
@@ -174,7 +168,6 @@ class LockExtensionTests {
 		assertThat(lock.remainingValidity()).isGreaterThan(VALIDITY.minusMillis(1500));
 	}
 
-	/** [22] */
 	@Test
 	void failureOnOneNodeDoesNotSpoilAQuorum() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
@@ -184,7 +177,6 @@ class LockExtensionTests {
 		assertThat(lock.remainingValidity()).isEqualTo(VALIDITY);
 	}
 
-	/** [23] */
 	@Test
 	void extensionNeverTouchesTheKeyOfSomebodyElse() {
 		LockHandle mine = this.redlock.acquire("a", TTL);
@@ -197,7 +189,6 @@ class LockExtensionTests {
 		assertThat(this.cluster.node(0).ttlOf("a")).isEqualTo(ms(4999));
 	}
 
-	/** [24] */
 	@Test
 	void lostLockIsNeverTakenAgain() {
 		LockHandle lock = this.redlock.acquire("a", AUTO.withTtl(TTL));
@@ -212,7 +203,6 @@ class LockExtensionTests {
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::extend);
 	}
 
-	/** [25] */
 	@Test
 	void autoExtensionGoesOnAfterErrorsWithinTheValidity() {
 		LockHandle lock = this.redlock.acquire("a", AUTO.withTtl(TTL));
@@ -226,7 +216,6 @@ class LockExtensionTests {
 		assertThat(this.recorder.events("nodeError")).hasSizeGreaterThan(6);
 	}
 
-	/** [26] */
 	@Test
 	void lossIsReportedOnceBeforeTheTtlRunsOut() {
 		LockHandle lock = this.redlock.acquire("a", AUTO.withTtl(TTL));
@@ -265,7 +254,6 @@ class LockExtensionTests {
 		assertThat(this.recorder.events("extended")).isEmpty();
 	}
 
-	/** [27] */
 	@Test
 	void extendSetsTheRemainingTime() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
@@ -309,7 +297,6 @@ class LockExtensionTests {
 		assertThat(lock.remainingValidity()).isEqualTo(before.minus(ms(100)));
 	}
 
-	/** [28] */
 	@Test
 	void optionsOfTheCallApplyToExtensions() {
 		LockOptions options = LockOptions.builder().driftFactor(0.2).build();
@@ -319,7 +306,6 @@ class LockExtensionTests {
 		assertThat(lock.remainingValidity()).isEqualTo(ms(9000 - 1800 - 2));
 	}
 
-	/** [19] */
 	@Test
 	void workOfTenTimesTheTtlKeepsItsLock() {
 		LockHandle lock = this.redlock.acquire("a", AUTO.withTtl(TTL));
@@ -378,7 +364,6 @@ class LockExtensionTests {
 		assertThat(this.recorder.events("lost")).hasSize(1);
 	}
 
-	/** [30] */
 	@Test
 	void nothingIsExtendedAfterTheRelease() {
 		LockHandle lock = this.redlock.acquire("a", AUTO.withTtl(TTL));
@@ -390,7 +375,6 @@ class LockExtensionTests {
 		assertThat(this.cluster.time().scheduled()).as("no timer is left").isZero();
 	}
 
-	/** [29], in every order of sending and arriving */
 	@ParameterizedTest
 	@ValueSource(longs = { 0, 1, 5, 9, 10, 11, 15, 20, 25 })
 	void releaseDuringAnExtensionLeavesNoKey(long releaseAfterMillis) {
@@ -592,7 +576,7 @@ class LockExtensionTests {
 		assertThat(lost.toCompletableFuture().getNumberOfDependents()).isZero();
 	}
 
-	/** [31]: timers, not threads; the transport batches what falls due together */
+	/** Timers, not threads; the transport batches what falls due together */
 	@Tag("long")
 	@Test
 	void thousandHeldLocksUseOneTimerEach() {

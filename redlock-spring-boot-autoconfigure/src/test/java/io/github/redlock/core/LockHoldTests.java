@@ -14,10 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-/**
- * The shortest and the longest time for which a lock is held. Numbers in brackets: see
- * docs/traps.md.
- */
+/** Tests the minimum and maximum hold time. */
 class LockHoldTests {
 
 	private static final Duration TTL = Duration.ofSeconds(9);
@@ -143,7 +140,6 @@ class LockHoldTests {
 		assertThat(this.cluster.node(0).valueOf("a")).isNull();
 	}
 
-	/** [32] */
 	@Test
 	void maximumEndsTheLockOfAStuckHolder() {
 		LockHandle lock = this.redlock.acquire("a", atMost(MINUTE).withTtl(TTL));
@@ -179,7 +175,7 @@ class LockHoldTests {
 		assertThat(this.recorder.events("extended")).isEmpty();
 	}
 
-	/** [33]: also of one whose handle was forgotten. */
+	/** Also of one whose handle was forgotten. */
 	@Test
 	void defaultMaximumHoldsForEveryLock() {
 		DefaultRedlock bounded = this.cluster

@@ -21,9 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/**
- * Release on fake nodes in virtual time. Numbers in brackets: see docs/traps.md.
- */
+/** Tests release on fake nodes in virtual time. */
 class LockReleaseTests {
 
 	private static final Duration TTL = Duration.ofSeconds(10);
@@ -78,7 +76,6 @@ class LockReleaseTests {
 		assertThat(this.cluster.time().elapsed()).isZero();
 	}
 
-	/** [36] */
 	@Test
 	void releaseOfAnExpiredLockReturnsAtOnceAndSaysSo() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
@@ -90,7 +87,6 @@ class LockReleaseTests {
 		assertThat(this.recorder.events("lost")).hasSize(1);
 	}
 
-	/** [37] */
 	@Test
 	void releaseNeverRemovesTheKeyOfSomebodyElse() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
@@ -110,7 +106,6 @@ class LockReleaseTests {
 		assertThat(lock.release()).isTrue();
 	}
 
-	/** [38] */
 	@Test
 	void releaseReachesNodesThatHadNotGranted() {
 		this.cluster.node(0).freeze();
@@ -122,7 +117,6 @@ class LockReleaseTests {
 		assertThat(this.cluster.node(0).valueOf("a")).isNull();
 	}
 
-	/** [39] */
 	@Test
 	void oneExpiredKeyDoesNotStopTheOthersFromBeingDeleted() {
 		LockHandle lock = this.redlock.acquire(List.of("a", "b"), LockOptions.defaults().withTtl(TTL));
@@ -134,7 +128,6 @@ class LockReleaseTests {
 		assertThat(this.cluster.holding("a", "stranger")).isEqualTo(3);
 	}
 
-	/** [42] */
 	@Test
 	void releasingTwiceIsHarmlessAndGivesTheSameAnswer() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
@@ -150,7 +143,6 @@ class LockReleaseTests {
 		assertThat(this.recorder.events("released")).hasSize(1);
 	}
 
-	/** [42] */
 	@Test
 	void lockMayBeReleasedOnAnotherThread() throws Exception {
 		LockHandle lock = this.redlock.acquire("a", TTL);
@@ -160,7 +152,6 @@ class LockReleaseTests {
 		assertThat(this.cluster.holding("a")).isZero();
 	}
 
-	/** [43] */
 	@Test
 	void releaseThatIsRepeatedAfterALostReplyIsNoError() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
@@ -249,7 +240,6 @@ class LockReleaseTests {
 		assertThat(this.cluster.time().scheduled()).isZero();
 	}
 
-	/** [60] */
 	@Test
 	void nothingIsExtendedAfterTheClose() {
 		LockHandle lock = this.redlock.acquire("a", LockOptions.builder().ttl(TTL).autoExtend(true).build());
@@ -279,7 +269,6 @@ class LockReleaseTests {
 		assertThat(this.cluster.time().scheduled()).isZero();
 	}
 
-	/** [64] */
 	@Test
 	void thousandCyclesLeaveNoTimer() {
 		int before = this.cluster.time().scheduled();

@@ -222,7 +222,6 @@ class NodeGuardTests {
 		assertThat(this.recorder.events("nodeDown")).isEmpty();
 	}
 
-	/** [79] */
 	@Test
 	void nodeThatCannotServeDoesNotVoteUntilAProbeSucceeds() {
 		this.node.failWith(Vote.Failed.Reason.UNABLE, new IllegalStateException("it is a read-only replica"));
@@ -402,7 +401,6 @@ class NodeGuardTests {
 		assertThat(this.time.scheduled()).isEqualTo(1);
 	}
 
-	/** [65] */
 	@Test
 	void flappingNodeIsNotAskedInATightLoop() {
 		this.node.loseReplies(true);

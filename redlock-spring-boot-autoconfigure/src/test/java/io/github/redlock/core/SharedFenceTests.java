@@ -14,11 +14,7 @@ import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * How often a node refuses a token because another resource of the slot was locked with a
- * larger one: clients whose clocks differ, on ways of different length, at a node that
- * does nothing but compare tokens. The figures in docs/correctness.md are from here.
- */
+/** Tests how often a token is rejected because resources share a fencing counter. */
 class SharedFenceTests {
 
 	private static final Logger logger = LoggerFactory.getLogger(SharedFenceTests.class);

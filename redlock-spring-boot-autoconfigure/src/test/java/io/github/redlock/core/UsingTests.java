@@ -27,9 +27,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/**
- * The block styles. Numbers in brackets: see docs/traps.md.
- */
+/** Tests callbacks that run under a lock. */
 class UsingTests {
 
 	private static final Duration TTL = Duration.ofSeconds(9);
@@ -81,7 +79,6 @@ class UsingTests {
 			}));
 	}
 
-	/** [40] */
 	@Test
 	void exceptionOfTheRoutineComesOutUnchangedWithTheReleaseErrorSuppressed() {
 		IOException mine = new IOException("mine");
@@ -92,7 +89,6 @@ class UsingTests {
 		assertThat(mine.getSuppressed()).singleElement().isInstanceOf(LockReleaseException.class);
 	}
 
-	/** [41] */
 	@Test
 	void resultComesOutEvenIfTheReleaseFails() {
 		String result = this.redlock.using("a", TTL, (lock) -> {
@@ -159,7 +155,7 @@ class UsingTests {
 			}));
 	}
 
-	/** [33]: whatever ends a worker ends its lock. */
+	/** Whatever ends a worker ends its lock. */
 	@Test
 	void workerThatIsInterruptedOrDiesReleases() {
 		assertThatExceptionOfType(InterruptedException.class).isThrownBy(() -> this.redlock.using("a", TTL, (lock) -> {

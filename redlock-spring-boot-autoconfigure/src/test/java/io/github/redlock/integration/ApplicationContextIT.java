@@ -143,7 +143,6 @@ class ApplicationContextIT {
 			});
 	}
 
-	/** [11] */
 	@Tag("long")
 	@Test
 	void nodeThatIsDownAtStartUpNeitherDelaysNorDisablesAnything() {

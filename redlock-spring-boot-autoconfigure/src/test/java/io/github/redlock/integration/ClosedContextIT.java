@@ -39,10 +39,7 @@ import org.springframework.context.support.DefaultLifecycleProcessor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/**
- * What contexts leave behind on real servers when they end. Numbers in brackets: see
- * docs/traps.md.
- */
+/** Tests what a closed application context leaves behind on real servers. */
 @Timeout(300)
 class ClosedContextIT {
 
@@ -114,7 +111,6 @@ class ClosedContextIT {
 		assertThat(this.servers.holding("redlock:job")).isEqualTo(release ? 0 : 3);
 	}
 
-	/** [64] */
 	@Tag("long")
 	@Test
 	void tenThousandCyclesAndACloseLeaveNothing() {
@@ -133,7 +129,6 @@ class ClosedContextIT {
 		assertThat(this.servers.holding("redlock:cycle1")).isZero();
 	}
 
-	/** [65] */
 	@Tag("long")
 	@ParameterizedTest
 	@ValueSource(strings = { "jedis", "lettuce" })
@@ -182,7 +177,7 @@ class ClosedContextIT {
 		assertNothingIsLeft();
 	}
 
-	/** [64]: timers, threads and thread-locals of the thread that lives on included. */
+	/** Timers, threads and thread-locals of the thread that lives on included. */
 	@Tag("long")
 	@Test
 	void restartsLeaveNoClassLoaderBehind() throws Exception {

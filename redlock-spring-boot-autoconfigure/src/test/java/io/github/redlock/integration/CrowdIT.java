@@ -17,10 +17,7 @@ import io.github.redlock.testing.FakeCluster.Recorder;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/**
- * Very many waiters of one process, on real servers. Numbers in brackets: see
- * docs/traps.md.
- */
+/** Tests a large number of waiters in one process on real servers. */
 @Tag("long")
 @Timeout(120)
 class CrowdIT extends AbstractQuorumIT {
@@ -33,7 +30,6 @@ class CrowdIT extends AbstractQuorumIT {
 
 	private final Recorder recorder = new Recorder();
 
-	/** [85] */
 	@Test
 	void waitersThatGiveUpTogetherDoNotLoseAnotherLock() {
 		start(3);

@@ -28,9 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/**
- * Real servers that die, freeze, and come back. Numbers in brackets: see docs/traps.md.
- */
+/** Tests real servers that crash, hang and recover. */
 class NodeFailureIT extends AbstractQuorumIT {
 
 	private static final Duration TTL = Duration.ofSeconds(30);
@@ -166,7 +164,7 @@ class NodeFailureIT extends AbstractQuorumIT {
 		assertThatExceptionOfType(LockReleaseException.class).isThrownBy(lock::release);
 	}
 
-	/** [62]: the scripts are gone, and so is the key; both come back. */
+	/** The scripts are gone, and so is the key; both come back. */
 	@Test
 	void restartedEmptyNodeGetsScriptsAndKeyBack() {
 		start(3);
@@ -188,7 +186,6 @@ class NodeFailureIT extends AbstractQuorumIT {
 		await().until(() -> this.servers.holding("redlock:a") == 0);
 	}
 
-	/** [62] */
 	@Test
 	void scriptsThatOneNodeHasForgottenAreSentAgainToThatNodeOnly() {
 		start(3);
@@ -269,7 +266,6 @@ class NodeFailureIT extends AbstractQuorumIT {
 		}
 	}
 
-	/** [19] */
 	@Tag("long")
 	@Test
 	void workOfTenTimesTheTtlKeepsItsLock() {
@@ -288,7 +284,6 @@ class NodeFailureIT extends AbstractQuorumIT {
 		assertThat(second.tryAcquire("a", TTL)).isPresent();
 	}
 
-	/** [29], on real servers */
 	@Tag("long")
 	@Test
 	void releaseRacingAnExtensionLeavesNoKey() {

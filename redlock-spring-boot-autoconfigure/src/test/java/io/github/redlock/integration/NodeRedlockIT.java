@@ -27,9 +27,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 /**
- * Number 66 of docs/traps.md: with an empty prefix this lock and the real node-redlock
- * exclude each other. Skipped where its packages are not installed; CONTRIBUTING has the
- * command.
+ * Tests mutual exclusion with node-redlock. Skipped unless its packages are installed as
+ * described in CONTRIBUTING.md.
  */
 class NodeRedlockIT {
 

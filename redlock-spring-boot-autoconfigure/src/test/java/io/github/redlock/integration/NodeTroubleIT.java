@@ -39,10 +39,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/**
- * Real servers that answer, but cannot serve, or whose connections end. Numbers in
- * brackets: see docs/traps.md.
- */
+/** Tests real servers that respond with errors or close their connections. */
 class NodeTroubleIT extends AbstractQuorumIT {
 
 	private static final Duration TTL = Duration.ofSeconds(30);
@@ -126,7 +123,6 @@ class NodeTroubleIT extends AbstractQuorumIT {
 		assertThat(redlock.status().nodes().get(0).error()).isEmpty();
 	}
 
-	/** [80] */
 	@Test
 	void primaryThatHasMovedIsFoundWithinSeconds() {
 		start(6);
@@ -210,7 +206,6 @@ class NodeTroubleIT extends AbstractQuorumIT {
 
 	}
 
-	/** [79] */
 	@ParameterizedTest
 	@EnumSource
 	void nodeThatAnswersButCannotServeIsSaidOnceAndVotesWhenItCan(Trouble trouble) {
@@ -260,7 +255,6 @@ class NodeTroubleIT extends AbstractQuorumIT {
 		assertThat(logged(Level.WARN).toString()).doesNotContainPattern("[0-9a-f]{32}");
 	}
 
-	/** [81] */
 	@Tag("long")
 	@Test
 	void connectionsThatEndedWhileIdleCostNothing() {
@@ -290,7 +284,6 @@ class NodeTroubleIT extends AbstractQuorumIT {
 		}
 	}
 
-	/** [81] */
 	@Tag("long")
 	@Test
 	void serverThatClosesIdleConnectionsCostsNothing() {
@@ -326,7 +319,6 @@ class NodeTroubleIT extends AbstractQuorumIT {
 		}
 	}
 
-	/** [81] */
 	@Test
 	void rollingRestartCostsNothing() {
 		start(3);
@@ -378,7 +370,6 @@ class NodeTroubleIT extends AbstractQuorumIT {
 				nodes);
 	}
 
-	/** [35] */
 	@Tag("long")
 	@Test
 	void nodeThatWasRestartedDoesNotVoteForAWhile() {

@@ -33,10 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-/**
- * Number 54 of docs/traps.md: methods that finish later block no event loop, on real
- * servers, watched by BlockHound.
- */
+/** Uses BlockHound to verify that asynchronous methods do not block an event loop. */
 @EnabledIfSystemProperty(named = "blockhound", matches = "true", disabledReason = "runs in a JVM of its own")
 class NonBlockingIT {
 

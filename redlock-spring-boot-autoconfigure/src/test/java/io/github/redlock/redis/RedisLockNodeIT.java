@@ -31,7 +31,6 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 		return new LockRequest(List.of(resource), value, TTL, 100);
 	}
 
-	/** [62] */
 	@Test
 	void flushedScriptsAreSentAgainWithinTheSameRequest() {
 		assertThat(await(node().ask(LockCommand.ACQUIRE, request("v1", "a")))).isInstanceOf(Vote.Granted.class);

@@ -89,7 +89,6 @@ class SecuredNodeIT {
 		assertThat(lock.release()).isTrue();
 	}
 
-	/** [81] */
 	@Tag("long")
 	@Test
 	void encryptedConnectionThatEndedWhileIdleCostsNothing() throws Exception {

@@ -100,10 +100,7 @@ final class Mutants {
 			Mutant.of("a permit is handed off to a writer")
 				.edit(HANDOFF, "next.permits() == this.settings.permits()", "true"));
 
-	/**
-	 * Mistakes that need sustained contention. The numbers refer to the queue rules in
-	 * {@code docs/waiting.md}.
-	 */
+	/** Mutants of the queue, which need sustained contention to be detected. */
 	static final List<Mutant> CONTENTION = List.of(
 			Mutant.of("1: a writer ignores the waiters ahead")
 				.edit(LUA_QUEUE, "if ahead >= wanted - lock.taken then",
