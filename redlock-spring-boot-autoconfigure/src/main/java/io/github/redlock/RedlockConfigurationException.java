@@ -48,11 +48,11 @@ public class RedlockConfigurationException extends RedlockException {
 	}
 
 	/**
-	 * Append the action, so that it also appears in a stack trace.
+	 * Return the description followed by the action, as shown in a stack trace.
 	 */
 	@Override
-	public String toString() {
-		return super.toString() + " " + this.action;
+	public String getLocalizedMessage() {
+		return getMessage() + " " + this.action;
 	}
 
 }

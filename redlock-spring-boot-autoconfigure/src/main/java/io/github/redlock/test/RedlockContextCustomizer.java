@@ -14,10 +14,10 @@ import org.springframework.test.context.MergedContextConfiguration;
 import io.github.redlock.aop.DistributedLockValidator;
 
 /**
- * Switches to locks in memory where {@link AutoConfigureRedlock} is there, and says so
- * where locked methods would run without a lock because it is not.
+ * Enables in-memory locks for {@link AutoConfigureRedlock}, and warns if annotated
+ * methods would run without a lock because the annotation is missing.
  *
- * @param inMemory whether it is there
+ * @param inMemory whether the test class has the annotation
  */
 record RedlockContextCustomizer(boolean inMemory) implements ContextCustomizer {
 
@@ -40,10 +40,9 @@ record RedlockContextCustomizer(boolean inMemory) implements ContextCustomizer {
 		}
 		String[] locked = DistributedLockValidator.namesOfLockedBeans(context.getBeanFactory());
 		if (locked.length > 0) {
-			logger
-				.warn("Methods with @DistributedLock run without a lock in this test, because the auto-configuration of"
-						+ " the lock is not in its slice of the application: beans {}. Add @AutoConfigureRedlock to the"
-						+ " test class, for locks in memory.", String.join(", ", locked));
+			logger.warn("Methods with @DistributedLock run without a lock in this test, because the test slice does not"
+					+ " include the Redlock auto-configuration: beans {}. Add @AutoConfigureRedlock to the"
+					+ " test class to use in-memory locks.", String.join(", ", locked));
 		}
 	}
 

@@ -10,7 +10,7 @@ import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.TestContextAnnotationUtils;
 
 /**
- * Customizes each context that the test framework of Spring makes.
+ * Creates a {@link RedlockContextCustomizer} for every test context.
  */
 final class RedlockContextCustomizerFactory implements ContextCustomizerFactory {
 
