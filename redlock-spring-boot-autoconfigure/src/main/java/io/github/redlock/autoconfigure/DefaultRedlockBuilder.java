@@ -12,7 +12,6 @@ import java.util.function.Supplier;
 
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
-import io.github.redlock.Redlock.Builder;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.RedlockListener;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Cluster;
@@ -38,7 +37,7 @@ import org.springframework.util.ClassUtils;
  * Implementation of {@link Redlock#builder()}. The auto-configuration uses it too, so
  * that nodes are created and checked in one place.
  */
-final class DefaultRedlockBuilder implements Builder {
+final class DefaultRedlockBuilder implements Redlock.Builder {
 
 	/** A class that indicates the presence of Jedis. */
 	static final String JEDIS = "redis.clients.jedis.Connection";
@@ -79,7 +78,7 @@ final class DefaultRedlockBuilder implements Builder {
 	private Duration restartQuarantine = Duration.ZERO;
 
 	@Override
-	public Builder node(String url) {
+	public Redlock.Builder node(String url) {
 		Node node = PropertiesRedlockConnectionDetails.node(
 				"nodes[" + (this.nodes.size() + this.factories.size()) + "]",
 				Objects.requireNonNull(url, "url must not be null"));
@@ -88,7 +87,7 @@ final class DefaultRedlockBuilder implements Builder {
 	}
 
 	@Override
-	public Builder node(String name, RedisConnectionFactory connectionFactory) {
+	public Redlock.Builder node(String name, RedisConnectionFactory connectionFactory) {
 		Assert.hasText(name, "name must not be blank");
 		this.factories
 			.add(Map.entry(name, Objects.requireNonNull(connectionFactory, "connectionFactory must not be null")));
@@ -108,93 +107,93 @@ final class DefaultRedlockBuilder implements Builder {
 	}
 
 	@Override
-	public Builder name(String name) {
+	public Redlock.Builder name(String name) {
 		Assert.hasText(name, "name must not be blank");
 		this.name = name;
 		return this;
 	}
 
 	@Override
-	public Builder keyPrefix(String keyPrefix) {
+	public Redlock.Builder keyPrefix(String keyPrefix) {
 		this.keyPrefix = LockRules.require("keyPrefix", keyPrefix, LockRules::keyPrefix);
 		return this;
 	}
 
 	@Override
-	public Builder owner(String owner) {
+	public Redlock.Builder owner(String owner) {
 		this.owner = Objects.requireNonNull(owner, "owner must not be null");
 		return this;
 	}
 
 	@Override
-	public Builder defaultTtl(Duration defaultTtl) {
+	public Redlock.Builder defaultTtl(Duration defaultTtl) {
 		this.core.defaultTtl(LockRules.require("defaultTtl", defaultTtl, LockRules::ttl));
 		return this;
 	}
 
 	@Override
-	public Builder defaultOptions(LockOptions options) {
+	public Redlock.Builder defaultOptions(LockOptions options) {
 		this.core.defaults(options);
 		return this;
 	}
 
 	@Override
-	public Builder connectTimeout(Duration connectTimeout) {
+	public Redlock.Builder connectTimeout(Duration connectTimeout) {
 		this.connectTimeout = LockRules.require("connectTimeout", connectTimeout, LockRules::timeout);
 		return this;
 	}
 
 	@Override
-	public Builder commandTimeout(Duration commandTimeout) {
+	public Redlock.Builder commandTimeout(Duration commandTimeout) {
 		this.core.commandTimeout(commandTimeout);
 		this.commandTimeout = commandTimeout;
 		return this;
 	}
 
 	@Override
-	public Builder restartQuarantine(Duration quarantine) {
+	public Redlock.Builder restartQuarantine(Duration quarantine) {
 		this.restartQuarantine = LockRules.require("restartQuarantine", quarantine, LockRules::restartQuarantine);
 		return this;
 	}
 
 	@Override
-	public Builder extendAfter(double fraction) {
+	public Redlock.Builder extendAfter(double fraction) {
 		this.core.extendAfter(fraction);
 		return this;
 	}
 
 	@Override
-	public Builder fencing(boolean fencing) {
+	public Redlock.Builder fencing(boolean fencing) {
 		this.core.fencing(fencing);
 		return this;
 	}
 
 	@Override
-	public Builder failOnConflictingNodes(boolean fail) {
+	public Redlock.Builder failOnConflictingNodes(boolean fail) {
 		this.core.failOnConflict(fail);
 		return this;
 	}
 
 	@Override
-	public Builder closeTimeout(Duration closeTimeout) {
+	public Redlock.Builder closeTimeout(Duration closeTimeout) {
 		this.core.closeTimeout(closeTimeout);
 		return this;
 	}
 
 	@Override
-	public Builder releaseHeldOnClose(boolean release) {
+	public Redlock.Builder releaseHeldOnClose(boolean release) {
 		this.core.releaseHeldOnClose(release);
 		return this;
 	}
 
 	@Override
-	public Builder callbackExecutor(Executor executor) {
+	public Redlock.Builder callbackExecutor(Executor executor) {
 		this.core.callbackExecutor(executor);
 		return this;
 	}
 
 	@Override
-	public Builder listener(RedlockListener listener) {
+	public Redlock.Builder listener(RedlockListener listener) {
 		this.core.listener(listener);
 		return this;
 	}
