@@ -27,13 +27,13 @@ final class RedlockTestExecutionListener extends AbstractTestExecutionListener {
 				List<ThreadHold> before = ThreadHold.all();
 				locks.beforeTest();
 				testContext.setAttribute(CLEANUP, (Runnable) () -> {
+					locks.afterTest();
 					// Otherwise, the next test would reenter a Lock that was not
 					// unlocked.
 					ThreadHold.all()
 						.stream()
-						.filter((held) -> !before.contains(held))
-						.forEach((held) -> held.exit((unused) -> null));
-					locks.afterTest();
+						.filter((hold) -> !before.contains(hold))
+						.forEach((hold) -> hold.exit((lock) -> null));
 				});
 			});
 		}

@@ -60,7 +60,7 @@ class ExemplarTests {
 			.run((context) -> {
 				this.observations.observationConfig()
 					.observationHandler(new TracingAwareMeterObservationHandler<>(
-							new DefaultMeterObservationHandler(this.meters), this.tracer));
+							DefaultMeterObservationHandler.builder(this.meters).build(), this.tracer));
 				context.getBean(Service.class).pay("a");
 				String trace = this.tracer.onlySpan().context().traceId();
 				assertThat(this.meters.scrape("application/openmetrics-text").lines())
