@@ -99,8 +99,8 @@ function updateNode(item, node, owner) {
 	const process = owner ? owner.servers[node.name] : undefined;
 	setText(server, (node.server || "unknown") + (process && process !== "RUNNING" ? ", " + process.toLowerCase() : ""));
 	setText(item.querySelectorAll("dt")[2], node.state === "DOWN" ? "Down for" : "Up for");
-	setText(since, duration(node.unchangedMillis) + describeDisagreement(node.name));
-	setText(item.querySelector(".error"), (node.error || "").replace(/^[\w.$]+(Exception|Error): /, ""));
+	setText(since, duration(node.timeInStateMillis) + describeDisagreement(node.name));
+	setText(item.querySelector(".error"), (node.error || "").replace(/^([\w.$]+(Exception|Error): )+/, ""));
 	updateButtons(item.querySelector(".buttons"), process, owner);
 }
 

@@ -3,14 +3,13 @@ package io.github.redlock.sample;
 import java.sql.SQLException;
 import java.util.List;
 
+import io.github.redlock.autoconfigure.RedlockConnectionDetails;
 import org.h2.tools.Server;
 
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.jdbc.autoconfigure.JdbcConnectionDetails;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-
-import io.github.redlock.autoconfigure.RedlockConnectionDetails;
 
 /**
  * Starts Redis servers and an H2 database so that the sample runs without any installed

@@ -2,17 +2,16 @@ package io.github.redlock.sample.demo;
 
 import java.util.concurrent.CountDownLatch;
 
+import io.github.redlock.RedlockException;
+import io.github.redlock.sample.ShowRepository;
+import io.github.redlock.sample.demo.DemoRepository.Allocation;
+import io.github.redlock.sample.demo.DemoRepository.Sale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.dao.DataAccessException;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.TransactionException;
-
-import io.github.redlock.RedlockException;
-import io.github.redlock.sample.ShowRepository;
-import io.github.redlock.sample.demo.DemoRepository.Sale;
-import io.github.redlock.sample.demo.DemoRepository.Allocation;
 
 /**
  * Simulates the concurrent buyers assigned to this instance. Two of the buyers pause

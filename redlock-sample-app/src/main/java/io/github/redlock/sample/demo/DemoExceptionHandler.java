@@ -1,13 +1,13 @@
 package io.github.redlock.sample.demo;
 
+import io.github.redlock.LockNotAcquiredException;
+
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ProblemDetail;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.RestControllerAdvice;
-
-import io.github.redlock.LockNotAcquiredException;
 
 /**
  * Maps demo exceptions to problem details, which the page displays as notifications.

@@ -5,11 +5,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import org.jspecify.annotations.Nullable;
-
-import org.springframework.context.event.EventListener;
-import org.springframework.stereotype.Component;
-
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.event.LockAcquiredEvent;
 import io.github.redlock.event.LockLostEvent;
@@ -20,6 +15,11 @@ import io.github.redlock.event.NodeDownEvent;
 import io.github.redlock.event.NodeUpEvent;
 import io.github.redlock.event.QuorumLostEvent;
 import io.github.redlock.event.QuorumRegainedEvent;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.context.event.EventListener;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.stereotype.Component;
 
 /**
  * Collects lock events and demo messages for the log on the page. Acquire and release
@@ -133,8 +133,9 @@ class EventLog {
 	}
 
 	private static String messageOf(Throwable error) {
-		String message = error.getMessage();
-		return (message != null) ? message : error.getClass().getSimpleName();
+		Throwable cause = NestedExceptionUtils.getMostSpecificCause(error);
+		String message = cause.getMessage();
+		return (message != null) ? message : cause.getClass().getSimpleName();
 	}
 
 	private record Entry(Level level, String text) {

@@ -35,7 +35,7 @@ class FencingScenario {
 
 	private static final String RESOURCE = "show:" + SHOW;
 
-	private static final String SCENARIO_RESOURCE = "demo:zombie";
+	private static final String SCENARIO_RESOURCE = "demo:fencing";
 
 	private static final Duration TTL = Duration.ofSeconds(4);
 

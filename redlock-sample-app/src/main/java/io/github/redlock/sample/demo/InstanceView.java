@@ -25,12 +25,12 @@ record InstanceView(String id, String name, int port, int quorum, List<NodeView>
 	 *
 	 * @param name the node name
 	 * @param state the health of the node
-	 * @param unchangedMillis the time since the availability of the node last changed
+	 * @param timeInStateMillis the time since the availability of the node last changed
 	 * @param roundTripMicros the round-trip time of the last successful probe
 	 * @param server the server name and version, if known
 	 * @param error the most recent error, or {@code null} if the node is healthy
 	 */
-	record NodeView(String name, NodeState state, long unchangedMillis, @Nullable Long roundTripMicros,
+	record NodeView(String name, NodeState state, long timeInStateMillis, @Nullable Long roundTripMicros,
 			@Nullable String server, @Nullable String error) {
 	}
 

@@ -5,15 +5,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
+import io.github.redlock.LockInfo;
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.stereotype.Component;
-
-import io.github.redlock.LockInfo;
-import io.github.redlock.Redlock;
-import io.github.redlock.RedlockException;
 
 /**
  * Uses {@link Redlock#findLocks} to list the locks held by all instances. This class is

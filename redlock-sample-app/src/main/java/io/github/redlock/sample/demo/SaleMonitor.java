@@ -6,14 +6,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
+import io.github.redlock.sample.Show;
+import io.github.redlock.sample.ShowRepository;
+import io.github.redlock.sample.demo.DemoRepository.Allocation;
+import io.github.redlock.sample.demo.DemoRepository.Sale;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.stereotype.Component;
-
-import io.github.redlock.sample.Show;
-import io.github.redlock.sample.ShowRepository;
-import io.github.redlock.sample.demo.DemoRepository.Sale;
-import io.github.redlock.sample.demo.DemoRepository.Allocation;
 
 /**
  * Polls the database for sales, starts the buyers assigned to this instance, and tracks

@@ -2,13 +2,13 @@ package io.github.redlock.sample.demo;
 
 import java.time.Duration;
 
-import org.springframework.stereotype.Component;
-
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
+
+import org.springframework.stereotype.Component;
 
 /**
  * Ensures that only one run of a scenario is active across all instances.

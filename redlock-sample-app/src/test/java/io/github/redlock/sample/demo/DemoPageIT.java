@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
+import io.github.redlock.sample.RedisProcess;
+import io.github.redlock.sample.ShowRepository;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
@@ -17,9 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import redis.clients.jedis.Jedis;
 import tools.jackson.databind.JsonNode;
-
-import io.github.redlock.sample.RedisProcess;
-import io.github.redlock.sample.ShowRepository;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -376,7 +375,7 @@ class DemoPageIT {
 
 	/**
 	 * Populate every panel: run both sales and the fencing scenario, kill a node, and
-	 * create a lock with waiters.
+	 * hold locks on both instances.
 	 */
 	private void populatePage() {
 		if (!this.page.isTrue("document.querySelector('.line.unlocked')")) {
@@ -394,6 +393,7 @@ class DemoPageIT {
 		}
 		this.page.click(button(2, "kill"));
 		waitFor(this.page, containsText(node(2) + " .badge", "Down"));
+		shops.second().getBean(LockHoldScenario.class).start("invoice:7", 60);
 		for (int i = 0; i < 3
 				&& !this.page.isTrue("(document.querySelector('.lock .waiting') || {}).textContent"); i++) {
 			this.page.click("#hold-start");

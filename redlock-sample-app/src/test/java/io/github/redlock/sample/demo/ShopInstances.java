@@ -3,13 +3,13 @@ package io.github.redlock.sample.demo;
 import java.io.IOException;
 import java.util.List;
 
-import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.context.ConfigurableApplicationContext;
-
 import io.github.redlock.sample.RedisProcess;
 import io.github.redlock.sample.RedisServers;
 import io.github.redlock.sample.ShopPorts;
 import io.github.redlock.sample.TicketShopApplication;
+
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
 
 /**
  * Test fixture that runs one instance with the embedded servers and a second instance
