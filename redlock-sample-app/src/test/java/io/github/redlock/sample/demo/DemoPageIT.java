@@ -394,11 +394,10 @@ class DemoPageIT {
 		this.page.click(button(2, "kill"));
 		waitFor(this.page, containsText(node(2) + " .badge", "Down"));
 		shops.second().getBean(LockHoldScenario.class).start("invoice:7", 60);
-		for (int i = 0; i < 3
-				&& !this.page.isTrue("(document.querySelector('.lock .waiting') || {}).textContent"); i++) {
+		for (int i = 0; i < 3 && !this.page.isTrue("document.querySelector('.lock .waiting:not(:empty)')"); i++) {
 			this.page.click("#hold-start");
 		}
-		waitFor(this.page, "(document.querySelector('.lock .waiting') || {}).textContent"
+		waitFor(this.page, "document.querySelector('.lock .waiting:not(:empty)')"
 				+ " && getComputedStyle(document.querySelector('.toast')).opacity === '0'");
 	}
 
