@@ -33,8 +33,9 @@
 	<modules>
 		<module>redlock-spring-boot-autoconfigure</module>
 		<module>redlock-spring-boot-starter</module>
-		<module>redlock-adapter-tests</module>
 		<module>redlock-sample-app</module>
+		<module>verification/adapter-tests</module>
+		<module>verification/chaos</module>
 	</modules>
 
 	<properties>
@@ -359,7 +360,7 @@
 		<profile>
 			<id>benchmarks</id>
 			<modules>
-				<module>redlock-benchmarks</module>
+				<module>verification/benchmarks</module>
 			</modules>
 		</profile>
 		<profile>
@@ -434,6 +435,7 @@
 						<version>3.12.0</version>
 						<configuration>
 							<doclint>all</doclint>
+							<excludePackageNames>io.github.redlock.internal.*</excludePackageNames>
 							<failOnWarnings>true</failOnWarnings>
 							<quiet>true</quiet>
 							<doctitle>${project.parent.name} ${project.version}</doctitle>

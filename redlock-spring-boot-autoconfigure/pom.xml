@@ -340,6 +340,9 @@
 							</newVersion>
 							<parameter>
 								<accessModifier>protected</accessModifier>
+								<excludes>
+									<exclude>io.github.redlock.internal</exclude>
+								</excludes>
 								<onlyModified>true</onlyModified>
 								<breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
 								<breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
@@ -367,18 +370,22 @@
 						<version>1.30.1</version>
 						<configuration>
 							<targetClasses>
-								<param>io.github.redlock.core.*</param>
+								<param>io.github.redlock.internal.lock.*</param>
+								<param>io.github.redlock.internal.quorum.*</param>
+								<param>io.github.redlock.internal.membership.*</param>
 							</targetClasses>
 							<!-- Its arithmetic only keeps variables on the stack, so mutations have no observable
 							     effect. -->
 							<excludedClasses>
-								<param>io.github.redlock.core.StackReserve</param>
+								<param>io.github.redlock.internal.concurrent.StackReserve</param>
 							</excludedClasses>
 							<targetTests>
-								<param>io.github.redlock.core.*Tests</param>
+								<param>io.github.redlock.internal.lock.*Tests</param>
+								<param>io.github.redlock.internal.quorum.*Tests</param>
+								<param>io.github.redlock.internal.membership.*Tests</param>
 							</targetTests>
 							<excludedTestClasses>
-								<param>io.github.redlock.core.BadInputTests</param>
+								<param>io.github.redlock.internal.lock.BadInputTests</param>
 							</excludedTestClasses>
 							<!-- These tests are slow and would run for every surviving mutant. -->
 							<excludedGroups>

@@ -3,7 +3,7 @@ package io.github.redlock;
 import java.util.List;
 import java.util.Optional;
 
-import io.github.redlock.spi.HeldLock;
+import io.github.redlock.internal.scope.HeldLock;
 
 /**
  * Provides access to the lock that the current thread holds through an annotated method,

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-import io.github.redlock.spi.LockRules;
+import io.github.redlock.internal.options.LockRules;
 
 /**
  * A semaphore that limits the number of concurrent holders across all instances.

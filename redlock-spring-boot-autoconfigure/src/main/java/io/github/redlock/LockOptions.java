@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 
-import io.github.redlock.spi.LockRules;
+import io.github.redlock.internal.options.LockRules;
 import org.jspecify.annotations.Nullable;
 
 /**

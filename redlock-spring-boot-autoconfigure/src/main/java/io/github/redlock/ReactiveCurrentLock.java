@@ -2,7 +2,7 @@ package io.github.redlock;
 
 import java.util.List;
 
-import io.github.redlock.spi.HeldLock;
+import io.github.redlock.internal.scope.HeldLock;
 import reactor.core.publisher.Mono;
 
 /**

@@ -1,104 +1,122 @@
 package io.github.redlock;
 
+import java.util.Objects;
+import java.util.stream.Stream;
+
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.targetOwner;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Who may depend on whom; see CONTRIBUTING. */
+/** Enforces the package layout that {@code docs/design/architecture.md} describes. */
 class ArchitectureTests {
 
 	private static final String ROOT = "io.github.redlock";
 
 	private static final JavaClasses CLASSES = new ClassFileImporter()
-		.withImportOption(new ImportOption.DoNotIncludeTests())
+		.withImportOption((location) -> !location.contains("/test-classes/"))
 		.importPackages(ROOT);
 
-	private static void only(String from, String... to) {
-		classes().that()
-			.resideInAPackage(from)
+	private static final DescribedPredicate<JavaClass> INTERNAL = resideInAPackage(ROOT + ".internal..");
+
+	@Test
+	void onlyTheDocumentedPackagesArePublic() {
+		classes().that(not(INTERNAL))
 			.should()
-			.onlyDependOnClassesThat()
-			.resideInAnyPackage(to)
+			.resideInAnyPackage(ROOT, ROOT + ".annotation", ROOT + ".event", ROOT + ".adapter", ROOT + ".actuate",
+					ROOT + ".autoconfigure", ROOT + ".test")
 			.check(CLASSES);
 	}
 
 	@Test
-	void apiAndSpiKnowTheJdkOnly() {
-		only(ROOT + ".spi", "java..", "org.jspecify..", ROOT, ROOT + ".spi");
-		only(ROOT + ".event", "java..", "org.jspecify..", ROOT, ROOT + ".event");
-		only(ROOT, "java..", "org.jspecify..", "reactor..", "org.springframework.data.redis.connection",
-				ROOT + ".event", ROOT, ROOT + ".spi");
-		only(ROOT + ".annotation", "java..", "org.jspecify..", "org.springframework.core.annotation..",
-				"org.springframework.aot.hint.annotation..", ROOT, ROOT + ".annotation");
+	void apiHasAtMostSixtyTopLevelTypes() {
+		assertThat(CLASSES.that(not(INTERNAL)))
+			.filteredOn((type) -> type.isTopLevelClass() && type.getModifiers().contains(JavaModifier.PUBLIC))
+			.hasSizeBetween(1, 60);
 	}
 
 	@Test
-	void coreKnowsNeitherSpringNorRedis() {
-		only(ROOT + ".core", "java..", "org.jspecify..", "com.google.errorprone.annotations..", "org.slf4j..", ROOT,
-				ROOT + ".internal.concurrent", ROOT + ".event", ROOT + ".spi", ROOT + ".core");
+	void publicSignaturesDoNotExposeInternalTypes() {
+		assertThat(CLASSES.that(not(INTERNAL))
+			.stream()
+			.filter((type) -> type.getModifiers().contains(JavaModifier.PUBLIC))
+			.flatMap((type) -> type.getMembers().stream())
+			.filter((member) -> member.getModifiers().contains(JavaModifier.PUBLIC)
+					|| member.getModifiers().contains(JavaModifier.PROTECTED)))
+			.filteredOn((member) -> member.getAllInvolvedRawTypes().stream().anyMatch(INTERNAL))
+			.isEmpty();
 	}
 
-	@Test
-	void redisKnowsNeitherBootNorAop() {
+	@ParameterizedTest
+	@CsvSource(delimiter = '|', textBlock = """
+			concurrent    |
+			options       |
+			scope         |
+			node          | concurrent
+			event         | node
+			quorum        | concurrent node event
+			membership    | concurrent node event quorum
+			lock          | concurrent node event quorum membership options scope
+			memory        | concurrent node lock
+			redis.script  | node
+			redis.driver  | concurrent redis.script
+			redis         | concurrent node options redis.script redis.driver
+			aop.key       | options
+			aop           | options scope aop.key
+			aop.validation| options aop aop.key
+			""")
+	void internalPackageDependsOnlyOnLowerLayers(String name, String allowed) {
+		String[] packages = Stream.of((name + " " + Objects.toString(allowed, "")).split(" "))
+			.map((each) -> ROOT + ".internal." + each)
+			.toArray(String[]::new);
 		noClasses().that()
-			.resideInAPackage(ROOT + ".redis")
+			.resideInAPackage(ROOT + ".internal." + name)
+			.should()
+			.dependOnClassesThat(INTERNAL.and(resideOutsideOfPackages(packages)))
+			.check(CLASSES);
+	}
+
+	@Test
+	void algorithmDoesNotDependOnSpringOrRedis() {
+		noClasses().that(INTERNAL.and(resideOutsideOfPackages("..internal.aop..", "..internal.redis..")))
 			.should()
 			.dependOnClassesThat()
-			.resideInAnyPackage("org.springframework.boot..", "org.springframework.aop..", ROOT + ".aop",
-					ROOT + ".core")
+			.resideInAnyPackage("org.springframework..", "redis.clients..", "io.lettuce..", "io.micrometer..")
 			.check(CLASSES);
 	}
 
 	@Test
-	void aopKnowsTheApiOnly() {
-		noClasses().that()
-			.resideInAPackage(ROOT + ".aop")
+	void internalPackagesDoNotDependOnSpringBootOrItsIntegration() {
+		noClasses().that(INTERNAL)
 			.should()
 			.dependOnClassesThat()
-			.resideInAnyPackage("org.springframework.boot..", "org.springframework.data..", ROOT + ".core",
-					ROOT + ".redis")
+			.resideInAnyPackage("org.springframework.boot..", ROOT + ".autoconfigure", ROOT + ".actuate",
+					ROOT + ".adapter", ROOT + ".test")
 			.check(CLASSES);
 	}
 
+	/** A transient field would be null after deserialization. */
 	@Test
-	void memoryKnowsTheCoreOnly() {
-		only(ROOT + ".memory", "java..", "org.jspecify..", ROOT, ROOT + ".spi", ROOT + ".core", ROOT + ".memory");
-	}
-
-	@Test
-	void nobodyDependsOnTheAutoConfiguration() {
-		noClasses().that()
-			.resideOutsideOfPackages(ROOT + ".autoconfigure", ROOT + ".test")
-			.should()
-			.dependOnClassesThat()
-			.resideInAPackage(ROOT + ".autoconfigure")
-			.check(CLASSES);
-	}
-
-	@Test
-	void packagesFormNoCycle() {
-		slices().matching(ROOT + ".(*)..").should().beFreeOfCycles().check(CLASSES);
-	}
-
-	/** What a transient field holds is null on the other side. */
-	@Test
-	void noExceptionHasATransientField() {
+	void exceptionsHaveNoTransientFields() {
 		noFields().that()
 			.areDeclaredInClassesThat()
 			.areAssignableTo(Throwable.class)
@@ -107,14 +125,14 @@ class ArchitectureTests {
 			.check(CLASSES);
 	}
 
-	/** A circle of types can only be understood as a whole. */
 	@ParameterizedTest
-	@ValueSource(strings = { "core", "redis", "aop" })
-	void typesOfAPackageFormNoCircle(String name) {
-		slices().assignedFrom(new TypesOf(ROOT + "." + name)).should().beFreeOfCycles().check(CLASSES);
+	@ValueSource(strings = { "lock", "quorum", "membership", "redis", "redis.driver", "redis.script", "aop", "aop.key",
+			"aop.validation" })
+	void typesWithinPackageAreFreeOfCycles(String name) {
+		slices().assignedFrom(new TypesOf(ROOT + ".internal." + name)).should().beFreeOfCycles().check(CLASSES);
 	}
 
-	/** Each top-level type is a slice of its own; a nested type is part of it. */
+	/** Assigns each top-level type, with its nested types, to a separate slice. */
 	private record TypesOf(String packageName) implements SliceAssignment {
 
 		@Override
@@ -134,7 +152,9 @@ class ArchitectureTests {
 
 	}
 
-	/** A thread made elsewhere would inherit from whoever happens to need it first. */
+	/**
+	 * Other threads would inherit the class loader and thread locals of their creator.
+	 */
 	@Test
 	void threadsAreCreatedInOnePlace() {
 		noClasses().that()
@@ -146,7 +166,7 @@ class ArchitectureTests {
 			.check(CLASSES);
 	}
 
-	/** NullAway looks only at packages that are marked. */
+	/** NullAway checks only marked packages. */
 	@Test
 	void everyPackageIsNullMarked() {
 		assertThat(CLASSES.stream().map((type) -> type.getPackageName()).distinct()).hasSizeGreaterThan(8)
@@ -156,13 +176,12 @@ class ArchitectureTests {
 						.isTrue());
 	}
 
-	/** The clock of the machine is read in one place. */
 	@Test
-	void timeComesFromTheTimeSource() {
+	void systemClockIsAccessedOnlyThroughTimeSource() {
 		noClasses().that()
 			.resideInAPackage(ROOT + "..")
 			.and()
-			.doNotHaveSimpleName("SystemTime")
+			.doNotHaveSimpleName("SystemTimeSource")
 			.and()
 			.doNotHaveSimpleName("DisabledLockHandle")
 			.should()

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-import io.github.redlock.spi.LockRules;
-import io.github.redlock.spi.LockRules.Violation;
+import io.github.redlock.internal.options.LockRules;
+import io.github.redlock.internal.options.LockRules.Violation;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 import io.github.redlock.LockNotAcquiredException.Reason;
-import io.github.redlock.core.DefaultRedlock;
+import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.testing.FakeCluster;
 import org.junit.jupiter.api.Test;
 

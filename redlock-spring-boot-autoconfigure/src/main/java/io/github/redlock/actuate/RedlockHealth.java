@@ -10,7 +10,7 @@ import java.util.concurrent.TimeoutException;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockStatus;
 import io.github.redlock.RedlockStatus.NodeStatus;
-import io.github.redlock.core.DefaultRedlock;
+import io.github.redlock.internal.lock.DefaultRedlock;
 
 /**
  * The health of a node set, independent of the Spring Boot version.

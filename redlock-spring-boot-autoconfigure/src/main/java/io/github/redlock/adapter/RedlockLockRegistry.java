@@ -8,7 +8,7 @@ import java.util.concurrent.locks.Lock;
 
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
-import io.github.redlock.spi.ThreadHold;
+import io.github.redlock.internal.scope.ThreadHold;
 
 import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.LockRegistry;

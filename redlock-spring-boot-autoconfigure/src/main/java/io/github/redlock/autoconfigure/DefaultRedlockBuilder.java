@@ -17,11 +17,11 @@ import io.github.redlock.RedlockListener;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Cluster;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
 import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.core.RedlockBuilder;
-import io.github.redlock.redis.RedisLockNodes;
-import io.github.redlock.spi.LockNode;
-import io.github.redlock.spi.LockRules;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.node.LockNode;
+import io.github.redlock.internal.options.LockRules;
+import io.github.redlock.internal.redis.RedisLockNodes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +48,7 @@ final class DefaultRedlockBuilder implements Redlock.Builder {
 
 	private static final Logger logger = LoggerFactory.getLogger(DefaultRedlockBuilder.class);
 
-	final RedlockBuilder core = new RedlockBuilder().failOnConflict(true).closeTimeout(DEFAULT_CLOSE_TIMEOUT);
+	final RedlockAssembler core = new RedlockAssembler().failOnConflict(true).closeTimeout(DEFAULT_CLOSE_TIMEOUT);
 
 	String name = RedlockFactory.PRIMARY;
 

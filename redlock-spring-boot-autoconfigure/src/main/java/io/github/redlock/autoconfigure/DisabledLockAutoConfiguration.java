@@ -1,7 +1,7 @@
 package io.github.redlock.autoconfigure;
 
 import io.github.redlock.Redlock;
-import io.github.redlock.aop.DistributedLockAdvisor;
+import io.github.redlock.internal.aop.DistributedLockAdvisor;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;

@@ -2,11 +2,11 @@ package io.github.redlock.autoconfigure;
 
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockListener;
-import io.github.redlock.aop.DistributedLockAdvisor;
-import io.github.redlock.aop.DistributedLockValidator;
-import io.github.redlock.aop.ProxyCheck;
-import io.github.redlock.aop.TransactionGuard;
 import io.github.redlock.autoconfigure.RedlockProperties.Annotation;
+import io.github.redlock.internal.aop.DistributedLockAdvisor;
+import io.github.redlock.internal.aop.TransactionGuard;
+import io.github.redlock.internal.aop.validation.DistributedLockValidator;
+import io.github.redlock.internal.aop.validation.ProxyValidator;
 
 import org.springframework.aop.config.AopConfigUtils;
 import org.springframework.beans.factory.ObjectProvider;
@@ -64,13 +64,15 @@ public final class DistributedLockAutoConfiguration {
 
 	@Bean
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-	static ProxyCheck distributedLockProxyCheck(Environment environment, ConfigurableListableBeanFactory beanFactory) {
-		return new ProxyCheck(beanFactory, annotation(environment).onUnadvisable() == Annotation.OnUnadvisable.FAIL);
+	static ProxyValidator distributedLockProxyCheck(Environment environment,
+			ConfigurableListableBeanFactory beanFactory) {
+		return new ProxyValidator(beanFactory,
+				annotation(environment).onUnadvisable() == Annotation.OnUnadvisable.FAIL);
 	}
 
 	@Bean
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-	static DistributedLockValidator distributedLockValidator(DistributedLockAdvisor advisor, ProxyCheck proxyCheck,
+	static DistributedLockValidator distributedLockValidator(DistributedLockAdvisor advisor, ProxyValidator proxyCheck,
 			ConfigurableListableBeanFactory beanFactory) {
 		return new DistributedLockValidator(advisor, beanFactory, proxyCheck, RedlockBuilderCustomizer.class,
 				RedlockListener.class);

@@ -2,6 +2,10 @@ package io.github.redlock.autoconfigure;
 
 import java.util.Map;
 
+import io.github.redlock.Redlock;
+import io.github.redlock.autoconfigure.RedlockProperties.NodeSet;
+import io.github.redlock.internal.lock.DefaultRedlock;
+
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.HierarchicalBeanFactory;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -13,10 +17,6 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotationMetadata;
-
-import io.github.redlock.Redlock;
-import io.github.redlock.autoconfigure.RedlockProperties.NodeSet;
-import io.github.redlock.core.DefaultRedlock;
 
 /**
  * Registers a lock for each set of nodes under {@code redlock.sets}. It has the name of

@@ -2,9 +2,9 @@ package io.github.redlock.autoconfigure;
 
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockProperties.Mode;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.core.SystemTime;
-import io.github.redlock.memory.InMemoryNodes;
+import io.github.redlock.internal.concurrent.SystemTimeSource;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.memory.InMemoryNodes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -109,12 +109,12 @@ public final class RedlockAutoConfiguration {
 	static final class InMemory {
 
 		@Bean(destroyMethod = "close")
-		SystemTime redlockTime() {
-			return new SystemTime();
+		SystemTimeSource redlockTime() {
+			return new SystemTimeSource();
 		}
 
 		@Bean
-		InMemoryNodes inMemoryNodes(SystemTime redlockTime, RedlockProperties properties) {
+		InMemoryNodes inMemoryNodes(SystemTimeSource redlockTime, RedlockProperties properties) {
 			logger.warn(
 					"redlock.mode is in-memory: locks exclude nobody outside this application context. Use it for tests"
 							+ " only.");

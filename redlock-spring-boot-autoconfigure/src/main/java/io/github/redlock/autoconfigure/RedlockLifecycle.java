@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.Redlock;
-import io.github.redlock.core.DefaultRedlock;
+import io.github.redlock.internal.lock.DefaultRedlock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -158,7 +158,9 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	public record Annotation(@DefaultValue(DEFAULT_ORDER) int order,
 			@DefaultValue("fail") OnUnadvisable onUnadvisable) {
 
-		/** {@value io.github.redlock.aop.DistributedLockAdvisor#ORDER}, as text. */
+		/**
+		 * {@value io.github.redlock.internal.aop.DistributedLockAdvisor#ORDER}, as text.
+		 */
 		static final String DEFAULT_ORDER = "2147483547";
 
 		/**

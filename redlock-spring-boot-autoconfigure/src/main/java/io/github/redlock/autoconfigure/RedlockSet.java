@@ -1,7 +1,7 @@
 package io.github.redlock.autoconfigure;
 
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.redis.RedisLockNodes;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.redis.RedisLockNodes;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -7,10 +7,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.github.redlock.Redlock;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.core.RedlockBuilder;
-import io.github.redlock.core.SystemTime;
-import io.github.redlock.memory.InMemoryNodes;
+import io.github.redlock.internal.concurrent.SystemTimeSource;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.memory.InMemoryNodes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,9 +54,9 @@ public final class InMemoryLocks implements AutoCloseable {
 	 * @return a new instance, which the caller must close
 	 */
 	public static InMemoryLocks create() {
-		SystemTime time = new SystemTime();
+		SystemTimeSource time = new SystemTimeSource();
 		InMemoryNodes nodes = new InMemoryNodes(time::nanoTime);
-		DefaultRedlock redlock = new RedlockBuilder().nodes(nodes.newNodes()).time(time).build(time::close);
+		DefaultRedlock redlock = new RedlockAssembler().nodes(nodes.newNodes()).time(time).build(time::close);
 		nodes.register(redlock);
 		return new InMemoryLocks(nodes, () -> redlock);
 	}

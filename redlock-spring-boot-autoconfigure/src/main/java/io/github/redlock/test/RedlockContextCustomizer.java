@@ -2,6 +2,7 @@ package io.github.redlock.test;
 
 import java.util.Map;
 
+import io.github.redlock.internal.aop.validation.DistributedLockValidator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -10,8 +11,6 @@ import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.MergedContextConfiguration;
-
-import io.github.redlock.aop.DistributedLockValidator;
 
 /**
  * Enables in-memory locks for {@link AutoConfigureRedlock}, and warns if annotated

@@ -2,7 +2,7 @@ package io.github.redlock.test;
 
 import java.util.List;
 
-import io.github.redlock.spi.ThreadHold;
+import io.github.redlock.internal.scope.ThreadHold;
 
 import org.springframework.test.context.TestContext;
 import org.springframework.test.context.support.AbstractTestExecutionListener;

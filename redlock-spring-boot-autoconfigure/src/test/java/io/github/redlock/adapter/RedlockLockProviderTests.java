@@ -8,9 +8,9 @@ import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockException;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.core.RedlockBuilder;
-import io.github.redlock.memory.InMemoryNodes;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.memory.InMemoryNodes;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeLockNode;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -41,7 +41,7 @@ class RedlockLockProviderTests {
 	/** An extension that has timed out can still succeed in the background. */
 	@Test
 	void extendsLockWhoseTtlIsLongerThanShedLockKnows() {
-		try (DefaultRedlock redlock = new RedlockBuilder().nodes(new InMemoryNodes(System::nanoTime).newNodes())
+		try (DefaultRedlock redlock = new RedlockAssembler().nodes(new InMemoryNodes(System::nanoTime).newNodes())
 			.build()) {
 			SimpleLock lock = new RedlockLockProvider(redlock)
 				.lock(new LockConfiguration(Instant.now(), "job", Duration.ofSeconds(30), Duration.ZERO))

@@ -5,9 +5,9 @@ import java.util.concurrent.locks.Lock;
 
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.core.RedlockBuilder;
-import io.github.redlock.memory.InMemoryNodes;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.memory.InMemoryNodes;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,7 +19,7 @@ class RedlockLockRegistryTests {
 	@Test
 	void reentryExtendsLockAndDetectsDeletedKeys() {
 		AtomicLong nodeClock = new AtomicLong();
-		try (DefaultRedlock redlock = new RedlockBuilder().nodes(new InMemoryNodes(nodeClock::get).newNodes())
+		try (DefaultRedlock redlock = new RedlockAssembler().nodes(new InMemoryNodes(nodeClock::get).newNodes())
 			.defaults(LockOptions.builder().autoExtend(false).build())
 			.build()) {
 			Lock lock = new RedlockLockRegistry(redlock, "shop").obtain("leader");

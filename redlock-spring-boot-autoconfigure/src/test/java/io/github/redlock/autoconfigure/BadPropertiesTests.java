@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
+import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.testing.FuzzInput;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -12,9 +14,6 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.env.MapPropertySource;
-
-import io.github.redlock.RedlockConfigurationException;
-import io.github.redlock.testing.Garbage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -35,7 +34,7 @@ class BadPropertiesTests {
 
 	@Test
 	void everyUrlIsReadOrRefusedWithoutItsPassword() {
-		Garbage.forSeeds(5000, (garbage) -> {
+		FuzzInput.forSeeds(5000, (garbage) -> {
 			String text = garbage.anyOf(List.of("", "redis://", "rediss://", "redis:")) + garbage.text()
 					+ garbage.anyOf(List.of("", "user:", ":")) + PASSWORD
 					+ garbage.anyOf(List.of("@", "@host", "@h:1/")) + garbage.text();
@@ -56,7 +55,7 @@ class BadPropertiesTests {
 		ApplicationContextRunner runner = new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
 			.withPropertyValues("redlock.nodes[0].host=127.0.0.1", "redlock.nodes[0].port=1");
-		Garbage.forSeeds(300, (garbage) -> {
+		FuzzInput.forSeeds(300, (garbage) -> {
 			String property = garbage.anyOf(PROPERTIES);
 			String value = garbage.random().nextBoolean() ? garbage.text().strip() : garbage.duration().toString();
 			if (value.contains("${")) {

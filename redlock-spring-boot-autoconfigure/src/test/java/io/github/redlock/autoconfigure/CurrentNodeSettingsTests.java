@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
-import io.github.redlock.testing.Warnings;
+import io.github.redlock.testing.LogCapture;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 
@@ -49,7 +49,7 @@ class CurrentNodeSettingsTests {
 		CurrentNodeSettings settings = settings(node("a", "one"), node("b", "other"));
 		assertThat(settings.get("a").password()).isEqualTo("one");
 		say(node("b", "other"), new Node("a", "moved.invalid", 7000, "somebody", "two", 0, null));
-		assertThat(Warnings.during(() -> {
+		assertThat(LogCapture.during(() -> {
 			assertThat(settings.get("a")).isEqualTo(new Node("a", "moved.invalid", 7000, "somebody", "two", 0, null));
 			assertThat(settings.get("b").password()).isEqualTo("other");
 		})).isEmpty();
@@ -61,7 +61,7 @@ class CurrentNodeSettingsTests {
 		say(node("a", "two"), node("b", "two"));
 		settings.get("b");
 		say(node("a", "three"), node("c", "three"));
-		assertThat(Warnings.during(() -> {
+		assertThat(LogCapture.during(() -> {
 			assertThat(settings.get("a").password()).isEqualTo("three");
 			assertThat(settings.get("b").password()).isEqualTo("two");
 			assertThat(settings.get("b").host()).isEqualTo("b.invalid");
@@ -75,16 +75,16 @@ class CurrentNodeSettingsTests {
 	@Test
 	void eachChangeOfTheNodesIsWarnedOfOnce() {
 		CurrentNodeSettings settings = settings(node("a", "one"));
-		assertThat(Warnings.during(() -> {
+		assertThat(LogCapture.during(() -> {
 			say(node("a", "one"), node("b", "one"));
 			settings.get("a");
 			settings.get("a");
 		})).hasSize(1);
-		assertThat(Warnings.during(() -> {
+		assertThat(LogCapture.during(() -> {
 			say(node("a", "one"));
 			settings.get("a");
 		})).isEmpty();
-		assertThat(Warnings.during(() -> {
+		assertThat(LogCapture.during(() -> {
 			say(node("a", "one"), node("b", "one"));
 			settings.get("a");
 		})).hasSize(1);
@@ -98,7 +98,7 @@ class CurrentNodeSettingsTests {
 		this.details.set(() -> {
 			throw new IllegalStateException("the vault is sealed");
 		});
-		assertThat(Warnings.during(() -> assertThat(settings.get("a").password()).isEqualTo("two")))
+		assertThat(LogCapture.during(() -> assertThat(settings.get("a").password()).isEqualTo("two")))
 			.singleElement(as(InstanceOfAssertFactories.STRING))
 			.contains("They cannot be asked")
 			.contains("the vault is sealed");

@@ -18,8 +18,8 @@ import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.memory.InMemoryNodes;
-import io.github.redlock.testing.Warnings;
+import io.github.redlock.internal.memory.InMemoryNodes;
+import io.github.redlock.testing.LogCapture;
 import jakarta.annotation.PreDestroy;
 import org.junit.jupiter.api.Test;
 
@@ -203,7 +203,7 @@ class LockLifecycleTests {
 
 	@Test
 	void holdersAreWaitedForAndNamed() {
-		List<String> log = Warnings.during(Level.INFO, () -> this.runner.run((context) -> {
+		List<String> log = LogCapture.during(Level.INFO, () -> this.runner.run((context) -> {
 			LockHandle lock = context.getBean(Redlock.class)
 				.acquire(List.of("order:42", "order:43"), LockOptions.defaults().withTtl(TTL));
 			LockHandle other = context.getBean("otherRedlock", Redlock.class).acquire("invoice", TTL);

@@ -11,9 +11,9 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.core.RedlockBuilder;
-import io.github.redlock.memory.InMemoryNodes;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.memory.InMemoryNodes;
 import io.github.redlock.testing.FakeCluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -224,7 +224,7 @@ class NodeSetTests {
 		CompletableFuture<Boolean> released = new CompletableFuture<>();
 		this.runner.withPropertyValues("redlock.mode=in-memory", "redlock.sets.billing.key-prefix=x")
 			.withBean("own", DefaultRedlock.class,
-					() -> own[0] = new RedlockBuilder().nodes(new InMemoryNodes(System::nanoTime).newNodes()).build())
+					() -> own[0] = new RedlockAssembler().nodes(new InMemoryNodes(System::nanoTime).newNodes()).build())
 			.run((context) -> {
 				held[0] = own[0].acquire("a", Duration.ofSeconds(20));
 				held[1] = context.getBean("billingRedlock", Redlock.class).acquire("a", Duration.ofSeconds(20));

@@ -9,10 +9,10 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.spi.LockNode;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.testing.FakeCluster;
-import io.github.redlock.testing.Warnings;
+import io.github.redlock.testing.LogCapture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -76,7 +76,7 @@ class RedlockAutoConfigurationTests {
 	/** Spring warns of each bean that not every post-processor may have seen. */
 	@Test
 	void beansOfTheApplicationAreProcessedByAllPostProcessors() {
-		assertThat(Warnings.during("org.springframework", Level.WARN,
+		assertThat(LogCapture.during("org.springframework", Level.WARN,
 				() -> this.runner.withPropertyValues(THREE)
 					.withBean("bean", Object.class)
 					.run((context) -> assertThat(context).hasNotFailed())))
@@ -108,7 +108,7 @@ class RedlockAutoConfigurationTests {
 			.run((context) -> assertThat(TestConnections.nodes(context).nodes()).singleElement()
 				.extracting(LockNode::name)
 				.isEqualTo("spring.data.redis"));
-		assertThat(Warnings
+		assertThat(LogCapture
 			.during(() -> this.runner.withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class))
 				.withPropertyValues("spring.data.redis.client-type=jedis")
 				.run((context) -> assertThat(context).hasNotFailed())))
@@ -147,14 +147,14 @@ class RedlockAutoConfigurationTests {
 	void switchedOffThereIsNothing() {
 		this.runner.withPropertyValues("redlock.enabled=false")
 			.run((context) -> assertThat(context).doesNotHaveBean(Redlock.class)
-				.doesNotHaveBean(io.github.redlock.aop.DistributedLockAdvisor.class));
+				.doesNotHaveBean(io.github.redlock.internal.aop.DistributedLockAdvisor.class));
 	}
 
 	@Test
 	void ownRedlockBeanComesFirst() {
 		this.runner.withUserConfiguration(OwnRedlock.class).run((context) -> {
 			assertThat(context).hasSingleBean(Redlock.class);
-			assertThat(context).hasSingleBean(io.github.redlock.aop.DistributedLockAdvisor.class);
+			assertThat(context).hasSingleBean(io.github.redlock.internal.aop.DistributedLockAdvisor.class);
 		});
 	}
 
@@ -310,7 +310,7 @@ class RedlockAutoConfigurationTests {
 
 	@Test
 	void shortTtlIsWarnedAbout() {
-		List<String> warnings = Warnings.during(() -> this.runner.withPropertyValues(THREE)
+		List<String> warnings = LogCapture.during(() -> this.runner.withPropertyValues(THREE)
 			.withPropertyValues("redlock.ttl=500ms")
 			.run((context) -> assertThat(context).hasNotFailed()));
 		assertThat(warnings).anyMatch((warning) -> warning.contains("less than 3 command timeouts"));
@@ -318,15 +318,17 @@ class RedlockAutoConfigurationTests {
 
 	@Test
 	void evenNumberOfNodesIsWarnedAbout() {
-		List<String> warnings = Warnings.during(() -> this.runner.withPropertyValues(java.util.Arrays.copyOf(THREE, 4))
-			.run((context) -> assertThat(context).hasSingleBean(Redlock.class)));
+		List<String> warnings = LogCapture
+			.during(() -> this.runner.withPropertyValues(java.util.Arrays.copyOf(THREE, 4))
+				.run((context) -> assertThat(context).hasSingleBean(Redlock.class)));
 		assertThat(warnings).anyMatch((warning) -> warning.contains("even number"));
 	}
 
 	@Test
 	void singleNodeIsAllowedWithWarning() {
-		List<String> warnings = Warnings.during(() -> this.runner.withPropertyValues(java.util.Arrays.copyOf(THREE, 2))
-			.run((context) -> assertThat(context).hasSingleBean(Redlock.class)));
+		List<String> warnings = LogCapture
+			.during(() -> this.runner.withPropertyValues(java.util.Arrays.copyOf(THREE, 2))
+				.run((context) -> assertThat(context).hasSingleBean(Redlock.class)));
 		assertThat(warnings).anyMatch((warning) -> warning.contains("only one Redis node"));
 	}
 

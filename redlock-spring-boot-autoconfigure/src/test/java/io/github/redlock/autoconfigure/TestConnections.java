@@ -6,8 +6,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
-import io.github.redlock.core.RedlockBuilder;
-import io.github.redlock.redis.RedisLockNodes;
+import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.testing.TlsServers;
 
 import org.springframework.boot.ssl.SslBundle;
@@ -35,12 +35,12 @@ public final class TestConnections {
 		});
 	}
 
-	public static SslBundle trusting(KeyStore server) throws Exception {
+	public static SslBundle trustBundle(KeyStore server) throws Exception {
 		return SslBundle.of(SslStoreBundle.of(null, null, TlsServers.trustStore(server)));
 	}
 
 	/** Return a customizer for settings that the public builder does not offer. */
-	public static RedlockBuilderCustomizer internal(Consumer<RedlockBuilder> customizer) {
+	public static RedlockBuilderCustomizer internal(Consumer<RedlockAssembler> customizer) {
 		return (builder) -> customizer.accept(((DefaultRedlockBuilder) builder).core);
 	}
 

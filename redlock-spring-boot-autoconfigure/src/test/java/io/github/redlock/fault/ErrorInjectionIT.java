@@ -30,7 +30,7 @@ class ErrorInjectionIT {
 	private static boolean isTransport(String className) {
 		String name = className.substring(className.lastIndexOf('.') + 1);
 		int nested = name.indexOf('$');
-		return className.startsWith("io.github.redlock.redis.")
+		return className.startsWith("io.github.redlock.internal.redis.")
 				&& TRANSPORT.contains((nested < 0) ? name : name.substring(0, nested));
 	}
 

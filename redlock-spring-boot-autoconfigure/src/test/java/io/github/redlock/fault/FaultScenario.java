@@ -17,9 +17,9 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockException;
 import io.github.redlock.autoconfigure.TestConnections;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.core.RedlockBuilder;
-import io.github.redlock.redis.RedisLockNodes;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.testing.TlsServers;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
@@ -56,7 +56,7 @@ public final class FaultScenario implements Function<List<Integer>, Object> {
 			nodes.add("node" + port, TestConnections.to(port));
 			this.servers.add(TlsServers.connect(port, null));
 		}
-		try (DefaultRedlock redlock = new RedlockBuilder().nodes(nodes.nodes()).build()) {
+		try (DefaultRedlock redlock = new RedlockAssembler().nodes(nodes.nodes()).build()) {
 			return run(redlock, site, delayBystander);
 		}
 		finally {

@@ -17,9 +17,9 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockException;
 import io.github.redlock.autoconfigure.TestConnections;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.core.RedlockBuilder;
-import io.github.redlock.redis.RedisLockNodes;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.testing.RedisServer;
 import io.github.redlock.testing.TlsServers;
 import org.junit.jupiter.api.Tag;
@@ -64,12 +64,12 @@ class StackOverflowIT {
 		KeyStore keyStore = tls.certificateFor("ip:127.0.0.1");
 		for (int i = 0; i < 3; i++) {
 			int tlsPort = TlsServers.freePort();
-			RedisServer server = tls.startBeside(tlsPort, keyStore);
+			RedisServer server = tls.startWithPlaintextPort(tlsPort, keyStore);
 			this.servers.add(server);
 			this.nodes.add("node" + i, TestConnections.to(encrypted ? tlsPort : server.port(), null, null, 0,
-					encrypted ? TestConnections.trusting(keyStore) : null));
+					encrypted ? TestConnections.trustBundle(keyStore) : null));
 		}
-		this.redlock = new RedlockBuilder().nodes(this.nodes.nodes()).build();
+		this.redlock = new RedlockAssembler().nodes(this.nodes.nodes()).build();
 	}
 
 	/** Run the action at the given stack depth. */

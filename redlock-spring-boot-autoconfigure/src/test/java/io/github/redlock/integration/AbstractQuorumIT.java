@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 import io.github.redlock.autoconfigure.TestConnections;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.core.RedlockBuilder;
-import io.github.redlock.redis.RedisLockNodes;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.testing.RedisServers;
 import org.junit.jupiter.api.AfterEach;
 
@@ -29,12 +29,12 @@ abstract class AbstractQuorumIT {
 		});
 	}
 
-	protected DefaultRedlock client(Consumer<RedlockBuilder> customizer) {
+	protected DefaultRedlock client(Consumer<RedlockAssembler> customizer) {
 		RedisLockNodes nodes = new RedisLockNodes("redlock:");
 		for (int i = 0; i < this.servers.servers().size(); i++) {
 			nodes.add("node" + i, TestConnections.to(this.servers.server(i).port()));
 		}
-		RedlockBuilder builder = new RedlockBuilder().nodes(nodes.nodes());
+		RedlockAssembler builder = new RedlockAssembler().nodes(nodes.nodes());
 		customizer.accept(builder);
 		return opened(builder.build(), nodes);
 	}

@@ -18,11 +18,11 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-import io.github.redlock.core.DefaultRedlock;
+import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.testing.Jvm;
+import io.github.redlock.testing.LogCapture;
 import io.github.redlock.testing.RedisServer;
 import io.github.redlock.testing.RedisServers;
-import io.github.redlock.testing.Warnings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -96,7 +96,7 @@ class ClosedContextIT {
 	@CsvSource({ "false, jedis", "true, jedis", "false, lettuce", "true, lettuce" })
 	void lockOfAJobThatDoesNotEndIsReleasedOnlyIfThatIsWanted(boolean release, String driver) throws Exception {
 		CountDownLatch aborted = new CountDownLatch(1);
-		List<String> warnings = Warnings.during(() -> this.runner
+		List<String> warnings = LogCapture.during(() -> this.runner
 			.withPropertyValues("redlock.client-type=" + driver, "redlock.release-held-on-close=" + release)
 			.withBean("lifecycleProcessor", DefaultLifecycleProcessor.class, ClosedContextIT::impatient)
 			.run((context) -> {

@@ -15,10 +15,10 @@ import io.github.redlock.adapter.RedlockLockProvider;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.testing.Opened;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.testing.AutoCloseExtension;
+import io.github.redlock.testing.LogCapture;
 import io.github.redlock.testing.RedisServer;
-import io.github.redlock.testing.Warnings;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import org.junit.jupiter.api.Test;
@@ -38,7 +38,7 @@ import static org.awaitility.Awaitility.await;
 class DeploymentChecksIT {
 
 	@RegisterExtension
-	private final Opened opened = new Opened();
+	private final AutoCloseExtension opened = new AutoCloseExtension();
 
 	private final RedisServer server = this.opened
 		.add(new RedisServer("--maxmemory", "50mb", "--maxmemory-policy", "volatile-lru"));
@@ -102,7 +102,7 @@ class DeploymentChecksIT {
 				.holdAtLeast(Duration.ofSeconds(7))
 				.build();
 			assertThat(String.join("\n",
-					Warnings.during(() -> context.getBean(Redlock.class)
+					LogCapture.during(() -> context.getBean(Redlock.class)
 						.acquire("a", options.withTtl(Duration.ofSeconds(8)))
 						.extend(Duration.ofSeconds(9))
 						.release(Duration.ofSeconds(10)))))

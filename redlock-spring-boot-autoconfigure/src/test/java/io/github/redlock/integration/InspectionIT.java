@@ -16,10 +16,10 @@ import io.github.redlock.RedlockException;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
 import io.github.redlock.autoconfigure.TestConnections;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.core.RedlockBuilder;
-import io.github.redlock.redis.RedisLockNodes;
-import io.github.redlock.testing.Opened;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.redis.RedisLockNodes;
+import io.github.redlock.testing.AutoCloseExtension;
 import io.github.redlock.testing.RedisCluster;
 import io.github.redlock.testing.RedisServer;
 import io.github.redlock.testing.RedisServers;
@@ -51,14 +51,14 @@ class InspectionIT {
 	private static final String RANDOM = "0123456789abcdef".repeat(2);
 
 	@RegisterExtension
-	private final Opened opened = new Opened();
+	private final AutoCloseExtension opened = new AutoCloseExtension();
 
 	private DefaultRedlock client(String prefix, String owner, RedisServers servers) {
 		RedisLockNodes nodes = this.opened
 			.add(new RedisLockNodes(prefix, Duration.ZERO, Duration.ofSeconds(1), Duration.ofSeconds(1)));
 		servers.servers().forEach((server) -> nodes.add("node" + server.port(), TestConnections.to(server.port())));
-		return this.opened
-			.add(new RedlockBuilder().nodes(nodes.nodes()).owner(owner).commandTimeout(Duration.ofSeconds(1)).build());
+		return this.opened.add(
+				new RedlockAssembler().nodes(nodes.nodes()).owner(owner).commandTimeout(Duration.ofSeconds(1)).build());
 	}
 
 	@Test
@@ -172,7 +172,7 @@ class InspectionIT {
 		this.opened.<AutoCloseable>add(factory::destroy);
 		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:"));
 		nodes.add("node", factory);
-		Redlock redlock = this.opened.add(new RedlockBuilder().nodes(nodes.nodes()).build());
+		Redlock redlock = this.opened.add(new RedlockAssembler().nodes(nodes.nodes()).build());
 		redlock.acquire("a", WAITING);
 		assertThat(redlock.findLocks("", 10)).extracting(LockInfo::resource).containsExactly("a");
 	}

@@ -13,11 +13,11 @@ import io.github.redlock.LockInfo;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.autoconfigure.TestConnections;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.core.RedlockBuilder;
-import io.github.redlock.redis.RedisLockNodes;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.redis.RedisLockNodes;
+import io.github.redlock.testing.AutoCloseExtension;
 import io.github.redlock.testing.Jvm;
-import io.github.redlock.testing.Opened;
 import io.github.redlock.testing.RedisServers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -38,7 +38,7 @@ class LeaderElectionIT {
 	private static final String NAME = "indexer";
 
 	@RegisterExtension
-	private final Opened opened = new Opened();
+	private final AutoCloseExtension opened = new AutoCloseExtension();
 
 	private final RedisServers servers = this.opened.add(new RedisServers(3));
 
@@ -101,7 +101,7 @@ class LeaderElectionIT {
 		for (String port : ports.split(",", -1)) {
 			nodes.add("127.0.0.1:" + port, TestConnections.to(Integer.parseInt(port)));
 		}
-		return new RedlockBuilder().nodes(nodes.nodes()).owner(owner).commandTimeout(Duration.ofSeconds(1)).build();
+		return new RedlockAssembler().nodes(nodes.nodes()).owner(owner).commandTimeout(Duration.ofSeconds(1)).build();
 	}
 
 	/** Leads until its standard input is closed. */

@@ -14,7 +14,7 @@ import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
 import io.github.redlock.LockReleaseException;
-import io.github.redlock.core.DefaultRedlock;
+import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.testing.FakeCluster.Recorder;
 import io.github.redlock.testing.RedisServer;
 import org.junit.jupiter.api.Tag;

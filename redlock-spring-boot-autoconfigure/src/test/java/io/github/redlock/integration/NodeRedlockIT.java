@@ -15,9 +15,9 @@ import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.TestConnections;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.core.RedlockBuilder;
-import io.github.redlock.redis.RedisLockNodes;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.testing.RedisServers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,7 +53,7 @@ class NodeRedlockIT {
 		this.nodes = new RedisLockNodes("", Duration.ZERO, Duration.ofSeconds(1), Duration.ofSeconds(1));
 		this.servers.servers()
 			.forEach((server) -> this.nodes.add("node" + server.port(), TestConnections.to(server.port())));
-		this.redlock = new RedlockBuilder().nodes(this.nodes.nodes()).commandTimeout(Duration.ofSeconds(1)).build();
+		this.redlock = new RedlockAssembler().nodes(this.nodes.nodes()).commandTimeout(Duration.ofSeconds(1)).build();
 		ProcessBuilder builder = new ProcessBuilder(List.of("node",
 				Path.of("src/test/resources/node-redlock.js").toAbsolutePath().toString(),
 				this.servers.servers().stream().map((server) -> "" + server.port()).collect(Collectors.joining(","))));

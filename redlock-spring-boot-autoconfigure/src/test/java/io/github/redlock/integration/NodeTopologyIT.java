@@ -14,8 +14,8 @@ import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockJedisClientCustomizer;
 import io.github.redlock.autoconfigure.RedlockLettuceClientCustomizer;
 import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.testing.Opened;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.testing.AutoCloseExtension;
 import io.github.redlock.testing.RedisCluster;
 import io.github.redlock.testing.RedisSentinel;
 import io.github.redlock.testing.RedisServer;
@@ -47,7 +47,7 @@ class NodeTopologyIT {
 		.build();
 
 	@RegisterExtension
-	private final Opened opened = new Opened();
+	private final AutoCloseExtension opened = new AutoCloseExtension();
 
 	private static ApplicationContextRunner runner(ClientType client, String... properties) {
 		return new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))

@@ -4,6 +4,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockOptions;
+import io.github.redlock.RedlockStatus.NodeStatus;
+import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.testing.RedisCluster;
+import io.github.redlock.testing.RedisServers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,15 +21,6 @@ import redis.clients.jedis.util.JedisClusterCRC16;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-
-import io.github.redlock.LockHandle;
-import io.github.redlock.LockOptions;
-import io.github.redlock.RedlockStatus.NodeStatus;
-import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.testing.RedisCluster;
-import io.github.redlock.testing.RedisServers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -81,7 +80,7 @@ class ReshardingIT {
 				LockHandle lock = redlock.acquire(List.of(resource), EXTENDED.withTtl(TTL));
 				await().until(() -> has(0, resource));
 				// Each step lasts longer than the ttl, so that extensions meet it.
-				this.cluster.moveToTheSecond(slot(resource), () -> {
+				this.cluster.migrateSlot(slot(resource), () -> {
 					await().during(TTL.plusMillis(500)).atMost(TTL.multipliedBy(3)).until(lock::isValid);
 					assertThat(redlock.tryAcquire(resource, TTL)).isEmpty();
 				});

@@ -17,8 +17,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 import io.github.redlock.LockOptions;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.spi.LockRequest;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.testing.Permits;
 import io.github.redlock.testing.RedisServers;
 import org.junit.jupiter.api.Tag;

@@ -12,13 +12,13 @@ import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.autoconfigure.TestConnections;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.core.RedlockBuilder;
-import io.github.redlock.redis.RedisLockNodes;
-import io.github.redlock.testing.Proxy;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.redis.RedisLockNodes;
+import io.github.redlock.testing.LogCapture;
 import io.github.redlock.testing.RedisServer;
 import io.github.redlock.testing.RedisServers;
-import io.github.redlock.testing.Warnings;
+import io.github.redlock.testing.TcpProxy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
@@ -49,8 +49,8 @@ class SharedServerIT {
 		this.servers.close();
 	}
 
-	private Proxy anotherNameOf(RedisServer server) {
-		Proxy proxy = new Proxy(server.port());
+	private TcpProxy anotherNameOf(RedisServer server) {
+		TcpProxy proxy = new TcpProxy(server.port());
 		this.opened.add(proxy);
 		return proxy;
 	}
@@ -66,7 +66,7 @@ class SharedServerIT {
 
 	@Test
 	void applicationDoesNotStart() {
-		Proxy twin = anotherNameOf(this.servers.server(0));
+		TcpProxy twin = anotherNameOf(this.servers.server(0));
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
 			.withPropertyValues(properties(this.servers.server(0).port(), twin.port(), this.servers.server(1).port()))
 			.run((context) -> {
@@ -80,20 +80,20 @@ class SharedServerIT {
 
 	@Test
 	void serverHasOneVote() {
-		Proxy second = anotherNameOf(this.servers.server(0));
-		Proxy third = anotherNameOf(this.servers.server(1));
-		List<String> log = Warnings.during(Level.ERROR, () -> {
+		TcpProxy second = anotherNameOf(this.servers.server(0));
+		TcpProxy third = anotherNameOf(this.servers.server(1));
+		List<String> log = LogCapture.during(Level.ERROR, () -> {
 			RedisLockNodes nodes = new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(2),
 					Duration.ofSeconds(2));
 			for (int port : new int[] { this.servers.server(0).port(), second.port(), third.port() }) {
 				nodes.add("127.0.0.1:" + port, TestConnections.to(port));
 			}
-			try (DefaultRedlock redlock = new RedlockBuilder().nodes(nodes.nodes()).build()) {
+			try (DefaultRedlock redlock = new RedlockAssembler().nodes(nodes.nodes()).build()) {
 				assertThat(nodes.findSharedServer(Duration.ofSeconds(20))).isPresent();
 				// Two of three servers: a quorum as long as the third node is another
 				// one.
 				assertThat(redlock.acquire("a", TTL).release()).isTrue();
-				third.pointTo(this.servers.server(0).port());
+				third.setTarget(this.servers.server(0).port());
 				this.servers.server(1).kill();
 				LockOptions once = LockOptions.builder().waitTime(Duration.ZERO).build();
 				await().untilAsserted(() -> assertThatExceptionOfType(LockNotAcquiredException.class)
@@ -116,7 +116,7 @@ class SharedServerIT {
 				jedis.aclSetUser("default", "-info");
 			}
 		}
-		List<String> log = Warnings.during(Level.INFO,
+		List<String> log = LogCapture.during(Level.INFO,
 				() -> new ApplicationContextRunner()
 					.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
 					.withPropertyValues(this.servers.properties())

@@ -3,6 +3,13 @@ package io.github.redlock.integration;
 import java.time.Duration;
 import java.util.List;
 
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockOptions;
+import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.testing.AutoCloseExtension;
+import io.github.redlock.testing.RedisServers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -11,14 +18,6 @@ import redis.clients.jedis.Jedis;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-
-import io.github.redlock.LockHandle;
-import io.github.redlock.LockOptions;
-import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.testing.Opened;
-import io.github.redlock.testing.RedisServers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -31,7 +30,7 @@ class StoppedContextIT {
 	private static final Duration TTL = Duration.ofSeconds(2);
 
 	@RegisterExtension
-	private final Opened opened = new Opened();
+	private final AutoCloseExtension opened = new AutoCloseExtension();
 
 	private final RedisServers servers = this.opened.add(new RedisServers(3));
 

@@ -14,10 +14,10 @@ import java.util.concurrent.locks.ReadWriteLock;
 import io.github.redlock.DistributedSemaphore;
 import io.github.redlock.LockHandle;
 import io.github.redlock.Redlock;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.core.RedlockBuilder;
-import io.github.redlock.redis.RedisLockNodes;
 import io.github.redlock.autoconfigure.TestConnections;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.testing.Jvm;
 import io.github.redlock.testing.RedisServers;
 import org.junit.jupiter.api.AfterAll;
@@ -67,7 +67,9 @@ class SynchronizersIT {
 	}
 
 	private static DefaultRedlock connect(RedisLockNodes nodes) {
-		DefaultRedlock client = new RedlockBuilder().nodes(nodes.nodes()).commandTimeout(Duration.ofSeconds(5)).build();
+		DefaultRedlock client = new RedlockAssembler().nodes(nodes.nodes())
+			.commandTimeout(Duration.ofSeconds(5))
+			.build();
 		client.getSemaphore("connected", 2).acquire().close();
 		return client;
 	}

@@ -2,6 +2,9 @@ package io.github.redlock.integration;
 
 import java.time.Duration;
 
+import io.github.redlock.autoconfigure.RedlockConnectionDetails;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.testing.FakeContainer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.testcontainers.containers.GenericContainer;
@@ -13,10 +16,6 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.testcontainers.service.connection.ServiceConnection;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.test.annotation.DirtiesContext;
-
-import io.github.redlock.autoconfigure.RedlockConnectionDetails;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.testing.FakeContainer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

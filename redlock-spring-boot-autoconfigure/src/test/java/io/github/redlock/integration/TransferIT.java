@@ -12,7 +12,7 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockMode;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
-import io.github.redlock.core.DefaultRedlock;
+import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.testing.RedisServers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

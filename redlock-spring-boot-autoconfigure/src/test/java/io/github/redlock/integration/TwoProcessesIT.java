@@ -17,9 +17,9 @@ import java.util.stream.Collectors;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.autoconfigure.TestConnections;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.core.RedlockBuilder;
-import io.github.redlock.redis.RedisLockNodes;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.testing.Jvm;
 import io.github.redlock.testing.RedisServers;
 import org.junit.jupiter.api.Tag;
@@ -142,7 +142,7 @@ class TwoProcessesIT {
 		for (String port : ports.split(",")) {
 			nodes.add("127.0.0.1:" + port, TestConnections.to(Integer.parseInt(port)));
 		}
-		DefaultRedlock redlock = new RedlockBuilder().nodes(nodes.nodes()).build();
+		DefaultRedlock redlock = new RedlockAssembler().nodes(nodes.nodes()).build();
 		redlock.acquire("ready-" + ProcessHandle.current().pid(), Competitor.OPTIONS).close();
 		System.out.println("ready");
 		new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();

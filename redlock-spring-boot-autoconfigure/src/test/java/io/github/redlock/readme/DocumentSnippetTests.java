@@ -78,7 +78,7 @@ class DocumentSnippetTests {
 	void everyJavaBlockIsCompiled() {
 		List<String> sources = files(".java", Path.of("src/test/java/io/github/redlock/readme"),
 				Path.of("src/test/java/com/example"), SAMPLE.resolve("src/test/java"),
-				Document.ROOT.resolve("redlock-adapter-tests/src/test/java"))
+				Document.ROOT.resolve("verification/adapter-tests/src/test/java"))
 			.map(DocumentSnippetTests::words)
 			.toList();
 		assertThat(blocks("java")).hasSizeGreaterThan(10)

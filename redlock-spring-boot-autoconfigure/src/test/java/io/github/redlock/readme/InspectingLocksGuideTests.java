@@ -5,9 +5,9 @@ import java.util.Optional;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockInfo;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.core.RedlockBuilder;
-import io.github.redlock.memory.InMemoryNodes;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.memory.InMemoryNodes;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,7 +17,7 @@ class InspectingLocksGuideTests {
 
 	@Test
 	void findsHeldLock() {
-		try (DefaultRedlock redlock = new RedlockBuilder().nodes(new InMemoryNodes(System::nanoTime).newNodes())
+		try (DefaultRedlock redlock = new RedlockAssembler().nodes(new InMemoryNodes(System::nanoTime).newNodes())
 			.build()) {
 			LockHandle lock = redlock.acquire("order:42");
 			Optional<LockInfo> order = redlock.inspect("order:42");

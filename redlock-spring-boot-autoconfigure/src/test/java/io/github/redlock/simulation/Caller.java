@@ -6,7 +6,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-import io.github.redlock.spi.TimeSource;
+import io.github.redlock.internal.concurrent.TimeSource;
 
 /**
  * A thread of a simulated process that calls the synchronous API. A real thread, so that

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.event.NodeListConflictEvent;
-import io.github.redlock.spi.MembershipStore;
+import io.github.redlock.internal.node.MembershipStore;
 
 /**
  * An operator changes the nodes by rolling updates while processes lock and links fail.
@@ -287,7 +287,7 @@ final class ChangeSimulation {
 
 		@Override
 		public CompletionStage<Long> raiseFence(int number, long token) {
-			return super.raiseFence(fenceOf(RESOURCES.substring(number, number + 1)), token);
+			return super.raiseFence(fencingCounterOf(RESOURCES.substring(number, number + 1)), token);
 		}
 
 	}

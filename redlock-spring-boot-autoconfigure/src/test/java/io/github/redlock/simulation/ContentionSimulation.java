@@ -11,9 +11,9 @@ import java.util.function.LongFunction;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
-import io.github.redlock.redis.ImmediateLockNode;
+import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.redis.ImmediateLockNode;
 import io.github.redlock.simulation.Oracle.Holder;
-import io.github.redlock.spi.LockRequest;
 import io.github.redlock.testing.Permits;
 
 /**

@@ -8,13 +8,13 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
 
-import io.github.redlock.redis.BatchingLockNode;
-import io.github.redlock.redis.ImmediateLockNode;
-import io.github.redlock.spi.LockCommand;
-import io.github.redlock.spi.LockRequest;
-import io.github.redlock.spi.Notifications;
-import io.github.redlock.spi.TimeSource.Cancellable;
-import io.github.redlock.spi.Vote;
+import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
+import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.node.NotificationSource;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.redis.BatchingLockNode;
+import io.github.redlock.internal.redis.ImmediateLockNode;
 
 import org.springframework.data.redis.RedisConnectionFailureException;
 
@@ -23,7 +23,7 @@ import org.springframework.data.redis.RedisConnectionFailureException;
  * keeps the order of its messages; what was sent on one that broke may be lost, or arrive
  * while its successor is in use.
  */
-class Link extends BatchingLockNode implements Notifications {
+class Link extends BatchingLockNode implements NotificationSource {
 
 	private static final long MAX_LATE_NANOS = Duration.ofSeconds(3).toNanos();
 

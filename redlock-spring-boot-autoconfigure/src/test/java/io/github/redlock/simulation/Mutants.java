@@ -2,7 +2,7 @@ package io.github.redlock.simulation;
 
 import java.util.List;
 
-import io.github.redlock.spi.HeldLock;
+import io.github.redlock.internal.scope.HeldLock;
 
 /**
  * Mistakes that a Redlock can make, each of them as a change to this one. Those that
@@ -10,57 +10,57 @@ import io.github.redlock.spi.HeldLock;
  */
 final class Mutants {
 
-	private static final String ACQUISITION = "core/Acquisition.java";
+	private static final String ACQUISITION = "internal/lock/Acquisition.java";
 
-	private static final String ATTEMPT = "core/Attempt.java";
+	private static final String ATTEMPT = "internal/lock/Attempt.java";
 
-	private static final String HEALTH = "core/NodeHealth.java";
+	private static final String HEALTH = "internal/quorum/NodeHealth.java";
 
-	private static final String RELEASES = "core/PendingReleases.java";
+	private static final String RELEASES = "internal/quorum/PendingReleases.java";
 
-	private static final String TIMEOUTS = "core/RequestTimeouts.java";
+	private static final String TIMEOUTS = "internal/quorum/RequestTimeouts.java";
 
-	private static final String HANDLE = "core/DefaultLockHandle.java";
+	private static final String HANDLE = "internal/lock/DefaultLockHandle.java";
 
-	private static final String REDLOCK = "core/DefaultRedlock.java";
+	private static final String REDLOCK = "internal/lock/DefaultRedlock.java";
 
-	private static final String ROUTINES = "core/Routines.java";
+	private static final String ROUTINES = "internal/lock/ScopedCallbacks.java";
 
-	private static final String BACKOFF = "core/Backoff.java";
+	private static final String BACKOFF = "internal/lock/Backoff.java";
 
-	private static final String RENEWAL = "core/Renewal.java";
+	private static final String RENEWAL = "internal/lock/Renewal.java";
 
-	private static final String ROUND = "core/VotingRound.java";
+	private static final String ROUND = "internal/quorum/VotingRound.java";
 
-	private static final String GROUP = "core/NodeGroup.java";
+	private static final String GROUP = "internal/quorum/NodeGroup.java";
 
-	private static final String QUEUE = "core/WaitQueue.java";
+	private static final String QUEUE = "internal/lock/WaitQueue.java";
 
-	private static final String PEER = "core/Peer.java";
+	private static final String PEER = "internal/membership/Peer.java";
 
-	private static final String MEMBERSHIP = "core/Membership.java";
+	private static final String MEMBERSHIP = "internal/membership/Membership.java";
 
-	private static final String TRANSFER = "core/FenceTransfer.java";
+	private static final String TRANSFER = "internal/membership/FencingCounterCopy.java";
 
-	private static final String LUA_ANNOUNCE = "redis/announce.lua";
+	private static final String LUA_ANNOUNCE = "internal/redis/script/announce.lua";
 
-	private static final String LUA_ACQUIRE = "redis/acquire.lua";
+	private static final String LUA_ACQUIRE = "internal/redis/script/acquire.lua";
 
-	private static final String LUA_UNCONTENDED = "redis/acquire-uncontended.lua";
+	private static final String LUA_UNCONTENDED = "internal/redis/script/acquire-uncontended.lua";
 
-	private static final String LUA_HOLDERS = "redis/holders.lua";
+	private static final String LUA_HOLDERS = "internal/redis/script/holders.lua";
 
-	private static final String LUA_QUEUE = "redis/queue.lua";
+	private static final String LUA_QUEUE = "internal/redis/script/queue.lua";
 
-	private static final String LUA_REQUEST = "redis/request.lua";
+	private static final String LUA_REQUEST = "internal/redis/script/request.lua";
 
-	private static final String LUA_EXTEND = "redis/extend.lua";
+	private static final String LUA_EXTEND = "internal/redis/script/extend.lua";
 
-	private static final String LUA_RELEASE = "redis/release.lua";
+	private static final String LUA_RELEASE = "internal/redis/script/release.lua";
 
-	private static final String HANDOFF = "core/Handoff.java";
+	private static final String HANDOFF = "internal/lock/Handoff.java";
 
-	private static final String TOKENS = "core/FencingTokens.java";
+	private static final String TOKENS = "internal/lock/FencingTokenGenerator.java";
 
 	/** What otherwise keeps tokens of one client far apart. */
 	private static final String LEARN_CLOCK = "this.behind.accumulateAndGet(token - this.wallClockMicros.getAsLong(), Math::max);";
@@ -95,7 +95,7 @@ final class Mutants {
 				.edit(LUA_HOLDERS, "math.max(lock.now + ttl, lock.expiry or 0)", "lock.now + ttl"),
 			Mutant.of("an extension uses another permit index")
 				.likelyFoundBy(4)
-				.edit("redis/VoteCall.java", "Integer.toString(request.index())",
+				.edit("internal/redis/script/VoteCall.java", "Integer.toString(request.index())",
 						"Integer.toString(request.index() + ((this.command == LockCommand.EXTEND) ? 1 : 0))"),
 			Mutant.of("a permit is handed off to a writer")
 				.edit(HANDOFF, "next.permits() == this.settings.permits()", "true"));
@@ -171,7 +171,7 @@ final class Mutants {
 				.edit(TOKENS, LEARN_CLOCK, ""),
 			Mutant.of("the nodes keep the first token of a block")
 				.likelyFoundBy(8)
-				.edit("redis/VoteCall.java", "request.token()", "request.firstToken()")
+				.edit("internal/redis/script/VoteCall.java", "request.token()", "request.firstToken()")
 				.edit(TOKENS, ALL_WANTED, "wanted")
 				.edit(TOKENS, LEARN_CLOCK, ""),
 			Mutant.of("nodes count the holders instead of checking permit indexes")
@@ -197,8 +197,8 @@ final class Mutants {
 				.likelyFoundBy(41)
 				.edit(ACQUISITION, "driftFactor()) - now > 0", "driftFactor()) - now != 0"),
 			Mutant.of("no drift")
-				.edit("core/Validity.java", "return (long) Math.ceil(ttl.toNanos() * driftFactor) + FIXED_DRIFT_NANOS;",
-						"return 0;"),
+				.edit("internal/lock/Validity.java",
+						"return (long) Math.ceil(ttl.toNanos() * driftFactor) + FIXED_DRIFT_NANOS;", "return 0;"),
 			Mutant.of("the wall clock instead of the monotonic one")
 				.edit(GROUP, "this.time = time;", "TimeSource real = time; this.time = time = new TimeSource() {"
 						+ " public long nanoTime() { return real.wallClockMicros() * 1000; }"
@@ -214,10 +214,10 @@ final class Mutants {
 				.edit(LUA_HOLDERS, "if redis.call('PTTL', lock.key) < ttl then", "if true then"),
 			// Quorum
 			Mutant.of("a quorum of N / 2")
-				.edit("core/Quorum.java", "return nodes / 2 + 1;", "return Math.max(nodes / 2, 1);"),
+				.edit("internal/quorum/Quorum.java", "return nodes / 2 + 1;", "return Math.max(nodes / 2, 1);"),
 			Mutant.of("a tie decides")
 				.likelyFoundBy(18)
-				.edit("core/Quorum.java", "return nodes / 2 + 1;", "return (nodes + 1) / 2;"),
+				.edit("internal/quorum/Quorum.java", "return nodes / 2 + 1;", "return (nodes + 1) / 2;"),
 			Mutant.of("answers count instead of grants")
 				.edit(ROUND, "return this.granted >=", "return this.granted + this.denied >="),
 			// Clean-up after an attempt
@@ -358,7 +358,7 @@ final class Mutants {
 				.edit(ACQUISITION, "else if (round.isUnreachable()) {",
 						"else if (round.isUnreachable()) { Objects.requireNonNull(null);"),
 			Mutant.of("a lost lock stays in use for ever")
-				.edit("core/ActiveLocks.java", "		this.held.remove(lock);\n", ""),
+				.edit("internal/lock/ActiveLocks.java", "		this.held.remove(lock);\n", ""),
 			Mutant.of("the timer survives the release").likelyFoundBy(2).edit(RENEWAL, "this.timer.cancel();", ""),
 			Mutant.of("a release deletes whatever is there")
 				.edit(LUA_RELEASE, "\tif locks[i].owned then", "if locks[i].exclusive then"),
@@ -382,18 +382,18 @@ final class Mutants {
 				.edit(HEALTH, "if (this.voting.compareAndSet(false, true)) {", "if (false) {"),
 			Mutant.of("releases behind an unknown script are not sent again, one by one")
 				.likelyFoundBy(795)
-				.edit("redis/Batch.java", "this.calls.size());",
+				.edit("internal/redis/Batch.java", "this.calls.size());",
 						"this.calls.size()).stream().map((call) -> (call.script == LockScript.RELEASE && !NodeErrors.isNoScript(this.replies.get(this.calls.indexOf(call)))) ? this.calls.get(this.firstPending) : call).toList();"),
 			Mutant.of("a release overtakes an acquisition that is sent again")
 				.likelyFoundBy(103)
-				.edit("redis/Batch.java", "Set<LockScript> loaded",
+				.edit("internal/redis/Batch.java", "Set<LockScript> loaded",
 						"Collections.reverse(pending()); Collections.reverse(this.replies.subList(this.firstPending, this.replies.size())); Set<LockScript> loaded"),
 			// Annotation
 			Mutant.of("reentry is shared across threads")
-				.edit("spi/ThreadHold.java", "ThreadLocal.withInitial(() -> new ArrayDeque<>(2));",
+				.edit("internal/scope/ThreadHold.java", "ThreadLocal.withInitial(() -> new ArrayDeque<>(2));",
 						"ThreadLocal.withInitial(java.util.Optional.of(new ArrayDeque<ThreadHold>())::get);"),
 			Mutant.of("a nested call waits for its own lock")
-				.edit("aop/LockedCall.java", "Hold hold = reenter(claim);", "Hold hold = null;"));
+				.edit("internal/aop/LockedCall.java", "Hold hold = reenter(claim);", "Hold hold = null;"));
 
 	/** Those that concern a change of the nodes. */
 	static final List<Mutant> CHANGES = List.of(
@@ -411,7 +411,8 @@ final class Mutants {
 				.edit(TRANSFER, "return onAll(behind,", "return onAll(List.of(),"),
 			Mutant.of("a new list has nothing to carry over")
 				.likelyFoundBy(3)
-				.edit("core/FenceSync.java", "allMatch(String::isEmpty)", "allMatch((marker) -> true)"),
+				.edit("internal/membership/FencingCounterSync.java", "allMatch(String::isEmpty)",
+						"allMatch((marker) -> true)"),
 			Mutant.of("a list is not kept until its renewal")
 				.edit(LUA_ANNOUNCE, "tonumber(ARGV[3])", "math.min(tonumber(ARGV[3]), 2000)"),
 			Mutant.of("a client begins beside others that it does not exclude")
@@ -430,15 +431,16 @@ final class Mutants {
 				.likelyFoundBy(6)
 				.edit(HANDOFF, "request.permits() != LockRequest.SHARED && ", ""),
 			Mutant.of("a swap does not check the previous value")
-				.edit("redis/swap.lua", "if not found and not lock.owned then",
+				.edit("internal/redis/script/swap.lua", "if not found and not lock.owned then",
 						"if conflicts(lock) and not found then"),
 			Mutant.of("a swap keeps the previous reader")
-				.edit("redis/swap.lua", "redis.call('ZREM', lock.key, previousMember)", ""),
+				.edit("internal/redis/script/swap.lua", "redis.call('ZREM', lock.key, previousMember)", ""),
 			Mutant.of("a resume does not need a quorum")
-				.edit("core/Resumption.java", "if (!round.isWon())",
+				.edit("internal/lock/Resumption.java", "if (!round.isWon())",
 						"if (round.votesOf(Vote.Granted.class).isEmpty())"),
 			Mutant.of("a detached lock is released")
-				.edit("core/Swap.java", "if (!round.isWon())", "if (!round.isWon() || value.startsWith(\"detached\"))"),
+				.edit("internal/lock/ValueSwap.java", "if (!round.isWon())",
+						"if (!round.isWon() || value.startsWith(\"detached\"))"),
 			Mutant.of("a detached handle stays valid")
 				.likelyFoundBy(4)
 				.edit(HANDLE, "this.state == State.HELD && this.renewal.remainingNanos() > 0",

@@ -19,7 +19,7 @@ import io.github.redlock.event.LockReleasedEvent;
 import io.github.redlock.event.NodeDownEvent;
 import io.github.redlock.event.NodeUpEvent;
 import io.github.redlock.event.RedlockEvent;
-import io.github.redlock.spi.RedlockObserver;
+import io.github.redlock.internal.event.RedlockObserver;
 import io.github.redlock.testing.Permits;
 
 import org.springframework.test.util.ReflectionTestUtils;

@@ -9,12 +9,12 @@ import java.util.Random;
 import java.util.function.LongConsumer;
 
 import io.github.redlock.RedlockListener;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.core.RedlockBuilder;
 import io.github.redlock.event.LockNotAcquiredEvent;
 import io.github.redlock.event.NodeErrorEvent;
 import io.github.redlock.event.RedlockEvent;
-import io.github.redlock.spi.TimeSource;
+import io.github.redlock.internal.concurrent.TimeSource;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.lock.RedlockAssembler;
 
 /**
  * A process: clocks of its own, pauses at any point, callers, and a connection to each
@@ -93,9 +93,9 @@ final class SimulatedProcess implements TimeSource {
 	}
 
 	/** What makes its client; the oracle is told of each attempt and each event. */
-	RedlockBuilder builder(Oracle oracle) {
+	RedlockAssembler builder(Oracle oracle) {
 		int[] attempt = new int[1];
-		return new RedlockBuilder().nodes(this.links).time(this).random(this.random).values(() -> {
+		return new RedlockAssembler().nodes(this.links).time(this).random(this.random).values(() -> {
 			String value = this + "-" + attempt[0]++;
 			oracle.attempt(this, value);
 			return value;

@@ -13,7 +13,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
 
-import io.github.redlock.redis.ScriptedRedis;
+import io.github.redlock.internal.redis.ScriptedRedis;
 
 /**
  * A Redis server that freezes, crashes, comes back, and whose clock is its own.

@@ -24,10 +24,10 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.LockReleaseException;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
-import io.github.redlock.aop.DistributedLockAdvisor;
+import io.github.redlock.internal.aop.DistributedLockAdvisor;
+import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.simulation.Oracle.Call;
 import io.github.redlock.simulation.Oracle.Holder;
-import io.github.redlock.spi.LockRequest;
 import io.github.redlock.testing.Permits;
 
 import org.springframework.aop.framework.ProxyFactory;

@@ -5,7 +5,7 @@ import java.util.List;
 import io.github.redlock.CurrentLock;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.testing.Warnings;
+import io.github.redlock.testing.LogCapture;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -148,7 +148,7 @@ class AutoConfigureRedlockTests {
 	@Test
 	void sliceWithoutTheLockIsWarnedOf() {
 		WithoutTheLock test = new WithoutTheLock();
-		List<String> log = Warnings.during(() -> {
+		List<String> log = LogCapture.during(() -> {
 			try {
 				new TestContextManager(WithoutTheLock.class).prepareTestInstance(test);
 			}

@@ -8,8 +8,6 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 import io.github.redlock.RedlockListener;
-import io.github.redlock.core.DefaultRedlock;
-import io.github.redlock.core.RedlockBuilder;
 import io.github.redlock.event.LockAcquiredEvent;
 import io.github.redlock.event.LockExtendedEvent;
 import io.github.redlock.event.LockLostEvent;
@@ -22,6 +20,8 @@ import io.github.redlock.event.NodeUpEvent;
 import io.github.redlock.event.QuorumLostEvent;
 import io.github.redlock.event.QuorumRegainedEvent;
 import io.github.redlock.event.RedlockEvent;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.lock.RedlockAssembler;
 
 /**
  * A set of {@link FakeLockNode fake nodes} that share one {@link VirtualTime}.
@@ -61,8 +61,8 @@ public final class FakeCluster {
 		});
 	}
 
-	public DefaultRedlock client(Consumer<RedlockBuilder> customizer) {
-		RedlockBuilder builder = new RedlockBuilder().nodes(this.nodes)
+	public DefaultRedlock client(Consumer<RedlockAssembler> customizer) {
+		RedlockAssembler builder = new RedlockAssembler().nodes(this.nodes)
 			.time(this.time)
 			.random(new Random(this.nextSeed++))
 			.commandTimeout(COMMAND_TIMEOUT);

@@ -12,21 +12,21 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-import io.github.redlock.redis.ImmediateLockNode;
-import io.github.redlock.redis.ScriptedRedis;
-import io.github.redlock.spi.Connecting;
-import io.github.redlock.spi.LockCommand;
-import io.github.redlock.spi.LockNode;
-import io.github.redlock.spi.LockRequest;
-import io.github.redlock.spi.Notifications;
-import io.github.redlock.spi.TimeSource.Cancellable;
-import io.github.redlock.spi.Vote;
+import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
+import io.github.redlock.internal.node.ConnectionAware;
+import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockNode;
+import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.node.NotificationSource;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.redis.ImmediateLockNode;
+import io.github.redlock.internal.redis.ScriptedRedis;
 
 /**
  * A node that runs the real Lua scripts in virtual time and supports fault injection.
  * {@link FakeLockNodeTests} verifies that it behaves like a Redis node.
  */
-public class FakeLockNode implements LockNode, Connecting, Notifications {
+public class FakeLockNode implements LockNode, ConnectionAware, NotificationSource {
 
 	private static final long WALL_CLOCK_MILLIS = 1_700_000_000_000L;
 
@@ -130,13 +130,13 @@ public class FakeLockNode implements LockNode, Connecting, Notifications {
 		return this;
 	}
 
-	/** Buffer replies until {@link #deliverUnread()} is called. */
-	public FakeLockNode leaveUnread() {
+	/** Buffer replies until {@link #deliverBufferedReplies()} is called. */
+	public FakeLockNode bufferReplies() {
 		this.leavingUnread = true;
 		return this;
 	}
 
-	public void deliverUnread() {
+	public void deliverBufferedReplies() {
 		this.unread.forEach(Runnable::run);
 		this.unread.clear();
 	}
@@ -232,7 +232,7 @@ public class FakeLockNode implements LockNode, Connecting, Notifications {
 	}
 
 	/** Delete the fencing counter of a resource. */
-	public void deleteFence(String resource) {
+	public void deleteFencingCounter(String resource) {
 		this.redis.delete(ImmediateLockNode.fenceKey(resource));
 	}
 
@@ -253,7 +253,7 @@ public class FakeLockNode implements LockNode, Connecting, Notifications {
 	}
 
 	/** Return the fencing counter, or zero if it does not exist. */
-	public long fenceOf(String resource) {
+	public long fencingCounterOf(String resource) {
 		String fence = this.redis.get(ImmediateLockNode.fenceKey(resource));
 		return (fence != null) ? Long.parseLong(fence) : 0;
 	}
@@ -273,7 +273,7 @@ public class FakeLockNode implements LockNode, Connecting, Notifications {
 	}
 
 	/** Throw the given error in the calling thread on the next acquire request. */
-	public FakeLockNode breakNextAcquisition(Error error) {
+	public FakeLockNode throwOnNextAcquire(Error error) {
 		this.acquisitionError = error;
 		return this;
 	}
@@ -313,7 +313,7 @@ public class FakeLockNode implements LockNode, Connecting, Notifications {
 	}
 
 	/** Throw the given error in the calling thread on the next extend request. */
-	public FakeLockNode breakNextExtension(Error error) {
+	public FakeLockNode throwOnNextExtend(Error error) {
 		this.extensionError = error;
 		return this;
 	}

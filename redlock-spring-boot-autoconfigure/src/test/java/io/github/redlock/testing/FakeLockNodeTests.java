@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
-import io.github.redlock.spi.LockNode;
-import io.github.redlock.spi.LockNodeContract;
-import io.github.redlock.spi.Vote;
+import io.github.redlock.internal.node.LockNode;
+import io.github.redlock.internal.node.LockNodeContract;
+import io.github.redlock.internal.node.Vote;
 
 /** Verifies that {@link FakeLockNode} satisfies the {@link LockNodeContract}. */
 class FakeLockNodeTests extends LockNodeContract {
@@ -56,13 +56,13 @@ class FakeLockNodeTests extends LockNodeContract {
 	}
 
 	@Override
-	protected long fenceOf(String resource) {
-		return this.node.fenceOf(resource);
+	protected long fencingCounterOf(String resource) {
+		return this.node.fencingCounterOf(resource);
 	}
 
 	@Override
-	protected void deleteFence(String resource) {
-		this.node.deleteFence(resource);
+	protected void deleteFencingCounter(String resource) {
+		this.node.deleteFencingCounter(resource);
 	}
 
 }

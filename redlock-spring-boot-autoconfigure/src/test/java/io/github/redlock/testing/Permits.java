@@ -3,7 +3,7 @@ package io.github.redlock.testing;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
-import io.github.redlock.spi.LockRequest;
+import io.github.redlock.internal.node.LockRequest;
 
 /**
  * Converts between the public options and the permit count of the protocol, in which

@@ -89,7 +89,7 @@ public final class RedisCluster implements AutoCloseable {
 	 * @param between an action that runs before the keys are migrated and again before
 	 * the slot is reassigned
 	 */
-	public void moveToTheSecond(int slot, Runnable between) {
+	public void migrateSlot(int slot, Runnable between) {
 		try (Jedis first = server(0).connect(); Jedis second = server(1).connect()) {
 			second.clusterSetSlotImporting(slot, first.clusterMyId());
 			first.clusterSetSlotMigrating(slot, second.clusterMyId());

@@ -65,7 +65,7 @@ public final class RedisServer implements AutoCloseable {
 		this.arguments = List.of(arguments);
 		this.defaultUser = new ArrayList<>(List.of("on", "nopass"));
 		this.defaultUser
-			.addAll(documentedRights(this.arguments.contains("--cluster-enabled") ? "clusterlocker" : "locker"));
+			.addAll(documentedAclRules(this.arguments.contains("--cluster-enabled") ? "clusterlocker" : "locker"));
 		if (this.arguments.contains("--appendonly")) {
 			// Redis 7.0 replays the AOF with the permissions of the default user.
 			this.defaultUser.add("+pexpireat");
@@ -175,7 +175,7 @@ public final class RedisServer implements AutoCloseable {
 	}
 
 	/** Return the documented ACL rules of the given user, excluding the password. */
-	public static List<String> documentedRights(String user) {
+	public static List<String> documentedAclRules(String user) {
 		String prefix = "user " + user + " on >secret ";
 		try (Stream<String> lines = Files.lines(Path.of("..", "docs", "reference", "acl.md"))) {
 			return lines.filter((line) -> line.startsWith(prefix))
@@ -233,7 +233,7 @@ public final class RedisServer implements AutoCloseable {
 			return;
 		}
 		try (Jedis jedis = connect()) {
-			List<String> documented = documentedRights("locker");
+			List<String> documented = documentedAclRules("locker");
 			List<String> denied = jedis.aclLog()
 				.stream()
 				.filter((entry) -> entry.getUsername().equals("default") && !entry.getReason().equals("auth"))

@@ -78,7 +78,7 @@ public final class TlsServers {
 	}
 
 	/** Start a server with both a plaintext port and a TLS port. */
-	public RedisServer startBeside(int tlsPort, KeyStore keyStore) throws Exception {
+	public RedisServer startWithPlaintextPort(int tlsPort, KeyStore keyStore) throws Exception {
 		Path keyFile = pem("key", "PRIVATE KEY", keyStore.getKey("redis", PASSWORD).getEncoded());
 		return new RedisServer(RedisServer.tlsArguments(tlsPort, certificateFile(keyStore), keyFile));
 	}
@@ -137,7 +137,7 @@ public final class TlsServers {
 	}
 
 	/** Create a client context that trusts only the given certificate. */
-	public static SSLContext trusting(KeyStore keyStore) throws Exception {
+	public static SSLContext clientContext(KeyStore keyStore) throws Exception {
 		TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
 		factory.init(trustStore(keyStore));
 		SSLContext context = SSLContext.getInstance("TLS");

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.concurrent.Executor;
 
-import io.github.redlock.spi.TimeSource;
+import io.github.redlock.internal.concurrent.TimeSource;
 
 /**
  * A deterministic, single-threaded {@link TimeSource}. Time passes only when a test

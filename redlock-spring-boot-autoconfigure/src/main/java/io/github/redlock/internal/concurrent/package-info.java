@@ -1,5 +1,5 @@
 /**
- * Threads and executors. Internal; not part of the public API.
+ * Clocks, timers, threads and executors.
  */
 @NullMarked
 package io.github.redlock.internal.concurrent;

@@ -1,0 +1,257 @@
+package io.github.redlock.internal.aop;
+
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import io.github.redlock.LockMode;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.annotation.LockFailurePolicy;
+import io.github.redlock.annotation.LockLossPolicy;
+import io.github.redlock.internal.aop.DistributedLockAttributes.Reactions;
+import io.github.redlock.internal.aop.key.AnnotatedMethod;
+import io.github.redlock.internal.aop.key.LockExpression;
+import io.github.redlock.internal.aop.key.LockKeyExpression;
+import io.github.redlock.internal.aop.key.MethodDescription;
+import io.github.redlock.internal.options.LockRules;
+import io.github.redlock.internal.options.LockRules.Violation;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.factory.NoSuchBeanDefinitionException;
+import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.annotation.MergedAnnotation;
+import org.springframework.format.datetime.standard.DurationFormatterUtils;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.interceptor.TransactionAttributeSource;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Reads and validates the attributes of one lock annotation.
+ *
+ * @param annotation the annotation
+ * @param method the method of the target class
+ * @param targetClass the class of the bean
+ * @param beanFactory resolves placeholders and bean names
+ */
+record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method method, Class<?> targetClass,
+		ConfigurableListableBeanFactory beanFactory) {
+
+	/** Matches a template, variable, quoted string, bean reference or type reference. */
+	private static final Pattern EXPRESSION = Pattern.compile("#[{\\p{L}_]|^['\"@]|^T\\(");
+
+	private static final Pattern NUMBER = Pattern.compile("[+-]?\\d+");
+
+	/**
+	 * Read all attributes.
+	 * @param primary the {@link Redlock} to use if the annotation does not name one
+	 * @throws io.github.redlock.RedlockConfigurationException if an attribute is invalid
+	 */
+	DistributedLockAttributes read(Supplier<Redlock> primary) {
+		ResultKind kind = ResultKind.of(this.method, this.targetClass);
+		List<LockKeyExpression> keys = Stream.of(this.annotation.getStringArray("key"))
+			.map((key) -> LockKeyExpression.parse(resolve("key", key), annotated()))
+			.toList();
+		String name = text("name");
+		if (EXPRESSION.matcher(name).find()) {
+			throw locked().invalid("name", name, "looks like an expression, but a name is literal text",
+					"Move the expression to key, as in name = \"job\", key = \"#id\"");
+		}
+		LockOptions.Builder options = options().name(name.isEmpty() ? locked().sectionName() : name);
+		if (keys.isEmpty()) {
+			name = name.isEmpty() ? locked().qualifiedName() : name;
+			locked().require("name", name, LockRules::resource);
+		}
+		boolean semaphore = this.annotation.getInt("permits") != 1 || !text("permitsString").isEmpty();
+		LockExpression permits = readPermits(options, semaphore);
+		String condition = text("condition");
+		String redlock = text("redlock");
+		return new DistributedLockAttributes(locked(), kind, keys, name,
+				condition.isEmpty() ? null : LockExpression.parse("condition", condition, annotated()), permits,
+				duration("ttl", LockRules::ttl).orElse(null), options.build(), reactions(kind),
+				this.annotation.getBoolean("releaseAfterTransaction") && !semaphore && !hasOwnTransaction(),
+				SingletonSupplier.of(() -> redlock(redlock, primary)));
+	}
+
+	private Redlock redlock(String name, Supplier<Redlock> primary) {
+		try {
+			return name.isEmpty() ? primary.get()
+					: BeanFactoryAnnotationUtils.qualifiedBeanOfType(this.beanFactory, Redlock.class, name);
+		}
+		catch (NoSuchBeanDefinitionException ex) {
+			if (name.isEmpty()) {
+				throw locked().unsuitable("there is no default Redlock bean: " + ex.getMessage(),
+						"Mark one Redlock bean as @Primary");
+			}
+			throw locked().invalid("redlock", name, "does not match a Redlock bean: " + ex.getMessage(),
+					"Use an existing bean name or qualifier, or configure redlock.sets." + name + ".nodes", ex);
+		}
+	}
+
+	/** Return whether the method suspends the transaction of its caller. */
+	private boolean hasOwnTransaction() {
+		return this.beanFactory.getBeanProvider(TransactionAttributeSource.class)
+			.stream()
+			.map((source) -> source.getTransactionAttribute(this.method, this.targetClass))
+			.filter(Objects::nonNull)
+			.map(TransactionDefinition::getPropagationBehavior)
+			.anyMatch((propagation) -> propagation == TransactionDefinition.PROPAGATION_REQUIRES_NEW
+					|| propagation == TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
+	}
+
+	private AnnotatedMethod annotated() {
+		return AnnotatedMethod.of(this.annotation, this.method, this.targetClass);
+	}
+
+	private MethodDescription locked() {
+		return annotated().locked();
+	}
+
+	private LockOptions.Builder options() {
+		LockOptions.Builder options = LockOptions.builder().autoExtend(this.annotation.getBoolean("autoExtend"));
+		duration("waitTime", LockRules::waitTime).ifPresent(options::waitTime);
+		Optional<Duration> holdAtLeast = duration("holdAtLeast", LockRules::holdAtLeast);
+		holdAtLeast.ifPresent(options::holdAtLeast);
+		duration("maxHold",
+				(maxHold) -> LockRules.maxHold(maxHold)
+					.or(() -> holdAtLeast.flatMap((minimum) -> LockRules.maxHold(maxHold, minimum))))
+			.ifPresent(options::maxHold);
+		return options;
+	}
+
+	/**
+	 * Apply the mode and a constant number of permits to the options.
+	 * @return the expression for the number of permits, or {@code null} if it is constant
+	 */
+	private @Nullable LockExpression readPermits(LockOptions.Builder options, boolean semaphore) {
+		LockMode mode = this.annotation.getEnum("mode", LockMode.class);
+		int number = this.annotation.getInt("permits");
+		String text = text("permitsString").strip();
+		String attribute = text.isEmpty() ? "permits" : "permitsString";
+		String value = text.isEmpty() ? String.valueOf(number) : text;
+		if (number != 1 && !text.isEmpty()) {
+			throw locked().invalid(attribute, text, "is set together with permits = " + number, "Remove one of them");
+		}
+		if (semaphore && mode == LockMode.READ) {
+			throw locked().invalid(attribute, value, "cannot be combined with LockMode.READ", "Remove one of them");
+		}
+		if ((semaphore || mode == LockMode.READ) && this.annotation.getStringArray("key").length > 1) {
+			throw locked().invalid(semaphore ? attribute : "mode", semaphore ? value : mode,
+					"cannot be combined with several keys", "Use a single key");
+		}
+		options.mode(mode);
+		if (EXPRESSION.matcher(value).find()) {
+			return LockExpression.parse(attribute, value, annotated());
+		}
+		locked().require(attribute, value, DistributedLockAttributes::checkPermits);
+		options.permits(Integer.parseInt(value));
+		return null;
+	}
+
+	private Reactions reactions(ResultKind kind) {
+		String fallback = text("fallback");
+		LockFailurePolicy onContention = this.annotation.getEnum("onContention", LockFailurePolicy.class);
+		if (onContention == LockFailurePolicy.DEFAULT && !fallback.isEmpty()) {
+			onContention = LockFailurePolicy.FALLBACK;
+		}
+		LockFailurePolicy onNoQuorum = this.annotation.getEnum("onNoQuorum", LockFailurePolicy.class);
+		List<LockFailurePolicy> policies = List.of(onContention, onNoQuorum);
+		return new Reactions(onContention, onNoQuorum,
+				policies.contains(LockFailurePolicy.SKIP) ? SkippedResult.of(this.method, this.targetClass, kind)
+						: null,
+				fallback(fallback, policies.contains(LockFailurePolicy.FALLBACK)),
+				this.annotation.getEnum("onLost", LockLossPolicy.class));
+	}
+
+	private @Nullable FallbackMethod fallback(String name, boolean used) {
+		if (used && name.isEmpty()) {
+			throw locked().invalid("fallback", name, "is required by the FALLBACK policy",
+					"Name a method of the same bean");
+		}
+		if (!used && !name.isEmpty()) {
+			throw locked().invalid("fallback", name, "would never be called",
+					"Remove onContention, set onNoQuorum to FALLBACK, or remove fallback");
+		}
+		if (!used) {
+			return null;
+		}
+		FallbackMethod fallback = FallbackMethod.find(name, this.method, this.targetClass);
+		if (!LockAnnotations.find(fallback.method(), this.targetClass).isEmpty()) {
+			throw locked().invalid("fallback", name, "is itself locked by a method-level or class-level annotation",
+					"Remove that annotation, or make the method protected to exclude it from a class-level annotation");
+		}
+		return fallback;
+	}
+
+	/** Read a string attribute, which may be omitted but must not be blank. */
+	private String text(String attribute) {
+		String written = this.annotation.getString(attribute);
+		String text = resolve(attribute, written);
+		if (!written.isEmpty() && text.isBlank()) {
+			throw locked().invalid(attribute, written, "is blank", "Specify a value or remove the attribute");
+		}
+		return text;
+	}
+
+	/** Read a duration from a numeric attribute or its string variant. */
+	private Optional<Duration> duration(String name, Function<Duration, Optional<Violation>> rule) {
+		long number = this.annotation.getLong(name);
+		String text = this.annotation.getString(name + "String");
+		if (number != DistributedLock.UNSET && !text.isEmpty()) {
+			throw locked().invalid(name + "String", text, "is set together with " + name + " = " + number,
+					"Remove one of them");
+		}
+		if (number == DistributedLock.UNSET && text.isEmpty()) {
+			return Optional.empty();
+		}
+		String attribute = text.isEmpty() ? name : name + "String";
+		Duration value = parseDuration(attribute, text.isEmpty() ? String.valueOf(number) : text);
+		locked().require(attribute, value, rule);
+		return Optional.of(value);
+	}
+
+	private Duration parseDuration(String attribute, String written) {
+		TimeUnit unit = this.annotation.getEnum("timeUnit", TimeUnit.class);
+		String text = resolve(attribute, written);
+		boolean plain = NUMBER.matcher(text).matches();
+		Duration value;
+		try {
+			value = plain ? Duration.of(Long.parseLong(text), unit.toChronoUnit())
+					: DurationFormatterUtils.detectAndParse(text);
+		}
+		catch (IllegalArgumentException | ArithmeticException ex) {
+			String what = plain ? "is out of range in " + unit : "is not a duration";
+			throw locked().invalid(attribute, written,
+					text.equals(written) ? what : "resolves to \"" + text + "\", which " + what,
+					"Use a value such as 10s, 500ms or PT10S", ex);
+		}
+		// A small number without a unit was probably meant as seconds.
+		long least = attribute.startsWith("waitTime") ? 100 : 1000;
+		if (plain && unit == TimeUnit.MILLISECONDS && value.toMillis() > 0 && value.toMillis() < least) {
+			throw locked().invalid(attribute, text, "means " + text + " milliseconds",
+					attribute.endsWith("String") ? "Add a unit, as in " + text + "s or " + text + "ms"
+							: "Add timeUnit = TimeUnit.SECONDS, or use " + attribute + "String = \"" + text + "ms\"");
+		}
+		return value;
+	}
+
+	private String resolve(String attribute, String text) {
+		try {
+			return Objects.requireNonNullElse(this.beanFactory.resolveEmbeddedValue(text), "");
+		}
+		catch (IllegalArgumentException ex) {
+			throw locked().invalid(attribute, text, "cannot be resolved: " + ex.getMessage(),
+					"Define the property or add a default value, as in ${some.property:value}", ex);
+		}
+	}
+
+}

@@ -1,0 +1,172 @@
+package io.github.redlock.internal.aop;
+
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockException;
+import io.github.redlock.annotation.LockLossPolicy;
+import io.github.redlock.internal.aop.key.MethodDescription;
+import io.micrometer.observation.ObservationRegistry;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.MethodClassKey;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Runs a method under its locks.
+ */
+final class DistributedLockInterceptor implements MethodInterceptor {
+
+	private final Supplier<Redlock> redlock;
+
+	private final ConfigurableListableBeanFactory beanFactory;
+
+	private final boolean enabled;
+
+	private final Map<MethodClassKey, List<DistributedLockAttributes>> attributes = new ConcurrentHashMap<>();
+
+	private final Supplier<ObservationRegistry> observationRegistry;
+
+	DistributedLockInterceptor(Supplier<Redlock> redlock, ConfigurableListableBeanFactory beanFactory,
+			boolean enabled) {
+		this.redlock = redlock;
+		this.beanFactory = beanFactory;
+		this.enabled = enabled;
+		this.observationRegistry = SingletonSupplier.of(() -> beanFactory.getBeanProvider(ObservationRegistry.class)
+			.getIfAvailable(() -> ObservationRegistry.NOOP));
+	}
+
+	@Override
+	public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
+		List<DistributedLockAttributes> declared = attributes(invocation);
+		DistributedLockAttributes first = declared.get(0);
+		try {
+			List<LockClaim> claims = declared.stream()
+				.filter((attributes) -> attributes.applyTo(invocation, this.beanFactory))
+				.map((attributes) -> LockClaim.of(attributes, invocation, this.beanFactory, this.enabled))
+				.toList();
+			if (claims.isEmpty()) {
+				return invocation.proceed();
+			}
+			ObservationRegistry registry = this.enabled ? this.observationRegistry.get() : ObservationRegistry.NOOP;
+			if (first.kind() == ResultKind.PUBLISHER) {
+				return ReactiveLocking.run(claims, invocation, registry);
+			}
+			LockedCall call = new LockedCall(claims, invocation, registry, null);
+			return (first.kind() == ResultKind.FUTURE)
+					? call.section().<@Nullable Object>observeFuture(() -> FutureLocking.run(call))
+					: call.section().<@Nullable Object, Throwable>observe(() -> runOnThisThread(call));
+		}
+		catch (IllegalArgumentException | IllegalStateException | RedlockException ex) {
+			return switch (first.kind()) {
+				case VALUE, ASYNC -> throw ex;
+				case FUTURE -> CompletableFuture.failedFuture(ex);
+				case PUBLISHER -> ReactiveLocking.failed(first.locked().method(), ex);
+			};
+		}
+	}
+
+	/**
+	 * Return the attributes of each lock annotation that applies to a method.
+	 * @throws io.github.redlock.RedlockConfigurationException if an annotation is invalid
+	 */
+	List<DistributedLockAttributes> attributes(Method called, Class<?> targetClass) {
+		// Behind another proxy, the called method may be that of an interface.
+		Method method = LockAnnotations.specific(called, targetClass);
+		MethodClassKey key = new MethodClassKey(method, targetClass);
+		// Not computeIfAbsent: reading can create beans that call locked methods.
+		List<DistributedLockAttributes> attributes = this.attributes.get(key);
+		if (attributes == null) {
+			attributes = LockAnnotations.findEffective(method, targetClass)
+				.stream()
+				.map((annotation) -> new AnnotationReader(annotation, method, targetClass, this.beanFactory)
+					.read(this.redlock))
+				.toList();
+			this.attributes.put(key, attributes);
+		}
+		return attributes;
+	}
+
+	/**
+	 * Return the attributes of the called method. The target may itself be a proxy, with
+	 * the annotation on its own class or on the called interface.
+	 */
+	private List<DistributedLockAttributes> attributes(MethodInvocation invocation) {
+		Method method = invocation.getMethod();
+		Object target = invocation.getThis();
+		Stream<Class<?>> types = (target != null)
+				? Stream.of(AopUtils.getTargetClass(target), target.getClass(), method.getDeclaringClass())
+				: Stream.of(method.getDeclaringClass());
+		return types.map((type) -> attributes(method, type))
+			.filter((attributes) -> !attributes.isEmpty())
+			.findFirst()
+			.orElseThrow(() -> new IllegalStateException(
+					"No @DistributedLock found for " + new MethodDescription(method) + "; the method was not run"));
+	}
+
+	private static @Nullable Object runOnThisThread(LockedCall call) throws Throwable {
+		try {
+			for (LockClaim claim = call.next(); claim != null; claim = call.next()) {
+				try {
+					call.acquired(claim, claim.acquire());
+				}
+				catch (LockNotAcquiredException ex) {
+					return call.notAcquired(claim, ex);
+				}
+			}
+			Object result = null;
+			Throwable error = null;
+			try {
+				result = LossInterrupt.watch(call, () -> finished(call, call.proceed()));
+			}
+			catch (Throwable ex) {
+				error = ex;
+			}
+			Throwable outcome = call.release(error);
+			if (outcome != null) {
+				throw outcome;
+			}
+			return result;
+		}
+		finally {
+			call.close();
+		}
+	}
+
+	/** Wait until the work behind the result has finished, and return the result. */
+	private static @Nullable Object finished(LockedCall call, @Nullable Object result) throws Throwable {
+		if (result != null && call.kind() == ResultKind.ASYNC) {
+			Future<?> work = (result instanceof CompletionStage<?> stage) ? stage.toCompletableFuture()
+					: (Future<?>) result;
+			try {
+				FutureLocking.await(work, call.locks(LockLossPolicy.values()));
+			}
+			finally {
+				if (!call.locks(LockLossPolicy.INTERRUPT).isEmpty()) {
+					// Has no effect on work that has finished.
+					work.cancel(true);
+				}
+			}
+		}
+		else if (result != null && call.method().method().getReturnType() == Object.class
+				&& ResultKind.isUnfinished(result)) {
+			throw new IllegalStateException(call.method() + " returned a " + result.getClass().getName()
+					+ ", whose work may continue without the lock; declare that return type instead of Object");
+		}
+		return result;
+	}
+
+}

@@ -1,0 +1,221 @@
+package io.github.redlock.internal.aop;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.annotation.LockLossPolicy;
+import io.github.redlock.internal.scope.HeldLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One call of a locked method that returns a future. The caller's future completes after
+ * the release; to cancel it cancels the waiting or the work.
+ */
+final class FutureLocking {
+
+	private static final Logger logger = LoggerFactory.getLogger(FutureLocking.class);
+
+	private static final Executor SAME_THREAD = Runnable::run;
+
+	private final LockedCall call;
+
+	private final CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
+
+	private volatile @Nullable Future<?> work;
+
+	private volatile boolean lost;
+
+	private FutureLocking(LockedCall call) {
+		this.call = call;
+	}
+
+	/**
+	 * Acquire or reenter the locks and then run the method.
+	 * @return the caller's future
+	 */
+	static CompletableFuture<@Nullable Object> run(LockedCall call) {
+		FutureLocking locking = new FutureLocking(call);
+		CompletionStage<@Nullable Object> unused = FutureLocking
+			.<@Nullable Object>then(locking.advance(), SAME_THREAD, locking::release)
+			.whenComplete(locking::complete);
+		locking.whenEnded(locking::cancelWork);
+		return locking.result;
+	}
+
+	/** Acquire the next lock, or run the method if all locks are held. */
+	private CompletionStage<@Nullable Object> advance() {
+		try {
+			LockClaim claim = this.call.next();
+			if (claim == null) {
+				cancelWhenLost(this.call.locks(LockLossPolicy.INTERRUPT));
+				return follow(LossInterrupt.watch(this.call, this.call::proceed));
+			}
+			CompletableFuture<LockHandle> acquisition = claim.acquireAsync();
+			whenEnded(() -> acquisition.cancel(false));
+			// Never run the method on the caller's thread, even if the lock is granted
+			// immediately: the method may wait for what the caller does next.
+			return then(acquisition, acquisition.defaultExecutor(), (lock, error) -> acquired(claim, lock, error));
+		}
+		catch (Throwable ex) {
+			return CompletableFuture.failedFuture(ex);
+		}
+	}
+
+	private CompletionStage<@Nullable Object> acquired(LockClaim claim, @Nullable LockHandle lock,
+			@Nullable Throwable error) throws Throwable {
+		if (error instanceof LockNotAcquiredException notAcquired) {
+			return follow(this.call.notAcquired(claim, notAcquired));
+		}
+		if (error != null) {
+			throw error;
+		}
+		this.call.acquired(claim, LockClaim.stubbed(lock, "acquireAsync; the method was not run"));
+		return this.result.isDone() ? this.result : advance();
+	}
+
+	private CompletionStage<@Nullable Object> release(@Nullable Object value, @Nullable Throwable error) {
+		return FutureLocking.<@Nullable Throwable>then(this.call.releaseAsync(error), SAME_THREAD,
+				(outcome, failure) -> {
+					Throwable thrown = (failure != null) ? failure : outcome;
+					if (thrown != null) {
+						throw thrown;
+					}
+					return CompletableFuture.completedFuture(value);
+				});
+	}
+
+	private void complete(@Nullable Object value, @Nullable Throwable error) {
+		this.call.close();
+		if (error != null) {
+			this.result.completeExceptionally(LockedCall.cause(error));
+		}
+		else {
+			this.result.complete(value);
+		}
+	}
+
+	private void whenEnded(Runnable action) {
+		CompletionStage<@Nullable Object> end = this.result;
+		end.whenComplete((value, error) -> action.run());
+	}
+
+	private void cancelWhenLost(List<LockHandle> locks) {
+		if (!locks.isEmpty()) {
+			LossWatch watch = new LossWatch(locks, () -> {
+				this.lost = true;
+				cancelWork();
+			});
+			whenEnded(watch::end);
+		}
+	}
+
+	/**
+	 * Follow a future to its end. One that is no stage cannot call back, and is waited
+	 * for on this thread, which may be blocked.
+	 */
+	private CompletionStage<@Nullable Object> follow(@Nullable Object returned) throws Throwable {
+		this.work = (returned instanceof Future<?> future) ? future : null;
+		cancelWork();
+		if (returned instanceof CompletionStage<?> stage) {
+			return stage.thenApply((value) -> value);
+		}
+		if (returned instanceof Future<?> future) {
+			return CompletableFuture.completedFuture(await(future, this.call.locks(LockLossPolicy.values())));
+		}
+		throw new IllegalStateException(this.call.method() + " returned null instead of a future");
+	}
+
+	/**
+	 * Wait until a future completes. An interrupt does not end the waiting as long as the
+	 * lock is valid, because the work goes on and needs it; the interrupt flag is set
+	 * again.
+	 * @throws LockLostException if this thread was interrupted, and the lock is over
+	 */
+	static @Nullable Object await(Future<?> future, List<LockHandle> locks) throws Throwable {
+		boolean interrupted = false;
+		try {
+			while (true) {
+				try {
+					return interrupted ? future.get(1, TimeUnit.SECONDS) : future.get();
+				}
+				catch (InterruptedException ex) {
+					interrupted = true;
+				}
+				catch (TimeoutException ex) {
+					logger.debug("Interrupted, but the work behind {} goes on under its lock", future);
+				}
+				if (locks.isEmpty()) {
+					throw new InterruptedException("Interrupted while waiting for a fallback");
+				}
+				locks.stream().filter((lock) -> !lock.isValid()).findFirst().ifPresent((lock) -> {
+					throw HeldLock.loss(lock);
+				});
+			}
+		}
+		catch (ExecutionException ex) {
+			throw LockedCall.cause(ex);
+		}
+		finally {
+			if (interrupted) {
+				Thread.currentThread().interrupt();
+			}
+		}
+	}
+
+	/**
+	 * Cancel the work if the caller has cancelled its future or the lock is lost. Called
+	 * after each of these events and after the start of the work, so that the last of
+	 * them sees the others.
+	 */
+	private void cancelWork() {
+		Future<?> work = this.work;
+		if (work != null && (this.lost || this.result.isCancelled())) {
+			try {
+				work.cancel(true);
+			}
+			catch (RuntimeException ex) {
+				logger.debug("The work cannot be cancelled; its lock is released when it ends", ex);
+			}
+		}
+	}
+
+	/**
+	 * Go on when a stage has ended, in one way or the other.
+	 */
+	private static <T extends @Nullable Object> CompletionStage<@Nullable Object> then(CompletionStage<T> stage,
+			Executor executor, Step<T> step) {
+		return stage.handleAsync((value, error) -> {
+			try {
+				return step.run(value, (error != null) ? LockedCall.cause(error) : null);
+			}
+			catch (Throwable ex) {
+				return CompletableFuture.<@Nullable Object>failedFuture(ex);
+			}
+		}, executor).thenCompose(Function.identity());
+	}
+
+	/**
+	 * What comes after a stage, with its value or its error.
+	 *
+	 * @param <T> the type of the value
+	 */
+	@FunctionalInterface
+	private interface Step<T extends @Nullable Object> {
+
+		CompletionStage<@Nullable Object> run(@Nullable T value, @Nullable Throwable error) throws Throwable;
+
+	}
+
+}

@@ -1,0 +1,178 @@
+package io.github.redlock.internal.aop;
+
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.internal.aop.key.AnnotatedMethod;
+import io.github.redlock.internal.aop.key.MethodDescription;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.aop.support.AopUtils;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.core.annotation.MergedAnnotation;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ConcurrentReferenceHashMap;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.util.ReflectionUtils.MethodFilter;
+
+/**
+ * Finds {@link DistributedLock}, wherever it may stand.
+ */
+public final class LockAnnotations {
+
+	private static final List<String> FRAMEWORK = Stream
+		.of("aop", "beans", "boot", "context", "core", "data", "http", "scheduling", "security", "transaction", "web")
+		.map((name) -> "org.springframework." + name + ".")
+		.toList();
+
+	private static final Map<Class<?>, Boolean> OCCURS = new ConcurrentReferenceHashMap<>();
+
+	private LockAnnotations() {
+	}
+
+	/**
+	 * Whether a class may have the annotation. Classes of the framework do not, and most
+	 * beans of a small application are such. The packages are named one by one, because
+	 * an application may lie below {@code org.springframework}, too.
+	 */
+	public static boolean isCandidate(Class<?> type) {
+		return FRAMEWORK.stream().noneMatch(type.getName()::startsWith)
+				&& AnnotationUtils.isCandidateClass(type, DistributedLock.class);
+	}
+
+	/**
+	 * Whether the annotation stands anywhere in a class or above it. Only such a class is
+	 * searched method by method, which takes much longer.
+	 */
+	private static boolean occursIn(Class<?> type) {
+		return OCCURS.computeIfAbsent(type, LockAnnotations::searchHierarchy);
+	}
+
+	private static boolean searchHierarchy(@Nullable Class<?> type) {
+		if (type == null || !AnnotationUtils.isCandidateClass(type, DistributedLock.class)) {
+			return false;
+		}
+		return isAnnotated(type)
+				|| Stream.of(ReflectionUtils.getDeclaredMethods(type)).anyMatch(LockAnnotations::isAnnotated)
+				|| searchHierarchy(type.getSuperclass())
+				|| Stream.of(type.getInterfaces()).anyMatch(LockAnnotations::searchHierarchy);
+	}
+
+	private static boolean isAnnotated(AnnotatedElement element) {
+		return MergedAnnotations.from(element).isPresent(DistributedLock.class);
+	}
+
+	/**
+	 * The methods of a class to which an annotation applies.
+	 */
+	public static Set<Method> lockedMethods(Class<?> type) {
+		return (isCandidate(type) && occursIn(type))
+				? MethodIntrospector.selectMethods(type, (MethodFilter) (method) -> !find(method, type).isEmpty())
+				: Set.of();
+	}
+
+	/**
+	 * Return all annotations that apply to a method, most specific first, including
+	 * inherited, composed and type-level annotations.
+	 */
+	static List<MergedAnnotation<DistributedLock>> find(Method method, Class<?> targetClass) {
+		if (!occursIn(targetClass) && !occursIn(method.getDeclaringClass())) {
+			return List.of();
+		}
+		Method specific = specific(method, targetClass);
+		// The method may come from a superclass that does not implement the interface.
+		Stream<Method> declared = ClassUtils.getAllInterfacesForClassAsSet(targetClass)
+			.stream()
+			.flatMap((type) -> Stream.of(type.getMethods()))
+			.filter((each) -> AnnotatedMethod.isImplementedBy(each, specific, targetClass));
+		return Stream
+			.concat(Stream.concat(Stream.of(specific), declared).flatMap(LockAnnotations::findOwn),
+					findOnClass(specific, targetClass))
+			.toList();
+	}
+
+	/**
+	 * Return the annotations that take effect, omitting duplicates and those that a more
+	 * specific declaration of the same lock overrides.
+	 * @throws io.github.redlock.RedlockConfigurationException if declarations conflict
+	 */
+	static List<MergedAnnotation<DistributedLock>> findEffective(Method method, Class<?> targetClass) {
+		List<MergedAnnotation<DistributedLock>> all = find(method, targetClass);
+		Map<List<Object>, MergedAnnotation<DistributedLock>> effective = new LinkedHashMap<>();
+		for (MergedAnnotation<DistributedLock> each : all) {
+			if (all.stream().noneMatch((other) -> identity(other).equals(identity(each)) && overrides(other, each))) {
+				MergedAnnotation<DistributedLock> earlier = effective
+					.putIfAbsent(List.of(identity(each), each.getString("condition")), each);
+				if (earlier != null
+						&& !Arrays.deepEquals(earlier.asMap().values().toArray(), each.asMap().values().toArray())) {
+					throw new MethodDescription(method)
+						.unsuitable(
+								"the same lock is declared with different attributes on " + earlier.getSource()
+										+ " and on " + each.getSource(),
+								"Declare the lock once, on the implementing method");
+				}
+			}
+		}
+		return List.copyOf(effective.values());
+	}
+
+	private static List<Object> identity(MergedAnnotation<DistributedLock> annotation) {
+		return List.of(annotation.getString("redlock"), annotation.getString("name"),
+				List.of(annotation.getStringArray("key")));
+	}
+
+	private static boolean overrides(MergedAnnotation<?> first, MergedAnnotation<?> second) {
+		if ((first.getSource() instanceof Method) != (second.getSource() instanceof Method)) {
+			return first.getSource() instanceof Method;
+		}
+		Class<?> type = declaringType(first);
+		Class<?> other = declaringType(second);
+		return !type.equals(other) && (other.isAssignableFrom(type) || (other.isInterface() && !type.isInterface()));
+	}
+
+	private static Class<?> declaringType(MergedAnnotation<?> annotation) {
+		Object source = Objects.requireNonNull(annotation.getSource());
+		return (source instanceof Method method) ? method.getDeclaringClass() : (Class<?>) source;
+	}
+
+	/**
+	 * Find type-level annotations, which apply to the public methods of the annotated
+	 * type and its subtypes, but not to methods that the annotated class inherits.
+	 */
+	private static Stream<MergedAnnotation<DistributedLock>> findOnClass(Method method, Class<?> targetClass) {
+		boolean ordinary = Modifier.isPublic(method.getModifiers()) && !Modifier.isStatic(method.getModifiers())
+				&& !method.isSynthetic() && !ReflectionUtils.isObjectMethod(method);
+		return MergedAnnotations.from(targetClass, SearchStrategy.TYPE_HIERARCHY)
+			.stream(DistributedLock.class)
+			.filter((annotation) -> ordinary && annotation.getSource() instanceof Class<?> annotated
+					&& (annotated.isAssignableFrom(method.getDeclaringClass()) || (annotated.isInterface() && Stream
+						.of(annotated.getMethods())
+						.anyMatch((declared) -> AnnotatedMethod.isImplementedBy(declared, method, targetClass)))));
+	}
+
+	/**
+	 * The method of the source code, with the names of its parameters; a proxy class has
+	 * only copies.
+	 */
+	static Method specific(Method method, Class<?> targetClass) {
+		return Proxy.isProxyClass(targetClass) ? method : AopUtils.getMostSpecificMethod(method, targetClass);
+	}
+
+	public static Stream<MergedAnnotation<DistributedLock>> findOwn(Method method) {
+		return MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY).stream(DistributedLock.class);
+	}
+
+}

@@ -1,0 +1,95 @@
+package io.github.redlock.internal.aop;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.github.redlock.LockHandle;
+import io.github.redlock.annotation.LockLossPolicy;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Interrupts a thread when its lock is lost, but never later than the work that the lock
+ * protects: the thread may belong to a pool and have gone on to something else. Shared by
+ * the nested methods of a thread, which has one interrupt flag.
+ */
+final class LossInterrupt {
+
+	private static final ThreadLocal<@Nullable LossInterrupt> CURRENT = new ThreadLocal<>();
+
+	private final Thread holder = Thread.currentThread();
+
+	/** What runs, each with whether its lock is lost. */
+	@GuardedBy("this")
+	private final Map<Work, Boolean> running = new HashMap<>();
+
+	/** Whether the thread had been interrupted before the first loss. */
+	@GuardedBy("this")
+	private boolean interruptedBefore;
+
+	/**
+	 * Run the work on the current thread, interrupted on a loss if the call wants that.
+	 */
+	static @Nullable Object watch(LockedCall call, Work work) throws Throwable {
+		List<LockHandle> locks = call.locks(LockLossPolicy.INTERRUPT);
+		if (locks.isEmpty()) {
+			return work.run();
+		}
+		LossInterrupt outer = CURRENT.get();
+		LossInterrupt interrupt = (outer != null) ? outer : new LossInterrupt();
+		CURRENT.set(interrupt);
+		interrupt.begin(work);
+		LossWatch watch = new LossWatch(locks, () -> interrupt.interrupt(work));
+		try {
+			return work.run();
+		}
+		finally {
+			watch.end();
+			interrupt.end(work);
+			if (outer == null) {
+				CURRENT.remove();
+			}
+		}
+	}
+
+	private synchronized void begin(Work work) {
+		this.running.put(work, false);
+	}
+
+	private synchronized void interrupt(Work work) {
+		if (this.running.containsKey(work)) {
+			if (!this.running.containsValue(true)) {
+				this.interruptedBefore = this.holder.isInterrupted();
+			}
+			this.running.put(work, true);
+			this.holder.interrupt();
+		}
+	}
+
+	/**
+	 * The work is over. Clear the interrupt flag, in case the work did not notice it,
+	 * unless an enclosing method has lost its lock, too, or the thread had been
+	 * interrupted before.
+	 */
+	private synchronized void end(Work work) {
+		boolean lost = Boolean.TRUE.equals(this.running.remove(work));
+		if (lost && this.running.containsValue(true)) {
+			this.holder.interrupt();
+		}
+		else if (lost && !this.interruptedBefore) {
+			Thread.interrupted();
+		}
+	}
+
+	/**
+	 * What the lock protects.
+	 */
+	@FunctionalInterface
+	interface Work {
+
+		@Nullable Object run() throws Throwable;
+
+	}
+
+}

@@ -1,0 +1,166 @@
+package io.github.redlock.internal.aop;
+
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.annotation.LockLossPolicy;
+import io.github.redlock.internal.scope.HeldLock;
+import io.micrometer.observation.ObservationRegistry;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+import reactor.util.context.ContextView;
+
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.MethodParameter;
+import org.springframework.core.ReactiveAdapter;
+
+/**
+ * Locked methods that return a publisher, and suspending functions, which look like one
+ * to an interceptor. Apart from the other kinds, so that Reactor need not be there.
+ */
+final class ReactiveLocking {
+
+	private ReactiveLocking() {
+	}
+
+	/** Return a publisher that locks and runs the method for each subscription. */
+	static Object run(List<LockClaim> claims, MethodInvocation invocation, ObservationRegistry registry) {
+		ReactiveAdapter adapter = adapter(claims.get(0).attributes().locked().method());
+		Flux<Object> locked = Flux.deferContextual((context) -> {
+			LockedCall call = new LockedCall(
+					claims.stream().map((claim) -> claim.withOuter(outer(claim, context))).toList(), invocation,
+					registry, context.getOrDefault(LockObservation.REACTOR_KEY, null));
+			Flux<Object> result = new Subscription(call, adapter).publisher();
+			return registry.isNoop() ? result : observed(result, call.section());
+		});
+		return adapter.fromPublisher(adapter.isMultiValue() ? locked : locked.singleOrEmpty());
+	}
+
+	/** Find the locks to reenter. Only the context counts, never the current thread. */
+	private static List<LockHandle> outer(LockClaim claim, ContextView context) {
+		return (claim.redlock() != null) ? claim.findIn(HeldLock.all(context.getOrDefault(HeldLock.class, null)))
+				: claim.outer();
+	}
+
+	private static Flux<Object> observed(Flux<Object> result, LockObservation section) {
+		return result.doOnError(section::failed)
+			.doOnTerminate(section::stop)
+			.doOnCancel(section::stop)
+			.contextWrite((inner) -> inner.put(LockObservation.REACTOR_KEY, section.observation()));
+	}
+
+	static Object failed(Method method, RuntimeException error) {
+		ReactiveAdapter adapter = adapter(method);
+		return adapter.fromPublisher(adapter.isMultiValue() ? Flux.error(error) : Mono.error(error));
+	}
+
+	/**
+	 * The adapter of what an interceptor sees: of a suspending function that is a Mono or
+	 * a Flux, which the proxy turns back.
+	 */
+	private static ReactiveAdapter adapter(Method method) {
+		Class<?> type = method.getReturnType();
+		if (KotlinDetector.isSuspendingFunction(method)) {
+			String result = new MethodParameter(method, -1).getParameterType().getName();
+			type = result.equals(ResultKind.COROUTINE_FLOW) ? Flux.class : Mono.class;
+		}
+		return Objects.requireNonNull(ResultKind.adapter(type), "checked at start-up");
+	}
+
+	/**
+	 * One subscription, which acquires its own locks.
+	 */
+	private static final class Subscription {
+
+		private final LockedCall call;
+
+		private final ReactiveAdapter adapter;
+
+		private final Sinks.Empty<Void> cancelled = Sinks.empty();
+
+		private Subscription(LockedCall call, ReactiveAdapter adapter) {
+			this.call = call;
+			this.adapter = adapter;
+		}
+
+		private Flux<Object> publisher() {
+			return Flux.defer(this::advance).doOnError((error) -> this.call.close()).doOnCancel(this::cancel);
+		}
+
+		/**
+		 * Stop the work and send the release immediately, because the subscriber may go
+		 * on to acquire the lock again before operators propagate its cancellation.
+		 */
+		private void cancel() {
+			this.cancelled.tryEmitEmpty();
+			this.call.close();
+		}
+
+		/** Acquire the next lock, or run the method if all locks are held. */
+		private Publisher<Object> advance() {
+			LockClaim claim = this.call.next();
+			if (claim == null) {
+				return work().onErrorResume(this::release).concatWith(Mono.defer(() -> release(null)));
+			}
+			CompletableFuture<LockHandle> acquisition = claim.acquireAsync();
+			// Reactor drops a lock that arrives after a cancellation, so record it here
+			// too.
+			CompletionStage<Void> unused = acquisition.thenAccept(
+					(lock) -> Optional.ofNullable(lock).ifPresent((granted) -> this.call.acquired(claim, granted)));
+			return Mono.fromFuture(acquisition)
+				.switchIfEmpty(Mono
+					.fromSupplier(() -> LockClaim.stubbed((LockHandle) null, "acquireAsync; the method was not run")))
+				.doOnNext((lock) -> this.call.acquired(claim, lock))
+				.<Publisher<Object>>map((lock) -> Flux.defer(this::advance))
+				.onErrorResume(LockNotAcquiredException.class, (error) -> Mono.just(notAcquired(claim, error)))
+				.flatMapMany(Function.identity());
+		}
+
+		private Flux<Object> work() {
+			Flux<Object> work = Flux.defer(() -> toPublisher(this.call::proceed))
+				.contextWrite((context) -> context.putNonNull(HeldLock.class,
+						this.call.bind(context.getOrDefault(HeldLock.class, null))))
+				.takeUntilOther(this.cancelled.asMono());
+			List<LockHandle> locks = this.call.locks(LockLossPolicy.INTERRUPT);
+			// Only completion of the other publisher cancels the work. The release then
+			// reports the loss.
+			return locks.isEmpty() ? work : work
+				.takeUntilOther(Mono.create((lost) -> lost.onDispose(new LossWatch(locks, lost::success)::end)));
+		}
+
+		private Publisher<Object> toPublisher(LossInterrupt.Work work) {
+			try {
+				return this.adapter.toPublisher(work.run());
+			}
+			catch (Throwable ex) {
+				return Flux.error(ex);
+			}
+		}
+
+		private Mono<Object> release(@Nullable Throwable error) {
+			return Mono.fromFuture(this.call.releaseAsync(error), true).flatMap(Mono::error);
+		}
+
+		private Publisher<Object> notAcquired(LockClaim claim, LockNotAcquiredException error) {
+			return toPublisher(() -> {
+				Object result = this.call.notAcquired(claim, error);
+				boolean suspending = KotlinDetector.isSuspendingFunction(this.call.method().method());
+				// The empty result of a skipped suspending function is a plain value.
+				return (result == null || result instanceof Publisher<?> || !suspending) ? result : Mono.just(result);
+			});
+		}
+
+	}
+
+}

@@ -1,0 +1,166 @@
+package io.github.redlock.internal.aop;
+
+import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+import io.github.redlock.LockLostException;
+import io.github.redlock.internal.scope.HeldLock;
+import io.github.redlock.internal.scope.Scopable;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import reactor.core.publisher.Mono;
+
+import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.core.ReactiveAdapter;
+import org.springframework.transaction.ConfigurableTransactionManager;
+import org.springframework.transaction.NoTransactionException;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.interceptor.BeanFactoryTransactionAttributeSourceAdvisor;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
+import org.springframework.transaction.reactive.TransactionSynchronization;
+import org.springframework.transaction.reactive.TransactionSynchronizationManager;
+
+/**
+ * Rolls back a transaction if a lock that surrounds it is known to be lost, and records
+ * commits so that a later {@link LockLostException} can report them.
+ * <p>
+ * As a listener of every blocking transaction manager that accepts listeners, it sees
+ * declarative and programmatic transactions. As advice directly inside the transaction
+ * advice, it covers {@code @Transactional} with any other manager, including reactive
+ * managers, whose listeners cannot access the Reactor context. The advice is inserted
+ * into existing proxies because no order value sorts after the default transaction order.
+ */
+public final class TransactionGuard
+		implements BeanPostProcessor, TransactionExecutionListener, MethodInterceptor, Serializable {
+
+	private static final long serialVersionUID = 1L;
+
+	@Override
+	public Object postProcessAfterInitialization(Object bean, String beanName) {
+		if (bean instanceof PlatformTransactionManager && bean instanceof ConfigurableTransactionManager manager) {
+			// The existing collection may be unmodifiable.
+			List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
+			listeners.add(this);
+			manager.setTransactionExecutionListeners(listeners);
+		}
+		if (bean instanceof Advised proxy && !proxy.isFrozen()) {
+			for (Advisor advisor : proxy.getAdvisors()) {
+				if (advisor instanceof BeanFactoryTransactionAttributeSourceAdvisor transactional) {
+					proxy.addAdvisor(proxy.indexOf(advisor) + 1,
+							new DefaultPointcutAdvisor(transactional.getPointcut(), this));
+				}
+			}
+		}
+		return bean;
+	}
+
+	@Override
+	public void beforeCommit(TransactionExecution transaction) {
+		findLoss(HeldLock.current()).ifPresent((loss) -> {
+			throw loss;
+		});
+	}
+
+	@Override
+	public void afterCommit(TransactionExecution transaction, @Nullable Throwable commitFailure) {
+		if (commitFailure == null && transaction.isNewTransaction() && !transaction.isReadOnly()) {
+			markCommitted(HeldLock.current());
+		}
+	}
+
+	@Override
+	public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
+		Object result;
+		Optional<LockLostException> loss;
+		try {
+			result = invocation.proceed();
+		}
+		finally {
+			// Also after an exception, which the rollback rules may exempt.
+			loss = findLoss(HeldLock.current()).filter((found) -> setRollbackOnly());
+		}
+		if (loss.isPresent()) {
+			throw loss.get();
+		}
+		return (result != null && ResultKind.isPublisher(invocation.getMethod())) ? Reactive.guard(result) : result;
+	}
+
+	/** Mark the method's transaction for rollback, and return whether there is one. */
+	private static boolean setRollbackOnly() {
+		try {
+			TransactionStatus status = TransactionAspectSupport.currentTransactionStatus();
+			status.setRollbackOnly();
+			return status.hasTransaction();
+		}
+		catch (NoTransactionException ex) {
+			return false;
+		}
+	}
+
+	private static Optional<LockLostException> findLoss(@Nullable HeldLock innermost) {
+		return HeldLock.all(innermost)
+			.stream()
+			.filter(HeldLock::guardsCommit)
+			.map(HeldLock::lock)
+			.filter(HeldLock::isLost)
+			.findFirst()
+			.map(HeldLock::loss);
+	}
+
+	private static void markCommitted(@Nullable HeldLock innermost) {
+		for (HeldLock held : HeldLock.all(innermost)) {
+			if (held.lock() instanceof Scopable lock) {
+				lock.markCommitted();
+			}
+		}
+	}
+
+	/**
+	 * Guards a reactive transaction. This is a separate class because Reactor is
+	 * optional.
+	 *
+	 * @param held the innermost lock of the chain
+	 * @param readOnly whether the transaction is read-only
+	 */
+	private record Reactive(HeldLock held, boolean readOnly) implements TransactionSynchronization {
+
+		static Object guard(Object result) {
+			ReactiveAdapter adapter = ResultKind.adapter(result.getClass());
+			if (adapter == null) {
+				return result;
+			}
+			Mono<?> register = Mono.deferContextual((context) -> !context.hasKey(HeldLock.class) ? Mono.empty()
+					: TransactionSynchronizationManager.forCurrentTransaction()
+						.filter((manager) -> manager.isActualTransactionActive() && manager.isSynchronizationActive())
+						.doOnNext((manager) -> manager.registerSynchronization(
+								new Reactive(context.get(HeldLock.class), manager.isCurrentTransactionReadOnly())))
+						.onErrorComplete(NoTransactionException.class));
+			Publisher<Object> work = adapter.toPublisher(result);
+			return adapter
+				.fromPublisher(adapter.isMultiValue() ? register.thenMany(work) : register.then(Mono.from(work)));
+		}
+
+		@Override
+		public Mono<Void> beforeCommit(boolean readOnly) {
+			return Mono.defer(() -> Mono.justOrEmpty(findLoss(this.held)).flatMap(Mono::error));
+		}
+
+		@Override
+		public Mono<Void> afterCompletion(int status) {
+			return (status == STATUS_COMMITTED && !this.readOnly) ? Mono.fromRunnable(() -> markCommitted(this.held))
+					: Mono.empty();
+		}
+
+	}
+
+}

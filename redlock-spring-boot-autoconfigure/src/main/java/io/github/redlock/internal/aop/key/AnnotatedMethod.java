@@ -1,0 +1,78 @@
+package io.github.redlock.internal.aop.key;
+
+import java.lang.reflect.Method;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.annotation.ScheduledLock;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.aop.support.AopUtils;
+import org.springframework.core.DefaultParameterNameDiscoverer;
+import org.springframework.core.ParameterNameDiscoverer;
+import org.springframework.core.annotation.MergedAnnotation;
+
+/**
+ * The method that an expression speaks of. Who wrote the expression saw the parameters of
+ * the declaration next to it; a class that implements it may give them other names, or
+ * the same names in another order.
+ *
+ * @param method the method of the target class, which runs
+ * @param declaration the method next to the annotation, whose parameter names count
+ * @param locked describes the method in error messages
+ */
+public record AnnotatedMethod(Method method, Method declaration, MethodDescription locked) {
+
+	static final ParameterNameDiscoverer PARAMETER_NAMES = new DefaultParameterNameDiscoverer();
+
+	public static AnnotatedMethod of(MergedAnnotation<DistributedLock> annotation, Method method,
+			Class<?> targetClass) {
+		MethodDescription locked = new MethodDescription(method,
+				annotation.getRoot().getType().equals(ScheduledLock.class));
+		Object source = annotation.getSource();
+		if (source instanceof Method declaration) {
+			return new AnnotatedMethod(method, declaration, locked);
+		}
+		// The annotation of a class or an interface speaks of the methods that it
+		// declares.
+		Method declaration = (source instanceof Class<?> type) ? Stream.of(type.getDeclaredMethods())
+			.filter((candidate) -> isImplementedBy(candidate, method, targetClass))
+			.findFirst()
+			.orElse(method) : method;
+		return new AnnotatedMethod(method, declaration, locked);
+	}
+
+	/**
+	 * Whether a call of one method runs the other one, also where the types of its
+	 * parameters were generic.
+	 */
+	public static boolean isImplementedBy(Method declared, Method method, Class<?> targetClass) {
+		return declared.getName().equals(method.getName()) && declared.getParameterCount() == method.getParameterCount()
+				&& !declared.isBridge() && (Arrays.equals(declared.getParameterTypes(), method.getParameterTypes())
+						|| AopUtils.getMostSpecificMethod(declared, targetClass).equals(method));
+	}
+
+	/**
+	 * The names of the parameters, empty if the class file does not have them.
+	 */
+	List<String> parameterNames() {
+		@Nullable String[] names = PARAMETER_NAMES.getParameterNames(this.declaration);
+		return (names != null) ? Arrays.stream(names).filter(Objects::nonNull).toList() : List.of();
+	}
+
+	/** Return the variables that an expression can use. */
+	List<String> variables() {
+		Stream<String> indexed = IntStream.range(0, this.method.getParameterCount())
+			.boxed()
+			.flatMap((i) -> Stream.of("p" + i, "a" + i));
+		return Stream.of(parameterNames().stream(), indexed, Stream.of("root", "this"))
+			.flatMap((names) -> names)
+			.map((name) -> "#" + name)
+			.toList();
+	}
+
+}

@@ -1,0 +1,98 @@
+package io.github.redlock.internal.aop.key;
+
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.MonthDay;
+import java.time.ZoneId;
+import java.time.temporal.Temporal;
+import java.time.temporal.TemporalAmount;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.UUID;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Converts values to lock keys. Only types whose equal values produce the same text in
+ * every JVM are supported; {@code toString()} does not guarantee that in general.
+ */
+public final class ResourceName {
+
+	static final String RULE = "Use a string, number, boolean, enum, UUID, java.time value, or a record of non-null"
+			+ " values of these types, for example #order.id";
+
+	/** Numbers with a text that is the same in each JVM. */
+	private static final Set<Class<?>> NUMBERS = Set.of(Long.class, Integer.class, Short.class, Byte.class,
+			BigInteger.class, Double.class, Float.class, BigDecimal.class);
+
+	/** Longer numbers are a mistake: written out, they would fill the memory. */
+	private static final int MAX_DIGITS = 1000;
+
+	private ResourceName() {
+	}
+
+	/**
+	 * The name that a value is.
+	 * @return the name, or {@code null} if the value is none
+	 */
+	public static @Nullable String of(@Nullable Object value) {
+		if (value == null) {
+			return null;
+		}
+		if (value instanceof CharSequence || value instanceof Character || value instanceof Boolean
+				|| value instanceof UUID || isTime(value)) {
+			return value.toString();
+		}
+		if (value instanceof Enum<?> constant) {
+			return constant.name();
+		}
+		if (value instanceof Record) {
+			return ofRecord(value);
+		}
+		return (value instanceof Number number) ? ofNumber(number) : null;
+	}
+
+	/**
+	 * Join the components with commas. Type and component names are omitted so that
+	 * renaming them does not change the key during a rolling deployment.
+	 */
+	private static @Nullable String ofRecord(Object value) {
+		RecordComponent[] components = value.getClass().getRecordComponents();
+		StringJoiner key = new StringJoiner(",");
+		for (RecordComponent component : components) {
+			Method accessor = component.getAccessor();
+			ReflectionUtils.makeAccessible(accessor);
+			String part = of(ReflectionUtils.invokeMethod(accessor, value));
+			if (part == null) {
+				return null;
+			}
+			key.add((components.length > 1) ? part.replace("\\", "\\\\").replace(",", "\\,") : part);
+		}
+		return key.toString();
+	}
+
+	private static boolean isTime(Object value) {
+		return value.getClass().getPackageName().equals("java.time") && (value instanceof Temporal
+				|| value instanceof TemporalAmount || value instanceof ZoneId || value instanceof MonthDay);
+	}
+
+	/**
+	 * The digits, without an exponent and without zeros at the end of a fraction: numbers
+	 * that are equal have the same name, whatever their type.
+	 */
+	private static @Nullable String ofNumber(Number number) {
+		boolean infinite = (number instanceof Double || number instanceof Float)
+				&& !Double.isFinite(number.doubleValue());
+		if (infinite || !NUMBERS.contains(number.getClass())) {
+			return null;
+		}
+		BigDecimal decimal = new BigDecimal(number.toString()).stripTrailingZeros();
+		boolean tooLong = Math.abs((long) decimal.scale()) > MAX_DIGITS || decimal.precision() > MAX_DIGITS;
+		return tooLong ? null : decimal.toPlainString();
+	}
+
+}

@@ -1,0 +1,7 @@
+/**
+ * The interceptor behind {@link io.github.redlock.annotation.DistributedLock}.
+ */
+@NullMarked
+package io.github.redlock.internal.aop;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,88 @@
+package io.github.redlock.internal.aop.validation;
+
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Optional;
+
+import io.github.redlock.internal.aop.LockAnnotations;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.factory.Aware;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ObjectUtils;
+
+/**
+ * Knows the methods that the container calls on the object itself, before its proxy is
+ * there or past it, so that a lock would not be taken.
+ */
+final class LifecycleMethods {
+
+	private static final List<String> ANNOTATIONS = List.of("jakarta.annotation.PostConstruct",
+			"jakarta.annotation.PreDestroy", "javax.annotation.PostConstruct", "javax.annotation.PreDestroy",
+			"org.springframework.beans.factory.annotation.Autowired",
+			"org.springframework.beans.factory.annotation.Value", "jakarta.inject.Inject", "javax.inject.Inject",
+			"jakarta.annotation.Resource", "javax.annotation.Resource");
+
+	private LifecycleMethods() {
+	}
+
+	/**
+	 * Why the container calls a method.
+	 * @param type the class of the bean
+	 * @param definition the merged definition of the bean, {@code null} if there is none
+	 * @return the reason, empty if it does not call the method
+	 */
+	static Optional<String> reason(Method method, Class<?> type, @Nullable BeanDefinition definition) {
+		MergedAnnotations annotations = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY);
+		return ANNOTATIONS.stream()
+			.filter(annotations::isPresent)
+			.findFirst()
+			.map((annotation) -> "it has @" + ClassUtils.getShortName(annotation))
+			.or(() -> callback(method, type).map((each) -> "it is one of " + each.getSimpleName()))
+			.or(() -> (method.getParameterCount() == 0 && definition instanceof AbstractBeanDefinition known)
+					? lifeCycle(method.getName(), type, known) : Optional.empty());
+	}
+
+	/**
+	 * The interface by which the container knows the method.
+	 */
+	private static Optional<Class<?>> callback(Method method, Class<?> type) {
+		// The annotation of a class does not mean the setters for parts of the container.
+		boolean own = LockAnnotations.findOwn(method).findAny().isPresent();
+		// By default, stop(Runnable) calls stop().
+		Method stop = ClassUtils.getMethodIfAvailable(type, "stop", Runnable.class);
+		boolean stops = method.getName().equals("stop") && stop != null
+				&& stop.getDeclaringClass().equals(SmartLifecycle.class);
+		return ClassUtils.getAllInterfacesForClassAsSet(type)
+			.stream()
+			.filter((each) -> each.equals(InitializingBean.class) || each.equals(DisposableBean.class)
+					|| (own && Aware.class.isAssignableFrom(each)) || (stops && each.equals(SmartLifecycle.class)))
+			.filter((each) -> ClassUtils.hasMethod(each, method.getName(), method.getParameterTypes()))
+			.findFirst();
+	}
+
+	/**
+	 * Whether the definition names the method, or the container finds it by its name.
+	 */
+	private static Optional<String> lifeCycle(String name, Class<?> type, AbstractBeanDefinition definition) {
+		if (ObjectUtils.containsElement(definition.getInitMethodNames(), name)) {
+			return Optional.of("it is the init method of the bean");
+		}
+		String[] names = definition.getDestroyMethodNames();
+		boolean closeable = AutoCloseable.class.isAssignableFrom(type);
+		boolean inferred = ObjectUtils.containsElement(names, AbstractBeanDefinition.INFER_METHOD)
+				|| (names == null && closeable);
+		String found = (closeable || ClassUtils.hasMethod(type, "close")) ? "close" : "shutdown";
+		boolean destroys = ObjectUtils.containsElement(names, name)
+				|| (inferred && !DisposableBean.class.isAssignableFrom(type) && name.equals(found));
+		return destroys ? Optional.of("it is the destroy method of the bean") : Optional.empty();
+	}
+
+}

@@ -1,0 +1,29 @@
+package io.github.redlock.internal.concurrent;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * A future whose {@code ...Async} methods use the callback executor.
+ *
+ * @param <T> what it completes with
+ */
+public final class CallbackFuture<T> extends CompletableFuture<T> {
+
+	private final Executor executor;
+
+	public CallbackFuture(Executor executor) {
+		this.executor = executor;
+	}
+
+	@Override
+	public <U> CompletableFuture<U> newIncompleteFuture() {
+		return new CallbackFuture<>(this.executor);
+	}
+
+	@Override
+	public Executor defaultExecutor() {
+		return this.executor;
+	}
+
+}

@@ -1,0 +1,122 @@
+package io.github.redlock.internal.concurrent;
+
+import java.time.Instant;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The default {@link TimeSource}: the clocks of the JVM, one timer thread for held locks
+ * and nodes, one for waiting callers, and a thread pool for user code. Thread-safe. A
+ * {@code DefaultRedlock} creates its own instance unless it is given a shared one.
+ *
+ * @since 0.1.0
+ */
+public final class SystemTimeSource implements TimeSource, AutoCloseable {
+
+	private static final long GROWTH_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+	private static final long MAX_CALLBACK_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+	private static final Logger logger = LoggerFactory.getLogger(SystemTimeSource.class);
+
+	private final ScheduledThreadPoolExecutor timer = thread("redlock-timer");
+
+	private final ScheduledThreadPoolExecutor waiters = thread("redlock-waiters");
+
+	private final ThreadPoolExecutor callbacks = DaemonThreads.cachedPool("redlock-callback-");
+
+	private final ThreadPoolExecutor overflow = new ThreadPoolExecutor(0, 1, 10, TimeUnit.SECONDS,
+			new LinkedBlockingQueue<>(), (task) -> DaemonThreads.create("redlock-overflow", task));
+
+	/**
+	 * Start no thread yet.
+	 */
+	public SystemTimeSource() {
+	}
+
+	private static ScheduledThreadPoolExecutor thread(String name) {
+		ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1,
+				(task) -> DaemonThreads.create(name, task), new ThreadPoolExecutor.DiscardPolicy());
+		thread.setRemoveOnCancelPolicy(true);
+		thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+		return thread;
+	}
+
+	private static Cancellable schedule(ScheduledThreadPoolExecutor thread, long delayNanos, Runnable task) {
+		Future<?> scheduled = thread.schedule(() -> runSafely(task), delayNanos, TimeUnit.NANOSECONDS);
+		return () -> scheduled.cancel(false);
+	}
+
+	private static void runSafely(Runnable task) {
+		try {
+			task.run();
+		}
+		catch (Throwable ex) {
+			logger.error("A scheduled task failed; the others go on", ex);
+		}
+	}
+
+	@Override
+	public long nanoTime() {
+		return System.nanoTime();
+	}
+
+	@Override
+	public long wallClockMicros() {
+		Instant now = Instant.now();
+		return TimeUnit.SECONDS.toMicros(now.getEpochSecond()) + now.getNano() / 1000;
+	}
+
+	@Override
+	public Cancellable schedule(long delayNanos, Runnable task) {
+		return schedule(this.timer, delayNanos, task);
+	}
+
+	/**
+	 * {@inheritDoc} If no thread is idle, the task briefly waits for one before the pool
+	 * grows. Otherwise, a burst of short tasks would start hundreds of threads.
+	 */
+	@Override
+	public void execute(Runnable task) {
+		if (!this.callbacks.getQueue().offer(task)) {
+			long deadline = nanoTime() + MAX_CALLBACK_DELAY_NANOS;
+			this.overflow.execute(() -> handOff(task, Math.min(deadline - nanoTime(), GROWTH_INTERVAL_NANOS)));
+		}
+	}
+
+	private void handOff(Runnable task, long waitNanos) {
+		try {
+			if (this.callbacks.getQueue().offer(task, waitNanos, TimeUnit.NANOSECONDS)) {
+				return;
+			}
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+		this.callbacks.execute(task);
+	}
+
+	@Override
+	public Cancellable scheduleForWaiter(long delayNanos, Runnable task) {
+		return schedule(this.waiters, delayNanos, task);
+	}
+
+	/**
+	 * Drop what is not due yet. What runs goes on.
+	 */
+	@Override
+	public void close() {
+		this.timer.shutdown();
+		this.waiters.shutdown();
+		// Not shut down: losses and failed acquisitions still have to be reported.
+		this.overflow.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
+		this.callbacks.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
+	}
+
+}

@@ -1,0 +1,184 @@
+package io.github.redlock.internal.event;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+import io.github.redlock.RedlockListener;
+import io.github.redlock.event.LockAcquiredEvent;
+import io.github.redlock.event.LockExtendedEvent;
+import io.github.redlock.event.LockLostEvent;
+import io.github.redlock.event.LockNotAcquiredEvent;
+import io.github.redlock.event.LockReleaseFailedEvent;
+import io.github.redlock.event.LockReleasedEvent;
+import io.github.redlock.event.NodeDownEvent;
+import io.github.redlock.event.NodeErrorEvent;
+import io.github.redlock.event.NodeListConflictEvent;
+import io.github.redlock.event.NodeUpEvent;
+import io.github.redlock.event.QuorumLostEvent;
+import io.github.redlock.event.QuorumRegainedEvent;
+import io.github.redlock.event.RedlockEvent;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Notifies listeners and observers. Each listener receives its events in order on the
+ * callback executor, so a blocked listener delays neither a lock nor another listener.
+ * Observers only record measurements and are called directly.
+ * <p>
+ * Thread-safe. May be called while holding the monitor of a lock.
+ */
+public final class EventDispatcher {
+
+	/** The number of undelivered events per listener above which only losses are kept. */
+	static final int CAPACITY = 10_000;
+
+	/** Listed explicitly because a native image may lack the permitted subclasses. */
+	static final List<Class<?>> EVENT_TYPES = List.of(LockAcquiredEvent.class, LockNotAcquiredEvent.class,
+			LockExtendedEvent.class, LockLostEvent.class, LockReleasedEvent.class, LockReleaseFailedEvent.class,
+			NodeErrorEvent.class, NodeDownEvent.class, NodeUpEvent.class, QuorumLostEvent.class,
+			QuorumRegainedEvent.class, NodeListConflictEvent.class);
+
+	private static final Logger logger = LoggerFactory.getLogger(EventDispatcher.class);
+
+	private final Map<Class<?>, List<Recipient>> recipients = new HashMap<>();
+
+	private final String nodeSet;
+
+	private final List<RedlockObserver> observers;
+
+	private final AtomicBoolean warned = new AtomicBoolean();
+
+	public EventDispatcher(String nodeSet, List<RedlockListener> listeners, Executor executor,
+			List<RedlockObserver> observers) {
+		this.nodeSet = nodeSet;
+		this.observers = observers;
+		for (RedlockListener listener : listeners) {
+			Recipient recipient = new Recipient(listener, executor);
+			for (Class<?> type : EVENT_TYPES) {
+				if (listener.supportsEventType(type.asSubclass(RedlockEvent.class))) {
+					this.recipients.computeIfAbsent(type, (first) -> new ArrayList<>()).add(recipient);
+				}
+			}
+		}
+	}
+
+	/**
+	 * Queue an event for the listeners that support its type.
+	 * @param factory creates the event from the name of the node set; called at most
+	 * once, on a callback thread
+	 */
+	public <E extends RedlockEvent> void fire(Class<E> type, Function<String, E> factory) {
+		List<Recipient> interested = this.recipients.get(type);
+		if (interested != null) {
+			LazyEvent event = new LazyEvent(this.nodeSet, factory);
+			interested.forEach((recipient) -> recipient.submit(event, type != LockLostEvent.class));
+		}
+	}
+
+	public boolean isObserved() {
+		return !this.observers.isEmpty();
+	}
+
+	/**
+	 * Call the observers. An exception affects neither the lock nor other observers.
+	 */
+	public void observe(Consumer<RedlockObserver> observation) {
+		for (RedlockObserver observer : this.observers) {
+			try {
+				observation.accept(observer);
+			}
+			catch (RuntimeException | Error ex) {
+				if (this.warned.compareAndSet(false, true)) {
+					logger.warn(
+							"Failed to record lock metrics; locks are not affected. Further failures are not logged",
+							ex);
+				}
+			}
+		}
+	}
+
+	/** Defers the cost of an event, such as a stack trace, until its first delivery. */
+	private static final class LazyEvent {
+
+		private final String nodeSet;
+
+		private final Function<String, ? extends RedlockEvent> factory;
+
+		private @Nullable RedlockEvent event;
+
+		private LazyEvent(String nodeSet, Function<String, ? extends RedlockEvent> factory) {
+			this.nodeSet = nodeSet;
+			this.factory = factory;
+		}
+
+		private synchronized RedlockEvent get() {
+			if (this.event == null) {
+				this.event = this.factory.apply(this.nodeSet);
+			}
+			return this.event;
+		}
+
+	}
+
+	private static final class Recipient {
+
+		private final RedlockListener listener;
+
+		private final Executor executor;
+
+		/** Completes when the most recently submitted event has been delivered. */
+		private CompletionStage<?> last = CompletableFuture.completedFuture(true);
+
+		private int pending;
+
+		private long dropped;
+
+		private Recipient(RedlockListener listener, Executor executor) {
+			this.listener = listener;
+			this.executor = executor;
+		}
+
+		private synchronized void submit(LazyEvent event, boolean droppable) {
+			if (this.pending < CAPACITY || !droppable) {
+				this.pending++;
+				this.last = this.last.thenRunAsync(() -> deliver(event), this.executor);
+			}
+			else if (++this.dropped == 1) {
+				logger.warn(
+						"Listener {} is {} events behind. New events other than lock losses are dropped until it catches up."
+								+ " Move slow work to another thread",
+						name(), CAPACITY);
+			}
+		}
+
+		private void deliver(LazyEvent event) {
+			try {
+				this.listener.onEvent(event.get());
+			}
+			catch (Throwable ex) {
+				logger.warn("Listener {} failed; the lock is not affected", name(), ex);
+			}
+			synchronized (this) {
+				if (--this.pending == 0 && this.dropped > 0) {
+					logger.info("Listener {} has caught up; {} events were dropped", name(), this.dropped);
+					this.dropped = 0;
+				}
+			}
+		}
+
+		private String name() {
+			return this.listener.getClass().getName();
+		}
+
+	}
+
+}

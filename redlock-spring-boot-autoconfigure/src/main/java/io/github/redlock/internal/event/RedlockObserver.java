@@ -1,0 +1,87 @@
+package io.github.redlock.internal.event;
+
+import java.time.Duration;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.internal.node.Vote;
+
+/**
+ * Internal hook for metrics. Unlike a listener, an observer is called synchronously,
+ * possibly on an I/O thread or while a monitor is held, so it must be thread-safe and
+ * must not block. Exceptions are logged once and ignored.
+ *
+ * @since 0.1.0
+ */
+public interface RedlockObserver {
+
+	/**
+	 * Return the observer for one client. Called once when the client is built.
+	 * @param name the name of the node set
+	 * @return this observer by default
+	 */
+	default RedlockObserver forClient(String name) {
+		return this;
+	}
+
+	/**
+	 * Record a successful acquisition.
+	 * @param name the lock name, or an empty string
+	 * @param lock the lock
+	 * @param took the duration of the acquisition
+	 * @param queued the part of that duration spent in the local wait queue
+	 */
+	default void acquired(String name, LockHandle lock, Duration took, Duration queued) {
+	}
+
+	/**
+	 * Record a failed acquisition.
+	 * @param name the lock name, or an empty string
+	 * @param reason the reason for the failure
+	 * @param took the duration of the acquisition
+	 * @param queued the part of that duration spent in the local wait queue
+	 */
+	default void notAcquired(String name, LockNotAcquiredException.Reason reason, Duration took, Duration queued) {
+	}
+
+	/**
+	 * Record an extension attempt that did not reach a quorum.
+	 * @param name the lock name, or an empty string
+	 */
+	default void extensionFailed(String name) {
+	}
+
+	/**
+	 * Record the end of a lock.
+	 * @param name the lock name, or an empty string
+	 * @param end how the lock ended
+	 * @param held how long the lock was held
+	 */
+	default void ended(String name, End end, Duration held) {
+	}
+
+	/**
+	 * Record a failed request to a node.
+	 * @param node the name of the node
+	 * @param reason the kind of failure
+	 */
+	default void nodeFailed(String node, Vote.Failed.Reason reason) {
+	}
+
+	/**
+	 * How a lock ended.
+	 */
+	enum End {
+
+		/** The lock was released on a quorum or handed off to a waiter in this JVM. */
+		RELEASED,
+
+		/** No quorum confirmed the release. */
+		UNCONFIRMED,
+
+		/** The lock was lost before its release. */
+		LOST
+
+	}
+
+}

@@ -1,0 +1,218 @@
+package io.github.redlock.internal.lock;
+
+import java.math.BigInteger;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+
+import io.github.redlock.internal.concurrent.Nanos;
+import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.quorum.Lease;
+import io.github.redlock.internal.quorum.NodeGroup;
+import io.github.redlock.internal.quorum.VotingRound;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt to win a lease. It sends the request, interprets the votes, and undoes a
+ * partial grant. Guarded by the monitor of its {@link Acquisition}, except for
+ * {@link #recordNotification}.
+ */
+final class Attempt {
+
+	/** The first round, or the second one if the token had to be raised. */
+	volatile VotingRound round;
+
+	private final VotingRound firstRound;
+
+	/** The nodes whose first vote has been carried into the second round. */
+	private final BitSet followedUp = new BitSet(0);
+
+	private final NodeGroup nodes;
+
+	/** One bit for each node that has sent a notification since this attempt began. */
+	private final AtomicLong notifiedBy = new AtomicLong();
+
+	private volatile int suggestedIndex;
+
+	private boolean rolledBack;
+
+	private boolean released;
+
+	/** Read the clock, but send nothing yet. */
+	Attempt(NodeGroup nodes, LockRequest request, VotingRound.Owner owner) {
+		this.nodes = nodes;
+		Lease lease = new Lease(request, nodes.time.nanoTime(), nodes.guards.size());
+		this.round = new VotingRound(nodes.quorum, LockCommand.ACQUIRE, request, lease, lease.requestedAt, owner);
+		this.firstRound = this.round;
+	}
+
+	/**
+	 * Undo the grants and stay in the queue. Nodes that failed or have not responded are
+	 * included, because they may have set the keys.
+	 */
+	void rollBack() {
+		VotingRound rollback = this.nodes.open(LockCommand.ROLLBACK, this.round.request, this.round.lease, null);
+		for (int node = 0; node < this.nodes.guards.size(); node++) {
+			if (!isRejection(this.firstRound.voteOf(node))) {
+				this.nodes.sendTo(node, rollback);
+			}
+		}
+		this.rolledBack = true;
+	}
+
+	/** Undo the grants and leave the queue on all nodes. Has no effect if repeated. */
+	void release() {
+		if (this.round.request.ticket() != null && !this.released) {
+			this.nodes.releaseInBackground(this.round.lease);
+		}
+		else if (!this.released && !this.rolledBack) {
+			rollBack();
+		}
+		this.released = true;
+	}
+
+	private static boolean isRejection(@Nullable Vote vote) {
+		return vote instanceof Vote.Held || vote instanceof Vote.Taken;
+	}
+
+	void recordNotification(int node, int index) {
+		if (index > 0 && index <= this.round.request.permits()) {
+			this.suggestedIndex = index;
+		}
+		this.notifiedBy.accumulateAndGet(1L << node, (nodes, added) -> nodes | added);
+	}
+
+	/** Return whether a node that rejected this attempt has since asked for a retry. */
+	boolean isNotified() {
+		long notified = this.notifiedBy.get();
+		return notified != 0 && IntStream.range(0, this.nodes.guards.size())
+			.anyMatch((node) -> (notified & (1L << node)) != 0 && isRejection(this.firstRound.voteOf(node)));
+	}
+
+	/** Return whether a quorum reports the same holder, so the vote was not split. */
+	boolean hasOtherWinner() {
+		List<String> holders = this.firstRound.votesOf(Vote.Held.class).stream().map(Vote.Held::holder).toList();
+		return holders.stream()
+			.anyMatch(
+					(holder) -> !holder.isEmpty() && Collections.frequency(holders, holder) >= this.nodes.quorum.size);
+	}
+
+	/** Return the owner whose keys prevented a quorum, or {@code null} if unknown. */
+	@Nullable String blockingOwner() {
+		List<String> owners = this.firstRound.votesOf(Vote.Held.class).stream().map(Vote.Held::owner).toList();
+		return owners.stream()
+			.filter((owner) -> !owner.isEmpty() && Collections.frequency(owners, owner) > this.nodes.quorum.tolerated)
+			.findFirst()
+			.orElse(null);
+	}
+
+	/** Return the number of nodes on which it was this caller's turn. */
+	int countEligible() {
+		return count(Vote.Granted.class) + count(Vote.Stale.class) + count(Vote.Taken.class);
+	}
+
+	private int count(Class<? extends Vote> kind) {
+		return this.firstRound.votesOf(kind).size();
+	}
+
+	/** Return the highest fencing counter that a node has reported, or 0. */
+	long highestToken() {
+		return this.firstRound.votesOf(Vote.Stale.class).stream().mapToLong(Vote.Stale::highest).max().orElse(0);
+	}
+
+	/** Return whether a higher token or another permit index could win a quorum. */
+	boolean isCorrectable() {
+		return countEligible() >= this.nodes.quorum.size
+				&& (highestToken() > 0 || pickFreeIndex(this.round.votesOf(Vote.Taken.class)) > 0);
+	}
+
+	/**
+	 * Return the permit index for the next attempt. If no index is free on all nodes that
+	 * reported theirs, the waiter relies on a random one of them.
+	 */
+	int nextIndex() {
+		int index = this.round.request.index();
+		if (index > 0 && this.suggestedIndex > 0 && this.suggestedIndex != index) {
+			return this.suggestedIndex;
+		}
+		List<Vote.Taken> votes = this.round.votesOf(Vote.Taken.class);
+		int free = pickFreeIndex(votes);
+		if (free == 0 && !votes.isEmpty()) {
+			free = pickFreeIndex(List.of(votes.get(this.nodes.random.nextInt(votes.size()))));
+		}
+		return (free > 0) ? free : index;
+	}
+
+	/** Return a random index that is free according to all votes, or 0. */
+	private int pickFreeIndex(List<Vote.Taken> votes) {
+		BigInteger taken = votes.stream().map(Vote.Taken::bitmap).reduce(BigInteger.ZERO, BigInteger::or);
+		int[] free = IntStream.rangeClosed(1, votes.isEmpty() ? 0 : this.round.request.permits())
+			.filter((index) -> !taken.testBit(index))
+			.toArray();
+		return (free.length > 0) ? free[this.nodes.random.nextInt(free.length)] : 0;
+	}
+
+	/** Return whether a quorum has set the keys but rejected the token as too low. */
+	boolean needsHigherToken() {
+		return this.round == this.firstRound && this.round.isReserved() && !this.round.isWon();
+	}
+
+	/**
+	 * Start a second round that stores a higher token while the keys are held. Unlike a
+	 * new attempt, it cannot be overtaken by clients that lock other resources with the
+	 * same fencing counter. Validity still counts from the first round.
+	 */
+	void raiseToken(FencingTokenGenerator tokens, VotingRound.Owner owner) {
+		LockRequest request = this.round.request;
+		Lease lease = this.round.lease;
+		tokens.learn(highestToken());
+		lease.request = request.withTokens(tokens.next(request.block()), request.block());
+		this.round = new VotingRound(this.nodes.quorum, LockCommand.EXTEND, lease.request, lease, this.round.start,
+				owner);
+	}
+
+	/**
+	 * Send the second round to each node that has set the keys. A node counts only if its
+	 * counter was below the new token at that time.
+	 */
+	void continueSecondRound() {
+		for (int node = 0; this.round != this.firstRound && node < this.nodes.guards.size(); node++) {
+			Vote vote = this.firstRound.voteOf(node);
+			if (vote == null || this.followedUp.get(node)) {
+				continue;
+			}
+			this.followedUp.set(node);
+			if (vote instanceof Vote.Granted
+					|| (vote instanceof Vote.Stale stale && stale.highest() < this.round.request.firstToken())) {
+				this.nodes.sendTo(node, this.round);
+			}
+			else {
+				this.round.vote(node, (vote instanceof Vote.Stale) ? Vote.Missing.INSTANCE : vote,
+						this.nodes.time.nanoTime());
+			}
+		}
+	}
+
+	void detach() {
+		this.firstRound.detach();
+		this.round.detach();
+	}
+
+	/** Return when a quorum will be free if no holder extends or releases the lock. */
+	long nanosUntilFree() {
+		long[] free = new long[this.nodes.guards.size()];
+		for (int i = 0; i < free.length; i++) {
+			Vote vote = this.round.voteOf(i);
+			free[i] = (vote == null || vote instanceof Vote.Failed) ? Nanos.FOREVER
+					: (vote instanceof Vote.Held held) ? Nanos.of(held.remaining()) : 0;
+		}
+		Arrays.sort(free);
+		return free[this.nodes.quorum.size - 1];
+	}
+
+}

@@ -1,0 +1,133 @@
+package io.github.redlock.internal.lock;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+
+import io.github.redlock.LockLostException;
+import io.github.redlock.LockMode;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockNotAcquiredException.Reason;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import io.github.redlock.internal.concurrent.StackReserve;
+import io.github.redlock.internal.options.LockRules;
+import io.github.redlock.internal.scope.HeldLock;
+import io.github.redlock.internal.scope.ThreadHold;
+
+/**
+ * The {@link Lock} view of a resource. It has no state of its own: each successful call
+ * creates a {@link ThreadHold}, which {@link #unlock()} finds by client, name and mode.
+ */
+final class DefaultLock implements Lock {
+
+	private final Id id;
+
+	private final LockOptions options;
+
+	DefaultLock(Redlock redlock, String name, LockOptions options) {
+		if (options.waitTime().isPresent()) {
+			throw new IllegalArgumentException("waitTime = " + LockRules.format(options.waitTime().get())
+					+ " cannot be an option of a Lock; use tryLock(time, unit) to limit the wait");
+		}
+		this.id = new Id(redlock, LockRules.require("name", name, LockRules::resource),
+				options.mode().orElse(LockMode.EXCLUSIVE));
+		this.options = LockRules.renewedByDefault(options, redlock);
+	}
+
+	static ReadWriteLock readWrite(Redlock redlock, String name, LockOptions options) {
+		if (options.mode().isPresent() || options.permits().isPresent()) {
+			throw new IllegalArgumentException("mode and permits cannot be options of a ReadWriteLock; remove them");
+		}
+		return new Pair(new DefaultLock(redlock, name, options.toBuilder().mode(LockMode.READ).build()),
+				new DefaultLock(redlock, name, options));
+	}
+
+	@Override
+	public void lock() {
+		enter(LockRules.FOREVER, false);
+	}
+
+	@Override
+	public void lockInterruptibly() throws InterruptedException {
+		enterInterruptibly(LockRules.FOREVER);
+	}
+
+	@Override
+	public boolean tryLock() {
+		return enter(Duration.ZERO, false);
+	}
+
+	@Override
+	public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
+		return enterInterruptibly(Duration.ofNanos(unit.toNanos(Math.max(time, 0))));
+	}
+
+	private boolean enterInterruptibly(Duration waitTime) throws InterruptedException {
+		if (Thread.interrupted()) {
+			throw new InterruptedException();
+		}
+		try {
+			return enter(waitTime, true);
+		}
+		catch (LockNotAcquiredException ex) {
+			if (ex.getReason() == Reason.INTERRUPTED && Thread.interrupted()) {
+				throw new InterruptedException(ex.getMessage());
+			}
+			throw ex;
+		}
+	}
+
+	private boolean enter(Duration waitTime, boolean interruptible) {
+		StackReserve.check();
+		Redlock redlock = this.id.redlock;
+		ThreadHold hold = ThreadHold.reenter(redlock, List.of(this.id.name), this.options);
+		if (hold == null) {
+			hold = redlock
+				.tryAcquire(this.id.name,
+						this.options.toBuilder().waitTime(waitTime).interruptible(interruptible).build())
+				.map((lock) -> ThreadHold.first(redlock, lock))
+				.orElse(null);
+		}
+		if (hold == null) {
+			return false;
+		}
+		hold.bind(this.id);
+		if (hold.locks().get(0) instanceof DefaultLockHandle lock) {
+			lock.ownedBy(Thread.currentThread());
+		}
+		return true;
+	}
+
+	@Override
+	public void unlock() {
+		ThreadHold hold = ThreadHold.find(this.id);
+		if (hold == null) {
+			throw new IllegalMonitorStateException(
+					"Thread '" + Thread.currentThread().getName() + "' has not locked " + this);
+		}
+		if (hold.exit(HeldLock::release) instanceof LockLostException loss) {
+			throw loss;
+		}
+	}
+
+	@Override
+	public Condition newCondition() {
+		throw new UnsupportedOperationException("A distributed lock does not support conditions");
+	}
+
+	@Override
+	public String toString() {
+		return "'" + this.id.name + "' (" + this.id.mode + ")";
+	}
+
+	private record Id(Redlock redlock, String name, LockMode mode) {
+	}
+
+	private record Pair(Lock readLock, Lock writeLock) implements ReadWriteLock {
+	}
+
+}

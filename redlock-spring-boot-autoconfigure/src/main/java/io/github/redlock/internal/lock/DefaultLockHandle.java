@@ -1,0 +1,649 @@
+package io.github.redlock.internal.lock;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.github.redlock.LockAttempt;
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
+import io.github.redlock.LockMode;
+import io.github.redlock.LockReleaseException;
+import io.github.redlock.RedlockException;
+import io.github.redlock.RedlockStatus.LockStatus;
+import io.github.redlock.event.LockAcquiredEvent;
+import io.github.redlock.event.LockExtendedEvent;
+import io.github.redlock.event.LockLostEvent;
+import io.github.redlock.event.LockReleaseFailedEvent;
+import io.github.redlock.event.LockReleasedEvent;
+import io.github.redlock.internal.concurrent.CallerContext;
+import io.github.redlock.internal.concurrent.Nanos;
+import io.github.redlock.internal.concurrent.StackReserve;
+import io.github.redlock.internal.event.RedlockObserver;
+import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.options.LockRules;
+import io.github.redlock.internal.quorum.Lease;
+import io.github.redlock.internal.quorum.NodeGroup;
+import io.github.redlock.internal.quorum.VotingRound;
+import io.github.redlock.internal.scope.Scopable;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One lock as its holder sees it: held, then either lost or released. {@link Renewal}
+ * keeps it alive.
+ * <p>
+ * The state changes in the monitor. {@link #isValid()} does without it and reads the
+ * clock: it must be right even if no other thread ever ran again.
+ * <p>
+ * The file is long because {@link LockHandle} has many short methods, each in a blocking
+ * and an asynchronous form.
+ */
+final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, ActiveLocks.Holder {
+
+	private static final Logger logger = LoggerFactory.getLogger(DefaultLockHandle.class);
+
+	private static final AtomicLong ids = new AtomicLong();
+
+	/** Runs the callbacks of the holder. */
+	final CallerContext caller;
+
+	/** Identifies this lock in events without revealing its value. */
+	private final long id = ids.incrementAndGet();
+
+	private final LockContext client;
+
+	private final NodeGroup nodes;
+
+	/** The round that won the lease. */
+	private final VotingRound votes;
+
+	private final List<String> resources;
+
+	private final long token;
+
+	private final LockSettings settings;
+
+	private final List<VotingRound> attempts;
+
+	private final Renewal renewal;
+
+	private final LossFuture lost = new LossFuture();
+
+	/** Completes when the lock has ended, with the loss or release failure, if any. */
+	private final CompletableFuture<@Nullable RedlockException> released = new CompletableFuture<>();
+
+	private volatile State state = State.HELD;
+
+	private volatile @Nullable LockLostException loss;
+
+	private volatile boolean committed;
+
+	private volatile boolean downgraded;
+
+	private volatile boolean detached;
+
+	private volatile boolean scoped;
+
+	DefaultLockHandle(LockContext client, VotingRound votes, List<String> resources, Duration ttl, long heldSince,
+			LockSettings settings, List<VotingRound> attempts, CallerContext caller) {
+		this.client = client;
+		this.nodes = client.nodes();
+		this.votes = votes;
+		this.resources = resources;
+		this.token = votes.lease.token();
+		this.settings = settings;
+		this.attempts = attempts;
+		this.caller = caller;
+		this.renewal = new Renewal(this, client, votes.lease, ttl, heldSince, settings);
+	}
+
+	/**
+	 * Make the lock known. The timer comes last: it could end the lock before it has
+	 * begun.
+	 */
+	void start() {
+		this.nodes.events.fire(LockAcquiredEvent.class,
+				(set) -> new LockAcquiredEvent(set, this.id, this.resources, optionalToken()));
+		this.client.active().began(this);
+		synchronized (this) {
+			this.renewal.schedule();
+			this.renewal.healing.start(this.votes);
+		}
+		logger.debug("Locked {}: {}", this.resources, this.votes);
+	}
+
+	@Override
+	public List<String> resources() {
+		return this.resources;
+	}
+
+	@Override
+	public String value() {
+		return this.votes.request.value();
+	}
+
+	@Override
+	public Duration ttl() {
+		return this.renewal.ttl;
+	}
+
+	@Override
+	public int permits() {
+		return (mode() == LockMode.READ) ? 1 : this.settings.permits();
+	}
+
+	@Override
+	public LockMode mode() {
+		return (this.downgraded || this.settings.permits() == LockRequest.SHARED) ? LockMode.READ : LockMode.EXCLUSIVE;
+	}
+
+	@Override
+	public List<LockAttempt> attempts() {
+		return this.attempts.stream().map(VotingRound::snapshot).toList();
+	}
+
+	@Override
+	public boolean isValid() {
+		return this.state == State.HELD && this.renewal.remainingNanos() > 0;
+	}
+
+	@Override
+	public Duration remainingValidity() {
+		long nanos = this.renewal.remainingNanos();
+		return (this.state == State.HELD && nanos > 0) ? Duration.ofNanos(nanos) : Duration.ZERO;
+	}
+
+	@Override
+	public long fencingToken() {
+		if (this.downgraded || this.settings.permits() != 1) {
+			throw new IllegalStateException(
+					"The lock on " + this.resources + " has no fencing token: others hold it at the"
+							+ " same time, and a store that compares tokens would refuse all but the last of them");
+		}
+		if (!this.votes.request.isFenced()) {
+			throw new IllegalStateException(
+					"There are no fencing tokens: they are switched off (redlock.fencing.enabled=false)");
+		}
+		return this.token;
+	}
+
+	@Override
+	public CompletionStage<LockLostException> lost() {
+		return this.lost;
+	}
+
+	@Override
+	public void ensureValid() {
+		if (isValid()) {
+			return;
+		}
+		StackReserve.check();
+		synchronized (this) {
+			if (this.state == State.HELD && this.renewal.checkHeld()) {
+				return;
+			}
+		}
+		throw ended();
+	}
+
+	/** Return the exception for using this lock after it was lost or released. */
+	private RuntimeException ended() {
+		LockLostException first = this.loss;
+		return (first != null) ? forCaller(first)
+				: new IllegalStateException("The lock on " + this.resources + (this.detached
+						? " was detached; resume it with its reference" : " was already released; acquire it again"));
+	}
+
+	@Override
+	public void lose(String how, @Nullable Throwable cause) {
+		lose(how, cause, true);
+	}
+
+	private synchronized void lose(String how, @Nullable Throwable cause, boolean release) {
+		if (this.state == State.HELD) {
+			endAsLost(how, cause, release);
+		}
+	}
+
+	private synchronized void endAsLost(String how, @Nullable Throwable cause, boolean release) {
+		// Before the state: a thread that sees that the lock is lost must find out how.
+		LockLostException error = recordLoss(how, cause);
+		this.state = State.LOST;
+		try {
+			this.renewal.stop();
+			reportLoss(error);
+			if (release) {
+				this.nodes.releaseInBackground(this.votes.lease);
+			}
+			resumeWaiters();
+		}
+		finally {
+			this.client.active().ended(this);
+			this.released.complete(error);
+		}
+	}
+
+	@Override
+	public boolean isAutoExtended() {
+		return this.settings.autoExtend();
+	}
+
+	@Override
+	public void revoke() {
+		lose("it was still held when the test ended", null, true);
+	}
+
+	@Override
+	public void abandon(boolean release) {
+		lose("the Redlock was closed; " + (release ? "its keys are released, although its holder may still be at work"
+				: "its keys expire by themselves"), null, release);
+	}
+
+	private LockLostException recordLoss(String how, @Nullable Throwable cause) {
+		LockLostException error = new LockLostException(this.resources,
+				"Lost the lock on " + this.resources + ": " + how, cause);
+		this.loss = error;
+		return error;
+	}
+
+	private void reportLoss(LockLostException error) {
+		// First: work under this lock may wait for nothing else.
+		this.caller.execute(() -> this.lost.lose(error));
+		logger.warn("{}", error.getMessage());
+		this.nodes.events.fire(LockLostEvent.class,
+				(set) -> new LockLostEvent(set, this.id, this.resources, optionalToken(), error));
+		observeEnd(RedlockObserver.End.LOST);
+	}
+
+	/**
+	 * The loss as an exception of the calling thread; its cause shows where it was found.
+	 */
+	LockLostException forCaller(LockLostException first) {
+		return new LockLostException(first.getResources(),
+				first.getMessage() + (this.committed
+						? ". A transaction has already committed under this lock, so a retry would repeat its work"
+						: ""),
+				first, this.committed);
+	}
+
+	@Override
+	public void markCommitted() {
+		this.committed = true;
+	}
+
+	@Override
+	public LockHandle extend(Duration ttl) {
+		checkExtension(ttl);
+		try {
+			return extendedOrThrow(this.nodes.time.await(() -> this.renewal.extend(ttl)));
+		}
+		catch (ExecutionException ex) {
+			throw new IllegalStateException(ex.getCause());
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			throw new RedlockException("Interrupted while extending the lock on " + this.resources, ex);
+		}
+	}
+
+	@Override
+	public CompletableFuture<LockHandle> extendAsync(Duration ttl) {
+		checkExtension(ttl);
+		return this.renewal.extend(ttl).thenApplyAsync(this::extendedOrThrow, this.caller);
+	}
+
+	private void checkExtension(Duration ttl) {
+		StackReserve.check();
+		Validity.check(ttl, this.settings.driftFactor());
+		this.nodes.ttls.warnIfAboveQuarantine("TTL", ttl);
+	}
+
+	private LockHandle extendedOrThrow(boolean extended) {
+		if (extended) {
+			return this;
+		}
+		ensureValid();
+		throw ended();
+	}
+
+	/**
+	 * A downgrade is an extension as a reader. An exclusive key protects a reader too, so
+	 * the lock stays valid however many nodes have converted their key.
+	 */
+	@Override
+	public LockHandle downgrade() {
+		StackReserve.check();
+		if (permits() != 1 || this.resources.size() > 1) {
+			throw new IllegalStateException("Cannot downgrade the lock on " + this.resources
+					+ ": only an exclusive lock on a single resource can become a read lock");
+		}
+		CompletableFuture<Boolean> confirmed;
+		synchronized (this) {
+			ensureValid();
+			this.downgraded = true;
+			this.votes.lease.request = this.votes.lease.request.downgraded();
+			confirmed = this.renewal.extend(ttl());
+		}
+		resumeWaiters();
+		try {
+			return extendedOrThrow(this.nodes.time.await(confirmed));
+		}
+		catch (ExecutionException ex) {
+			throw new IllegalStateException(ex.getCause());
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			return this;
+		}
+	}
+
+	@Override
+	public void markScoped() {
+		this.scoped = true;
+	}
+
+	/** Release this lock instead of renewing it once the given thread has terminated. */
+	void ownedBy(Thread thread) {
+		markScoped();
+		this.renewal.owner = thread;
+	}
+
+	@Override
+	public String detach() {
+		StackReserve.check();
+		if (this.scoped) {
+			throw new IllegalStateException("Cannot detach the lock on " + this.resources
+					+ " because it is released when its scope ends. Obtain the lock with acquire or tryAcquire instead");
+		}
+		Duration keep;
+		String reference;
+		synchronized (this) {
+			ensureValid();
+			keep = timeToStayDetached();
+			reference = describe(keep).format(this.client.values().get());
+			this.detached = true;
+			this.state = State.RELEASING;
+			this.client.active().keyListener.keysRemain(keep, true);
+			this.renewal.stop();
+		}
+		VotingRound round = ValueSwap.run(this.nodes, this.votes.lease, LockReference.valueOf(reference), keep);
+		if (!round.isWon()) {
+			endAsLost("no quorum of nodes confirmed that it was detached (" + round + ")", round.lastError(), true);
+			throw ended();
+		}
+		resumeWaiters();
+		endRelease(null);
+		return reference;
+	}
+
+	/** Return one TTL, adjusted to the remaining maximum and minimum hold times. */
+	private Duration timeToStayDetached() {
+		Duration maxHold = this.settings.maxHold();
+		long nanos = Math.min(ttl().toNanos(), (maxHold != null) ? Nanos.of(maxHold.minus(heldFor())) : Nanos.FOREVER);
+		return Duration.ofMillis(Math.max(Math.max(nanos / 1_000_000, 1), timeToKeep(Duration.ZERO).toMillis()));
+	}
+
+	private LockReference describe(Duration keep) {
+		LockRequest request = this.votes.lease.request.withTtl(ttl());
+		long now = this.nodes.time.wallClockMicros();
+		return new LockReference(request.isFenced() ? request.withTokens(this.token, 1) : request,
+				Math.max(now - heldFor().toNanos() / 1000, 0), now + keep.toMillis() * 1000,
+				this.settings.holdAtLeast(), this.settings.maxHold());
+	}
+
+	@Override
+	public void extended() {
+		Duration remaining = remainingValidity();
+		this.client.active().keyListener.keysRemain(remaining, false);
+		this.nodes.events.fire(LockExtendedEvent.class,
+				(set) -> new LockExtendedEvent(set, this.id, this.resources, optionalToken(), remaining));
+	}
+
+	@Override
+	public boolean release(Duration rest) {
+		this.nodes.ttls.warnIfAboveQuarantine("holdAtLeast", LockRules.require("rest", rest, LockRules::holdAtLeast));
+		return wasValidOrThrow(releaseAndWait(rest));
+	}
+
+	@Override
+	public CompletableFuture<Boolean> releaseAsync() {
+		return releaseThen(DefaultLockHandle::wasValidOrThrow);
+	}
+
+	/**
+	 * An unconfirmed release is reported to listeners and the log, and not thrown.
+	 */
+	@Override
+	public void close() {
+		if (releaseAndWait(Duration.ZERO) instanceof LockLostException first) {
+			throw forCaller(first);
+		}
+	}
+
+	private static boolean wasValidOrThrow(@Nullable RedlockException problem) {
+		if (problem instanceof LockReleaseException first) {
+			throw new LockReleaseException(first.getResources(), first.getAttempt(), String.valueOf(first.getMessage()),
+					first);
+		}
+		return problem == null;
+	}
+
+	/**
+	 * Release the lock and, unless the release is asynchronous, wait for the nodes.
+	 * @return the loss or the unconfirmed release to report to the holder, if any
+	 */
+	@Nullable RedlockException releaseAndWait(Duration keep) {
+		try {
+			StackReserve.check();
+		}
+		catch (StackOverflowError ex) {
+			// The lock must not be renewed forever.
+			this.caller.execute(() -> beginRelease(timeToKeep(keep)));
+			throw ex;
+		}
+		beginRelease(timeToKeep(keep));
+		if (this.settings.asyncRelease()) {
+			return this.loss;
+		}
+		this.nodes.time.join(this.released);
+		return this.released.join();
+	}
+
+	/**
+	 * Release without waiting.
+	 * @param next gets what {@link #releaseAndWait} would return, on the callback
+	 * executor
+	 */
+	<T> CompletableFuture<T> releaseThen(Function<@Nullable RedlockException, T> next) {
+		try {
+			StackReserve.check();
+			beginRelease(timeToKeep(Duration.ZERO));
+			if (this.settings.asyncRelease()) {
+				LockLostException known = this.loss;
+				return CompletableFuture.supplyAsync(() -> next.apply(known), this.caller);
+			}
+		}
+		catch (StackOverflowError ex) {
+			this.caller.execute(() -> beginRelease(timeToKeep(Duration.ZERO)));
+		}
+		return this.released.thenApplyAsync(next, this.caller);
+	}
+
+	/** Run a non-blocking action when the lock has been released or lost. */
+	void whenEnded(Runnable action) {
+		CompletionStage<@Nullable RedlockException> ended = this.released;
+		ended.thenRun(action);
+	}
+
+	@Override
+	public void discard() {
+		beginRelease(Duration.ZERO);
+	}
+
+	/**
+	 * How much longer the nodes have to keep the keys: what the holder asks for, or what
+	 * is left of holdAtLeast, plus the drift, in whole milliseconds.
+	 */
+	private Duration timeToKeep(Duration wanted) {
+		long left = Math.max(
+				this.renewal.heldSince + Nanos.of(this.settings.holdAtLeast()) - this.nodes.time.nanoTime(),
+				Nanos.of(wanted));
+		if (left <= 0) {
+			return Duration.ZERO;
+		}
+		long drift = Validity.driftNanos(Duration.ofNanos(left), this.settings.driftFactor());
+		return Duration.ofMillis(Duration.ofNanos(left + drift).toMillis());
+	}
+
+	/**
+	 * Invalidate the lock, then hand it off to a local waiter or release it on the nodes.
+	 * Has no effect if the lock was already released or lost.
+	 */
+	private void beginRelease(Duration keep) {
+		WaitQueue queue = this.client.queues().find(this.resources);
+		WaitQueue successors;
+		synchronized (this) {
+			if (this.state != State.HELD || !this.renewal.checkHeld()) {
+				return;
+			}
+			successors = (keep.isZero() && !this.renewal.isExtending()
+					&& Handoff.isAllowed(this.votes.lease, this.nodes.time.nanoTime())) ? queue : null;
+			this.state = State.RELEASING;
+			if (!keep.isZero()) {
+				this.client.active().keyListener.keysRemain(keep, true);
+			}
+			this.renewal.stop();
+			if (successors == null) {
+				// Inside the monitor, so that a concurrent release finds it sent.
+				sendRelease(keep, queue);
+			}
+		}
+		// Outside the monitor, because these calls enter the monitor of a waiter.
+		if (successors != null) {
+			if (successors.handOff(
+					new Handoff(this.votes, ttl(), this.renewal.deadline, this.settings, () -> endRelease(null)))) {
+				return;
+			}
+			sendRelease(keep, queue);
+		}
+		// Even if the keys stay, because the first waiter must learn for how long.
+		resumeWaiters();
+	}
+
+	private void sendRelease(Duration keep, @Nullable WaitQueue queue) {
+		// If the successor's attempt shares a batch with the release, it keeps its turn.
+		if (this.settings.asyncRelease() || (queue != null
+				&& ((this.settings.permits() == 1) ? queue.hasWaiters() : queue.hasInactiveWaiters()))) {
+			this.nodes.guards.forEach((guard) -> guard.node.linger());
+		}
+		Lease lease = this.votes.lease;
+		this.nodes.sendToAll(this.nodes.open(keep.isZero() ? LockCommand.RELEASE : LockCommand.RELEASE_LATER,
+				keep.isZero() ? lease.request : lease.request.withTtl(keep), lease, (round, node, vote) -> {
+					if (round.isSettled()) {
+						endRelease(round);
+					}
+				}));
+	}
+
+	private void resumeWaiters() {
+		WaitQueue queue = this.client.queues().find(this.resources);
+		if (queue != null) {
+			queue.released(this.votes.lease);
+		}
+	}
+
+	/**
+	 * Report the outcome of the release, once.
+	 * @param round the votes, or {@code null} if the lock was handed off or detached
+	 */
+	private synchronized void endRelease(@Nullable VotingRound round) {
+		if (this.state == State.RELEASING) {
+			this.state = State.RELEASED;
+			RedlockException problem = reportRelease(round);
+			this.client.active().ended(this);
+			this.released.complete(problem);
+		}
+	}
+
+	@GuardedBy("this")
+	private @Nullable RedlockException reportRelease(@Nullable VotingRound round) {
+		if (round != null && round.isUnreachable()) {
+			LockReleaseException error = new LockReleaseException(this.resources, round.snapshot(), "The release of "
+					+ this.resources
+					+ " was not confirmed by a quorum; it is sent again to nodes that come back, else the keys expire within "
+					+ ttl() + " (" + round + ")", round.lastError());
+			logger.warn("{}", error.getMessage());
+			this.nodes.events.fire(LockReleaseFailedEvent.class,
+					(set) -> new LockReleaseFailedEvent(set, this.id, this.resources, optionalToken(), error));
+			observeEnd(RedlockObserver.End.UNCONFIRMED);
+			return error;
+		}
+		boolean wasValid = round == null || !round.isGone();
+		if (wasValid) {
+			observeEnd(RedlockObserver.End.RELEASED);
+		}
+		else {
+			reportLoss(recordLoss("its keys were gone from too many nodes when it was released (" + round + ")", null));
+		}
+		logger.debug("Released {}: {}", this.resources, (round != null) ? round : "handed off or detached");
+		this.nodes.events.fire(LockReleasedEvent.class,
+				(set) -> new LockReleasedEvent(set, this.id, this.resources, optionalToken(), wasValid));
+		return this.loss;
+	}
+
+	private OptionalLong optionalToken() {
+		return this.votes.request.isFenced() ? OptionalLong.of(this.token) : OptionalLong.empty();
+	}
+
+	private void observeEnd(RedlockObserver.End end) {
+		if (this.nodes.events.isObserved()) {
+			Duration held = heldFor();
+			this.nodes.events.observe((observer) -> observer.ended(this.settings.name(), end, held));
+		}
+	}
+
+	private Duration heldFor() {
+		return Duration.ofNanos(this.nodes.time.nanoTime() - this.renewal.heldSince);
+	}
+
+	@Override
+	public LockStatus status() {
+		return new LockStatus(this.resources, this.settings.name(), heldFor(), remainingValidity(),
+				this.renewal.extensions, optionalToken(), this.caller.threadName);
+	}
+
+	/**
+	 * The same in every run of a simulation, unlike that of {@link Object}.
+	 */
+	@Override
+	public int hashCode() {
+		return value().hashCode();
+	}
+
+	@Override
+	public boolean equals(@Nullable Object other) {
+		return this == other;
+	}
+
+	@Override
+	public String toString() {
+		return "LockHandle[resources=" + this.resources + ", state=" + this.state + ", remainingValidity="
+				+ remainingValidity() + "]";
+	}
+
+	private enum State {
+
+		HELD, LOST, RELEASING, RELEASED
+
+	}
+
+}

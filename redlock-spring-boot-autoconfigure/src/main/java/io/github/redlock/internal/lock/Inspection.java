@@ -1,0 +1,189 @@
+package io.github.redlock.internal.lock;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import io.github.redlock.LockInfo;
+import io.github.redlock.LockMode;
+import io.github.redlock.RedlockException;
+import io.github.redlock.internal.node.Inspectable;
+import io.github.redlock.internal.node.Inspectable.Holder;
+import io.github.redlock.internal.node.Inspectable.Kind;
+import io.github.redlock.internal.node.Inspectable.Page;
+import io.github.redlock.internal.node.Inspectable.State;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.options.LockRules;
+import io.github.redlock.internal.quorum.ManagedNode;
+import io.github.redlock.internal.quorum.NodeGroup;
+
+/**
+ * One call of {@code inspect} or {@code findLocks}, run on the calling thread. Requests
+ * bypass the {@link ManagedNode}, so their failures do not affect node health. A node
+ * that fails is excluded for the rest of the call.
+ */
+final class Inspection {
+
+	private static final int MAX_LIMIT = 10_000;
+
+	/** The maximum number of scan steps per node. Each step examines about 1,000 keys. */
+	private static final int MAX_PAGES = 2_000;
+
+	private static final int RESOURCES_PER_ROUND = 50;
+
+	private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+	private final NodeGroup group;
+
+	private final String action;
+
+	private final long deadline;
+
+	/** The nodes that have not failed, by name. */
+	private final Map<String, Inspectable> nodes = new TreeMap<>();
+
+	private final Map<String, Throwable> failures = new TreeMap<>();
+
+	Inspection(NodeGroup group, String action) {
+		this.group = group;
+		this.action = action;
+		this.deadline = group.time.nanoTime() + TIMEOUT.toNanos();
+		for (ManagedNode guard : group.guards) {
+			if (guard.health.isVoting()) {
+				this.nodes.put(guard.node.name(), guard.node.inspector());
+			}
+			else {
+				this.failures.put(guard.node.name(), ((Vote.Failed) guard.health.notAsked()).error());
+			}
+		}
+	}
+
+	Optional<LockInfo> inspect(String resource) {
+		return read(List.of(resource), true).stream().findFirst();
+	}
+
+	/**
+	 * Scan the nodes in step and confirm each new name with a quorum. Any two quorums
+	 * overlap, so the search is complete when a quorum of nodes has been scanned.
+	 */
+	List<LockInfo> find(String prefix, int limit) {
+		if (limit < 1 || limit > MAX_LIMIT) {
+			throw new IllegalArgumentException("limit must be between 1 and " + MAX_LIMIT + ", but was " + limit);
+		}
+		boolean includeForeign = this.nodes.values().stream().noneMatch(Inspectable::sharesKeyspace);
+		Map<String, LockInfo> found = new TreeMap<>();
+		Map<String, Page> pages = ask((name, node) -> node.scan(prefix));
+		for (int step = 1; step <= MAX_PAGES; step++) {
+			List<String> names = pages.values()
+				.stream()
+				.flatMap((page) -> page.resources().stream())
+				.filter((name) -> !found.containsKey(name) && LockRules.resource(name).isEmpty())
+				.distinct()
+				.toList();
+			for (int i = 0; i < names.size() && found.size() < limit; i += RESOURCES_PER_ROUND) {
+				read(names.subList(i, Math.min(i + RESOURCES_PER_ROUND, names.size())), includeForeign)
+					.forEach((lock) -> found.put(lock.resource(), lock));
+			}
+			long scanned = pages.values().stream().filter((page) -> page.next() == null).count();
+			if (found.size() >= limit || scanned >= this.group.quorum.size) {
+				return found.values().stream().limit(limit).toList();
+			}
+			Map<String, Page> previous = pages;
+			pages = ask((name, node) -> {
+				Supplier<CompletableFuture<Page>> next = Objects.requireNonNull(previous.get(name)).next();
+				return (next != null) ? next.get() : CompletableFuture.completedFuture(new Page(List.of(), null));
+			});
+		}
+		throw tooExpensive();
+	}
+
+	private List<LockInfo> read(List<String> resources, boolean includeForeign) {
+		Collection<List<State>> responses = ask((name, node) -> {
+			List<CompletableFuture<State>> states = resources.stream().map(node::inspect).toList();
+			return CompletableFuture.allOf(states.toArray(CompletableFuture<?>[]::new))
+				.thenApply((done) -> states.stream().map(CompletableFuture::join).toList());
+		}).values();
+		return IntStream.range(0, resources.size())
+			.mapToObj((i) -> combine(resources.get(i), responses.stream().map((all) -> all.get(i)).toList(),
+					includeForeign))
+			.flatMap(Optional::stream)
+			.toList();
+	}
+
+	/**
+	 * Count a holder unless the responses rule out that a quorum has it. It may also be
+	 * on the nodes that failed, and a valid lock must not be reported as free.
+	 */
+	private Optional<LockInfo> combine(String resource, List<State> states, boolean includeForeign) {
+		int needed = states.size() - this.group.quorum.tolerated;
+		List<Holder> holders = states.stream()
+			.flatMap((state) -> state.holders().stream())
+			.filter((holder) -> includeForeign || holder.kind() != Kind.FOREIGN)
+			.sorted(Comparator.comparingLong(Holder::ttlMillis).reversed())
+			.collect(Collectors.groupingBy(Holder::id))
+			.values()
+			.stream()
+			.filter((copies) -> copies.size() >= needed)
+			.map((copies) -> copies.get(Math.min(copies.size(), this.group.quorum.size) - 1))
+			.toList();
+		if (holders.isEmpty()) {
+			return Optional.empty();
+		}
+		long ttl = holders.stream().mapToLong(Holder::ttlMillis).max().orElseThrow();
+		return Optional.of(new LockInfo(resource,
+				holders.stream().allMatch((holder) -> holder.kind() == Kind.READ) ? LockMode.READ : LockMode.EXCLUSIVE,
+				(int) holders.stream().filter((holder) -> holder.kind() == Kind.PERMIT).count(), holders.size(),
+				holders.stream().map(Holder::owner).filter((owner) -> !owner.isEmpty()).sorted().toList(),
+				(ttl != Long.MAX_VALUE) ? Optional.of(Duration.ofMillis(ttl)) : Optional.empty(),
+				states.stream().mapToInt(State::waiters).sorted().toArray()[states.size() - this.group.quorum.size]));
+	}
+
+	/**
+	 * Send a request to all remaining nodes and return at least a quorum of responses.
+	 */
+	private <T> Map<String, T> ask(BiFunction<String, Inspectable, CompletableFuture<T>> request) {
+		if (this.deadline - this.group.time.nanoTime() <= 0) {
+			throw tooExpensive();
+		}
+		Map<String, CompletableFuture<T>> pending = new TreeMap<>();
+		this.nodes.forEach((name, node) -> pending.put(name, request.apply(name, node)));
+		Map<String, T> responses = new TreeMap<>();
+		pending.forEach((name, response) -> {
+			try {
+				responses.put(name, this.group.time.await(response));
+			}
+			catch (ExecutionException ex) {
+				this.nodes.remove(name);
+				this.failures.put(name, Objects.requireNonNullElse(ex.getCause(), ex));
+			}
+			catch (InterruptedException ex) {
+				Thread.currentThread().interrupt();
+				throw new RedlockException("Failed to " + this.action + ": the thread was interrupted", ex);
+			}
+		});
+		if (responses.size() < this.group.quorum.size) {
+			throw new RedlockException("Failed to " + this.action + ": " + responses.size() + " of "
+					+ this.group.guards.size() + " nodes responded, but the quorum is " + this.group.quorum.size
+					+ ". Errors: " + this.failures, this.failures.values().iterator().next());
+		}
+		return responses;
+	}
+
+	private RedlockException tooExpensive() {
+		return new RedlockException("Failed to " + this.action + ": the search did not finish within "
+				+ TIMEOUT.toSeconds() + "s and " + MAX_PAGES + " SCAN calls per node. Use a longer prefix or a lower "
+				+ "limit, or store locks in a database without other data", null);
+	}
+
+}

@@ -1,0 +1,105 @@
+package io.github.redlock.internal.lock;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+
+import io.github.redlock.internal.concurrent.Nanos;
+import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.options.LockRules;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A parsed reference to a detached lock. The text consists of a version, eight numbers,
+ * the Base64 resource names and 128 random bits, separated by dots.
+ * <p>
+ * The value on the nodes is a digest of the whole text. An altered reference, such as one
+ * with a higher fencing token, therefore matches no key, and a value that is read from
+ * Redis does not reveal the reference.
+ *
+ * @param request describes the keys on the nodes
+ * @param acquiredAtMicros when the lock was first acquired, by the wall clock
+ * @param expiresAtMicros when the keys expire, by the wall clock; used only to explain a
+ * failure
+ * @param holdAtLeast the minimum hold time since the first acquisition
+ * @param maxHold the maximum hold time since the first acquisition, if any
+ */
+record LockReference(LockRequest request, long acquiredAtMicros, long expiresAtMicros, Duration holdAtLeast,
+		@Nullable Duration maxHold) {
+
+	static final int MAX_LENGTH = 4096;
+
+	private static final Pattern FORMAT = Pattern.compile("v1\\.((?:\\d{1,19}\\.){8})([\\w.-]+)\\.[0-9a-f]{32}");
+
+	/** Return the text of this reference, made unguessable by a new random value. */
+	String format(String randomValue) {
+		StringJoiner text = new StringJoiner(".").add("v1");
+		LongStream
+			.of(this.request.ttl().toMillis(), this.request.token(), this.request.permits(), this.request.index(),
+					this.acquiredAtMicros, this.expiresAtMicros, Nanos.of(this.holdAtLeast),
+					(this.maxHold != null) ? Nanos.of(this.maxHold) : 0)
+			.forEach((number) -> text.add(Long.toString(number)));
+		for (String resource : this.request.resources()) {
+			text.add(Base64.getUrlEncoder().withoutPadding().encodeToString(resource.getBytes(StandardCharsets.UTF_8)));
+		}
+		if (text.add(digest(randomValue)).length() > MAX_LENGTH) {
+			throw new IllegalStateException(
+					"Cannot detach the lock on " + this.request.resources() + ": its reference would exceed "
+							+ MAX_LENGTH + " characters. Use fewer or shorter resource names");
+		}
+		return text.toString();
+	}
+
+	/**
+	 * Parse untrusted text.
+	 * @throws IllegalArgumentException if it is malformed; the exception never quotes it
+	 */
+	static LockReference parse(String text) {
+		Matcher parts = FORMAT.matcher((text.length() <= MAX_LENGTH) ? text : "");
+		try {
+			if (parts.matches()) {
+				long[] numbers = Arrays.stream(parts.group(1).split("\\.", 0)).mapToLong(Long::parseLong).toArray();
+				List<String> resources = Arrays.stream(parts.group(2).split("\\.", -1))
+					.map((name) -> new String(Base64.getUrlDecoder().decode(name), StandardCharsets.UTF_8))
+					.toList();
+				resources.forEach((name) -> LockRules.require("resource", name, LockRules::resource));
+				Duration ttl = Duration.ofMillis(numbers[0]);
+				Validity.check(ttl, 0);
+				LockRequest request = new LockRequest(resources, valueOf(text), ttl, numbers[1], 1,
+						Math.toIntExact(numbers[2]), Math.toIntExact(numbers[3]), null);
+				return new LockReference(request, numbers[4], numbers[5], Duration.ofNanos(numbers[6]),
+						(numbers[7] > 0) ? Duration.ofNanos(numbers[7]) : null);
+			}
+		}
+		catch (IllegalArgumentException | ArithmeticException ex) {
+			// Not kept as a cause, because its message can quote the reference.
+		}
+		throw new IllegalArgumentException("The lock reference is malformed or has an unsupported version."
+				+ " Pass the string returned by LockHandle.detach() unchanged");
+	}
+
+	/** Return the value that the nodes store for a reference. Its owner is "detached". */
+	static String valueOf(String text) {
+		return "detached:" + digest(text);
+	}
+
+	private static String digest(String text) {
+		try {
+			byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+			return HexFormat.of().formatHex(digest, 0, 16);
+		}
+		catch (NoSuchAlgorithmException ex) {
+			throw new IllegalStateException(ex);
+		}
+	}
+
+}

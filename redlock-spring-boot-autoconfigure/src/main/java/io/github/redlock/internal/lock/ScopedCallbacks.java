@@ -1,0 +1,124 @@
+package io.github.redlock.internal.lock;
+
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+
+import io.github.redlock.AsyncLockCallback;
+import io.github.redlock.LockCallback;
+import io.github.redlock.LockLostException;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockException;
+import io.github.redlock.internal.scope.HeldLock;
+import io.github.redlock.internal.scope.Scopable;
+import io.github.redlock.internal.scope.ThreadHold;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the routines of callers under a lock, and releases it when they end, however they
+ * do. What the routine throws comes out; a loss or an unconfirmed release is added to it.
+ */
+final class ScopedCallbacks {
+
+	private static final Logger logger = LoggerFactory.getLogger(ScopedCallbacks.class);
+
+	private ScopedCallbacks() {
+	}
+
+	/**
+	 * Run a callback on the current thread, and then end its hold.
+	 * @throws LockLostException if the lock was lost in the meantime
+	 */
+	static <T extends @Nullable Object, X extends Throwable> T run(LockCallback<T, X> routine, ThreadHold hold)
+			throws X {
+		T result;
+		try {
+			hold.bind(null);
+			result = routine.call(Scopable.mark(hold.locks().get(0)));
+		}
+		catch (Throwable ex) {
+			attach(hold.exit(HeldLock::release), ex);
+			throw ex;
+		}
+		if (hold.exit(HeldLock::release) instanceof LockLostException loss) {
+			throw loss;
+		}
+		return result;
+	}
+
+	private static void attach(@Nullable RedlockException problem, Throwable error) {
+		// Each report of a loss is a new exception with the original loss as its cause.
+		if (problem != null && !problem.equals(error) && !problem.equals(error.getCause())
+				&& !(error instanceof LockLostException && Objects.equals(problem.getCause(), error.getCause()))) {
+			error.addSuppressed(problem);
+		}
+	}
+
+	/**
+	 * Start a routine where the lock was acquired.
+	 * @param future told its result, once the lock is released; whoever cancels it
+	 * cancels the routine
+	 */
+	static <T> void start(Redlock redlock, AsyncLockCallback<T> routine, Acquisition ended,
+			CompletableFuture<T> future) {
+		try {
+			DefaultLockHandle lock = ended.lockOrThrow();
+			if (future.isDone()) {
+				lock.discard();
+			}
+			else {
+				start(redlock, routine, lock, future);
+			}
+		}
+		catch (LockNotAcquiredException ex) {
+			future.completeExceptionally(ex);
+		}
+	}
+
+	private static <T> void start(Redlock redlock, AsyncLockCallback<T> routine, DefaultLockHandle lock,
+			CompletableFuture<T> future) {
+		lock.markScoped();
+		CompletionStage<T> stage;
+		Runnable unbind = HeldLock.pushAll((outer) -> new HeldLock(redlock, lock, true, outer));
+		try {
+			stage = Objects.requireNonNull(routine.call(lock), "the routine returned null instead of a stage");
+		}
+		catch (Throwable ex) {
+			stage = CompletableFuture.failedFuture(ex);
+		}
+		unbind.run();
+		stage.handle((result, error) -> lock.releaseThen((problem) -> end(future, result, error,
+				(problem instanceof LockLostException lost && error == null) ? lock.forCaller(lost) : problem)));
+		cancelWith(future, stage);
+	}
+
+	private static void cancelWith(CompletionStage<?> future, CompletionStage<?> routine) {
+		future.whenComplete((result, error) -> {
+			if (error instanceof CancellationException) {
+				try {
+					routine.toCompletableFuture().cancel(true);
+				}
+				catch (UnsupportedOperationException ex) {
+					logger.debug("The routine cannot be cancelled; its lock is released when it ends", ex);
+				}
+			}
+		});
+	}
+
+	private static <T> boolean end(CompletableFuture<T> future, T result, @Nullable Throwable error,
+			@Nullable RedlockException problem) {
+		if (error != null) {
+			Throwable cause = (error instanceof CompletionException && error.getCause() != null) ? error.getCause()
+					: error;
+			attach(problem, cause);
+			return future.completeExceptionally(cause);
+		}
+		return (problem instanceof LockLostException) ? future.completeExceptionally(problem) : future.complete(result);
+	}
+
+}

@@ -1,0 +1,157 @@
+package io.github.redlock.internal.lock;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
+import io.github.redlock.internal.lock.WaitQueue.Waiter;
+import io.github.redlock.internal.node.NotificationSource;
+import io.github.redlock.internal.node.Ticket;
+import io.github.redlock.internal.quorum.NodeGroup;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The waiters of one client: a {@link WaitQueue} per set of resources, the tickets that
+ * order the waiters on the nodes, and the subscriptions through which the nodes notify
+ * them. Thread-safe.
+ */
+final class WaitQueues {
+
+	/** Subscriptions end after one to two of these intervals without a waiter. */
+	private static final long IDLE_CHECK_NANOS = Duration.ofSeconds(10).toNanos();
+
+	private final NodeGroup nodes;
+
+	private final String clientId;
+
+	private final Map<List<String>, WaitQueue> queues = new ConcurrentHashMap<>();
+
+	/** The waiters that have sent their ticket to the nodes, by ticket number. */
+	private final Map<Long, Waiter> registered = new ConcurrentHashMap<>();
+
+	private final AtomicLong lastTicket = new AtomicLong();
+
+	/** How far the local clock is known to be behind other clients, in microseconds. */
+	private final AtomicLong clockOffset = new AtomicLong();
+
+	@GuardedBy("this")
+	private final List<Cancellable> subscriptions = new ArrayList<>();
+
+	@GuardedBy("this")
+	private @Nullable Cancellable idleCheck;
+
+	@GuardedBy("this")
+	private boolean recentlyUsed;
+
+	WaitQueues(NodeGroup nodes) {
+		this.nodes = nodes;
+		this.clientId = HexFormat.of().toHexDigits(nodes.random.nextLong());
+	}
+
+	private static List<String> key(List<String> resources) {
+		return (resources.size() == 1) ? resources : resources.stream().sorted().toList();
+	}
+
+	@Nullable WaitQueue find(List<String> resources) {
+		return this.queues.get(key(resources));
+	}
+
+	WaitQueue findOrCreate(List<String> resources) {
+		return this.queues.computeIfAbsent(key(resources),
+				(key) -> new WaitQueue(this.nodes.time, (empty) -> this.queues.remove(key, empty)));
+	}
+
+	/** Return a ticket number that is higher than all numbers issued or observed. */
+	long nextTicket() {
+		long now = this.nodes.time.wallClockMicros() + this.clockOffset.get();
+		return this.lastTicket.updateAndGet((last) -> Math.max(last + 1, now));
+	}
+
+	/**
+	 * Catch up with the highest ticket in a queue, so that a slow clock gains nothing.
+	 */
+	void observeTicket(long number) {
+		if (number > this.lastTicket.get()) {
+			this.lastTicket.accumulateAndGet(number, Math::max);
+			this.clockOffset.accumulateAndGet(number - this.nodes.time.wallClockMicros(), Math::max);
+		}
+	}
+
+	/** Route the notifications for a ticket to a waiter. */
+	Ticket register(long number, Waiter waiter, Duration lifetime) {
+		this.registered.put(number, waiter);
+		return new Ticket(number, this.clientId, lifetime);
+	}
+
+	void unregister(long number) {
+		this.registered.remove(number);
+	}
+
+	/** Return the number of waiters that poll the nodes. */
+	int countPolling() {
+		return this.registered.size();
+	}
+
+	/** Subscribe to the notifications of all nodes, unless already subscribed. */
+	synchronized void subscribe() {
+		this.recentlyUsed = true;
+		if (this.idleCheck == null) {
+			this.idleCheck = this.nodes.time.scheduleForWaiter(IDLE_CHECK_NANOS, this::unsubscribeIfIdle);
+			for (int node = 0; node < this.nodes.guards.size(); node++) {
+				if (this.nodes.guards.get(node).node instanceof NotificationSource notifications) {
+					this.subscriptions.add(notifications.subscribe(this.clientId, new NodeListener(node)));
+				}
+			}
+		}
+	}
+
+	private synchronized void unsubscribeIfIdle() {
+		if (this.idleCheck != null && (this.recentlyUsed || !this.registered.isEmpty())) {
+			this.recentlyUsed = false;
+			this.idleCheck = this.nodes.time.scheduleForWaiter(IDLE_CHECK_NANOS, this::unsubscribeIfIdle);
+		}
+		else {
+			unsubscribe();
+		}
+	}
+
+	/** End the subscriptions. The next waiter that is rejected subscribes again. */
+	synchronized void unsubscribe() {
+		if (this.idleCheck != null) {
+			this.idleCheck.cancel();
+			this.idleCheck = null;
+		}
+		this.subscriptions.forEach(Cancellable::cancel);
+		this.subscriptions.clear();
+	}
+
+	private final class NodeListener implements NotificationSource.Listener {
+
+		private final int node;
+
+		private NodeListener(int node) {
+			this.node = node;
+		}
+
+		@Override
+		public void onNotification(long ticket, int index) {
+			Waiter waiter = WaitQueues.this.registered.get(ticket);
+			if (waiter != null) {
+				waiter.onNotification(this.node, index);
+			}
+		}
+
+		@Override
+		public void onSubscribed() {
+			WaitQueues.this.registered.values().forEach((waiter) -> waiter.onNotification(this.node, 0));
+		}
+
+	}
+
+}

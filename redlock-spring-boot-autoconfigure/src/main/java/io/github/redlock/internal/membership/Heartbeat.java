@@ -1,0 +1,42 @@
+package io.github.redlock.internal.membership;
+
+import java.util.List;
+
+/**
+ * The record that an instance periodically writes to each of its nodes.
+ *
+ * @param state the state of the instance
+ * @param sequence the number of the heartbeat
+ * @param reached how many nodes responded to the previous heartbeat
+ * @param addresses the configured addresses, sorted
+ */
+record Heartbeat(State state, long sequence, int reached, List<String> addresses) {
+
+	static Heartbeat parse(String text) {
+		String[] fields = text.split("\\|", -1);
+		return new Heartbeat(State.valueOf(fields[0]), Long.parseLong(fields[1]), Integer.parseInt(fields[2]),
+				List.of(fields[3].split(",", -1)));
+	}
+
+	String format() {
+		return this.state + "|" + this.sequence + "|" + this.reached + "|" + list();
+	}
+
+	String list() {
+		return String.join(",", this.addresses);
+	}
+	enum State {
+
+		/**
+		 * The startup check is running. Other instances raise no alarm about this one.
+		 */
+		STARTING,
+
+		/** The instance has completed its startup. */
+		RUNNING,
+
+		/** The instance has stopped, but some of its keys have not expired. */
+		STOPPED
+
+	}
+}

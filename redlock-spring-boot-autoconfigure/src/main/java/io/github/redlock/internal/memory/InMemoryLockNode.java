@@ -1,0 +1,361 @@
+package io.github.redlock.internal.memory;
+
+import java.math.BigInteger;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
+import io.github.redlock.internal.node.Inspectable;
+import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockNode;
+import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.node.NotificationSource;
+import io.github.redlock.internal.node.Ticket;
+import io.github.redlock.internal.node.Vote;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node that keeps holders and waiters in memory and behaves like the Lua scripts.
+ * Thread-safe.
+ */
+final class InMemoryLockNode implements LockNode, NotificationSource, Inspectable {
+
+	/** The number of requests between two sweeps for unused resources. */
+	private static final int SWEEP_EVERY = 1000;
+
+	private static final int FENCES = 1 << 14;
+
+	private static final Comparator<Ticket> TICKET_ORDER = Comparator.comparingLong(Ticket::number)
+		.thenComparing(Ticket::client);
+
+	/** The format of lock values; see {@code owner.lua}. */
+	private static final Pattern VALUE = Pattern.compile("([!-~]{1,100}):[0-9a-f]{32}");
+
+	private final String name;
+
+	private final LongSupplier nanoTime;
+
+	private final Map<String, Resource> resources = new HashMap<>();
+
+	/** As on a Redis node, resources share fencing counters. */
+	private final Map<Integer, Long> fences = new HashMap<>();
+
+	private final Map<String, Listener> listeners = new HashMap<>();
+
+	private int requests;
+
+	private boolean down;
+
+	InMemoryLockNode(String name, LongSupplier nanoTime) {
+		this.name = name;
+		this.nanoTime = nanoTime;
+	}
+
+	@Override
+	public String name() {
+		return this.name;
+	}
+
+	@Override
+	public void send(LockCommand command, LockRequest request, Consumer<Vote> callback) {
+		callback.accept(execute(command, request));
+	}
+
+	private synchronized Vote execute(LockCommand command, LockRequest request) {
+		if (this.down) {
+			// This reason keeps the node in use, so that it recovers without a delay.
+			return new Vote.Failed(Vote.Failed.Reason.REFUSED, new IllegalStateException("simulated outage"));
+		}
+		if (++this.requests % SWEEP_EVERY == 0) {
+			this.resources.values().removeIf((each) -> each.purge().holders.isEmpty() && each.waiters.isEmpty());
+		}
+		List<Resource> all = request.resources().stream().map(this::resource).toList();
+		Vote vote = switch (command) {
+			case ACQUIRE -> acquire(request, all);
+			case EXTEND, HEAL -> extend(request, all, command == LockCommand.HEAL);
+			case SWAP -> swap(request, all);
+			case RELEASE, RELEASE_LATER, ROLLBACK -> release(command, request, all);
+			case PROBE -> Vote.Granted.INSTANCE;
+		};
+		all.forEach(Resource::notifyWaiters);
+		return vote;
+	}
+
+	private Vote acquire(LockRequest request, List<Resource> all) {
+		Vote rejection = reject(request, all, (each) -> !each.isEligible(request));
+		if (rejection != null) {
+			all.forEach((each) -> each.setWaiting(request, !each.isEligible(request) || each.isIndexTaken(request)));
+			return rejection;
+		}
+		long counter = request.resources().stream().mapToLong(this::fencingCounterOf).max().orElse(0);
+		boolean stale = request.isFenced() && counter >= request.firstToken();
+		hold(stale ? request.withTokens(LockRequest.NO_TOKEN, 1) : request, all);
+		return stale ? new Vote.Stale(counter) : new Vote.Granted(highestTicket(all));
+	}
+
+	private Vote extend(LockRequest request, List<Resource> all, boolean heal) {
+		Vote rejection = reject(request, all, (each) -> each.conflicts(request));
+		if (rejection instanceof Vote.Held || (heal && rejection != null)) {
+			return rejection;
+		}
+		if (!heal && !all.stream().allMatch((each) -> each.isHeldBy(request))) {
+			return Vote.Missing.INSTANCE;
+		}
+		hold(request, all);
+		return Vote.Granted.INSTANCE;
+	}
+
+	private Vote swap(LockRequest request, List<Resource> all) {
+		if (!all.stream()
+			.allMatch((each) -> each.isHeldBy(request) || each.holders.containsKey(request.previousValue()))) {
+			return Vote.Missing.INSTANCE;
+		}
+		all.forEach((each) -> each.holders.remove(request.previousValue()));
+		hold(request.withTokens(LockRequest.NO_TOKEN, 1), all);
+		return Vote.Granted.INSTANCE;
+	}
+
+	private @Nullable Vote reject(LockRequest request, List<Resource> all, Predicate<Resource> blocked) {
+		Duration retry = all.stream()
+			.filter(blocked)
+			.map((each) -> each.timeUntilRetry(request))
+			.max(Duration::compareTo)
+			.orElse(null);
+		if (retry != null) {
+			String owner = all.stream()
+				.filter(blocked)
+				.flatMap((each) -> each.holders.values().stream())
+				.filter((holder) -> holder.request.isExclusive())
+				.map((holder) -> describe(holder).owner())
+				.reduce("", (known, next) -> next.isEmpty() ? known : next);
+			return new Vote.Held(retry, highestTicket(all), "", owner);
+		}
+		return all.get(0).isIndexTaken(request) ? new Vote.Taken(
+				all.get(0).takenPermits().boxed().reduce(BigInteger.ZERO, BigInteger::setBit, BigInteger::or),
+				highestTicket(all)) : null;
+	}
+
+	private static long highestTicket(List<Resource> all) {
+		return all.stream().flatMap((each) -> each.waiters.keySet().stream()).mapToLong(Ticket::number).max().orElse(0);
+	}
+
+	/** TTLs and fencing counters only grow. */
+	private void hold(LockRequest request, List<Resource> all) {
+		for (Resource each : all) {
+			each.holders.merge(request.value(), entry(request, request.ttl(), false), (known,
+					added) -> (known.expiry - added.expiry > 0) ? new Entry(request, known.expiry, false) : added);
+			each.setWaiting(request, false);
+		}
+		request.resources().forEach((resource) -> this.fences.merge(slot(resource), request.token(), Math::max));
+	}
+
+	private Vote release(LockCommand command, LockRequest request, List<Resource> all) {
+		boolean heldAll = all.stream().allMatch((each) -> each.isHeldBy(request));
+		for (Resource each : all) {
+			boolean held = each.isHeldBy(request) && each.holders.remove(request.value()) != null;
+			if (held && command == LockCommand.RELEASE_LATER) {
+				each.holders.put(request.value(), entry(request, request.ttl(), false));
+			}
+			if (command != LockCommand.ROLLBACK || (held && all.size() == 1)) {
+				each.setWaiting(request, command == LockCommand.ROLLBACK);
+			}
+		}
+		return heldAll ? Vote.Granted.INSTANCE : Vote.Missing.INSTANCE;
+	}
+
+	@Override
+	public synchronized Cancellable subscribe(String client, Listener listener) {
+		this.listeners.put(client, listener);
+		listener.onSubscribed();
+		return () -> {
+			// The listener is kept, because it costs nothing.
+		};
+	}
+
+	@Override
+	public Inspectable inspector() {
+		return this;
+	}
+
+	@Override
+	public synchronized CompletableFuture<State> inspect(String resource) {
+		Resource state = this.resources.getOrDefault(resource, new Resource()).purge();
+		return respond(new State(state.holders.values().stream().map(this::describe).toList(), state.waiters.size()));
+	}
+
+	@Override
+	public synchronized CompletableFuture<Page> scan(String prefix) {
+		return respond(
+				new Page(this.resources.keySet().stream().filter((each) -> each.startsWith(prefix)).toList(), null));
+	}
+
+	private <T> CompletableFuture<T> respond(T response) {
+		return this.down ? CompletableFuture.failedFuture(new IllegalStateException("simulated outage"))
+				: CompletableFuture.completedFuture(response);
+	}
+
+	private Holder describe(Entry holder) {
+		LockRequest request = holder.request;
+		Matcher value = VALUE.matcher(request.value());
+		return new Holder(request.value(),
+				request.isExclusive() ? Kind.EXCLUSIVE : (request.index() > 0) ? Kind.PERMIT : Kind.READ,
+				Math.max(holder.expiry - this.nanoTime.getAsLong(), 0) / 1_000_000,
+				value.matches() ? value.group(1) : "");
+	}
+
+	@Override
+	public void close() {
+	}
+
+	synchronized void setDown(boolean down) {
+		this.down = down;
+	}
+
+	/** Lock a resource on behalf of a simulated client. */
+	synchronized void hold(String resource, String value, Duration ttl) {
+		resource(resource).holders.clear();
+		hold(new LockRequest(List.of(resource), value, ttl, LockRequest.NO_TOKEN), List.of(resource(resource)));
+	}
+
+	synchronized void delete(String resource) {
+		resource(resource).holders.clear();
+		resource(resource).notifyWaiters();
+	}
+
+	synchronized @Nullable String valueOf(String resource) {
+		return resource(resource).holders.keySet().stream().findFirst().orElse(null);
+	}
+
+	synchronized Duration ttlOf(String resource) {
+		return remaining(resource(resource).holders.values().stream()).max(Duration::compareTo).orElse(Duration.ZERO);
+	}
+
+	synchronized long fencingCounterOf(String resource) {
+		return this.fences.getOrDefault(slot(resource), 0L);
+	}
+
+	synchronized void deleteFencingCounter(String resource) {
+		this.fences.remove(slot(resource));
+	}
+
+	/** Return the values of all holders by resource. */
+	synchronized Map<String, List<String>> holders() {
+		Map<String, List<String>> holders = new HashMap<>();
+		this.resources.forEach((name, resource) -> holders.put(name, List.copyOf(resource.holders.keySet())));
+		return holders;
+	}
+
+	synchronized void delete(String resource, String value) {
+		resource(resource).holders.remove(value);
+		resource(resource).notifyWaiters();
+	}
+
+	private static int slot(String resource) {
+		return Math.floorMod(resource.hashCode(), FENCES);
+	}
+
+	private Resource resource(String resource) {
+		return this.resources.computeIfAbsent(resource, (absent) -> new Resource()).purge();
+	}
+
+	private Entry entry(LockRequest request, Duration lifetime, boolean blocked) {
+		return new Entry(request, this.nanoTime.getAsLong() + lifetime.toNanos(), blocked);
+	}
+
+	private Stream<Duration> remaining(Stream<Entry> entries) {
+		return entries.map((entry) -> Duration.ofNanos(Math.max(entry.expiry - this.nanoTime.getAsLong(), 0)));
+	}
+
+	/** A holder, or a waiter that is blocked until it has been notified. */
+	private record Entry(LockRequest request, long expiry, boolean blocked) {
+	}
+
+	private final class Resource {
+
+		private final Map<String, Entry> holders = new HashMap<>();
+
+		private final NavigableMap<Ticket, Entry> waiters = new TreeMap<>(TICKET_ORDER);
+
+		private Resource purge() {
+			long now = InMemoryLockNode.this.nanoTime.getAsLong();
+			this.holders.values().removeIf((entry) -> entry.expiry - now <= 0);
+			this.waiters.values().removeIf((entry) -> entry.expiry - now <= 0);
+			return this;
+		}
+
+		private boolean isHeldBy(LockRequest request) {
+			// A request that was sent before a downgrade does not own the read lock.
+			Entry holder = this.holders.get(request.value());
+			return holder != null && (holder.request.isExclusive() || !request.isExclusive());
+		}
+
+		private boolean conflicts(LockRequest request) {
+			return !isHeldBy(request) && this.holders.values()
+				.stream()
+				.anyMatch((holder) -> request.isExclusive() || holder.request.isExclusive());
+		}
+
+		private IntStream takenPermits() {
+			return this.holders.values()
+				.stream()
+				.mapToInt((holder) -> holder.request.index())
+				.filter((index) -> index > 0);
+		}
+
+		private boolean isIndexTaken(LockRequest request) {
+			return !isHeldBy(request) && takenPermits().anyMatch((index) -> index == request.index());
+		}
+
+		private boolean isEligible(LockRequest request) {
+			Map<Ticket, Entry> ahead = (request.ticket() != null) ? this.waiters.headMap(request.ticket())
+					: this.waiters;
+			return isHeldBy(request)
+					|| (!conflicts(request) && ahead.size() < request.permits() - takenPermits().count()
+							&& ahead.values().stream().noneMatch((waiter) -> waiter.request.isExclusive()));
+		}
+
+		private Duration timeUntilRetry(LockRequest request) {
+			return conflicts(request) ? remaining(this.holders.values().stream()).max(Duration::compareTo).orElseThrow()
+					: remaining(Stream.concat(this.holders.values().stream(), this.waiters.values().stream()))
+						.min(Duration::compareTo)
+						.orElseThrow();
+		}
+
+		private void setWaiting(LockRequest request, boolean waiting) {
+			Ticket ticket = request.ticket();
+			if (ticket != null) {
+				this.waiters.compute(ticket,
+						(key, known) -> waiting ? entry(request, ticket.lifetime(), !isEligible(request)) : null);
+			}
+		}
+
+		private void notifyWaiters() {
+			for (Map.Entry<Ticket, Entry> waiter : this.waiters.entrySet()) {
+				Entry entry = waiter.getValue();
+				if (entry.blocked && !isEligible(entry.request)) {
+					return;
+				}
+				Listener listener = InMemoryLockNode.this.listeners.get(waiter.getKey().client());
+				if (entry.blocked && listener != null) {
+					waiter.setValue(new Entry(entry.request, entry.expiry, false));
+					listener.onNotification(waiter.getKey().number(), 0);
+				}
+			}
+		}
+
+	}
+
+}

@@ -1,0 +1,169 @@
+package io.github.redlock.internal.memory;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.node.LockNode;
+
+/**
+ * The in-memory nodes of an application context, with the operations behind the public
+ * test support. Thread-safe.
+ *
+ * @since 0.1.0
+ */
+public final class InMemoryNodes {
+
+	private static final int NODES = 3;
+
+	private static final String OTHER_CLIENT = "another client";
+
+	private final LongSupplier nanoTime;
+
+	private final List<InMemoryLockNode> nodes = new CopyOnWriteArrayList<>();
+
+	private final List<DefaultRedlock> redlocks = new CopyOnWriteArrayList<>();
+
+	/**
+	 * Create an instance without nodes.
+	 * @param nanoTime the monotonic clock of the nodes
+	 */
+	public InMemoryNodes(LongSupplier nanoTime) {
+		this.nanoTime = nanoTime;
+	}
+
+	/**
+	 * Create the nodes of one client.
+	 * @return three new nodes
+	 */
+	public List<LockNode> newNodes() {
+		List<InMemoryLockNode> made = IntStream.rangeClosed(1, NODES)
+			.mapToObj((number) -> new InMemoryLockNode("memory-" + number, this.nanoTime))
+			.toList();
+		this.nodes.addAll(made);
+		return new ArrayList<>(made);
+	}
+
+	/**
+	 * Register a client that uses these nodes.
+	 * @param redlock the client
+	 */
+	public void register(DefaultRedlock redlock) {
+		this.redlocks.add(redlock);
+	}
+
+	/**
+	 * Simulate another client that holds a resource.
+	 * @param resource the resource name
+	 * @param ttl how long the resource is held
+	 */
+	public void hold(String resource, Duration ttl) {
+		each((node) -> node.hold(resource, OTHER_CLIENT, ttl));
+	}
+
+	/**
+	 * Delete the lock of a resource.
+	 * @param resource the resource name
+	 */
+	public void free(String resource) {
+		each((node) -> node.delete(resource));
+	}
+
+	/**
+	 * Make all requests fail until {@link #recover()} is called.
+	 */
+	public void fail() {
+		each((node) -> node.setDown(true));
+	}
+
+	/**
+	 * End a simulated outage.
+	 */
+	public void recover() {
+		each((node) -> node.setDown(false));
+	}
+
+	/**
+	 * Make the local holders of a resource lose their locks.
+	 * @param resource the resource name
+	 */
+	public void lose(String resource) {
+		List<LockHandle> held = this.redlocks.stream()
+			.flatMap((redlock) -> redlock.held().stream())
+			.filter((lock) -> lock.isValid() && lock.resources().contains(resource))
+			.toList();
+		if (held.isEmpty()) {
+			throw new IllegalStateException(
+					"Lock '" + resource + "' cannot be lost because this application does not hold it");
+		}
+		free(resource);
+		for (LockHandle lock : held) {
+			try {
+				lock.extend();
+			}
+			catch (LockLostException ex) {
+				// Expected, because the keys have been deleted.
+			}
+			catch (IllegalStateException ex) {
+				throw new IllegalStateException("'" + resource + "' was released before it could be lost", ex);
+			}
+		}
+	}
+
+	/**
+	 * Determine whether a resource is locked on a quorum of nodes.
+	 * @param resource the resource name
+	 * @return whether it is locked
+	 */
+	public boolean isHeld(String resource) {
+		return this.nodes.stream().filter((node) -> node.valueOf(resource) != null).count() > NODES / 2;
+	}
+
+	/**
+	 * Remember the current locks and acquisitions.
+	 * @return an action that cleans up after a test, given the names of the test threads
+	 */
+	public Consumer<Set<String>> checkpoint() {
+		Map<DefaultRedlock, Consumer<Set<String>>> checkpoints = new HashMap<>();
+		this.redlocks.forEach((redlock) -> checkpoints.put(redlock, redlock.checkpoint()));
+		return (threads) -> {
+			recover();
+			checkpoints.values().forEach((checkpoint) -> checkpoint.accept(threads));
+			each(this::deleteOrphans);
+		};
+	}
+
+	/**
+	 * Delete the keys without a local holder, such as those of {@code holdAtLeast}. Keys,
+	 * waiters and holders are read in that order so that a lock being acquired is not
+	 * missed.
+	 */
+	private void deleteOrphans(InMemoryLockNode node) {
+		Map<String, List<String>> keys = node.holders();
+		Set<String> requested = new HashSet<>();
+		Set<String> held = new HashSet<>();
+		for (DefaultRedlock redlock : this.redlocks) {
+			redlock.status().waiting().forEach((waiter) -> requested.addAll(waiter.resources()));
+			redlock.held().forEach((lock) -> held.add(lock.value()));
+		}
+		keys.forEach((resource, values) -> values.stream()
+			.filter((value) -> value.equals(OTHER_CLIENT) || !(held.contains(value) || requested.contains(resource)))
+			.forEach((value) -> node.delete(resource, value)));
+	}
+
+	private void each(Consumer<InMemoryLockNode> action) {
+		this.nodes.forEach(action);
+	}
+
+}

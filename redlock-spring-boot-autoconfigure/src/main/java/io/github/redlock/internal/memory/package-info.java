@@ -1,0 +1,7 @@
+/**
+ * Nodes that keep their locks in memory, for tests and local development.
+ */
+@NullMarked
+package io.github.redlock.internal.memory;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,75 @@
+package io.github.redlock.internal.node;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node that can report its locks. The methods do not block and change nothing. Their
+ * futures complete exceptionally if the node fails or does not respond in time.
+ */
+public interface Inspectable {
+
+	/** Read the holders and waiters of a resource. */
+	CompletableFuture<State> inspect(String resource);
+
+	/**
+	 * Start listing the keys whose resource name has a prefix. The pages can contain
+	 * duplicates and keys that are not locks.
+	 */
+	CompletableFuture<Page> scan(String prefix);
+
+	/** Return whether application data can be among the scanned keys. */
+	default boolean sharesKeyspace() {
+		return false;
+	}
+
+	/** The type of a holder. */
+	enum Kind {
+
+		/** The holder of an exclusive lock. */
+		EXCLUSIVE,
+
+		/** A reader. */
+		READ,
+
+		/** The holder of a semaphore permit. */
+		PERMIT,
+
+		/** A key in an unknown format, which blocks the resource like a lock. */
+		FOREIGN
+
+	}
+
+	/**
+	 * One holder on one node.
+	 *
+	 * @param id identifies the holder across nodes
+	 * @param kind the type of the holder
+	 * @param ttlMillis the remaining TTL, or {@link Long#MAX_VALUE} if there is none
+	 * @param owner the owner, or an empty string if unknown
+	 */
+	record Holder(String id, Kind kind, long ttlMillis, String owner) {
+	}
+
+	/**
+	 * A resource on one node.
+	 *
+	 * @param holders the holders that have not expired
+	 * @param waiters the length of the queue
+	 */
+	record State(List<Holder> holders, int waiters) {
+	}
+
+	/**
+	 * The result of one step of a scan.
+	 *
+	 * @param resources the names found, without the key prefix
+	 * @param next requests the next page, or {@code null} if this is the last page
+	 */
+	record Page(List<String> resources, @Nullable Supplier<CompletableFuture<Page>> next) {
+	}
+
+}

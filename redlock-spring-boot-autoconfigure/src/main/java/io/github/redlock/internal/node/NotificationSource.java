@@ -1,0 +1,39 @@
+package io.github.redlock.internal.node;
+
+import io.github.redlock.internal.concurrent.TimeSource;
+
+/**
+ * Implemented by a {@link LockNode} that can notify waiters when it is their turn.
+ * NotificationSource are best effort, because waiters also poll.
+ *
+ * @since 0.1.0
+ */
+public interface NotificationSource {
+
+	/**
+	 * Subscribe to the notifications for the waiters of one client. Does not block.
+	 * @param client the client id used in each {@link Ticket}
+	 * @param listener called on any thread; must not block
+	 * @return a handle that ends the subscription
+	 */
+	TimeSource.Cancellable subscribe(String client, Listener listener);
+
+	/** Receives the notifications of one node. */
+	interface Listener {
+
+		/**
+		 * Called when a waiter should try again.
+		 * @param ticket the ticket number of the waiter
+		 * @param index a free permit index, or 0 if none is suggested
+		 */
+		void onNotification(long ticket, int index);
+
+		/**
+		 * Called when the subscription is established or restored. Earlier notifications
+		 * may have been missed.
+		 */
+		void onSubscribed();
+
+	}
+
+}

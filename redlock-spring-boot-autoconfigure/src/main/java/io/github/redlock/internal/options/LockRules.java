@@ -1,0 +1,233 @@
+package io.github.redlock.internal.options;
+
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The validation rules for arguments, options, annotation attributes and properties. Each
+ * rule returns a violation if the value is invalid; the caller adds the name of the
+ * value.
+ */
+public final class LockRules {
+
+	/** The wait time of a caller that waits indefinitely. */
+	public static final Duration FOREVER = Duration.ofSeconds(Long.MAX_VALUE);
+
+	/** The largest fraction of the TTL that may elapse before a renewal starts. */
+	private static final double MAX_EXTEND_AFTER = 0.9;
+
+	private static final Duration SHORTEST_TIMEOUT = Duration.ofMillis(1);
+
+	private static final Duration LONGEST_TIMEOUT = Duration.ofDays(1);
+
+	/** The start of the names of fencing counter keys, after the key prefix. */
+	private static final String FENCE = "fence:{";
+
+	/** The start of the names of queue keys, after the key prefix. */
+	private static final String QUEUE = "lock-queue:{";
+
+	private LockRules() {
+	}
+
+	public static Optional<Violation> ttl(Duration ttl) {
+		if (ttl.isNegative() || ttl.isZero()) {
+			return violation("is not positive", "Use a TTL such as 30s");
+		}
+		if (ttl.toNanosPart() % 1_000_000 != 0) {
+			return violation("is not a whole number of milliseconds", "Round it to milliseconds");
+		}
+		return atMost(Redlock.MAX_TTL, ttl, "Use a TTL such as 30s");
+	}
+
+	public static Optional<Violation> waitTime(Duration waitTime) {
+		return notNegative(waitTime, "Use zero for a single attempt, or omit it to use the default");
+	}
+
+	public static Optional<Violation> retryCount(int count) {
+		return (count < -1) ? violation("is below -1", "Use zero or more, or -1 for no limit") : Optional.empty();
+	}
+
+	public static Optional<Violation> retryPause(Duration pause) {
+		return notNegative(pause, "Use zero or more");
+	}
+
+	public static Optional<Violation> driftFactor(double factor) {
+		return (factor >= 0 && factor <= LockOptions.MAX_DRIFT_FACTOR) ? Optional.empty()
+				: violation("is not between 0 and " + LockOptions.MAX_DRIFT_FACTOR,
+						"Use the default of 0.01 unless your clocks drift more");
+	}
+
+	public static Optional<Violation> extendAfter(double share) {
+		return (share > 0 && share <= MAX_EXTEND_AFTER) ? Optional.empty()
+				: violation("is not above 0 and at most " + MAX_EXTEND_AFTER,
+						"Use the default of one third, which leaves two thirds of the TTL for retries");
+	}
+
+	public static Optional<Violation> holdAtLeast(Duration holdAtLeast) {
+		String remedy = "Use a duration such as 30s, or omit it";
+		return notNegative(holdAtLeast, remedy).or(() -> atMost(Redlock.MAX_TTL, holdAtLeast, remedy));
+	}
+
+	public static Optional<Violation> maxHold(Duration maxHold) {
+		return (maxHold.isNegative() || maxHold.isZero())
+				? violation("is not positive", "Use a duration such as 10m, or omit it") : Optional.empty();
+	}
+
+	public static Optional<Violation> maxHold(Duration maxHold, Duration holdAtLeast) {
+		return (maxHold.compareTo(holdAtLeast) >= 0) ? Optional.empty() : violation(
+				"is less than holdAtLeast = " + format(holdAtLeast), "Make maxHold at least as long as holdAtLeast");
+	}
+
+	public static Optional<Violation> permits(int permits) {
+		if (permits > LockOptions.MAX_PERMITS) {
+			return violation("exceeds the maximum of " + LockOptions.MAX_PERMITS,
+					"Use fewer permits, or LockMode.READ for any number of readers");
+		}
+		return (permits < 1) ? violation("is not positive", "Use 1 for an exclusive lock") : Optional.empty();
+	}
+
+	public static Optional<Violation> readPermits(int permits) {
+		return (permits == 1) ? Optional.empty() : violation("cannot be combined with LockMode.READ",
+				"Remove permits for a read lock, or remove the mode for a semaphore");
+	}
+
+	public static Optional<Violation> timeout(Duration timeout) {
+		String remedy = "Use a duration such as 200ms";
+		return (timeout.compareTo(SHORTEST_TIMEOUT) < 0) ? violation("is less than a millisecond", remedy)
+				: atMost(LONGEST_TIMEOUT, timeout, remedy);
+	}
+
+	public static Optional<Violation> restartQuarantine(Duration quarantine) {
+		String remedy = "Use the longest TTL, or zero to disable the quarantine";
+		return notNegative(quarantine, remedy).or(() -> atMost(Redlock.MAX_TTL, quarantine, remedy));
+	}
+
+	/**
+	 * Braces must form a hash tag, so that all keys of a resource share a Cluster slot.
+	 */
+	public static Optional<Violation> keyPrefix(String prefix) {
+		int open = prefix.indexOf('{');
+		if (open >= 0 && prefix.indexOf('}', open) <= open + 1) {
+			return violation("has a { without a hash tag in braces", "Close the brace, as in {app}:, or remove it");
+		}
+		return isText(prefix) ? Optional.empty()
+				: violation("contains an unpaired surrogate and cannot be encoded in UTF-8", "Use plain text");
+	}
+
+	public static Optional<Violation> resource(@Nullable String resource) {
+		if (resource == null || resource.isBlank()) {
+			return violation("is null or blank", "Specify the resource to lock");
+		}
+		if (resource.startsWith(FENCE) || resource.startsWith(QUEUE)) {
+			return violation("begins with " + FENCE + " or " + QUEUE + ", which are reserved for internal keys",
+					"Use another name");
+		}
+		return isText(resource) ? Optional.empty()
+				: violation("contains an unpaired surrogate and cannot be encoded in UTF-8",
+						"Encode binary data as text, such as Base64");
+	}
+
+	/**
+	 * Return whether the string can be encoded in UTF-8.
+	 */
+	private static boolean isText(String resource) {
+		int point;
+		for (int i = 0; i < resource.length(); i += Character.charCount(point)) {
+			point = resource.codePointAt(i);
+			if (Character.getType(point) == Character.SURROGATE) {
+				return false;
+			}
+		}
+		return true;
+	}
+
+	/**
+	 * Apply a rule to an argument.
+	 * @param name the argument's name
+	 * @param value its value
+	 * @param rule one of the rules of this class
+	 * @param <T> the type of the value
+	 * @return the value
+	 * @throws IllegalArgumentException if the value violates the rule
+	 * @throws NullPointerException if it is {@code null}, with its name
+	 */
+	public static <T> T require(String name, T value, Function<? super T, Optional<Violation>> rule) {
+		Objects.requireNonNull(value, () -> name + " must not be null");
+		Optional<Violation> violation = rule.apply(value);
+		if (violation.isPresent()) {
+			throw violation.get().exception(name, value);
+		}
+		return value;
+	}
+
+	/** Enable renewal unless the options or the defaults of the client disable it. */
+	public static LockOptions renewedByDefault(LockOptions options, Redlock redlock) {
+		boolean autoExtend = options.autoExtend().or(() -> redlock.defaultOptions().autoExtend()).orElse(true);
+		return options.toBuilder().autoExtend(autoExtend).build();
+	}
+
+	/**
+	 * Format a value for a message. A duration uses the largest exact unit, as in 90s.
+	 */
+	public static String format(@Nullable Object value) {
+		if (!(value instanceof Duration duration)) {
+			return String.valueOf(value);
+		}
+		if (duration.getNano() != 0) {
+			return BigDecimal.valueOf(duration.getSeconds())
+				.movePointRight(3)
+				.add(BigDecimal.valueOf(duration.getNano(), 6))
+				.stripTrailingZeros()
+				.toPlainString() + "ms";
+		}
+		long seconds = duration.getSeconds();
+		if (seconds == 0 || seconds % 60 != 0) {
+			return seconds + "s";
+		}
+		return (seconds % 86_400 == 0) ? duration.toDays() + "d"
+				: (seconds % 3600 == 0) ? duration.toHours() + "h" : duration.toMinutes() + "m";
+	}
+
+	private static Optional<Violation> notNegative(Duration value, String remedy) {
+		return value.isNegative() ? violation("is negative", remedy) : Optional.empty();
+	}
+
+	private static Optional<Violation> atMost(Duration longest, Duration value, String remedy) {
+		return (value.compareTo(longest) > 0) ? violation("is longer than " + format(longest), remedy)
+				: Optional.empty();
+	}
+
+	private static Optional<Violation> violation(String why, String remedy) {
+		return Optional.of(new Violation(why, remedy));
+	}
+
+	/**
+	 * A violated rule.
+	 *
+	 * @param why a phrase that follows name and value, such as "is negative"
+	 * @param remedy the fix, as a sentence without a period
+	 */
+	public record Violation(String why, String remedy) {
+
+		/**
+		 * Create the exception for an invalid argument.
+		 * @param name the argument's name
+		 * @param value its value
+		 * @return an exception whose message contains the name, the value and the fix
+		 */
+		public IllegalArgumentException exception(String name, @Nullable Object value) {
+			return new IllegalArgumentException(name + " = " + format(value) + " " + this.why + "; "
+					+ this.remedy.substring(0, 1).toLowerCase(Locale.ROOT) + this.remedy.substring(1));
+		}
+
+	}
+
+}

@@ -1,0 +1,153 @@
+package io.github.redlock.internal.quorum;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.TimeoutException;
+
+import io.github.redlock.internal.concurrent.Nanos;
+import io.github.redlock.internal.concurrent.TimeSource;
+import io.github.redlock.internal.node.ConnectionAware;
+import io.github.redlock.internal.node.LockNode;
+import io.github.redlock.internal.node.Vote;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the unanswered requests of one node and fails those that exceed the command
+ * timeout.
+ * <p>
+ * The timeout measures the node, not this process. It excludes the time that a request
+ * waits for the connection, and it is measured on a clock that stops while the timer is
+ * overdue. A process pause of any length therefore uses up at most one tick.
+ * <p>
+ * Thread-safe. Votes are delivered outside the monitor.
+ */
+public final class RequestTimeouts {
+
+	private static final int TICKS_PER_TIMEOUT = 4;
+
+	/**
+	 * Limits the work per tick, so that lock renewals on the same timer are not delayed.
+	 */
+	private static final int MAX_FAILURES_PER_TICK = 100;
+
+	private final String node;
+
+	private final TimeSource time;
+
+	private final long timeoutNanos;
+
+	private final @Nullable ConnectionAware connecting;
+
+	private final long maxQueuedNanos;
+
+	private final Deque<Request> unanswered = new ArrayDeque<>();
+
+	/** The number of unanswered requests. */
+	public volatile int size;
+
+	private boolean ticking;
+
+	private long nextTickAt;
+
+	private long pausedNanos;
+
+	/** When the node was last connecting or sending, according to {@link #clock()}. */
+	private long progressAt;
+
+	RequestTimeouts(LockNode node, TimeSource time, Duration timeout) {
+		this.node = node.name();
+		this.time = time;
+		this.timeoutNanos = Nanos.of(timeout);
+		this.connecting = (node instanceof ConnectionAware own) ? own : null;
+		this.maxQueuedNanos = (this.connecting != null) ? Nanos.of(this.connecting.connectTime()) : 0;
+		this.progressAt = time.nanoTime();
+		if (this.connecting != null) {
+			this.connecting.onProgress(this::recordProgress);
+		}
+	}
+
+	/** Return the monotonic time, excluding pauses of this process. */
+	private synchronized long clock() {
+		long now = this.time.nanoTime();
+		return ((this.ticking && now - this.nextTickAt > 0) ? this.nextTickAt : now) - this.pausedNanos;
+	}
+
+	private synchronized void recordProgress() {
+		this.progressAt = clock();
+	}
+
+	synchronized void add(Request request) {
+		request.sentAt = clock();
+		this.unanswered.add(request);
+		this.size = this.unanswered.size();
+		if (!this.ticking) {
+			scheduleTick();
+		}
+	}
+
+	/** Deliver the response or the timeout of a request, whichever comes first. */
+	void settle(Request request, Vote vote) {
+		synchronized (this) {
+			if (request.settled) {
+				return;
+			}
+			request.settled = true;
+			this.unanswered.remove(request);
+			this.size = this.unanswered.size();
+		}
+		request.deliver(vote);
+	}
+
+	private synchronized void scheduleTick() {
+		long clock = clock();
+		long now = this.time.nanoTime();
+		this.pausedNanos = now - clock;
+		Request oldest = this.unanswered.peek();
+		this.ticking = oldest != null;
+		if (oldest != null) {
+			long delay = Math.max(Math.min(dueAt(oldest) - clock, this.timeoutNanos / TICKS_PER_TIMEOUT), 0);
+			this.nextTickAt = now + delay;
+			this.time.schedule(delay, this::tick);
+		}
+	}
+
+	private void tick() {
+		try {
+			if (this.connecting != null && this.connecting.isConnecting()) {
+				recordProgress();
+			}
+			Request overdue = findOverdue();
+			for (int i = 0; i < MAX_FAILURES_PER_TICK && overdue != null; i++) {
+				settle(overdue, new Vote.Failed(Vote.Failed.Reason.TIMEOUT, new TimeoutException("no answer from node "
+						+ this.node + " within " + Duration.ofNanos(this.timeoutNanos).toMillis() + " ms")));
+				overdue = findOverdue();
+			}
+		}
+		finally {
+			scheduleTick();
+		}
+	}
+
+	private synchronized @Nullable Request findOverdue() {
+		Request oldest = this.unanswered.peek();
+		return (oldest != null && clock() - dueAt(oldest) >= 0) ? oldest : null;
+	}
+
+	private long dueAt(Request request) {
+		long queued = Math.max(this.progressAt - request.sentAt, 0);
+		return request.sentAt + Math.min(queued, this.maxQueuedNanos) + this.timeoutNanos;
+	}
+
+	/** A request that awaits its response. */
+	abstract static class Request {
+
+		private long sentAt;
+
+		private boolean settled;
+
+		abstract void deliver(Vote vote);
+
+	}
+
+}

@@ -1,0 +1,71 @@
+package io.github.redlock.internal.quorum;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.github.redlock.internal.node.LockNode;
+import io.github.redlock.internal.node.ServerInfoProvider;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Checks TTLs against the command timeout and the restart quarantine. Thread-safe. */
+public final class TtlValidator {
+
+	private static final int MIN_TIMEOUTS_PER_TTL = 3;
+
+	/** Where the ttl is computed, a warning for each value would be no help. */
+	private static final int MAX_WARNINGS = 20;
+
+	private static final Logger logger = LoggerFactory.getLogger(TtlValidator.class);
+
+	private final Duration shortTtl;
+
+	private final Set<Duration> tooShort = ConcurrentHashMap.newKeySet();
+
+	private final Duration quarantine;
+
+	private final Set<Duration> tooLong = ConcurrentHashMap.newKeySet();
+
+	TtlValidator(Duration commandTimeout, List<? extends LockNode> nodes) {
+		this.quarantine = nodes.stream()
+			.map((node) -> (node instanceof ServerInfoProvider server) ? server.restartQuarantine() : Duration.ZERO)
+			.max(Comparator.naturalOrder())
+			.orElse(Duration.ZERO);
+		this.shortTtl = commandTimeout.multipliedBy(MIN_TIMEOUTS_PER_TTL);
+	}
+
+	public void warnIfShort(Duration ttl) {
+		if (ttl.compareTo(this.shortTtl) < 0 && this.tooShort.size() < MAX_WARNINGS && this.tooShort.add(ttl)) {
+			logger.warn(
+					"A ttl of {} is less than {} command timeouts ({}): one slow node may cost the lock. "
+							+ "Use a longer ttl or a shorter command timeout. This is said once for each ttl.",
+					ttl, MIN_TIMEOUTS_PER_TTL, this.shortTtl);
+		}
+	}
+
+	public void warnIfAboveQuarantine(String name, Duration duration) {
+		if (isAboveQuarantine(duration) && this.tooLong.size() < MAX_WARNINGS && this.tooLong.add(duration)) {
+			logger.warn("{}", describe(name, duration));
+		}
+	}
+
+	public void rejectIfAboveQuarantine(Duration ttl) {
+		if (isAboveQuarantine(ttl)) {
+			throw new IllegalArgumentException(describe("TTL", ttl));
+		}
+	}
+
+	private boolean isAboveQuarantine(Duration duration) {
+		return !this.quarantine.isZero() && duration.compareTo(this.quarantine) > 0;
+	}
+
+	private String describe(String name, Duration duration) {
+		return name + " " + duration.toMillis() + "ms exceeds redlock.restart-quarantine (" + this.quarantine.toMillis()
+				+ "ms), so a node that restarts without its data could grant the lock twice. Increase the quarantine"
+				+ " or reduce the " + name;
+	}
+
+}

@@ -1,0 +1,246 @@
+package io.github.redlock.internal.redis;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import io.github.redlock.internal.concurrent.DaemonThreads;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.redis.driver.DriverConnection;
+import io.github.redlock.internal.redis.script.LockScript;
+import io.github.redlock.internal.redis.script.NodeErrors;
+import io.github.redlock.internal.redis.script.QueryCall;
+import io.github.redlock.internal.redis.script.ScriptCall;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.data.redis.RedisSystemException;
+
+/**
+ * Sends the calls for one node. Callers only add to a queue. One thread owns the
+ * connection, sends all queued calls as a pipelined {@link Batch} and delivers the
+ * replies. Calls therefore keep their order, and a hung node blocks only this thread.
+ * <p>
+ * An idle connection is not validated before use. If it turns out to be closed, the batch
+ * is sent once more on a new connection.
+ */
+final class NodeDispatcher {
+
+	/** Small enough to fit into a socket buffer, because writes have no timeout. */
+	private static final int MAX_BATCH = 256;
+
+	private static final int MAX_QUEUED = 100_000;
+
+	private static final long LINGER_NANOS = 200_000;
+
+	private final Supplier<DriverConnection> opener;
+
+	private final String node;
+
+	private final String probeKey;
+
+	private final ServerCheck check;
+
+	private final BlockingQueue<ScriptCall> queue = new LinkedBlockingQueue<>(MAX_QUEUED);
+
+	private final Thread thread;
+
+	/** Called before each round trip. */
+	final List<Runnable> progressListeners = new CopyOnWriteArrayList<>();
+
+	volatile boolean connecting;
+
+	volatile boolean cluster;
+
+	/** Whether a single queued call should briefly wait for a second one. */
+	volatile boolean linger;
+
+	private volatile boolean disconnectRequested;
+
+	private volatile boolean closed;
+
+	private @Nullable DriverConnection connection;
+
+	/** Replaces the votes of a server that has failed its check. */
+	private Vote.@Nullable Failed rejection;
+
+	NodeDispatcher(String node, String probeKey, Supplier<DriverConnection> opener, ServerCheck check) {
+		this.node = node;
+		this.probeKey = probeKey;
+		this.opener = opener;
+		this.check = check;
+		this.thread = DaemonThreads.create("redlock-node-" + node, this::run);
+		this.thread.start();
+	}
+
+	void send(ScriptCall call) {
+		boolean accepted;
+		synchronized (this) {
+			accepted = !this.closed && this.queue.offer(call);
+		}
+		if (accepted) {
+			LockSupport.unpark(this.thread);
+		}
+		else {
+			call.fail(NodeErrors.unreachable(new IllegalStateException(
+					"Node " + this.node + (this.closed ? " is closed" : " has too many queued requests"))));
+		}
+	}
+
+	private void run() {
+		while (!this.closed || !this.queue.isEmpty()) {
+			List<ScriptCall> calls = new ArrayList<>();
+			if (this.linger && this.queue.size() == 1) {
+				LockSupport.parkNanos(this, LINGER_NANOS);
+			}
+			if (this.queue.drainTo(calls, MAX_BATCH) > 0) {
+				this.linger = false;
+				dispatch(calls);
+			}
+			else if (this.disconnectRequested) {
+				this.disconnectRequested = false;
+				disconnect();
+			}
+			else if (!Thread.interrupted() && !this.closed && !this.disconnectRequested && this.queue.isEmpty()) {
+				LockSupport.park(this);
+			}
+		}
+		disconnect();
+	}
+
+	private void dispatch(List<ScriptCall> calls) {
+		// A probe of a rejected server reconnects, which resolves the address again.
+		if (this.connection != null && (this.connection.isStale()
+				|| (this.rejection != null && calls.stream().anyMatch((call) -> call.script == LockScript.PROBE)))) {
+			disconnect();
+		}
+		boolean reused = this.connection != null;
+		Batch batch = execute(calls);
+		Throwable error = batch.findConnectionError();
+		if (error != null && reused && !NodeErrors.isTimeout(error)) {
+			disconnect();
+			batch = execute(calls);
+			error = batch.findConnectionError();
+		}
+		if (error == null) {
+			batch.complete(this.rejection);
+			return;
+		}
+		// The queued calls have waited just as long, and must not be sent late.
+		List<ScriptCall> queued = new ArrayList<>();
+		this.queue.drainTo(queued);
+		Vote.Failed failure = NodeErrors.unreachable(error);
+		batch.complete(this.rejection);
+		queued.forEach((call) -> call.fail(failure));
+		disconnect();
+	}
+
+	private Batch execute(List<ScriptCall> calls) {
+		try {
+			DriverConnection open = (this.connection != null) ? this.connection : connect();
+			failRejectedVotes(calls);
+			Batch batch = new Batch(calls);
+			while (!batch.pending().isEmpty()) {
+				this.progressListeners.forEach(Runnable::run);
+				batch.accept(roundTrip(open, batch.pending()), this.cluster);
+			}
+			return batch;
+		}
+		catch (RuntimeException | Error ex) {
+			return Batch.failed(calls, ex);
+		}
+	}
+
+	private void failRejectedVotes(List<ScriptCall> calls) {
+		Vote.Failed failure = this.rejection;
+		if (failure != null) {
+			calls.stream().filter(ScriptCall::isVote).forEach((call) -> call.fail(failure));
+			calls.removeIf(ScriptCall::isVote);
+		}
+	}
+
+	/**
+	 * Send calls and wait for the replies. If the driver can reconnect to a restarted
+	 * server without notice, the restart quarantine is checked in the same pipeline.
+	 */
+	private List<?> roundTrip(DriverConnection open, List<ScriptCall> calls) {
+		if (this.cluster || !this.check.quarantine().isEnabled() || !open.reconnectsSilently()) {
+			return open.execute(calls);
+		}
+		List<?> replies = open.execute(Stream.concat(calls.stream(), Stream.of(infoCall("server"))).toList());
+		if (this.rejection == null) {
+			this.rejection = this.check.checkIdentity(this.node, parseInfo(replies.get(calls.size())));
+		}
+		return replies.subList(0, calls.size());
+	}
+
+	private ScriptCall infoCall(String section) {
+		ScriptCall call = new QueryCall(LockScript.INFO, List.of(this.probeKey), section);
+		call.withSource = true;
+		return call;
+	}
+
+	/**
+	 * Treat a denied INFO as missing information. Any other known error fails the
+	 * connection, because the server would otherwise be used without having been checked.
+	 */
+	private static ServerInfo parseInfo(@Nullable Object reply) {
+		if (reply instanceof Throwable error && (NodeErrors.endsConnection(error) || NodeErrors.isTemporary(error))) {
+			throw new RedisSystemException("INFO failed", error);
+		}
+		return ServerInfo.parse(String.join("\n", QueryCall.texts(reply)));
+	}
+
+	private DriverConnection connect() {
+		this.connecting = true;
+		this.rejection = null;
+		try {
+			DriverConnection opened = this.opener.get();
+			this.connection = opened;
+			this.cluster = opened.isCluster();
+			Object info = this.cluster ? opened.execute(List.of(infoCall("default"))).get(0) : opened.info();
+			this.rejection = this.check.check(this.node, parseInfo(info), this.cluster);
+			return opened;
+		}
+		finally {
+			this.connecting = false;
+			this.check.identities().tried(this.node);
+		}
+	}
+
+	private void disconnect() {
+		if (this.connection != null) {
+			this.connection.close();
+			this.connection = null;
+		}
+	}
+
+	/** Close the connection once the queue is empty. The next call opens a new one. */
+	void disconnectWhenIdle() {
+		this.disconnectRequested = true;
+		LockSupport.unpark(this.thread);
+	}
+
+	/** Reject new calls, and wait up to the timeout for the queued calls to complete. */
+	void close(Duration timeout) {
+		synchronized (this) {
+			if (this.closed) {
+				return;
+			}
+			this.closed = true;
+		}
+		LockSupport.unpark(this.thread);
+		try {
+			this.thread.join(timeout.toMillis());
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+}

@@ -1,0 +1,140 @@
+package io.github.redlock.internal.redis;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+import io.github.redlock.internal.node.Inspectable;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.redis.script.LockKeys;
+import io.github.redlock.internal.redis.script.LockScript;
+import io.github.redlock.internal.redis.script.NodeErrors;
+import io.github.redlock.internal.redis.script.QueryCall;
+import io.github.redlock.internal.redis.script.ScriptCall;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.core.NestedExceptionUtils;
+
+/**
+ * Reads the locks of one node over a separate connection that is opened on first use. A
+ * slow or failed inspection therefore never delays or fails a lock request.
+ */
+final class NodeInspector implements Inspectable {
+
+	private final LockKeys keys;
+
+	private final Supplier<NodeDispatcher> dispatchers;
+
+	private final Duration timeout;
+
+	private volatile @Nullable NodeDispatcher dispatcher;
+
+	private boolean closed;
+
+	NodeInspector(LockKeys keys, Supplier<NodeDispatcher> dispatchers, Duration timeout) {
+		this.keys = keys;
+		this.dispatchers = dispatchers;
+		this.timeout = timeout;
+	}
+
+	@Override
+	public CompletableFuture<State> inspect(String resource) {
+		return inspect(resource, this::send);
+	}
+
+	/** Run {@code inspect.lua} over the given transport. */
+	CompletableFuture<State> inspect(String resource, Consumer<ScriptCall> transport, String... arguments) {
+		List<String> keys = List.of(this.keys.lockKey(resource), this.keys.queueKey(resource));
+		return query(transport, new QueryCall(LockScript.INSPECT, keys, arguments))
+			.thenApply((reply) -> new State(reply.stream().skip(1).map(NodeInspector::parseHolder).toList(),
+					Integer.parseInt(reply.get(0))));
+	}
+
+	private static Holder parseHolder(String text) {
+		String[] fields = text.split(" ", 4);
+		long ttl = Long.parseLong(fields[2]);
+		return new Holder(fields[0], Kind.valueOf(fields[1]), (ttl >= 0) ? ttl : Long.MAX_VALUE, fields[3]);
+	}
+
+	@Override
+	public CompletableFuture<Page> scan(String prefix) {
+		String pattern = this.keys.lockKey(prefix).replaceAll("[*?\\[\\]\\\\]", "\\\\$0") + "*";
+		// The first request opens the connection, which determines the topology.
+		return inspect(LockKeys.PROBE).thenCompose((connected) -> findShards())
+			.thenCompose((shards) -> scan(pattern, shards, "0"));
+	}
+
+	/** A hash tag in the key prefix places all keys on one shard. */
+	private CompletableFuture<List<Shard>> findShards() {
+		if (!Objects.requireNonNull(this.dispatcher).cluster || this.keys.prefix.contains("{")) {
+			return CompletableFuture.completedFuture(List.of(new Shard("", this.keys.probeKey())));
+		}
+		return query(this::send, new QueryCall(LockScript.MASTERS, List.of(this.keys.probeKey())))
+			.thenApply((masters) -> masters.stream()
+				.map((master) -> master.split(" ", 2))
+				.map((fields) -> new Shard(fields[0], this.keys.fenceKey(Integer.parseInt(fields[1]))))
+				.toList());
+	}
+
+	private CompletableFuture<Page> scan(String pattern, List<Shard> shards, String cursor) {
+		Shard shard = shards.get(0);
+		return query(this::send, new QueryCall(LockScript.SCAN, List.of(shard.key), cursor, pattern, shard.id))
+			.thenApply((reply) -> {
+				String next = reply.get(0);
+				List<Shard> remaining = shards.subList(next.equals("0") ? 1 : 0, shards.size());
+				return new Page(reply.stream().skip(1).map((key) -> key.substring(this.keys.prefix.length())).toList(),
+						remaining.isEmpty() ? null : () -> scan(pattern, remaining, next));
+			});
+	}
+
+	@Override
+	public boolean sharesKeyspace() {
+		return this.keys.prefix.isEmpty();
+	}
+
+	private CompletableFuture<List<String>> query(Consumer<ScriptCall> transport, QueryCall call) {
+		transport.accept(call);
+		Vote silent = NodeErrors
+			.unreachable(new TimeoutException("No response within " + this.timeout.toMillis() + "ms"));
+		return call.answer.completeOnTimeout(silent, this.timeout.toMillis(), TimeUnit.MILLISECONDS)
+			.thenApply((reply) -> {
+				if (reply instanceof Vote.Failed failed) {
+					throw new CompletionException(NestedExceptionUtils.getMostSpecificCause(failed.error()));
+				}
+				return QueryCall.texts(reply);
+			});
+	}
+
+	private synchronized void send(ScriptCall call) {
+		if (this.closed) {
+			call.fail(NodeErrors.unreachable(new IllegalStateException("The node is closed")));
+			return;
+		}
+		NodeDispatcher open = Objects.requireNonNullElseGet(this.dispatcher, this.dispatchers);
+		this.dispatcher = open;
+		open.send(call);
+	}
+
+	void disconnect() {
+		Optional.ofNullable(this.dispatcher).ifPresent(NodeDispatcher::disconnectWhenIdle);
+	}
+
+	void close(Duration wait) {
+		synchronized (this) {
+			this.closed = true;
+		}
+		Optional.ofNullable(this.dispatcher).ifPresent((open) -> open.close(wait));
+	}
+
+	/** A server to scan, with a key that routes scripts to it. */
+	private record Shard(String id, String key) {
+	}
+
+}

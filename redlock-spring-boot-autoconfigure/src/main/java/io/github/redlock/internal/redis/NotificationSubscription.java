@@ -1,0 +1,141 @@
+package io.github.redlock.internal.redis;
+
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.github.redlock.internal.concurrent.DaemonThreads;
+import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
+import io.github.redlock.internal.node.NotificationSource;
+import io.github.redlock.internal.redis.driver.DriverConnection;
+import io.github.redlock.internal.redis.driver.NodeConnector;
+import io.github.redlock.internal.redis.script.ServerError;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.data.redis.RedisConnectionFailureException;
+import org.springframework.data.redis.connection.Message;
+
+/**
+ * Receives the notifications for one client from one node through the driver's pub/sub
+ * API. A background thread checks the connection and reconnects after a failure.
+ * <p>
+ * Thread-safe. Callers never wait for I/O.
+ */
+final class NotificationSubscription implements Cancellable {
+
+	private static final long HEARTBEAT_MILLIS = 1000;
+
+	private static final int MAX_MISSED_HEARTBEATS = 3;
+
+	private static final long RETRY_MILLIS = 500;
+
+	private static final long MAX_RETRY_MILLIS = 30_000;
+
+	private static final Logger logger = LoggerFactory.getLogger(NotificationSubscription.class);
+
+	private final NodeConnector connector;
+
+	private final String channel;
+
+	private final NotificationSource.Listener listener;
+
+	/** How often the node has denied a subscription, including earlier ones. */
+	private final AtomicInteger denials;
+
+	private final CountDownLatch canceled = new CountDownLatch(1);
+
+	NotificationSubscription(NodeConnector connector, String channel, NotificationSource.Listener listener,
+			AtomicInteger denials) {
+		this.connector = connector;
+		this.channel = channel;
+		this.listener = listener;
+		this.denials = denials;
+		DaemonThreads.create("redlock-subscribe-" + connector.node(), this::run).start();
+	}
+
+	private void run() {
+		try {
+			while (this.canceled.getCount() > 0) {
+				try (DriverConnection connection = this.connector.openForSubscription()) {
+					new Session().maintain(connection);
+				}
+				catch (RuntimeException ex) {
+					awaitCancellation(reportFailure(ex));
+				}
+			}
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+	private boolean awaitCancellation(long millis) throws InterruptedException {
+		return this.canceled.await(millis, TimeUnit.MILLISECONDS);
+	}
+
+	/** Log a failure and return the delay before the next connection attempt. */
+	private long reportFailure(RuntimeException error) {
+		int denied = (ServerError.of(error) == ServerError.NOPERM) ? this.denials.incrementAndGet() : 0;
+		logger.atLevel((denied == 1) ? Level.WARN : Level.DEBUG)
+			.log("Cannot subscribe to notifications on Redis node {}; waiters poll instead: {}", this.connector.node(),
+					NestedExceptionUtils.getMostSpecificCause(error).getMessage());
+		return Math.min((denied + 1) * RETRY_MILLIS, MAX_RETRY_MILLIS);
+	}
+
+	@Override
+	public void cancel() {
+		this.canceled.countDown();
+	}
+
+	/** The state of one connection. */
+	private final class Session implements DriverConnection.Listener {
+
+		private final AtomicInteger missedHeartbeats = new AtomicInteger();
+
+		private volatile boolean confirmed;
+
+		private volatile @Nullable RuntimeException failure;
+
+		private void maintain(DriverConnection connection) throws InterruptedException {
+			connection.listen(NotificationSubscription.this.channel, this);
+			while (!awaitCancellation(HEARTBEAT_MILLIS)) {
+				if (this.failure != null) {
+					throw this.failure;
+				}
+				if (this.missedHeartbeats.incrementAndGet() > MAX_MISSED_HEARTBEATS) {
+					throw new RedisConnectionFailureException("The subscription does not respond");
+				}
+				// The server confirms a repeated subscription, which serves as a
+				// heartbeat.
+				connection.resubscribe(NotificationSubscription.this.channel);
+			}
+		}
+
+		@Override
+		public void onChannelSubscribed(byte[] channel, long count) {
+			// Without a pending heartbeat, the driver has reconnected on its own.
+			if (this.missedHeartbeats.getAndSet(0) == 0 || !this.confirmed) {
+				this.confirmed = true;
+				NotificationSubscription.this.listener.onSubscribed();
+			}
+		}
+
+		@Override
+		public void onMessage(Message message, byte @Nullable [] pattern) {
+			ScriptLockNode.deliver(new String(message.getBody(), StandardCharsets.UTF_8),
+					NotificationSubscription.this.listener);
+		}
+
+		@Override
+		public void onFailure(RuntimeException error) {
+			this.failure = error;
+		}
+
+	}
+
+}

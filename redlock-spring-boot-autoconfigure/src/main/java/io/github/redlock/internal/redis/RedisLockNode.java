@@ -1,0 +1,159 @@
+package io.github.redlock.internal.redis;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
+import io.github.redlock.internal.node.ConnectionAware;
+import io.github.redlock.internal.node.Inspectable;
+import io.github.redlock.internal.node.Inspectable.Holder;
+import io.github.redlock.internal.node.Inspectable.State;
+import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.node.MembershipStore;
+import io.github.redlock.internal.node.NotificationSource;
+import io.github.redlock.internal.node.ServerInfoProvider;
+import io.github.redlock.internal.redis.driver.NodeConnector;
+import io.github.redlock.internal.redis.script.LockKeys;
+import io.github.redlock.internal.redis.script.ScriptCall;
+import org.jspecify.annotations.Nullable;
+
+/** A node backed by a Redis server, a Sentinel-managed master or a Redis Cluster. */
+final class RedisLockNode extends ScriptLockNode
+		implements ConnectionAware, ServerInfoProvider, MembershipStore, NotificationSource {
+
+	private final NodeConnector connector;
+
+	private final AtomicInteger deniedSubscriptions = new AtomicInteger();
+
+	private volatile @Nullable Cancellable subscription;
+
+	private final NodeDispatcher dispatcher;
+
+	private final NodeInspector inspector;
+
+	private final ServerIdentities identities;
+
+	private final Duration connectTime;
+
+	private final Duration quarantine;
+
+	private final String address;
+
+	RedisLockNode(NodeConnector connector, String address, LockKeys keys, ServerCheck check, Duration connectTime) {
+		super(connector.node(), keys);
+		this.connector = connector;
+		Supplier<NodeDispatcher> dispatchers = () -> new NodeDispatcher(connector.node(), keys.probeKey(),
+				connector::openForScripts, check);
+		this.dispatcher = dispatchers.get();
+		this.inspector = new NodeInspector(keys, dispatchers, connectTime.plus(connector.readTimeout()));
+		this.identities = check.identities();
+		this.connectTime = connectTime;
+		this.quarantine = check.quarantine().duration;
+		this.address = address;
+	}
+
+	@Override
+	void send(ScriptCall call) {
+		this.dispatcher.send(call);
+	}
+
+	@Override
+	public void linger() {
+		this.dispatcher.linger = true;
+	}
+
+	@Override
+	public Cancellable subscribe(String client, Listener listener) {
+		Cancellable started = new NotificationSubscription(this.connector, this.keys.channel(client), listener,
+				this.deniedSubscriptions);
+		this.subscription = started;
+		return started;
+	}
+
+	@Override
+	public boolean isConnecting() {
+		return this.dispatcher.connecting;
+	}
+
+	@Override
+	public void onProgress(Runnable listener) {
+		this.dispatcher.progressListeners.add(listener);
+	}
+
+	@Override
+	public Optional<String> server() {
+		return this.identities.server(name());
+	}
+
+	@Override
+	public String address() {
+		return this.address;
+	}
+
+	@Override
+	public List<String> warnings() {
+		return this.identities.warnings(name());
+	}
+
+	@Override
+	public Duration restartQuarantine() {
+		return this.quarantine;
+	}
+
+	@Override
+	public Duration connectTime() {
+		return this.connectTime;
+	}
+
+	@Override
+	public Inspectable inspector() {
+		return this.inspector;
+	}
+
+	/**
+	 * Report the holders of a resource on this node.
+	 * @param free whether to delete the lock of these holders with a second request
+	 */
+	CompletableFuture<LockKeyReport> inspect(String resource, boolean free) {
+		return (free ? free(resource) : this.inspector.inspect(resource))
+			.handle((state, error) -> LockKeyReport.of(name(), state, error));
+	}
+
+	private CompletableFuture<State> free(String resource) {
+		return this.inspector.inspect(resource, this::send).thenCompose((seen) -> {
+			String digests = seen.holders().stream().map(Holder::id).collect(Collectors.joining(" "));
+			return this.inspector.inspect(resource, this::send, digests).thenApply((current) -> {
+				notifyNextWaiter(resource);
+				return seen;
+			});
+		});
+	}
+
+	/** Every release advances the queue, even if its value holds nothing. */
+	private void notifyNextWaiter(String resource) {
+		send(LockCommand.RELEASE,
+				new LockRequest(List.of(resource), UUID.randomUUID().toString(), Duration.ZERO, LockRequest.NO_TOKEN),
+				(vote) -> {
+				});
+	}
+
+	void closeConnection() {
+		this.dispatcher.disconnectWhenIdle();
+		this.inspector.disconnect();
+	}
+
+	@Override
+	public void close() {
+		Optional.ofNullable(this.subscription).ifPresent(Cancellable::cancel);
+		this.dispatcher.close(this.connector.readTimeout());
+		this.inspector.close(this.connector.readTimeout());
+	}
+
+}

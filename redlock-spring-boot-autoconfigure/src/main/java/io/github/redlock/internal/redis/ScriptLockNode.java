@@ -1,0 +1,99 @@
+package io.github.redlock.internal.redis;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockNode;
+import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.node.NotificationSource;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.redis.script.LockKeys;
+import io.github.redlock.internal.redis.script.LockScript;
+import io.github.redlock.internal.redis.script.QueryCall;
+import io.github.redlock.internal.redis.script.ScriptCall;
+import io.github.redlock.internal.redis.script.VoteCall;
+
+import org.springframework.data.redis.connection.ClusterSlotHashUtil;
+
+/**
+ * A node that is asked by scripts. How a call gets there is left to the transport.
+ */
+public abstract class ScriptLockNode implements LockNode {
+
+	private static final Pattern NOTIFICATION = Pattern.compile("(\\d{1,18}) (\\d{1,9})");
+
+	private final String name;
+
+	final LockKeys keys;
+
+	ScriptLockNode(String name, LockKeys keys) {
+		this.name = name;
+		this.keys = keys;
+	}
+
+	/** Pass a message from {@code queue.lua} to a listener, and ignore other messages. */
+	static void deliver(String message, NotificationSource.Listener listener) {
+		Matcher fields = NOTIFICATION.matcher(message);
+		if (fields.matches()) {
+			listener.onNotification(Long.parseLong(fields.group(1)), Integer.parseInt(fields.group(2)));
+		}
+	}
+
+	/** Send a call after all earlier calls. */
+	abstract void send(ScriptCall call);
+
+	@Override
+	public void send(LockCommand command, LockRequest request, Consumer<Vote> callback) {
+		send(new VoteCall(this.keys, command, request, callback));
+	}
+
+	@Override
+	public String name() {
+		return this.name;
+	}
+
+	/** See {@link io.github.redlock.internal.node.MembershipStore#exchange}. */
+	public CompletionStage<List<String>> exchange(String group, String instance, String record, Duration lifetime,
+			String marker) {
+		return queryOrFail(new QueryCall(LockScript.ANNOUNCE, this.keys.membershipKeys(group), instance, record,
+				Long.toString(lifetime.toMillis()), marker))
+			.thenApply(QueryCall::texts);
+	}
+
+	/**
+	 * See {@link io.github.redlock.internal.node.MembershipStore#fences}.
+	 */
+	public int fences() {
+		return ClusterSlotHashUtil.SLOT_COUNT;
+	}
+
+	/**
+	 * See {@link io.github.redlock.internal.node.MembershipStore#raiseFence}.
+	 */
+	public CompletionStage<Long> raiseFence(int number, long token) {
+		return queryOrFail(new QueryCall(LockScript.FENCE, List.of(this.keys.fenceKey(number)), Long.toString(token)))
+			.thenApply(Long.class::cast);
+	}
+
+	private CompletionStage<Object> queryOrFail(QueryCall call) {
+		return query(call).thenApply((reply) -> {
+			if (reply instanceof Vote.Failed failed) {
+				throw new CompletionException(failed.error());
+			}
+			return reply;
+		});
+	}
+
+	CompletableFuture<Object> query(QueryCall call) {
+		send(call);
+		return call.answer;
+	}
+
+}

@@ -1,0 +1,61 @@
+package io.github.redlock.internal.redis;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The output of INFO. Managed services omit some fields, so every field is optional.
+ *
+ * @param fields the values by field name
+ */
+record ServerInfo(Map<String, String> fields) {
+	/** Redis 8.6 and later. */
+	private static final Pattern REPLIES_BEFORE_FSYNC = Pattern.compile("Redis (8\\.([6-9]|\\d\\d)|9|\\d\\d)\\..*");
+
+	static ServerInfo parse(String text) {
+		return new ServerInfo(text.lines()
+			.map((line) -> line.split(":", 2))
+			.filter((pair) -> pair.length == 2)
+			.collect(Collectors.toMap((pair) -> pair[0], (pair) -> pair[1].strip(), (first, second) -> first)));
+	}
+
+	Optional<String> get(String field) {
+		return Optional.ofNullable(this.fields.get(field)).filter((value) -> !value.isEmpty());
+	}
+
+	/**
+	 * Return the product name and version. Other products also report a Redis version.
+	 */
+	Optional<String> product() {
+		return get("kvrocks_version").map("Kvrocks "::concat)
+			.or(() -> get("valkey_version").map("Valkey "::concat))
+			.or(() -> get("redis_version").map("Redis "::concat));
+	}
+
+	/** Return the settings under which a lock can have two holders. */
+	List<String> warnings(boolean quarantined) {
+		List<String> warnings = new ArrayList<>();
+		String policy = get("maxmemory_policy").orElse("noeviction");
+		if (!policy.equals("noeviction") && !get("maxmemory").orElse("0").equals("0")) {
+			warnings.add("maxmemory-policy " + policy + " with a memory limit can evict held locks (use noeviction)");
+		}
+		if (!quarantined && "0".equals(this.fields.get("aof_enabled"))) {
+			warnings.add("a restart loses held locks because AOF persistence is disabled (set appendonly yes and"
+					+ " appendfsync always, or redlock.restart-quarantine)");
+		}
+		else if (!quarantined && "1".equals(this.fields.get("io_threads_active"))
+				&& REPLIES_BEFORE_FSYNC.matcher(product().orElse("")).matches()) {
+			warnings.add("with I/O threads, this version can reply before writing to the AOF, so a crash can lose held"
+					+ " locks (set io-threads 1, or redlock.restart-quarantine)");
+		}
+		if (get("run_id").isEmpty()) {
+			warnings.add("INFO is denied or reports no run_id, so a server that is listed twice cannot be detected"
+					+ " (verify that all nodes are different servers)");
+		}
+		return List.copyOf(warnings);
+	}
+}

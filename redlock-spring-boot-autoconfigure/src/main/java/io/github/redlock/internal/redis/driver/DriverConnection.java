@@ -1,0 +1,123 @@
+package io.github.redlock.internal.redis.driver;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Properties;
+
+import io.github.redlock.internal.redis.script.LockKeys;
+import io.github.redlock.internal.redis.script.NodeErrors;
+import io.github.redlock.internal.redis.script.ScriptCall;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.dao.DataAccessException;
+import org.springframework.data.redis.connection.MessageListener;
+import org.springframework.data.redis.connection.RedisClusterConnection;
+import org.springframework.data.redis.connection.RedisConnection;
+import org.springframework.data.redis.connection.SubscriptionListener;
+
+/**
+ * A connection to one node. This class works with any Spring Data Redis driver;
+ * subclasses add pipelining. A connection is used either for scripts or for a
+ * subscription, by one thread, and is discarded after any failure.
+ */
+public class DriverConnection implements AutoCloseable {
+
+	private static final Logger logger = LoggerFactory.getLogger(DriverConnection.class);
+
+	final RedisConnection connection;
+
+	private final Runnable onClose;
+
+	public DriverConnection(RedisConnection connection, Runnable onClose) {
+		this.connection = connection;
+		this.onClose = onClose;
+	}
+
+	/**
+	 * Run scripts and wait for the replies. Calls for the same key run in order.
+	 * @return one reply per call, with exceptions in place of error replies
+	 */
+	public List<?> execute(List<ScriptCall> calls) {
+		List<@Nullable Object> replies = new ArrayList<>();
+		Object reply = null;
+		for (ScriptCall call : calls) {
+			reply = executeAfter(reply, call);
+			replies.add(reply);
+		}
+		return replies;
+	}
+
+	/** Run one script, unless the previous reply shows that the connection has failed. */
+	final @Nullable Object executeAfter(@Nullable Object previous, ScriptCall call) {
+		try {
+			return NodeErrors.endsConnection(previous) ? previous : call.execute(this.connection.scriptingCommands());
+		}
+		catch (DataAccessException ex) {
+			return ex;
+		}
+	}
+
+	/** Return the lines of INFO, or the exception if it fails. */
+	public Object info() {
+		try {
+			return Objects.requireNonNullElseGet(this.connection.serverCommands().info(), Properties::new)
+				.entrySet()
+				.stream()
+				.map((field) -> field.getKey() + ":" + field.getValue())
+				.toList();
+		}
+		catch (DataAccessException ex) {
+			return ex;
+		}
+	}
+
+	public final boolean isCluster() {
+		return this.connection instanceof RedisClusterConnection;
+	}
+
+	/**
+	 * Return whether the driver can move to another socket without reporting an error.
+	 */
+	public boolean reconnectsSilently() {
+		return true;
+	}
+
+	/**
+	 * Return whether the connection is known to be closed or to lead to a former master.
+	 */
+	public boolean isStale() {
+		return false;
+	}
+
+	/** Subscribe to a channel. The listener receives the confirmation. */
+	public void listen(String channel, Listener listener) {
+		this.connection.subscribe(listener, LockKeys.bytes(channel));
+	}
+
+	/** Repeat the subscription. The listener receives another confirmation. */
+	public void resubscribe(String channel) {
+		Objects.requireNonNull(this.connection.getSubscription()).subscribe(LockKeys.bytes(channel));
+	}
+
+	@Override
+	public void close() {
+		try {
+			this.connection.close();
+		}
+		catch (RuntimeException ex) {
+			logger.debug("Failed to close a Redis connection", ex);
+		}
+		this.onClose.run();
+	}
+
+	/** Receives the events of a subscription on a driver thread. */
+	public interface Listener extends MessageListener, SubscriptionListener {
+
+		void onFailure(RuntimeException error);
+
+	}
+
+}

@@ -1,0 +1,143 @@
+package io.github.redlock.internal.redis.driver;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+import io.github.redlock.internal.concurrent.DaemonThreads;
+import io.github.redlock.internal.redis.script.LockKeys;
+import io.github.redlock.internal.redis.script.ScriptCall;
+import io.lettuce.core.AbstractRedisAsyncCommands;
+import io.lettuce.core.ClientOptions;
+import io.lettuce.core.ScriptOutputType;
+import io.lettuce.core.TimeoutOptions;
+import io.lettuce.core.cluster.api.async.RedisClusterAsyncCommands;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
+import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration.LettuceClientConfigurationBuilder;
+import org.springframework.data.redis.connection.lettuce.LettuceConnection;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+
+/**
+ * A connection that uses the asynchronous API of Lettuce, because a Spring Data Redis
+ * pipeline discards all replies if one is an error. This class is loaded only if Lettuce
+ * is in use.
+ */
+public final class LettuceDriverConnection extends DriverConnection {
+
+	/** The timeout is awaited in parts, so that a process pause uses up only one part. */
+	private static final int TIMEOUT_PARTS = 8;
+
+	private final RedisClusterAsyncCommands<byte[], byte[]> commands;
+
+	private final Duration timeout;
+
+	private final @Nullable SentinelWatcher watcher;
+
+	LettuceDriverConnection(String node, RedisConnectionFactory factory, LettuceConnection connection, Duration timeout,
+			Runnable onClose) {
+		super(connection, onClose);
+		this.timeout = timeout;
+		// Before connecting, so that no failover is missed in between.
+		this.watcher = SentinelWatcher.of(factory);
+		this.commands = connection.getNativeConnection();
+		if (this.watcher != null) {
+			DaemonThreads.create("redlock-sentinel-" + node, this.watcher).start();
+		}
+	}
+
+	/**
+	 * Copy the application's Sentinel factory. The original shares one connection that
+	 * stays on the former master after a failover and cannot be replaced.
+	 */
+	public static RedisConnectionFactory dedicatedCopy(LettuceConnectionFactory original, Duration connectTimeout) {
+		LettuceClientConfiguration client = original.getClientConfiguration();
+		ClientOptions options = client.getClientOptions().orElseGet(ClientOptions::create);
+		LettuceClientConfigurationBuilder builder = LettuceClientConfiguration.builder()
+			.clientName("redlock")
+			.commandTimeout(connectTimeout)
+			.shutdownQuietPeriod(Duration.ZERO)
+			.clientOptions(options.mutate()
+				.autoReconnect(false)
+				.timeoutOptions(TimeoutOptions.create())
+				.socketOptions(options.getSocketOptions().mutate().connectTimeout(connectTimeout).build())
+				.build());
+		client.getClientResources().ifPresent(builder::clientResources);
+		client.getRedisCredentialsProviderFactory().ifPresent(builder::redisCredentialsProviderFactory);
+		if (client.isUseSsl()) {
+			builder.useSsl().verifyPeer(client.getVerifyMode());
+		}
+		LettuceConnectionFactory copy = new LettuceConnectionFactory(
+				Objects.requireNonNull(original.getSentinelConfiguration()), builder.build());
+		copy.setShareNativeConnection(false);
+		copy.afterPropertiesSet();
+		return copy;
+	}
+
+	@Override
+	public boolean reconnectsSilently() {
+		return !(this.commands instanceof AbstractRedisAsyncCommands<?, ?> known)
+				|| known.getConnection().getOptions().isAutoReconnect();
+	}
+
+	@Override
+	public boolean isStale() {
+		return (this.watcher != null && this.watcher.hasMasterChanged())
+				|| (this.commands instanceof AbstractRedisAsyncCommands<?, ?> known && !known.getConnection().isOpen());
+	}
+
+	@Override
+	public List<?> execute(List<ScriptCall> calls) {
+		List<CompletableFuture<Object>> sent = calls.stream().map((call) -> send(call).toCompletableFuture()).toList();
+		await(CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new)));
+		return sent.stream().map(this::replyOf).toList();
+	}
+
+	private CompletionStage<Object> send(ScriptCall call) {
+		byte[][] keys = LockKeys.bytes(call.keys());
+		byte[][] arguments = LockKeys.bytes(call.arguments());
+		ScriptOutputType type = ScriptOutputType.valueOf(call.script.returnType().name());
+		return call.withSource ? this.commands.eval(call.script.text(), type, keys, arguments)
+				: this.commands.evalsha(call.script.sha(), type, keys, arguments);
+	}
+
+	private void await(Future<?> all) {
+		for (int part = 0; part < TIMEOUT_PARTS && !all.isDone(); part++) {
+			try {
+				all.get(this.timeout.toNanos() / TIMEOUT_PARTS, TimeUnit.NANOSECONDS);
+			}
+			catch (ExecutionException | TimeoutException ex) {
+				// Each reply is examined separately.
+			}
+			catch (InterruptedException ex) {
+				Thread.currentThread().interrupt();
+				return;
+			}
+		}
+	}
+
+	private @Nullable Object replyOf(CompletableFuture<Object> sent) {
+		// Canceling prevents Lettuce from sending the command after a reconnect.
+		if (sent.cancel(false)) {
+			return new TimeoutException("No response within " + this.timeout.toMillis() + "ms");
+		}
+		return sent.handle((reply, error) -> (error != null) ? error : reply).join();
+	}
+
+	@Override
+	public void close() {
+		if (this.watcher != null) {
+			this.watcher.stop();
+		}
+		super.close();
+	}
+
+}

@@ -1,0 +1,7 @@
+/**
+ * Connections that use Jedis, Lettuce or another Spring Data Redis driver.
+ */
+@NullMarked
+package io.github.redlock.internal.redis.driver;
+
+import org.jspecify.annotations.NullMarked;

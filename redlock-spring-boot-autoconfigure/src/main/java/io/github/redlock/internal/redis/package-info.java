@@ -1,0 +1,7 @@
+/**
+ * Nodes that are backed by Redis: request dispatching, notifications and server checks.
+ */
+@NullMarked
+package io.github.redlock.internal.redis;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,66 @@
+package io.github.redlock.internal.redis.script;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import io.github.redlock.internal.node.Vote;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.data.redis.connection.ClusterSlotHashUtil;
+import org.springframework.data.redis.connection.RedisScriptingCommands;
+
+/** One invocation of a script on one node. It is completed or failed exactly once. */
+public abstract class ScriptCall {
+
+	public final LockScript script;
+
+	/**
+	 * Whether to send the script's source with EVAL instead of its digest with EVALSHA.
+	 */
+	public boolean withSource;
+
+	ScriptCall(LockScript script) {
+		this.script = script;
+	}
+
+	public abstract List<String> keys();
+
+	public abstract List<String> arguments();
+
+	/**
+	 * Deliver the reply.
+	 * @param reply a value, or an exception for an error reply
+	 */
+	public abstract void complete(@Nullable Object reply);
+
+	public abstract void fail(Vote.Failed failure);
+
+	/** Return whether a reply remains the result even if the call is then repeated. */
+	public boolean isFinal(@Nullable Object reply) {
+		return !(reply instanceof Throwable);
+	}
+
+	/**
+	 * Return whether the call requires a server that has passed the {@code ServerCheck}.
+	 */
+	public boolean isVote() {
+		return this.script != LockScript.RELEASE && this.script != LockScript.INSPECT && this.script != LockScript.SCAN
+				&& this.script != LockScript.MASTERS;
+	}
+
+	/** Return the Redis Cluster hash slot of the keys. */
+	public int slot() {
+		return ClusterSlotHashUtil.calculateSlot(LockKeys.bytes(keys().get(0)));
+	}
+
+	/** Run the script with Spring Data Redis, which returns nothing while pipelining. */
+	public @Nullable Object execute(RedisScriptingCommands commands) {
+		List<String> all = new ArrayList<>(keys());
+		int keys = all.size();
+		all.addAll(arguments());
+		return this.withSource
+				? commands.eval(LockKeys.bytes(this.script.text()), this.script.returnType(), keys, LockKeys.bytes(all))
+				: commands.evalSha(this.script.sha(), this.script.returnType(), keys, LockKeys.bytes(all));
+	}
+
+}

@@ -1,0 +1,7 @@
+/**
+ * The Lua scripts, their keys and arguments, and the interpretation of their replies.
+ */
+@NullMarked
+package io.github.redlock.internal.redis.script;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,216 @@
+package io.github.redlock.internal.scope;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
+import io.github.redlock.LockMode;
+import io.github.redlock.LockOptions;
+import io.github.redlock.LockReleaseException;
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A lock that is visible to the running code, and the {@link Redlock} that acquired it.
+ * The locks of a thread or of a Reactor context form a chain from the innermost scope
+ * outwards. Visibility does not imply reentry by thread; see {@link ThreadHold}.
+ */
+public final class HeldLock {
+
+	private static final ThreadLocal<@Nullable HeldLock> HELD = new ThreadLocal<>();
+
+	/** The owner of the lock, {@code null} if locking is disabled. */
+	private final @Nullable Redlock redlock;
+
+	private final LockHandle lock;
+
+	/** The lock of the surrounding scope, if any. */
+	private volatile @Nullable HeldLock outer;
+
+	private final boolean guardsCommit;
+
+	private volatile boolean over;
+
+	public HeldLock(@Nullable Redlock redlock, LockHandle lock, boolean guardsCommit, @Nullable HeldLock outer) {
+		this.guardsCommit = guardsCommit;
+		this.redlock = redlock;
+		this.lock = lock;
+		this.outer = outer;
+	}
+
+	public LockHandle lock() {
+		return this.lock;
+	}
+
+	/** Return whether losing the lock rolls back transactions inside its scope. */
+	public boolean guardsCommit() {
+		return this.guardsCommit;
+	}
+
+	/**
+	 * Return the first lock of a chain whose scope has not ended.
+	 */
+	public static @Nullable HeldLock innermost(@Nullable HeldLock first) {
+		HeldLock held = first;
+		while (held != null && held.over) {
+			held = held.outer;
+		}
+		return held;
+	}
+
+	/**
+	 * Return the locks of a chain, innermost first.
+	 */
+	public static List<HeldLock> all(@Nullable HeldLock innermost) {
+		List<HeldLock> all = new ArrayList<>();
+		for (HeldLock held = innermost(innermost); held != null; held = innermost(held.outer)) {
+			all.add(held);
+		}
+		return all;
+	}
+
+	/**
+	 * Return the locks of a client that cover any of the resources.
+	 */
+	public static List<LockHandle> findAnyOf(Collection<HeldLock> held, Redlock redlock, Collection<String> resources) {
+		return held.stream()
+			.filter((each) -> redlock.equals(each.redlock))
+			.map(HeldLock::lock)
+			.filter((lock) -> lock.resources().stream().anyMatch(resources::contains))
+			.toList();
+	}
+
+	/**
+	 * Release a lock.
+	 * @return the loss or the unconfirmed release, if any
+	 */
+	public static @Nullable RedlockException release(LockHandle lock) {
+		try {
+			return lock.release() ? null : loss(lock);
+		}
+		catch (LockReleaseException ex) {
+			return ex;
+		}
+	}
+
+	/**
+	 * Release a lock without waiting. Failures are logged and published.
+	 */
+	public static void releaseInBackground(LockHandle lock) {
+		CompletionStage<Boolean> unused = lock.releaseAsync();
+	}
+
+	/** Return whether a lock was lost, as opposed to valid or released. */
+	public static boolean isLost(LockHandle lock) {
+		return findLoss(lock) != null;
+	}
+
+	/** Return the loss of a lock, with the stack trace of the current thread. */
+	public static LockLostException loss(LockHandle lock) {
+		LockLostException loss = findLoss(lock);
+		return (loss != null) ? loss : new LockLostException(lock.resources(),
+				"The lock on " + lock.resources() + " was lost or released while it was still in use", null);
+	}
+
+	private static @Nullable LockLostException findLoss(LockHandle lock) {
+		try {
+			lock.ensureValid();
+			return null;
+		}
+		catch (LockLostException | IllegalStateException ex) {
+			return (ex instanceof LockLostException loss) ? loss : null;
+		}
+	}
+
+	/**
+	 * Check that a request can reenter the given locks.
+	 * @throws IllegalStateException if they cover only some of the resources, or admit
+	 * more concurrent holders than requested
+	 * @throws LockLostException if one of them is no longer valid
+	 */
+	public static void checkReentry(Collection<String> resources, LockOptions options, List<LockHandle> locks) {
+		List<String> held = locks.stream().flatMap((lock) -> lock.resources().stream()).distinct().toList();
+		if (!held.containsAll(resources)) {
+			throw new IllegalStateException("The caller holds " + held + " and now requests " + resources
+					+ ", so it would hold one lock while waiting for another. Lock them together in the outer scope");
+		}
+		for (LockHandle lock : locks) {
+			if (options.mode().orElse(null) != LockMode.READ
+					&& (lock.mode() == LockMode.READ || options.permits().orElse(1) < lock.permits())) {
+				throw upgrade(lock, options, false);
+			}
+			if (!lock.isValid()) {
+				throw new LockLostException(lock.resources(), "Cannot reenter the lock on " + lock.resources()
+						+ " because it was lost or released; the nested call was not run", findLoss(lock));
+			}
+		}
+	}
+
+	static IllegalStateException upgrade(LockHandle held, LockOptions options, boolean keptByTransaction) {
+		int permits = options.permits().orElse(1);
+		return new IllegalStateException("Cannot upgrade "
+				+ ((held.permits() > 1) ? "one of " + held.permits() + " permits" : "the read lock") + " on "
+				+ held.resources() + " to " + ((permits > 1) ? "one of " + permits + " permits" : "a write lock")
+				+ ", because the caller would wait for itself. "
+				+ (keptByTransaction
+						? "An earlier call holds the read lock until the current transaction ends. Set"
+								+ " releaseAfterTransaction = false on the read method, or acquire the write lock first"
+						: "Release the held lock first, or acquire the more restrictive lock in the outer scope"));
+	}
+
+	/** Return the innermost lock of the current thread. */
+	public static @Nullable HeldLock current() {
+		return innermost(HELD.get());
+	}
+
+	/**
+	 * Bind locks to the current thread until the returned action runs, on any thread.
+	 * @param stack stacks the new locks on the current innermost lock
+	 */
+	public static Runnable pushAll(UnaryOperator<@Nullable HeldLock> stack) {
+		HeldLock outer = current();
+		HeldLock top = stack.apply(outer);
+		HELD.set(top);
+		List<HeldLock> pushed = new ArrayList<>(1);
+		for (HeldLock held = top; held != null && !held.equals(outer); held = held.outer) {
+			pushed.add(held);
+		}
+		return () -> {
+			pushed.forEach((held) -> held.over = true);
+			HeldLock innermost = current();
+			HELD.set(innermost);
+			// Unlink scopes that ended out of order, so that the chain cannot grow
+			// forever.
+			for (HeldLock held = innermost; held != null; held = held.outer) {
+				held.outer = innermost(held.outer);
+			}
+		};
+	}
+
+	public static void assertLocked(@Nullable HeldLock innermost, List<String> wanted) {
+		List<LockHandle> held = all(innermost).stream().map(HeldLock::lock).toList();
+		List<LockHandle> covering = wanted.isEmpty() ? held.subList(0, 1)
+				: held.stream().filter((lock) -> lock.resources().stream().anyMatch(wanted::contains)).toList();
+		Set<String> covered = covering.stream()
+			.flatMap((lock) -> lock.resources().stream())
+			.collect(Collectors.toSet());
+		if (!covered.containsAll(wanted)) {
+			throw new IllegalStateException("Expected a lock on " + wanted + ", but the caller holds "
+					+ held.stream().flatMap((lock) -> lock.resources().stream()).toList()
+					+ ". Self-invocation may have bypassed the proxy");
+		}
+		for (LockHandle lock : covering) {
+			if (!lock.isValid()) {
+				throw new IllegalStateException("The lock on " + lock.resources() + " is not valid any more");
+			}
+		}
+	}
+
+}

@@ -1,0 +1,203 @@
+package io.github.redlock.internal.scope;
+
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Function;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
+import io.github.redlock.LockMode;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One use of a lock by a blocking scope: a callback, an annotated method, a call of
+ * {@code Lock.lock()}, or a transaction that keeps a lock. All reentry by thread goes
+ * through this class.
+ * <p>
+ * Holds can end in any order and on any thread. A lock is released when its last hold
+ * ends, and downgraded when only read holds remain.
+ */
+public final class ThreadHold {
+
+	/** The holds of each thread, most recent first. Each deque guards itself. */
+	private static final ThreadLocal<Deque<ThreadHold>> HOLDS = ThreadLocal.withInitial(() -> new ArrayDeque<>(2));
+
+	private final Deque<ThreadHold> holds = HOLDS.get();
+
+	private final Redlock redlock;
+
+	private final List<LockHandle> locks;
+
+	/** Whether the scope requested a read lock, whatever the mode of the handles. */
+	private final boolean read;
+
+	private volatile boolean kept;
+
+	private volatile @Nullable Object tag;
+
+	private volatile @Nullable Runnable unbind;
+
+	private ThreadHold(Redlock redlock, List<LockHandle> locks, boolean read) {
+		this.redlock = redlock;
+		this.locks = locks;
+		this.read = read;
+	}
+
+	/** Create the first hold of a lock that the current thread has just acquired. */
+	public static ThreadHold first(Redlock redlock, LockHandle lock) {
+		ThreadHold hold = new ThreadHold(redlock, List.of(lock), lock.mode() == LockMode.READ);
+		synchronized (hold.holds) {
+			hold.holds.addFirst(hold);
+		}
+		return hold;
+	}
+
+	/**
+	 * Reenter the locks that the current thread holds on the given resources.
+	 * @return the new hold, or {@code null} if the caller must acquire the lock
+	 * @throws IllegalStateException if the thread would wait for itself
+	 * @throws LockLostException if a held lock is no longer valid
+	 */
+	public static @Nullable ThreadHold reenter(Redlock redlock, Collection<String> resources, LockOptions options) {
+		boolean read = options.mode().orElse(null) == LockMode.READ;
+		Deque<ThreadHold> holds = HOLDS.get();
+		synchronized (holds) {
+			List<LockHandle> locks = find(redlock, resources);
+			if (locks.isEmpty()) {
+				rejectAsyncScope(redlock, resources);
+				return null;
+			}
+			for (LockHandle lock : locks) {
+				List<ThreadHold> users = usersOf(holds, lock);
+				if (!read && users.stream().allMatch((user) -> user.read)) {
+					throw HeldLock.upgrade(lock, options, users.stream().anyMatch((user) -> user.kept));
+				}
+			}
+			HeldLock.checkReentry(resources, options, locks);
+			ThreadHold hold = new ThreadHold(redlock, locks, read);
+			holds.addFirst(hold);
+			return hold;
+		}
+	}
+
+	/** A lock that is bound to the thread without a hold has an asynchronous scope. */
+	private static void rejectAsyncScope(Redlock redlock, Collection<String> resources) {
+		HeldLock current = HeldLock.current();
+		if (current != null && !HeldLock.findAnyOf(HeldLock.all(current), redlock, resources).isEmpty()) {
+			throw new IllegalStateException("Cannot lock " + resources + " in a blocking call, because the surrounding"
+					+ " asynchronous scope holds the lock and cannot be reentered by thread. Call code that does not"
+					+ " lock the resource again");
+		}
+	}
+
+	/** Return the locks of the current thread that cover any of the resources. */
+	public static List<LockHandle> find(Redlock redlock, Collection<String> resources) {
+		Deque<ThreadHold> holds = HOLDS.get();
+		synchronized (holds) {
+			return holds.isEmpty() ? List.of()
+					: holds.stream()
+						.filter((hold) -> hold.redlock.equals(redlock))
+						.flatMap((hold) -> hold.locks.stream())
+						.filter((lock) -> !Collections.disjoint(resources, lock.resources()))
+						.distinct()
+						.toList();
+		}
+	}
+
+	/** Return the most recent hold of the current thread with the given tag. */
+	public static @Nullable ThreadHold find(Object tag) {
+		return all().stream().filter((hold) -> tag.equals(hold.tag)).findFirst().orElse(null);
+	}
+
+	/** Return the holds of the current thread, most recent first. */
+	public static List<ThreadHold> all() {
+		Deque<ThreadHold> holds = HOLDS.get();
+		synchronized (holds) {
+			return List.copyOf(holds);
+		}
+	}
+
+	private static List<ThreadHold> usersOf(Deque<ThreadHold> holds, LockHandle lock) {
+		return holds.isEmpty() ? List.of() : holds.stream().filter((hold) -> hold.locks.contains(lock)).toList();
+	}
+
+	public List<LockHandle> locks() {
+		return this.locks;
+	}
+
+	/**
+	 * Make this hold the current lock of the thread until it ends.
+	 * @param tag identifies a hold that is ended by an explicit unlock, or {@code null}
+	 * for a callback. Only a lost lock of a callback prevents commits, because a lock
+	 * that is never unlocked would prevent them forever
+	 */
+	public void bind(@Nullable Object tag) {
+		this.tag = tag;
+		this.unbind = HeldLock.pushAll((outer) -> {
+			HeldLock top = outer;
+			for (int i = this.locks.size() - 1; i >= 0; i--) {
+				top = new HeldLock(this.redlock, this.locks.get(i), tag == null, top);
+			}
+			return top;
+		});
+	}
+
+	/**
+	 * Pass this hold to a transaction, unless transactions already keep its locks.
+	 * @return whether the transaction must end this hold
+	 */
+	public boolean keep() {
+		synchronized (this.holds) {
+			this.kept = !this.locks.stream()
+				.allMatch((lock) -> usersOf(this.holds, lock).stream()
+					.anyMatch((user) -> user.kept && (this.read || !user.read)));
+			return this.kept;
+		}
+	}
+
+	/**
+	 * End this hold.
+	 * @param release releases a lock that no other hold needs
+	 * @return the first loss, or else an unconfirmed release, or {@code null}
+	 */
+	public @Nullable RedlockException exit(Function<LockHandle, @Nullable RedlockException> release) {
+		Runnable unbind = this.unbind;
+		if (unbind != null) {
+			unbind.run();
+		}
+		List<List<ThreadHold>> remaining;
+		synchronized (this.holds) {
+			this.holds.remove(this);
+			remaining = this.locks.stream().map((lock) -> usersOf(this.holds, lock)).toList();
+		}
+		RedlockException result = null;
+		for (int i = 0; i < this.locks.size(); i++) {
+			LockHandle lock = this.locks.get(i);
+			RedlockException problem = remaining.get(i).isEmpty() ? release.apply(lock) : leave(lock, remaining.get(i));
+			result = (result instanceof LockLostException || problem == null) ? result : problem;
+		}
+		return result;
+	}
+
+	private @Nullable LockLostException leave(LockHandle lock, List<ThreadHold> remaining) {
+		// A permit or a lock on several resources stays as it is until its last hold
+		// ends.
+		if (!this.read && remaining.stream().allMatch((user) -> user.read) && lock.permits() == 1
+				&& lock.resources().size() == 1 && lock.isValid()) {
+			try {
+				lock.downgrade();
+			}
+			catch (LockLostException ex) {
+				return ex;
+			}
+		}
+		return HeldLock.isLost(lock) ? HeldLock.loss(lock) : null;
+	}
+
+}

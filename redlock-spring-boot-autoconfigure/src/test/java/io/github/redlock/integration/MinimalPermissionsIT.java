@@ -1,0 +1,153 @@
+package io.github.redlock.integration;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockOptions;
+import io.github.redlock.RedlockStatus.NodeStatus;
+import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
+import io.github.redlock.autoconfigure.TestConnections;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.redis.RedisLockNodes;
+import io.github.redlock.testing.AutoCloseExtension;
+import io.github.redlock.testing.RedisSentinel;
+import io.github.redlock.testing.RedisServer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import redis.clients.jedis.Jedis;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Users with exactly the rights that docs/reference/acl.md gives them. All other tests on
+ * real servers have those of the lock, too ({@link RedisServer}).
+ */
+class MinimalPermissionsIT {
+
+	private static final Duration TTL = Duration.ofSeconds(10);
+
+	private static final LockOptions PATIENT = LockOptions.builder()
+		.autoExtend(true)
+		.waitTime(Duration.ofSeconds(10))
+		.build();
+
+	@RegisterExtension
+	private final AutoCloseExtension opened = new AutoCloseExtension();
+
+	/** With the password "secret". */
+	private static String[] rights(String user) {
+		return Stream.concat(Stream.of("on", ">secret"), RedisServer.documentedAclRules(user).stream())
+			.toArray(String[]::new);
+	}
+
+	private static void define(Jedis administrator, String user) {
+		try (administrator) {
+			administrator.aclSetUser(user, rights(user));
+		}
+	}
+
+	private static ApplicationContextRunner runner(ClientType client, String... properties) {
+		return new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
+			.withPropertyValues("redlock.client-type=" + client, "redlock.command-timeout=500ms",
+					"redlock.nodes[0].password=secret")
+			.withPropertyValues(properties);
+	}
+
+	/** Everything that a lock does, and a look at who holds it. */
+	private static void assertLocks(DefaultRedlock redlock) throws Exception {
+		LockHandle lock = redlock.acquire(List.of("{a}1", "{a}2"), PATIENT.withTtl(TTL));
+		lock = redlock.resume(lock.extend(TTL).detach());
+		assertThat(redlock.tryAcquire(List.of("{a}1"), LockOptions.defaults().withTtl(TTL))).isEmpty();
+		assertThat(lock.release()).isTrue();
+		LockOptions kept = LockOptions.builder().holdAtLeast(Duration.ofMillis(100)).build();
+		assertThat(redlock.acquire("b", kept.withTtl(TTL)).release()).isTrue();
+		for (int i = 0; i < 20; i++) {
+			assertThat(redlock.acquire("in some slot " + i, PATIENT.withTtl(TTL)).release()).isTrue();
+		}
+		assertThat(redlock.probe().get().nodes()).allMatch(NodeStatus::available);
+	}
+
+	/** What the table calls needed is. */
+	@Tag("long")
+	@Test
+	void nodeWithoutOneOfTheRightsDoesNotVote() throws Exception {
+		RedisServer server = this.opened.add(new RedisServer());
+		List<String> all = List.of(rights("locker"));
+		List<String> needed = List.of("+eval", "+evalsha", "+get", "+set", "+del", "+pttl", "+pexpire", "+zadd",
+				"+zscore");
+		assertThat(all).containsAll(needed);
+		for (String right : needed) {
+			try (Jedis jedis = server.connect();
+					RedisLockNodes nodes = new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(5),
+							Duration.ofSeconds(5))) {
+				jedis.scriptFlush();
+				jedis.aclDelUser("locker");
+				jedis.aclSetUser("locker", all.stream().filter((each) -> !each.equals(right)).toArray(String[]::new));
+				nodes.add("node", TestConnections.to(server.port(), "locker", "secret", 0, null));
+				assertThat(nodes.nodes().get(0).ask(LockCommand.PROBE, LockRequest.NOTHING).get())
+					.as("without %s", right)
+					.isInstanceOf(Vote.Failed.class);
+			}
+		}
+	}
+
+	@Test
+	void exclusiveLocksWorkWithoutTimePermission() throws Exception {
+		RedisServer server = this.opened.add(new RedisServer());
+		try (Jedis jedis = server.connect()) {
+			jedis.aclSetUser("locker", rights("locker"));
+			jedis.aclSetUser("locker", "-time");
+			jedis.zadd("redlock:shared by others", 0, "shared");
+			jedis.zadd("redlock:shared by others", Long.MAX_VALUE, "0:value");
+		}
+		runner(ClientType.JEDIS, "redlock.nodes[0].host=127.0.0.1", "redlock.nodes[0].port=" + server.port(),
+				"redlock.nodes[0].username=locker")
+			.run((context) -> {
+				DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
+				LockOptions five = LockOptions.builder().permits(5).waitTime(Duration.ZERO).build();
+				assertThatExceptionOfType(LockNotAcquiredException.class)
+					.isThrownBy(() -> redlock.acquire("a", five.withTtl(TTL)))
+					.withStackTraceContaining("refuses a right that the lock needs");
+				assertThat(redlock.tryAcquire("shared by others", TTL)).isEmpty();
+				assertLocks(redlock);
+			});
+	}
+
+	@Tag("long")
+	@ParameterizedTest
+	@EnumSource
+	void masterOfSentinelIsLockedWithTheDocumentedRights(ClientType client) throws Exception {
+		RedisSentinel sentinel = this.opened.add(new RedisSentinel());
+		define(sentinel.first().connect(), "locker");
+		define(sentinel.second().connect(), "locker");
+		define(new Jedis("127.0.0.1", sentinel.port()), "watcher");
+		runner(client, "redlock.nodes[0].sentinel.master=" + RedisSentinel.MASTER,
+				"redlock.nodes[0].sentinel.nodes=127.0.0.1:" + sentinel.port(),
+				"redlock.nodes[0].sentinel.username=watcher", "redlock.nodes[0].sentinel.password=secret",
+				"redlock.nodes[0].username=locker")
+			.run((context) -> {
+				DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
+				assertLocks(redlock);
+				sentinel.first().kill();
+				await().atMost(Duration.ofSeconds(30))
+					.untilAsserted(() -> assertThat(redlock.probe().get().nodes()).allMatch(NodeStatus::available));
+				assertLocks(redlock);
+			});
+	}
+
+}

@@ -1,0 +1,407 @@
+package io.github.redlock.integration;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.github.redlock.LockAttempt;
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockOptions;
+import io.github.redlock.NodeResult;
+import io.github.redlock.autoconfigure.TestConnections;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.redis.RedisLockNodes;
+import io.github.redlock.testing.FakeCluster.Recorder;
+import io.github.redlock.testing.RedisServer;
+import io.github.redlock.testing.RedisServers;
+import io.github.redlock.testing.TcpProxy;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.LoggerFactory;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.args.ClientType;
+import redis.clients.jedis.params.ClientKillParams;
+import redis.clients.jedis.resps.AccessControlLogEntry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
+
+/** Tests real servers that respond with errors or close their connections. */
+class NodeErrorIT extends AbstractQuorumIT {
+
+	private static final Duration TTL = Duration.ofSeconds(30);
+
+	private final List<TcpProxy> proxies = new ArrayList<>();
+
+	private final Recorder recorder = new Recorder();
+
+	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+
+	private final Logger logger = (Logger) LoggerFactory.getLogger("io.github.redlock");
+
+	@BeforeEach
+	void listen() {
+		this.log.start();
+		this.logger.setLevel(Level.INFO);
+		this.logger.addAppender(this.log);
+	}
+
+	@AfterEach
+	void closeProxies() {
+		this.logger.detachAppender(this.log);
+		this.proxies.forEach(TcpProxy::close);
+	}
+
+	private List<String> logged(Level level) {
+		return List.copyOf(this.log.list)
+			.stream()
+			.filter((event) -> event.getLevel() == level)
+			.map(ILoggingEvent::getFormattedMessage)
+			.filter((message) -> message.contains("Redis node "))
+			.toList();
+	}
+
+	private void on(int server, java.util.function.Consumer<Jedis> action) {
+		try (Jedis jedis = this.servers.server(server).connect()) {
+			action.accept(jedis);
+		}
+	}
+
+	private DefaultRedlock listening() {
+		return client((builder) -> builder.listener(this.recorder));
+	}
+
+	/** A client whose addresses lead to the servers through proxies. */
+	private DefaultRedlock throughProxies(int size) {
+		RedisLockNodes nodes = new RedisLockNodes("redlock:");
+		for (int i = 0; i < size; i++) {
+			TcpProxy proxy = new TcpProxy(this.servers.server(i).port());
+			this.proxies.add(proxy);
+			nodes.add("node" + i, TestConnections.to(proxy.port()));
+		}
+		return opened(new RedlockAssembler().nodes(nodes.nodes()).listener(this.recorder).build(), nodes);
+	}
+
+	private static int votes(LockHandle lock) {
+		List<LockAttempt> attempts = lock.attempts();
+		return (int) attempts.get(attempts.size() - 1)
+			.results()
+			.stream()
+			.filter((vote) -> vote.status() == NodeResult.Status.GRANTED)
+			.count();
+	}
+
+	/** What is seen first by everybody who tries what happens. */
+	@Test
+	void nodeThatHangsIsSaidToHangAndNothingElse() {
+		start(3);
+		DefaultRedlock redlock = listening();
+		acquired(redlock).close();
+		this.servers.server(0).freeze();
+		await().untilAsserted(() -> {
+			redlock.acquire("a", TTL).close();
+			assertThat(redlock.status().nodes().get(0).error())
+				.hasValueSatisfying((error) -> assertThat(error).contains("Read timed out"));
+		});
+		assertThat(availabilityWarnings()).isNotEmpty()
+			.allSatisfy((line) -> assertThat(line).contains("does not answer").doesNotContainIgnoringCase("tls"));
+		this.servers.server(0).thaw();
+		await().untilAsserted(() -> assertThat(redlock.status().nodes().get(0).available()).isTrue());
+		assertThat(redlock.status().nodes().get(0).error()).isEmpty();
+	}
+
+	@Test
+	void primaryThatHasMovedIsFoundWithinSeconds() {
+		start(6);
+		DefaultRedlock redlock = throughProxies(3);
+		redlock.acquire("a", TTL).close();
+		for (int i = 0; i < 3; i++) {
+			int newPrimary = this.servers.server(3 + i).port();
+			this.proxies.get(i).setTarget(newPrimary);
+			on(i, (jedis) -> jedis.replicaof("127.0.0.1", newPrimary));
+		}
+		await().atMost(Duration.ofSeconds(10))
+			.ignoreExceptions()
+			.untilAsserted(() -> redlock.acquire("a", TTL).close());
+	}
+
+	private List<String> availabilityWarnings() {
+		return logged(Level.WARN).stream()
+			.filter((line) -> !line.contains("may be unsafe") && !line.contains("refuses a request"))
+			.toList();
+	}
+
+	enum Trouble {
+
+		REPLICA("read-only replica") {
+			@Override
+			void begin(Jedis jedis, int otherPort) {
+				jedis.replicaof("127.0.0.1", otherPort);
+			}
+
+			@Override
+			void end(Jedis jedis) {
+				jedis.replicaofNoOne();
+			}
+		},
+
+		FULL("free memory") {
+			@Override
+			void begin(Jedis jedis, int otherPort) {
+				jedis.configSet("maxmemory", "1");
+			}
+
+			@Override
+			void end(Jedis jedis) {
+				jedis.configSet("maxmemory", "0");
+			}
+		},
+
+		RIGHT_MISSING("grant its user the rights") {
+			@Override
+			void begin(Jedis jedis, int otherPort) {
+				jedis.aclSetUser("default", "-pexpire");
+			}
+
+			@Override
+			void end(Jedis jedis) {
+				jedis.aclSetUser("default", "+pexpire");
+			}
+		},
+
+		TOO_FEW_REPLICAS("min-replicas-to-write") {
+			@Override
+			void begin(Jedis jedis, int otherPort) {
+				jedis.configSet("min-replicas-to-write", "1");
+			}
+
+			@Override
+			void end(Jedis jedis) {
+				jedis.configSet("min-replicas-to-write", "0");
+			}
+		};
+
+		private final String remedy;
+
+		Trouble(String remedy) {
+			this.remedy = remedy;
+		}
+
+		abstract void begin(Jedis jedis, int otherPort);
+
+		abstract void end(Jedis jedis);
+
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void nodeThatAnswersButCannotServeIsSaidOnceAndVotesWhenItCan(Trouble trouble) {
+		start(3);
+		DefaultRedlock redlock = listening();
+		assertThat(votes(acquired(redlock))).isGreaterThanOrEqualTo(2);
+		on(0, (jedis) -> trouble.begin(jedis, this.servers.server(1).port()));
+		await().untilAsserted(() -> {
+			LockHandle lock = redlock.acquire("a", TTL);
+			lock.extend(TTL.plusSeconds(1));
+			lock.close();
+			assertThat(this.recorder.events("nodeDown")).containsExactly("nodeDown node0");
+		});
+		for (int i = 0; i < 20; i++) {
+			redlock.acquire("a", TTL).close();
+		}
+		assertThat(availabilityWarnings()).singleElement()
+			.asString()
+			.contains("node0 does not vote", trouble.remedy, "2 of 3 nodes left, quorum 2");
+		assertThat(this.recorder.events("nodeUp")).isEmpty();
+		on(0, trouble::end);
+		await().untilAsserted(() -> assertThat(this.recorder.events("nodeUp")).containsExactly("nodeUp node0"));
+		assertThat(logged(Level.INFO)).singleElement()
+			.asString()
+			.contains("node0 votes again", "3 of 3 nodes left, quorum 2");
+		await().untilAsserted(() -> {
+			try (LockHandle lock = redlock.acquire("a", TTL)) {
+				assertThat(this.servers.holding("redlock:a")).as("nodes that hold %s", lock).isEqualTo(3);
+			}
+		});
+	}
+
+	private static LockHandle acquired(DefaultRedlock redlock) {
+		try (LockHandle lock = redlock.acquire("a", TTL)) {
+			return lock;
+		}
+	}
+
+	/** An unknown command repeats its arguments, the value of a lock among them. */
+	@Test
+	void valueOfALockIsNotShownWhereACommandIsUnknown() {
+		this.servers = new RedisServers(1, "--rename-command", "EVALSHA", "", "--rename-command", "SET", "");
+		DefaultRedlock redlock = listening();
+		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> redlock.acquire("a", TTL))
+			.satisfies((ex) -> assertThat(ex.toString() + ex.getAttempts()).doesNotContainPattern("[0-9a-f]{32}"));
+		assertThat(availabilityWarnings()).singleElement().asString().contains("does not know a command");
+		assertThat(logged(Level.WARN).toString()).doesNotContainPattern("[0-9a-f]{32}");
+	}
+
+	@Tag("long")
+	@Test
+	void connectionsThatEndedWhileIdleCostNothing() {
+		start(3);
+		DefaultRedlock redlock = listening();
+		redlock.acquire("a", TTL).close();
+		for (int round = 0; round < 10; round++) {
+			// A release that a server has not read yet would be lost with its connection.
+			await().until(() -> this.servers.holding("redlock:a") == 0);
+			// One that is still being opened is not idle.
+			for (int i = 0; i < 3; i++) {
+				int server = i;
+				await().until(() -> usedConnectionsOf(server) == 1);
+			}
+			killConnections();
+			Optional<LockHandle> lock = redlock.tryAcquire("a", TTL);
+			assertThat(lock).as("round %d", round).isPresent();
+			assertThat(lock.get().release()).isTrue();
+		}
+		assertThat(this.recorder.events("nodeDown")).isEmpty();
+	}
+
+	private void killConnections() {
+		for (int i = 0; i < this.servers.servers().size(); i++) {
+			on(i, (jedis) -> jedis
+				.clientKill(new ClientKillParams().type(ClientType.NORMAL).skipMe(ClientKillParams.SkipMe.YES)));
+		}
+	}
+
+	@Tag("long")
+	@Test
+	void serverThatClosesIdleConnectionsCostsNothing() {
+		start(3);
+		IntStream.range(0, 3).forEach((i) -> on(i, (jedis) -> jedis.configSet("timeout", "1")));
+		DefaultRedlock redlock = listening();
+		for (int round = 0; round < 2; round++) {
+			Optional<LockHandle> lock = redlock.tryAcquire("a", TTL);
+			assertThat(lock).as("round %d", round).isPresent();
+			assertThat(lock.get().release()).isTrue();
+			// The first is opened again ahead of need, the second is not: it was not
+			// used.
+			for (int i = 0; i < 3; i++) {
+				int server = i;
+				await().until(() -> connectionsOf(server) == 0);
+			}
+		}
+		assertThat(this.recorder.events("nodeDown")).isEmpty();
+	}
+
+	private long usedConnectionsOf(int server) {
+		try (Jedis jedis = this.servers.server(server).connect()) {
+			return jedis.clientList()
+				.lines()
+				.filter((line) -> line.contains("name=redlock ") && line.contains("cmd=eval"))
+				.count();
+		}
+	}
+
+	private long connectionsOf(int server) {
+		try (Jedis jedis = this.servers.server(server).connect()) {
+			return jedis.clientList().lines().filter((line) -> line.contains("name=redlock ")).count();
+		}
+	}
+
+	@Test
+	void rollingRestartCostsNothing() {
+		start(3);
+		DefaultRedlock redlock = listening();
+		redlock.acquire("a", TTL).close();
+		for (RedisServer server : this.servers.servers()) {
+			server.kill();
+			server.start();
+			Optional<LockHandle> lock = redlock.tryAcquire("a", TTL);
+			assertThat(lock).isPresent();
+			assertThat(lock.get().release()).isTrue();
+		}
+	}
+
+	/** A firewall has forgotten the connections, or a machine is gone. */
+	@Test
+	void connectionsThatSwallowEverythingCostLessThanTheUsualPatience() {
+		start(3);
+		DefaultRedlock redlock = throughProxies(3);
+		redlock.acquire("a", TTL).close();
+		this.proxies.forEach(TcpProxy::swallow);
+		try (LockHandle lock = redlock.acquire("b", TTL)) {
+			assertThat(lock.isValid()).isTrue();
+		}
+	}
+
+	@Test
+	void missingRightToListenIsSaidOnce() {
+		start(1);
+		on(0, (jedis) -> jedis.aclSetUser("default", "-subscribe"));
+		client().acquire("a", TTL);
+		client().acquireAsync(List.of("a"), LockOptions.builder().ttl(TTL).waitTime(Duration.ofMinutes(1)).build());
+		// Refused, and tried again twice.
+		on(0, (jedis) -> await().until(() -> jedis.aclLog()
+			.stream()
+			.filter((entry) -> entry.getObject().equals("subscribe"))
+			.mapToLong(AccessControlLogEntry::getCount)
+			.sum() >= 3));
+		assertThat(availabilityWarnings()).singleElement().asString().contains("notifications", "NOPERM");
+	}
+
+	private DefaultRedlock quarantining(Duration quarantine) {
+		RedisLockNodes nodes = new RedisLockNodes("redlock:", quarantine, Duration.ofSeconds(1),
+				Duration.ofMillis(200));
+		for (int i = 0; i < 3; i++) {
+			nodes.add("node" + i, TestConnections.to(this.servers.server(i).port()));
+		}
+		return opened(
+				new RedlockAssembler().nodes(nodes.nodes()).defaultTtl(quarantine).listener(this.recorder).build(),
+				nodes);
+	}
+
+	@Tag("long")
+	@Test
+	void nodeThatWasRestartedDoesNotVoteForAWhile() {
+		start(3);
+		DefaultRedlock redlock = quarantining(Duration.ofSeconds(2));
+		await().ignoreExceptions().untilAsserted(() -> {
+			try (LockHandle warm = redlock.acquire("warm", TTL)) {
+				assertThat(this.servers.holding("redlock:warm")).as("nodes that hold %s", warm).isEqualTo(3);
+			}
+		});
+		LockHandle held = redlock.acquire("a", TTL);
+		await().until(() -> this.servers.holding("redlock:a") == 3);
+		for (int i = 0; i < 2; i++) {
+			this.servers.server(i).kill();
+			this.servers.server(i).start();
+		}
+		DefaultRedlock other = quarantining(Duration.ofMinutes(10));
+		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> other.acquire("a", TTL))
+			.satisfies((ex) -> assertThat(ex.getReason()).isEqualTo(LockNotAcquiredException.Reason.NO_QUORUM));
+		assertThat(this.servers.holding("redlock:a")).isEqualTo(1);
+		assertThat(availabilityWarnings())
+			.anySatisfy((message) -> assertThat(message).contains("was restarted", "redlock.restart-quarantine"));
+		assertThat(held.isValid()).isTrue();
+		// Whether it counts as lost depends on which nodes answer first: two have
+		// forgotten it.
+		held.release();
+		await().atMost(Duration.ofSeconds(20)).ignoreExceptions().untilAsserted(() -> {
+			try (LockHandle lock = redlock.acquire("b", TTL)) {
+				assertThat(this.servers.holding("redlock:b")).as("nodes that hold %s", lock).isEqualTo(3);
+			}
+		});
+	}
+
+}

@@ -1,0 +1,37 @@
+package io.github.redlock.internal.aop;
+
+import io.github.redlock.Redlock;
+import io.github.redlock.annotation.DistributedLock;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
+
+class DistributedLockAdvisorTests {
+
+	/** As with an introduction in a proxy that is built by hand. */
+	@Test
+	void methodOfAnInterfaceThatOnlyTheProxyHasIsLocked() throws Exception {
+		DistributedLockAdvisor advisor = new DistributedLockAdvisor(() -> mock(Redlock.class),
+				new DefaultListableBeanFactory());
+		ProxyFactory proxy = new ProxyFactory(Introduced.class);
+		proxy.addAdvisor(advisor);
+		assertThat(proxy.getInterceptorsAndDynamicInterceptionAdvice(Introduced.class.getMethod("run"), Target.class))
+			.containsExactly(advisor.getAdvice());
+	}
+
+	interface Introduced {
+
+		@DistributedLock
+		void run();
+
+	}
+
+	static class Target {
+
+	}
+
+}

@@ -1,0 +1,960 @@
+package io.github.redlock.internal.aop;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.annotation.LockFailurePolicy;
+import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
+import io.github.redlock.internal.aop.validation.ProxyValidator;
+import io.github.redlock.testing.FakeCluster;
+import io.github.redlock.testing.OtherPackage;
+import io.reactivex.rxjava3.core.Single;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import reactor.core.publisher.ConnectableFlux;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
+import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.PriorityOrdered;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
+
+/**
+ * Annotations that cannot work stop the application, with the method, the value and the
+ * remedy.
+ */
+@ExtendWith(OutputCaptureExtension.class)
+class DistributedLockStartupTests {
+
+	private final ApplicationContextRunner runner = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(DistributedLockAutoConfiguration.class, AopAutoConfiguration.class,
+				PropertyPlaceholderAutoConfiguration.class))
+		.withBean(Redlock.class, () -> new FakeCluster(3).client());
+
+	private void assertRefused(Class<?> type, String... inMessage) {
+		this.runner.withBean(type).run((context) -> {
+			assertThat(context).hasFailed();
+			Throwable failure = context.getStartupFailure();
+			while (!(failure instanceof RedlockConfigurationException) && failure.getCause() != null) {
+				failure = failure.getCause();
+			}
+			assertThat(failure).isInstanceOf(RedlockConfigurationException.class);
+			String text = failure.getMessage() + " | " + ((RedlockConfigurationException) failure).getAction();
+			assertThat(text).contains("DistributedLockStartupTests$" + type.getSimpleName() + ".run")
+				.contains(inMessage);
+		});
+	}
+
+	static class PrivateMethod {
+
+		@DistributedLock
+		private void run() {
+		}
+
+	}
+
+	static class StaticMethod {
+
+		@DistributedLock
+		public static void run() {
+		}
+
+	}
+
+	static class FinalMethod {
+
+		@DistributedLock
+		public final void run() {
+		}
+
+	}
+
+	@DistributedLock
+	static class FinalMethodOfALockedClass {
+
+		public final void run() {
+		}
+
+	}
+
+	@Test
+	void methodThatNoProxyCanInterceptIsRefused() {
+		assertRefused(PrivateMethod.class, "private", "ordinary method");
+		assertRefused(StaticMethod.class, "static");
+		assertRefused(FinalMethod.class, "final");
+		assertRefused(FinalMethodOfALockedClass.class, "final");
+	}
+
+	static final class FinalJob implements Callable<String> {
+
+		@Override
+		@DistributedLock
+		public String call() {
+			return "";
+		}
+
+	}
+
+	static final class FinalClass {
+
+		@DistributedLock
+		public void run() {
+		}
+
+	}
+
+	/** As a class of Kotlin is without the plugin for Spring. */
+	@Test
+	void classThatNoProxyCanExtendIsRefusedWithTheRemedy() {
+		assertRefused(FinalClass.class, "the class is final", "kotlin-spring");
+	}
+
+	/** As a scheduler makes its jobs. */
+	@Test
+	void objectThatIsMadeAfterTheStartIsCheckedToo() {
+		this.runner.run((context) -> {
+			for (Class<?> type : List.of(FinalMethod.class, FinalMethod.class, FinalClass.class, FinalJob.class)) {
+				assertThatException().isThrownBy(() -> context.getAutowireCapableBeanFactory().createBean(type))
+					.withRootCauseInstanceOf(RedlockConfigurationException.class)
+					.withStackTraceContaining("final");
+			}
+		});
+	}
+
+	static class Seconds {
+
+		@DistributedLock(ttl = 30)
+		public void run() {
+		}
+
+	}
+
+	static class SecondsAsText {
+
+		@DistributedLock(ttlString = "${seconds:300}")
+		public void run() {
+		}
+
+	}
+
+	static class SecondsToWait {
+
+		@DistributedLock(waitTime = 10)
+		public void run() {
+		}
+
+	}
+
+	static class Milliseconds {
+
+		@DistributedLock(ttlString = "700ms", waitTimeString = "10ms", holdAtLeast = 1, timeUnit = TimeUnit.SECONDS,
+				maxHoldString = "900ms")
+		public void run() {
+		}
+
+	}
+
+	@Test
+	void numberThatIsMostLikelyMeantInSecondsIsRefused() {
+		assertRefused(Seconds.class, "ttl = \"30\" means 30 milliseconds", "TimeUnit.SECONDS", "ttlString = \"30ms\"");
+		assertRefused(SecondsAsText.class, "300 milliseconds");
+		assertRefused(SecondsToWait.class, "waitTime = \"10\" means 10 milliseconds");
+	}
+
+	@Test
+	void lazyAndPrototypeBeansAreLookedAtToo() {
+		this.runner
+			.withBean(PrivateMethod.class, () -> new PrivateMethod(),
+					(definition) -> definition.setScope(BeanDefinition.SCOPE_PROTOTYPE))
+			.run((context) -> assertThat(context).hasFailed());
+		this.runner
+			.withBean(PrivateMethod.class, () -> new PrivateMethod(), (definition) -> definition.setLazyInit(true))
+			.run((context) -> assertThat(context).hasFailed());
+	}
+
+	static class MissingHash {
+
+		@DistributedLock(key = "order.id")
+		public void run(String order) {
+		}
+
+	}
+
+	static class MissingHashWithoutProperty {
+
+		@DistributedLock(key = "order")
+		public void run(String order) {
+		}
+
+	}
+
+	@Test
+	void literalThatLooksLikeAParameterIsRefused() {
+		assertRefused(MissingHash.class, "order.id", "Did you mean #order.id?");
+		assertRefused(MissingHashWithoutProperty.class, "Did you mean #order?");
+	}
+
+	static class SimilarLiteral {
+
+		@DistributedLock(key = "order-report")
+		public void run(String order) {
+		}
+
+	}
+
+	@Test
+	void literalThatOnlyBeginsLikeAParameterIsFine() {
+		this.runner.withBean(SimilarLiteral.class).run((context) -> assertThat(context).hasNotFailed());
+	}
+
+	static class BrokenExpression {
+
+		@DistributedLock(key = "'order:' + ")
+		public void run() {
+		}
+
+	}
+
+	static class UnquotedHash {
+
+		@DistributedLock(key = "order#1")
+		public void run() {
+		}
+
+	}
+
+	static class UnknownVariable {
+
+		@DistributedLock(key = "#ordr.id")
+		public void run(String order) {
+		}
+
+	}
+
+	static class UnknownVariableInTemplate {
+
+		@DistributedLock(key = "order-#{#ordr}")
+		public void run(String order) {
+		}
+
+	}
+
+	static class PositionOutOfRange {
+
+		@DistributedLock(key = "#p1")
+		public void run(String order) {
+		}
+
+	}
+
+	static class BlankKey {
+
+		@DistributedLock(key = " ")
+		public void run() {
+		}
+
+	}
+
+	static class BlankName {
+
+		@DistributedLock(name = " ")
+		public void run() {
+		}
+
+	}
+
+	static class UnknownPlaceholder {
+
+		@DistributedLock(key = "${no.such.property}")
+		public void run() {
+		}
+
+	}
+
+	@Test
+	void keyThatCannotWorkIsRefused() {
+		assertRefused(BrokenExpression.class, "'order:' +", "not a valid expression");
+		assertRefused(UnquotedHash.class, "order#1", "single quotes");
+		assertRefused(UnknownVariable.class, "#ordr", "#order");
+		assertRefused(UnknownVariableInTemplate.class, "#ordr", "#order");
+		assertRefused(PositionOutOfRange.class, "#p1", "#p0");
+		assertRefused(BlankKey.class, "key", "blank");
+		assertRefused(BlankName.class, "name", "blank");
+		assertRefused(UnknownPlaceholder.class, "no.such.property");
+	}
+
+	static class ZeroTtl {
+
+		@DistributedLock(ttl = 0)
+		public void run() {
+		}
+
+	}
+
+	static class NegativeTtl {
+
+		@DistributedLock(ttl = -1)
+		public void run() {
+		}
+
+	}
+
+	static class FractionalTtl {
+
+		@DistributedLock(ttl = 1500, timeUnit = TimeUnit.MICROSECONDS)
+		public void run() {
+		}
+
+	}
+
+	static class TtlWithoutValidity {
+
+		@DistributedLock(ttlString = "2ms")
+		public void run() {
+		}
+
+	}
+
+	static class TtlTooLong {
+
+		@DistributedLock(ttl = 4000, timeUnit = TimeUnit.DAYS)
+		public void run() {
+		}
+
+	}
+
+	static class TwoTtls {
+
+		@DistributedLock(ttl = 1000, ttlString = "1s")
+		public void run() {
+		}
+
+	}
+
+	static class UnreadableTtl {
+
+		@DistributedLock(ttlString = "ten seconds")
+		public void run() {
+		}
+
+	}
+
+	static class UnreadableTtlProperty {
+
+		@DistributedLock(ttlString = "${java.version}x")
+		public void run() {
+		}
+
+	}
+
+	static class NegativeWaitTime {
+
+		@DistributedLock(waitTime = -1)
+		public void run() {
+		}
+
+	}
+
+	static class TwoWaitTimes {
+
+		@DistributedLock(waitTime = 0, waitTimeString = "1s")
+		public void run() {
+		}
+
+	}
+
+	@Test
+	void timeThatCannotWorkIsRefused() {
+		assertRefused(ZeroTtl.class, "ttl", "0s", "not positive");
+		assertRefused(NegativeTtl.class, "ttl", "not positive");
+		assertRefused(FractionalTtl.class, "whole number of milliseconds");
+		assertRefused(TtlWithoutValidity.class, "leaves no validity");
+		assertRefused(TtlTooLong.class, "longer than");
+		assertRefused(TwoTtls.class, "ttlString", "together with ttl = 1000");
+		assertRefused(UnreadableTtl.class, "ttlString", "ten seconds", "not a duration");
+		assertRefused(UnreadableTtlProperty.class, "ttlString", "resolves to");
+		assertRefused(NegativeWaitTime.class, "waitTime", "negative");
+		assertRefused(TwoWaitTimes.class, "waitTimeString");
+	}
+
+	static class ReturnsCallable {
+
+		@DistributedLock()
+		public Callable<String> run() {
+			return null;
+		}
+
+	}
+
+	static class ReturnsStream {
+
+		@DistributedLock()
+		public Stream<String> run() {
+			return null;
+		}
+
+	}
+
+	static class ReturnsFutureTask {
+
+		@DistributedLock()
+		public FutureTask<String> run() {
+			return null;
+		}
+
+	}
+
+	@Test
+	void methodWhoseEndNobodyCanFollowIsRefused() {
+		assertRefused(ReturnsCallable.class, "Callable", "CompletableFuture");
+		assertRefused(ReturnsStream.class, "Stream");
+		assertRefused(ReturnsFutureTask.class, "FutureTask", "Declare a CompletableFuture");
+	}
+
+	static class NoPermits {
+
+		@DistributedLock(permits = 0)
+		public void run() {
+		}
+
+	}
+
+	static class PermitsForSeveralKeys {
+
+		@DistributedLock(key = { "a", "b" }, permits = 5)
+		public void run() {
+		}
+
+	}
+
+	@Test
+	void permitsThatCannotWorkAreRefused() {
+		assertRefused(NoPermits.class, "permits = \"0\" is not positive");
+		assertRefused(PermitsForSeveralKeys.class, "permits = \"5\" cannot be combined with several keys");
+	}
+
+	static class NegativeHoldAtLeast {
+
+		@DistributedLock(holdAtLeast = -1)
+		public void run() {
+		}
+
+	}
+
+	static class ZeroMaxHold {
+
+		@DistributedLock(maxHold = 0)
+		public void run() {
+		}
+
+	}
+
+	static class MaxHoldBelowHoldAtLeast {
+
+		@DistributedLock(holdAtLeastString = "1m", maxHoldString = "30s")
+		public void run() {
+		}
+
+	}
+
+	static class HoldAtLeastBeyondTtl {
+
+		@DistributedLock(ttl = 5_000, holdAtLeast = 6_000, autoExtend = false)
+		public void run() {
+		}
+
+	}
+
+	static class TwoMaxHolds {
+
+		@DistributedLock(maxHold = 1_000, maxHoldString = "1s")
+		public void run() {
+		}
+
+	}
+
+	@Test
+	void boundsOfHoldingThatCannotWorkAreRefused() {
+		assertRefused(NegativeHoldAtLeast.class, "holdAtLeast", "-1ms", "negative");
+		assertRefused(ZeroMaxHold.class, "maxHold", "0s", "not positive");
+		assertRefused(MaxHoldBelowHoldAtLeast.class, "maxHoldString", "30s",
+				"Make maxHold at least as long as holdAtLeast");
+		assertRefused(HoldAtLeastBeyondTtl.class, "holdAtLeast = 6s", "5s");
+		assertRefused(TwoMaxHolds.class, "maxHoldString");
+	}
+
+	@Test
+	void maxHoldOfAllThatIsTooShortForAMethodIsRefused() {
+		LockOptions bounded = LockOptions.builder().maxHold(Duration.ofSeconds(10)).build();
+		new ApplicationContextRunner()
+			.withConfiguration(
+					AutoConfigurations.of(DistributedLockAutoConfiguration.class, AopAutoConfiguration.class))
+			.withBean(Redlock.class, () -> new FakeCluster(3).client((builder) -> builder.defaults(bounded)))
+			.withBean(HoldAtLeastForAMinute.class)
+			.run((context) -> assertThat(context).getFailure().hasMessageContaining("maxHold"));
+	}
+
+	static class HoldAtLeastForAMinute {
+
+		@DistributedLock(holdAtLeastString = "1m")
+		public void run() {
+		}
+
+	}
+
+	static class FallbackWithoutMethod {
+
+		@DistributedLock(onContention = LockFailurePolicy.FALLBACK)
+		public void run() {
+		}
+
+	}
+
+	static class UselessFallback {
+
+		@DistributedLock(onContention = LockFailurePolicy.THROW, fallback = "other")
+		public void run() {
+		}
+
+		void other() {
+		}
+
+	}
+
+	static class UnknownFallback {
+
+		@DistributedLock(onContention = LockFailurePolicy.FALLBACK, fallback = "other")
+		public void run() {
+		}
+
+	}
+
+	static class FallbackWithOtherParameters {
+
+		@DistributedLock(onNoQuorum = LockFailurePolicy.FALLBACK, fallback = "other")
+		public void run(String id) {
+		}
+
+		void other(long id) {
+		}
+
+	}
+
+	static class FallbackWithOtherResult {
+
+		@DistributedLock(onContention = LockFailurePolicy.FALLBACK, fallback = "other")
+		public List<String> run() {
+			return null;
+		}
+
+		List<Long> other() {
+			return List.of();
+		}
+
+	}
+
+	static class FallbackWithOtherException {
+
+		@DistributedLock(onContention = LockFailurePolicy.FALLBACK, fallback = "other")
+		public void run() {
+		}
+
+		void other(IllegalStateException error) {
+		}
+
+	}
+
+	static class SkipsPrimitive {
+
+		@DistributedLock(onContention = LockFailurePolicy.SKIP)
+		public int run() {
+			return 1;
+		}
+
+	}
+
+	static class SkipsPrimitiveInAnOutage {
+
+		@DistributedLock(onNoQuorum = LockFailurePolicy.SKIP)
+		public boolean run() {
+			return true;
+		}
+
+	}
+
+	@Test
+	void fallbackThatCannotBeCalledIsRefused() {
+		assertRefused(FallbackWithoutMethod.class, "fallback", "is required by the FALLBACK policy");
+		assertRefused(UselessFallback.class, "fallback", "other", "never be called");
+		assertRefused(UnknownFallback.class, "other", "no method of");
+		assertRefused(FallbackWithOtherParameters.class, "other", "other parameters", "(long)");
+		assertRefused(FallbackWithOtherResult.class, "other", "another result", "List<java.lang.String>");
+		assertRefused(FallbackWithOtherException.class, "other", "LockNotAcquiredException");
+	}
+
+	@Test
+	void skippingAPrimitiveIsRefused() {
+		assertRefused(SkipsPrimitive.class, "int", "OptionalInt");
+		assertRefused(SkipsPrimitiveInAnOutage.class, "boolean");
+	}
+
+	static class BlankCondition {
+
+		@DistributedLock(condition = " ")
+		public void run() {
+		}
+
+	}
+
+	static class UnknownVariableInCondition {
+
+		@DistributedLock(condition = "#oder.paid")
+		public void run(String order) {
+		}
+
+	}
+
+	static class BrokenCondition {
+
+		@DistributedLock(condition = "#order.(")
+		public void run(String order) {
+		}
+
+	}
+
+	static class UnknownRedlock {
+
+		@DistributedLock(redlock = "billing")
+		public void run() {
+		}
+
+	}
+
+	static class UnresolvableRedlock {
+
+		@DistributedLock(redlock = "${no.such}")
+		public void run() {
+		}
+
+	}
+
+	static class UnresolvableMaxHold {
+
+		@DistributedLock(maxHoldString = "${no.such}")
+		public void run() {
+		}
+
+	}
+
+	@Test
+	void conditionAndQualifierThatCannotWorkAreRefused() {
+		assertRefused(BlankCondition.class, "condition", "blank");
+		assertRefused(UnknownVariableInCondition.class, "condition", "#oder", "#order");
+		assertRefused(BrokenCondition.class, "condition", "not a valid expression");
+		assertRefused(UnknownRedlock.class, "redlock", "billing", "redlock.sets.billing.nodes");
+		assertRefused(UnresolvableRedlock.class, "redlock", "${no.such}", "Define the property");
+		assertRefused(UnresolvableMaxHold.class, "maxHoldString", "${no.such}", "Define the property");
+	}
+
+	@Test
+	void unadvisableMethodIsOnlyWarnedOfWhereThatIsWanted(CapturedOutput output) {
+		this.runner.withPropertyValues("redlock.annotation.on-unadvisable=warn")
+			.withInitializer((context) -> LoggingSystem.get(getClass().getClassLoader())
+				.setLogLevel(ProxyValidator.class.getName(), LogLevel.WARN))
+			.withBean(FinalMethod.class)
+			.run((context) -> {
+				assertThat(context).hasNotFailed();
+				assertThat(output).contains("FinalMethod.run").contains("the method is final");
+			});
+	}
+
+	interface Declared {
+
+		void declared();
+
+	}
+
+	static class BehindAnInterface implements Declared {
+
+		@Override
+		@DistributedLock
+		public void declared() {
+		}
+
+		@DistributedLock
+		public void run() {
+		}
+
+	}
+
+	@Test
+	void methodThatAJdkProxyDoesNotHaveIsRefused() {
+		new ApplicationContextRunner()
+			.withConfiguration(
+					AutoConfigurations.of(DistributedLockAutoConfiguration.class, AopAutoConfiguration.class))
+			.withBean(Redlock.class, () -> new FakeCluster(3).client())
+			.withPropertyValues("spring.aop.proxy-target-class=false")
+			.withBean(BehindAnInterface.class)
+			.run((context) -> assertThat(context).getFailure()
+				.hasMessageContaining("BehindAnInterface.run")
+				.hasMessageContaining("proxied for its interfaces"));
+		this.runner.withBean(BehindAnInterface.class).run((context) -> assertThat(context).hasNotFailed());
+	}
+
+	static class Fine {
+
+		@DistributedLock
+		public void run() {
+		}
+
+	}
+
+	static class InheritsFine extends Fine {
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	static class TooEarly {
+
+		@Bean
+		static InheritsFine fine() {
+			return new InheritsFine();
+		}
+
+		@Bean
+		static EarlyProcessor early(InheritsFine fine) {
+			return new EarlyProcessor();
+		}
+
+	}
+
+	/** Comes before the one that makes proxies. */
+	static class EarlyProcessor implements BeanPostProcessor, PriorityOrdered {
+
+		@Override
+		public int getOrder() {
+			return 0;
+		}
+
+	}
+
+	@Test
+	void beanThatWasCreatedBeforeProxiesIsRefused() {
+		this.runner.withUserConfiguration(TooEarly.class).run((context) -> {
+			assertThat(context).hasFailed();
+			assertThat(context.getStartupFailure()).hasStackTraceContaining("created too early for a proxy");
+		});
+	}
+
+	static class SkipsQueue {
+
+		@DistributedLock(onContention = LockFailurePolicy.SKIP)
+		public Queue<String> run() {
+			return null;
+		}
+
+	}
+
+	static class SkipsSingle {
+
+		@DistributedLock(onContention = LockFailurePolicy.SKIP)
+		public Single<String> run() {
+			return null;
+		}
+
+	}
+
+	@Test
+	void skippingWhatCannotBeEmptyIsRefused() {
+		assertRefused(SkipsQueue.class, "java.util.Queue", "a List");
+		assertRefused(SkipsSingle.class, "Single", "cannot be empty");
+	}
+
+	static class LockedFallback {
+
+		@DistributedLock(onContention = LockFailurePolicy.FALLBACK, fallback = "other")
+		public void run() {
+		}
+
+		@DistributedLock(key = "b")
+		public void other() {
+		}
+
+	}
+
+	@Test
+	void fallbackWithALockOfItsOwnIsRefused() {
+		assertRefused(LockedFallback.class, "fallback", "other", "is itself locked");
+	}
+
+	static class ReturnsConnectable {
+
+		@DistributedLock
+		public ConnectableFlux<String> run() {
+			return null;
+		}
+
+	}
+
+	@Test
+	void publisherThatTheLockCannotMakeIsRefused() {
+		assertRefused(ReturnsConnectable.class, "ConnectableFlux", "Declare the general type");
+	}
+
+	static class TooLongAWait {
+
+		@DistributedLock(waitTime = Long.MAX_VALUE, timeUnit = TimeUnit.DAYS)
+		public void run() {
+		}
+
+	}
+
+	@Test
+	void numberThatOverflowsIsRefusedByName() {
+		assertRefused(TooLongAWait.class, "waitTime", "9223372036854775807", "out of range");
+	}
+
+	static class WaitsAndRunsAgain {
+
+		@DistributedLock(waitTime = 500, holdAtLeastString = "500ms", onContention = LockFailurePolicy.SKIP)
+		public void run() {
+		}
+
+	}
+
+	@Test
+	void jobThatOthersWouldRunAgainIsRefused() {
+		assertRefused(WaitsAndRunsAgain.class, "holdAtLeast", "waitTime",
+				"a waiting caller would get the lock when it ends and run what it should skip");
+	}
+
+	static class InAnotherPackage extends OtherPackage.Base {
+
+		public void run() {
+		}
+
+	}
+
+	@Test
+	void packagePrivateMethodOfAnotherPackageIsRefused() {
+		this.runner.withBean(InAnotherPackage.class)
+			.run((context) -> assertThat(context).getFailure()
+				.hasMessageContaining("OtherPackage$Base.hidden")
+				.hasMessageContaining("lies in another"));
+	}
+
+	static class ReturnsFutureInside {
+
+		@DistributedLock
+		public Optional<CompletableFuture<String>> run() {
+			return Optional.empty();
+		}
+
+	}
+
+	static class ReturnsFluxInside {
+
+		@DistributedLock
+		public Mono<List<Flux<String>>> run() {
+			return Mono.empty();
+		}
+
+	}
+
+	static class ReturnsStreamInside {
+
+		@DistributedLock
+		public CompletableFuture<Stream<String>> run() {
+			return null;
+		}
+
+	}
+
+	@Test
+	void resultWithUnfinishedWorkInsideIsRefused() {
+		assertRefused(ReturnsFutureInside.class, "contains a java.util.concurrent.CompletableFuture");
+		assertRefused(ReturnsFluxInside.class, "may go on after the release");
+		assertRefused(ReturnsStreamInside.class, "java.util.stream.Stream");
+	}
+
+	static class FallbackThatGoesOn {
+
+		@DistributedLock(onContention = LockFailurePolicy.FALLBACK, fallback = "other")
+		public void run() {
+		}
+
+		Mono<String> other() {
+			return Mono.empty();
+		}
+
+	}
+
+	static class FenceName {
+
+		@DistributedLock(name = "fence:{a}")
+		public void run() {
+		}
+
+	}
+
+	@Test
+	void fallbackThatNobodyWouldFollowAndNamesOfFencesAreRefused() {
+		assertRefused(FallbackThatGoesOn.class, "fallback", "other");
+		assertRefused(FenceName.class, "name", "fence:{a}");
+	}
+
+	/** The wait may come from the defaults. */
+	@Test
+	void jobThatOthersWouldRunAgainByTheDefaultsIsRefused() {
+		new ApplicationContextRunner()
+			.withConfiguration(
+					AutoConfigurations.of(DistributedLockAutoConfiguration.class, AopAutoConfiguration.class))
+			.withBean(Redlock.class, () -> new FakeCluster(3)
+				.client((builder) -> builder.defaults(LockOptions.builder().waitTime(Duration.ofMinutes(2)).build())))
+			.withBean(SkipsForAMinute.class)
+			.run((context) -> assertThat(context).getFailure().hasMessageContaining("2m"));
+		this.runner.withBean(SkipsForAMinute.class).run((context) -> assertThat(context).hasNotFailed());
+		assertRefused(SkipsForHalfASecond.class, "holdAtLeast", "900ms");
+	}
+
+	static class SkipsForAMinute {
+
+		@DistributedLock(holdAtLeastString = "1m", onContention = LockFailurePolicy.SKIP)
+		public void run() {
+		}
+
+	}
+
+	static class SkipsForHalfASecond {
+
+		@DistributedLock(holdAtLeastString = "500ms", onContention = LockFailurePolicy.SKIP)
+		public void run() {
+		}
+
+	}
+
+}

@@ -1,0 +1,72 @@
+package io.github.redlock.internal.aop;
+
+import java.util.concurrent.CompletableFuture;
+
+import io.github.redlock.CurrentLock;
+import io.github.redlock.Redlock;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.annotation.LockLossPolicy;
+import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
+import io.github.redlock.testing.FakeCluster;
+import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Mono;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * A lock that is held for long, under which much is done that wants to hear of its loss.
+ */
+class LossWatchTests {
+
+	private final ApplicationContextRunner runner = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(DistributedLockAutoConfiguration.class, AopAutoConfiguration.class))
+		.withBean(Redlock.class, new FakeCluster(3)::client)
+		.withBean(Job.class)
+		.withBean(Items.class);
+
+	static class Job {
+
+		@DistributedLock(key = "'job'")
+		public void run(Runnable items) {
+			CompletableFuture<?> lost = CurrentLock.get().lost().toCompletableFuture();
+			for (int i = 0; i < 10; i++) {
+				items.run();
+			}
+			await().untilAsserted(() -> assertThat(lost.getNumberOfDependents()).isZero());
+		}
+
+	}
+
+	@DistributedLock(key = "'job'", onLost = LockLossPolicy.INTERRUPT)
+	static class Items {
+
+		public void inOneThread() {
+		}
+
+		public CompletableFuture<String> future() {
+			return CompletableFuture.completedFuture("done");
+		}
+
+		public Mono<String> publisher() {
+			return Mono.just("done");
+		}
+
+	}
+
+	@Test
+	void workThatIsOverIsForgottenWhileItsLockIsHeld() {
+		this.runner.run((context) -> {
+			Job job = context.getBean(Job.class);
+			Items items = context.getBean(Items.class);
+			job.run(items::inOneThread);
+			job.run(() -> items.future().join());
+			job.run(() -> items.publisher().block());
+		});
+	}
+
+}

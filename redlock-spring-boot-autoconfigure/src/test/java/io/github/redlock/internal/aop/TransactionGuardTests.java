@@ -1,0 +1,403 @@
+package io.github.redlock.internal.aop;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+import io.github.redlock.LockLostException;
+import io.github.redlock.LockMode;
+import io.github.redlock.Redlock;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.annotation.LockLossPolicy;
+import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
+import io.github.redlock.testing.FakeCluster;
+import io.github.redlock.testing.FakeLockNode;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.reactivestreams.Publisher;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
+import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.reactive.AbstractReactiveTransactionManager;
+import org.springframework.transaction.reactive.GenericReactiveTransaction;
+import org.springframework.transaction.reactive.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.function.ThrowingConsumer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/**
+ * Tests for transactions that run inside a lock.
+ */
+class TransactionGuardTests {
+
+	private final FakeCluster cluster = new FakeCluster(3);
+
+	private final Redlock redlock = this.cluster.client();
+
+	private final ApplicationContextRunner runner = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(DistributedLockAutoConfiguration.class, AopAutoConfiguration.class,
+				PropertyPlaceholderAutoConfiguration.class))
+		.withBean(Redlock.class, () -> this.redlock);
+
+	private final EmbeddedDatabase database = new EmbeddedDatabaseBuilder().setType(EmbeddedDatabaseType.H2)
+		.generateUniqueName(true)
+		.build();
+
+	private final JdbcTemplate jdbc = new JdbcTemplate(this.database);
+
+	private final DataSourceTransactionManager manager = new DataSourceTransactionManager(this.database);
+
+	private final List<String> trace = new ArrayList<>();
+
+	TransactionGuardTests() {
+		this.jdbc.execute("create table payment (id int)");
+	}
+
+	@AfterEach
+	void shutDownDatabase() {
+		this.database.shutdown();
+	}
+
+	private void run(TransactionManager manager, ThrowingConsumer<Service> test) {
+		this.runner.withUserConfiguration(TransactionManagement.class)
+			.withBean("customManager", TransactionManager.class, () -> manager)
+			.withBean(Service.class)
+			.run((context) -> test.acceptWithException(context.getBean(Service.class)));
+	}
+
+	private void write() {
+		this.jdbc.update("insert into payment values (1)");
+	}
+
+	private int rows() {
+		return this.jdbc.queryForObject("select count(*) from payment", Integer.class);
+	}
+
+	/** Remove the keys without the holder noticing. */
+	private void wipe() {
+		this.cluster.nodes().forEach(FakeLockNode::wipe);
+	}
+
+	private void lose() {
+		wipe();
+		this.cluster.time().advance(Duration.ofSeconds(30));
+	}
+
+	private void writeAndLose() {
+		write();
+		lose();
+	}
+
+	private void assertRolledBack(ThrowingCallable call) {
+		assertThatExceptionOfType(LockLostException.class).isThrownBy(call).matches((ex) -> !ex.isCommitted());
+		assertThat(rows()).isZero();
+	}
+
+	@Test
+	void rollsBackTheTransactionOfTheLockedMethod() {
+		run(this.manager, (bean) -> assertRolledBack(() -> bean.lockedTransaction(this::writeAndLose)));
+	}
+
+	@Test
+	void rollsBackWithAManagerThatAcceptsNoListeners() {
+		run(new DelegatingManager(this.manager), (bean) -> {
+			assertRolledBack(() -> bean.lockedTransaction(this::writeAndLose));
+			assertRolledBack(() -> bean.locked(() -> bean.transaction(this::writeAndLose)));
+		});
+	}
+
+	@Test
+	void rollsBackDespiteAnExceptionThatWouldCommit() {
+		run(this.manager, (bean) -> assertThatExceptionOfType(IOException.class)
+			.isThrownBy(() -> bean.checked(this::writeAndLose)));
+		assertThat(rows()).isZero();
+	}
+
+	@Test
+	void rollsBackTransactionsThatStartInsideTheLockedMethod() {
+		TransactionTemplate template = new TransactionTemplate(this.manager);
+		run(this.manager, (bean) -> {
+			assertRolledBack(() -> bean.locked(() -> bean.transaction(this::writeAndLose)));
+			assertRolledBack(() -> bean.locked(() -> template.executeWithoutResult((status) -> writeAndLose())));
+		});
+	}
+
+	@Test
+	void guardsTransactionsInsideUsing() {
+		TransactionTemplate template = new TransactionTemplate(this.manager);
+		run(this.manager, (bean) -> {
+			assertRolledBack(() -> this.redlock.run("a", (lock) -> bean.transaction(this::writeAndLose)));
+			assertRolledBack(
+					() -> this.redlock.run("a", (lock) -> template.executeWithoutResult((status) -> writeAndLose())));
+			assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> this.redlock.run("a", (lock) -> {
+				bean.transaction(this::write);
+				lose();
+			})).matches(LockLostException::isCommitted);
+		});
+	}
+
+	@Test
+	void rollsBackTheTransactionOfAMethodThatReturnsAFuture() {
+		run(this.manager, (bean) -> {
+			CompletableFuture<String> result = bean.future(this::writeAndLose);
+			this.cluster.time().advance(Duration.ofMinutes(1));
+			assertThatThrownBy(() -> result.getNow(null)).hasCauseInstanceOf(LockLostException.class);
+		});
+		assertThat(rows()).isZero();
+	}
+
+	@Test
+	void commitsIfTheLossIsOnlyLogged() {
+		run(this.manager, (bean) -> bean.logged(this::writeAndLose));
+		assertThat(rows()).isOne();
+	}
+
+	@Test
+	void doesNotAffectMethodsWithoutATransactionOrLaterTransactions() {
+		run(this.manager, (bean) -> {
+			assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> bean.locked(() -> {
+				bean.withoutTransaction(this::writeAndLose);
+				write();
+			}));
+			bean.transaction(this::write);
+		});
+		assertThat(rows()).isEqualTo(3);
+	}
+
+	@Test
+	void reportsTheCommitIfTheLossIsDetectedAfterwards() {
+		run(this.manager, (bean) -> assertThatExceptionOfType(LockLostException.class)
+			.isThrownBy(() -> bean.lockedTransaction(() -> {
+				write();
+				wipe();
+			}))
+			.withMessageContaining("has already committed")
+			.matches(LockLostException::isCommitted));
+		assertThat(rows()).isOne();
+	}
+
+	@Test
+	void rollsBackAReactiveTransaction() {
+		run(new ReactiveManager(), (bean) -> {
+			assertThat(loss(bean.lockedMono(this::lose)).isCommitted()).isFalse();
+			assertThat(loss(bean.lockedFlux(bean.flux(this::lose))).isCommitted()).isFalse();
+		});
+		assertThat(this.trace).containsExactly("rollback", "rollback");
+	}
+
+	@Test
+	void rollsBackTheTransactionOfASuspendingFunction() {
+		this.runner.withUserConfiguration(TransactionManagement.class)
+			.withBean(ReactiveManager.class, () -> new ReactiveManager())
+			.withBean(CoroutineService.class)
+			.run((context) -> {
+				Work work = new Work();
+				CompletableFuture<?> result = new Coroutines(context.getBean(CoroutineService.class)).nothing(work);
+				this.cluster.time().advance(Duration.ofMillis(1));
+				lose();
+				work.getGo().complete("done");
+				assertThat(loss(Mono.fromFuture(result)).isCommitted()).isFalse();
+			});
+		assertThat(this.trace).containsExactly("rollback");
+	}
+
+	@Test
+	void reportsAReactiveCommitIfTheLossIsDetectedAfterwards() {
+		run(new ReactiveManager(), (bean) -> assertThat(loss(bean.lockedMono(this::wipe)).isCommitted()).isTrue());
+		assertThat(this.trace).containsExactly("commit");
+	}
+
+	@Test
+	void commitsAReactiveTransactionWithoutALock() {
+		run(new ReactiveManager(), (bean) -> assertThat(bean.flux(this::lose).blockLast()).isEqualTo("done"));
+		assertThat(this.trace).containsExactly("commit");
+	}
+
+	private LockLostException loss(Publisher<?> publisher) {
+		CompletableFuture<Throwable> error = Flux.from(publisher)
+			.then()
+			.then(Mono.<Throwable>empty())
+			.onErrorResume(Mono::just)
+			.toFuture();
+		this.cluster.time().advance(Duration.ofMinutes(1));
+		assertThat(error.getNow(null)).isInstanceOf(LockLostException.class);
+		return (LockLostException) error.join();
+	}
+
+	@Test
+	void eachCallInATransactionTakesItsOwnPermit() {
+		run(this.manager, (bean) -> bean.transaction(() -> {
+			long start = this.cluster.time().nanoTime();
+			for (int i = 0; i < 6; i++) {
+				bean.twicePerSecond();
+			}
+			assertThat(Duration.ofNanos(this.cluster.time().nanoTime() - start)).isBetween(Duration.ofSeconds(2),
+					Duration.ofSeconds(4));
+		}));
+	}
+
+	@Test
+	void readThenWriteInOneTransactionIsRejectedAsAnUpgrade() {
+		run(this.manager, (bean) -> {
+			assertThatIllegalStateException().isThrownBy(() -> bean.transaction(() -> {
+				bean.read();
+				bean.locked(this::write);
+			})).withMessageContainingAll("upgrade", "releaseAfterTransaction = false");
+			bean.transaction(() -> {
+				bean.readAndRelease();
+				bean.locked(this::write);
+			});
+		});
+		assertThat(rows()).isOne();
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@EnableTransactionManagement
+	static class TransactionManagement {
+
+	}
+
+	static class Service {
+
+		@DistributedLock("a")
+		public void locked(Runnable body) {
+			body.run();
+		}
+
+		@Transactional
+		public void transaction(Runnable body) {
+			body.run();
+		}
+
+		@Transactional(propagation = Propagation.NOT_SUPPORTED)
+		public void withoutTransaction(Runnable body) {
+			body.run();
+		}
+
+		@DistributedLock("a")
+		@Transactional
+		public void lockedTransaction(Runnable body) {
+			body.run();
+		}
+
+		@DistributedLock("a")
+		@Transactional
+		public void checked(Runnable body) throws IOException {
+			body.run();
+			throw new IOException();
+		}
+
+		@DistributedLock(key = "a", onLost = LockLossPolicy.LOG)
+		@Transactional
+		public void logged(Runnable body) {
+			body.run();
+		}
+
+		@DistributedLock("a")
+		@Transactional
+		public CompletableFuture<String> future(Runnable body) {
+			body.run();
+			return CompletableFuture.completedFuture("done");
+		}
+
+		@DistributedLock("a")
+		@Transactional
+		public Mono<String> lockedMono(Runnable body) {
+			return Mono.fromRunnable(body).thenReturn("done");
+		}
+
+		@DistributedLock("a")
+		public Flux<String> lockedFlux(Flux<String> work) {
+			return work;
+		}
+
+		@Transactional
+		public Flux<String> flux(Runnable body) {
+			return Flux.just("done").doOnNext((value) -> body.run());
+		}
+
+		@DistributedLock(key = "partner", permits = 2, holdAtLeast = 1000, waitTime = 20_000)
+		public void twicePerSecond() {
+		}
+
+		@DistributedLock(key = "a", mode = LockMode.READ)
+		public void read() {
+		}
+
+		@DistributedLock(key = "a", mode = LockMode.READ, releaseAfterTransaction = false)
+		public void readAndRelease() {
+		}
+
+	}
+
+	private record DelegatingManager(PlatformTransactionManager delegate) implements PlatformTransactionManager {
+
+		@Override
+		public TransactionStatus getTransaction(TransactionDefinition definition) {
+			return this.delegate.getTransaction(definition);
+		}
+
+		@Override
+		public void commit(TransactionStatus status) {
+			this.delegate.commit(status);
+		}
+
+		@Override
+		public void rollback(TransactionStatus status) {
+			this.delegate.rollback(status);
+		}
+
+	}
+
+	private final class ReactiveManager extends AbstractReactiveTransactionManager {
+
+		private static final long serialVersionUID = 1L;
+
+		@Override
+		protected Object doGetTransaction(TransactionSynchronizationManager manager) {
+			return new Object();
+		}
+
+		@Override
+		protected Mono<Void> doBegin(TransactionSynchronizationManager manager, Object transaction,
+				TransactionDefinition definition) {
+			return Mono.empty();
+		}
+
+		@Override
+		protected Mono<Void> doCommit(TransactionSynchronizationManager manager, GenericReactiveTransaction status) {
+			return Mono.fromRunnable(() -> TransactionGuardTests.this.trace.add("commit"));
+		}
+
+		@Override
+		protected Mono<Void> doRollback(TransactionSynchronizationManager manager, GenericReactiveTransaction status) {
+			return Mono.fromRunnable(() -> TransactionGuardTests.this.trace.add("rollback"));
+		}
+
+	}
+
+}

@@ -1,0 +1,63 @@
+package io.github.redlock.internal.lock;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockNotAcquiredException.Reason;
+import io.github.redlock.LockOptions;
+import io.github.redlock.testing.FakeCluster;
+import io.github.redlock.testing.FakeLockNode;
+import io.github.redlock.testing.VirtualTime;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class AcquisitionTests {
+
+	private final VirtualTime time = new VirtualTime();
+
+	private Acquisition acquisition() {
+		return new Acquisition(LockFixtures.client(List.of(new FakeLockNode("node", this.time)), this.time),
+				List.of("a"), Duration.ofSeconds(10), LockFixtures.retrying(Duration.ZERO, Duration.ZERO), null);
+	}
+
+	/**
+	 * Its thread was told of the end and has not looked yet, when the timer does: the
+	 * thread would sleep for ever.
+	 */
+	@Test
+	void threadSeesTheEndWhoeverHasLookedBefore() {
+		Acquisition acquisition = acquisition();
+		acquisition.advance();
+		assertThat(acquisition.isReady()).isFalse();
+		acquisition.abort(Reason.CLOSED, "as intended");
+		assertThat(acquisition.advance()).as("the timer is late").isTrue();
+		assertThat(acquisition.isReady()).isTrue();
+	}
+
+	/**
+	 * A waiter without a limit has no timer while it is behind others, and these nodes
+	 * send no notices.
+	 */
+	@Test
+	void waiterBehindALockThatIsKeptAfterItsReleaseNeedsNoNotice() {
+		FakeCluster cluster = new FakeCluster(3);
+		DefaultRedlock redlock = cluster.client();
+		Duration ttl = Duration.ofSeconds(10);
+		LockOptions endless = LockOptions.builder().retryCount(-1).build();
+		LockHandle holder = redlock.acquire("a", ttl);
+		CompletableFuture<LockHandle> first = redlock.acquireAsync(List.of("a"), endless.withTtl(ttl));
+		CompletableFuture<LockHandle> second = redlock.acquireAsync(List.of("a"), endless.withTtl(ttl));
+		cluster.time().advance(Duration.ofMillis(1));
+		holder.release();
+		cluster.time().advance(Duration.ofMillis(1));
+		first.getNow(null).release(Duration.ofSeconds(1));
+		cluster.time().advance(Duration.ofSeconds(1));
+		assertThat(second).isNotDone();
+		cluster.time().advance(Duration.ofMillis(50));
+		assertThat(second).isCompleted();
+	}
+
+}

@@ -1,0 +1,150 @@
+package io.github.redlock.internal.lock;
+
+import java.time.Duration;
+import java.util.Random;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+
+import io.github.redlock.LockOptions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * How long a caller goes on trying; all times in milliseconds.
+ */
+class BackoffTests {
+
+	private static final long START = Long.MAX_VALUE - ms(100);
+
+	private static final RandomGenerator NO_JITTER = () -> {
+		throw new AssertionError("there is no jitter");
+	};
+
+	private static long ms(long millis) {
+		return Duration.ofMillis(millis).toNanos();
+	}
+
+	/** With pauses of 200 ms. */
+	private static Backoff backoff(Long waitMillis, int retryCount) {
+		Duration waitTime = (waitMillis != null) ? Duration.ofMillis(waitMillis) : null;
+		return new Backoff(new LockSettings("", waitTime, retryCount, Duration.ofMillis(200), Duration.ZERO, 0.01,
+				false, Duration.ZERO, null, 1, false), START);
+	}
+
+	@ParameterizedTest
+	@CsvSource(textBlock = """
+			# wait time, retry count, retries so far, cut short, passed, over
+			          ,           0,               0, false,          0, true
+			          ,           3,               2, false,       9999, false
+			          ,           3,               3, false,        600, true
+			          ,           3,               9, true,         599, false
+			          ,           3,               0, true,         600, true
+			          ,          -1,            9999, false,     999999, false
+			          ,          -1,            9999, true,      999999, false
+			      1000,           0,            9999, false,        999, false
+			      1000,          -1,               0, false,       1000, true
+			         0,          -1,               0, false,          0, true
+			""")
+	void waitTimeBoundsTheTimeAndElseTheRetriesDoUnlessAPauseWasCutShort(Long waitMillis, int retryCount, int retries,
+			boolean cutShort, long passed, boolean over) {
+		Backoff backoff = backoff(waitMillis, retryCount);
+		for (int i = 0; i < retries; i++) {
+			backoff.nextPauseNanos(0, 1, START, NO_JITTER);
+		}
+		if (cutShort) {
+			backoff.boundByTime();
+		}
+		assertThat(backoff.isOver(START + ms(passed))).isEqualTo(over);
+	}
+
+	@ParameterizedTest
+	@CsvSource(textBlock = """
+			# wait time, until free, passed, cut short, pause
+			          ,           0,      0, false,       200
+			          ,          -1,      0, false,       200
+			          ,          50,      0, false,        51
+			          ,         300,      0, false,       200
+			          ,           0,    550, false,       200
+			          ,           0,    550, true,         50
+			      1000,           0,    900, false,       100
+			      1000,          20,    900, false,        21
+			""")
+	void pauseEndsWithTheTtlOfTheHolderAndWithTheWaitTime(Long waitMillis, long untilFree, long passed,
+			boolean cutShort, long pause) {
+		Backoff backoff = backoff(waitMillis, 3);
+		if (cutShort) {
+			backoff.boundByTime();
+		}
+		assertThat(backoff.nextPauseNanos(ms(untilFree), 1, START + ms(passed), NO_JITTER)).isEqualTo(ms(pause));
+	}
+
+	@Test
+	void callersOfACrowdAskLessOften() {
+		assertThat(backoff(600_000L, 3).nextPauseNanos(0, 200, START, NO_JITTER)).isEqualTo(ms(200));
+		assertThat(backoff(600_000L, 3).nextPauseNanos(0, 5000, START, NO_JITTER)).isBetween(ms(5000), ms(5050));
+		Backoff backoff = backoff(600_000L, 3);
+		assertThat(backoff.nextPauseNanos(ms(700), 10_000, START, NO_JITTER)).as("the ttl ends").isEqualTo(ms(701));
+	}
+
+	@Test
+	void longPausesEndTogether() {
+		long[] ends = new long[3];
+		for (int i = 0; i < ends.length; i++) {
+			long now = START - ms(2000) + i * ms(6);
+			ends[i] = now + backoff(600_000L, 3).nextPauseNanos(0, 1000, now, NO_JITTER);
+		}
+		assertThat(Math.floorMod(ends[0], ms(50))).isZero();
+		assertThat(ends[2] - ends[0]).isIn(0L, ms(50));
+	}
+
+	@Test
+	void longPauseEndsWithWhatTheRetriesWouldHaveTaken() {
+		Backoff backoff = backoff(null, 3);
+		assertThat(backoff.nextPauseNanos(0, 1, START, NO_JITTER)).isEqualTo(ms(200));
+		assertThat(backoff.nextPauseNanos(0, 10_000, START + ms(300), NO_JITTER)).isEqualTo(ms(300));
+		assertThat(backoff.isOver(START + ms(599))).isFalse();
+		assertThat(backoff.isOver(START + ms(600))).isTrue();
+	}
+
+	@Test
+	void staleAttemptsAreRepeatedAtOnceSeveralTimes() {
+		Backoff backoff = backoff(null, 3);
+		for (int round = 0; round < 2; round++) {
+			for (int i = 0; i < Backoff.MAX_CORRECTIONS; i++) {
+				assertThat(backoff.tryCorrection()).isTrue();
+			}
+			assertThat(backoff.tryCorrection()).as("once more before a pause").isFalse();
+			backoff.nextPauseNanos(0, 1, START, NO_JITTER);
+		}
+	}
+
+	@Test
+	void queueEntryOutlastsThreePolls() {
+		assertThat(backoff(null, 3).entryLifetime(1)).isEqualTo(Duration.ofMillis(600));
+		assertThat(backoff(null, 3).entryLifetime(5000)).isEqualTo(Duration.ofSeconds(15));
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1, 50", "30, 120", "1000, 200" })
+	void gracePeriodGrowsWithTheRoundTripUpToTheCommandTimeout(long roundTrip, long grace) {
+		Backoff backoff = backoff(0L, 0);
+		assertThat(backoff.graceEnd(ms(roundTrip), Duration.ofMillis(200)) - START).isEqualTo(ms(grace));
+		backoff.useGrace();
+		assertThat(backoff.remainingNanos(START)).isEqualTo(ms(grace));
+	}
+
+	@Test
+	void pollsOfACrowdAreSpreadByJitter() {
+		LockSettings settings = LockFixtures.retrying(Duration.ofMillis(200), Duration.ofMillis(100))
+			.with(LockOptions.builder().retryCount(-1).build(), false);
+		Random random = new Random(1);
+		assertThat(IntStream.range(0, 100)
+			.mapToLong((i) -> new Backoff(settings, START).nextPauseNanos(0, 10_000, START, random)))
+			.anyMatch((pause) -> pause < ms(6000))
+			.anyMatch((pause) -> pause > ms(14_000));
+	}
+
+}

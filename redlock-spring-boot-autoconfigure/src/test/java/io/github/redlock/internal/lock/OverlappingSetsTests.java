@@ -1,0 +1,163 @@
+package io.github.redlock.internal.lock;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockOptions;
+import io.github.redlock.testing.FakeCluster;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Waiters for sets of resources that have some of them in common.
+ */
+class OverlappingSetsTests {
+
+	private static final Duration TTL = Duration.ofSeconds(10);
+
+	private static final Duration WORK = Duration.ofMillis(2);
+
+	private static final LockOptions WAITING = LockOptions.builder()
+		.waitTime(Duration.ofSeconds(2))
+		.autoExtend(true)
+		.build();
+
+	private final FakeCluster cluster = new FakeCluster(3);
+
+	private final DefaultRedlock redlock = this.cluster.client();
+
+	/** One who locks again and again, and works for a while each time. */
+	private final class Caller {
+
+		private final List<String> resources;
+
+		private int locks;
+
+		private int failures;
+
+		private final DefaultRedlock redlock;
+
+		private Caller(DefaultRedlock redlock, String... resources) {
+			this.redlock = redlock;
+			this.resources = List.of(resources);
+		}
+
+		private Caller start() {
+			CompletionStage<LockHandle> asked = this.redlock.acquireAsync(this.resources, WAITING.withTtl(TTL));
+			asked.whenComplete((lock, error) -> {
+				if (error != null) {
+					this.failures++;
+					start();
+				}
+				else {
+					this.locks++;
+					OverlappingSetsTests.this.cluster.time()
+						.schedule(WORK.toNanos(), () -> lock.releaseAsync().thenRun(this::start));
+				}
+			});
+			return this;
+		}
+
+		@Override
+		public String toString() {
+			return this.resources + " " + this.locks + " locks, " + this.failures + " failures";
+		}
+
+	}
+
+	private List<Caller> callers(int count, String... resources) {
+		List<Caller> callers = new ArrayList<>();
+		for (int i = 0; i < count; i++) {
+			callers.add(new Caller(this.redlock, resources).start());
+		}
+		return callers;
+	}
+
+	private void run(Duration time) {
+		this.cluster.nodes().forEach((node) -> node.latency(Duration.ofNanos(100_000), Duration.ofNanos(100_000)));
+		this.cluster.time().advance(time);
+	}
+
+	private static int locks(List<Caller> callers) {
+		return callers.stream().mapToInt((caller) -> caller.locks).sum();
+	}
+
+	@Test
+	void largerSetHasItsTurnBesideABusySmallerOne() {
+		List<Caller> busy = callers(4, "a", "b");
+		List<Caller> larger = callers(1, "c", "b", "a");
+		run(Duration.ofSeconds(3));
+		assertThat(larger).allSatisfy((caller) -> assertThat(caller.failures).isZero());
+		assertThat(locks(larger)).as("beside %s", locks(busy)).isGreaterThan(locks(busy) / (Handoff.MAX_HOLDERS + 2));
+		assertThat(locks(busy)).as("beside %s", locks(larger)).isGreaterThan(locks(larger));
+	}
+
+	@Test
+	void singleResourceHasItsTurnBesideABusySet() {
+		List<Caller> busy = callers(4, "a", "b");
+		List<Caller> single = callers(1, "b");
+		run(Duration.ofSeconds(3));
+		assertThat(single).allSatisfy((caller) -> assertThat(caller.failures).isZero());
+		assertThat(locks(single)).as("beside %s", locks(busy)).isGreaterThan(locks(busy) / (Handoff.MAX_HOLDERS + 2));
+	}
+
+	@Test
+	void eachOfThreeSetsHasItsTurn() {
+		List<List<Caller>> sets = List.of(callers(2, "a"), callers(2, "a", "b"), callers(2, "a", "c"));
+		run(Duration.ofSeconds(3));
+		int all = sets.stream().mapToInt(OverlappingSetsTests::locks).sum();
+		assertThat(sets).allSatisfy((callers) -> {
+			assertThat(callers).allSatisfy((caller) -> assertThat(caller.failures).isZero());
+			assertThat(locks(callers)).as("of %d", all).isGreaterThan(all / 6);
+		});
+	}
+
+	/**
+	 * Another process waits for one of the resources, and this one uses it all the time.
+	 */
+	@Test
+	void otherProcessHasItsTurnBesideBusySets() {
+		DefaultRedlock another = this.cluster.client();
+		List<Caller> busy = new ArrayList<>(callers(2, "a"));
+		busy.addAll(callers(2, "a", "b"));
+		List<Caller> other = List.of(new Caller(another, "a").start());
+		run(Duration.ofSeconds(3));
+		assertThat(other).allSatisfy((caller) -> assertThat(caller.failures).isZero());
+		assertThat(locks(other)).as("beside %s", locks(busy)).isGreaterThan(locks(busy) / 40);
+	}
+
+	/** Whoever waits for more than that does not keep others from what is free. */
+	@Test
+	void nobodyWaitsForWhatIsFree() {
+		LockHandle held = this.redlock.acquire("c", Duration.ofMinutes(1));
+		CompletableFuture<LockHandle> larger = this.redlock.acquireAsync(List.of("a", "c"),
+				WAITING.toBuilder().waitTime(Duration.ofMinutes(1)).build().withTtl(TTL));
+		List<Caller> busy = callers(2, "a");
+		run(Duration.ofSeconds(5));
+		assertThat(busy).allSatisfy((caller) -> assertThat(caller.failures).isZero());
+		int locks = locks(busy);
+		assertThat(locks).isGreaterThan(1000);
+		held.releaseAsync();
+		run(Duration.ofMillis(500));
+		assertThat(larger).isCompleted();
+		larger.join().releaseAsync();
+		run(Duration.ofMillis(500));
+		assertThat(locks(busy)).isGreaterThan(locks + 100);
+	}
+
+	@Test
+	void releaseOfASetReachesTheWaiterForOneOfItsResources() {
+		LockHandle both = this.redlock.acquire(List.of("a", "b"), WAITING.withTtl(TTL));
+		CompletableFuture<LockHandle> one = this.redlock.acquireAsync(List.of("a"), WAITING.withTtl(TTL));
+		this.cluster.time().advance(WORK);
+		both.release();
+		this.cluster.time().advance(WORK);
+		assertThat(one).isCompleted();
+	}
+
+}

@@ -1,0 +1,126 @@
+package io.github.redlock.internal.lock;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.github.redlock.AsyncLockCallback;
+import io.github.redlock.LockCallback;
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockOptions;
+import io.github.redlock.RedlockStatus;
+import io.github.redlock.internal.scope.UsingInterceptor;
+import io.github.redlock.testing.FakeLockNode;
+import io.github.redlock.testing.VirtualTime;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * A client without Spring: what was set is in force, and what it tells of itself.
+ */
+class RedlockAssemblerTests {
+
+	private static final Duration TTL = Duration.ofSeconds(7);
+
+	private final VirtualTime time = new VirtualTime();
+
+	private final FakeLockNode node = new FakeLockNode("n1", this.time);
+
+	private final AtomicInteger values = new AtomicInteger();
+
+	private final AtomicInteger blocks = new AtomicInteger();
+
+	private final DefaultRedlock redlock = new RedlockAssembler().nodes(List.of(this.node))
+		.name("orders")
+		.owner("host")
+		.defaultTtl(TTL)
+		.defaults(LockOptions.builder().retryCount(0).build())
+		.extendAfter(0.5)
+		.fencing(false)
+		.releaseHeldOnClose(true)
+		.values(() -> "value" + this.values.incrementAndGet())
+		.interceptor(new Counting())
+		.time(this.time)
+		.random(() -> 0)
+		.build();
+
+	@Test
+	void everythingThatWasSetIsInForce() {
+		assertThat(this.redlock.defaultOptions().ttl().orElseThrow()).isEqualTo(TTL);
+		assertThat(this.redlock.defaultOptions().retryCount()).hasValue(0);
+		LockHandle lock = this.redlock.acquire("a");
+		assertThat(lock.value()).isEqualTo("value1");
+		assertThat(this.node.fencingCounterOf("a")).isZero();
+		this.redlock.close();
+		this.time.advance(Duration.ofMillis(1));
+		assertThat(this.node.valueOf("a")).as("released with the client").isNull();
+	}
+
+	@Test
+	void blocksPassThroughTheInterceptor() {
+		assertThat(this.redlock.<String, RuntimeException>using("a", TTL, (lock) -> "done")).isEqualTo("done");
+		CompletableFuture<String> later = this.redlock.usingAsync(List.of("a"), LockOptions.defaults().withTtl(TTL),
+				(lock) -> CompletableFuture.completedFuture("later"));
+		this.time.advance(Duration.ofMillis(1));
+		assertThat(later).isCompletedWithValue("later");
+		assertThat(this.blocks).hasValue(2);
+	}
+
+	@Test
+	void statusTellsOfNodesLocksAndCallers() {
+		LockHandle lock = this.redlock.acquire("a");
+		CompletableFuture<LockHandle> waiting = this.redlock.acquireAsync(List.of("a"),
+				LockOptions.builder().ttl(TTL).waitTime(Duration.ofSeconds(5)).build());
+		this.time.advance(Duration.ofMillis(1));
+		RedlockStatus status = this.redlock.status();
+		assertThat(status.name()).isEqualTo("orders");
+		assertThat(status.held()).singleElement()
+			.satisfies((held) -> assertThat(held.resources()).containsExactly("a"));
+		assertThat(status.waiting()).hasSize(1);
+		assertThat(this.redlock.countHeld()).isEqualTo(1);
+		assertThat(this.redlock.countWaiting()).isEqualTo(1);
+		RedlockStatus nodes = this.redlock.nodes();
+		assertThat(nodes.nodes()).singleElement().satisfies((one) -> assertThat(one.available()).isTrue());
+		assertThat(nodes.held()).isEmpty();
+		CompletableFuture<?> released = this.redlock.whenReleased().toCompletableFuture();
+		CompletableFuture<?> idle = this.redlock.whenIdle().toCompletableFuture();
+		assertThat(released).isNotDone();
+		waiting.cancel(false);
+		lock.releaseAsync();
+		this.time.advance(Duration.ofMillis(1));
+		assertThat(released).isDone();
+		assertThat(idle).isDone();
+	}
+
+	@Test
+	void probeTellsWhenAllHaveAnswered() {
+		this.node.latency(Duration.ofMillis(5), Duration.ofMillis(5));
+		CompletableFuture<RedlockStatus> probed = this.redlock.probe();
+		this.time.advance(Duration.ofMillis(9));
+		assertThat(probed).isNotDone();
+		this.time.advance(Duration.ofMillis(2));
+		assertThat(probed).isDone();
+		assertThat(probed.join().nodes().get(0).roundTrip()).hasValue(Duration.ofMillis(10));
+	}
+
+	private final class Counting implements UsingInterceptor {
+
+		@Override
+		public <T, X extends Throwable> T using(LockOptions options, LockCallback<T, X> callback, Block<T, X> block)
+				throws X {
+			RedlockAssemblerTests.this.blocks.incrementAndGet();
+			return block.run(callback);
+		}
+
+		@Override
+		public <T> CompletableFuture<T> usingAsync(LockOptions options, AsyncLockCallback<T> callback,
+				AsyncBlock<T> block) {
+			RedlockAssemblerTests.this.blocks.incrementAndGet();
+			return block.start(callback);
+		}
+
+	}
+
+}

@@ -1,0 +1,69 @@
+package io.github.redlock.internal.memory;
+
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+
+import io.github.redlock.internal.node.LockNode;
+import io.github.redlock.internal.node.LockNodeContract;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.testing.VirtualTime;
+
+/** The node in memory keeps the contract. */
+class InMemoryLockNodeTests extends LockNodeContract {
+
+	private final VirtualTime time = new VirtualTime();
+
+	private final InMemoryLockNode node = new InMemoryLockNode("memory", this.time::nanoTime);
+
+	@Override
+	protected boolean canBeShared() {
+		return true;
+	}
+
+	@Override
+	protected LockNode node() {
+		return this.node;
+	}
+
+	@Override
+	protected Vote await(CompletionStage<Vote> vote) {
+		try {
+			return this.time.await(vote);
+		}
+		catch (InterruptedException | ExecutionException ex) {
+			throw new IllegalStateException(ex);
+		}
+	}
+
+	@Override
+	protected void hold(String resource, String value, Duration ttl) {
+		this.node.hold(resource, value, ttl);
+	}
+
+	@Override
+	protected void delete(String resource) {
+		this.node.delete(resource);
+	}
+
+	@Override
+	protected String valueOf(String resource) {
+		return this.node.valueOf(resource);
+	}
+
+	@Override
+	protected Duration ttlOf(String resource) {
+		return this.node.ttlOf(resource);
+	}
+
+	@Override
+	protected long fencingCounterOf(String resource) {
+		return this.node.fencingCounterOf(resource);
+	}
+
+	@Override
+	protected void deleteFencingCounter(String resource) {
+		this.node.deleteFencingCounter(resource);
+	}
+
+}

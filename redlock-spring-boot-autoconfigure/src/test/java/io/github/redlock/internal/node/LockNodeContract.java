@@ -1,0 +1,659 @@
+package io.github.redlock.internal.node;
+
+import java.math.BigInteger;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+
+import io.github.redlock.LockOptions;
+import io.github.redlock.testing.FuzzInput;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+/**
+ * What every node does, whatever is behind it. The fake node passes exactly the cases
+ * that a real Redis passes, so the tests that use it do not rest on a lie.
+ */
+public abstract class LockNodeContract {
+
+	protected static final Duration TTL = Duration.ofSeconds(60);
+
+	private static final Duration CLOSE = Duration.ofSeconds(2);
+
+	/** A node without keys. */
+	protected abstract LockNode node();
+
+	/** Wait for an answer. */
+	protected abstract Vote await(java.util.concurrent.CompletionStage<Vote> vote);
+
+	/** Set a lock key behind the lock's back. */
+	protected abstract void hold(String resource, String value, Duration ttl);
+
+	/** Delete a lock key behind the lock's back. */
+	protected abstract void delete(String resource);
+
+	/** The value of a lock key or {@code null}. */
+	protected abstract String valueOf(String resource);
+
+	protected abstract Duration ttlOf(String resource);
+
+	/** The stored fence or zero. */
+	protected abstract long fencingCounterOf(String resource);
+
+	/** Forget a fence. */
+	protected abstract void deleteFencingCounter(String resource);
+
+	/**
+	 * Whether several can hold a resource together. A node that does not know of that
+	 * gives it to one at a time, which is safe.
+	 */
+	protected boolean canBeShared() {
+		return false;
+	}
+
+	private static LockRequest request(String value, long token, String... resources) {
+		return new LockRequest(List.of(resources), value, TTL, token);
+	}
+
+	private Vote acquire(LockRequest request) {
+		return await(node().ask(LockCommand.ACQUIRE, request));
+	}
+
+	private Vote extend(LockRequest request) {
+		return await(node().ask(LockCommand.EXTEND, request));
+	}
+
+	private Vote heal(LockRequest request) {
+		return await(node().ask(LockCommand.HEAL, request));
+	}
+
+	private Vote release(LockRequest request) {
+		return await(node().ask(LockCommand.RELEASE, request));
+	}
+
+	private static void assertHeld(Vote vote, Duration remaining) {
+		assertThat(vote).isInstanceOf(Vote.Held.class);
+		assertThat(((Vote.Held) vote).remaining()).isBetween(remaining.minus(CLOSE), remaining);
+	}
+
+	@Test
+	void pingIsAnswered() {
+		assertThat(await(node().ask(LockCommand.PROBE, LockRequest.NOTHING))).isInstanceOf(Vote.Granted.class);
+	}
+
+	@Test
+	void freeResourceIsGranted() {
+		assertThat(acquire(request("v1", 100, "a"))).isInstanceOf(Vote.Granted.class);
+		assertThat(valueOf("a")).isEqualTo("v1");
+		assertThat(ttlOf("a")).isBetween(TTL.minus(CLOSE), TTL);
+		assertThat(fencingCounterOf("a")).isEqualTo(100);
+	}
+
+	@Test
+	void heldResourceIsRefusedWithTheRemainingTime() {
+		hold("a", "stranger", Duration.ofSeconds(30));
+		assertHeld(acquire(request("v1", 100, "a")), Duration.ofSeconds(30));
+		assertThat(valueOf("a")).isEqualTo("stranger");
+		assertThat(fencingCounterOf("a")).isZero();
+	}
+
+	@Test
+	void largestRemainingTimeCounts() {
+		hold("a", "stranger", Duration.ofSeconds(10));
+		hold("b", "stranger", Duration.ofSeconds(40));
+		assertHeld(acquire(request("v1", 100, "a", "b", "c")), Duration.ofSeconds(40));
+	}
+
+	@Test
+	void severalResourcesAreGrantedTogetherOrNotAtAll() {
+		assertThat(acquire(request("v1", 100, "a", "b"))).isInstanceOf(Vote.Granted.class);
+		assertThat(valueOf("a")).isEqualTo("v1");
+		assertThat(valueOf("b")).isEqualTo("v1");
+		assertThat(acquire(request("v2", 200, "c", "b"))).isInstanceOf(Vote.Held.class);
+		assertThat(valueOf("c")).isNull();
+		assertThat(fencingCounterOf("c")).isZero();
+	}
+
+	@Test
+	void repeatedRequestIsNotBlockedByItsOwnKeys() {
+		LockRequest request = request("v1", 100, "a", "b");
+		assertThat(acquire(request)).isInstanceOf(Vote.Granted.class);
+		assertThat(acquire(request)).isInstanceOfAny(Vote.Granted.class, Vote.Stale.class);
+		assertThat(valueOf("a")).isEqualTo("v1");
+		assertThat(fencingCounterOf("a")).isEqualTo(100);
+	}
+
+	@Test
+	void tokenThatIsNotLargerIsStale() {
+		acquire(request("v1", 100, "a"));
+		release(request("v1", 100, "a"));
+		assertThat(acquire(request("v2", 100, "a"))).isEqualTo(new Vote.Stale(100));
+		assertThat(acquire(request("v2", 99, "a"))).isEqualTo(new Vote.Stale(100));
+		assertThat(acquire(request("v2", 100, "a"))).as("repeated").isEqualTo(new Vote.Stale(100));
+		assertThat(acquire(request("v2", 101, "a"))).isInstanceOf(Vote.Granted.class);
+		assertThat(fencingCounterOf("a")).isEqualTo(101);
+	}
+
+	@Test
+	void highestFenceOfAllResourcesIsReported() {
+		acquire(request("v1", 100, "a"));
+		release(request("v1", 100, "a"));
+		acquire(request("v2", 300, "b"));
+		release(request("v2", 300, "b"));
+		assertThat(acquire(request("v3", 200, "a", "b", "c"))).isEqualTo(new Vote.Stale(300));
+		assertThat(fencingCounterOf("a")).isEqualTo(100);
+		release(request("v3", 200, "a", "b", "c"));
+		assertThat(valueOf("a")).isNull();
+		assertThat(valueOf("c")).isNull();
+	}
+
+	/** Many resources share a fence; those whose names have the same hash tag do. */
+	@Test
+	void resourcesThatShareAFenceAreLockedTogether() {
+		LockRequest both = request("v1", 100, "{x}a", "{x}b");
+		assertThat(acquire(both)).isInstanceOf(Vote.Granted.class);
+		assertThat(acquire(both)).as("repeated").isInstanceOfAny(Vote.Granted.class, Vote.Stale.class);
+		assertThat(fencingCounterOf("{x}a")).isEqualTo(100);
+		assertThat(extend(both)).isInstanceOf(Vote.Granted.class);
+		assertThat(release(both)).isInstanceOf(Vote.Granted.class);
+		assertThat(acquire(request("v3", 300, "{x}b"))).isInstanceOf(Vote.Granted.class);
+		assertThat(extend(request("v3", 300, "{x}b"))).isInstanceOf(Vote.Granted.class);
+	}
+
+	@Test
+	void heldComesBeforeStale() {
+		acquire(request("v1", 100, "a"));
+		assertHeld(acquire(request("v2", 50, "a")), TTL);
+	}
+
+	@Test
+	void largestTokenIsStoredExactly() {
+		long token = (1L << 53) - 1;
+		assertThat(acquire(request("v1", token, "a"))).isInstanceOf(Vote.Granted.class);
+		release(request("v1", token, "a"));
+		assertThat(acquire(request("v2", token - 1, "a"))).isEqualTo(new Vote.Stale(token));
+		assertThat(fencingCounterOf("a")).isEqualTo(token);
+	}
+
+	@Test
+	void withoutATokenFencesAreNeitherReadNorWritten() {
+		acquire(request("v1", 100, "a"));
+		release(request("v1", 100, "a"));
+		assertThat(acquire(request("v2", LockRequest.NO_TOKEN, "a"))).isInstanceOf(Vote.Granted.class);
+		assertThat(fencingCounterOf("a")).isEqualTo(100);
+		assertThat(extend(request("v2", LockRequest.NO_TOKEN, "a"))).isInstanceOf(Vote.Granted.class);
+		assertThat(heal(request("v2", LockRequest.NO_TOKEN, "a"))).isInstanceOf(Vote.Granted.class);
+		assertThat(fencingCounterOf("a")).isEqualTo(100);
+		acquire(request("v3", LockRequest.NO_TOKEN, "b"));
+		assertThat(fencingCounterOf("b")).isZero();
+	}
+
+	@Test
+	void ownKeysAreExtended() {
+		acquire(request("v1", 100, "a", "b").withTtl(Duration.ofSeconds(5)));
+		assertThat(extend(request("v1", 100, "a", "b"))).isInstanceOf(Vote.Granted.class);
+		assertThat(ttlOf("a")).isBetween(TTL.minus(CLOSE), TTL);
+		assertThat(ttlOf("b")).isBetween(TTL.minus(CLOSE), TTL);
+		assertThat(fencingCounterOf("a")).isEqualTo(100);
+	}
+
+	@Test
+	void anyNameCanBeLocked() {
+		FuzzInput.forSeeds(200, (garbage) -> {
+			// Two names at once would have to share a slot in a cluster, one does not.
+			LockRequest request = request("v1", 100, garbage.text() + "x");
+			assertThat(acquire(request)).isInstanceOf(Vote.Granted.class);
+			assertThat(acquire(new LockRequest(request.resources(), "v2", TTL, 200))).isInstanceOf(Vote.Held.class);
+			assertThat(extend(request)).isInstanceOf(Vote.Granted.class);
+			assertThat(release(request)).isInstanceOf(Vote.Granted.class);
+			assertThat(release(request)).isInstanceOf(Vote.Missing.class);
+			deleteFencingCounter(request.resources().get(0));
+		});
+	}
+
+	@Test
+	void nameOfAMegabyteCanBeLocked() {
+		LockRequest request = request("v1", 100, "x".repeat(1 << 20));
+		assertThat(acquire(request)).isInstanceOf(Vote.Granted.class);
+		assertThat(release(request)).isInstanceOf(Vote.Granted.class);
+	}
+
+	@Test
+	void ttlIsNeverShortened() {
+		LockRequest request = request("v1", 100, "a");
+		LockRequest shorter = request.withTtl(Duration.ofSeconds(20));
+		acquire(request);
+		assertThat(extend(shorter)).isInstanceOf(Vote.Granted.class);
+		assertThat(acquire(shorter)).isInstanceOfAny(Vote.Granted.class, Vote.Stale.class);
+		assertThat(heal(shorter)).isInstanceOf(Vote.Granted.class);
+		assertThat(ttlOf("a")).isBetween(TTL.minus(CLOSE), TTL);
+	}
+
+	@Test
+	void missingKeyIsNotSetByAnExtension() {
+		acquire(request("v1", 100, "a", "b").withTtl(Duration.ofSeconds(20)));
+		delete("b");
+		assertThat(extend(request("v1", 100, "a", "b"))).isInstanceOf(Vote.Missing.class);
+		assertThat(valueOf("b")).isNull();
+		assertThat(ttlOf("a")).as("nothing is set").isLessThanOrEqualTo(Duration.ofSeconds(20));
+	}
+
+	@Test
+	void foreignKeyIsNotExtended() {
+		acquire(request("v1", 100, "a", "b").withTtl(Duration.ofSeconds(20)));
+		hold("b", "stranger", Duration.ofSeconds(30));
+		assertHeld(extend(request("v1", 100, "a", "b")), Duration.ofSeconds(30));
+		assertThat(valueOf("b")).isEqualTo("stranger");
+		assertThat(ttlOf("b")).isLessThanOrEqualTo(Duration.ofSeconds(30));
+		assertThat(ttlOf("a")).isLessThanOrEqualTo(Duration.ofSeconds(20));
+	}
+
+	@Test
+	void foreignCountsMoreThanMissing() {
+		hold("b", "stranger", Duration.ofSeconds(30));
+		assertThat(extend(request("v1", 100, "a", "b"))).isInstanceOf(Vote.Held.class);
+	}
+
+	@Test
+	void fenceThatWasLostAloneComesBackWithAnExtension() {
+		acquire(request("v1", 100, "a"));
+		deleteFencingCounter("a");
+		assertThat(extend(request("v1", 100, "a"))).isInstanceOf(Vote.Granted.class);
+		assertThat(fencingCounterOf("a")).isEqualTo(100);
+	}
+
+	@Test
+	void extensionKeepsAHigherFence() {
+		acquire(request("v1", 200, "a"));
+		assertThat(extend(request("v1", 100, "a"))).isInstanceOf(Vote.Granted.class);
+		assertThat(fencingCounterOf("a")).isEqualTo(200);
+	}
+
+	@Test
+	void absentKeysAreHealed() {
+		acquire(request("v1", 100, "a"));
+		assertThat(heal(request("v1", 100, "a", "b"))).isInstanceOf(Vote.Granted.class);
+		assertThat(valueOf("a")).isEqualTo("v1");
+		assertThat(valueOf("b")).isEqualTo("v1");
+		assertThat(ttlOf("b")).isBetween(TTL.minus(CLOSE), TTL);
+		assertThat(fencingCounterOf("b")).isEqualTo(100);
+	}
+
+	/** It may have been extended for longer since the healing was decided. */
+	@Test
+	void keyThatIsThereIsNotShortenedByHealing() {
+		acquire(request("v1", 100, "a"));
+		assertThat(heal(request("v1", 100, "a", "b").withTtl(Duration.ofSeconds(1)))).isInstanceOf(Vote.Granted.class);
+		assertThat(ttlOf("a")).isBetween(TTL.minus(CLOSE), TTL);
+		assertThat(ttlOf("b")).isLessThanOrEqualTo(Duration.ofSeconds(1));
+	}
+
+	@Test
+	void foreignKeyIsNotHealed() {
+		hold("b", "stranger", Duration.ofSeconds(30));
+		assertThat(heal(request("v1", 100, "a", "b"))).isInstanceOf(Vote.Held.class);
+		assertThat(valueOf("a")).isNull();
+		assertThat(valueOf("b")).isEqualTo("stranger");
+	}
+
+	@Test
+	void higherFenceDoesNotForbidHealingAndStays() {
+		acquire(request("v0", 500, "a"));
+		release(request("v0", 500, "a"));
+		assertThat(heal(request("v1", 100, "a"))).isInstanceOf(Vote.Granted.class);
+		assertThat(valueOf("a")).isEqualTo("v1");
+		assertThat(fencingCounterOf("a")).isEqualTo(500);
+	}
+
+	@Test
+	void lowerFenceIsRaisedByHealing() {
+		acquire(request("v0", 50, "a"));
+		release(request("v0", 50, "a"));
+		heal(request("v1", 100, "a"));
+		assertThat(fencingCounterOf("a")).isEqualTo(100);
+	}
+
+	@Test
+	void releaseDeletesOwnKeysAndKeepsTheFence() {
+		acquire(request("v1", 100, "a", "b"));
+		assertThat(release(request("v1", 100, "a", "b"))).isInstanceOf(Vote.Granted.class);
+		assertThat(valueOf("a")).isNull();
+		assertThat(valueOf("b")).isNull();
+		assertThat(fencingCounterOf("a")).isEqualTo(100);
+	}
+
+	@Test
+	void releaseLaterLeavesExactlyTheTimeAskedFor() {
+		LockRequest request = request("v1", 100, "a", "b");
+		acquire(request);
+		assertThat(await(node().ask(LockCommand.RELEASE_LATER, request.withTtl(Duration.ofSeconds(5)))))
+			.isInstanceOf(Vote.Granted.class);
+		assertThat(ttlOf("a")).as("shorter than before").isBetween(Duration.ofSeconds(3), Duration.ofSeconds(5));
+		assertThat(await(node().ask(LockCommand.RELEASE_LATER, request.withTtl(Duration.ofHours(2)))))
+			.isInstanceOf(Vote.Granted.class);
+		assertThat(ttlOf("b")).as("longer than before").isGreaterThan(Duration.ofMinutes(119));
+		assertHeld(acquire(request("v2", 200, "a")), Duration.ofHours(2));
+		assertThat(fencingCounterOf("a")).isEqualTo(100);
+	}
+
+	@Test
+	void releaseLaterTouchesOwnKeysOnly() {
+		acquire(request("v1", 100, "a", "b"));
+		delete("a");
+		hold("a", "stranger", Duration.ofSeconds(30));
+		assertThat(await(
+				node().ask(LockCommand.RELEASE_LATER, request("v1", 100, "a", "b").withTtl(Duration.ofSeconds(5)))))
+			.isInstanceOf(Vote.Missing.class);
+		assertThat(ttlOf("a")).isGreaterThan(Duration.ofSeconds(27));
+		assertThat(ttlOf("b")).isLessThanOrEqualTo(Duration.ofSeconds(5));
+		delete("b");
+		assertThat(await(node().ask(LockCommand.RELEASE_LATER, request("v1", 100, "b"))))
+			.isInstanceOf(Vote.Missing.class);
+		assertThat(valueOf("b")).isNull();
+	}
+
+	@Test
+	void releaseDeletesWhatIsOursEvenIfTheRestIsGone() {
+		acquire(request("v1", 100, "a", "b", "c"));
+		delete("a");
+		hold("b", "stranger", TTL);
+		assertThat(release(request("v1", 100, "a", "b", "c"))).isInstanceOf(Vote.Missing.class);
+		assertThat(valueOf("b")).isEqualTo("stranger");
+		assertThat(valueOf("c")).isNull();
+	}
+
+	@Test
+	void releaseOfWhatIsNotThereIsNoError() {
+		assertThat(release(request("v1", 100, "a"))).isInstanceOf(Vote.Missing.class);
+	}
+
+	@Test
+	void blockOfTokensHasToBeginAboveTheFenceAndLeavesItsEnd() {
+		LockRequest block = request("v1", 116, "a").withTokens(116, 16);
+		assertThat(block.firstToken()).isEqualTo(101);
+		assertThat(acquire(block)).isInstanceOf(Vote.Granted.class);
+		assertThat(acquire(block)).as("repeated").isInstanceOfAny(Vote.Granted.class, Vote.Stale.class);
+		assertThat(fencingCounterOf("a")).isEqualTo(116);
+		release(block);
+		assertThat(acquire(request("v2", 131, "a").withTokens(131, 16))).isEqualTo(new Vote.Stale(116));
+		assertThat(acquire(request("v2", 132, "a").withTokens(132, 16))).isInstanceOf(Vote.Granted.class);
+	}
+
+	@Test
+	void rollbackDeletesTheKeys() {
+		acquire(request("v1", 100, "a"));
+		assertThat(await(node().ask(LockCommand.ROLLBACK, request("v1", 100, "a")))).isEqualTo(Vote.Granted.INSTANCE);
+		assertThat(await(node().ask(LockCommand.ROLLBACK, request("v1", 100, "a")))).isInstanceOf(Vote.Missing.class);
+		assertThat(valueOf("a")).isNull();
+	}
+
+	/** What a callback throws concerns nobody else. */
+	@Test
+	void requestsGoOnAfterACallbackThatThrows() {
+		LockRequest request = request("v1", 100, "a");
+		try {
+			node().send(LockCommand.ACQUIRE, request, (vote) -> {
+				throw new IllegalStateException("as intended");
+			});
+		}
+		catch (IllegalStateException ex) {
+			// Of a node that answers at once, the caller may get it.
+		}
+		assertThat(release(request)).isInstanceOf(Vote.Granted.class);
+	}
+
+	@Test
+	void requestsAreCarriedOutInOrder() {
+		java.util.concurrent.CompletionStage<Vote> last = null;
+		for (int i = 0; i < 500; i++) {
+			LockRequest request = request("v" + i, 1000 + i, "a");
+			node().ask(LockCommand.ACQUIRE, request);
+			last = node().ask(LockCommand.RELEASE, request);
+		}
+		assertThat(await(last)).isInstanceOf(Vote.Granted.class);
+		assertThat(valueOf("a")).isNull();
+		assertThat(fencingCounterOf("a")).isEqualTo(1499);
+	}
+
+	private static LockRequest permit(String value, int index, int permits) {
+		return new LockRequest(List.of("a"), value, TTL, LockRequest.NO_TOKEN, 1, permits, index, null);
+	}
+
+	private static Vote taken(int... indexes) {
+		return new Vote.Taken(
+				IntStream.of(indexes).mapToObj(BigInteger.ONE::shiftLeft).reduce(BigInteger.ZERO, BigInteger::or), 0);
+	}
+
+	@Test
+	void eachPermitHasOneHolder() {
+		assumeTrue(canBeShared());
+		assertThat(acquire(permit("v1", 1, 2))).isInstanceOf(Vote.Granted.class);
+		assertThat(acquire(permit("v1", 1, 2))).as("repeated").isInstanceOfAny(Vote.Granted.class, Vote.Stale.class);
+		assertThat(acquire(permit("v2", 1, 2))).isEqualTo(taken(1));
+		assertThat(acquire(permit("v2", 2, 2))).isInstanceOf(Vote.Granted.class);
+		assertHeld(acquire(permit("v3", 1, 2)), TTL);
+		assertThat(acquire(permit("v3", 1, 3))).as("somebody who allows for more").isEqualTo(taken(1, 2));
+		assertThat(release(permit("v1", 1, 2))).isInstanceOf(Vote.Granted.class);
+		assertThat(release(permit("v1", 1, 2))).isInstanceOf(Vote.Missing.class);
+		assertThat(extend(permit("v1", 1, 2))).isInstanceOf(Vote.Missing.class);
+		assertThat(extend(permit("v2", 2, 2))).isInstanceOf(Vote.Granted.class);
+		assertThat(heal(permit("v3", 1, 2))).isInstanceOf(Vote.Granted.class);
+		assertThat(heal(permit("v1", 1, 2))).isNotInstanceOf(Vote.Granted.class);
+		assertThat(extend(permit("v3", 1, 2))).isInstanceOf(Vote.Granted.class);
+	}
+
+	@Test
+	void readersAndWritersExcludeEachOther() {
+		assumeTrue(canBeShared());
+		for (int i = 1; i <= 5; i++) {
+			assertThat(acquire(permit("v" + i, 0, LockRequest.SHARED))).isInstanceOf(Vote.Granted.class);
+		}
+		assertHeld(acquire(request("alone", 100, "a")), TTL.plusMillis(100));
+		assertThat(extend(request("alone", 100, "a"))).isInstanceOf(Vote.Held.class);
+		assertThat(heal(request("alone", 100, "a"))).isInstanceOf(Vote.Held.class);
+		assertThat(release(request("alone", 100, "a"))).isInstanceOf(Vote.Missing.class);
+		for (int i = 1; i <= 5; i++) {
+			assertThat(release(permit("v" + i, 0, LockRequest.SHARED))).isInstanceOf(Vote.Granted.class);
+		}
+		assertThat(acquire(request("alone", 101, "a"))).isInstanceOf(Vote.Granted.class);
+		assertThat(acquire(permit("v1", 0, LockRequest.SHARED))).isInstanceOf(Vote.Held.class);
+		assertThat(acquire(permit("v1", 1, 2))).isInstanceOf(Vote.Held.class);
+		assertThat(extend(permit("v1", 1, 2))).isInstanceOf(Vote.Held.class);
+		assertThat(release(permit("v1", 1, 2))).isInstanceOf(Vote.Missing.class);
+		assertThat(valueOf("a")).isEqualTo("alone");
+	}
+
+	@Test
+	void permitCanStayTakenAfterItsRelease() {
+		assumeTrue(canBeShared());
+		acquire(permit("v1", 1, 2));
+		acquire(permit("v2", 2, 2));
+		assertThat(await(node().ask(LockCommand.RELEASE_LATER, permit("v1", 1, 2).withTtl(Duration.ofSeconds(20)))))
+			.isInstanceOf(Vote.Granted.class);
+		assertHeld(acquire(permit("v3", 2, 2)), Duration.ofSeconds(20));
+	}
+
+	@Test
+	void extensionRaisesFencingCounter() {
+		acquire(request("v1", 100, "a"));
+		assertThat(extend(request("v1", 200, "a"))).isInstanceOf(Vote.Granted.class);
+		assertThat(fencingCounterOf("a")).isEqualTo(200);
+	}
+
+	@Test
+	void permitBitmapCoversAllIndexes() {
+		assumeTrue(canBeShared());
+		int permits = LockOptions.MAX_PERMITS;
+		int[] indexes = { 7, permits, 8, 1, 2, 3, 4, 5, 6, 4711 };
+		IntStream.of(indexes).forEach((index) -> acquire(permit("v" + index, index, permits)));
+		assertThat(acquire(permit("other", 8, permits))).isEqualTo(taken(indexes));
+		release(permit("v" + permits, permits, permits));
+		assertThat(acquire(permit("other", permits, permits))).isInstanceOf(Vote.Granted.class);
+	}
+
+	private static LockRequest waiter(long ticket, int permits, int index, String... resources) {
+		return new LockRequest(List.of(resources), "w" + ticket, TTL, LockRequest.NO_TOKEN, 1, permits, index,
+				new Ticket(ticket, "client", TTL));
+	}
+
+	private static LockRequest writer(long ticket) {
+		return waiter(ticket, 1, 0, "a");
+	}
+
+	private static LockRequest reader(long ticket) {
+		return waiter(ticket, LockRequest.SHARED, 0, "a");
+	}
+
+	/** Queue the waiters behind a holder, then remove the holder. */
+	private void enqueue(LockRequest... waiters) {
+		assumeTrue(canBeShared());
+		hold("a", "stranger", TTL);
+		for (LockRequest waiter : waiters) {
+			assertThat(acquire(waiter)).isInstanceOf(Vote.Held.class);
+		}
+		delete("a");
+	}
+
+	@Test
+	void grantsInTicketOrder() {
+		enqueue(writer(100), writer(9));
+		assertThat(acquire(writer(100))).isInstanceOf(Vote.Held.class);
+		assertThat(acquire(request("no ticket", 1, "a"))).isInstanceOf(Vote.Held.class);
+		assertThat(acquire(writer(9))).isEqualTo(new Vote.Granted(100));
+		release(writer(9));
+		assertThat(acquire(writer(100))).isInstanceOf(Vote.Granted.class);
+	}
+
+	@Test
+	void readersPassEachOtherButNotAWriter() {
+		enqueue(reader(1), reader(2), writer(3), reader(4));
+		assertThat(acquire(reader(2))).isInstanceOf(Vote.Granted.class);
+		assertThat(acquire(reader(4))).isInstanceOf(Vote.Held.class);
+		assertThat(acquire(reader(1))).isInstanceOf(Vote.Granted.class);
+		assertThat(acquire(writer(3)).highestTicket()).isEqualTo(4);
+		release(writer(3));
+		assertThat(acquire(reader(4))).isInstanceOf(Vote.Granted.class);
+	}
+
+	@Test
+	void permitsAreReservedForEarlierWaiters() {
+		enqueue(waiter(1, 2, 1, "a"), waiter(2, 2, 2, "a"), waiter(3, 2, 1, "a"));
+		assertThat(acquire(waiter(3, 2, 1, "a"))).isInstanceOf(Vote.Held.class);
+		assertThat(acquire(waiter(2, 2, 2, "a"))).isInstanceOf(Vote.Granted.class);
+		assertThat(acquire(waiter(3, 2, 1, "a"))).isInstanceOf(Vote.Held.class);
+		assertThat(acquire(waiter(1, 2, 1, "a"))).isInstanceOf(Vote.Granted.class);
+	}
+
+	@Test
+	void rollbackRestoresThePositionInTheQueue() {
+		enqueue(writer(1), writer(2));
+		acquire(writer(1));
+		await(node().ask(LockCommand.ROLLBACK, writer(1)));
+		assertThat(acquire(writer(2))).isInstanceOf(Vote.Held.class);
+		release(writer(1));
+		assertThat(acquire(writer(2))).isInstanceOf(Vote.Granted.class);
+	}
+
+	@Test
+	void waiterForSeveralResourcesReservesOnlyThoseThatRejectedIt() {
+		enqueue(waiter(1, 1, 0, "a", "b"));
+		assertThat(acquire(writer(2))).isInstanceOf(Vote.Held.class);
+		assertThat(acquire(waiter(3, 1, 0, "b"))).isInstanceOf(Vote.Granted.class);
+		assertThat(acquire(waiter(1, 1, 0, "a", "b"))).isInstanceOf(Vote.Held.class);
+		assertThat(acquire(writer(2))).isInstanceOf(Vote.Granted.class);
+	}
+
+	@Test
+	void healingIgnoresTheQueueAndLeavesIt() {
+		enqueue(writer(1), writer(2));
+		assertThat(heal(writer(2))).isInstanceOf(Vote.Granted.class);
+		release(writer(1));
+		delete("a");
+		assertThat(acquire(writer(3))).isInstanceOf(Vote.Granted.class);
+	}
+
+	@Test
+	void extensionAsReaderDowngradesAndKeepsTheLongerTtl() {
+		assumeTrue(canBeShared());
+		LockRequest writer = request("v1", 100, "a");
+		acquire(writer);
+		assertThat(extend(request("v2", 200, "a").downgraded())).isInstanceOf(Vote.Held.class);
+		assertThat(extend(writer.downgraded().withTtl(Duration.ofMillis(1)))).isInstanceOf(Vote.Granted.class);
+		assertThat(acquire(reader(1).withTtl(Duration.ofSeconds(1)))).isInstanceOf(Vote.Granted.class);
+		assertThat(release(reader(1))).isInstanceOf(Vote.Granted.class);
+		assertHeld(acquire(request("v2", 200, "a")), TTL);
+		assertThat(extend(writer.downgraded())).as("repeated").isInstanceOf(Vote.Granted.class);
+		assertThat(release(writer.downgraded())).isInstanceOf(Vote.Granted.class);
+		assertThat(acquire(request("v2", 200, "a"))).isInstanceOf(Vote.Granted.class);
+	}
+
+	@Test
+	void lateExclusiveRequestsDoNotAffectADowngradedLock() {
+		assumeTrue(canBeShared());
+		LockRequest writer = request("v1", 100, "a");
+		acquire(writer);
+		extend(writer.downgraded());
+		assertThat(List.of(acquire(writer), extend(writer), heal(writer))).hasOnlyElementsOfType(Vote.Held.class);
+		assertThat(release(writer)).isInstanceOf(Vote.Missing.class);
+		assertThat(acquire(reader(1))).isInstanceOf(Vote.Granted.class);
+		assertThat(release(writer.downgraded())).isInstanceOf(Vote.Granted.class);
+	}
+
+	@Test
+	void readerReleasesAKeyThatMissedTheDowngrade() {
+		assumeTrue(canBeShared());
+		acquire(request("v1", 100, "a"));
+		assertThat(release(request("v2", 100, "a").downgraded())).isInstanceOf(Vote.Missing.class);
+		assertThat(release(request("v1", 100, "a").downgraded())).isInstanceOf(Vote.Granted.class);
+		assertThat(valueOf("a")).isNull();
+	}
+
+	private Vote swap(LockRequest request) {
+		return await(node().ask(LockCommand.SWAP, request));
+	}
+
+	@Test
+	void swapReplacesTheValueOnceAndRestartsTheTtl() {
+		assumeTrue(canBeShared());
+		LockRequest first = request("v1", 100, "a", "b");
+		acquire(first);
+		LockRequest second = first.swappedFor("v2", Duration.ofSeconds(20));
+		assertThat(swap(second)).isInstanceOf(Vote.Granted.class);
+		assertThat(swap(second)).as("repeated").isInstanceOf(Vote.Granted.class);
+		assertThat(swap(first.swappedFor("v3", TTL))).isInstanceOf(Vote.Missing.class);
+		assertThat(release(first)).isInstanceOf(Vote.Missing.class);
+		assertThat(List.of(valueOf("a"), valueOf("b"))).containsOnly("v2");
+		assertHeld(acquire(request("v4", 200, "b")), Duration.ofSeconds(20));
+		release(second);
+		assertThat(swap(second)).as("after the release").isInstanceOf(Vote.Missing.class);
+		assertThat(valueOf("a")).isNull();
+	}
+
+	@Test
+	void swapChangesNothingIfOneResourceIsMissing() {
+		assumeTrue(canBeShared());
+		acquire(request("v1", 100, "a"));
+		assertThat(swap(request("v1", 100, "a", "b").swappedFor("v2", TTL))).isInstanceOf(Vote.Missing.class);
+		assertThat(valueOf("a")).isEqualTo("v1");
+		assertThat(valueOf("b")).isNull();
+	}
+
+	@Test
+	void swapKeepsThePermitIndexAndTheOtherHolders() {
+		assumeTrue(canBeShared());
+		acquire(permit("v1", 1, 3));
+		acquire(permit("v2", 2, 3));
+		acquire(reader(1));
+		assertThat(swap(permit("v1", 1, 3).swappedFor("v3", TTL))).isInstanceOf(Vote.Granted.class);
+		assertThat(swap(permit("v1", 1, 3).swappedFor("v4", TTL))).isInstanceOf(Vote.Missing.class);
+		assertThat(swap(reader(1).swappedFor("v5", TTL))).isInstanceOf(Vote.Granted.class);
+		assertThat(release(reader(1))).isInstanceOf(Vote.Missing.class);
+		assertThat(acquire(permit("v4", 1, 3))).isEqualTo(taken(1, 2));
+		assertThat(List.of(release(permit("v2", 2, 3)), release(permit("v3", 1, 3)),
+				release(reader(1).swappedFor("v5", TTL)), acquire(request("v6", 100, "a"))))
+			.hasOnlyElementsOfType(Vote.Granted.class);
+	}
+
+}

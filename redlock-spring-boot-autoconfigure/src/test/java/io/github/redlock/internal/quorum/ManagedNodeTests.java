@@ -1,0 +1,667 @@
+package io.github.redlock.internal.quorum;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+import io.github.redlock.internal.concurrent.TimeSource;
+import io.github.redlock.internal.event.EventDispatcher;
+import io.github.redlock.internal.lock.LockFixtures;
+import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.testing.FakeCluster.Recorder;
+import io.github.redlock.testing.FakeLockNode;
+import io.github.redlock.testing.LogCapture;
+import io.github.redlock.testing.VirtualTime;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Timeouts, marking down, probing and repeated releases of one node.
+ */
+class ManagedNodeTests {
+
+	private static final Duration TIMEOUT = Duration.ofMillis(200);
+
+	private final VirtualTime time = new VirtualTime();
+
+	private final FakeLockNode node = new FakeLockNode("node", this.time);
+
+	private final Recorder recorder = new Recorder();
+
+	private final ManagedNode guard = guard(this.node, this.time);
+
+	private final List<Vote> votes = new ArrayList<>();
+
+	private final Map<String, Lease> leases = new HashMap<>();
+
+	private ManagedNode guard(FakeLockNode node, TimeSource time) {
+		return new ManagedNode(node, 0, LockFixtures.quorum(3), TIMEOUT, time,
+				new EventDispatcher("redlock", List.of(this.recorder), this.time, List.of()));
+	}
+
+	private void send(ManagedNode guard, LockCommand command, LockRequest request, Consumer<Vote> onVote) {
+		long now = this.time.nanoTime();
+		Lease lease = this.leases.computeIfAbsent(request.value(), (value) -> new Lease(request, now, 3));
+		guard.send(new VotingRound(LockFixtures.quorum(3), command, request, lease, now,
+				(round, node, vote) -> onVote.accept(vote)));
+	}
+
+	private static LockRequest request(String resource, String value) {
+		return new LockRequest(List.of(resource), value, Duration.ofSeconds(10), LockRequest.NO_TOKEN);
+	}
+
+	private static Duration ms(long millis) {
+		return Duration.ofMillis(millis);
+	}
+
+	private void send(LockCommand command, String value) {
+		send(this.guard, command, request("a", value), this.votes::add);
+	}
+
+	private Vote.Failed failure(int index) {
+		return (Vote.Failed) this.votes.get(index);
+	}
+
+	@Test
+	void silentNodeIsGivenUpExactlyAfterTheTimeout() {
+		this.node.freeze();
+		send(LockCommand.ACQUIRE, "v1");
+		this.time.advance(TIMEOUT.minusNanos(1));
+		assertThat(this.votes).isEmpty();
+		this.time.advance(Duration.ofNanos(1));
+		assertThat(failure(0).reason()).isEqualTo(Vote.Failed.Reason.TIMEOUT);
+		assertThat(failure(0).error()).hasMessageContaining("node").hasMessageContaining("200 ms");
+	}
+
+	@Test
+	void timeoutDoesNotRunWhileAConnectionIsBeingOpened() {
+		this.node.freeze().connecting(true);
+		send(LockCommand.ACQUIRE, "v1");
+		this.time.advance(TIMEOUT.multipliedBy(4));
+		assertThat(this.votes).isEmpty();
+		assertThat(this.recorder.events()).isEmpty();
+		this.node.connecting(false);
+		this.time.advance(TIMEOUT.minusNanos(1));
+		assertThat(this.votes).isEmpty();
+		this.time.advance(Duration.ofNanos(1));
+		assertThat(failure(0).reason()).isEqualTo(Vote.Failed.Reason.TIMEOUT);
+		send(LockCommand.ACQUIRE, "v2");
+		this.time.advance(TIMEOUT);
+		assertThat(failure(1).reason()).isEqualTo(Vote.Failed.Reason.TIMEOUT);
+	}
+
+	@Test
+	void timeoutIsWholeAfterAConnectionThatWasOpenedBetweenTwoLooks() {
+		this.node.freeze().connecting(true);
+		send(LockCommand.ACQUIRE, "v1");
+		this.time.advance(TIMEOUT.minusMillis(10));
+		this.node.connecting(false);
+		this.time.advance(TIMEOUT.minusNanos(1));
+		assertThat(this.votes).isEmpty();
+		this.time.advance(Duration.ofNanos(1));
+		assertThat(failure(0).reason()).isEqualTo(Vote.Failed.Reason.TIMEOUT);
+	}
+
+	@Test
+	void nobodyWaitsForAConnectionWithoutAnEnd() {
+		this.node.freeze().connecting(true);
+		send(LockCommand.ACQUIRE, "v1");
+		this.time.advance(this.node.connectTime().plus(TIMEOUT).minusNanos(1));
+		assertThat(this.votes).isEmpty();
+		this.time.advance(Duration.ofNanos(1));
+		assertThat(failure(0).reason()).isEqualTo(Vote.Failed.Reason.TIMEOUT);
+	}
+
+	@Test
+	void processPauseDoesNotCountTowardTimeout() {
+		this.node.bufferReplies();
+		send(LockCommand.ACQUIRE, "v1");
+		this.time.pause(Duration.ofMinutes(1));
+		this.time.advance(TIMEOUT.dividedBy(2));
+		this.node.deliverBufferedReplies();
+		assertThat(this.votes).singleElement().isInstanceOf(Vote.Granted.class);
+		assertThat(this.recorder.events()).isEmpty();
+	}
+
+	@Test
+	void timerOfAnAnsweredRequestDoesNotShortenTheWaitForTheNext() {
+		send(LockCommand.ACQUIRE, "v1");
+		this.time.advance(TIMEOUT.dividedBy(2));
+		this.node.bufferReplies();
+		send(LockCommand.RELEASE, "v1");
+		this.time.advance(TIMEOUT.minusNanos(1));
+		assertThat(this.votes).hasSize(1);
+		this.time.advance(Duration.ofNanos(1));
+		assertThat(failure(1).reason()).isEqualTo(Vote.Failed.Reason.TIMEOUT);
+	}
+
+	@Test
+	void everyRequestHasItsOwnTimeout() {
+		this.node.freeze();
+		send(LockCommand.ACQUIRE, "v1");
+		this.time.advance(ms(150));
+		send(LockCommand.RELEASE, "v1");
+		this.time.advance(ms(50));
+		assertThat(this.votes).hasSize(1);
+		this.time.advance(ms(149));
+		assertThat(this.votes).hasSize(1);
+		this.time.advance(ms(1));
+		assertThat(this.votes).hasSize(2);
+	}
+
+	@Test
+	void lateAnswerIsNotDeliveredTwice() {
+		this.node.latency(ms(150), ms(150));
+		send(LockCommand.ACQUIRE, "v1");
+		this.time.advance(Duration.ofSeconds(1));
+		assertThat(this.votes).hasSize(1);
+	}
+
+	@Test
+	void nodeThatRefusesConnectionsIsDownAtOnceAndAskedNoMore() {
+		this.node.refuse(true);
+		send(LockCommand.ACQUIRE, "v1");
+		this.time.advance(Duration.ZERO);
+		assertThat(failure(0).reason()).isEqualTo(Vote.Failed.Reason.UNREACHABLE);
+		send(LockCommand.ACQUIRE, "v2");
+		assertThat(failure(1).reason()).isEqualTo(Vote.Failed.Reason.DOWN);
+		assertThat(failure(1).error()).as("says why it is down").hasMessage("connection refused");
+		this.time.advance(Duration.ZERO);
+		assertThat(this.recorder.events("nodeDown")).hasSize(1);
+	}
+
+	@Test
+	void oneSilenceIsForgivenTwoAreNot() {
+		this.node.freeze();
+		send(LockCommand.ACQUIRE, "v1");
+		this.time.advance(TIMEOUT);
+		assertThat(this.recorder.events("nodeDown")).isEmpty();
+		send(LockCommand.RELEASE, "v1");
+		this.time.advance(TIMEOUT);
+		assertThat(this.recorder.events("nodeDown")).hasSize(1);
+		send(LockCommand.ACQUIRE, "v3");
+		assertThat(failure(2).reason()).isEqualTo(Vote.Failed.Reason.DOWN);
+	}
+
+	@Test
+	void answerBetweenTwoSilencesKeepsTheNodeUp() {
+		for (int i = 0; i < 5; i++) {
+			this.node.freeze();
+			send(LockCommand.ACQUIRE, "v" + i);
+			this.time.advance(TIMEOUT);
+			this.node.thaw();
+			send(LockCommand.EXTEND, "v" + i);
+			this.time.advance(ms(1));
+		}
+		assertThat(this.recorder.events("nodeDown")).isEmpty();
+	}
+
+	@Test
+	void unknownErrorMarksNodeUnavailableIfProbeAlsoFails() {
+		this.node.failWith(new IllegalStateException("ERR something new"));
+		send(LockCommand.EXTEND, "v1");
+		this.time.advance(ms(1));
+		assertThat(failure(0).reason()).isEqualTo(Vote.Failed.Reason.ERROR_REPLY);
+		assertThat(this.recorder.events("nodeDown")).hasSize(1);
+	}
+
+	@Test
+	void requestThatIsRefusedIsNoReasonNotToVote() {
+		this.node.failWith(Vote.Failed.Reason.REFUSED, new IllegalStateException("CROSSSLOT"));
+		for (int i = 0; i < 10; i++) {
+			send(LockCommand.EXTEND, "v" + i);
+			this.time.advance(ms(1));
+		}
+		assertThat(this.recorder.events("nodeDown")).isEmpty();
+	}
+
+	@Test
+	void nodeThatCannotServeDoesNotVoteUntilAProbeSucceeds() {
+		this.node.failWith(Vote.Failed.Reason.UNABLE, new IllegalStateException("it is a read-only replica"));
+		send(LockCommand.ACQUIRE, "v1");
+		this.time.advance(ms(1));
+		assertThat(failure(0).reason()).isEqualTo(Vote.Failed.Reason.UNABLE);
+		send(LockCommand.ACQUIRE, "v2");
+		assertThat(failure(1).reason()).isEqualTo(Vote.Failed.Reason.DOWN);
+		assertThat(failure(1).error()).hasMessageContaining("read-only replica");
+		this.time.advance(Duration.ofSeconds(10));
+		assertThat(this.recorder.events("nodeDown")).hasSize(1);
+		assertThat(this.recorder.events("nodeUp")).isEmpty();
+		this.node.failWith(null);
+		this.time.advance(Duration.ofNanos(NodeHealth.MAX_BACKOFF_NANOS));
+		assertThat(this.recorder.events("nodeUp")).hasSize(1);
+		send(LockCommand.ACQUIRE, "v3");
+		this.time.advance(ms(1));
+		assertThat(this.votes.get(2)).isInstanceOf(Vote.Granted.class);
+	}
+
+	@Test
+	void nodeThatIsSilentOnceIsProbedWhileItVotes() {
+		this.node.freeze();
+		send(LockCommand.ACQUIRE, "v1");
+		this.time.advance(TIMEOUT);
+		assertThat(this.recorder.events("nodeDown")).isEmpty();
+		this.time.advance(TIMEOUT);
+		assertThat(this.recorder.events("nodeDown")).hasSize(1);
+	}
+
+	@Test
+	void releasesThatAreKeptAreBounded() {
+		for (int i = 0; i < PendingReleases.MAX_PENDING + 1000; i++) {
+			send(this.guard, LockCommand.ACQUIRE, request("a" + i, "v" + i), this.votes::add);
+		}
+		this.time.advance(ms(1));
+		this.node.refuse(true);
+		for (int i = 0; i < PendingReleases.MAX_PENDING + 1000; i++) {
+			send(this.guard, LockCommand.RELEASE, request("a" + i, "v" + i), this.votes::add);
+		}
+		this.time.advance(Duration.ofSeconds(1));
+		this.node.refuse(false).log().clear();
+		this.time.advance(Duration.ofSeconds(3));
+		assertThat(this.node.log().stream().filter((entry) -> entry.startsWith("release")))
+			.hasSize(PendingReleases.MAX_PENDING);
+		assertThat(this.node.valueOf("a999")).as("the oldest was dropped").isEqualTo("v999");
+		assertThat(this.node.valueOf("a1000")).isNull();
+	}
+
+	/** A node that comes back is not flooded. */
+	@Test
+	void releasesThatAreKeptAreSentAgainAFewAtATime() {
+		for (int i = 0; i < 3 * PendingReleases.BATCH; i++) {
+			send(this.guard, LockCommand.ACQUIRE, request("a" + i, "v" + i), this.votes::add);
+		}
+		this.time.advance(ms(1));
+		this.node.refuse(true);
+		for (int i = 0; i < 3 * PendingReleases.BATCH; i++) {
+			send(this.guard, LockCommand.RELEASE, request("a" + i, "v" + i), this.votes::add);
+		}
+		this.time.advance(Duration.ofSeconds(1));
+		this.node.refuse(false).latency(ms(5), ms(5)).log().clear();
+		List<Integer> arrived = new ArrayList<>();
+		for (int i = 0; i < 3000; i++) {
+			int before = this.node.log().size();
+			this.time.advance(ms(1));
+			if (this.node.log().size() > before) {
+				arrived.add(this.node.log().size() - before);
+			}
+		}
+		assertThat(arrived).as("the probe, and what came together").containsExactly(1, 100, 100, 100);
+	}
+
+	/** A node that refuses everything costs no memory. */
+	@Test
+	void releasesThatHaveExpiredAreForgottenWhileTheNodeIsDown() {
+		send(LockCommand.ACQUIRE, "v1");
+		this.time.advance(ms(1));
+		this.node.refuse(true);
+		send(LockCommand.RELEASE, "v1");
+		this.time.advance(Duration.ofSeconds(20));
+		this.node.refuse(false).log().clear();
+		this.time.advance(Duration.ofSeconds(5));
+		assertThat(this.node.log()).containsExactly("probe");
+	}
+
+	@ParameterizedTest
+	@EnumSource(names = { "REFUSED", "ERROR_REPLY" })
+	void repeatedRequestErrorIsLoggedOnceAndKeepsNodeAvailable(Vote.Failed.Reason reason) {
+		ManagedNode guard = guard(
+				answering(LockCommand.EXTEND, () -> new Vote.Failed(reason, new IllegalStateException("ERR"))),
+				this.time);
+		assertThat(LogCapture.during(() -> {
+			for (int i = 0; i < 5; i++) {
+				send(guard, LockCommand.EXTEND, request("a", "v"), this.votes::add);
+				this.time.advance(ms(1));
+			}
+		})).singleElement().asString().contains("one vote is missing");
+		assertThat(this.recorder.events("nodeDown")).isEmpty();
+	}
+
+	/** A node that answers one command by itself. */
+	private FakeLockNode answering(LockCommand answered, Supplier<Vote> answer) {
+		return new FakeLockNode("node", this.time) {
+
+			@Override
+			public void send(LockCommand command, LockRequest request, Consumer<Vote> callback) {
+				if (command == answered) {
+					callback.accept(answer.get());
+				}
+				else {
+					super.send(command, request, callback);
+				}
+			}
+
+		};
+	}
+
+	@Test
+	void nodeThatThrowsIsAVoteAgainst() {
+		ManagedNode throwing = guard(answering(LockCommand.ACQUIRE, () -> {
+			throw new IllegalStateException("broken implementation");
+		}), this.time);
+		send(throwing, LockCommand.ACQUIRE, request("a", "v"), this.votes::add);
+		assertThat(failure(0).error()).hasMessage("broken implementation");
+	}
+
+	@Test
+	void nodeThatIsBackVotesAgain() {
+		this.node.refuse(true);
+		send(LockCommand.ACQUIRE, "v1");
+		this.time.advance(ms(50));
+		this.node.refuse(false);
+		this.time.advance(Duration.ofSeconds(1));
+		send(LockCommand.ACQUIRE, "v2");
+		this.time.advance(ms(1));
+		assertThat(this.votes.get(1)).isInstanceOf(Vote.Granted.class);
+		assertThat(this.recorder.events("nodeUp")).containsExactly("nodeUp node");
+	}
+
+	/** A machine that is busy starting applications must not take its nodes for dead. */
+	@Test
+	void slowStartIsNoFailure() {
+		this.node.freeze();
+		this.guard.start(() -> {
+		});
+		this.time.advance(Duration.ofSeconds(1));
+		this.node.thaw();
+		this.time.advance(ms(1));
+		send(LockCommand.ACQUIRE, "v1");
+		this.time.advance(ms(1));
+		assertThat(this.votes).singleElement().isInstanceOf(Vote.Granted.class);
+		assertThat(this.recorder.events()).isEmpty();
+	}
+
+	@Test
+	void nodeThatCannotBeReachedAtTheStartIsDownAndProbed() {
+		this.node.refuse(true);
+		this.guard.start(() -> {
+		});
+		this.time.advance(ms(50));
+		send(LockCommand.ACQUIRE, "v1");
+		assertThat(failure(0).reason()).isEqualTo(Vote.Failed.Reason.DOWN);
+		this.node.refuse(false);
+		this.time.advance(Duration.ofSeconds(1));
+		assertThat(this.recorder.events("nodeUp")).hasSize(1);
+	}
+
+	@Test
+	void probesBackOffUpToALimitOneAtATime() {
+		this.node.refuse(true);
+		send(LockCommand.ACQUIRE, "v1");
+		this.time.advance(Duration.ofSeconds(60));
+		// The request and probes at 0, 0.1, 0.3, 0.7, 1.5, 3.1 s and every 2 s from then
+		// on.
+		assertThat(this.recorder.events("nodeError")).hasSizeBetween(30, 36);
+		assertThat(this.time.scheduled()).isEqualTo(1);
+	}
+
+	@Test
+	void flappingNodeIsNotAskedInATightLoop() {
+		this.node.loseReplies(true);
+		ManagedNode flapping = guard(answering(LockCommand.ACQUIRE, () -> {
+			return new Vote.Failed(Vote.Failed.Reason.UNREACHABLE, new IllegalStateException("reset"));
+		}), this.time);
+		for (int i = 0; i < 10_000; i++) {
+			send(flapping, LockCommand.ACQUIRE, request("a", "v" + i), this.votes::add);
+			this.time.advance(ms(1));
+		}
+		assertThat(this.recorder.events("nodeDown")).hasSizeBetween(5, 12);
+		assertThat(this.time.scheduled()).isLessThanOrEqualTo(2);
+	}
+
+	@Test
+	void unconfirmedReleaseIsSentAgainBeforeAnythingElse() {
+		send(LockCommand.ACQUIRE, "v1");
+		this.time.advance(ms(1));
+		this.node.loseRequests(true);
+		send(LockCommand.RELEASE, "v1");
+		this.time.advance(ms(1));
+		assertThat(this.node.valueOf("a")).isEqualTo("v1");
+		this.node.loseRequests(false);
+		this.node.log().clear();
+		this.time.advance(Duration.ofSeconds(1));
+		assertThat(this.node.log()).containsExactly("probe", "release [a]");
+		assertThat(this.node.valueOf("a")).isNull();
+		this.time.advance(Duration.ofMinutes(1));
+		assertThat(this.node.log()).as("and only once").hasSize(2);
+	}
+
+	/** Else its connection, which is closed after the pause, would be opened again. */
+	@Test
+	void unconfirmedReleaseWaitsForTheEndOfAPause() {
+		send(LockCommand.ACQUIRE, "v1");
+		this.time.advance(ms(1));
+		this.node.loseRequests(true);
+		send(LockCommand.RELEASE, "v1");
+		this.node.loseRequests(false);
+		this.node.log().clear();
+		this.node.latency(Duration.ZERO, ms(10));
+		this.time.advance(ms(1));
+		assertThat(this.node.log()).containsExactly("probe");
+		this.guard.health.pause();
+		this.time.advance(Duration.ofSeconds(1));
+		assertThat(this.node.log()).containsExactly("probe");
+		send(this.guard, LockCommand.ACQUIRE, request("b", "v2"), this.votes::add);
+		this.time.advance(Duration.ofSeconds(1));
+		assertThat(this.node.log()).contains("release [a]");
+		assertThat(this.node.valueOf("a")).isNull();
+	}
+
+	@Test
+	void releaseOfANodeThatIsDownAlreadyIsKeptToo() {
+		send(LockCommand.ACQUIRE, "v1");
+		this.time.advance(ms(1));
+		this.node.refuse(true);
+		send(LockCommand.EXTEND, "v1");
+		this.time.advance(ms(1));
+		send(LockCommand.RELEASE, "v1");
+		assertThat(failure(2).reason()).isEqualTo(Vote.Failed.Reason.DOWN);
+		this.node.refuse(false);
+		this.time.advance(Duration.ofSeconds(1));
+		assertThat(this.node.valueOf("a")).isNull();
+	}
+
+	@Test
+	void releaseIsNotKeptWhereNothingWasEverSent() {
+		this.node.refuse(true);
+		this.guard.start(() -> {
+		});
+		this.time.advance(ms(1));
+		send(LockCommand.ACQUIRE, "v1");
+		send(LockCommand.RELEASE, "v1");
+		this.node.refuse(false);
+		this.time.advance(Duration.ofSeconds(5));
+		assertThat(this.node.log()).containsExactly("probe");
+	}
+
+	/** The acquisition may have been carried out only now, by a node that stood still. */
+	@Test
+	void releaseIsSentAgainOnceHoweverMuchTimeHasPassed() {
+		this.node.loseReplies(true);
+		send(LockCommand.ACQUIRE, "v1");
+		this.time.advance(ms(1));
+		this.node.loseReplies(false).refuse(true);
+		send(LockCommand.RELEASE, "v1");
+		this.time.advance(Duration.ofSeconds(11));
+		this.node.refuse(false).hold("a", "v1", Duration.ofSeconds(10)).log().clear();
+		this.time.advance(Duration.ofSeconds(5));
+		assertThat(this.node.log()).containsExactly("probe", "release [a]");
+		assertThat(this.node.valueOf("a")).isNull();
+	}
+
+	/** The node may have carried out an extension of which nobody heard. */
+	@Test
+	void releaseIsKeptForTheLongestTtlThatTheNodeMayHave() {
+		send(LockCommand.ACQUIRE, "v1");
+		this.time.advance(ms(1));
+		this.node.loseReplies(true);
+		send(this.guard, LockCommand.EXTEND, request("a", "v1").withTtl(Duration.ofSeconds(60)), this.votes::add);
+		this.time.advance(ms(1));
+		this.node.refuse(true).loseReplies(false);
+		send(LockCommand.RELEASE, "v1");
+		this.time.advance(Duration.ofSeconds(20));
+		assertThat(this.node.valueOf("a")).isEqualTo("v1");
+		this.node.refuse(false);
+		this.time.advance(Duration.ofSeconds(3));
+		assertThat(this.node.valueOf("a")).isNull();
+	}
+
+	@Test
+	void releaseIsKeptForTheTtlOfAnExtensionThatPassedTheNodeBy() {
+		LockRequest longer = request("a", "v1").withTtl(Duration.ofSeconds(60));
+		send(LockCommand.ACQUIRE, "v1");
+		this.time.advance(ms(1));
+		this.node.refuse(true);
+		send(LockCommand.EXTEND, "v1");
+		this.time.advance(ms(1));
+		send(this.guard, LockCommand.EXTEND, longer, this.votes::add);
+		assertThat(failure(2).reason()).isEqualTo(Vote.Failed.Reason.DOWN);
+		this.node.refuse(false);
+		this.time.advance(Duration.ofSeconds(1));
+		send(this.guard, LockCommand.EXTEND, longer, this.votes::add);
+		this.time.advance(ms(1));
+		assertThat(this.votes.get(3)).isInstanceOf(Vote.Granted.class);
+		this.node.refuse(true);
+		send(LockCommand.RELEASE, "v1");
+		this.time.advance(Duration.ofSeconds(20));
+		assertThat(this.node.valueOf("a")).isEqualTo("v1");
+		this.node.refuse(false);
+		this.time.advance(Duration.ofSeconds(3));
+		assertThat(this.node.valueOf("a")).isNull();
+	}
+
+	/**
+	 * The node was down when the lock was acquired, and owes nothing until it is healed.
+	 */
+	@Test
+	void releaseIsKeptForTheTtlOfAnExtensionThatOvertookTheHealing() {
+		LockRequest longer = request("a", "v1").withTtl(Duration.ofSeconds(60));
+		send(this.guard, LockCommand.EXTEND, longer, this.votes::add);
+		send(LockCommand.HEAL, "v1");
+		send(this.guard, LockCommand.EXTEND, longer, this.votes::add);
+		this.time.advance(ms(1));
+		this.node.refuse(true);
+		send(LockCommand.RELEASE, "v1");
+		this.time.advance(Duration.ofSeconds(20));
+		assertThat(this.node.valueOf("a")).isEqualTo("v1");
+		this.node.refuse(false);
+		this.time.advance(Duration.ofSeconds(3));
+		assertThat(this.node.valueOf("a")).isNull();
+	}
+
+	/**
+	 * Once it was sent again, it is kept until the longest ttl is over, and no longer.
+	 */
+	@Test
+	void releaseThatKeepsFailingIsForgottenWhenTheKeyIsGoneAnyway() {
+		List<Duration> releases = new ArrayList<>();
+		ManagedNode picky = guard(answering(LockCommand.RELEASE, () -> {
+			releases.add(ManagedNodeTests.this.time.elapsed());
+			return new Vote.Failed(Vote.Failed.Reason.ERROR_REPLY, new IllegalStateException("WRONGTYPE"));
+		}), this.time);
+		send(picky, LockCommand.ACQUIRE, request("a", "v1"), this.votes::add);
+		for (int seconds : new int[] { 60, 20 }) {
+			send(picky, LockCommand.EXTEND, request("a", "v1").withTtl(Duration.ofSeconds(seconds)), this.votes::add);
+		}
+		send(picky, LockCommand.RELEASE, request("a", "v1"), this.votes::add);
+		this.time.advance(Duration.ofMinutes(5));
+		assertThat(releases).as("while the key may be there").hasSizeGreaterThan(3);
+		assertThat(releases.get(releases.size() - 1)).isBetween(Duration.ofSeconds(25), Duration.ofSeconds(60));
+		assertThat(this.time.scheduled()).as("once it is gone").isZero();
+	}
+
+	/**
+	 * A confirmed release shows that the node works again: the next one starts afresh.
+	 */
+	@Test
+	void pauseBeforeAReleaseIsSentAgainIsShortOnceOneWasConfirmed() {
+		for (String value : List.of("v1", "v2")) {
+			send(LockCommand.ACQUIRE, value);
+			this.time.advance(ms(1));
+			this.node.failWith(new IllegalStateException("BUSY Redis is busy running a script"));
+			send(LockCommand.RELEASE, value);
+			this.time.advance(Duration.ofSeconds(5));
+			this.node.failWith(null);
+			this.time.advance(Duration.ofSeconds(3));
+			assertThat(this.node.valueOf("a")).isNull();
+		}
+		send(LockCommand.ACQUIRE, "v3");
+		this.time.advance(ms(1));
+		this.node.failWith(new IllegalStateException("BUSY Redis is busy running a script"));
+		send(LockCommand.RELEASE, "v3");
+		this.time.advance(ms(1));
+		this.node.failWith(null);
+		this.time.advance(ms(500));
+		assertThat(this.node.valueOf("a")).isNull();
+	}
+
+	@Test
+	void releaseThatAlwaysFailsIsNotSentInATightLoopHoweverMuchElseSucceeds() {
+		ManagedNode picky = guard(answering(LockCommand.RELEASE, () -> {
+			return new Vote.Failed(Vote.Failed.Reason.ERROR_REPLY, new IllegalStateException("WRONGTYPE"));
+		}), this.time);
+		send(picky, LockCommand.ACQUIRE, request("a", "v1"), this.votes::add);
+		this.time.advance(ms(1));
+		send(picky, LockCommand.RELEASE, request("a", "v1"), this.votes::add);
+		for (int i = 0; i < 2000; i++) {
+			send(picky, LockCommand.EXTEND, request("a", "v1"), this.votes::add);
+			this.time.advance(ms(5));
+		}
+		assertThat(this.recorder.events("nodeError")).hasSizeBetween(3, 12);
+	}
+
+	@Test
+	void releaseAnsweredWithAnErrorIsSentAgainLater() {
+		send(LockCommand.ACQUIRE, "v1");
+		this.time.advance(ms(1));
+		this.node.failWith(new IllegalStateException("BUSY Redis is busy running a script"));
+		send(LockCommand.RELEASE, "v1");
+		this.time.advance(ms(450));
+		this.node.failWith(null);
+		this.time.advance(Duration.ofSeconds(3));
+		assertThat(this.node.valueOf("a")).isNull();
+	}
+
+	@Test
+	void confirmationThatComesLateIsEnough() {
+		send(LockCommand.ACQUIRE, "v1");
+		this.time.advance(ms(1));
+		this.node.latency(ms(0), ms(250));
+		send(LockCommand.RELEASE, "v1");
+		this.time.advance(ms(400));
+		this.node.latency(ms(0), ms(0));
+		this.time.advance(Duration.ofSeconds(5));
+		assertThat(this.node.log()).filteredOn((entry) -> entry.startsWith("release")).hasSizeLessThanOrEqualTo(2);
+		assertThat(this.time.scheduled()).isZero();
+	}
+
+	@Test
+	void closedGuardAnswersAtOnceAndSchedulesNothing() {
+		this.guard.close();
+		send(LockCommand.ACQUIRE, "v1");
+		send(LockCommand.RELEASE, "v1");
+		assertThat(this.votes).hasSize(2)
+			.allSatisfy((vote) -> assertThat(((Vote.Failed) vote).reason()).isEqualTo(Vote.Failed.Reason.DOWN));
+		assertThat(this.time.scheduled()).isZero();
+	}
+
+	@Test
+	void startEndsWithTheFirstAnswer() {
+		List<String> started = new ArrayList<>();
+		this.node.latency(ms(300), ms(300));
+		this.guard.start(() -> started.add("started"));
+		this.time.advance(ms(599));
+		assertThat(started).isEmpty();
+		this.time.advance(ms(1));
+		assertThat(started).hasSize(1);
+	}
+
+}

@@ -1,0 +1,95 @@
+package io.github.redlock.internal.quorum;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.github.redlock.internal.event.EventDispatcher;
+import io.github.redlock.internal.lock.LockFixtures;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.node.Vote.Failed.Reason;
+import io.github.redlock.testing.LogCapture;
+import io.github.redlock.testing.VirtualTime;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Whether a node votes, and what is said of it.
+ */
+class NodeHealthTests {
+
+	private final VirtualTime time = new VirtualTime();
+
+	private final List<String> probes = new ArrayList<>();
+
+	private final NodeHealth health = new NodeHealth("n1", this.time,
+			new EventDispatcher("redlock", List.of(), Runnable::run, List.of()), LockFixtures.quorum(3),
+			() -> this.probes.add("probe"));
+
+	private void fail(Reason reason, String message, String cause) {
+		this.health.failed(
+				new Vote.Failed(reason, new IllegalStateException(message, new IllegalStateException(cause))), false);
+	}
+
+	private void pass(long millis) {
+		this.time.advance(Duration.ofMillis(millis));
+	}
+
+	@Test
+	void reasonIsSaidOnceUntilTheNodeHasAnsweredAgain() {
+		List<String> warnings = LogCapture.during(() -> {
+			fail(Reason.UNABLE, "it is full", "OOM");
+			fail(Reason.UNABLE, "it is full", "OOM");
+			fail(Reason.UNREACHABLE, "refused", "gone");
+			this.health.probed(Vote.Granted.INSTANCE);
+			fail(Reason.UNABLE, "it is full", "OOM");
+			this.health.probed(Vote.Granted.INSTANCE);
+			this.health.answered();
+			fail(Reason.UNABLE, "it is full", "OOM");
+		});
+		assertThat(warnings).containsExactly(
+				"Redis node n1 does not vote: it is full (OOM). redlock: 2 of 3 nodes left, quorum 2.",
+				"Redis node n1 does not vote: it does not answer (java.lang.IllegalStateException: refused) (gone)."
+						+ " redlock: 2 of 3 nodes left, quorum 2.",
+				"Redis node n1 does not vote: it is full (OOM). redlock: 2 of 3 nodes left, quorum 2.");
+	}
+
+	/** A node may have as many troubles as it likes, but not as many lines. */
+	@Test
+	void reasonsAreBounded() {
+		List<String> warnings = LogCapture.during(() -> {
+			for (int i = 0; i < 50; i++) {
+				fail(Reason.UNABLE, "trouble " + i, "cause");
+				fail(Reason.REFUSED, "refusal " + i, "cause");
+			}
+		});
+		assertThat(warnings).hasSize(40);
+	}
+
+	@Test
+	void silenceIsForgivenWhereAnAnswerComesInBetween() {
+		for (int i = 0; i < 3; i++) {
+			fail(Reason.TIMEOUT, "slow", "slow");
+			this.health.answered();
+			fail(Reason.TIMEOUT, "slow", "slow");
+			this.health.probed(Vote.Granted.INSTANCE);
+		}
+		assertThat(this.health.isVoting()).isTrue();
+	}
+
+	@Test
+	void timeOfTheLastChangeIsKnown() {
+		pass(100);
+		assertThat(this.health.unchangedFor()).isEqualTo(Duration.ofMillis(100));
+		fail(Reason.UNREACHABLE, "refused", "gone");
+		pass(20);
+		fail(Reason.UNREACHABLE, "refused", "gone");
+		pass(10);
+		assertThat(this.health.unchangedFor()).isEqualTo(Duration.ofMillis(30));
+		this.health.probed(Vote.Granted.INSTANCE);
+		pass(5);
+		assertThat(this.health.unchangedFor()).isEqualTo(Duration.ofMillis(5));
+	}
+
+}

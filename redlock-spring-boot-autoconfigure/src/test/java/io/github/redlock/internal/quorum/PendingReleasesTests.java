@@ -1,0 +1,87 @@
+package io.github.redlock.internal.quorum;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+import io.github.redlock.internal.lock.LockFixtures;
+import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.testing.VirtualTime;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Releases that are sent again, answered one by one. What a node makes of them is in
+ * {@link ManagedNodeTests}.
+ */
+class PendingReleasesTests {
+
+	private static final int COUNT = PendingReleases.BATCH + 50;
+
+	private final VirtualTime time = new VirtualTime();
+
+	private final AtomicBoolean voting = new AtomicBoolean();
+
+	private final List<Sent> sent = new ArrayList<>();
+
+	private final PendingReleases releases = new PendingReleases("node", 0, this.time, this::send, this.voting::get);
+
+	private CompletableFuture<Vote> send(LockCommand command, LockRequest request, Lease lease) {
+		CompletableFuture<Vote> vote = new CompletableFuture<>();
+		this.sent.add(new Sent(lease, vote::complete));
+		return vote;
+	}
+
+	@BeforeEach
+	void keepThemWhileTheNodeIsDown() {
+		for (int i = 0; i < COUNT; i++) {
+			LockRequest request = new LockRequest(List.of("a" + i), "v" + i, Duration.ofMinutes(1),
+					LockRequest.NO_TOKEN);
+			Lease lease = new Lease(request, this.time.nanoTime(), 1);
+			lease.keys[0] = Lease.Keys.REQUESTED;
+			this.releases.add(new VotingRound(LockFixtures.quorum(1), LockCommand.RELEASE, request, lease,
+					lease.requestedAt, null));
+		}
+		this.voting.set(true);
+	}
+
+	private void confirm(Sent one) {
+		one.lease.keys[0] = null;
+		one.onEnd.accept(Vote.Granted.INSTANCE);
+	}
+
+	private void confirmAll() {
+		while (!this.sent.isEmpty()) {
+			confirm(this.sent.remove(0));
+		}
+	}
+
+	/** The timer of the one that failed goes off while others are on their way. */
+	@Test
+	void oneThatFailsKeepsNoneFromBeingSent() {
+		this.releases.resend();
+		assertThat(this.sent).hasSize(PendingReleases.BATCH);
+		confirm(this.sent.remove(0));
+		Sent failing = this.sent.remove(0);
+		this.releases.resendLater();
+		failing.onEnd
+			.accept(new Vote.Failed(Vote.Failed.Reason.ERROR_REPLY, new IllegalStateException("TRYAGAIN later")));
+		this.time.advance(Duration.ofMillis(1));
+		confirmAll();
+		this.time.advance(Duration.ofSeconds(1));
+		assertThat(this.sent).as("the rest, and the one that failed").hasSize(COUNT - PendingReleases.BATCH + 1);
+		confirmAll();
+		assertThat(this.time.scheduled()).as("when nothing is left").isZero();
+	}
+
+	private record Sent(Lease lease, Consumer<Vote> onEnd) {
+	}
+
+}

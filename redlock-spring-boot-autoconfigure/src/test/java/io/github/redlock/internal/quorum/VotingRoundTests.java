@@ -1,0 +1,51 @@
+package io.github.redlock.internal.quorum;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.github.redlock.internal.lock.LockFixtures;
+import io.github.redlock.internal.node.Vote;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class VotingRoundTests {
+
+	private static final Vote HELD = new Vote.Held(Duration.ofSeconds(1), 0, "", "");
+
+	private final List<Integer> heard = new ArrayList<>();
+
+	private final VotingRound round = LockFixtures.round(3, (round, index, vote) -> this.heard.add(index));
+
+	@Test
+	void ownerHearsOfEachVoteAfterItWasWrittenDown() {
+		VotingRound round = LockFixtures.round(3, (told, index, vote) -> assertThat(told.voteOf(index)).isSameAs(vote));
+		round.vote(2, Vote.Granted.INSTANCE, 1);
+		assertThat(round.isDecided()).isFalse();
+		round.vote(0, Vote.Granted.INSTANCE, 2);
+		assertThat(round.isDecided()).isTrue();
+		assertThat(round.isWon()).isTrue();
+	}
+
+	@Test
+	void nodeHasOneVote() {
+		this.round.vote(0, Vote.Granted.INSTANCE, 1);
+		this.round.vote(0, Vote.Granted.INSTANCE, 2);
+		this.round.vote(0, HELD, 3);
+		assertThat(this.round.isDecided()).isFalse();
+		assertThat(this.round.snapshot().results()).hasSize(1);
+	}
+
+	/** A lock keeps the votes on it, but not the acquisition that has won it. */
+	@Test
+	void votesComeInAfterTheOwnerWasDetached() {
+		this.round.vote(0, Vote.Granted.INSTANCE, 1);
+		this.round.vote(1, Vote.Granted.INSTANCE, 2);
+		this.round.detach();
+		this.round.vote(2, HELD, 3);
+		assertThat(this.heard).containsExactly(0, 1);
+		assertThat(this.round.isComplete()).isTrue();
+	}
+
+}

@@ -1,0 +1,171 @@
+package io.github.redlock.internal.redis;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockNode;
+import io.github.redlock.internal.node.LockNodeContract;
+import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.redis.script.LockKeys;
+import io.github.redlock.testing.RedisServer;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.args.ClientType;
+import redis.clients.jedis.params.ClientKillParams;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * A node with a real Redis behind it.
+ */
+abstract class AbstractRedisLockNodeIT extends LockNodeContract {
+
+	protected static RedisServer server;
+
+	private RedisLockNodes nodes;
+
+	protected Jedis jedis;
+
+	/** Add the node. */
+	protected abstract void connect(RedisLockNodes nodes, int port);
+
+	/** Close what was made for it. */
+	protected void disconnect() {
+	}
+
+	@BeforeAll
+	static void startServer() {
+		server = new RedisServer();
+	}
+
+	@AfterAll
+	static void stopServer() {
+		server.close();
+	}
+
+	@BeforeEach
+	void connectNode() {
+		this.jedis = server.connect();
+		this.jedis.flushAll();
+		this.nodes = new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(5), Duration.ofSeconds(5));
+		connect(this.nodes, server.port());
+	}
+
+	@AfterEach
+	void disconnectNode() {
+		this.nodes.close();
+		disconnect();
+		this.jedis.close();
+	}
+
+	@Override
+	protected boolean canBeShared() {
+		return true;
+	}
+
+	@Override
+	protected LockNode node() {
+		return this.nodes.nodes().get(0);
+	}
+
+	@Override
+	protected Vote await(CompletionStage<Vote> vote) {
+		return vote.toCompletableFuture().join();
+	}
+
+	@Override
+	protected void hold(String resource, String value, Duration ttl) {
+		// Two commands: the class of the options of one is another in Jedis 6.
+		this.jedis.set("redlock:" + resource, value);
+		this.jedis.pexpire("redlock:" + resource, ttl.toMillis());
+	}
+
+	@Override
+	protected void delete(String resource) {
+		this.jedis.del("redlock:" + resource);
+	}
+
+	@Override
+	protected String valueOf(String resource) {
+		return this.jedis.get("redlock:" + resource);
+	}
+
+	@Override
+	protected Duration ttlOf(String resource) {
+		return Duration.ofMillis(this.jedis.pttl("redlock:" + resource));
+	}
+
+	@Override
+	protected long fencingCounterOf(String resource) {
+		Double fence = this.jedis.zscore(new LockKeys("redlock:").fenceKey(resource), "t");
+		return (fence != null) ? fence.longValue() : 0;
+	}
+
+	@Override
+	protected void deleteFencingCounter(String resource) {
+		this.jedis.del(new LockKeys("redlock:").fenceKey(resource));
+	}
+
+	@Test
+	void operatorSeesAndFreesAnyValueWithoutLoadingIt() {
+		this.jedis.set("redlock:a", "owner:" + "x".repeat(1 << 20));
+		assertThat(this.nodes.inspect("a").get(0).owner()).isEmpty();
+		assertThat(this.nodes.free("a").get(0).state()).isEqualTo(LockKeyReport.State.HELD);
+		assertThat(this.nodes.inspect("a").get(0).state()).isEqualTo(LockKeyReport.State.FREE);
+	}
+
+	@Test
+	void orderToFreeThatArrivesLateSparesTheNextHolder() {
+		RedisLockNode node = (RedisLockNode) node();
+		LockRequest first = new LockRequest(List.of("a"), "v1", TTL, 1);
+		await(node.ask(LockCommand.ACQUIRE, first));
+		// Both scripts are known after this, so that no command is sent twice.
+		await(node.ask(LockCommand.RELEASE, new LockRequest(List.of("b"), "v0", TTL, 1)));
+		this.nodes.inspect("a");
+		server.freeze();
+		CompletableFuture<LockKeyReport> freed = node.inspect("a", true);
+		node.ask(LockCommand.RELEASE, first);
+		CompletableFuture<Vote> next = node.ask(LockCommand.ACQUIRE, new LockRequest(List.of("a"), "v2", TTL, 2));
+		server.thaw();
+		CompletableFuture.allOf(freed, next).join();
+		assertThat(valueOf("a")).isEqualTo("v2");
+	}
+
+	@Test
+	void sendsOnlyTheScriptAfterIdleTime() {
+		await(node().ask(LockCommand.PROBE, LockRequest.NOTHING));
+		this.jedis.configResetStat();
+		Awaitility.await()
+			.during(Duration.ofMillis(300))
+			.until(() -> !this.jedis.info("commandstats").contains("cmdstat_eval"));
+		this.jedis.configResetStat();
+		await(node().ask(LockCommand.PROBE, LockRequest.NOTHING));
+		assertThat(this.jedis.info("commandstats")).contains("cmdstat_evalsha:calls=1,")
+			.doesNotContain("cmdstat_ping", "cmdstat_info");
+	}
+
+	@Test
+	void retriesOnNewConnectionWhenIdleConnectionWasClosed() {
+		await(node().ask(LockCommand.PROBE, LockRequest.NOTHING));
+		this.jedis.clientKill(new ClientKillParams().type(ClientType.NORMAL));
+		assertThat(await(node().ask(LockCommand.ACQUIRE, new LockRequest(List.of("a"), "v1", TTL, 1))))
+			.isInstanceOf(Vote.Granted.class);
+	}
+
+	@Test
+	void scriptErrorContainsServerMessage() {
+		this.jedis.set(new LockKeys("redlock:").fenceKey("a"), "text");
+		Vote vote = await(node().ask(LockCommand.ACQUIRE, new LockRequest(List.of("a"), "v1", TTL, 1)));
+		assertThat(((Vote.Failed) vote).error()).hasMessageContaining("does not hold a fencing token");
+	}
+
+}

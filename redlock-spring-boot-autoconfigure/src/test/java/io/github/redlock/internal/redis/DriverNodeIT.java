@@ -1,0 +1,281 @@
+package io.github.redlock.internal.redis;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
+import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockNode;
+import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.node.MembershipStore;
+import io.github.redlock.internal.node.NotificationSource;
+import io.github.redlock.internal.node.Ticket;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.testing.AutoCloseExtension;
+import io.github.redlock.testing.RedisCluster;
+import io.github.redlock.testing.RedisServer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.args.ClientType;
+import redis.clients.jedis.params.ClientKillParams;
+
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.data.redis.connection.RedisClusterConfiguration;
+import org.springframework.data.redis.connection.RedisConfiguration;
+import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
+import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.data.redis.core.StringRedisTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * What gathers while a driver waits for answers is sent together, and releases are heard
+ * of.
+ */
+class DriverNodeIT {
+
+	private static final int CROWD = 300;
+
+	private static final AtomicLong token = new AtomicLong();
+
+	private static RedisServer server;
+
+	private static RedisCluster cluster;
+
+	@RegisterExtension
+	private final AutoCloseExtension opened = new AutoCloseExtension();
+
+	@BeforeAll
+	static void startServers() {
+		server = new RedisServer();
+		cluster = new RedisCluster();
+	}
+
+	@AfterAll
+	static void stopServers() {
+		server.close();
+		cluster.close();
+	}
+
+	private LockNode node(Driver driver) throws Exception {
+		RedisConnectionFactory factory = driver.connect(driver.name().endsWith("CLUSTER")
+				? new RedisClusterConfiguration(List.of("127.0.0.1:" + cluster.server(0).port()))
+				: new RedisStandaloneConfiguration("127.0.0.1", server.port()));
+		this.opened.add(((DisposableBean) factory)::destroy);
+		RedisLockNodes nodes = this.opened
+			.add(new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(5), Duration.ofSeconds(5)));
+		nodes.add("driver", factory);
+		return nodes.nodes().get(0);
+	}
+
+	private static List<RedisServer> servers() {
+		return List.of(server, cluster.server(0), cluster.server(1), cluster.server(2));
+	}
+
+	private static void forgetScripts() {
+		for (RedisServer each : servers()) {
+			try (Jedis jedis = each.connect()) {
+				jedis.scriptFlush();
+			}
+		}
+	}
+
+	private static LockRequest request(String resource) {
+		return new LockRequest(List.of(resource), "value of " + resource, Duration.ofMinutes(1),
+				token.incrementAndGet());
+	}
+
+	private static List<Vote> votes(List<CompletionStage<Vote>> asked) {
+		return asked.stream().map((vote) -> vote.toCompletableFuture().join()).toList();
+	}
+
+	/** Scripts are sent by their digest first, also where the server has none. */
+	@ParameterizedTest
+	@EnumSource
+	void everybodyHasAnAnswerWhateverTheOthersHave(Driver driver) throws Exception {
+		LockNode node = node(driver);
+		forgetScripts();
+		List<CompletionStage<Vote>> acquired = new ArrayList<>();
+		for (int i = 0; i < CROWD; i++) {
+			acquired.add(node.ask(LockCommand.ACQUIRE, request("a" + i)));
+		}
+		assertThat(votes(acquired)).allMatch(Vote.Granted.class::isInstance);
+		forgetScripts();
+		List<CompletionStage<Vote>> released = new ArrayList<>();
+		List<CompletionStage<Vote>> refused = new ArrayList<>();
+		for (int i = 0; i < CROWD; i++) {
+			refused.add(node.ask(LockCommand.EXTEND, request("missing" + i)));
+			released.add(node.ask(LockCommand.RELEASE, request("a" + i)));
+		}
+		assertThat(votes(released)).allMatch(Vote.Granted.class::isInstance);
+		assertThat(votes(refused)).containsOnly(Vote.Missing.INSTANCE);
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void requestsForOneLockKeepTheirOrder(Driver driver) throws Exception {
+		LockNode node = node(driver);
+		forgetScripts();
+		List<CompletionStage<Vote>> all = new ArrayList<>();
+		for (int i = 0; i < CROWD; i++) {
+			all.add(node.ask(LockCommand.ACQUIRE, request("b" + i)));
+			all.add(node.ask(LockCommand.RELEASE, request("b" + i)));
+		}
+		assertThat(votes(all)).allMatch(Vote.Granted.class::isInstance);
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void releaseNotifiesTheNextWaiter(Driver driver) throws Exception {
+		LockNode waiting = node(driver);
+		RecordingListener listener = new RecordingListener();
+		Cancellable subscription = ((NotificationSource) waiting).subscribe("client", listener);
+		assertThat(listener.next()).isEqualTo("subscribed");
+		LockNode other = node(driver);
+		for (String resource : List.of("c", "d")) {
+			votes(List.of(other.ask(LockCommand.ACQUIRE, request(resource))));
+			LockRequest waiter = new LockRequest(List.of(resource), "waiter", Duration.ofMinutes(1),
+					LockRequest.NO_TOKEN, 1, 1, 0, new Ticket(42, "client", Duration.ofMinutes(1)));
+			assertThat(waiting.ask(LockCommand.ACQUIRE, waiter).join()).isInstanceOf(Vote.Held.class);
+			votes(List.of(other.ask(LockCommand.RELEASE, request(resource))));
+			assertThat(listener.next()).isEqualTo("ticket 42");
+			waiting.ask(LockCommand.RELEASE, waiter).join();
+		}
+		subscription.cancel();
+		await().until(() -> listeners() == 0);
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void resubscribesAfterConnectionLoss(Driver driver) throws Exception {
+		RecordingListener listener = new RecordingListener();
+		((NotificationSource) node(driver)).subscribe("client", listener);
+		assertThat(listener.next()).isEqualTo("subscribed");
+		for (RedisServer each : servers()) {
+			try (Jedis jedis = each.connect()) {
+				jedis.clientKill(new ClientKillParams().type(ClientType.PUBSUB));
+			}
+		}
+		assertThat(listener.next()).isEqualTo("subscribed");
+	}
+
+	@Tag("long")
+	@ParameterizedTest
+	@EnumSource(names = { "JEDIS", "LETTUCE" })
+	void unsubscribesAfterLongWait(Driver driver) throws Exception {
+		Cancellable subscription = ((NotificationSource) node(driver)).subscribe("client", new RecordingListener());
+		await().during(Duration.ofSeconds(7)).atMost(Duration.ofSeconds(20)).until(() -> listeners() == 1);
+		subscription.cancel();
+		await().until(() -> listeners() == 0);
+	}
+
+	@Tag("long")
+	@ParameterizedTest
+	@EnumSource(names = { "JEDIS", "LETTUCE" })
+	void quarantinesRestartedServerBehindApplicationFactory(Driver driver) {
+		RedisServer restarted = this.opened.add(new RedisServer());
+		RedisConnectionFactory factory = driver
+			.connect(new RedisStandaloneConfiguration("127.0.0.1", restarted.port()));
+		this.opened.add(((DisposableBean) factory)::destroy);
+		Duration twoSeconds = Duration.ofSeconds(2);
+		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", twoSeconds, twoSeconds, twoSeconds));
+		nodes.add("driver", factory);
+		LockNode node = nodes.nodes().get(0);
+		await().until(() -> node.ask(LockCommand.PROBE, LockRequest.NOTHING).join() instanceof Vote.Granted);
+		restarted.kill();
+		restarted.start();
+		// The application reconnects first, so the node sees no connection error.
+		await().ignoreExceptions().until(() -> new StringRedisTemplate(factory).opsForValue().get("redlock:g") == null);
+		assertThat(node.ask(LockCommand.ACQUIRE, request("g")).join()).isInstanceOfSatisfying(Vote.Failed.class,
+				(vote) -> assertThat(vote.reason()).isEqualTo(Vote.Failed.Reason.QUARANTINED));
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void storesHeartbeatsAndFencingCounters(Driver driver) throws Exception {
+		MembershipStore one = (MembershipStore) node(driver);
+		MembershipStore other = (MembershipStore) node(driver);
+		Duration life = Duration.ofSeconds(10);
+		String group = driver.name();
+		assertThat(one.exchange(group, "one", "a,b", life, "marker").toCompletableFuture().join())
+			.containsExactly("marker");
+		assertThat(other.exchange(group, "two", "a,c", life, "").toCompletableFuture().join()).hasSize(2)
+			.last()
+			.asString()
+			.matches("\\d+\\|one\\|a,b");
+		int last = one.fences() - 1;
+		long before = one.raiseFence(last, 0).toCompletableFuture().join();
+		assertThat(one.raiseFence(last, before + 7).toCompletableFuture()).succeedsWithin(life).isEqualTo(before + 7);
+		assertThat(other.raiseFence(last, before).toCompletableFuture()).succeedsWithin(life).isEqualTo(before + 7);
+	}
+
+	private static long listeners() {
+		long sum = 0;
+		for (RedisServer each : servers()) {
+			try (Jedis jedis = each.connect()) {
+				sum += jedis.clientList(ClientType.PUBSUB).lines().count();
+			}
+		}
+		return sum;
+	}
+
+	enum Driver {
+
+		JEDIS, JEDIS_CLUSTER, LETTUCE, LETTUCE_CLUSTER;
+
+		private RedisConnectionFactory connect(RedisConfiguration servers) {
+			if (name().startsWith("LETTUCE")) {
+				LettuceClientConfiguration client = LettuceClientConfiguration.defaultConfiguration();
+				LettuceConnectionFactory factory = (servers instanceof RedisClusterConfiguration all)
+						? new LettuceConnectionFactory(all, client)
+						: new LettuceConnectionFactory((RedisStandaloneConfiguration) servers, client);
+				factory.afterPropertiesSet();
+				factory.start();
+				return factory;
+			}
+			JedisConnectionFactory factory = (servers instanceof RedisClusterConfiguration all)
+					? new JedisConnectionFactory(all)
+					: new JedisConnectionFactory((RedisStandaloneConfiguration) servers);
+			factory.afterPropertiesSet();
+			factory.start();
+			return factory;
+		}
+
+	}
+
+	private static final class RecordingListener implements NotificationSource.Listener {
+
+		private final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
+
+		@Override
+		public void onNotification(long ticket, int index) {
+			this.calls.add("ticket " + ticket);
+		}
+
+		@Override
+		public void onSubscribed() {
+			this.calls.add("subscribed");
+		}
+
+		private String next() throws InterruptedException {
+			return this.calls.poll(20, TimeUnit.SECONDS);
+		}
+
+	}
+
+}

@@ -1,0 +1,240 @@
+package io.github.redlock.internal.redis;
+
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.autoconfigure.TestConnections;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockNode;
+import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.testing.AutoCloseExtension;
+import io.github.redlock.testing.RedisServer;
+import io.github.redlock.testing.TcpProxy;
+import io.github.redlock.testing.TlsServers;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Jedis;
+
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslOptions;
+import org.springframework.util.ClassUtils;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+/**
+ * TLS and access control on real servers.
+ */
+class SecuredNodeIT {
+
+	private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+
+	@RegisterExtension
+	private final AutoCloseExtension opened = new AutoCloseExtension();
+
+	@TempDir
+	private Path directory;
+
+	private TlsServers tls() {
+		return new TlsServers(this.directory);
+	}
+
+	private LockNode node(RedisServer server, String user, String password, SslBundle ssl) {
+		RedisLockNodes nodes = this.opened
+			.add(new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(5), Duration.ofSeconds(5)));
+		nodes.add("secured", TestConnections.to(server.port(), user, password, 0, ssl));
+		return nodes.nodes().get(0);
+	}
+
+	private static Throwable error(Vote vote) {
+		assertThat(vote).isInstanceOf(Vote.Failed.class);
+		return ((Vote.Failed) vote).error();
+	}
+
+	private LockNode node(int port, SslBundle tls) {
+		RedisLockNodes nodes = this.opened
+			.add(new RedisLockNodes("redlock:", Duration.ZERO, CONNECT_TIMEOUT, Duration.ofMillis(200)));
+		nodes.add("secured", TestConnections.to(port, null, null, 0, tls));
+		return nodes.nodes().get(0);
+	}
+
+	private static Vote ping(LockNode node) {
+		return node.ask(LockCommand.PROBE, LockRequest.NOTHING).join();
+	}
+
+	@Test
+	void lockIsTakenOverTls() throws Exception {
+		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
+		RedisServer server = this.opened.add(tls().start(keyStore));
+		DefaultRedlock redlock = this.opened
+			.add(new RedlockAssembler().nodes(List.of(node(server, null, null, TestConnections.trustBundle(keyStore))))
+				.commandTimeout(Duration.ofSeconds(5))
+				.build());
+		LockHandle lock = redlock.acquire("a", Duration.ofSeconds(30));
+		assertThat(lock.release()).isTrue();
+	}
+
+	@Tag("long")
+	@Test
+	void encryptedConnectionThatEndedWhileIdleCostsNothing() throws Exception {
+		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
+		RedisServer server = this.opened.add(tls().start(keyStore));
+		SslBundle ssl = TestConnections.trustBundle(keyStore);
+		DefaultRedlock redlock = this.opened.add(new RedlockAssembler().nodes(List.of(node(server, null, null, ssl)))
+			.commandTimeout(Duration.ofSeconds(5))
+			.build());
+		try (Jedis jedis = TlsServers.connect(server.port(), ssl.createSslContext())) {
+			jedis.configSet("timeout", "1");
+			redlock.acquire("a", Duration.ofSeconds(30)).close();
+			await().until(() -> !jedis.clientList().contains("name=redlock "));
+		}
+		LockHandle lock = redlock.tryAcquire("a", Duration.ofSeconds(30)).orElseThrow();
+		assertThat(lock.release()).isTrue();
+	}
+
+	@Test
+	void restartedServerIsConnectedToAgain() throws Exception {
+		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
+		RedisServer server = this.opened.add(tls().start(keyStore));
+		LockNode node = node(server.port(), TestConnections.trustBundle(keyStore));
+		for (int i = 0; i < 3; i++) {
+			assertThat(ping(node)).isInstanceOf(Vote.Granted.class);
+			server.kill();
+			assertThat(error(ping(node))).isNotNull();
+			server.start();
+			await().until(() -> ping(node) instanceof Vote.Granted);
+		}
+	}
+
+	/** Neither end is told that nothing passes any more. */
+	@Test
+	void encryptedConnectionThatIsHalfOpenIsReplaced() throws Exception {
+		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
+		RedisServer server = this.opened.add(tls().start(keyStore));
+		TcpProxy proxy = this.opened.add(new TcpProxy(server.port()));
+		DefaultRedlock redlock = this.opened
+			.add(new RedlockAssembler().nodes(List.of(node(proxy.port(), TestConnections.trustBundle(keyStore))))
+				.build());
+		redlock.acquire("a", Duration.ofSeconds(30)).close();
+		proxy.swallow();
+		assertThatExceptionOfType(LockNotAcquiredException.class)
+			.isThrownBy(() -> redlock.tryAcquire("b", Duration.ofSeconds(30)));
+		await().atMost(Duration.ofSeconds(20))
+			.ignoreExceptionsInstanceOf(LockNotAcquiredException.class)
+			.until(() -> redlock.tryAcquire("c", Duration.ofSeconds(30)).map(LockHandle::release).isPresent());
+	}
+
+	/** Jedis by itself accepts any certificate that is valid, whomever it names. */
+	@Test
+	void certificateOfAnotherHostIsRefused() throws Exception {
+		KeyStore keyStore = tls().certificateFor("dns:another.example.com");
+		RedisServer server = this.opened.add(tls().start(keyStore));
+		Vote vote = ping(node(server, null, null, TestConnections.trustBundle(keyStore)));
+		assertThat(vote).isInstanceOf(Vote.Failed.class);
+		assertThat(((Vote.Failed) vote).error()).hasStackTraceContaining("CertificateException");
+	}
+
+	@Test
+	void certificateThatIsNotTrustedIsRefused() throws Exception {
+		RedisServer server = this.opened.add(tls().start(tls().certificateFor("ip:127.0.0.1")));
+		Vote vote = ping(node(server, null, null, SslBundle.systemDefault()));
+		assertThat(vote).isInstanceOf(Vote.Failed.class);
+	}
+
+	@Test
+	void versionsAndCiphersOfTheBundleHold() throws Exception {
+		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
+		SslBundle context = TestConnections.trustBundle(keyStore);
+		RedisServer old = this.opened.add(tls().start(keyStore, "--tls-protocols", "TLSv1.2"));
+		assertThat(ping(node(old.port(), context))).isInstanceOf(Vote.Granted.class);
+		assertThat(error(ping(node(old.port(), restrict(context, Set.of("TLSv1.3"), null)))))
+			.hasMessageContaining("protocol_version");
+		assertThat(error(
+				ping(node(old.port(), restrict(context, null, Set.of("TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"))))))
+			.isNotNull();
+		SslBundle one = restrict(context, Set.of("TLSv1.2"), Set.of("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"));
+		assertThat(ping(node(old.port(), one))).isInstanceOf(Vote.Granted.class);
+	}
+
+	@Test
+	void serverThatRefusesConnectionsIsQuoted() {
+		assumeTrue(ClassUtils.isPresent("redis.clients.jedis.RedisClient", null),
+				"Jedis 6 reports a connection reset instead of the server's error");
+		RedisServer full = this.opened.add(new RedisServer("--maxclients", "1"));
+		try (Jedis jedis = full.connect()) {
+			jedis.ping();
+			assertThat(error(ping(node(full.port(), null)))).hasMessageContaining("maxclients");
+		}
+	}
+
+	/** One attempt of a process that has just been started. */
+	@Test
+	void firstAttemptWaitsForTheHandshake() throws Exception {
+		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
+		SslBundle settings = TestConnections.trustBundle(keyStore);
+		for (SslBundle tls : new SslBundle[] { settings, null }) {
+			RedisServer server = this.opened.add((tls != null) ? tls().start(keyStore) : new RedisServer());
+			TcpProxy proxy = this.opened.add(new TcpProxy(server.port()));
+			proxy.hold();
+			DefaultRedlock redlock = this.opened
+				.add(new RedlockAssembler().nodes(List.of(node(proxy.port(), tls))).build());
+			CompletableFuture<Optional<LockHandle>> attempt = redlock.tryAcquireAsync("a", Duration.ofSeconds(30));
+			await().during(Duration.ofMillis(600)).until(() -> !attempt.isDone());
+			proxy.unblock();
+			assertThat(attempt.get(20, TimeUnit.SECONDS)).isPresent();
+			attempt.get().get().release();
+		}
+	}
+
+	/** Exclusive locks need neither pub/sub nor TIME nor INFO. */
+	@Test
+	void userWithFewRightsIsEnough() {
+		RedisServer server = this.opened.add(new RedisServer());
+		try (Jedis jedis = server.connect()) {
+			jedis.aclSetUser("locker", "on", ">secret", "~redlock:*", "+eval", "+evalsha", "+get", "+set", "+del",
+					"+pttl", "+pexpire", "+zadd", "+zscore", "+zrank", "+zrange", "+zrangebyscore", "+zrevrangebyscore",
+					"+zrem");
+		}
+		LockNode node = node(server, "locker", "secret", null);
+		assertThat(ping(node)).isInstanceOf(Vote.Granted.class);
+		DefaultRedlock redlock = this.opened
+			.add(new RedlockAssembler().nodes(List.of(node)).commandTimeout(Duration.ofSeconds(5)).build());
+		LockHandle lock = redlock.acquire("a", Duration.ofSeconds(30));
+		lock.extend();
+		assertThat(lock.release()).isTrue();
+	}
+
+	@Test
+	void missingRightIsAnErrorOfTheNodeAndNamed() {
+		RedisServer server = this.opened.add(new RedisServer());
+		try (Jedis jedis = server.connect()) {
+			jedis.aclSetUser("locker", "on", ">secret", "~other:*", "+@all");
+		}
+		Vote vote = node(server, "locker", "secret", null)
+			.ask(LockCommand.ACQUIRE, new LockRequest(List.of("a"), "v", Duration.ofSeconds(30), 1))
+			.join();
+		assertThat(vote).isInstanceOf(Vote.Failed.class);
+		assertThat(((Vote.Failed) vote).reason()).isEqualTo(Vote.Failed.Reason.ERROR_REPLY);
+		assertThat(((Vote.Failed) vote).error()).hasStackTraceContaining("NOPERM");
+	}
+
+	private static SslBundle restrict(SslBundle bundle, Set<String> protocols, Set<String> ciphers) {
+		return SslBundle.of(bundle.getStores(), bundle.getKey(), SslOptions.of(ciphers, protocols));
+	}
+
+}

@@ -1,0 +1,97 @@
+package io.github.redlock.internal.redis;
+
+import java.time.Duration;
+import java.util.Set;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.Redlock;
+import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.testing.AutoCloseExtension;
+import io.github.redlock.testing.RedisSentinel;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.params.ClientKillParams;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.data.redis.connection.RedisSentinelConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+
+import static org.awaitility.Awaitility.await;
+
+/** Tests for Sentinel failovers with configured nodes and the application's factory. */
+@Tag("long")
+class SentinelNodeIT {
+
+	@RegisterExtension
+	private final AutoCloseExtension opened = new AutoCloseExtension();
+
+	@ParameterizedTest
+	@CsvSource({ "jedis,false,true", "jedis,true,true", "jedis,true,false", "lettuce,false,true", "lettuce,false,false",
+			"lettuce,true,true", "lettuce,true,false" })
+	void locksOnNewMasterAfterFailover(String driver, boolean applicationFactory, boolean planned) {
+		RedisSentinel sentinel = this.opened.add(new RedisSentinel());
+		runner(sentinel, driver, applicationFactory).run((context) -> {
+			Redlock redlock = context.getBean(Redlock.class);
+			await().ignoreExceptions().until(() -> redlock.acquire("before").release());
+			if (planned) {
+				sentinel.failOver();
+			}
+			else {
+				sentinel.first().freeze();
+			}
+			awaitLockOnNewMaster(sentinel, redlock, planned);
+		});
+	}
+
+	@Test
+	void lettuceFollowsFailoverAfterSentinelPasswordRotation() {
+		RedisSentinel sentinel = this.opened.add(new RedisSentinel());
+		Jedis administrator = this.opened.add(new Jedis("127.0.0.1", sentinel.port()));
+		administrator.aclSetUser("app", "on", ">one", "+@all");
+		runner(sentinel, "lettuce", false)
+			.withPropertyValues("redlock.nodes[0].sentinel.username=app", "redlock.nodes[0].sentinel.password=one")
+			.run((context) -> {
+				Redlock redlock = context.getBean(Redlock.class);
+				await().ignoreExceptions().until(() -> redlock.acquire("before").release());
+				TestPropertyValues.of("redlock.nodes[0].sentinel.password=two").applyTo(context.getEnvironment());
+				administrator.aclSetUser("app", "resetpass", ">two");
+				administrator.clientKill(new ClientKillParams().user("app"));
+				sentinel.failOver();
+				awaitLockOnNewMaster(sentinel, redlock, true);
+			});
+	}
+
+	private void awaitLockOnNewMaster(RedisSentinel sentinel, Redlock redlock, boolean planned) {
+		sentinel.awaitPromotion();
+		Jedis master = this.opened.add(sentinel.second().connect());
+		// Sentinel demotes the former master only after about ten seconds.
+		await().atMost(Duration.ofSeconds(planned ? 4 : 10)).ignoreExceptions().until(() -> {
+			try (LockHandle lock = redlock.acquire("after")) {
+				return lock.value().equals(master.get("redlock:after"));
+			}
+		});
+	}
+
+	private static ApplicationContextRunner runner(RedisSentinel sentinel, String driver, boolean applicationFactory) {
+		ApplicationContextRunner runner = new ApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class));
+		String address = "127.0.0.1:" + sentinel.port();
+		if (!applicationFactory) {
+			return runner.withPropertyValues("redlock.client-type=" + driver,
+					"redlock.nodes[0].sentinel.master=" + RedisSentinel.MASTER,
+					"redlock.nodes[0].sentinel.nodes=" + address);
+		}
+		RedisSentinelConfiguration servers = new RedisSentinelConfiguration(RedisSentinel.MASTER, Set.of(address));
+		return runner.withBean(RedisConnectionFactory.class, () -> driver.equals("jedis")
+				? new JedisConnectionFactory(servers) : new LettuceConnectionFactory(servers));
+	}
+
+}

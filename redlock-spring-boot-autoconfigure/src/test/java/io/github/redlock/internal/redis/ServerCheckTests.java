@@ -1,0 +1,57 @@
+package io.github.redlock.internal.redis;
+
+import java.time.Duration;
+
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.testing.LogCapture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests for {@link ServerCheck}. Spaces separate the INFO fields. */
+class ServerCheckTests {
+
+	private final ServerIdentities identities = new ServerIdentities();
+
+	@ParameterizedTest
+	@CsvSource({ "run_id:a, 0,", "'', 0, run_id", "run_id:a aof_enabled:0, 0, appendonly",
+			"run_id:a aof_enabled:0, 30,", "run_id:a maxmemory:9 maxmemory_policy:volatile-lru, 30, volatile-lru",
+			"run_id:a maxmemory:0 maxmemory_policy:volatile-lru, 0,",
+			"run_id:a maxmemory:9 maxmemory_policy:noeviction, 0,",
+			"run_id:a redis_version:8.6.2 io_threads_active:1, 0, io-threads",
+			"run_id:a redis_version:8.6.2 io_threads_active:1, 30,",
+			"run_id:a redis_version:8.8.0 io_threads_active:0, 0,",
+			"run_id:a redis_version:8.0.2 io_threads_active:1, 0,",
+			"run_id:a valkey_version:9.1.0 io_threads_active:1, 0," })
+	void warnsAboutUnsafeSettings(String info, int quarantine, String warning) {
+		assertThat(check(info + " uptime_in_seconds:99", quarantine)).isNull();
+		assertThat(this.identities.warnings("node")).hasSize((warning != null) ? 1 : 0)
+			.allMatch((text) -> text.contains(warning));
+	}
+
+	@Test
+	void logsOneWarningAcrossFindingsAndReconnects() {
+		assertThat(LogCapture.during(() -> {
+			check("aof_enabled:0", 0);
+			check("aof_enabled:0", 0);
+		})).singleElement().asString().contains("appendonly", "run_id");
+	}
+
+	@Test
+	void quarantinesServerWithUnknownUptime() {
+		assertThat(check("", 1).reason()).isEqualTo(Vote.Failed.Reason.QUARANTINED);
+	}
+
+	@Test
+	void rejectsKvrocksByName() {
+		assertThat(check("redis_version:4.0.0 kvrocks_version:2.14.0", 0).error()).hasMessageContaining("Kvrocks");
+	}
+
+	private Vote.Failed check(String info, int quarantineSeconds) {
+		return new ServerCheck(new RestartQuarantine(Duration.ofSeconds(quarantineSeconds)), this.identities, true)
+			.check("node", ServerInfo.parse(info.replace(" ", "\r\n")), false);
+	}
+
+}

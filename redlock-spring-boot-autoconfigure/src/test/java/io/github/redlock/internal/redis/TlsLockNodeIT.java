@@ -1,0 +1,89 @@
+package io.github.redlock.internal.redis;
+
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+import io.github.redlock.autoconfigure.TestConnections;
+import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.testing.TlsServers;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.boot.ssl.SslBundle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * The same contract over an encrypted channel, and what only such a channel can do wrong.
+ */
+class TlsLockNodeIT extends RedisLockNodeIT {
+
+	private static int tlsPort;
+
+	private static SslBundle trusting;
+
+	@BeforeAll
+	static void startServerWithTls(@TempDir Path directory) throws Exception {
+		server.close();
+		TlsServers tls = new TlsServers(directory);
+		KeyStore keyStore = tls.certificateFor("ip:127.0.0.1");
+		trusting = TestConnections.trustBundle(keyStore);
+		tlsPort = TlsServers.freePort();
+		server = tls.startWithPlaintextPort(tlsPort, keyStore);
+	}
+
+	@Override
+	protected void connect(RedisLockNodes nodes, int port) {
+		nodes.add("encrypted", TestConnections.to(tlsPort, null, null, 0, trusting));
+	}
+
+	private static LockRequest request(String resource) {
+		return new LockRequest(List.of(resource), "v1", TTL, LockRequest.NO_TOKEN);
+	}
+
+	/** Answers in many records, which arrive at once. */
+	@Test
+	@Timeout(60)
+	void burstIsAnsweredToTheLast() throws Exception {
+		await(node().ask(LockCommand.PROBE, LockRequest.NOTHING));
+		for (int round = 0; round < 5; round++) {
+			server.freeze();
+			List<CompletionStage<Vote>> votes = new ArrayList<>();
+			for (int i = 0; i < 5000; i++) {
+				votes.add(node().ask(LockCommand.ACQUIRE, request(round + "-" + i)));
+			}
+			server.thaw();
+			for (CompletionStage<Vote> vote : votes) {
+				assertThat(vote.toCompletableFuture().get(20, TimeUnit.SECONDS)).isInstanceOf(Vote.Granted.class);
+			}
+		}
+		assertThat(this.jedis.clientList()).containsOnlyOnce("user=default");
+	}
+
+	/**
+	 * Each takes several records and several reads, and a large command to ask for it.
+	 */
+	@Test
+	@Timeout(60)
+	void manyAnswersAtOnceAreReadWhole() throws Exception {
+		await(node().ask(LockCommand.PROBE, LockRequest.NOTHING));
+		server.freeze();
+		List<CompletionStage<Vote>> votes = new ArrayList<>();
+		for (int i = 0; i < 50_000; i++) {
+			votes.add(node().ask(LockCommand.EXTEND, request("missing" + i)));
+		}
+		server.thaw();
+		for (CompletionStage<Vote> vote : votes) {
+			assertThat(vote.toCompletableFuture().get(20, TimeUnit.SECONDS)).isEqualTo(Vote.Missing.INSTANCE);
+		}
+	}
+
+}

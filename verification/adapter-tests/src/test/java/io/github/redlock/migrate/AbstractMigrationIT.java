@@ -1,0 +1,109 @@
+package io.github.redlock.migrate;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.redis.RedisLockNodes;
+import io.github.redlock.testing.RedisServer;
+import io.github.redlock.testing.RedisServers;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+
+import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Base class for tests that run several application instances against three Redis
+ * servers.
+ */
+abstract class AbstractMigrationIT {
+
+	private static final List<AutoCloseable> opened = new ArrayList<>();
+
+	private static final int ROUNDS = 100;
+
+	protected static RedisServers servers;
+
+	/** Deliberately not volatile or atomic, so that overlapping holders lose updates. */
+	private static int counter;
+
+	@BeforeAll
+	static void startServers() {
+		servers = new RedisServers(3);
+	}
+
+	/** Create a standalone client that represents one application instance. */
+	protected static DefaultRedlock instance() {
+		List<Integer> ports = servers.servers().stream().map(RedisServer::port).toList();
+		Duration ttl = Duration.ofSeconds(3);
+		RedisLockNodes nodes = new RedisLockNodes("redlock:");
+		for (int port : ports) {
+			nodes.add("node-" + port, () -> {
+				JedisConnectionFactory factory = new JedisConnectionFactory(
+						new RedisStandaloneConfiguration("localhost", port));
+				factory.afterPropertiesSet();
+				return factory;
+			});
+		}
+		DefaultRedlock redlock = new RedlockAssembler().nodes(nodes.nodes()).defaultTtl(ttl).build();
+		redlock.acquire("warm-up").close();
+		opened.add(redlock);
+		opened.add(nodes);
+		return redlock;
+	}
+
+	/**
+	 * Increment the counter from two threads per lock and verify that no update is lost.
+	 */
+	protected static void assertMutualExclusion(Lock first, Lock second) throws Exception {
+		counter = 0;
+		ExecutorService threads = Executors.newFixedThreadPool(4);
+		try {
+			List<Future<?>> futures = new ArrayList<>();
+			for (Lock lock : List.of(first, second, first, second)) {
+				futures.add(threads.submit(() -> count(lock)));
+			}
+			for (Future<?> future : futures) {
+				future.get(60, TimeUnit.SECONDS);
+			}
+		}
+		finally {
+			threads.shutdownNow();
+		}
+		assertThat(counter).isEqualTo(4 * ROUNDS);
+	}
+
+	private static void count(Lock lock) {
+		for (int i = 0; i < ROUNDS; i++) {
+			lock.lock();
+			try {
+				int read = counter;
+				Thread.yield();
+				counter = read + 1;
+			}
+			finally {
+				lock.unlock();
+			}
+		}
+	}
+
+	@AfterAll
+	static void stopServers() throws Exception {
+		for (AutoCloseable each : opened) {
+			each.close();
+		}
+		opened.clear();
+		servers.close();
+	}
+
+}

@@ -1,0 +1,100 @@
+package io.github.redlock.benchmarks;
+
+import java.time.Duration;
+import java.util.List;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockMode;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockOptions;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.redis.RedisLockNodes;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
+
+/**
+ * This library's lock, with automatic renewal as used by the annotation.
+ */
+final class RedlockContender implements Contender {
+
+	private final DefaultRedlock redlock;
+
+	private final RedisLockNodes nodes;
+
+	private final int permits;
+
+	private final LockOptions options;
+
+	RedlockContender(List<Integer> ports, Duration ttl, boolean fencing) {
+		this(nodes(ports, false), ttl, fencing, 1);
+	}
+
+	/**
+	 * Create a contender with the given permit count. With more than one permit, all
+	 * callers lock the same resource.
+	 */
+	RedlockContender(List<Integer> ports, Duration ttl, int permits) {
+		this(nodes(ports, false), ttl, true, permits);
+	}
+
+	RedlockContender(RedisLockNodes nodes, Duration ttl, boolean fencing, int permits) {
+		this.nodes = nodes;
+		this.permits = permits;
+		this.options = LockOptions.builder()
+			.autoExtend(true)
+			.waitTime(WAIT)
+			.mode((permits == LockRequest.SHARED) ? LockMode.READ : LockMode.EXCLUSIVE)
+			.permits((permits == LockRequest.SHARED) ? 1 : permits)
+			.build();
+		this.redlock = new RedlockAssembler().nodes(this.nodes.nodes()).defaultTtl(ttl).fencing(fencing).build();
+	}
+
+	static RedisLockNodes nodes(List<Integer> ports, boolean tls) {
+		JedisClientConfiguration client = tls ? JedisClientConfiguration.builder()
+			.useSsl()
+			.sslSocketFactory(Certificate.INSTANCE.createClientContext().getSocketFactory())
+			.build() : JedisClientConfiguration.defaultConfiguration();
+		RedisLockNodes nodes = new RedisLockNodes("redlock:");
+		for (int port : ports) {
+			nodes.add(Nodes.HOST + ":" + port, () -> {
+				JedisConnectionFactory factory = new JedisConnectionFactory(
+						new RedisStandaloneConfiguration(Nodes.HOST, port), client);
+				factory.setUseUnifiedJedis(false);
+				factory.afterPropertiesSet();
+				return factory;
+			});
+		}
+		return nodes;
+	}
+
+	DefaultRedlock redlock() {
+		return this.redlock;
+	}
+
+	@Override
+	public @Nullable Object lock(String resource) {
+		try {
+			return this.redlock.acquire((this.permits == 1) ? resource : "shared", this.options);
+		}
+		catch (LockNotAcquiredException ex) {
+			return null;
+		}
+	}
+
+	@Override
+	public void unlock(Object lock) {
+		((LockHandle) lock).release();
+	}
+
+	@Override
+	public void close() {
+		this.redlock.close();
+		this.nodes.close();
+	}
+
+}

@@ -1,0 +1,156 @@
+package io.github.redlock.chaos;
+
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockOptions;
+import io.github.redlock.LockReleaseException;
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockListener;
+import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.chaos.Event.Type;
+import io.github.redlock.event.NodeListConflictEvent;
+import io.github.redlock.event.QuorumLostEvent;
+import io.github.redlock.event.RedlockEvent;
+import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.testing.Permits;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+/**
+ * An application that uses locks through the public API and records what it observes. It
+ * stops acquiring locks when it reads a byte from standard input and shuts down at the
+ * end of the input.
+ */
+final class ChaosApplication implements RedlockListener {
+
+	static final Duration TTL = Duration.ofSeconds(3);
+
+	private static final List<Duration> WAIT_TIMES = List.of(Duration.ZERO, Duration.ofMillis(400),
+			Duration.ofSeconds(3));
+
+	private final String name;
+
+	private final PrintStream history;
+
+	private final AtomicLong calls = new AtomicLong();
+
+	private volatile boolean running = true;
+
+	private ChaosApplication(String name, PrintStream history) {
+		this.name = name;
+		this.history = history;
+	}
+
+	/**
+	 * Run the application.
+	 * @param args the process name, history file and seed, followed by configuration
+	 * properties
+	 */
+	public static void main(String[] args) throws Exception {
+		ChaosApplication application = new ChaosApplication(args[0], new PrintStream(args[1]));
+		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
+			.withPropertyValues(Arrays.copyOfRange(args, 3, args.length))
+			.withBean(RedlockListener.class, () -> application)
+			.run((context) -> application.run(context.getBean(Redlock.class), new Random(Long.parseLong(args[2]))));
+		ChaosRun
+			.remaining(() -> Thread.getAllStackTraces()
+				.keySet()
+				.stream()
+				.map(Thread::getName)
+				.filter((thread) -> thread.matches("(redlock|lettuce)-.*"))
+				.toList())
+			.forEach((thread) -> application.record(Type.LEAK, 0, 0, "thread " + thread));
+		System.exit(0);
+	}
+
+	private void run(Redlock redlock, Random seeds) throws Exception {
+		List<Thread> workers = seeds.longs(6)
+			.mapToObj((seed) -> new Thread(() -> work(redlock, new Random(seed))))
+			.toList();
+		workers.forEach(Thread::start);
+		System.in.read();
+		this.running = false;
+		for (Thread worker : workers) {
+			worker.join();
+		}
+		System.in.readAllBytes();
+	}
+
+	private void work(Redlock redlock, Random random) {
+		while (this.running) {
+			long call = this.calls.incrementAndGet();
+			try {
+				switch (random.nextInt(4)) {
+					case 0 -> lock(redlock, call, "exclusive" + random.nextInt(2), 1, TTL, random);
+					case 1 ->
+						lock(redlock, call, "catalog", (random.nextInt(5) == 0) ? 1 : LockRequest.SHARED, TTL, random);
+					case 2 -> lock(redlock, call, "pool", 3, TTL, random);
+					// These keys outlive the run unless their release reaches every node.
+					default -> lock(redlock, call, this.name + ":" + call, 1, Duration.ofDays(1), random);
+				}
+			}
+			catch (RuntimeException ex) {
+				record(Type.ERROR, call, 0, ex.toString());
+			}
+			ChaosRun.sleep(Duration.ofMillis(random.nextInt(60)));
+		}
+	}
+
+	private void lock(Redlock redlock, long call, String resource, int permits, Duration ttl, Random random) {
+		Duration waitTime = WAIT_TIMES.get(random.nextInt(WAIT_TIMES.size()));
+		LockOptions options = Permits.set(LockOptions.builder(), permits).waitTime(waitTime).autoExtend(true).build();
+		record(Type.CALL, call, waitTime.toNanos(), resource);
+		try {
+			LockHandle lock = redlock.acquire(resource, options.withTtl(ttl));
+			record(Type.GRANTED, call, permits, "");
+			if (permits == 1) {
+				record(Type.TOKEN, call, lock.fencingToken(), "");
+			}
+			lock.lost().thenAccept((loss) -> record(Type.LOST, call, 0, loss.getMessage()));
+			// A few locks are held beyond their TTL and depend on renewal.
+			hold(lock, call, (random.nextInt(400) == 0) ? 400 : 1 + random.nextInt(2));
+			record(Type.RELEASED, call, 0, String.valueOf(lock.release()));
+		}
+		catch (LockNotAcquiredException ex) {
+			record(Type.REJECTED, call, 0, ex.getReason() + " " + ex.getMessage());
+		}
+		catch (LockReleaseException ex) {
+			record(Type.RELEASED, call, 0, "NO_QUORUM " + ex.getMessage());
+		}
+	}
+
+	private void hold(LockHandle lock, long call, int steps) {
+		boolean valid = true;
+		for (int step = 0; step < steps && valid; step++) {
+			ChaosRun.sleep(Duration.ofMillis(10));
+			// Read the clock first, so that a pause cannot lengthen the recorded
+			// validity.
+			long now = System.nanoTime();
+			valid = lock.isValid();
+			this.history.print(new Event(now, valid ? Type.VALID : Type.INVALID, this.name, call, 0, "") + "\n");
+		}
+	}
+
+	private void record(Type type, long call, long number, String text) {
+		this.history.print(new Event(System.nanoTime(), type, this.name, call, number, text) + "\n");
+	}
+
+	@Override
+	public void onEvent(RedlockEvent event) {
+		if (event instanceof QuorumLostEvent lost) {
+			record(Type.QUORUM_ALARM, 0, lost.availableNodes(), "");
+		}
+		else if (event instanceof NodeListConflictEvent conflict) {
+			record(Type.CONFLICT_ALARM, 0, 0, conflict.description());
+		}
+	}
+
+}

@@ -1,0 +1,260 @@
+package io.github.redlock.chaos;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.github.redlock.chaos.Event.Type;
+import io.github.redlock.testing.Jvm;
+import io.github.redlock.testing.RedisServer;
+import io.github.redlock.testing.TcpProxy;
+import org.awaitility.core.ConditionTimeoutException;
+import redis.clients.jedis.Jedis;
+
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Runs five persistent servers behind proxies and three application JVMs, and injects
+ * faults. The seed determines the faults, but not the scheduling of threads.
+ */
+final class ChaosRun implements AutoCloseable {
+
+	private final Path directory;
+
+	private final Random random;
+
+	private final List<RedisServer> servers = new ArrayList<>();
+
+	private final List<TcpProxy> proxies = new ArrayList<>();
+
+	private final Application[] applications = new Application[3];
+
+	private final List<Path> histories = new ArrayList<>();
+
+	private final Set<String> killed = new HashSet<>();
+
+	private final List<Event> events = new ArrayList<>();
+
+	ChaosRun(Path directory, long seed) {
+		this.directory = directory;
+		this.random = new Random(seed);
+	}
+
+	List<Event> run(Duration duration) throws Exception {
+		for (int i = 0; i < HistoryChecker.NODES; i++) {
+			Path data = Files.createDirectory(this.directory.resolve("node" + i));
+			this.servers
+				.add(new RedisServer("--appendonly", "yes", "--appendfsync", "always", "--dir", data.toString()));
+			this.proxies.add(new TcpProxy(this.servers.get(i).port()));
+		}
+		for (int i = 0; i < this.applications.length; i++) {
+			start(i);
+		}
+		long end = System.nanoTime() + duration.toNanos();
+		// Every run includes a deployment right after a server restart.
+		inject(NodeFault.RESTART, List.of(0), ApplicationFault.NONE);
+		inject(ApplicationFault.KILL);
+		sleep(HistoryChecker.RECOVERY);
+		while (end - System.nanoTime() > 0) {
+			runEpisode();
+		}
+		stop();
+		for (Path history : this.histories) {
+			String text = Files.readString(history);
+			// A killed process can leave an incomplete last line.
+			text.substring(0, text.lastIndexOf('\n') + 1).lines().map(Event::parse).forEach(this.events::add);
+		}
+		return this.events;
+	}
+
+	/**
+	 * Inject several faults into the same nodes, usually a minority, and wait for
+	 * recovery.
+	 */
+	private void runEpisode() throws Exception {
+		int count = (this.random.nextInt(6) == 0) ? 3 : 1 + this.random.nextInt(2);
+		List<Integer> targets = this.random.ints(0, HistoryChecker.NODES).distinct().limit(count).boxed().toList();
+		for (int i = 0; i < 3; i++) {
+			inject(anyOf(NodeFault.values()), targets, anyOf(ApplicationFault.values()));
+			sleep(Duration.ofMillis(this.random.nextInt(1000)));
+		}
+		sleep(HistoryChecker.RECOVERY);
+	}
+
+	private <T> T anyOf(T[] values) {
+		return values[this.random.nextInt(values.length)];
+	}
+
+	private void inject(NodeFault fault, List<Integer> targets, ApplicationFault concurrentFault) throws Exception {
+		long start = System.nanoTime();
+		List<Runnable> repairs = targets.stream()
+			.map((node) -> begin(fault, this.servers.get(node), this.proxies.get(node)))
+			.toList();
+		sleep(Duration.ofMillis(this.random.nextInt(2000)));
+		inject(concurrentFault);
+		repairs.forEach(Runnable::run);
+		targets.forEach((node) -> record(start, Type.NODE_FAULT, "node" + node, fault.name()));
+	}
+
+	/** Start a fault and return the action that ends it. */
+	private Runnable begin(NodeFault fault, RedisServer server, TcpProxy proxy) {
+		return switch (fault) {
+			case PAUSE -> {
+				server.freeze();
+				yield server::thaw;
+			}
+			case RESTART -> {
+				server.kill();
+				yield server::start;
+			}
+			case CUT -> {
+				proxy.cut();
+				yield proxy::cut;
+			}
+			case DELAY -> {
+				proxy.delay(Duration.ofMillis(1 + this.random.nextInt(60)));
+				yield () -> proxy.delay(Duration.ZERO);
+			}
+			case BLACK_HOLE -> {
+				proxy.blackHole(true);
+				yield () -> proxy.blackHole(false);
+			}
+			case FLUSH_SCRIPTS -> () -> {
+				try (Jedis jedis = server.connect()) {
+					jedis.scriptFlush();
+				}
+			};
+		};
+	}
+
+	private void inject(ApplicationFault fault) throws Exception {
+		int index = this.random.nextInt(this.applications.length);
+		Application application = this.applications[index];
+		long start = System.nanoTime();
+		if (fault == ApplicationFault.PAUSE) {
+			application.signal("STOP");
+			sleep(Duration.ofMillis(this.random.nextLong(ChaosApplication.TTL.toMillis() * 3 / 2)));
+			application.signal("CONT");
+			record(start, Type.PAUSED, application.name, "");
+		}
+		else if (fault == ApplicationFault.KILL) {
+			application.process.destroyForcibly().waitFor();
+			record(start, Type.ENDED, application.name, "killed");
+			this.killed.add(application.name);
+			start(index);
+		}
+	}
+
+	private void start(int index) throws IOException {
+		String driver = (index == 0 || (index == 2 && this.random.nextBoolean())) ? "jedis" : "lettuce";
+		String name = driver + this.histories.size();
+		Path history = Files.createFile(this.directory.resolve(name + ".history"));
+		this.histories.add(history);
+		List<String> command = Jvm.command(ChaosApplication.class, "-Xmx128m", "-XX:TieredStopAtLevel=1",
+				"-XX:+UseSerialGC", "-Dtest.log.level=INFO");
+		command.addAll(List.of(name, history.toString(), Long.toString(this.random.nextLong()),
+				"redlock.client-type=" + driver, "redlock.command-timeout=" + HistoryChecker.COMMAND_TIMEOUT,
+				"redlock.nodes=" + this.proxies.stream()
+					.map((proxy) -> "127.0.0.1:" + proxy.port())
+					.collect(Collectors.joining(","))));
+		this.applications[index] = new Application(name,
+				new ProcessBuilder(command).redirectErrorStream(true)
+					.redirectOutput(this.directory.resolve(name + ".log").toFile())
+					.start());
+		await("startup of " + name).atMost(Duration.ofMinutes(1)).until(() -> Files.size(history) > 0);
+	}
+
+	/** Stop the workload, check for leaked keys and connections, and shut down. */
+	private void stop() throws Exception {
+		for (Application application : this.applications) {
+			application.process.getOutputStream().write(0);
+			application.process.getOutputStream().flush();
+		}
+		for (int i = 0; i < this.servers.size(); i++) {
+			String node = "node" + i;
+			try (Jedis jedis = this.servers.get(i).connect()) {
+				remaining(() -> jedis.keys("redlock:*").stream().filter(this::isLeftover).toList())
+					.forEach((key) -> record(System.nanoTime(), Type.LEFTOVER, node, key));
+				remaining(() -> jedis.clientList()
+					.lines()
+					.filter((client) -> client.contains("user=default"))
+					.skip(this.applications.length)
+					.toList()).forEach((client) -> record(System.nanoTime(), Type.LEAK, node, "connection " + client));
+			}
+		}
+		for (Application application : this.applications) {
+			application.process.getOutputStream().close();
+			boolean clean = application.process.waitFor(1, TimeUnit.MINUTES) && application.process.exitValue() == 0;
+			record(System.nanoTime(), clean ? Type.ENDED : Type.ERROR, application.name, "shutdown");
+		}
+	}
+
+	private boolean isLeftover(String key) {
+		return !key.startsWith("redlock:fence:") && !this.killed.contains(key.split(":")[1]);
+	}
+
+	private void record(long start, Type type, String source, String text) {
+		this.events.add(new Event(start, type, source, 0, System.nanoTime(), text));
+	}
+
+	/**
+	 * Wait for a list to become empty and return any elements that remain after the
+	 * timeout.
+	 */
+	static List<String> remaining(Callable<List<String>> list) throws Exception {
+		try {
+			return await().atMost(Duration.ofSeconds(30)).until(list, List::isEmpty);
+		}
+		catch (ConditionTimeoutException ex) {
+			return list.call();
+		}
+	}
+
+	/** Block for the duration of a fault or of simulated work. */
+	static void sleep(Duration duration) {
+		long end = System.nanoTime() + duration.toNanos();
+		while (end - System.nanoTime() > 0) {
+			LockSupport.parkNanos(end - System.nanoTime());
+		}
+	}
+
+	@Override
+	public void close() {
+		Stream.of(this.applications)
+			.filter(Objects::nonNull)
+			.forEach((application) -> application.process.destroyForcibly());
+		this.proxies.forEach(TcpProxy::close);
+		this.servers.forEach(RedisServer::close);
+	}
+
+	private enum NodeFault {
+
+		PAUSE, RESTART, CUT, DELAY, BLACK_HOLE, FLUSH_SCRIPTS
+
+	}
+
+	private enum ApplicationFault {
+
+		NONE, PAUSE, KILL
+
+	}
+
+	private record Application(String name, Process process) {
+		void signal(String signal) throws Exception {
+			new ProcessBuilder("kill", "-" + signal, Long.toString(this.process.pid())).start().waitFor();
+		}
+	}
+
+}

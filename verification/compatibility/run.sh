@@ -1,0 +1,77 @@
+#!/usr/bin/env bash
+# Builds the starter once and tests the same jars with different Spring Boot, Java and Redis versions. The results are
+# printed as a table and saved to target/table.md. Each row runs one suite on real servers:
+#
+#   bare    the application in this directory, with only the starter
+#   full    the same application with Spring MVC, Actuator, Reactor, Lettuce and its own Redis connection
+#   nodes   the precompiled Redis node tests of the main build
+#
+# Usage:
+#   verification/compatibility/run.sh           run all rows
+#   verification/compatibility/run.sh '^3.5'    run the rows whose label matches (each label is printed before its row runs)
+#
+# Environment:
+#   JAVA_HOMES   space-separated JDK directories (default: the JDK that runs the build)
+#   SERVERS      the directory created by scripts/servers.sh (default: target/servers)
+set -euo pipefail
+cd "$(dirname "$0")"
+
+filter=${1:-.}
+boots=(3.5.16 4.0.9 4.1.2 4.2.0)
+newest=4.2.0
+build_java=${JAVA_HOME:-$(dirname "$(dirname "$(readlink -f "$(command -v javac)")")")}
+read -r -a homes <<< "${JAVA_HOMES:-$build_java}"
+servers=$(realpath -m "${SERVERS:-../../target/servers}")
+# Install into a private repository to leave the user's local Maven repository unchanged.
+maven=(../../mvnw -Dmaven.repo.local="$PWD/target/repository"
+	-Dmaven.repo.local.tail="${MAVEN_REPOSITORY:-$HOME/.m2/repository}")
+failed=0
+
+mkdir -p target/logs
+table=target/table.md
+
+# run <java home> <boot version> <bare|full|nodes> <server executable or ""> [maven option]...
+run() {
+	local home=$1 boot=$2 kind=$3 server=$4
+	shift 4
+	local label="$boot java-$(basename "$home") $kind ${server:+$(basename "$(dirname "$server")")} $*"
+	[[ $label =~ $filter ]] || return 0
+	echo "$label" >&2
+	local log="$PWD/target/logs/${label//[^A-Za-z0-9.-]/_}.log" versions=$PWD/target/versions
+	rm -f "$versions"
+	local options=("-Dspring-boot.version=$boot" "-DargLine=-Dversions.file=$versions${server:+ -Dredis.server=$server}")
+	case $kind in
+		bare) options+=(-Dbare) ;;
+		nodes) options+=(-Pnodes) ;;
+	esac
+	local result=passed
+	JAVA_HOME=$home "${maven[@]}" "${options[@]}" "$@" test > "$log" 2>&1 || result="FAILED, see $log"
+	[[ $result == passed ]] || failed=1
+	local count
+	count=$(sed -nE 's/^\[[A-Z]+\] Tests run: ([0-9]+),.*Skipped: ([0-9]+)$/\1 \2/p' "$log" |
+		awk '{ run += $1; skipped += $2 } END { printf "%d%s", run, skipped ? " (" skipped " skipped)" : "" }')
+	echo "| $(cat "$versions" 2> /dev/null || echo "$boot | | | | |") | $kind | $count $result |" | tee -a "$table"
+}
+
+JAVA_HOME=$build_java ../../mvnw "${maven[@]:1}" -q -f ../.. install -DskipTests -pl redlock-spring-boot-starter -am
+
+{
+	echo "| Spring Boot | Java | Spring Data Redis | Jedis | Lettuce | server | tests | result |"
+	echo "| --- | --- | --- | --- | --- | --- | --- | --- |"
+} | tee "$table"
+
+for boot in "${boots[@]}"; do
+	run "$build_java" "$boot" bare ""
+	for home in "${homes[@]}"; do
+		run "$home" "$boot" full ""
+	done
+	run "$build_java" "$boot" nodes ""
+done
+for kind in full nodes; do
+	for server in "$servers"/*/redis-server; do
+		if [[ -x $server ]]; then
+			run "$build_java" "$newest" $kind "$server"
+		fi
+	done
+done
+exit $failed
