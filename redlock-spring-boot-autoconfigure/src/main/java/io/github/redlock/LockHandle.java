@@ -163,7 +163,8 @@ public interface LockHandle extends AutoCloseable {
 	 * lock that is already a read lock, this method only extends it.
 	 * @return this handle
 	 * @throws IllegalStateException if this is a semaphore permit or a lock on several
-	 * resources, which both remain unchanged, or if the lock was released
+	 * resources, if an outer scope of this thread needs the write lock, or if the lock
+	 * was released; the lock is unchanged
 	 * @throws LockLostException if the lock was lost before or during the downgrade
 	 */
 	LockHandle downgrade();
@@ -201,6 +202,8 @@ public interface LockHandle extends AutoCloseable {
 	 * @return {@code true} if the lock was valid until now; {@code false} if it had been
 	 * lost before, which is never an error here
 	 * @throws LockReleaseException if too few nodes confirmed; see there
+	 * @throws IllegalStateException if the lock was reentered and an outer scope of this
+	 * thread still needs it; the lock stays held. This applies to every release method
 	 */
 	default boolean release() {
 		return release(Duration.ZERO);

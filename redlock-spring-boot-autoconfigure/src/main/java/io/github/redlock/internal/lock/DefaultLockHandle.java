@@ -33,6 +33,7 @@ import io.github.redlock.internal.quorum.Lease;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.VotingRound;
 import io.github.redlock.internal.scope.Scopable;
+import io.github.redlock.internal.scope.ThreadHold;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -326,6 +327,7 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 			throw new IllegalStateException("Cannot downgrade the lock on " + this.resources
 					+ ": only an exclusive lock on a single resource can become a read lock");
 		}
+		ThreadHold.checkNoOuterScope(this, true);
 		CompletableFuture<Boolean> confirmed;
 		synchronized (this) {
 			ensureValid();
@@ -410,12 +412,14 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 
 	@Override
 	public boolean release(Duration rest) {
+		ThreadHold.checkNoOuterScope(this, false);
 		this.nodes.ttls.warnIfAboveQuarantine("holdAtLeast", LockRules.require("rest", rest, LockRules::holdAtLeast));
 		return wasValidOrThrow(releaseAndWait(rest));
 	}
 
 	@Override
 	public CompletableFuture<Boolean> releaseAsync() {
+		ThreadHold.checkNoOuterScope(this, false);
 		return releaseThen(DefaultLockHandle::wasValidOrThrow);
 	}
 
@@ -424,6 +428,7 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	 */
 	@Override
 	public void close() {
+		ThreadHold.checkNoOuterScope(this, false);
 		if (releaseAndWait(Duration.ZERO) instanceof LockLostException first) {
 			throw forCaller(first);
 		}

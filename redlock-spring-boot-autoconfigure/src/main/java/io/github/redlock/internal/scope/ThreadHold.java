@@ -123,6 +123,22 @@ public final class ThreadHold {
 		}
 	}
 
+	/**
+	 * Reject the release or downgrade of a lock that an outer scope of the current thread
+	 * relies on, because that scope would continue unprotected.
+	 */
+	public static void checkNoOuterScope(LockHandle lock, boolean downgrade) {
+		Deque<ThreadHold> holds = HOLDS.get();
+		synchronized (holds) {
+			if (holds.size() > 1 && lock.isValid()
+					&& usersOf(holds, lock).stream().skip(1).anyMatch((outer) -> !downgrade || !outer.read)) {
+				throw new IllegalStateException("Cannot " + (downgrade ? "downgrade" : "release") + " the lock on "
+						+ lock.resources() + " because another scope of this thread, or its transaction, still needs"
+						+ " it. Do so in the outermost scope instead");
+			}
+		}
+	}
+
 	private static List<ThreadHold> usersOf(Deque<ThreadHold> holds, LockHandle lock) {
 		return holds.isEmpty() ? List.of() : holds.stream().filter((hold) -> hold.locks.contains(lock)).toList();
 	}

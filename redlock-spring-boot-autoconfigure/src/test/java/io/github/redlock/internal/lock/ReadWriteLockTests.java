@@ -10,6 +10,7 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
+import io.github.redlock.LockRunnable;
 import io.github.redlock.Redlock;
 import io.github.redlock.testing.FakeCluster;
 import org.junit.jupiter.api.AfterEach;
@@ -61,6 +62,23 @@ class ReadWriteLockTests {
 		assertThatIllegalStateException().isThrownBy(this.write::lock).withMessageContaining("upgrade");
 		this.read.unlock();
 		assertThat(otherCanWrite()).isTrue();
+	}
+
+	@Test
+	void nestedScopeCannotReleaseOrDowngradeLockOfOuterScope() {
+		this.redlock.run("a", (outer) -> {
+			List<LockRunnable<RuntimeException>> calls = List.of(LockHandle::release, LockHandle::close,
+					(lock) -> assertThat(lock.releaseAsync()).isNotNull(), LockHandle::downgrade);
+			for (LockRunnable<RuntimeException> call : calls) {
+				assertThatIllegalStateException().isThrownBy(() -> this.redlock.run("a", call))
+					.withMessageContaining("another scope");
+				assertThat(otherCanRead()).isFalse();
+			}
+			outer.downgrade();
+			assertThat(otherCanRead()).isTrue();
+			outer.release();
+			assertThat(otherCanWrite()).isTrue();
+		});
 	}
 
 	@Test
