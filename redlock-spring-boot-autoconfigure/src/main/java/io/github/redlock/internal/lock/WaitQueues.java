@@ -86,7 +86,7 @@ final class WaitQueues {
 	/** Route the notifications for a ticket to a waiter. */
 	Ticket register(long number, Waiter waiter, Duration lifetime) {
 		this.registered.put(number, waiter);
-		return new Ticket(number, this.clientId, lifetime);
+		return new Ticket(number, this.clientId, waiter.permits(), lifetime);
 	}
 
 	void unregister(long number) {

@@ -98,6 +98,18 @@ class DowngradeTests {
 	}
 
 	@Test
+	void downgradedLockLeavesQueueOfNodeThatRejectedIt() {
+		this.cluster.node(2).hold("a", "previous holder", Duration.ofMillis(5));
+		LockHandle lock = this.redlock.acquire(A, WRITE.withTtl(TTL)).downgrade();
+		advance(100);
+		this.cluster.node(0).refuse(true);
+		assertThat(this.cluster.client().tryAcquire("a", LockOptions.builder().mode(LockMode.READ).build()))
+			.isPresent();
+		lock.close();
+		assertThat(this.cluster.node(2).hasQueue("a")).isFalse();
+	}
+
+	@Test
 	void downgradeDuringAnExtensionKeepsTheLock() {
 		LockHandle lock = this.redlock.acquire(A, WRITE.withTtl(TTL));
 		this.cluster.nodes().forEach((node) -> node.latency(Duration.ofMillis(20), Duration.ofMillis(20)));

@@ -176,7 +176,7 @@ class FairnessTests {
 	void deadWaiterDelaysOthersBrieflyAndItsQueueExpires() {
 		use(this.one, WRITE, 100);
 		LockRequest dead = new LockRequest(List.of("a", "b"), "dead", TTL, LockRequest.NO_TOKEN, 1, 1, 0,
-				new Ticket(1, "dead", Duration.ofSeconds(5)));
+				new Ticket(1, "dead", 1, Duration.ofSeconds(5)));
 		this.cluster.nodes().forEach((node) -> node.hold("b", "stranger", TTL).ask(LockCommand.ACQUIRE, dead));
 		CompletableFuture<Long> next = use(this.two, WRITE, 0);
 		pass(5010);

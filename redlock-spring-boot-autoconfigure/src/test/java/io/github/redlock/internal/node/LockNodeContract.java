@@ -495,7 +495,7 @@ public abstract class LockNodeContract {
 
 	private static LockRequest waiter(long ticket, int permits, int index, String... resources) {
 		return new LockRequest(List.of(resources), "w" + ticket, TTL, LockRequest.NO_TOKEN, 1, permits, index,
-				new Ticket(ticket, "client", TTL));
+				new Ticket(ticket, "client", permits, TTL));
 	}
 
 	private static LockRequest writer(long ticket) {

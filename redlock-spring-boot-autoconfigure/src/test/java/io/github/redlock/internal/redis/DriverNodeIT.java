@@ -150,7 +150,7 @@ class DriverNodeIT {
 		for (String resource : List.of("c", "d")) {
 			votes(List.of(other.ask(LockCommand.ACQUIRE, request(resource))));
 			LockRequest waiter = new LockRequest(List.of(resource), "waiter", Duration.ofMinutes(1),
-					LockRequest.NO_TOKEN, 1, 1, 0, new Ticket(42, "client", Duration.ofMinutes(1)));
+					LockRequest.NO_TOKEN, 1, 1, 0, new Ticket(42, "client", 1, Duration.ofMinutes(1)));
 			assertThat(waiting.ask(LockCommand.ACQUIRE, waiter).join()).isInstanceOf(Vote.Held.class);
 			votes(List.of(other.ask(LockCommand.RELEASE, request(resource))));
 			assertThat(listener.next()).isEqualTo("ticket 42");

@@ -100,7 +100,7 @@ public final class VoteCall extends ScriptCall {
 
 	private String waiterName(Ticket ticket) {
 		String number = Long.toString(ticket.number());
-		return "0".repeat(Math.max(TICKET_DIGITS - number.length(), 0)) + number + ':' + this.request.permits() + ':'
+		return "0".repeat(Math.max(TICKET_DIGITS - number.length(), 0)) + number + ':' + ticket.permits() + ':'
 				+ this.keys.channel(ticket.client());
 	}
 
