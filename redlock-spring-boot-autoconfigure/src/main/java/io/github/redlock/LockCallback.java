@@ -3,20 +3,21 @@ package io.github.redlock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A routine that runs while a lock is held.
+ * A callback that computes a result while a lock is held.
  *
- * @param <T> what it returns
- * @param <X> what it may throw
+ * @param <T> the result type
+ * @param <X> the exception that the callback may throw
  * @since 0.1.0
  */
 @FunctionalInterface
 public interface LockCallback<T extends @Nullable Object, X extends Throwable> {
 
 	/**
-	 * Run. The lock is released when this returns or throws.
-	 * @param lock the lock that is held
+	 * Run the critical section. The lock is released when this method returns or throws
+	 * an exception.
+	 * @param lock the held lock
 	 * @return the result
-	 * @throws X whatever the routine throws; it reaches the caller unchanged
+	 * @throws X if the callback fails; the exception is propagated to the caller
 	 */
 	T call(LockHandle lock) throws X;
 

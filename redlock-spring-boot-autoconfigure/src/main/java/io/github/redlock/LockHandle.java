@@ -6,12 +6,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One held lock. It stays the same object, with the same value and the same fencing
- * token, however often it is extended; this differs from node-redlock, whose
- * {@code extend} returns another lock, because try-with-resources needs one variable.
+ * A handle to an acquired lock. Unlike a lock in node-redlock, a handle remains the same
+ * object when it is extended, so that it can be used in a try-with-resources statement.
  * <p>
- * Thread-safe; it may be released on another thread than the one that acquired it.
- * <pre>{@code
+ * Thread-safe. Any thread can extend or release the lock. <pre>{@code
  * try (LockHandle lock = redlock.acquire("order:42", Duration.ofSeconds(10))) {
  *     orders.pay(42, lock.fencingToken());
  * }
@@ -22,52 +20,53 @@ import java.util.concurrent.CompletionStage;
 public interface LockHandle extends AutoCloseable {
 
 	/**
-	 * What is locked.
-	 * @return the resources, in the order given, without duplicates
+	 * Return the locked resources.
+	 * @return the resources in the requested order, without duplicates
 	 */
 	List<String> resources();
 
 	/**
-	 * The random value that proves ownership on the nodes. A secret: do not log it. It is
-	 * not a fencing token: where a holder hands the lock over to the next one in its
-	 * process without asking a node, both have the same value, one after the other.
-	 * @return 128 random bits in hexadecimal, perhaps with the name of the owner in front
+	 * Return the random value that proves ownership on the nodes. The value is a secret
+	 * and must not be logged. Do not use it as a fencing token, because successive
+	 * holders in one JVM can have the same value.
+	 * @return 128 random bits in hexadecimal, optionally prefixed with the owner name
 	 */
 	String value();
 
 	/**
-	 * The time to live last sent to the nodes.
-	 * @return the ttl
+	 * Return the TTL of the acquisition or of the most recent extension.
+	 * @return the TTL
 	 */
 	Duration ttl();
 
 	/**
-	 * How long the lock is certain to hold if nothing extends it: until the start of the
-	 * winning request + ttl - drift, by the monotonic clock.
-	 * @return the time left; zero once the lock is lost, expired or released
+	 * Return how long the lock remains valid without another extension. The validity ends
+	 * one TTL, less the drift allowance, after the last successful request was sent.
+	 * @return the remaining time, or zero if the lock was lost or released
 	 */
 	Duration remainingValidity();
 
 	/**
-	 * Whether the lock is held right now. Reads the clock, so the answer is right even if
-	 * this process was paused for minutes; but a pause may also follow the answer, which
-	 * is what the {@link #fencingToken()} is for.
-	 * @return {@code true} while the lock is valid
+	 * Return whether the lock is still held. This method reads the local monotonic clock,
+	 * so it detects an expiry that occurred while the process was paused. To protect
+	 * against a pause after this check, use the {@link #fencingToken() fencing token}.
+	 * @return {@code true} if the lock is valid
 	 */
 	boolean isValid();
 
 	/**
-	 * A number that is larger for every later holder of the same resource. Store it with
-	 * the data you protect, before you read what a write depends on: {@code UPDATE ...
-	 * SET fence = :token WHERE id = :id AND fence <= :token}. Stop if that changes no
-	 * row, and let each write ask for {@code fence = :token}. (A token that is compared
-	 * only by the write loses updates: a holder that was paused between its read and its
-	 * write is accepted as long as its successor has only read.) Compare tokens, never
-	 * subtract them.
+	 * Return the fencing token, which is greater than the token of every earlier holder
+	 * of the same resource. Tokens are not consecutive.
+	 * <p>
+	 * Store the token with the protected data before you read that data:
+	 * {@code UPDATE ... SET fencing_token = :token WHERE id = :id AND fencing_token <= :token}.
+	 * Abort if no row was updated, and make each write conditional on
+	 * {@code fencing_token = :token}. Checking the token only in the write can lose
+	 * updates, because a stale holder's write would succeed after its successor has read
+	 * the data.
 	 * @return a positive number below 2^53
-	 * @throws IllegalStateException if fencing is switched off, or others may hold the
-	 * resource at the same time: a store that compares tokens would refuse all but the
-	 * last of them
+	 * @throws IllegalStateException if fencing is disabled, or if this is a read lock or
+	 * a semaphore permit
 	 */
 	long fencingToken();
 
@@ -85,19 +84,18 @@ public interface LockHandle extends AutoCloseable {
 	int permits();
 
 	/**
-	 * The acquisition's attempts, the last of which won. Where a holder of the same
-	 * process handed the lock over without asking a node, that is the one by which it was
-	 * won from the nodes.
-	 * @return the attempts with every node's vote, first to last; of more than six, the
-	 * first and the last five
+	 * Return the attempts that were made to acquire the lock. The last attempt is the
+	 * successful one. If the lock was handed off within this JVM, the last attempt is the
+	 * one that originally acquired it from the nodes.
+	 * @return the attempts in chronological order, limited to the first and the last five
 	 */
 	List<LockAttempt> attempts();
 
 	/**
-	 * The signal that the lock was lost.
-	 * @return a stage that completes with the loss, at most once, when the lock stops
-	 * being valid before its release; it never completes otherwise. Dependent actions run
-	 * on a thread where they may block
+	 * Return a stage that completes if the lock is lost. The stage never completes if the
+	 * lock is released while it is valid. Dependent actions run on a callback thread and
+	 * may block.
+	 * @return a stage that completes normally with an exception that describes the loss
 	 */
 	CompletionStage<LockLostException> lost();
 
@@ -111,40 +109,40 @@ public interface LockHandle extends AutoCloseable {
 	void ensureValid();
 
 	/**
-	 * Extend by the ttl last used. Equal to {@code extend(ttl())}.
-	 * @return this
-	 * @throws LockLostException if the lock was lost, before or by this attempt
+	 * Extend the lock by its current {@link #ttl() TTL}.
+	 * @return this handle
+	 * @throws LockLostException if the lock was lost before or during the extension
 	 * @throws IllegalStateException if the lock was released
+	 * @see #extend(Duration)
 	 */
 	default LockHandle extend() {
 		return extend(ttl());
 	}
 
 	/**
-	 * Set the remaining time to the given ttl, counted from now; a later extension
-	 * without an argument, and auto-extension, use the same ttl. A ttl shorter than what
-	 * is left makes the lock valid for less, and so has to be extended sooner; the nodes
-	 * still keep the keys for the longest time they were asked for, until the release.
+	 * Extend the lock so that it expires after the given TTL, measured from now. Later
+	 * extensions, including automatic ones, use the same TTL. A TTL that is less than the
+	 * remaining time shortens the validity of this handle, but not the expiry of the keys
+	 * on the nodes.
 	 * <p>
-	 * Blocks until a quorum has extended; while too few nodes answer, it tries again
-	 * until the old validity ends. An interrupt ends the waiting, not the lock: the
-	 * extension may or may not happen, and the lock stays valid for as long as
-	 * {@link #remainingValidity()} says.
-	 * @param ttl a positive whole number of milliseconds
-	 * @return this
-	 * @throws IllegalArgumentException if the ttl is not positive, not whole, or leaves
-	 * no validity after drift; the lock is untouched
-	 * @throws LockLostException if the lock was lost, before or by this attempt
+	 * Blocks until a quorum has confirmed the extension. If too few nodes respond, the
+	 * request is retried until the current validity ends.
+	 * @param ttl a positive whole number of milliseconds, at most {@link Redlock#MAX_TTL}
+	 * @return this handle
+	 * @throws IllegalArgumentException if the TTL is out of range or does not exceed the
+	 * drift allowance; the lock is unchanged
+	 * @throws LockLostException if the lock was lost before or during the extension
 	 * @throws IllegalStateException if the lock was released
-	 * @throws RedlockException if the waiting thread is interrupted; its interrupt flag
-	 * is set again
+	 * @throws RedlockException if the thread is interrupted; the interrupt flag is
+	 * restored, the lock is still held, and the extension may still take effect
 	 */
 	LockHandle extend(Duration ttl);
 
 	/**
-	 * {@link #extend(Duration)} without blocking.
-	 * @param ttl a positive whole number of milliseconds
-	 * @return this lock, or exceptionally what {@code extend} throws
+	 * Extend the lock without blocking.
+	 * @param ttl a positive whole number of milliseconds, at most {@link Redlock#MAX_TTL}
+	 * @return a future that completes with this handle, or with one of the exceptions of
+	 * {@link #extend(Duration)}
 	 */
 	CompletableFuture<LockHandle> extendAsync(Duration ttl);
 
@@ -190,18 +188,21 @@ public interface LockHandle extends AutoCloseable {
 	String detach();
 
 	/**
-	 * Release the lock. It turns invalid on our side first; then every node is told. With
-	 * {@link LockOptions.Builder#holdAtLeast holdAtLeast} the nodes keep the resource
-	 * locked until that time is over.
+	 * Release the lock. This handle becomes invalid before the nodes are contacted. If
+	 * {@link LockOptions.Builder#holdAtLeast holdAtLeast} is set, the resource stays
+	 * locked until that time has elapsed.
 	 * <p>
-	 * Blocks until a quorum agrees or all nodes have responded, at most one command
-	 * timeout, and returns at once if the lock is known to be lost. An interrupt does not
-	 * cut it short; the interrupt flag stays set. Releasing twice is harmless and gives
-	 * the same answer again. With {@link LockOptions.Builder#asyncRelease asyncRelease},
-	 * this method does not wait and reports only a loss that is already known.
-	 * @return {@code true} if the lock was valid until now; {@code false} if it had been
-	 * lost before, which is never an error here
-	 * @throws LockReleaseException if too few nodes confirmed; see there
+	 * Blocks for at most one command timeout, until a quorum has confirmed the release or
+	 * all nodes have responded. Returns immediately if the lock is known to be lost. This
+	 * method is not interruptible and preserves the interrupt flag. Calling it again has
+	 * no effect and returns the same result.
+	 * <p>
+	 * With {@link LockOptions.Builder#asyncRelease asyncRelease}, this method does not
+	 * wait and reports only a loss that is already known.
+	 * @return {@code true} if the lock was valid until its release, or {@code false} if
+	 * it was lost
+	 * @throws LockReleaseException if no quorum confirmed the release; the handle is
+	 * invalid, and the release is retried in the background
 	 * @throws IllegalStateException if the lock was reentered and an outer scope of this
 	 * thread still needs it; the lock stays held. This applies to every release method
 	 */
@@ -210,30 +211,34 @@ public interface LockHandle extends AutoCloseable {
 	}
 
 	/**
-	 * {@link #release() Release} the lock, and have the nodes keep the resource locked
-	 * for a while longer, so that nobody gets it before: for jobs that are done sooner
-	 * than the clock of another machine reaches the time at which they are due.
-	 * @param rest how much longer, at most {@link Redlock#MAX_TTL};
-	 * {@link LockOptions.Builder#holdAtLeast holdAtLeast} may make it more
-	 * @return {@code true} if the lock was valid until now
-	 * @throws IllegalArgumentException if the rest is negative or too long; the lock is
-	 * held still
-	 * @throws LockReleaseException if too few nodes confirmed; see there
+	 * {@linkplain #release() Release} the lock, but keep the resource locked for an
+	 * additional time. Use this method to prevent an instance whose clock is behind from
+	 * repeating a short scheduled task.
+	 * @param delay how long the resource stays locked, from zero to
+	 * {@link Redlock#MAX_TTL}; the remainder of {@link LockOptions.Builder#holdAtLeast
+	 * holdAtLeast} applies if it is longer
+	 * @return {@code true} if the lock was valid until its release, or {@code false} if
+	 * it was lost
+	 * @throws IllegalArgumentException if the delay is out of range; the lock is still
+	 * held
+	 * @throws LockReleaseException if no quorum confirmed the release; the handle is
+	 * invalid, and the release is retried in the background
 	 */
-	boolean release(Duration rest);
+	boolean release(Duration delay);
 
 	/**
-	 * {@link #release()} without blocking.
-	 * @return what {@code release} returns, or exceptionally what it throws
+	 * Release the lock without blocking.
+	 * @return a future that completes with the result or the exception of
+	 * {@link #release()}
 	 */
 	CompletableFuture<Boolean> releaseAsync();
 
 	/**
-	 * Release the lock at the end of a try-with-resources block. A loss is never silent:
-	 * it is thrown (where the block itself threw, Java attaches it as suppressed). A
-	 * release that too few nodes confirmed is not thrown, since the work in the block was
-	 * protected; it is logged and reported to listeners.
-	 * @throws LockLostException if the lock was lost before
+	 * Release the lock at the end of a try-with-resources statement. Unlike
+	 * {@link #release()}, this method throws an exception if the lock was lost. An
+	 * unconfirmed release is only logged and published as an event, because the critical
+	 * section was protected.
+	 * @throws LockLostException if the lock was lost before its release
 	 */
 	@Override
 	void close();

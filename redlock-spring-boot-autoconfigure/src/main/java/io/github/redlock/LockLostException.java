@@ -5,10 +5,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock stopped being valid before it was released: its extension failed, its time ran
- * out, or its keys were gone. From that moment on somebody else may hold the resource;
- * work done since is not protected. The lock never comes back to life, and its keys have
- * been released.
+ * Thrown if a lock became invalid before it was released, for example because it expired
+ * or could not be extended. Another caller may have acquired the resource, so work
+ * performed after the loss was not protected. A lost lock never becomes valid again, and
+ * its remaining keys are released automatically.
  *
  * @since 0.1.0
  */
@@ -22,9 +22,9 @@ public class LockLostException extends RedlockException {
 
 	/**
 	 * Create an exception.
-	 * @param resources what was locked
-	 * @param message how the lock was lost
-	 * @param cause what caused it, if anything did
+	 * @param resources the locked resources
+	 * @param message the detail message
+	 * @param cause the cause, if any
 	 */
 	public LockLostException(List<String> resources, String message, @Nullable Throwable cause) {
 		this(resources, message, cause, false);
@@ -44,7 +44,7 @@ public class LockLostException extends RedlockException {
 	}
 
 	/**
-	 * What was locked.
+	 * Return the resources of the lost lock.
 	 * @return the resources
 	 */
 	public List<String> getResources() {

@@ -6,8 +6,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * There is no lock. Its release has been sent to every node, those included that failed
- * or have not answered; a key whose release is lost goes by its time to live.
+ * Thrown if a lock could not be acquired. The caller holds no part of the lock. Keys from
+ * a partially successful attempt are released, or expire after their TTL if their node is
+ * unreachable.
  *
  * @since 0.1.0
  */
@@ -25,11 +26,11 @@ public class LockNotAcquiredException extends RedlockException {
 
 	/**
 	 * Create an exception.
-	 * @param resources what was to be locked
-	 * @param reason why there is no lock
+	 * @param resources the requested resources
+	 * @param reason the reason for the failure
 	 * @param attempts the attempts, first to last
-	 * @param message what happened
-	 * @param cause the last node error, if there was one
+	 * @param message the detail message
+	 * @param cause the last node error, if any
 	 */
 	public LockNotAcquiredException(List<String> resources, Reason reason, List<LockAttempt> attempts, String message,
 			@Nullable Throwable cause) {
@@ -55,7 +56,7 @@ public class LockNotAcquiredException extends RedlockException {
 	}
 
 	/**
-	 * What was to be locked.
+	 * Return the requested resources.
 	 * @return the resources
 	 */
 	public List<String> getResources() {
@@ -63,7 +64,7 @@ public class LockNotAcquiredException extends RedlockException {
 	}
 
 	/**
-	 * Why there is no lock.
+	 * Return the reason why the lock was not acquired.
 	 * @return the reason
 	 */
 	public Reason getReason() {
@@ -83,9 +84,8 @@ public class LockNotAcquiredException extends RedlockException {
 	}
 
 	/**
-	 * The attempts with every node's vote.
-	 * @return the attempts, first to last; of more than six, the first and the last five.
-	 * The message has their number
+	 * Return the attempts, each with the results of the individual nodes.
+	 * @return the attempts in chronological order, limited to the first and the last five
 	 */
 	public List<LockAttempt> getAttempts() {
 		return List.of(this.attempts);
@@ -98,14 +98,16 @@ public class LockNotAcquiredException extends RedlockException {
 	}
 
 	/**
-	 * Why there is no lock.
+	 * The reason why a lock was not acquired.
 	 */
 	public enum Reason {
 
-		/** A quorum answered, and somebody else has the resource, or competes for it. */
+		/**
+		 * Another caller holds the resource or is ahead in the queue.
+		 */
 		HELD,
 
-		/** Too few nodes answered. The resource may be free. */
+		/** Too few nodes responded. The resource may be free. */
 		NO_QUORUM,
 
 		/**
@@ -121,8 +123,8 @@ public class LockNotAcquiredException extends RedlockException {
 		NOT_FOUND,
 
 		/**
-		 * The waiting thread was interrupted (its interrupt flag is set again) or the
-		 * future was cancelled.
+		 * The waiting thread was interrupted (its interrupt flag is restored) or the
+		 * future was canceled.
 		 */
 		INTERRUPTED,
 

@@ -5,9 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A release was not confirmed by a quorum. The lock is not valid any more on our side;
- * its keys may still be there. The release is sent again to each node that comes back
- * before the time to live has passed; otherwise the keys expire by themselves.
+ * Thrown if no quorum confirmed the release of a lock. The handle is invalid, but its
+ * keys may remain on some nodes. The release is retried on each node that becomes
+ * available again before the keys expire.
  *
  * @since 0.1.0
  */
@@ -21,10 +21,10 @@ public class LockReleaseException extends RedlockException {
 
 	/**
 	 * Create an exception.
-	 * @param resources what was locked
-	 * @param attempt every node's vote
-	 * @param message what happened
-	 * @param cause the last node error, if there was one
+	 * @param resources the locked resources
+	 * @param attempt the results of the nodes
+	 * @param message the detail message
+	 * @param cause the last node error, if any
 	 */
 	public LockReleaseException(List<String> resources, LockAttempt attempt, String message,
 			@Nullable Throwable cause) {
@@ -34,7 +34,7 @@ public class LockReleaseException extends RedlockException {
 	}
 
 	/**
-	 * What was locked.
+	 * Return the resources of the lock.
 	 * @return the resources
 	 */
 	public List<String> getResources() {
@@ -42,7 +42,7 @@ public class LockReleaseException extends RedlockException {
 	}
 
 	/**
-	 * The release with every node's vote.
+	 * Return the release attempt with the results of the individual nodes.
 	 * @return the attempt
 	 */
 	public LockAttempt getAttempt() {

@@ -572,7 +572,7 @@ public interface Redlock extends AutoCloseable {
 	 * @throws IllegalArgumentException if the name is blank or reserved
 	 * @throws IllegalStateException if this instance is closed
 	 * @throws RedlockException if fewer than a quorum of nodes respond, or if the thread
-	 * is interrupted; its interrupt flag is then set again
+	 * is interrupted; its interrupt flag is then restored
 	 */
 	Optional<LockInfo> inspect(String resource);
 

@@ -3,8 +3,8 @@ package io.github.redlock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A property, an annotation attribute or an annotated method that cannot work. Raised at
- * start-up, as early as it can be known.
+ * Thrown at startup if a property, an annotation attribute or an annotated method is
+ * invalid.
  *
  * @since 0.1.0
  */
@@ -16,8 +16,8 @@ public class RedlockConfigurationException extends RedlockException {
 
 	/**
 	 * Create an exception.
-	 * @param description what was written, its value and why it cannot work
-	 * @param action what to write instead
+	 * @param description a description of the invalid setting and its value
+	 * @param action the suggested fix
 	 */
 	public RedlockConfigurationException(String description, String action) {
 		this(description, action, null);
@@ -25,9 +25,9 @@ public class RedlockConfigurationException extends RedlockException {
 
 	/**
 	 * Create an exception.
-	 * @param description what was written, its value and why it cannot work
-	 * @param action what to write instead
-	 * @param cause what found it, if anything did
+	 * @param description a description of the invalid setting and its value
+	 * @param action the suggested fix
+	 * @param cause the cause, if any
 	 */
 	public RedlockConfigurationException(String description, String action, @Nullable Throwable cause) {
 		super(description, cause);
@@ -35,8 +35,8 @@ public class RedlockConfigurationException extends RedlockException {
 	}
 
 	/**
-	 * The remedy.
-	 * @return what to write instead
+	 * Return the suggested fix.
+	 * @return the action to take
 	 */
 	public String getAction() {
 		return this.action;

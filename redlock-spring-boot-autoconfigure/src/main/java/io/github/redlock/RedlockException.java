@@ -3,12 +3,12 @@ package io.github.redlock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Root of everything the lock reports. One subclass per outcome:
- * {@link LockNotAcquiredException} (there is no lock), {@link LockLostException} (there
- * was one) and {@link LockReleaseException} (it may still be there).
+ * The base class of all exceptions that are specific to this library. See
+ * {@link LockNotAcquiredException}, {@link LockLostException} and
+ * {@link LockReleaseException} for the state of the lock after each kind of failure.
  * <p>
- * All of these exceptions are serializable. A cause that cannot be serialized is replaced
- * by an exception with the same text.
+ * These exceptions are serializable. A cause that cannot be serialized is replaced by an
+ * exception with the same text.
  *
  * @since 0.1.0
  */
@@ -18,32 +18,32 @@ public class RedlockException extends RuntimeException {
 
 	/**
 	 * Create an exception.
-	 * @param message what happened to which resource, and what happens next
-	 * @param cause what caused it, if anything did
+	 * @param message the detail message
+	 * @param cause the cause, if any
 	 */
 	public RedlockException(String message, @Nullable Throwable cause) {
 		super(message, cause);
 	}
 
 	/**
-	 * What is serialized in place of this exception: itself, unless its cause or a
-	 * suppressed exception stands in the way, which is then replaced by its text.
+	 * Return the object to serialize. A cause or suppressed exception that is not
+	 * serializable is replaced by its text.
 	 */
 	Object writeReplace() {
-		if (SerializableErrors.isTrying() || SerializableErrors.isSerializable(this)) {
+		if (SerializableErrors.isInTrial() || SerializableErrors.isSerializable(this)) {
 			return this;
 		}
 		Throwable cause = getCause();
-		RedlockException copy = withCause((cause != null) ? SerializableErrors.orText(cause) : null);
+		RedlockException copy = withCause((cause != null) ? SerializableErrors.toSerializable(cause) : null);
 		copy.setStackTrace(getStackTrace());
 		for (Throwable suppressed : getSuppressed()) {
-			copy.addSuppressed(SerializableErrors.orText(suppressed));
+			copy.addSuppressed(SerializableErrors.toSerializable(suppressed));
 		}
 		return copy;
 	}
 
 	/**
-	 * The same exception with another cause.
+	 * Return a copy of this exception with the given cause.
 	 */
 	RedlockException withCause(@Nullable Throwable cause) {
 		return new RedlockException(String.valueOf(getMessage()), cause);

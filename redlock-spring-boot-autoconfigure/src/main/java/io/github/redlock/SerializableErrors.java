@@ -7,28 +7,26 @@ import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out which errors can be serialized. Nodes may fail with any error, also with one
- * that holds a connection; the exception that reports it can be serialized nevertheless,
- * with the error's text.
+ * Replaces exceptions that cannot be serialized, such as driver exceptions that refer to
+ * a connection.
  */
 final class SerializableErrors {
 
 	/**
-	 * Set on a thread that serializes an error only to find out whether that is possible.
-	 * Nothing is tried a second time meanwhile: errors may refer to each other in
-	 * circles.
+	 * Set during a trial serialization. Nested trials are skipped, because exceptions can
+	 * refer to each other in a cycle.
 	 */
-	private static final ThreadLocal<@Nullable Boolean> TRYING = new ThreadLocal<>();
+	private static final ThreadLocal<@Nullable Boolean> IN_TRIAL = new ThreadLocal<>();
 
 	private SerializableErrors() {
 	}
 
 	/**
-	 * The error, or an exception with its text and stack trace if it cannot be
-	 * serialized.
+	 * Return the given exception if it is serializable, or otherwise a substitute with
+	 * the same text and stack trace.
 	 */
-	static Throwable orText(Throwable error) {
-		if (!isTrying() && isSerializable(error)) {
+	static Throwable toSerializable(Throwable error) {
+		if (!isInTrial() && isSerializable(error)) {
 			return error;
 		}
 		RedlockException text = new RedlockException(error.toString(), null);
@@ -36,21 +34,21 @@ final class SerializableErrors {
 		return text;
 	}
 
-	static boolean isTrying() {
-		return TRYING.get() != null;
+	static boolean isInTrial() {
+		return IN_TRIAL.get() != null;
 	}
 
 	static boolean isSerializable(Throwable error) {
-		TRYING.set(true);
-		try (ObjectOutputStream nowhere = new ObjectOutputStream(OutputStream.nullOutputStream())) {
-			nowhere.writeObject(error);
+		IN_TRIAL.set(true);
+		try (ObjectOutputStream stream = new ObjectOutputStream(OutputStream.nullOutputStream())) {
+			stream.writeObject(error);
 			return true;
 		}
 		catch (IOException | RuntimeException ex) {
 			return false;
 		}
 		finally {
-			TRYING.remove();
+			IN_TRIAL.remove();
 		}
 	}
 

@@ -1,24 +1,20 @@
 /**
- * The lock as a user sees it: {@link io.github.redlock.Redlock} takes locks,
- * {@link io.github.redlock.LockHandle} is one lock, and everything that can go wrong is a
- * {@link io.github.redlock.RedlockException}. Nothing here depends on Redis or Spring.
+ * The programmatic API. {@link io.github.redlock.Redlock} acquires locks, and a
+ * {@link io.github.redlock.LockHandle} represents an acquired lock.
  * <p>
- * This page says what holds for all packages; theirs say what differs.
+ * The following rules apply to all public packages unless stated otherwise.
  * <dl>
- * <dt>Threads</dt>
- * <dd>A {@link io.github.redlock.Redlock}, its handles and its signals may be used by any
- * thread at any time. Options, votes and reports are immutable. Builders are not
- * thread-safe.</dd>
- * <dt>Null</dt>
- * <dd>No argument and no result is {@code null} unless it is marked
+ * <dt>Thread safety</dt>
+ * <dd>{@link io.github.redlock.Redlock} instances and lock handles are thread-safe.
+ * Options, events and status snapshots are immutable. Builders are not thread-safe.</dd>
+ * <dt>Null safety</dt>
+ * <dd>Arguments and results are never {@code null} unless they are marked
  * {@link org.jspecify.annotations.Nullable}.</dd>
- * <dt>Stability</dt>
- * <dd>Public types are the API. A patch release breaks neither source nor binary
- * compatibility with the release before. Until 1.0 a minor release may; the changelog
- * then names the change. Interfaces that applications implement get new methods with a
- * default only. Texts of messages and logs may change at any time, and so may the
- * serialized form of exceptions: all processes that exchange them need the same
- * version.</dd>
+ * <dt>Compatibility</dt>
+ * <dd>The public types outside the {@code internal} packages form the API. A patch
+ * release preserves source and binary compatibility. Before 1.0, a minor release may
+ * contain breaking changes, which are listed in the changelog. Message texts and the
+ * serialized form of exceptions may change in any release.</dd>
  * </dl>
  *
  * @serial exclude

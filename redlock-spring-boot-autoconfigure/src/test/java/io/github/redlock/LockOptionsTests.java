@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 class LockOptionsTests {
 
 	@Test
-	void nothingIsSetByDefault() {
+	void defaultOptionsHaveNoSettings() {
 		LockOptions options = LockOptions.defaults();
 		assertThat(options.waitTime()).isEmpty();
 		assertThat(options.retryCount()).isEmpty();
@@ -25,7 +25,7 @@ class LockOptionsTests {
 	}
 
 	@Test
-	void optionsThatSetTheSameAreEqual() {
+	void optionsWithSameSettingsAreEqual() {
 		LockOptions options = LockOptions.builder().waitTime(Duration.ofSeconds(1)).autoExtend(true).build();
 		LockOptions same = LockOptions.builder().autoExtend(true).waitTime(Duration.ofMillis(1000)).build();
 		assertThat(options).isEqualTo(same).hasSameHashCodeAs(same).isEqualTo(options.toBuilder().build());
@@ -35,7 +35,7 @@ class LockOptionsTests {
 	}
 
 	@Test
-	void zeroIsAllowedEverywhere() {
+	void acceptsZeroForWaitAndRetrySettings() {
 		LockOptions options = LockOptions.builder()
 			.waitTime(Duration.ZERO)
 			.retryCount(0)
@@ -53,7 +53,7 @@ class LockOptionsTests {
 	}
 
 	@Test
-	void negativeDurationsAreRefusedByName() {
+	void rejectsNegativeDurationAndNamesSetting() {
 		LockOptions.Builder builder = LockOptions.builder();
 		Duration negative = Duration.ofMillis(-1);
 		assertThatIllegalArgumentException().isThrownBy(() -> builder.waitTime(negative))
@@ -68,14 +68,14 @@ class LockOptionsTests {
 
 	@ParameterizedTest
 	@ValueSource(doubles = { Double.NaN, -0.001, 0.501, Double.POSITIVE_INFINITY, Double.NEGATIVE_INFINITY })
-	void driftFactorThatCannotWorkIsRefused(double driftFactor) {
+	void rejectsDriftFactorOutOfRange(double driftFactor) {
 		assertThatIllegalArgumentException().isThrownBy(() -> LockOptions.builder().driftFactor(driftFactor))
 			.withMessageContaining("driftFactor")
 			.withMessageContaining(String.valueOf(driftFactor));
 	}
 
 	@Test
-	void retryCountBelowMinusOneIsRefused() {
+	void rejectsRetryCountBelowMinusOne() {
 		assertThat(LockOptions.builder().retryCount(-1).build().retryCount()).contains(-1);
 		assertThatIllegalArgumentException().isThrownBy(() -> LockOptions.builder().retryCount(-2))
 			.withMessageContaining("retryCount")

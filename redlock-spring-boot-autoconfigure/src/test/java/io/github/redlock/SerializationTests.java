@@ -19,8 +19,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 /**
- * Exceptions travel between processes, as in the store of a job scheduler or a session,
- * and arrive with what they carry.
+ * Tests that exceptions survive serialization, for example in a job store or an HTTP
+ * session.
  */
 class SerializationTests {
 
@@ -61,7 +61,7 @@ class SerializationTests {
 	}
 
 	@Test
-	void lossKeepsItsResources() throws Exception {
+	void lockLostExceptionRetainsResources() throws Exception {
 		LockHandle lock = this.redlock.acquire(List.of("b", "a"), LockOptions.defaults().withTtl(TTL));
 		this.cluster.time().advance(TTL);
 		LockLostException lost = catchThrowableOfType(LockLostException.class, lock::close);
@@ -72,7 +72,7 @@ class SerializationTests {
 	}
 
 	@Test
-	void failedAcquisitionKeepsResourcesReasonAndAttempts() throws Exception {
+	void notAcquiredExceptionRetainsResourcesReasonAndAttempts() throws Exception {
 		this.cluster.node(0).hold("a", "stranger", TTL);
 		this.cluster.node(1).fence("a", 1L << 52);
 		this.cluster.node(2).failWith(new IllegalStateException("LOADING"));
@@ -93,7 +93,7 @@ class SerializationTests {
 	}
 
 	@Test
-	void failedReleaseKeepsResourcesAndAttempt() throws Exception {
+	void releaseExceptionRetainsResourcesAndAttempt() throws Exception {
 		LockReleaseException failure = notReleased(() -> new IllegalStateException("LOADING"));
 		LockReleaseException copy = roundTrip(failure);
 		assertThat(copy.getResources()).containsExactly("a");
@@ -102,15 +102,15 @@ class SerializationTests {
 	}
 
 	@Test
-	void remedyOfAMistakeIsKept() throws Exception {
+	void configurationExceptionRetainsAction() throws Exception {
 		RedlockConfigurationException copy = roundTrip(
-				new RedlockConfigurationException("ttl is 0", "make it 1", new Unserializable("why")));
-		assertThat(copy).hasMessage("ttl is 0").hasRootCauseMessage(Unserializable.class.getName() + ": why");
+				new RedlockConfigurationException("ttl is 0", "make it 1", new Unserializable("problem")));
+		assertThat(copy).hasMessage("ttl is 0").hasRootCauseMessage(Unserializable.class.getName() + ": problem");
 		assertThat(copy.getAction()).isEqualTo("make it 1");
 	}
 
 	@Test
-	void textRemainsOfAnErrorThatCannotBeSerialized() throws Exception {
+	void replacesNonSerializableCauseWithItsText() throws Exception {
 		String text = Unserializable.class.getName() + ": gone";
 		this.cluster.nodes().forEach((node) -> node.failWith(new Unserializable("gone")));
 		LockNotAcquiredException failure = notAcquired();
@@ -140,7 +140,7 @@ class SerializationTests {
 	}
 
 	@Test
-	void errorsThatReferToEachOtherAreSerialized() throws Exception {
+	void serializesExceptionsWithCircularReferences() throws Exception {
 		IllegalStateException loading = new IllegalStateException("LOADING");
 		this.cluster.nodes().forEach((node) -> node.failWith(loading));
 		LockNotAcquiredException failure = notAcquired();
@@ -153,16 +153,15 @@ class SerializationTests {
 	}
 
 	@Test
-	void exceptionOfAnApplicationKeepsThemToo() throws Exception {
+	void customSubclassRetainsDetails() throws Exception {
 		this.cluster.node(0).hold("a", "stranger", TTL);
 		this.cluster.node(1).hold("a", "stranger", TTL);
 		LockNotAcquiredException failure = notAcquired();
-		OrderIsBusy copy = roundTrip(new OrderIsBusy(failure));
+		OrderBusyException copy = roundTrip(new OrderBusyException(failure));
 		assertThat(copy.getResources()).containsExactly("b", "a");
 		assertThat(votes(copy.getAttempts())).isEqualTo(votes(failure.getAttempts())).isNotEmpty();
 	}
 
-	/** An error that cannot be serialized. */
 	static final class Unserializable extends RuntimeException {
 
 		private static final long serialVersionUID = 1L;
@@ -177,12 +176,11 @@ class SerializationTests {
 
 	}
 
-	/** An exception of an application. */
-	static class OrderIsBusy extends LockNotAcquiredException {
+	static class OrderBusyException extends LockNotAcquiredException {
 
 		private static final long serialVersionUID = 1L;
 
-		OrderIsBusy(LockNotAcquiredException failure) {
+		OrderBusyException(LockNotAcquiredException failure) {
 			super(failure.getResources(), failure.getReason(), failure.getAttempts(), "busy", failure);
 		}
 

@@ -18,27 +18,29 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 
 /**
- * ShedLock's provider of locks, so that {@code @SchedulerLock} has a quorum behind it:
- * {@code new RedlockLockProvider(redlock)} is the one bean to change.
+ * A ShedLock {@code LockProvider} that backs {@code @SchedulerLock} with a quorum of
+ * Redis nodes. Declare {@code new RedlockLockProvider(redlock)} as a bean to use it.
  * <p>
- * {@code lockAtMostFor} and {@code lockAtLeastFor} mean what they mean there; a job that
- * may take longer needs ShedLock's {@code KeepAliveLockProvider} around this one. If the
- * lock was lost before the job ended, the log says so, and there is an event. Where too
- * few nodes answer, the job fails with a {@link LockNotAcquiredException} instead of
- * being skipped. An extension that no quorum confirms within five seconds throws a
- * {@link io.github.redlock.RedlockException}, and the lock keeps its previous validity.
+ * {@code lockAtMostFor} and {@code lockAtLeastFor} have their usual meaning. Locks are
+ * not renewed unless you wrap this provider in ShedLock's {@code KeepAliveLockProvider}.
+ * A lock that is lost before its task ends is logged and published as an event.
  * <p>
- * A lock belongs to the thread that took it until it is unlocked, by any thread: ShedLock
- * runs the job there. Whoever takes one by hand has to unlock it.
+ * If too few nodes respond, the task fails with a {@link LockNotAcquiredException}
+ * instead of being skipped. If no quorum confirms an extension within five seconds, a
+ * {@link io.github.redlock.RedlockException} is thrown, and the lock keeps its previous
+ * validity.
  * <p>
- * Thread-safe.
+ * Thread-safe. A lock is bound to the thread that acquired it, but any thread can unlock
+ * it. If you acquire a lock programmatically, you must also unlock it.
  *
  * @since 0.1.0
  */
 public final class RedlockLockProvider implements ExtensibleLockProvider {
 
-	/** A shorter lock could be over before it is won. */
-	private static final Duration SHORTEST = Duration.ofMillis(50);
+	/**
+	 * A lock with a shorter TTL could expire during its acquisition.
+	 */
+	private static final Duration MIN_TTL = Duration.ofMillis(50);
 
 	/** Bounded, because ShedLock does not let a job unlock during an extension. */
 	private static final Duration EXTENSION_TIMEOUT = Duration.ofSeconds(5);
@@ -52,18 +54,18 @@ public final class RedlockLockProvider implements ExtensibleLockProvider {
 	private final Redlock redlock;
 
 	/**
-	 * Begin without locks.
-	 * @param redlock takes the locks
+	 * Create a provider.
+	 * @param redlock the client that acquires the locks
 	 */
 	public RedlockLockProvider(Redlock redlock) {
 		this.redlock = redlock;
 	}
 
 	/**
-	 * Take a lock if it is free.
-	 * @param configuration its name and times
-	 * @return the lock, or empty if somebody else has it
-	 * @throws LockNotAcquiredException if too few nodes answer
+	 * Acquire a lock if it is available.
+	 * @param configuration the name and the hold times
+	 * @return the lock, or empty if another caller holds it
+	 * @throws LockNotAcquiredException if too few nodes respond
 	 */
 	@Override
 	public Optional<SimpleLock> lock(LockConfiguration configuration) {
@@ -85,40 +87,39 @@ public final class RedlockLockProvider implements ExtensibleLockProvider {
 	}
 
 	private static Duration ttl(LockConfiguration configuration) {
-		Duration longest = Duration.ofMillis(configuration.getLockAtMostFor().toMillis());
-		return (longest.compareTo(SHORTEST) < 0) ? SHORTEST : longest;
+		Duration ttl = Duration.ofMillis(configuration.getLockAtMostFor().toMillis());
+		return (ttl.compareTo(MIN_TTL) < 0) ? MIN_TTL : ttl;
 	}
 
 	/**
-	 * The lock of one job. ShedLock ends it with an extension, after which there is
-	 * another.
+	 * The lock of one task. In ShedLock, each extension replaces it with a new instance.
 	 */
 	private static final class JobLock extends AbstractSimpleLock {
 
 		private final LockHandle lock;
 
-		private final Runnable leave;
+		private final Runnable unbind;
 
-		private JobLock(LockConfiguration configuration, LockHandle lock, Runnable leave) {
+		private JobLock(LockConfiguration configuration, LockHandle lock, Runnable unbind) {
 			super(configuration);
 			this.lock = lock;
-			this.leave = leave;
+			this.unbind = unbind;
 		}
 
 		@Override
 		protected void doUnlock() {
-			Duration rest = Duration.between(ClockProvider.now(), this.lockConfiguration.getLockAtLeastUntil());
-			release(rest.isNegative() ? Duration.ZERO : rest);
+			Duration remaining = Duration.between(ClockProvider.now(), this.lockConfiguration.getLockAtLeastUntil());
+			release(remaining.isNegative() ? Duration.ZERO : remaining);
 		}
 
-		private void release(Duration rest) {
-			this.leave.run();
+		private void release(Duration remaining) {
+			this.unbind.run();
 			try {
-				this.lock.release(rest);
+				this.lock.release(remaining);
 			}
 			catch (LockReleaseException ex) {
-				// The job has run under its lock. The log says it, and the release is
-				// sent again.
+				// The task was protected. The failure has been logged, and the release
+				// is retried in the background.
 			}
 		}
 
@@ -127,7 +128,7 @@ public final class RedlockLockProvider implements ExtensibleLockProvider {
 			boolean expired = this.lock.remainingValidity()
 				.compareTo(ttl(this.lockConfiguration).minus(this.lockConfiguration.getLockAtMostFor())) <= 0;
 			if (!expired && Extensions.extend(this.lock, ttl(next), EXTENSION_TIMEOUT)) {
-				return Optional.of(new JobLock(next, this.lock, this.leave));
+				return Optional.of(new JobLock(next, this.lock, this.unbind));
 			}
 			release(Duration.ZERO);
 			return Optional.empty();

@@ -33,7 +33,9 @@ import org.springframework.util.ClassUtils;
  */
 public final class RedlockLockRegistry implements LockRegistry<Lock> {
 
-	/** Spring Integration 6 does not have it. */
+	/**
+	 * Whether {@link DistributedLock}, added in Spring Integration 7, is present.
+	 */
 	private static final boolean DISTRIBUTED_LOCKS = ClassUtils.isPresent(
 			"org.springframework.integration.support.locks.DistributedLock",
 			RedlockLockRegistry.class.getClassLoader());
@@ -43,9 +45,9 @@ public final class RedlockLockRegistry implements LockRegistry<Lock> {
 	private final String name;
 
 	/**
-	 * Begin without locks.
-	 * @param redlock takes the locks
-	 * @param name of the registry: a key is locked as {@code name:key}
+	 * Create a registry.
+	 * @param redlock the client that acquires the locks
+	 * @param name the name of the registry; a key is locked as {@code name:key}
 	 */
 	public RedlockLockRegistry(Redlock redlock, String name) {
 		this.redlock = redlock;
@@ -53,16 +55,17 @@ public final class RedlockLockRegistry implements LockRegistry<Lock> {
 	}
 
 	/**
-	 * The lock for a key.
-	 * @param lockKey a string; other objects may be called differently in each process
-	 * @return the lock, another object each time
-	 * @throws IllegalArgumentException if the key is no string
+	 * Return the lock for a key.
+	 * @param lockKey the key, which must be a string so that it is the same in every
+	 * process
+	 * @return a new lock object, which is interchangeable with others for the same key
+	 * @throws IllegalArgumentException if the key is not a string
 	 */
 	@Override
 	public Lock obtain(Object lockKey) {
 		if (!(lockKey instanceof String key)) {
-			throw new IllegalArgumentException("The key of a lock must be a string, the same in every process, and not "
-					+ ClassUtils.getDescriptiveType(lockKey));
+			throw new IllegalArgumentException(
+					"The lock key must be a string, but its type is " + ClassUtils.getDescriptiveType(lockKey));
 		}
 		String resource = this.name + ':' + key;
 		return DISTRIBUTED_LOCKS ? new WithTtl(this.redlock, resource)

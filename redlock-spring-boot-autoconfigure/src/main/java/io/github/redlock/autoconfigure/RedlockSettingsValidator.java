@@ -94,8 +94,8 @@ final class RedlockSettingsValidator {
 		if (value != null) {
 			rule.apply(value).ifPresent((violation) -> {
 				throw new RedlockConfigurationException(
-						property + " = " + LockRules.format(value) + " " + violation.why() + ".",
-						violation.remedy() + ".");
+						property + " = " + LockRules.format(value) + " " + violation.problem() + ".",
+						violation.action() + ".");
 			});
 		}
 	}

@@ -21,11 +21,11 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** What ShedLock's own test for providers does not know. */
+/** Tests the behavior that ShedLock's provider contract test does not cover. */
 class RedlockLockProviderTests {
 
 	@Test
-	void jobKeepsItsLockForAsLongAsShedLockSays() {
+	void usesHoldTimesFromShedLockInsteadOfDefaults() {
 		FakeCluster cluster = new FakeCluster(3);
 		LockOptions defaults = LockOptions.builder().maxHold(Duration.ofMinutes(5)).build();
 		try (DefaultRedlock redlock = cluster.client((builder) -> builder.defaults(defaults))) {
@@ -40,7 +40,7 @@ class RedlockLockProviderTests {
 
 	/** An extension that has timed out can still succeed in the background. */
 	@Test
-	void extendsLockWhoseTtlIsLongerThanShedLockKnows() {
+	void extendsLockAfterEarlierExtensionTimedOut() {
 		try (DefaultRedlock redlock = new RedlockAssembler().nodes(new InMemoryNodes(System::nanoTime).newNodes())
 			.build()) {
 			SimpleLock lock = new RedlockLockProvider(redlock)

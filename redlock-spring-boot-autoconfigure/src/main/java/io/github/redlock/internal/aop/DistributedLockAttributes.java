@@ -68,7 +68,7 @@ public record DistributedLockAttributes(MethodDescription locked, ResultKind kin
 		String value = String.valueOf(ResourceName.of(this.permits.value(invocation, beanFactory)));
 		Optional<Violation> violation = checkPermits(value);
 		if (violation.isPresent()) {
-			throw this.permits.unusable(value + ", which " + violation.get().why(), null);
+			throw this.permits.unusable(value + ", which " + violation.get().problem(), null);
 		}
 		return options.toBuilder().permits(Integer.parseInt(value)).build();
 	}

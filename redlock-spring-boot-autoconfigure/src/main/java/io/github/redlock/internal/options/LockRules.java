@@ -65,15 +65,15 @@ public final class LockRules {
 						"Use the default of 0.01 unless your clocks drift more");
 	}
 
-	public static Optional<Violation> extendAfter(double share) {
-		return (share > 0 && share <= MAX_EXTEND_AFTER) ? Optional.empty()
-				: violation("is not above 0 and at most " + MAX_EXTEND_AFTER,
+	public static Optional<Violation> extendAfter(double fraction) {
+		return (fraction > 0 && fraction <= MAX_EXTEND_AFTER) ? Optional.empty()
+				: violation("must be greater than 0 and at most " + MAX_EXTEND_AFTER,
 						"Use the default of one third, which leaves two thirds of the TTL for retries");
 	}
 
 	public static Optional<Violation> holdAtLeast(Duration holdAtLeast) {
-		String remedy = "Use a duration such as 30s, or omit it";
-		return notNegative(holdAtLeast, remedy).or(() -> atMost(Redlock.MAX_TTL, holdAtLeast, remedy));
+		String action = "Use a duration such as 30s, or omit it";
+		return notNegative(holdAtLeast, action).or(() -> atMost(Redlock.MAX_TTL, holdAtLeast, action));
 	}
 
 	public static Optional<Violation> maxHold(Duration maxHold) {
@@ -100,14 +100,14 @@ public final class LockRules {
 	}
 
 	public static Optional<Violation> timeout(Duration timeout) {
-		String remedy = "Use a duration such as 200ms";
-		return (timeout.compareTo(SHORTEST_TIMEOUT) < 0) ? violation("is less than a millisecond", remedy)
-				: atMost(LONGEST_TIMEOUT, timeout, remedy);
+		String action = "Use a duration such as 200ms";
+		return (timeout.compareTo(SHORTEST_TIMEOUT) < 0) ? violation("is less than a millisecond", action)
+				: atMost(LONGEST_TIMEOUT, timeout, action);
 	}
 
 	public static Optional<Violation> restartQuarantine(Duration quarantine) {
-		String remedy = "Use the longest TTL, or zero to disable the quarantine";
-		return notNegative(quarantine, remedy).or(() -> atMost(Redlock.MAX_TTL, quarantine, remedy));
+		String action = "Use the longest TTL, or zero to disable the quarantine";
+		return notNegative(quarantine, action).or(() -> atMost(Redlock.MAX_TTL, quarantine, action));
 	}
 
 	/**
@@ -116,7 +116,8 @@ public final class LockRules {
 	public static Optional<Violation> keyPrefix(String prefix) {
 		int open = prefix.indexOf('{');
 		if (open >= 0 && prefix.indexOf('}', open) <= open + 1) {
-			return violation("has a { without a hash tag in braces", "Close the brace, as in {app}:, or remove it");
+			return violation("contains a { that does not start a valid hash tag",
+					"Close the brace, as in {app}:, or remove it");
 		}
 		return isText(prefix) ? Optional.empty()
 				: violation("contains an unpaired surrogate and cannot be encoded in UTF-8", "Use plain text");
@@ -157,7 +158,7 @@ public final class LockRules {
 	 * @param <T> the type of the value
 	 * @return the value
 	 * @throws IllegalArgumentException if the value violates the rule
-	 * @throws NullPointerException if it is {@code null}, with its name
+	 * @throws NullPointerException if the value is {@code null}
 	 */
 	public static <T> T require(String name, T value, Function<? super T, Optional<Violation>> rule) {
 		Objects.requireNonNull(value, () -> name + " must not be null");
@@ -196,26 +197,26 @@ public final class LockRules {
 				: (seconds % 3600 == 0) ? duration.toHours() + "h" : duration.toMinutes() + "m";
 	}
 
-	private static Optional<Violation> notNegative(Duration value, String remedy) {
-		return value.isNegative() ? violation("is negative", remedy) : Optional.empty();
+	private static Optional<Violation> notNegative(Duration value, String action) {
+		return value.isNegative() ? violation("is negative", action) : Optional.empty();
 	}
 
-	private static Optional<Violation> atMost(Duration longest, Duration value, String remedy) {
-		return (value.compareTo(longest) > 0) ? violation("is longer than " + format(longest), remedy)
+	private static Optional<Violation> atMost(Duration longest, Duration value, String action) {
+		return (value.compareTo(longest) > 0) ? violation("is longer than " + format(longest), action)
 				: Optional.empty();
 	}
 
-	private static Optional<Violation> violation(String why, String remedy) {
-		return Optional.of(new Violation(why, remedy));
+	private static Optional<Violation> violation(String problem, String action) {
+		return Optional.of(new Violation(problem, action));
 	}
 
 	/**
 	 * A violated rule.
 	 *
-	 * @param why a phrase that follows name and value, such as "is negative"
-	 * @param remedy the fix, as a sentence without a period
+	 * @param problem a phrase that follows name and value, such as "is negative"
+	 * @param action the fix, as a sentence without a period
 	 */
-	public record Violation(String why, String remedy) {
+	public record Violation(String problem, String action) {
 
 		/**
 		 * Create the exception for an invalid argument.
@@ -224,8 +225,8 @@ public final class LockRules {
 		 * @return an exception whose message contains the name, the value and the fix
 		 */
 		public IllegalArgumentException exception(String name, @Nullable Object value) {
-			return new IllegalArgumentException(name + " = " + format(value) + " " + this.why + "; "
-					+ this.remedy.substring(0, 1).toLowerCase(Locale.ROOT) + this.remedy.substring(1));
+			return new IllegalArgumentException(name + " = " + format(value) + " " + this.problem + "; "
+					+ this.action.substring(0, 1).toLowerCase(Locale.ROOT) + this.action.substring(1));
 		}
 
 	}

@@ -54,7 +54,7 @@ public record MethodDescription(Method method, boolean scheduled) {
 	 */
 	public <T> void require(String attribute, T value, Function<T, Optional<Violation>> rule) {
 		rule.apply(value).ifPresent((violation) -> {
-			throw invalid(attribute, value, violation.why(), violation.remedy());
+			throw invalid(attribute, value, violation.problem(), violation.action());
 		});
 	}
 

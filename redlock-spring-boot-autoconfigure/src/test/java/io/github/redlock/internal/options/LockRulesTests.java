@@ -1,10 +1,11 @@
-package io.github.redlock;
+package io.github.redlock.internal.options;
 
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-import io.github.redlock.internal.options.LockRules;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
 import io.github.redlock.internal.options.LockRules.Violation;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-/** Each rule at its bounds. */
+/** Tests for {@link LockRules}. */
 class LockRulesTests {
 
 	private static final String RESERVED = "begins with fence:{ or lock-queue:{, which are reserved for internal keys";
@@ -46,9 +47,9 @@ class LockRulesTests {
 				arguments(LockRules.driftFactor(-0.001), "is not between 0 and 0.5"),
 				arguments(LockRules.driftFactor(Double.NaN), "is not between 0 and 0.5"),
 				arguments(LockRules.extendAfter(0.001), null), arguments(LockRules.extendAfter(0.9), null),
-				arguments(LockRules.extendAfter(0), "is not above 0 and at most 0.9"),
-				arguments(LockRules.extendAfter(0.901), "is not above 0 and at most 0.9"),
-				arguments(LockRules.extendAfter(Double.NaN), "is not above 0 and at most 0.9"),
+				arguments(LockRules.extendAfter(0), "must be greater than 0 and at most 0.9"),
+				arguments(LockRules.extendAfter(0.901), "must be greater than 0 and at most 0.9"),
+				arguments(LockRules.extendAfter(Double.NaN), "must be greater than 0 and at most 0.9"),
 				arguments(LockRules.holdAtLeast(Duration.ZERO), null),
 				arguments(LockRules.holdAtLeast(nanos(-1)), "is negative"),
 				arguments(LockRules.holdAtLeast(Redlock.MAX_TTL), null),
@@ -64,8 +65,8 @@ class LockRulesTests {
 				arguments(LockRules.timeout(Duration.ofDays(1).plusNanos(1)), "is longer than 1d"),
 				arguments(LockRules.keyPrefix(""), null), arguments(LockRules.keyPrefix("{app}:"), null),
 				arguments(LockRules.keyPrefix("a}:"), null),
-				arguments(LockRules.keyPrefix("a{b"), "has a { without a hash tag in braces"),
-				arguments(LockRules.keyPrefix("a{}{b}"), "has a { without a hash tag in braces"),
+				arguments(LockRules.keyPrefix("a{b"), "contains a { that does not start a valid hash tag"),
+				arguments(LockRules.keyPrefix("a{}{b}"), "contains a { that does not start a valid hash tag"),
 				arguments(LockRules.keyPrefix("\ud800"),
 						"contains an unpaired surrogate and cannot be encoded in UTF-8"),
 				arguments(LockRules.resource("a b"), null), arguments(LockRules.resource(null), "is null or blank"),
@@ -81,13 +82,13 @@ class LockRulesTests {
 
 	@ParameterizedTest
 	@MethodSource("values")
-	void ruleHoldsAtItsBounds(Optional<Violation> violation, String why) {
-		assertThat(violation.map(Violation::why)).isEqualTo(Optional.ofNullable(why));
-		violation.ifPresent((each) -> assertThat(each.remedy()).isNotBlank().doesNotEndWith("."));
+	void validatesBoundaryValues(Optional<Violation> violation, String problem) {
+		assertThat(violation.map(Violation::problem)).isEqualTo(Optional.ofNullable(problem));
+		violation.ifPresent((each) -> assertThat(each.action()).isNotBlank().doesNotEndWith("."));
 	}
 
 	@Test
-	void exceptionNamesArgumentValueAndRemedy() {
+	void exceptionNamesArgumentValueAndFix() {
 		assertThatIllegalArgumentException().isThrownBy(() -> LockRules.require("ttl", Duration.ZERO, LockRules::ttl))
 			.withMessage("ttl = 0s is not positive; use a TTL such as 30s");
 		assertThatIllegalArgumentException()
