@@ -174,8 +174,9 @@ public interface LockHandle extends AutoCloseable {
 	 * no longer extended, and it outlives this process.
 	 * <p>
 	 * This handle becomes invalid at the start of the call. That is not a loss:
-	 * afterward, {@link #close()} and {@link #release()} do nothing. Blocks until a
-	 * quorum has confirmed, for at most one command timeout, and ignores interrupts.
+	 * afterward, {@link #close()} and {@link #release()} do nothing. Blocks until all
+	 * available nodes have responded, for at most one command timeout, and ignores
+	 * interrupts.
 	 * @return a URL-safe reference of at most 4096 characters. Treat it as a secret,
 	 * because it is sufficient to take over the lock. It contains the resource names,
 	 * encoded but not encrypted

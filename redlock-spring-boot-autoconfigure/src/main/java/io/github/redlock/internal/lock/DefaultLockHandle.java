@@ -377,7 +377,7 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 			this.client.active().keyListener.keysRemain(keep, true);
 			this.renewal.stop();
 		}
-		VotingRound round = ValueSwap.run(this.nodes, this.votes.lease, LockReference.valueOf(reference), keep);
+		VotingRound round = ValueSwap.run(this.nodes, this.votes.lease, LockReference.valueOf(reference), keep, true);
 		if (!round.isWon()) {
 			endAsLost("no quorum of nodes confirmed that it was detached (" + round + ")", round.lastError(), true);
 			throw ended();

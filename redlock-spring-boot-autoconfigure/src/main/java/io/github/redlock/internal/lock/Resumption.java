@@ -38,7 +38,7 @@ final class Resumption {
 		Lease detached = new Lease(request, this.nodes.time.nanoTime(), this.nodes.guards.size());
 		Arrays.fill(detached.keys, Lease.Keys.REQUESTED);
 		long heldMicros = Math.max(this.nodes.time.wallClockMicros() - this.reference.acquiredAtMicros(), 0);
-		VotingRound round = ValueSwap.run(this.nodes, detached, this.client.values().get(), ttl);
+		VotingRound round = ValueSwap.run(this.nodes, detached, this.client.values().get(), ttl, false);
 		if (!round.isWon()) {
 			throw explain(round);
 		}

@@ -25,21 +25,27 @@ final class ValueSwap implements VotingRound.Owner {
 
 	private final Lease previous;
 
+	private final boolean awaitAll;
+
 	private final CompletableFuture<VotingRound> settled = new CompletableFuture<>();
 
-	private ValueSwap(NodeGroup nodes, Lease previous) {
+	private ValueSwap(NodeGroup nodes, Lease previous, boolean awaitAll) {
 		this.nodes = nodes;
 		this.previous = previous;
+		this.awaitAll = awaitAll;
 	}
 
 	/**
-	 * ValueSwap the value and wait for the outcome, regardless of interrupts. If the swap
+	 * Swap the value and wait for the outcome, regardless of interrupts. If the swap
 	 * fails, the new value is released, and the previous value stays on the nodes that
 	 * still have it.
+	 * @param awaitAll whether to wait for every node instead of a quorum. If another
+	 * client could overtake this swap on a slow node, that node would keep the new value
+	 * for a TTL
 	 * @return the round, whose lease has the new value
 	 */
-	static VotingRound run(NodeGroup nodes, Lease previous, String value, Duration ttl) {
-		ValueSwap swap = new ValueSwap(nodes, previous);
+	static VotingRound run(NodeGroup nodes, Lease previous, String value, Duration ttl, boolean awaitAll) {
+		ValueSwap swap = new ValueSwap(nodes, previous, awaitAll);
 		LockRequest request = previous.request.swappedFor(value, ttl);
 		Lease lease = new Lease(request, nodes.time.nanoTime(), nodes.guards.size());
 		nodes.sendToAll(nodes.open(LockCommand.SWAP, request, lease, swap));
@@ -57,7 +63,7 @@ final class ValueSwap implements VotingRound.Owner {
 		if (round.isComplete() && round.isWon()) {
 			this.nodes.releaseInBackground(this.previous);
 		}
-		if (round.isSettled()) {
+		if (this.awaitAll ? round.isComplete() : round.isSettled()) {
 			this.settled.complete(round);
 		}
 	}

@@ -144,6 +144,15 @@ class DetachTests {
 	}
 
 	@Test
+	void immediateResumeCannotOvertakeDetachOnSlowNode() {
+		LockHandle lock = this.first.acquire(A, RENEWED.withTtl(TTL));
+		advance(5);
+		this.cluster.node(2).latency(Duration.ofMillis(50), Duration.ZERO);
+		String reference = lock.detach();
+		assertThat(this.cluster.holding("a", LockReference.valueOf(reference))).isEqualTo(3);
+	}
+
+	@Test
 	void nodeThatMissedTheResumeIsCleanedUpAndHealed() {
 		String reference = detached(RENEWED);
 		this.cluster.node(2).refuse(true);
