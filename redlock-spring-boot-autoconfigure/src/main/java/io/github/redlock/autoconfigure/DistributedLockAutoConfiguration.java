@@ -56,7 +56,7 @@ public final class DistributedLockAutoConfiguration {
 		return advisor;
 	}
 
-	@Bean
+	@Bean(autowireCandidate = false)
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 	static TransactionGuard distributedLockTransactionGuard() {
 		return new TransactionGuard();

@@ -169,7 +169,10 @@ final class LockedCall {
 			LockClaim claim = this.declared.get(i);
 			for (Hold hold : this.holds) {
 				if (hold.claim().equals(claim)) {
-					top = new HeldLock(claim.redlock(), hold.locks().get(0), claim.onLost() != LockLossPolicy.LOG, top);
+					for (int j = hold.locks().size() - 1; j >= 0; j--) {
+						top = new HeldLock(claim.redlock(), hold.locks().get(j), claim.onLost() != LockLossPolicy.LOG,
+								top);
+					}
 				}
 			}
 		}

@@ -1,9 +1,12 @@
 package io.github.redlock.internal.aop;
 
+import java.util.List;
+
 import io.github.redlock.LockHandle;
 import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.internal.scope.HeldLock;
 import io.github.redlock.internal.scope.ThreadHold;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -13,10 +16,11 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * so that the next holder sees the committed data. Later blocking calls on the thread
  * reenter the lock.
  *
- * @param hold the hold of the method
- * @param onLost whether a loss prevents the commit
+ * @param hold the hold to end, or {@code null} if an earlier call keeps the locks
+ * @param required the locks whose loss prevents the commit
  */
-record TransactionBoundLock(ThreadHold hold, LockLossPolicy onLost) implements TransactionSynchronization {
+record TransactionBoundLock(@Nullable ThreadHold hold,
+		List<LockHandle> required) implements TransactionSynchronization {
 
 	/**
 	 * Pass a hold to the transaction of the current thread.
@@ -24,17 +28,21 @@ record TransactionBoundLock(ThreadHold hold, LockLossPolicy onLost) implements T
 	 */
 	static boolean keep(ThreadHold hold, LockLossPolicy onLost) {
 		if (!TransactionSynchronizationManager.isActualTransactionActive()
-				|| !TransactionSynchronizationManager.isSynchronizationActive() || !hold.keep()) {
+				|| !TransactionSynchronizationManager.isSynchronizationActive()) {
 			return false;
 		}
-		TransactionSynchronizationManager.registerSynchronization(new TransactionBoundLock(hold, onLost));
-		return true;
+		// The earlier call may have had another transaction or loss policy, so every call
+		// registers a check. Equal synchronizations are stored only once.
+		boolean kept = hold.keep();
+		TransactionSynchronizationManager.registerSynchronization(new TransactionBoundLock(kept ? hold : null,
+				(onLost != LockLossPolicy.LOG) ? hold.locks() : List.of()));
+		return kept;
 	}
 
 	@Override
 	public void beforeCommit(boolean readOnly) {
-		for (LockHandle lock : this.hold.locks()) {
-			if (this.onLost != LockLossPolicy.LOG && HeldLock.isLost(lock)) {
+		for (LockHandle lock : this.required) {
+			if (HeldLock.isLost(lock)) {
 				throw HeldLock.loss(lock);
 			}
 		}
@@ -42,8 +50,10 @@ record TransactionBoundLock(ThreadHold hold, LockLossPolicy onLost) implements T
 
 	@Override
 	public void afterCompletion(int status) {
-		// The transaction has completed, so a failure is only logged and published.
-		this.hold.exit(HeldLock::release);
+		if (this.hold != null) {
+			// The transaction has completed, so a failure is only logged and published.
+			this.hold.exit(HeldLock::release);
+		}
 	}
 
 }

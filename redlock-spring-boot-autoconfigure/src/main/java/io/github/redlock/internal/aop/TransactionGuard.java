@@ -16,8 +16,9 @@ import reactor.core.publisher.Mono;
 
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
+import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
-import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.NoTransactionException;
@@ -40,14 +41,22 @@ import org.springframework.transaction.reactive.TransactionSynchronizationManage
  * managers, whose listeners cannot access the Reactor context. The advice is inserted
  * into existing proxies because no order value sorts after the default transaction order.
  */
-public final class TransactionGuard
-		implements BeanPostProcessor, TransactionExecutionListener, MethodInterceptor, Serializable {
+public final class TransactionGuard implements SmartInstantiationAwareBeanPostProcessor, TransactionExecutionListener,
+		MethodInterceptor, Serializable {
 
 	private static final long serialVersionUID = 1L;
 
 	@Override
+	public Object getEarlyBeanReference(Object bean, String beanName) {
+		// In a circular reference, this is the only callback that receives the proxy.
+		return (bean instanceof Advised) ? postProcessAfterInitialization(bean, beanName) : bean;
+	}
+
+	@Override
 	public Object postProcessAfterInitialization(Object bean, String beanName) {
-		if (bean instanceof PlatformTransactionManager && bean instanceof ConfigurableTransactionManager manager) {
+		// The target of a scoped proxy is post-processed when its scope creates it.
+		if (bean instanceof PlatformTransactionManager && bean instanceof ConfigurableTransactionManager manager
+				&& !(bean instanceof ScopedObject)) {
 			// The existing collection may be unmodifiable.
 			List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
 			listeners.add(this);
@@ -69,6 +78,9 @@ public final class TransactionGuard
 		findLoss(HeldLock.current()).ifPresent((loss) -> {
 			throw loss;
 		});
+		if (HeldLock.current() != null && transaction.isNewTransaction() && !transaction.isReadOnly()) {
+			Commit.register();
+		}
 	}
 
 	@Override
@@ -123,6 +135,31 @@ public final class TransactionGuard
 				lock.markCommitted();
 			}
 		}
+	}
+
+	/**
+	 * Records a commit before the application's after-commit callbacks, which run earlier
+	 * than transaction listeners.
+	 */
+	private record Commit() implements org.springframework.transaction.support.TransactionSynchronization {
+
+		static void register() {
+			if (org.springframework.transaction.support.TransactionSynchronizationManager.isSynchronizationActive()) {
+				org.springframework.transaction.support.TransactionSynchronizationManager
+					.registerSynchronization(new Commit());
+			}
+		}
+
+		@Override
+		public int getOrder() {
+			return HIGHEST_PRECEDENCE;
+		}
+
+		@Override
+		public void afterCommit() {
+			markCommitted(HeldLock.current());
+		}
+
 	}
 
 	/**

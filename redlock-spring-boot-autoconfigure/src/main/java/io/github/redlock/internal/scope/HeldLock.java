@@ -147,8 +147,11 @@ public final class HeldLock {
 				throw upgrade(lock, options, false);
 			}
 			if (!lock.isValid()) {
-				throw new LockLostException(lock.resources(), "Cannot reenter the lock on " + lock.resources()
-						+ " because it was lost or released; the nested call was not run", findLoss(lock));
+				LockLostException loss = findLoss(lock);
+				throw new LockLostException(lock.resources(),
+						"Cannot reenter the lock on " + lock.resources()
+								+ " because it was lost or released; the nested call was not run",
+						loss, loss != null && loss.isCommitted());
 			}
 		}
 	}

@@ -4,8 +4,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
+import javax.sql.DataSource;
+
+import io.github.redlock.CurrentLock;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockMode;
 import io.github.redlock.Redlock;
@@ -21,11 +25,15 @@ import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Scope;
+import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
@@ -33,6 +41,7 @@ import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
@@ -41,6 +50,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.reactive.AbstractReactiveTransactionManager;
 import org.springframework.transaction.reactive.GenericReactiveTransaction;
 import org.springframework.transaction.reactive.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.function.ThrowingConsumer;
 
@@ -275,6 +285,115 @@ class TransactionGuardTests {
 		assertThat(rows()).isOne();
 	}
 
+	@Test
+	void rollsBackAnInnerTransactionThatReenteredTheLockOfAnOuterTransaction() {
+		TransactionTemplate inner = new TransactionTemplate(this.manager);
+		inner.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+		run(this.manager, (bean) -> assertRolledBack(() -> bean.transaction(() -> {
+			bean.locked(this::write);
+			inner.executeWithoutResult((status) -> {
+				bean.locked(this::write);
+				lose();
+			});
+		})));
+	}
+
+	@Test
+	void rollsBackTheCallersTransactionIfOnlyTheFirstCallToleratesALoss() {
+		run(this.manager, (bean) -> assertRolledBack(() -> bean.transaction(() -> {
+			bean.logged(this::write);
+			bean.locked(this::write);
+			lose();
+		})));
+	}
+
+	@Test
+	void reportsTheCommitIfALostLockIsReentered() {
+		run(this.manager,
+				(bean) -> assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> bean.locked(() -> {
+					bean.transaction(this::write);
+					lose();
+					bean.locked(this::write);
+				})).matches(LockLostException::isCommitted));
+		assertThat(rows()).isOne();
+	}
+
+	@Test
+	void reportsTheCommitToAnAfterCommitCallback() {
+		TransactionSynchronization callback = new TransactionSynchronization() {
+
+			@Override
+			public void afterCommit() {
+				lose();
+				CurrentLock.get().ensureValid();
+			}
+
+		};
+		run(this.manager, (bean) -> assertThatExceptionOfType(LockLostException.class)
+			.isThrownBy(() -> bean.lockedTransaction(() -> {
+				write();
+				org.springframework.transaction.support.TransactionSynchronizationManager
+					.registerSynchronization(callback);
+			}))
+			.matches(LockLostException::isCommitted));
+		assertThat(rows()).isOne();
+	}
+
+	@Test
+	void exposesAllLocksThatACallReentersFromTheCallersTransaction() {
+		run(this.manager, (bean) -> bean.transaction(() -> {
+			bean.locked(this::write);
+			bean.lockedKeys(List.of("b"), this::write);
+			bean.lockedKeys(List.of("a", "b"), () -> CurrentLock.assertLocked("a", "b"));
+		}));
+	}
+
+	@Test
+	void rollsBackAReactiveTransactionOfABeanWithACircularReference() {
+		this.runner.withUserConfiguration(TransactionManagement.class)
+			.withAllowCircularReferences(true)
+			.withBean(ReactiveManager.class, () -> new ReactiveManager())
+			.withBean(SelfInjectedService.class)
+			.run((context) -> loss(context.getBean(SelfInjectedService.class).lockedMono(this::lose)));
+		assertThat(this.trace).containsExactly("rollback");
+	}
+
+	@Test
+	void doesNotResolveAScopedTransactionManagerAtStartup() {
+		this.runner.withUserConfiguration(ScopedManager.class)
+			.run((context) -> assertThat(context.getBean("transactionManager"))
+				.isInstanceOf(PlatformTransactionManager.class));
+	}
+
+	@Test
+	void isNotInjectedIntoApplicationBeans() {
+		this.runner.withBean(ListenerClient.class)
+			.run((context) -> assertThat(context.getBean(ListenerClient.class).listener()).isEmpty());
+	}
+
+	record ListenerClient(Optional<TransactionExecutionListener> listener) {
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	static class ScopedManager {
+
+		@Bean
+		@Scope(scopeName = "tenant", proxyMode = ScopedProxyMode.INTERFACES)
+		DataSourceTransactionManager transactionManager(DataSource dataSource) {
+			return new DataSourceTransactionManager(dataSource);
+		}
+
+	}
+
+	static class SelfInjectedService extends Service {
+
+		@Autowired
+		void setSelf(Service self) {
+			assertThat(self).isNotSameAs(this);
+		}
+
+	}
+
 	@Configuration(proxyBeanMethods = false)
 	@EnableTransactionManagement
 	static class TransactionManagement {
@@ -285,6 +404,11 @@ class TransactionGuardTests {
 
 		@DistributedLock("a")
 		public void locked(Runnable body) {
+			body.run();
+		}
+
+		@DistributedLock("#keys")
+		public void lockedKeys(List<String> keys, Runnable body) {
 			body.run();
 		}
 
