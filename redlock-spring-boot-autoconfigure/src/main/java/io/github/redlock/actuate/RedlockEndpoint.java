@@ -68,11 +68,11 @@ public final class RedlockEndpoint {
 	}
 
 	/**
-	 * Look up who holds a resource, across all instances.
+	 * Look up the holders of a resource across all instances.
 	 * @param set the name of the node set
 	 * @param resource the exact resource name
-	 * @return the quorum's result and the state of each Redis node, or {@code null} (not
-	 * found) if there is no such set
+	 * @return the lock as reported by a quorum and the state of each Redis node, or
+	 * {@code null} (not found) if there is no such set
 	 */
 	@ReadOperation
 	public @Nullable LocksDescription resource(@Selector String set, String resource) {
@@ -81,10 +81,11 @@ public final class RedlockEndpoint {
 	}
 
 	/**
-	 * Find up to 1,000 locks by name prefix, across all instances.
+	 * Find up to 1,000 locks by resource prefix across all instances.
 	 * @param set the name of the node set
 	 * @param view must be {@code locks}
-	 * @param prefix the literal beginning of the resource names, or empty for all locks
+	 * @param prefix the literal prefix of the resource names, or an empty string for all
+	 * locks
 	 * @return the locks, or {@code null} (not found) if there is no such set or view
 	 */
 	@ReadOperation
@@ -142,7 +143,7 @@ public final class RedlockEndpoint {
 		/** All instances use this node list, and the next change may begin. */
 		READY,
 
-		/** The previous change has not finished, or too few nodes respond. */
+		/** The previous change has not finished, or too few nodes are available. */
 		BLOCKED
 
 	}
@@ -168,7 +169,7 @@ public final class RedlockEndpoint {
 	 * 
 	 * @param quorum the number of nodes required for a quorum
 	 * @param availableNodes the number of available nodes
-	 * @param conflict describes an incompatible node list of another instance, or
+	 * @param conflict a description of another instance's incompatible node list, or
 	 * {@code null}
 	 * @param nextChange whether the node list may be changed now
 	 * @param nextChangeBlockedBy the reason why a change is blocked, or {@code null}
@@ -264,15 +265,15 @@ public final class RedlockEndpoint {
 	}
 
 	/**
-	 * A lock that any instance holds; see {@link LockInfo}.
+	 * A lock that is held by any instance, as described by {@link LockInfo}.
 	 *
 	 * @param resource the resource name
 	 * @param mode the lock mode
 	 * @param permits the number of semaphore permits in use
 	 * @param holders the number of holders
-	 * @param owners the known owners
+	 * @param owners the owner labels of the holders, if known
 	 * @param remainingMillis the remaining TTL, or {@code null} if there is none
-	 * @param waiters the number of callers in the queue on the nodes
+	 * @param waiters the number of callers in the wait queue on the nodes
 	 */
 	public record LockInfoDescription(String resource, LockMode mode, int permits, int holders, List<String> owners,
 			@Nullable Long remainingMillis, int waiters) {

@@ -23,14 +23,17 @@ import io.github.redlock.internal.lock.DefaultRedlock;
  */
 public record RedlockHealth(boolean up, Map<String, Object> details) {
 
-	/** A safety net only: a silent node already fails after the command timeout. */
+	/**
+	 * An upper bound that is not normally reached, because an unresponsive node fails
+	 * after the command timeout.
+	 */
 	private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
 
 	private static final double NANOS_PER_MILLI = 1_000_000;
 
 	/**
-	 * Probe each available node once and report the result. Blocks for about one command
-	 * timeout at most.
+	 * Probe each available node once and report the result. This method blocks for up to
+	 * approximately one command timeout.
 	 * @param redlock the instance to check; a proxy or a custom implementation is not
 	 * probed, and its {@link Redlock#status() status} is reported instead
 	 * @return the current health

@@ -7,7 +7,7 @@ import org.springframework.boot.docker.compose.service.connection.DockerComposeC
 import org.springframework.boot.docker.compose.service.connection.DockerComposeConnectionSource;
 
 /**
- * Makes a node of each service of Docker Compose that has the label
+ * Creates a node for each Docker Compose service that has the label
  * {@code org.springframework.boot.service-connection: redlock}.
  */
 final class ComposeNodeFactory extends DockerComposeConnectionDetailsFactory<ServiceConnectionDetails> {
@@ -22,8 +22,8 @@ final class ComposeNodeFactory extends DockerComposeConnectionDetailsFactory<Ser
 	}
 
 	/**
-	 * It has the name of its container, which is unique also where one service is started
-	 * several times.
+	 * A node that is named after its container. Unlike the service name, the container
+	 * name is unique even if the service has several replicas.
 	 */
 	private static final class ComposeNode extends DockerComposeConnectionDetails implements ServiceConnectionDetails {
 

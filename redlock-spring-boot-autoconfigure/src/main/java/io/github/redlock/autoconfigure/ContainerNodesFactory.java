@@ -15,13 +15,13 @@ import org.springframework.boot.testcontainers.service.connection.ContainerConne
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
 
 /**
- * Makes the nodes of all containers that are a {@code @ServiceConnection} with the name
- * {@code redlock}, or one of the type {@link RedlockConnectionDetails} alone.
+ * Creates a node for each {@code @ServiceConnection} container that is named
+ * {@code redlock} or is restricted to the type {@link RedlockConnectionDetails}.
  * <p>
- * Spring Boot asks for the details of one container after the other and registers the
- * first ones of a type only, before any bean is made. So the factory, of which each
- * context or test class has its own, answers with the same details always: they know all
- * containers by the time when they are used.
+ * Spring Boot requests the connection details of each container in turn, but registers
+ * only the first result of each type. This factory therefore always returns the same
+ * object, which has collected all containers by the time it is used. Each context or test
+ * class has its own factory.
  */
 final class ContainerNodesFactory extends ContainerConnectionDetailsFactory<Container<?>, ServiceConnectionDetails> {
 
@@ -32,7 +32,8 @@ final class ContainerNodesFactory extends ContainerConnectionDetailsFactory<Cont
 	}
 
 	/**
-	 * A source that would also do for details of any type is not meant for locks.
+	 * Accept a source with another name only if it is explicitly restricted to the
+	 * Redlock connection details.
 	 */
 	@Override
 	protected boolean sourceAccepts(ContainerConnectionSource<Container<?>> source, Class<?> requiredContainerType,
@@ -49,15 +50,15 @@ final class ContainerNodesFactory extends ContainerConnectionDetailsFactory<Cont
 	}
 
 	/**
-	 * The nodes in the order in which their containers were found, which is the order of
-	 * their declaration.
+	 * The nodes of all containers, in declaration order.
 	 */
 	private static final class ContainerNodes implements ServiceConnectionDetails, InitializingBean {
 
 		private final Map<ContainerConnectionSource<Container<?>>, ContainerNode> containers = new LinkedHashMap<>();
 
 		/**
-		 * A context that is built again brings the same sources.
+		 * Add a container. Known sources are ignored, because they are passed again when
+		 * a context is recreated.
 		 */
 		private synchronized void add(ContainerConnectionSource<Container<?>> source) {
 			String name = CONNECTION_NAME + "-" + (this.containers.size() + 1);
@@ -79,7 +80,7 @@ final class ContainerNodesFactory extends ContainerConnectionDetailsFactory<Cont
 	}
 
 	/**
-	 * One of the nodes. It is used under the monitor of the set.
+	 * The node of one container. Access is guarded by the {@link ContainerNodes} monitor.
 	 */
 	private static final class ContainerNode extends ContainerConnectionDetails<Container<?>> {
 
@@ -102,9 +103,10 @@ final class ContainerNodesFactory extends ContainerConnectionDetailsFactory<Cont
 		}
 
 		/**
-		 * Starts the container when it is first asked. One that a test stops later stays
-		 * so, as a node that has failed; when the test starts it again, its port is
-		 * another one.
+		 * Return the node, starting the container on the first call. A container that a
+		 * test stops is not restarted, so that tests can simulate a node failure. The
+		 * address is read on each call, because the mapped port changes if the test
+		 * restarts the container.
 		 */
 		private Node node() {
 			if (this.started == null) {

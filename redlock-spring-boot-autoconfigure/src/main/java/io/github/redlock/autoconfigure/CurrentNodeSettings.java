@@ -15,12 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the connection details say of each node at the moment when a connection to it is
- * opened. Which nodes there are was decided at start-up: votes are counted from them. A
- * node that the details do not name any more, or cannot be asked for, keeps the settings
- * that were last known.
- * <p>
- * Thread-safe.
+ * Reads the settings of a node from the connection details each time a connection is
+ * opened. The list of nodes is fixed at startup, because the quorum depends on it. A node
+ * keeps its last known settings if it is no longer listed or if the details cannot be
+ * read. This class is thread-safe.
  */
 final class CurrentNodeSettings {
 
@@ -34,15 +32,11 @@ final class CurrentNodeSettings {
 
 	private final Map<String, Node> known = new ConcurrentHashMap<>();
 
-	/** The last problem that was warned of, until there is none or another one. */
+	/**
+	 * The most recently logged problem, which is not logged again for each connection.
+	 */
 	private final AtomicReference<@Nullable String> problem = new AtomicReference<>();
 
-	/**
-	 * Begin with what the details said at start-up.
-	 * @param property where the nodes are listed
-	 * @param connectionDetails asked for each connection
-	 * @param nodes checked, each with a name of its own
-	 */
 	CurrentNodeSettings(String property, RedlockConnectionDetails connectionDetails, List<Node> nodes) {
 		this.property = property;
 		this.connectionDetails = connectionDetails;
@@ -51,15 +45,14 @@ final class CurrentNodeSettings {
 	}
 
 	/**
-	 * What a connection is opened with now.
-	 * @param name the name of a node that the details named at start-up
+	 * Return the current settings of a node that was listed at startup.
 	 */
 	Node get(String name) {
 		Node last = Objects.requireNonNull(this.known.get(name), name);
 		Node current = current(last);
 		if (current.database() != last.database() || (current.sslBundle() == null) != (last.sslBundle() == null)) {
-			throw new IllegalStateException("The database or the use of TLS has changed for node " + name
-					+ "; restart the application to apply this change");
+			throw new IllegalStateException("The database index or TLS setting of node " + name
+					+ " has changed; restart the application to apply this change");
 		}
 		this.known.put(name, current);
 		return current;
@@ -71,27 +64,23 @@ final class CurrentNodeSettings {
 			nodes = this.connectionDetails.getNodes();
 		}
 		catch (RuntimeException ex) {
-			warn("They cannot be asked: " + ex, "Connections are opened with what they said before", ex);
+			warn("Failed to read the connection details of " + this.property + " (" + ex
+					+ "); using the last known settings", ex);
 			return last;
 		}
 		if (names(nodes).equals(this.names)) {
 			this.problem.set(null);
 		}
 		else {
-			warn("They name " + names(nodes) + ", and " + this.names + " at start-up",
-					"Nodes that are gone keep their last settings; restart the application to add or remove nodes",
-					null);
+			warn("The nodes in " + this.property + " changed from " + this.names + " to " + names(nodes)
+					+ ". The original nodes remain in use; restart the application to add or remove nodes", null);
 		}
 		return nodes.stream().filter((node) -> node.name().equals(last.name())).findFirst().orElse(last);
 	}
 
-	/**
-	 * Once, and not for each connection.
-	 */
-	private void warn(String what, String consequence, @Nullable Throwable cause) {
-		if (!what.equals(this.problem.getAndSet(what))) {
-			logger.warn("The connection details of {} have changed in a way that cannot be followed. {}. {}.",
-					this.property, what, consequence, cause);
+	private void warn(String message, @Nullable Throwable cause) {
+		if (!message.equals(this.problem.getAndSet(message))) {
+			logger.warn(message, cause);
 		}
 	}
 

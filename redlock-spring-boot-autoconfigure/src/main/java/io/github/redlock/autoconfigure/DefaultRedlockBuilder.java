@@ -34,8 +34,8 @@ import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
 /**
- * Implementation of {@link Redlock#builder()}. The auto-configuration uses it too, so
- * that nodes are created and checked in one place.
+ * Default implementation of {@link Redlock.Builder}. The auto-configuration also uses
+ * this class, so that nodes are created and validated in one place.
  */
 final class DefaultRedlockBuilder implements Redlock.Builder {
 
@@ -205,7 +205,10 @@ final class DefaultRedlockBuilder implements Redlock.Builder {
 		return set.redlock();
 	}
 
-	/** Create the client and wait for the comparison of node lists. */
+	/**
+	 * Create the client and wait until its node list has been compared with the lists of
+	 * the running instances.
+	 */
 	RedlockSet start() {
 		List<Runnable> resources = new ArrayList<>();
 		Runnable close = () -> resources.forEach(Runnable::run);
@@ -240,7 +243,7 @@ final class DefaultRedlockBuilder implements Redlock.Builder {
 
 	/**
 	 * Close the client and fail if two nodes turn out to be the same server within the
-	 * timeout. A duplicate that is detected later is logged and does not vote.
+	 * timeout. A duplicate that is detected later is logged and excluded from the quorum.
 	 */
 	static void checkServers(RedlockSet set, Duration timeout) {
 		Optional.ofNullable(set.nodes()).flatMap((nodes) -> nodes.findSharedServer(timeout)).ifPresent((problem) -> {
@@ -260,8 +263,9 @@ final class DefaultRedlockBuilder implements Redlock.Builder {
 				this.factories.stream().map(Map.Entry::getKey).toList());
 		if (!this.restartQuarantine.isZero()
 				&& configured.stream().anyMatch((node) -> node.topology() instanceof Cluster)) {
-			logger.warn("redlock.restart-quarantine does not apply to the Redis Cluster in {}: its masters grant locks"
-					+ " as soon as they start. Enable persistence with 'appendfsync always'.", this.property);
+			logger
+				.warn("redlock.restart-quarantine does not apply to the Redis Cluster in {}: its primaries grant locks"
+						+ " as soon as they start. Enable persistence with 'appendfsync always'.", this.property);
 		}
 		RedisLockNodes result = new RedisLockNodes(this.keyPrefix, this.restartQuarantine, this.connectTimeout,
 				this.commandTimeout);

@@ -30,8 +30,10 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotationMetadata;
 
 /**
- * Auto-configuration of {@link io.github.redlock.annotation.DistributedLock}. Nothing has
- * to be enabled.
+ * Auto-configuration for
+ * {@link io.github.redlock.annotation.DistributedLock @DistributedLock} support. It
+ * applies whenever a {@link Redlock} bean exists, so no {@code @Enable} annotation is
+ * required.
  *
  * @since 0.1.0
  */
@@ -41,7 +43,7 @@ import org.springframework.core.type.AnnotationMetadata;
 public final class DistributedLockAutoConfiguration {
 
 	/**
-	 * Made by Spring Boot.
+	 * Create a new instance.
 	 */
 	public DistributedLockAutoConfiguration() {
 	}
@@ -64,7 +66,7 @@ public final class DistributedLockAutoConfiguration {
 
 	@Bean
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-	static ProxyValidator distributedLockProxyCheck(Environment environment,
+	static ProxyValidator distributedLockProxyValidator(Environment environment,
 			ConfigurableListableBeanFactory beanFactory) {
 		return new ProxyValidator(beanFactory,
 				annotation(environment).onUnadvisable() == Annotation.OnUnadvisable.FAIL);
@@ -72,36 +74,36 @@ public final class DistributedLockAutoConfiguration {
 
 	@Bean
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-	static DistributedLockValidator distributedLockValidator(DistributedLockAdvisor advisor, ProxyValidator proxyCheck,
-			ConfigurableListableBeanFactory beanFactory) {
-		return new DistributedLockValidator(advisor, beanFactory, proxyCheck, RedlockBuilderCustomizer.class,
+	static DistributedLockValidator distributedLockValidator(DistributedLockAdvisor advisor,
+			ProxyValidator proxyValidator, ConfigurableListableBeanFactory beanFactory) {
+		return new DistributedLockValidator(advisor, beanFactory, proxyValidator, RedlockBuilderCustomizer.class,
 				RedlockListener.class);
 	}
 
 	@Bean
-	static ApplicationListener<ContextRefreshedEvent> distributedLockChildContexts(DistributedLockValidator validator,
-			ApplicationContext context) {
+	static ApplicationListener<ContextRefreshedEvent> distributedLockChildContextListener(
+			DistributedLockValidator validator, ApplicationContext context) {
 		return new ChildContextListener(validator, context);
 	}
 
 	/**
-	 * Bound here instead of taken from the bean of the properties, because an advisor is
-	 * made before ordinary beans.
+	 * Bind the annotation properties directly, because the advisor is created before the
+	 * {@link RedlockProperties} bean.
 	 */
 	private static Annotation annotation(Environment environment) {
 		return Binder.get(environment).bindOrCreate("redlock.annotation", Annotation.class);
 	}
 
 	/**
-	 * An annotation that does nothing is no lock, also in a child context: one that has
-	 * no such auto-configuration is looked at when it has started.
+	 * Validates child contexts that lack this auto-configuration, because their annotated
+	 * methods would otherwise silently run without a lock.
 	 */
 	record ChildContextListener(DistributedLockValidator validator,
-			ApplicationContext own) implements ApplicationListener<ContextRefreshedEvent> {
+			ApplicationContext parent) implements ApplicationListener<ContextRefreshedEvent> {
 
 		@Override
 		public void onApplicationEvent(ContextRefreshedEvent event) {
-			if (!event.getApplicationContext().equals(this.own)
+			if (!event.getApplicationContext().equals(this.parent)
 					&& event.getApplicationContext() instanceof ConfigurableApplicationContext child
 					&& child.getBeanFactory()
 						.getBeanNamesForType(DistributedLockValidator.class, true, false).length == 0) {
@@ -112,8 +114,8 @@ public final class DistributedLockAutoConfiguration {
 	}
 
 	/**
-	 * Makes sure that advisors are applied at all, also where
-	 * {@code spring.aop.auto=false}: an annotation that does nothing is no lock.
+	 * Registers an auto-proxy creator, so that annotated methods are locked even if
+	 * {@code spring.aop.auto} is {@code false}.
 	 */
 	static final class ProxyCreatorRegistrar implements ImportBeanDefinitionRegistrar {
 

@@ -23,27 +23,29 @@ import org.springframework.data.redis.connection.lettuce.LettuceClientConfigurat
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 /**
- * Connections of Lettuce to any kind of node. A class of its own, so that an application
- * without Lettuce never loads it.
+ * Creates Lettuce connection factories. This class is loaded only if Lettuce is in use.
  * <p>
- * A command is refused while there is no connection: Lettuce would keep it and send it
- * later, when nobody waits for the lock any more. Nor does it connect to a server again
- * by itself: one that was restarted has to be looked at before it votes.
+ * Commands are rejected while a node is disconnected, because Lettuce would otherwise
+ * send them after the caller has stopped waiting. Automatic reconnection is disabled,
+ * because a restarted server must be checked before it is used again.
  * <p>
- * To the servers of a cluster, Lettuce connects when a command needs them, and since 7.8
- * it would refuse that very command. So it keeps commands there, for as long as they may
- * take anyway.
+ * Redis Cluster is an exception. Lettuce connects to cluster members on demand and, since
+ * version 7.8, would reject the command that triggers the connection. Cluster commands
+ * are therefore buffered.
  */
 final class LettuceNodeFactory implements AutoCloseable {
 
-	/** How often to ask a cluster who has which slots, besides after each redirection. */
-	private static final Duration REFRESH = Duration.ofSeconds(2);
+	/**
+	 * The interval between topology refreshes, in addition to those triggered by
+	 * redirects.
+	 */
+	private static final Duration TOPOLOGY_REFRESH_INTERVAL = Duration.ofSeconds(2);
 
 	/** Shared by all connections. Its I/O threads run only while a factory exists. */
 	private final ClientResources resources = ClientResources.create();
 
 	/**
-	 * Make a factory that is ready for use. May ask servers; blocks.
+	 * Create and start a factory. This method may block while it contacts the servers.
 	 */
 	RedisConnectionFactory create(Node node, Duration connectTimeout,
 			Consumer<LettuceClientConfigurationBuilder> customizer) {
@@ -67,13 +69,14 @@ final class LettuceNodeFactory implements AutoCloseable {
 	private static ClientOptions options(Node node, Duration connectTimeout) {
 		boolean cluster = node.topology() instanceof Cluster;
 		ClientOptions.Builder options = cluster ? ClusterClientOptions.builder()
-			.topologyRefreshOptions(ClusterTopologyRefreshOptions.builder().enablePeriodicRefresh(REFRESH).build())
+			.topologyRefreshOptions(
+					ClusterTopologyRefreshOptions.builder().enablePeriodicRefresh(TOPOLOGY_REFRESH_INTERVAL).build())
 				: ClientOptions.builder();
 		options
 			.disconnectedBehavior(cluster ? DisconnectedBehavior.ACCEPT_COMMANDS : DisconnectedBehavior.REJECT_COMMANDS)
 			.autoReconnect(cluster)
 			.socketOptions(SocketOptions.builder().connectTimeout(connectTimeout).build())
-			// Lettuce's timer would mistake a process pause for a silent server.
+			// Lettuce's timer would mistake a process pause for an unresponsive server.
 			.timeoutOptions(TimeoutOptions.create());
 		SslBundle bundle = node.sslBundle();
 		if (bundle != null) {

@@ -10,9 +10,9 @@ import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.autoconfigure.RedlockProperties.Credentials;
 
 /**
- * Finds the logins that are given apart from the nodes, by their names. Variables of the
- * environment know neither case nor dashes, so these do not count where no other name is
- * meant.
+ * Matches the entries of {@code redlock.credentials} to nodes by name. Unless there is an
+ * exact match, case, dashes and underscores are ignored, because environment variable
+ * names cannot preserve them.
  */
 final class NodeCredentials {
 
@@ -22,9 +22,9 @@ final class NodeCredentials {
 	}
 
 	/**
-	 * Check that each login is for one node. Which names the nodes of other connection
-	 * details have is not known here.
-	 * @throws RedlockConfigurationException if one is for none, or may be for several
+	 * Check that each entry matches exactly one node that is named in the properties.
+	 * Entries in {@code host:port} form are not checked.
+	 * @throws RedlockConfigurationException if an entry matches no node or several nodes
 	 */
 	static void check(RedlockProperties properties) {
 		List<RedlockProperties.Node> nodes = new ArrayList<>(properties.nodes());
@@ -41,37 +41,38 @@ final class NodeCredentials {
 		if (name.contains(":") || nodes.contains(name)) {
 			return;
 		}
-		List<String> meant = nodes.stream().filter((node) -> isMeant(name, node)).toList();
-		if (meant.isEmpty()) {
+		List<String> candidates = nodes.stream().filter((node) -> matches(name, node)).toList();
+		if (candidates.isEmpty()) {
 			throw new RedlockConfigurationException(
-					"redlock.credentials." + name + " is the name of no node: the nodes with a name are " + nodes + ".",
-					"Give the node that name (redlock.nodes[0].name=" + name + "), or correct it.");
+					"redlock.credentials." + name + " does not match any node. The named nodes are " + nodes + ".",
+					"Correct the name, or assign it to a node, for example with redlock.nodes[0].name=" + name + ".");
 		}
-		if (meant.size() > 1) {
+		if (candidates.size() > 1) {
 			throw new RedlockConfigurationException(
-					"redlock.credentials." + name + " may mean each of the nodes " + meant + ".",
+					"redlock.credentials." + name + " is ambiguous because it matches the nodes " + candidates + ".",
 					"Give these nodes names that differ in more than case, dashes and underscores.");
 		}
 	}
 
 	/**
-	 * The login for a node, empty if there is none: that with exactly its name, or else
-	 * one that is meant.
+	 * Return the credentials for a node, or empty credentials if no entry matches. An
+	 * exact match takes precedence.
 	 */
 	static Credentials find(Map<String, Credentials> credentials, String node) {
 		String name = credentials.containsKey(node) ? node
-				: credentials.keySet().stream().filter((each) -> isMeant(each, node)).findFirst().orElse(node);
+				: credentials.keySet().stream().filter((each) -> matches(each, node)).findFirst().orElse(node);
 		return credentials.getOrDefault(name, NONE);
 	}
 
 	/**
-	 * A node that has been given no name has that of its address, with a colon.
+	 * Determine whether an entry matches a node. A name with a colon is an address, in
+	 * which dashes and underscores are significant.
 	 */
-	private static boolean isMeant(String name, String node) {
-		return name.contains(":") ? name.equalsIgnoreCase(node) : uniform(name).equals(uniform(node));
+	private static boolean matches(String name, String node) {
+		return name.contains(":") ? name.equalsIgnoreCase(node) : normalize(name).equals(normalize(node));
 	}
 
-	private static String uniform(String name) {
+	private static String normalize(String name) {
 		return name.replaceAll("[-_]", "").toLowerCase(Locale.ROOT);
 	}
 

@@ -14,51 +14,53 @@ import org.springframework.util.StringUtils;
 import io.github.redlock.RedlockConfigurationException;
 
 /**
- * Looks where lists of nodes come from. Spring Boot does not merge lists: a single
- * {@code REDLOCK_NODES_0_PASSWORD} in the environment takes the place of the whole list
- * in a file, and three nodes would become one. A list in one line, such as
- * {@code REDLOCK_NODES=localhost:7001}, says what it means.
+ * Detects node lists that are overridden by accident. Spring Boot does not merge lists,
+ * so a single environment variable such as {@code REDLOCK_NODES_0_PASSWORD} replaces the
+ * entire list in a configuration file and can reduce three nodes to one. A
+ * comma-separated list such as {@code REDLOCK_NODES=localhost:7001} is treated as an
+ * intentional override.
  */
 final class NodeListSources {
 
 	/**
-	 * Sources where people set single values. A file of a profile is meant as a whole.
+	 * The property sources that typically override individual values. A list in a
+	 * profile-specific file is assumed to be complete.
 	 */
-	private static final List<String> SINGLE_VALUES = List.of("systemEnvironment", "systemProperties",
+	private static final List<String> OVERRIDE_SOURCES = List.of("systemEnvironment", "systemProperties",
 			"commandLineArgs");
 
 	private NodeListSources() {
 	}
 
 	/**
-	 * Check one list.
-	 * @param property its name
-	 * @throws RedlockConfigurationException if single values hide a longer list
+	 * Check the node list with the given property name.
+	 * @throws RedlockConfigurationException if individual values override a longer list
 	 */
 	static void check(Environment environment, String property) {
 		ConfigurationPropertyName list = ConfigurationPropertyName.adapt(property, '.');
-		int first = 0;
+		int firstSize = 0;
 		String firstName = "";
 		for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
 			String name = (source.getUnderlyingSource() instanceof PropertySource<?> each) ? each.getName() : "";
-			ConfigurationProperty inOneLine = source.getConfigurationProperty(list);
-			int size = (inOneLine != null)
-					? StringUtils.commaDelimitedListToStringArray(String.valueOf(inOneLine.getValue())).length
+			ConfigurationProperty commaSeparated = source.getConfigurationProperty(list);
+			int size = (commaSeparated != null)
+					? StringUtils.commaDelimitedListToStringArray(String.valueOf(commaSeparated.getValue())).length
 					: countEntries(source, list);
-			if (first == 0 && size > 0) {
-				if (inOneLine != null || !SINGLE_VALUES.contains(name)) {
+			if (firstSize == 0 && size > 0) {
+				if (commaSeparated != null || !OVERRIDE_SOURCES.contains(name)) {
 					return;
 				}
-				first = size;
+				firstSize = size;
 				firstName = name;
 			}
-			else if (size > first) {
-				throw new RedlockConfigurationException(
-						property + " has " + first + " of its entries in " + firstName + " and " + size + " in " + name
-								+ ". Lists of several sources are not merged: only the first one would count.",
-						"Set whole lists in one place. To give a secret apart, name the nodes (" + property
-								+ "[0].name=first) and set redlock.credentials.<name>.password, in the environment"
-								+ " REDLOCK_CREDENTIALS_FIRST_PASSWORD.");
+			else if (size > firstSize) {
+				throw new RedlockConfigurationException(property + " lists " + size + " nodes in " + name + " but only "
+						+ firstSize + " in " + firstName
+						+ ", which takes precedence. Spring Boot does not merge lists from different property sources.",
+						"Define the complete list in one property source. To set a password separately, name the node ("
+								+ property
+								+ "[0].name=first) and set redlock.credentials.<name>.password, for example with the"
+								+ " environment variable REDLOCK_CREDENTIALS_FIRST_PASSWORD.");
 			}
 		}
 	}

@@ -19,8 +19,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotationMetadata;
 
 /**
- * Registers a lock for each set of nodes under {@code redlock.sets}. It has the name of
- * the set as its qualifier, and is injected only where that is asked for.
+ * Registers a {@link Redlock} bean for each entry of {@code redlock.sets}. The bean is
+ * qualified with the name of the set and is not a default candidate for injection.
  */
 final class NodeSetRegistrar implements ImportBeanDefinitionRegistrar {
 
@@ -44,7 +44,8 @@ final class NodeSetRegistrar implements ImportBeanDefinitionRegistrar {
 	}
 
 	/**
-	 * A child context uses the locks of its parent.
+	 * Determine whether a parent context already defines the bean, in which case the
+	 * child context shares it.
 	 */
 	private static boolean isInParent(String beanName, BeanDefinitionRegistry registry) {
 		BeanFactory parent = (registry instanceof HierarchicalBeanFactory child) ? child.getParentBeanFactory() : null;
@@ -52,7 +53,7 @@ final class NodeSetRegistrar implements ImportBeanDefinitionRegistrar {
 	}
 
 	/**
-	 * Calls {@link RedlockFactory#createSet}.
+	 * Create a bean definition that calls {@link RedlockFactory#createSet}.
 	 */
 	private static RootBeanDefinition definition(String name) {
 		RootBeanDefinition definition = new RootBeanDefinition(DefaultRedlock.class);

@@ -12,7 +12,7 @@ import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Sentinel;
 
 /**
- * Where a node is, in the terms of Spring Data Redis.
+ * Converts the settings of a node to a Spring Data {@link RedisConfiguration}.
  */
 final class NodeTopology {
 
@@ -26,19 +26,19 @@ final class NodeTopology {
 			configuration.setSentinelUsername(sentinel.username());
 			configuration.setSentinelPassword(RedisPassword.of(sentinel.password()));
 			configuration.setDatabase(node.database());
-			return withLogin(configuration, node);
+			return withCredentials(configuration, node);
 		}
 		if (node.topology() instanceof Cluster cluster) {
 			RedisClusterConfiguration configuration = new RedisClusterConfiguration();
 			cluster.nodes().forEach((address) -> configuration.clusterNode(address.host(), address.port()));
-			return withLogin(configuration, node);
+			return withCredentials(configuration, node);
 		}
 		RedisStandaloneConfiguration configuration = new RedisStandaloneConfiguration(node.host(), node.port());
 		configuration.setDatabase(node.database());
-		return withLogin(configuration, node);
+		return withCredentials(configuration, node);
 	}
 
-	private static <T extends WithPassword> T withLogin(T configuration, Node node) {
+	private static <T extends WithPassword> T withCredentials(T configuration, Node node) {
 		configuration.setUsername(node.username());
 		configuration.setPassword(RedisPassword.of(node.password()));
 		return configuration;

@@ -6,9 +6,9 @@ import java.net.UnknownHostException;
 import org.springframework.core.env.Environment;
 
 /**
- * The name of this process for people who look at a node: the application, its host and
- * the process number. In containers each process has the number 1, and the host has the
- * name of the pod.
+ * Builds the owner label that identifies this process in lock values. The label consists
+ * of the application name, the host name and the process ID. The host name is needed
+ * because containerized processes usually all have process ID 1.
  */
 final class ProcessName {
 
@@ -17,13 +17,13 @@ final class ProcessName {
 
 	static String of(Environment environment) {
 		String application = environment.getProperty("spring.application.name", "");
-		// Containers have this variable. To look a name up may take seconds elsewhere.
+		// Prefer the variable that containers set, because a DNS lookup can take seconds.
 		String host = environment.getProperty("HOSTNAME", "");
 		String name = host.startsWith(application) ? host : host.isBlank() ? application : application + "@" + host;
-		return (name.isBlank() ? lookUp() : name) + ":" + ProcessHandle.current().pid();
+		return (name.isBlank() ? localHostName() : name) + ":" + ProcessHandle.current().pid();
 	}
 
-	private static String lookUp() {
+	private static String localHostName() {
 		try {
 			return InetAddress.getLocalHost().getHostName();
 		}

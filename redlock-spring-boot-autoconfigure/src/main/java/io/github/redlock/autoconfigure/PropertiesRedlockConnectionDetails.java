@@ -21,8 +21,9 @@ import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.autoconfigure.RedlockProperties.Credentials;
 
 /**
- * The nodes as the properties have them, each checked on its own. They are read anew
- * whenever somebody asks: a property may have changed, or an SSL bundle been reloaded.
+ * {@link RedlockConnectionDetails} backed by configuration properties. The nodes are
+ * bound and validated on each call, so that changed properties and reloaded SSL bundles
+ * take effect.
  */
 final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetails {
 
@@ -38,13 +39,6 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 
 	private final SslBundles sslBundles;
 
-	/**
-	 * Create the details, and check them.
-	 * @param property where the nodes are listed
-	 * @param environment has the properties as they are at the moment
-	 * @param configured reads what is listed there
-	 * @param sslBundles the bundles, where there are any
-	 */
 	PropertiesRedlockConnectionDetails(String property, Environment environment,
 			Function<Binder, List<RedlockProperties.Node>> configured, ObjectProvider<SslBundles> sslBundles) {
 		this.property = property;
@@ -86,18 +80,18 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 		else {
 			address = address(property, node);
 		}
-		refuse(address.port() < 1 || address.port() > MAX_PORT,
-				property + ".port = " + address.port() + " is not a port.", "Use a number from 1 to 65535.");
+		rejectIf(address.port() < 1 || address.port() > MAX_PORT,
+				property + ".port = " + address.port() + " is not a valid port.", "Use a number from 1 to 65535.");
 		String name = StringUtils.hasText(node.name()) ? node.name() : kind + address.host() + ":" + address.port();
-		Credentials apart = NodeCredentials.find(credentials, name);
-		String username = one(property + ".username", node.username(), address.username());
-		String password = one(property + ".password", node.password(), address.password());
-		Integer database = one(property + ".database", node.database(), address.database());
-		refuse(database != null && database < 0, property + ".database = " + database + " is negative.",
-				"Use 0 or more.");
+		Credentials separate = NodeCredentials.find(credentials, name);
+		String username = merge(property + ".username", node.username(), address.username());
+		String password = merge(property + ".password", node.password(), address.password());
+		Integer database = merge(property + ".database", node.database(), address.database());
+		rejectIf(database != null && database < 0, property + ".database = " + database + " is negative.",
+				"Use a database index of 0 or greater.");
 		return new Node(name, address.host(), address.port(),
-				one("redlock.credentials." + name + ".username", apart.username(), username),
-				one("redlock.credentials." + name + ".password", apart.password(), password),
+				merge("redlock.credentials." + name + ".username", separate.username(), username),
+				merge("redlock.credentials." + name + ".password", separate.password(), password),
 				(database != null) ? database : 0, sslBundle(property, node.ssl(), address.tls(), bundles), topology);
 	}
 
@@ -110,19 +104,18 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 			return new Server();
 		}
 		String kind = hasSentinel ? "sentinel" : "cluster";
-		refuse(StringUtils.hasText(node.host()) || StringUtils.hasText(node.url()) || node.port() != null,
-				property + " has a " + kind + " and also an address of its own.",
-				"Keep either " + property + "." + kind + " or the host or url.");
+		rejectIf(StringUtils.hasText(node.host()) || StringUtils.hasText(node.url()) || node.port() != null,
+				property + " has both " + kind + " settings and a host, port or url.",
+				"Remove either " + property + "." + kind + " or the host, port and url.");
 		if (!hasSentinel) {
-			refuse(node.database() != null && node.database() != 0,
-					property + ".database = " + node.database() + ", but a Redis Cluster has database 0 only.",
-					"Leave it out.");
+			rejectIf(node.database() != null && node.database() != 0, property + ".database = " + node.database()
+					+ " is invalid because Redis Cluster supports only database 0.", "Remove the property.");
 			return new Cluster(addresses(property + ".cluster.nodes", node.cluster().nodes(), RedisUrl.DEFAULT_PORT));
 		}
-		refuse(hasCluster, property + " has both a sentinel and a cluster.",
-				"Keep one of them, and give the other an entry of its own.");
-		refuse(!hasMaster || sentinel.nodes().isEmpty(),
-				property + ".sentinel has no " + (hasMaster ? "nodes." : "name of a master."),
+		rejectIf(hasCluster, property + " has both sentinel and cluster settings.",
+				"Configure the Sentinel master and the cluster as separate nodes.");
+		rejectIf(!hasMaster || sentinel.nodes().isEmpty(),
+				property + ".sentinel." + (hasMaster ? "nodes" : "master") + " is not set.",
 				"Set " + property + ".sentinel.master and " + property + ".sentinel.nodes.");
 		return new Sentinel(String.valueOf(sentinel.master()),
 				addresses(property + ".sentinel.nodes", sentinel.nodes(), DEFAULT_SENTINEL_PORT), sentinel.username(),
@@ -134,55 +127,55 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 		for (String text : texts) {
 			RedlockProperties.Node node = RedlockProperties.Node.of(text);
 			int port = (node.port() != null) ? node.port() : defaultPort;
-			refuse(!StringUtils.hasText(node.host()) || port < 1 || port > MAX_PORT,
-					property + "[" + addresses.size() + "] is no address.",
-					"Write host:port, such as redis1.example.com:" + defaultPort + ".");
+			rejectIf(!StringUtils.hasText(node.host()) || port < 1 || port > MAX_PORT,
+					property + "[" + addresses.size() + "] is not a valid address.",
+					"Use the format host:port, such as redis1.example.com:" + defaultPort + ".");
 			addresses.add(new Address(String.valueOf(node.host()), port));
 		}
 		return List.copyOf(addresses);
 	}
 
 	/**
-	 * Where a single server is, which its URL or its host says.
+	 * Return the address of a standalone server from either its URL or its host and port.
 	 */
 	private static RedisUrl address(String property, RedlockProperties.Node node) {
 		boolean hasUrl = StringUtils.hasText(node.url());
 		boolean hasHost = StringUtils.hasText(node.host());
-		refuse(hasUrl && (hasHost || node.port() != null),
-				property + " has a url and also " + (hasHost ? "a host" : "a port") + ".",
-				"Keep either " + property + ".url or " + property + ".host and .port.");
-		refuse(!hasUrl && !hasHost, property + " has neither a host nor a url.",
-				"Set " + property + ".host, or " + property
-						+ ".url. Lists of several property sources are not merged: to give a secret apart, set"
-						+ " redlock.credentials.<name of the node>.password.");
+		rejectIf(hasUrl && (hasHost || node.port() != null),
+				property + " has both a url and " + (hasHost ? "a host" : "a port") + ".",
+				"Remove either the url or the host and port.");
+		rejectIf(!hasUrl && !hasHost, property + " has neither a host nor a url.", "Set " + property + ".host or "
+				+ property + ".url. Spring Boot does not merge lists from different"
+				+ " property sources, so use redlock.credentials.<name>.password to set a password separately.");
 		if (hasUrl) {
 			return RedisUrl.parse(property + ".url", String.valueOf(node.url()));
 		}
 		String host = String.valueOf(node.host()).trim();
 		String[] parts = host.split(":", -1);
-		refuse(parts.length == 2, property + ".host = " + host + " has a port in it.", "Set " + property + ".host="
-				+ parts[0] + " and " + property + ".port=" + parts[parts.length - 1] + ".");
+		rejectIf(parts.length == 2, property + ".host = " + host + " must not include a port.", "Set " + property
+				+ ".host=" + parts[0] + " and " + property + ".port=" + parts[parts.length - 1] + ".");
 		return RedisUrl.of(new Address(host, (node.port() != null) ? node.port() : RedisUrl.DEFAULT_PORT));
 	}
 
 	/**
-	 * A value that may come from a property of its own or from the URL, but not from both
-	 * with different results. The values are not shown: one of them is the password.
+	 * Return a value that can be configured in two places, rejecting conflicting values.
+	 * The error message omits the values, because they may be passwords.
 	 */
-	private static <T> @Nullable T one(String property, @Nullable T own, @Nullable T other) {
-		refuse(own != null && other != null && !own.equals(other),
-				property + " and the url or the entry of the same node say different things.", "Keep one of them.");
-		return (own != null) ? own : other;
+	private static <T> @Nullable T merge(String property, @Nullable T explicit, @Nullable T other) {
+		rejectIf(explicit != null && other != null && !explicit.equals(other),
+				property + " conflicts with another value in the url or properties of the same node.",
+				"Set the value in only one place.");
+		return (explicit != null) ? explicit : other;
 	}
 
 	private static @Nullable SslBundle sslBundle(String property, RedlockProperties.Ssl ssl, boolean tlsUrl,
 			SslBundles bundles) {
 		String name = StringUtils.hasText(ssl.bundle()) ? ssl.bundle() : null;
 		if (Boolean.FALSE.equals(ssl.enabled())) {
-			refuse(tlsUrl || name != null,
+			rejectIf(tlsUrl || name != null,
 					property + ".ssl.enabled = false, but "
 							+ (tlsUrl ? "the url begins with rediss://" : property + ".ssl.bundle is set") + ".",
-					"Remove one of them.");
+					"Remove one of the conflicting settings.");
 			return null;
 		}
 		if (name == null) {
@@ -193,12 +186,12 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 		}
 		catch (NoSuchSslBundleException ex) {
 			throw new RedlockConfigurationException(property + ".ssl.bundle = \"" + name + "\" is not defined.",
-					"Define it under spring.ssl.bundle, or correct the name.", ex);
+					"Define the bundle under spring.ssl.bundle, or correct the name.", ex);
 		}
 	}
 
-	private static void refuse(boolean wrong, String description, String action) {
-		if (wrong) {
+	private static void rejectIf(boolean invalid, String description, String action) {
+		if (invalid) {
 			throw new RedlockConfigurationException(description, action);
 		}
 	}

@@ -14,55 +14,54 @@ import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Address;
 
 /**
- * A node's address in one line: {@code redis://user:password@host:port/database}. User
- * and password may be percent-encoded. A text that cannot be read is never shown: any
- * part of it may be the password.
+ * A parsed URL of the form {@code redis://user:password@host:port/database}. The username
+ * and password may be percent-encoded. Error messages never include the URL, because any
+ * part of a malformed URL could be the password.
  */
 record RedisUrl(boolean tls, String host, int port, @Nullable String username, @Nullable String password,
 		@Nullable Integer database) {
 
 	static final int DEFAULT_PORT = 6379;
 
-	/** A comma in the host or behind it, or a second URL. One in a password is none. */
-	private static final Pattern SEVERAL = Pattern.compile(",[^@]*$|,\\s*rediss?://");
+	/**
+	 * Matches a comma after the user info or a second URL, but not a comma in a password.
+	 */
+	private static final Pattern MULTIPLE_URLS = Pattern.compile(",[^@]*$|,\\s*rediss?://");
 
 	private static final Pattern DATABASE = Pattern.compile("/\\d{1,9}");
 
-	/**
-	 * An address without anything else.
-	 */
 	static RedisUrl of(Address address) {
 		return new RedisUrl(false, address.host(), address.port(), null, null, null);
 	}
 
 	static RedisUrl parse(String property, String text) {
-		if (SEVERAL.matcher(text).find()) {
-			throw new RedlockConfigurationException(property + " is more than one URL.",
-					"Write an entry of its own for each node, or list them all in redlock.nodes, with commas between.");
+		if (MULTIPLE_URLS.matcher(text).find()) {
+			throw new RedlockConfigurationException(property + " contains more than one URL.",
+					"Use a separate entry for each node, or set redlock.nodes to a comma-separated list of URLs.");
 		}
 		URI uri;
 		try {
 			uri = new URI(text.trim());
 		}
 		catch (URISyntaxException ex) {
-			// Neither the exception nor its message goes on: both repeat the password.
-			throw invalid(property, "cannot be read as a URL (at character " + ex.getIndex() + ")");
+			// Do not keep the cause, because its message contains the password.
+			throw invalid(property, "is not a valid URL (syntax error at index " + ex.getIndex() + ")");
 		}
 		boolean tls = "rediss".equalsIgnoreCase(uri.getScheme());
 		if (!tls && !"redis".equalsIgnoreCase(uri.getScheme())) {
-			throw invalid(property, "begins with neither redis:// nor rediss://");
+			throw invalid(property, "must start with redis:// or rediss://");
 		}
 		if (!StringUtils.hasText(uri.getHost())) {
 			throw invalid(property,
-					"has no host, or one that a URL cannot hold (an underscore, for instance; use host and port then)");
+					"has no valid host (if the host name contains an underscore, use the host and port properties)");
 		}
 		if (uri.getQuery() != null || uri.getFragment() != null) {
-			throw invalid(property, "has a query or a fragment, which mean nothing here");
+			throw invalid(property, "must not have a query or a fragment");
 		}
 		String path = uri.getPath();
 		boolean hasDatabase = path.length() > 1;
 		if (hasDatabase && !DATABASE.matcher(path).matches()) {
-			throw invalid(property, "has a path that is not a database number");
+			throw invalid(property, "has a path that is not a database index");
 		}
 		String userInfo = StringUtils.hasLength(uri.getRawUserInfo()) ? uri.getRawUserInfo() : "";
 		int colon = userInfo.indexOf(':');
@@ -75,14 +74,14 @@ record RedisUrl(boolean tls, String host, int port, @Nullable String username, @
 		return text.isEmpty() ? null : URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
 	}
 
-	private static RedlockConfigurationException invalid(String property, String why) {
-		return new RedlockConfigurationException(property + " " + why + ".",
-				"Write redis://user:password@host:port/database, or rediss:// for TLS; percent-encode special"
-						+ " characters of the password.");
+	private static RedlockConfigurationException invalid(String property, String problem) {
+		return new RedlockConfigurationException(property + " " + problem + ".",
+				"Use the format redis://user:password@host:port/database, or rediss:// for TLS. Percent-encode special"
+						+ " characters in the password.");
 	}
 
 	/**
-	 * Leaves the password out.
+	 * Return a description that omits the password.
 	 */
 	@Override
 	public String toString() {

@@ -27,8 +27,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 
 /**
- * Auto-configuration of the nodes and the {@link Redlock} bean. It backs off if the
- * application has a {@link Redlock} of its own.
+ * Auto-configuration for the {@link Redlock} beans and their nodes. The primary bean
+ * backs off if the application defines its own {@code Redlock}.
  *
  * @since 0.1.0
  */
@@ -38,23 +38,25 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
 @ConditionalOnClass(RedisConnectionFactory.class)
 @ConditionalOnBooleanProperty(name = "redlock.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(RedlockProperties.class)
-@Import({ RedlockAutoConfiguration.InMemory.class, RedlockAutoConfiguration.PrimaryLock.class, NodeSetRegistrar.class })
+@Import({ RedlockAutoConfiguration.InMemoryConfiguration.class,
+		RedlockAutoConfiguration.PrimaryRedlockConfiguration.class, NodeSetRegistrar.class })
 @ImportRuntimeHints(RedlockRuntimeHints.class)
 public final class RedlockAutoConfiguration {
 
 	private static final Logger logger = LoggerFactory.getLogger(RedlockAutoConfiguration.class);
 
 	/**
-	 * Made by Spring Boot.
+	 * Create a new instance.
 	 */
 	public RedlockAutoConfiguration() {
 	}
 
 	/**
-	 * Before any bean can complain of what a misspelt property has left out.
+	 * Report misspelled properties before they cause less helpful errors during bean
+	 * creation.
 	 */
 	@Bean
-	static BeanFactoryPostProcessor redlockPropertyNames(Environment environment) {
+	static BeanFactoryPostProcessor redlockUnknownPropertiesCheck(Environment environment) {
 		return (beanFactory) -> UnknownProperties.check(environment);
 	}
 
@@ -79,11 +81,11 @@ public final class RedlockAutoConfiguration {
 	}
 
 	/**
-	 * The lock on {@code redlock.nodes}.
+	 * Configures the primary {@link Redlock} from {@code redlock.nodes}.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnMissingBean(Redlock.class)
-	static final class PrimaryLock {
+	static final class PrimaryRedlockConfiguration {
 
 		@Bean
 		@ConditionalOnMissingBean(RedlockConnectionDetails.class)
@@ -101,12 +103,12 @@ public final class RedlockAutoConfiguration {
 	}
 
 	/**
-	 * Locks that only this application sees.
+	 * Configures in-memory nodes, which are visible only within the application context.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnMode(Mode.IN_MEMORY)
 	@ConditionalOnMissingBean(InMemoryNodes.class)
-	static final class InMemory {
+	static final class InMemoryConfiguration {
 
 		@Bean(destroyMethod = "close")
 		SystemTimeSource redlockTime() {
@@ -115,9 +117,8 @@ public final class RedlockAutoConfiguration {
 
 		@Bean
 		InMemoryNodes inMemoryNodes(SystemTimeSource redlockTime, RedlockProperties properties) {
-			logger.warn(
-					"redlock.mode is in-memory: locks exclude nobody outside this application context. Use it for tests"
-							+ " only.");
+			logger.warn("redlock.mode is in-memory, so locks apply only within this application context."
+					+ " Use this mode only for tests.");
 			return new InMemoryNodes(redlockTime::nanoTime);
 		}
 

@@ -28,13 +28,14 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.util.ClassUtils;
 
 /**
- * Health on Spring Boot 3.5, where its classes have other names than in Spring Boot 4,
- * and are asked for by these.
+ * Auto-configuration for the Redlock health indicator on Spring Boot 3.5. The health
+ * classes moved in Spring Boot 4, so this class accesses them reflectively.
  * <p>
- * There, Spring Data Redis alone makes Spring Boot configure a connection to
- * {@code localhost:6379} and check it. This starter brings Spring Data Redis, so that
- * check goes where nobody has asked for such a connection: no {@code spring.data.redis.*}
- * is set, and no connection factory or its details are beans of the application.
+ * Spring Boot 3.5 configures a connection to {@code localhost:6379} and a health check
+ * for it whenever Spring Data Redis is on the classpath. Because this starter adds Spring
+ * Data Redis, that check is removed unless the application sets a
+ * {@code spring.data.redis.*} property or defines a connection factory or connection
+ * details bean.
  *
  * @since 0.1.0
  */
@@ -51,7 +52,7 @@ public final class RedlockBoot3HealthAutoConfiguration {
 	private static final String BUILDER = "org.springframework.boot.actuate.health.Health$Builder";
 
 	/**
-	 * Made by Spring Boot.
+	 * Create a new instance.
 	 */
 	public RedlockBoot3HealthAutoConfiguration() {
 	}
@@ -62,16 +63,14 @@ public final class RedlockBoot3HealthAutoConfiguration {
 	}
 
 	/**
-	 * Runs when all beans are defined.
-	 *
-	 * @param environment has the properties
+	 * Adjusts the health beans after all bean definitions have been registered.
 	 */
 	private record HealthBeans(Environment environment) implements BeanDefinitionRegistryPostProcessor {
 
 		@Override
 		public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
 			ConfigurableListableBeanFactory beanFactory = (ConfigurableListableBeanFactory) registry;
-			if (registry.containsBeanDefinition("redisHealthContributor") && !isRedisWanted(beanFactory)) {
+			if (registry.containsBeanDefinition("redisHealthContributor") && !isRedisConfigured(beanFactory)) {
 				registry.removeBeanDefinition("redisHealthContributor");
 			}
 			boolean byDefault = this.environment.getProperty("management.health.defaults.enabled", Boolean.class, true);
@@ -84,7 +83,7 @@ public final class RedlockBoot3HealthAutoConfiguration {
 			}
 		}
 
-		private boolean isRedisWanted(ConfigurableListableBeanFactory beanFactory) {
+		private boolean isRedisConfigured(ConfigurableListableBeanFactory beanFactory) {
 			return Binder.get(this.environment)
 				.bind("spring.data.redis", Bindable.mapOf(String.class, Object.class))
 				.isBound()
@@ -92,10 +91,10 @@ public final class RedlockBoot3HealthAutoConfiguration {
 						.filter((name) -> ClassUtils.isPresent(name, null))
 						.map((name) -> ClassUtils.resolveClassName(name, null))
 						.flatMap((type) -> Stream.of(beanFactory.getBeanNamesForType(type, true, false)))
-						.anyMatch((name) -> !isOfSpringBoot(name, beanFactory));
+						.anyMatch((name) -> !isDefinedBySpringBoot(name, beanFactory));
 		}
 
-		private static boolean isOfSpringBoot(String name, ConfigurableListableBeanFactory beanFactory) {
+		private static boolean isDefinedBySpringBoot(String name, ConfigurableListableBeanFactory beanFactory) {
 			String factory = beanFactory.containsBeanDefinition(name)
 					? beanFactory.getBeanDefinition(name).getFactoryBeanName() : null;
 			return factory != null && factory.startsWith("org.springframework.boot.");
@@ -104,9 +103,8 @@ public final class RedlockBoot3HealthAutoConfiguration {
 	}
 
 	/**
-	 * Makes the indicator, whose type is known at run time only.
-	 *
-	 * @param beanFactory has the locks
+	 * Creates the indicator as a dynamic proxy, because its interface is not available at
+	 * compile time.
 	 */
 	record Indicator(ListableBeanFactory beanFactory) implements FactoryBean<Object> {
 
@@ -129,8 +127,7 @@ public final class RedlockBoot3HealthAutoConfiguration {
 		}
 
 		private Object health() throws ReflectiveOperationException {
-			// All of them are to be there, also where beans are made when they are
-			// needed.
+			// Create all clients, even if lazy initialization is enabled.
 			this.beanFactory.getBeansOfType(Redlock.class);
 			List<RedlockSet> sets = this.beanFactory.getBean(RedlockFactory.class).sets();
 			Map<String, RedlockHealth> all = new LinkedHashMap<>();
@@ -138,10 +135,10 @@ public final class RedlockBoot3HealthAutoConfiguration {
 			boolean up = all.values().stream().allMatch(RedlockHealth::up);
 			Map<String, ?> details = (all.size() == 1) ? all.values().iterator().next().details() : all;
 			Class<?> builder = ClassUtils.resolveClassName(BUILDER, null);
-			Object building = builder.getConstructor().newInstance();
-			builder.getMethod("status", String.class).invoke(building, sets.isEmpty() ? "UNKNOWN" : up ? "UP" : "DOWN");
-			builder.getMethod("withDetails", Map.class).invoke(building, details);
-			return builder.getMethod("build").invoke(building);
+			Object instance = builder.getConstructor().newInstance();
+			builder.getMethod("status", String.class).invoke(instance, sets.isEmpty() ? "UNKNOWN" : up ? "UP" : "DOWN");
+			builder.getMethod("withDetails", Map.class).invoke(instance, details);
+			return builder.getMethod("build").invoke(instance);
 		}
 
 	}

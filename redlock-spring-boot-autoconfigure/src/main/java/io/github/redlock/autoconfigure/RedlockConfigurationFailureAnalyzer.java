@@ -6,7 +6,8 @@ import org.springframework.boot.diagnostics.FailureAnalysis;
 import io.github.redlock.RedlockConfigurationException;
 
 /**
- * Turns a configuration error into the short form that says what to write.
+ * Reports a {@link RedlockConfigurationException} with its description and suggested
+ * action.
  */
 final class RedlockConfigurationFailureAnalyzer extends AbstractFailureAnalyzer<RedlockConfigurationException> {
 

@@ -8,52 +8,54 @@ import org.springframework.boot.autoconfigure.service.connection.ConnectionDetai
 import org.springframework.boot.ssl.SslBundle;
 
 /**
- * Where the nodes are and how to log in. Taken from the properties, unless a bean of this
- * type says otherwise: one of the application, such as one that knows passwords which
- * change, or those of services that Testcontainers or Docker Compose have started.
+ * Details required to connect to the Redis nodes. By default, they are read from
+ * {@code redlock.nodes}. Define a bean of this type to supply them programmatically, for
+ * example to rotate passwords. Testcontainers and Docker Compose service connections
+ * provide such beans automatically.
  *
  * @since 0.1.0
  */
 public interface RedlockConnectionDetails extends ConnectionDetails {
 
 	/**
-	 * The nodes. Asked at start-up, and again before each connection is opened: user,
-	 * password, host, port and SSL bundle may change, and the next connection uses what
-	 * is said then. Which nodes there are, by name, may not, nor their database and
-	 * whether they use TLS; that needs a restart. This applies to every driver and
-	 * topology.
+	 * Return the nodes. This method is called at startup and again before each connection
+	 * is opened, so changes to the username, password, host, port and SSL bundle apply to
+	 * the next connection. Adding, removing or renaming a node, changing its database,
+	 * and enabling or disabling TLS require a restart.
 	 * <p>
-	 * Must be thread-safe. It may block, but the node that is to be connected does not
-	 * vote meanwhile. If it throws, the connection is opened with what was said before.
-	 * @return the nodes; none at start-up means that the application's own Redis
-	 * connection is the only node
+	 * Implementations must be thread-safe. They may block, but the node that is being
+	 * connected is unavailable in the meantime. If a call after startup throws an
+	 * exception, the last known settings are used.
+	 * @return the nodes, or an empty list to use the application's own Redis connection
+	 * as the only node
 	 */
 	List<Node> getNodes();
 
 	/**
-	 * One node.
+	 * The connection settings of one node.
 	 *
-	 * @param name its name in statistics, events and logs; unique
-	 * @param host the host name or address
+	 * @param name the unique name of the node in logs, events and metrics
+	 * @param host the host name or IP address
 	 * @param port the port
-	 * @param username the ACL user, {@code null} for the default user
-	 * @param password the password, {@code null} for none
-	 * @param database the database number
-	 * @param sslBundle certificates and keys for TLS, {@code null} for clear text
-	 * @param topology what the address leads to
+	 * @param username the ACL username, or {@code null} for the default user
+	 * @param password the password, or {@code null} if none is required
+	 * @param database the database index
+	 * @param sslBundle the SSL bundle, or {@code null} to connect without TLS
+	 * @param topology whether the node is a standalone server, a Sentinel-managed master
+	 * or a cluster
 	 */
 	record Node(String name, String host, int port, @Nullable String username, @Nullable String password, int database,
 			@Nullable SslBundle sslBundle, Topology topology) {
 
 		/**
-		 * A server.
-		 * @param name its name in statistics, events and logs; unique
-		 * @param host the host name or address
+		 * Create the settings for a standalone server.
+		 * @param name the unique name of the node in logs, events and metrics
+		 * @param host the host name or IP address
 		 * @param port the port
-		 * @param username the ACL user, {@code null} for the default user
-		 * @param password the password, {@code null} for none
-		 * @param database the database number
-		 * @param sslBundle certificates and keys for TLS, {@code null} for clear text
+		 * @param username the ACL username, or {@code null} for the default user
+		 * @param password the password, or {@code null} if none is required
+		 * @param database the database index
+		 * @param sslBundle the SSL bundle, or {@code null} to connect without TLS
 		 */
 		public Node(String name, String host, int port, @Nullable String username, @Nullable String password,
 				int database, @Nullable SslBundle sslBundle) {
@@ -61,7 +63,7 @@ public interface RedlockConnectionDetails extends ConnectionDetails {
 		}
 
 		/**
-		 * Leaves the password out.
+		 * Return a description that omits the password.
 		 */
 		@Override
 		public String toString() {
@@ -71,32 +73,34 @@ public interface RedlockConnectionDetails extends ConnectionDetails {
 	}
 
 	/**
-	 * What the address of a node leads to.
+	 * The kind of Redis deployment that a node represents.
 	 */
 	sealed interface Topology {
 
 	}
 
 	/**
-	 * The server itself.
+	 * A standalone Redis server.
 	 */
 	record Server() implements Topology {
 	}
 
 	/**
-	 * A server of Sentinel, which knows the master. Host and port of the node are those
-	 * of the first server of Sentinel.
+	 * A master that is managed by Redis Sentinel. The host and port of the {@link Node}
+	 * identify the first Sentinel server.
 	 *
 	 * @param master the name of the master
-	 * @param nodes the servers of Sentinel, the first one included
-	 * @param username their ACL user, {@code null} for the default user
-	 * @param password their password, {@code null} for none
+	 * @param nodes the addresses of all Sentinel servers, including the first one
+	 * @param username the ACL username for the Sentinel servers, or {@code null} for the
+	 * default user
+	 * @param password the password for the Sentinel servers, or {@code null} if none is
+	 * required
 	 */
 	record Sentinel(String master, List<Address> nodes, @Nullable String username,
 			@Nullable String password) implements Topology {
 
 		/**
-		 * Leaves the password out.
+		 * Return a description that omits the password.
 		 */
 		@Override
 		public String toString() {
@@ -106,18 +110,18 @@ public interface RedlockConnectionDetails extends ConnectionDetails {
 	}
 
 	/**
-	 * A server of a Redis Cluster, which has one vote as a whole. Host and port of the
-	 * node are those of the first server.
+	 * A Redis Cluster, which counts as a single node in the quorum. The host and port of
+	 * the {@link Node} identify the first seed address.
 	 *
-	 * @param nodes some servers of the cluster, the first one included
+	 * @param nodes the seed addresses of the cluster, including the first one
 	 */
 	record Cluster(List<Address> nodes) implements Topology {
 	}
 
 	/**
-	 * Where a server is.
+	 * The network address of a server.
 	 *
-	 * @param host the host name or address
+	 * @param host the host name or IP address
 	 * @param port the port
 	 */
 	record Address(String host, int port) {

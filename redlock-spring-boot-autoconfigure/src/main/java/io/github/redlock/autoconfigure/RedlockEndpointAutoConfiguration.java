@@ -11,8 +11,8 @@ import org.springframework.context.annotation.Configuration;
 import io.github.redlock.actuate.RedlockEndpoint;
 
 /**
- * Auto-configuration of the endpoint {@code redlock}, where the application has Spring
- * Boot's actuator and exposes it.
+ * Auto-configuration for the {@link RedlockEndpoint}. It applies if Spring Boot Actuator
+ * is on the classpath and the endpoint is exposed.
  *
  * @since 0.1.0
  */
@@ -23,17 +23,18 @@ import io.github.redlock.actuate.RedlockEndpoint;
 public final class RedlockEndpointAutoConfiguration {
 
 	/**
-	 * Made by Spring Boot.
+	 * Create a new instance.
 	 */
 	public RedlockEndpointAutoConfiguration() {
 	}
 
 	/**
-	 * Apart, so that the class around it can be looked at where the library is missing.
+	 * Nested so that the enclosing class can be introspected without Spring Boot
+	 * Actuator.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnAvailableEndpoint(RedlockEndpoint.class)
-	static final class Endpoints {
+	static final class EndpointConfiguration {
 
 		@Bean
 		@ConditionalOnMissingBean

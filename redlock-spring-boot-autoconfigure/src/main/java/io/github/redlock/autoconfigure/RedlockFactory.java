@@ -44,8 +44,10 @@ final class RedlockFactory {
 
 	private static final Logger logger = LoggerFactory.getLogger(RedlockFactory.class);
 
-	/** How long the startup waits for connections that are still being opened. */
-	private static final Duration FIRST_CONNECTIONS = Duration.ofMillis(300);
+	/**
+	 * The maximum time to wait at startup for the initial connections.
+	 */
+	private static final Duration INITIAL_CONNECT_WAIT = Duration.ofMillis(300);
 
 	private final List<RedlockSet> sets = new CopyOnWriteArrayList<>();
 
@@ -100,7 +102,7 @@ final class RedlockFactory {
 
 	/** Fail if two nodes of a set are the same server. */
 	void checkServers() {
-		this.sets.forEach((set) -> DefaultRedlockBuilder.checkServers(set, FIRST_CONNECTIONS));
+		this.sets.forEach((set) -> DefaultRedlockBuilder.checkServers(set, INITIAL_CONNECT_WAIT));
 	}
 
 	/** Create the client for {@code redlock.nodes}. */
@@ -199,8 +201,9 @@ final class RedlockFactory {
 	}
 
 	/**
-	 * Executors interrupt their tasks only after the shutdown phases have timed out.
-	 * Those tasks then need some more time to release their locks.
+	 * Return how long closing a client waits for its locks to be released. Executors
+	 * interrupt their tasks only after the shutdown phases have timed out, and those
+	 * tasks then need additional time to release their locks.
 	 */
 	private Duration closeTimeout() {
 		Duration phase = Binder.get(this.environment)
@@ -209,7 +212,10 @@ final class RedlockFactory {
 		return Collections.min(List.of(DefaultRedlockBuilder.DEFAULT_CLOSE_TIMEOUT, phase.abs()));
 	}
 
-	/** Resolved on first use, because the registry may depend on many other beans. */
+	/**
+	 * Look up the registry. This is deferred until first use, because the registry may
+	 * depend on many other beans.
+	 */
 	private ObservationRegistry observations() {
 		return this.beanFactory.getBeanProvider(ObservationRegistry.class)
 			.getIfAvailable(() -> ObservationRegistry.NOOP);

@@ -19,9 +19,9 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * Auto-configuration of the health indicator {@code redlock}, where the application has
- * Spring Boot's health module: one for the only set of nodes, or one for each. Switched
- * off by {@code management.health.redlock.enabled=false}.
+ * Auto-configuration for the {@link RedlockHealthIndicator} on Spring Boot 4. If there
+ * are several node sets, a composite contributor reports each set separately. Set
+ * {@code management.health.redlock.enabled=false} to disable the indicator.
  *
  * @since 0.1.0
  */
@@ -33,23 +33,22 @@ import org.springframework.context.annotation.Configuration;
 public final class RedlockHealthAutoConfiguration {
 
 	/**
-	 * Made by Spring Boot.
+	 * Create a new instance.
 	 */
 	public RedlockHealthAutoConfiguration() {
 	}
 
 	/**
-	 * Apart, so that the class around it can be looked at where the library is missing.
+	 * Nested so that the enclosing class can be introspected without the health module.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnEnabledHealthIndicator("redlock")
-	static final class Indicator {
+	static final class HealthIndicatorConfiguration {
 
 		@Bean
 		@ConditionalOnMissingBean(name = { "redlockHealthIndicator", "redlockHealthContributor" })
 		HealthContributor redlockHealthContributor(RedlockFactory redlockFactory, ListableBeanFactory beanFactory) {
-			// All of them are to be there, also where beans are made when they are
-			// needed.
+			// Create all clients, even if lazy initialization is enabled.
 			beanFactory.getBeansOfType(Redlock.class);
 			Map<String, Redlock> sets = redlockFactory.clients();
 			if (sets.isEmpty()) {

@@ -13,9 +13,10 @@ public interface RedlockJedisClientCustomizer {
 
 	/**
 	 * Customize the client of one node.
-	 * @param set the name of the set of nodes, {@code redlock} for {@code redlock.nodes}
+	 * @param set the name of the node set, which is {@code redlock} for
+	 * {@code redlock.nodes}
 	 * @param node the name of the node
-	 * @param builder what to change
+	 * @param builder the builder to customize
 	 */
 	void customize(String set, String node, JedisClientConfiguration.JedisClientConfigurationBuilder builder);
 

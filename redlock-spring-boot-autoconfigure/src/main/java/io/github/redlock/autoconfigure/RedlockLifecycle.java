@@ -20,22 +20,24 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Lets holders finish before connections are closed. It stops after whatever calls locked
- * methods (web servers, schedulers and listeners have higher phases) and before
- * connection factories, whose phase is 0. How long the context waits is
- * {@code spring.lifecycle.timeout-per-shutdown-phase}. Callers that wait for a lock are
- * not waited for; they are told when the lock closes.
+ * Delays shutdown until all held locks are released, for at most
+ * {@code spring.lifecycle.timeout-per-shutdown-phase}. Its phase stops after web servers,
+ * schedulers and message listeners, which may call locked methods, and before connection
+ * factories (phase 0). Callers that are still waiting for a lock do not delay shutdown;
+ * they fail when the client is closed.
  * <p>
- * Only a context that closes waits. One that is stopped or paused, as a test framework
- * does between two tests, goes on later, and so do its locks: it keeps the connections
- * that they need, and no others, because a snapshot of the process may be taken then.
+ * A context that is only stopped or paused does not wait, and its locks remain valid. A
+ * stopped context closes its connections as soon as they are idle, so that a checkpoint
+ * of the process can be taken.
  */
 final class RedlockLifecycle implements SmartLifecycle {
 
 	static final int PHASE = 100;
 
-	/** How many locks the log names. */
-	private static final int MAX_NAMED = 10;
+	/**
+	 * The maximum number of locks to list in the shutdown log message.
+	 */
+	private static final int MAX_LOGGED_LOCKS = 10;
 
 	private static final Logger logger = LoggerFactory.getLogger(RedlockLifecycle.class);
 
@@ -47,12 +49,6 @@ final class RedlockLifecycle implements SmartLifecycle {
 
 	private volatile boolean running;
 
-	/**
-	 * Create the lifecycle.
-	 * @param context whose end waits for its locks
-	 * @param eventPublisher publishes events from the start on
-	 * @param factory has made the nodes
-	 */
 	RedlockLifecycle(ConfigurableApplicationContext context, RedlockEventPublisher eventPublisher,
 			RedlockFactory factory) {
 		this.context = context;
@@ -68,8 +64,9 @@ final class RedlockLifecycle implements SmartLifecycle {
 	}
 
 	/**
-	 * Goes on running, unless the context closes: it would not be waited for then. The
-	 * context knows before it tells its listeners, of which one may throw.
+	 * Remain running unless the context is closing, because a later close would skip a
+	 * stopped bean. The context is queried directly, because a failing listener can
+	 * prevent the delivery of a {@code ContextClosedEvent}.
 	 */
 	@Override
 	public void stop() {
@@ -91,12 +88,11 @@ final class RedlockLifecycle implements SmartLifecycle {
 			.map((redlock) -> redlock.whenReleased().toCompletableFuture())
 			.toArray(CompletableFuture<?>[]::new);
 		CompletionStage<Void> all = CompletableFuture.allOf(released);
-		all.whenComplete((nothing, error) -> callback.run());
+		all.whenComplete((ignored, error) -> callback.run());
 	}
 
 	/**
-	 * Return the auto-configured clients and the beans of the application, without
-	 * proxies.
+	 * Return the auto-configured and user-defined clients, unwrapping any proxies.
 	 */
 	private Collection<DefaultRedlock> clients() {
 		Set<DefaultRedlock> clients = new LinkedHashSet<>();
@@ -112,18 +108,18 @@ final class RedlockLifecycle implements SmartLifecycle {
 
 	private static void logHeld(List<LockHandle> held) {
 		if (!held.isEmpty()) {
-			String named = held.stream()
-				.limit(MAX_NAMED)
+			String resources = held.stream()
+				.limit(MAX_LOGGED_LOCKS)
 				.map((lock) -> lock.resources().toString())
 				.collect(Collectors.joining(", "));
 			logger.info(
-					"Waiting for the release of {} locks, at most for spring.lifecycle.timeout-per-shutdown-phase: {}{}",
-					held.size(), named, (held.size() > MAX_NAMED) ? ", ..." : "");
+					"Waiting for the release of {} locks (limited by spring.lifecycle.timeout-per-shutdown-phase): {}{}",
+					held.size(), resources, (held.size() > MAX_LOGGED_LOCKS) ? ", ..." : "");
 		}
 	}
 
 	/**
-	 * A paused context keeps its locks.
+	 * Return {@code false}, so that a paused context keeps its connections and locks.
 	 */
 	@Override
 	public boolean isPauseable() {

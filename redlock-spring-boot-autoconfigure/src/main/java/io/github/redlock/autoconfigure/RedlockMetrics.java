@@ -22,8 +22,8 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 
 /**
- * Records the meters of a node set. Meters are tagged with the lock name but never with a
- * resource, because the number of resources is unbounded. Thread-safe.
+ * Records the metrics of a node set. Meters are tagged with the lock name but never with
+ * a resource, because the number of resources is unbounded. This class is thread-safe.
  */
 final class RedlockMetrics implements RedlockObserver {
 
@@ -113,12 +113,13 @@ final class RedlockMetrics implements RedlockObserver {
 	}
 
 	/**
-	 * Also register the failure counters, because a monitoring system cannot detect the
-	 * first increment of a counter that did not exist before.
+	 * Record an acquisition and register the failure counters of the lock, because
+	 * monitoring systems cannot detect the first increment of a counter that did not
+	 * exist before.
 	 */
 	@Override
-	public void acquired(String name, LockHandle lock, Duration took, Duration queued) {
-		acquisition(name, "acquired", took, queued);
+	public void acquired(String name, LockHandle lock, Duration duration, Duration queued) {
+		acquisition(name, "acquired", duration, queued);
 		if (this.lockNames.add(name)) {
 			lost(name);
 			extensionsFailed(name);
@@ -127,13 +128,13 @@ final class RedlockMetrics implements RedlockObserver {
 	}
 
 	@Override
-	public void notAcquired(String name, Reason reason, Duration took, Duration queued) {
-		acquisition(name, reason.name().toLowerCase(Locale.ROOT), took, queued);
+	public void notAcquired(String name, Reason reason, Duration duration, Duration queued) {
+		acquisition(name, reason.name().toLowerCase(Locale.ROOT), duration, queued);
 	}
 
-	private void acquisition(String name, String outcome, Duration took, Duration queued) {
+	private void acquisition(String name, String outcome, Duration duration, Duration queued) {
 		timer(ACQUIRE, "Duration of lock acquisitions, including waiting", name, Tags.of("outcome", outcome))
-			.record(took);
+			.record(duration);
 		if (!queued.isZero()) {
 			timer(QUEUE, "Time spent in the wait queue of this instance", name, Tags.empty()).record(queued);
 		}
@@ -178,11 +179,11 @@ final class RedlockMetrics implements RedlockObserver {
 		return Counter.builder(meter).description(description).tags(tags).register(this.registry);
 	}
 
-	private Timer timer(String meter, String description, String name, Tags more) {
-		return this.timers.computeIfAbsent(new Key(meter, name, more),
+	private Timer timer(String meter, String description, String name, Tags extraTags) {
+		return this.timers.computeIfAbsent(new Key(meter, name, extraTags),
 				(key) -> Timer.builder(meter)
 					.description(description)
-					.tags(tags(name).and(more))
+					.tags(tags(name).and(extraTags))
 					.register(this.registry));
 	}
 
@@ -190,7 +191,7 @@ final class RedlockMetrics implements RedlockObserver {
 		return Tags.of("set", this.set, "name", name.isEmpty() ? NO_NAME : name);
 	}
 
-	private record Key(String meter, String name, Tags more) {
+	private record Key(String meter, String name, Tags extraTags) {
 	}
 
 }

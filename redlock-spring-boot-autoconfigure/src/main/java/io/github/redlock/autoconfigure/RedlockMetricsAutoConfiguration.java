@@ -28,16 +28,16 @@ import org.springframework.context.annotation.Configuration;
 public final class RedlockMetricsAutoConfiguration {
 
 	/**
-	 * Made by Spring Boot.
+	 * Create a new instance.
 	 */
 	public RedlockMetricsAutoConfiguration() {
 	}
 
 	/**
-	 * Apart, so that the class around it can be looked at where the library is missing.
+	 * Nested so that the enclosing class can be introspected without Micrometer.
 	 */
 	@Configuration(proxyBeanMethods = false)
-	static final class Meters {
+	static final class MetricsConfiguration {
 
 		@Bean
 		@ConditionalOnMissingBean
@@ -46,7 +46,7 @@ public final class RedlockMetricsAutoConfiguration {
 		}
 
 		/**
-		 * When all clients are there.
+		 * Register the gauges after all clients have been created.
 		 */
 		@Bean
 		SmartInitializingSingleton redlockGauges(RedlockMetrics redlockMetrics, RedlockFactory redlockFactory) {

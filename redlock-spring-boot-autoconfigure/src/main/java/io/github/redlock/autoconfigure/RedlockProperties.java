@@ -14,52 +14,52 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The properties under {@code redlock}.
+ * Configuration properties for Redlock.
  *
- * @param enabled Whether there is a Redlock bean and annotated methods are locked.
- * @param mode Where the locks are kept: on the Redis nodes, or, for tests of an
- * application, in its own memory.
- * @param nodes Independent Redis nodes, best an odd number of them. Without any, the
- * application's own Redis connection serves as the only node.
- * @param keyPrefix Put in front of every resource to make its key in Redis. Leave it
- * empty to exclude clients of other Redlock implementations that use the bare names.
- * @param ttl How long the nodes keep a lock where neither call nor annotation says so.
- * Whole milliseconds.
- * @param driftFactor Share of the ttl that is given up for clocks of different speed,
- * from 0 to 0.5.
- * @param waitTime How long an acquisition waits, whatever the retry count says. Zero
- * means a single attempt. Not set, the retry settings bound the waiting.
- * @param connectTimeout How long to wait for a connection to a node.
- * @param commandTimeout How long to wait for the answer of a node. Far below the ttl.
- * @param restartQuarantine How long a server must have been running before it votes. A
- * server that was restarted without its data may have forgotten who holds its locks; a
- * nonzero value must be at least the longest configured or annotated TTL. Zero disables
- * the quarantine.
- * @param clientType The driver for the nodes. By default Jedis, or Lettuce where only
- * that is there.
- * @param ownerInValues Whether the value of a lock names its owner in front of its random
- * part: the application, in containers with the name of the pod, and the process number.
+ * @param enabled Whether to enable locking. When disabled, no Redlock bean is created and
+ * annotated methods run without a lock.
+ * @param mode Storage for locks. In-memory locks apply only within one application
+ * context and are intended for tests.
+ * @param nodes Independent Redis nodes, preferably three or five. When empty, the
+ * application's own Redis connection is used as the only node.
+ * @param keyPrefix Prefix for all Redis keys and channels. Set to an empty string to
+ * share locks with Redlock clients that use no prefix.
+ * @param ttl Default time to live (TTL) of a lock. Must be a whole number of
+ * milliseconds.
+ * @param driftFactor Fraction of the TTL that is reserved for clock drift, from 0 to 0.5.
+ * @param waitTime Maximum time to wait for a lock. Takes precedence over the retry count.
+ * Set to 0 for a single attempt.
+ * @param connectTimeout Timeout for connecting to a node.
+ * @param commandTimeout Timeout for the response of a node. Should be much shorter than
+ * the TTL.
+ * @param restartQuarantine Minimum uptime of a Redis server before it counts toward the
+ * quorum. Prevents a server that lost its data in a restart from granting a lock that is
+ * still held. Must be at least the longest TTL in use, or 0 to disable the quarantine.
+ * @param clientType Type of Redis client to use. By default, Jedis is used if it is on
+ * the classpath, and Lettuce otherwise.
+ * @param ownerInValues Whether to include the application name, host name and process ID
+ * in lock values, so that the holder of a lock can be identified.
  * @param lockEvents Whether to publish an application event for each acquisition,
  * extension and release. Failures and node events are always published.
- * @param asyncRelease Whether a release returns without waiting for the nodes, which
- * saves one round trip. A loss that only the release reveals is then reported as an event
- * instead of an exception.
- * @param releaseHeldOnClose Whether locks that are still held at the end of a context are
- * released, although their holders may still be at work and may then have others beside
- * them.
- * @param onConflictingNodes Whether to fail the startup or only raise an alarm if a
- * running instance has an incompatible node list.
- * @param maxHold The longest that a lock is held: auto-extension ends there, and the lock
- * is lost. Without limit if not set.
- * @param sets Further sets of nodes by name. Each makes a Redlock bean with that name as
- * its qualifier.
- * @param credentials Logins by the name of the node, for those that are not to stand
- * beside its address.
- * @param annotation Annotated methods.
- * @param metrics Meters.
- * @param retry What happens after a failed attempt.
- * @param autoExtend Extension of locks that are in use.
- * @param fencing Fencing tokens.
+ * @param asyncRelease Whether to release locks without waiting for the nodes to respond,
+ * which saves one round trip. A lock loss that is detected during the release is then
+ * reported as an event instead of an exception.
+ * @param releaseHeldOnClose Whether to release locks that are still held when the
+ * application context closes. Another instance can then acquire a lock while its previous
+ * holder is still running.
+ * @param onConflictingNodes Action to take at startup when a running instance has an
+ * incompatible node list.
+ * @param maxHold Maximum time for which a lock can be held. After this time, the lock is
+ * no longer extended and is reported as lost. Unlimited by default.
+ * @param sets Additional node sets, by name. Each set creates a Redlock bean that is
+ * qualified with the name of the set.
+ * @param credentials Credentials by node name. Allows secrets to be configured separately
+ * from the node list.
+ * @param annotation Settings for annotated methods.
+ * @param metrics Metrics settings.
+ * @param retry Retry settings.
+ * @param autoExtend Settings for the automatic extension of locks.
+ * @param fencing Fencing token settings.
  * @since 0.1.0
  */
 @ConfigurationProperties("redlock")
@@ -76,102 +76,113 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 		@DefaultValue AutoExtend autoExtend, @DefaultValue Fencing fencing) {
 
 	/**
-	 * The nodes as they are listed now: those of the bean stay what they were at the
-	 * start. Only what is asked for is read, because it is read for each connection, the
-	 * first ones while the application starts.
+	 * Bind the current value of {@code redlock.nodes}. This runs for each new connection,
+	 * so the remaining properties are not bound.
 	 */
 	static List<Node> currentNodes(Binder binder) {
 		return binder.bind("redlock.nodes", Bindable.listOf(Node.class)).orElseGet(List::of);
 	}
 
-	/**
-	 * The further sets of nodes as they are now.
-	 */
 	static Map<String, NodeSet> currentSets(Binder binder) {
 		return binder.bind("redlock.sets", Bindable.mapOf(String.class, NodeSet.class)).orElseGet(Map::of);
 	}
 
-	/**
-	 * The credentials as they are now.
-	 */
 	static Map<String, Credentials> currentCredentials(Binder binder) {
 		return binder.bind("redlock.credentials", Bindable.mapOf(String.class, Credentials.class)).orElseGet(Map::of);
 	}
 
 	/**
-	 * Where the locks are kept.
+	 * Storage options for locks.
 	 */
 	public enum Mode {
 
-		/** On the Redis nodes. */
+		/**
+		 * Store locks on the Redis nodes.
+		 */
 		REDIS,
 
-		/** In the memory of the application, for tests: it excludes nobody else. */
+		/**
+		 * Store locks in memory. They apply only within one application context and are
+		 * intended for tests.
+		 */
 		IN_MEMORY
 
 	}
 
 	/**
-	 * What happens at the start beside applications with conflicting nodes.
+	 * Actions to take at startup when a running instance has an incompatible node list.
 	 */
 	public enum OnConflictingNodes {
 
-		/** The application fails to start. */
+		/**
+		 * Fail application startup.
+		 */
 		FAIL,
 
-		/** There is an alarm, and locks may have two holders. */
+		/**
+		 * Report the conflict and continue. Two instances may then hold the same lock.
+		 */
 		WARN
 
 	}
 
 	/**
-	 * What connects to nodes.
+	 * Supported Redis clients.
 	 */
 	public enum ClientType {
 
-		/** Jedis. */
+		/**
+		 * Use the Jedis client.
+		 */
 		JEDIS,
 
-		/** Lettuce. */
+		/**
+		 * Use the Lettuce client.
+		 */
 		LETTUCE
 
 	}
 
 	/**
-	 * A further set of nodes.
+	 * Properties of an additional node set.
 	 *
-	 * @param nodes Independent Redis nodes, as under redlock.nodes.
-	 * @param keyPrefix Put in front of every resource to make its key. As
-	 * redlock.key-prefix if not set.
+	 * @param nodes Independent Redis nodes, in the same format as "redlock.nodes".
+	 * @param keyPrefix Prefix for the Redis keys and channels of this set. Defaults to
+	 * "redlock.key-prefix".
 	 */
 	public record NodeSet(@DefaultValue List<Node> nodes, @Nullable String keyPrefix) {
 	}
 
 	/**
-	 * Annotated methods.
+	 * Properties for annotated methods.
 	 *
-	 * @param order Order of the advice around annotated methods. Less than that of
-	 * transactions, so that the commit comes before the release.
-	 * @param onUnadvisable What happens at start-up if no proxy can intercept an
-	 * annotated method, because it is private for instance.
+	 * @param order Order of the lock advice. Must be lower than the order of the
+	 * transaction advice, so that transactions commit before the lock is released.
+	 * @param onUnadvisable Action to take at startup when an annotated method cannot be
+	 * proxied, for example because it is private.
 	 */
 	public record Annotation(@DefaultValue(DEFAULT_ORDER) int order,
 			@DefaultValue("fail") OnUnadvisable onUnadvisable) {
 
 		/**
-		 * {@value io.github.redlock.internal.aop.DistributedLockAdvisor#ORDER}, as text.
+		 * The value of {@code DistributedLockAdvisor.ORDER} as a string, as required by
+		 * {@link DefaultValue}.
 		 */
 		static final String DEFAULT_ORDER = "2147483547";
 
 		/**
-		 * What happens if no proxy can intercept an annotated method.
+		 * Actions to take when an annotated method cannot be proxied.
 		 */
 		public enum OnUnadvisable {
 
-			/** The application does not start. */
+			/**
+			 * Fail application startup.
+			 */
 			FAIL,
 
-			/** A warning is logged, and the method runs without a lock. */
+			/**
+			 * Log a warning and run the method without a lock.
+			 */
 			WARN
 
 		}
@@ -179,32 +190,36 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	}
 
 	/**
-	 * One node: a host, a URL, a master that Sentinel manages, or a whole cluster.
+	 * Properties of one node, which is a standalone server, a Sentinel-managed master or
+	 * a Redis Cluster.
 	 *
-	 * @param name Name in statistics, events and logs. Host and port by default.
-	 * @param host Host name or address. Excludes url.
-	 * @param port Port, 6379 by default. Excludes url.
-	 * @param url Address as a URL: redis://user:password@host:port/database, or rediss://
-	 * for TLS. Excludes host and port.
-	 * @param username User of the access control list. The default user if not set.
-	 * @param password Password.
-	 * @param database Database number, 0 by default.
-	 * @param ssl TLS.
-	 * @param sentinel The Sentinel that knows the master, if it has a name.
-	 * @param cluster The cluster, if it has nodes.
+	 * @param name Unique name of the node in logs, events and metrics. Defaults to
+	 * "host:port".
+	 * @param host Redis server host. Cannot be combined with a URL.
+	 * @param port Redis server port. Defaults to 6379. Cannot be combined with a URL.
+	 * @param url Connection URL, such as "redis://user:password@host:port/database". Use
+	 * "rediss://" for TLS. Cannot be combined with a host or port.
+	 * @param username ACL username. When not set, the default user is used.
+	 * @param password Password of the Redis user.
+	 * @param database Database index. Defaults to 0.
+	 * @param ssl TLS settings.
+	 * @param sentinel Redis Sentinel settings.
+	 * @param cluster Redis Cluster settings.
 	 */
 	public record Node(@Nullable String name, @Nullable String host, @Nullable Integer port, @Nullable String url,
 			@Nullable String username, @Nullable String password, @Nullable Integer database, @DefaultValue Ssl ssl,
 			@DefaultValue Sentinel sentinel, @DefaultValue Cluster cluster) {
 
-		/** An address of version 6 is in brackets where a port follows. */
+		/**
+		 * Matches {@code host:port}. An IPv6 address must be enclosed in brackets.
+		 */
 		private static final Pattern HOST_AND_PORT = Pattern.compile("([^:]+|\\[.*]):(\\d{1,5})");
 
 		/**
-		 * A node without an entry of its own: {@code host:port}, {@code host} or a URL.
-		 * Spring Boot binds {@code redlock.nodes=a:1,b:2} by it.
-		 * @param address the address
-		 * @return a node with nothing but its address
+		 * Create a node from an address. Spring Boot uses this method to bind
+		 * comma-separated lists such as {@code redlock.nodes=a:6379,b:6379}.
+		 * @param address a host, {@code host:port} or a URL
+		 * @return a node with default values for all other properties
 		 */
 		public static Node of(String address) {
 			String text = address.trim();
@@ -217,7 +232,9 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 					: at(text, null, null);
 		}
 
-		/** Leaves the password out. */
+		/**
+		 * Return a description that omits the password.
+		 */
 		@Override
 		public String toString() {
 			return "Node[name=" + this.name + ", host=" + this.host + ", port=" + this.port + "]";
@@ -231,59 +248,61 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	}
 
 	/**
-	 * TLS of one node.
+	 * TLS properties of a node.
 	 *
-	 * @param enabled Whether to use TLS. On by default if a bundle is set or the URL
-	 * begins with rediss://.
-	 * @param bundle Name of the SSL bundle with certificates and keys. The system's trust
-	 * store if not set.
+	 * @param enabled Whether to enable TLS. Enabled automatically if a bundle is set or
+	 * the URL starts with "rediss://".
+	 * @param bundle SSL bundle name. When not set, the default trust store of the JVM is
+	 * used.
 	 */
 	public record Ssl(@Nullable Boolean enabled, @Nullable String bundle) {
 	}
 
 	/**
-	 * What happens after a failed attempt.
+	 * Properties for retrying a failed acquisition.
 	 *
-	 * @param count How many more attempts follow a failed one, or, once a release has
-	 * ended a pause early, the time that they would take. -1 for no limit.
-	 * @param delay How long to pause before the next attempt. Longer while the
-	 * application waits for hundreds of resources.
-	 * @param jitter The most by which a pause is made longer or shorter, at random.
+	 * @param count Number of retries after the first attempt when no wait time is set. If
+	 * a release notification ends a delay early, the caller keeps trying for as long as
+	 * the retries would have taken. Set to -1 for no limit.
+	 * @param delay Delay between attempts. Increased automatically while the application
+	 * is waiting for hundreds of resources.
+	 * @param jitter Maximum random time that is added to or subtracted from each delay.
 	 */
 	public record Retry(@DefaultValue("3") int count, @DefaultValue("200ms") Duration delay,
 			@DefaultValue("100ms") Duration jitter) {
 	}
 
 	/**
-	 * Extension of locks that are in use.
+	 * Properties for the automatic extension of locks.
 	 *
-	 * @param enabled Whether annotated methods and blocks extend their lock while they
-	 * run.
-	 * @param after Share of the ttl after which the extension begins, above 0 and at most
-	 * 0.9. A third by default, so that two thirds are left for trying again.
+	 * @param enabled Whether to extend locks automatically while annotated methods and
+	 * callbacks are running.
+	 * @param after Fraction of the TTL after which a lock is extended. Must be greater
+	 * than 0 and at most 0.9. The default leaves two thirds of the TTL for retries.
 	 */
 	public record AutoExtend(@DefaultValue("true") boolean enabled, @DefaultValue("0.3333333333333333") double after) {
 	}
 
 	/**
-	 * Fencing tokens.
+	 * Fencing token properties.
 	 *
-	 * @param enabled Whether locks carry fencing tokens. All clients of a resource must
-	 * agree on it.
+	 * @param enabled Whether to issue fencing tokens for exclusive locks. Must be the
+	 * same in all instances that share a resource.
 	 */
 	public record Fencing(@DefaultValue("true") boolean enabled) {
 	}
 
 	/**
-	 * The login at one node.
+	 * Credentials for one node.
 	 *
-	 * @param username User of the node's access control list. Without it, its default
-	 * user.
-	 * @param password Password of that user.
+	 * @param username ACL username. When not set, the default user is used.
+	 * @param password Password of the Redis user.
 	 */
 	public record Credentials(@Nullable String username, @Nullable String password) {
 
-		/** Leaves the password out. */
+		/**
+		 * Return a description that omits the password.
+		 */
 		@Override
 		public String toString() {
 			return "Credentials[username=" + this.username + "]";
@@ -292,19 +311,21 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	}
 
 	/**
-	 * A node that is whatever server Sentinel says is the master. Excludes host, url and
-	 * cluster.
+	 * Properties of a master that is managed by Redis Sentinel. They cannot be combined
+	 * with a host, URL or cluster.
 	 *
 	 * @param master Name of the master.
-	 * @param nodes Addresses of the Sentinel servers, as host:port; the port is 26379 by
-	 * default.
-	 * @param username User of the access control list of the Sentinel servers.
-	 * @param password Password of the Sentinel servers.
+	 * @param nodes List of "host:port" pairs of the Sentinel servers. The port defaults
+	 * to 26379.
+	 * @param username ACL username for the Sentinel servers.
+	 * @param password Password for the Sentinel servers.
 	 */
 	public record Sentinel(@Nullable String master, @DefaultValue List<String> nodes, @Nullable String username,
 			@Nullable String password) {
 
-		/** Leaves the password out. */
+		/**
+		 * Return a description that omits the password.
+		 */
 		@Override
 		public String toString() {
 			return "Sentinel[master=" + this.master + ", nodes=" + this.nodes + "]";
@@ -313,20 +334,20 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	}
 
 	/**
-	 * A node that is a whole Redis Cluster, with one vote. Excludes host, url and
-	 * sentinel.
+	 * Properties of a Redis Cluster, which counts as a single node in the quorum. They
+	 * cannot be combined with a host, URL or Sentinel.
 	 *
-	 * @param nodes Addresses of some of its servers, as host:port; the others are found
-	 * by them.
+	 * @param nodes List of "host:port" pairs from which the cluster topology is
+	 * discovered.
 	 */
 	public record Cluster(@DefaultValue List<String> nodes) {
 	}
 
 	/**
-	 * Meters.
+	 * Metrics properties.
 	 *
-	 * @param enabled Whether locks and nodes are measured, where there is a
-	 * MeterRegistry.
+	 * @param enabled Whether to record lock and node metrics when a MeterRegistry is
+	 * available.
 	 */
 	public record Metrics(@DefaultValue("true") boolean enabled) {
 	}

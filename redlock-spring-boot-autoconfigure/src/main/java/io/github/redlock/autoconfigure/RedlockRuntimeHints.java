@@ -7,7 +7,7 @@ import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 
 /**
- * What a native image has to keep.
+ * Registers the resources and reflection hints that a native image requires.
  */
 final class RedlockRuntimeHints implements RuntimeHintsRegistrar {
 

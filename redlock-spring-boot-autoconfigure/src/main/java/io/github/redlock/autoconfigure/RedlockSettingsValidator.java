@@ -26,15 +26,18 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.core.env.Environment;
 
 /**
- * Checks what can be known at start-up, and names the property, its value and the remedy.
+ * Validates the configuration at startup. Each error names the property, its value and
+ * the fix.
  */
 final class RedlockSettingsValidator {
 
 	private static final Logger logger = LoggerFactory.getLogger(RedlockSettingsValidator.class);
 
-	private static final Set<String> THIS_MACHINE = Set.of("localhost", "127.0.0.1", "::1", "0:0:0:0:0:0:0:1");
+	private static final Set<String> LOOPBACK_HOSTS = Set.of("localhost", "127.0.0.1", "::1", "0:0:0:0:0:0:0:1");
 
-	/** The smallest number that is plausible as milliseconds. */
+	/**
+	 * The smallest value of each duration property that is accepted without a unit.
+	 */
 	private static final Map<String, Long> MIN_WITHOUT_UNIT = Map.of("ttl", 1000L, "max-hold", Long.MAX_VALUE,
 			"restart-quarantine", Long.MAX_VALUE, "wait-time", 100L, "connect-timeout", 100L, "command-timeout", 100L,
 			"retry.delay", 10L, "retry.jitter", 10L);
@@ -53,8 +56,7 @@ final class RedlockSettingsValidator {
 				.map(Object::toString)
 				.orElseGet(() -> "");
 			long number = text.trim().matches("\\d{1,18}") ? Long.parseLong(text.trim()) : 0;
-			// Values such as 600 or 3600 are whole minutes in seconds, but odd in
-			// milliseconds.
+			// Values such as 600 or 3600 almost certainly mean seconds.
 			boolean minutes = (name.equals("ttl") || name.equals("wait-time")) && number % 60 == 0 && number % 500 != 0;
 			if (number > 0 && (number < minimum || minutes)) {
 				throw new RedlockConfigurationException(
@@ -101,8 +103,9 @@ final class RedlockSettingsValidator {
 	}
 
 	/**
-	 * Check the nodes of one client together.
-	 * @param property identifies the node list in messages
+	 * Check a node list for duplicates and invalid SSL bundles, and warn about an
+	 * unsuitable number of nodes.
+	 * @param property the name of the node list in messages
 	 * @param factories the names of additional nodes that use a connection factory
 	 */
 	static void check(String property, List<Node> nodes, List<String> factories) {
@@ -111,15 +114,15 @@ final class RedlockSettingsValidator {
 		for (Node node : nodes) {
 			if (!addresses.add(address(node))) {
 				throw new RedlockConfigurationException(
-						property + " has the address " + node.host() + ":" + node.port()
-								+ " twice, so that one server would have two votes.",
-						"List each independent Redis once.");
+						property + " contains the address " + node.host() + ":" + node.port()
+								+ " twice, so one server would count twice toward the quorum.",
+						"List each independent Redis server only once.");
 			}
 			checkSsl(node);
 		}
 		Stream.concat(nodes.stream().map(Node::name), factories.stream()).forEach((name) -> {
 			if (!names.add(name)) {
-				throw new RedlockConfigurationException(property + " has the name " + name + " twice.",
+				throw new RedlockConfigurationException(property + " contains the name " + name + " twice.",
 						"Give each node a unique name.");
 			}
 		});
@@ -128,20 +131,21 @@ final class RedlockSettingsValidator {
 					+ " Use three or five independent nodes for critical locks.", property);
 		}
 		else if (names.size() % 2 == 0) {
-			logger.warn("{} has {} entries: an even number of nodes tolerates no more failures than one node fewer."
-					+ " Use an odd number.", property, names.size());
+			logger.warn("{} has an even number of nodes ({}). Removing one node would not reduce fault tolerance."
+					+ " Use an odd number of nodes.", property, names.size());
 		}
 	}
 
 	/**
-	 * The names of this machine are one address. Other names are not looked up, as that
-	 * would make the start depend on the name service. Sentinel servers may manage
-	 * several masters.
+	 * Return a normalized address for detecting duplicates. Loopback addresses are
+	 * treated as equal. Other host names are not resolved, so that startup does not
+	 * depend on DNS. The master name is included because a Sentinel can manage several
+	 * masters.
 	 */
 	static String address(Node node) {
 		String master = (node.topology() instanceof Sentinel sentinel) ? sentinel.master() + "@" : "";
 		String host = node.host().toLowerCase(Locale.ROOT);
-		return master + (THIS_MACHINE.contains(host) ? "localhost" : host) + ":" + node.port();
+		return master + (LOOPBACK_HOSTS.contains(host) ? "localhost" : host) + ":" + node.port();
 	}
 
 	private static void checkSsl(Node node) {

@@ -8,34 +8,39 @@ import org.springframework.beans.factory.ObjectProvider;
 import io.github.redlock.RedlockConfigurationException;
 
 /**
- * Some of the nodes, as services that were started for the application. All beans of this
- * type together are one set of nodes; any other details are a whole set.
+ * Connection details provided by a Testcontainers or Docker Compose service connection.
+ * Unlike other {@link RedlockConnectionDetails}, all beans of this type are combined into
+ * one node list.
  */
 interface ServiceConnectionDetails extends RedlockConnectionDetails {
 
-	/** The name of a service connection whose service is a node. */
+	/**
+	 * The service connection name that marks a service as a Redlock node.
+	 */
 	String CONNECTION_NAME = "redlock";
 
-	/** Where the server listens inside its container. */
+	/**
+	 * The Redis port inside the container.
+	 */
 	int PORT = 6379;
 
 	/**
-	 * The details of the set.
-	 * @param beans all details of the application
-	 * @return the only or primary bean, or else all services in the order of their names
-	 * @throws RedlockConfigurationException if several beans are not services only
+	 * Return the unique or primary bean, or otherwise the nodes of all service
+	 * connections sorted by name.
+	 * @throws RedlockConfigurationException if there are several beans and some of them
+	 * are not service connections
 	 */
 	static RedlockConnectionDetails join(ObjectProvider<RedlockConnectionDetails> beans) {
-		RedlockConnectionDetails only = beans.getIfUnique();
-		if (only != null) {
-			return only;
+		RedlockConnectionDetails unique = beans.getIfUnique();
+		if (unique != null) {
+			return unique;
 		}
 		List<RedlockConnectionDetails> all = beans.orderedStream().toList();
 		if (!all.stream().allMatch(ServiceConnectionDetails.class::isInstance)) {
 			throw new RedlockConfigurationException(
 					"There are " + all.size() + " beans of type RedlockConnectionDetails, and not all of them are"
-							+ " services of Testcontainers or Docker Compose.",
-					"Keep one of them, or mark it as @Primary.");
+							+ " Testcontainers or Docker Compose service connections.",
+					"Define only one such bean, or mark one as @Primary.");
 		}
 		return () -> all.stream()
 			.flatMap((details) -> details.getNodes().stream())

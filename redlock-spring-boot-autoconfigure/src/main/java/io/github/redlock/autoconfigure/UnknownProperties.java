@@ -27,15 +27,17 @@ import org.springframework.core.env.PropertySource;
 import io.github.redlock.RedlockConfigurationException;
 
 /**
- * Finds names below {@code redlock} that mean nothing, such as {@code pasword}. Spring
- * Boot can do that too, but takes the entries of a list for unknown when another source
- * has the whole list in one line, which takes their place.
+ * Rejects unknown {@code redlock.*} properties, such as {@code pasword}. Spring Boot's
+ * {@code ignoreUnknownFields} is not used, because it also rejects indexed list entries
+ * that are overridden by a comma-separated list in another property source.
  */
 final class UnknownProperties {
 
 	private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("redlock");
 
-	/** They may hold what is not meant for this application. */
+	/**
+	 * Property sources that may contain entries intended for other applications.
+	 */
 	private static final Set<String> UNCHECKED = Set.of("systemEnvironment", "systemProperties");
 
 	private static final Pattern DASH = Pattern.compile("-(.)");
@@ -44,8 +46,8 @@ final class UnknownProperties {
 	}
 
 	/**
-	 * Check all sources that can list their names.
-	 * @throws RedlockConfigurationException if there is a name that no property has
+	 * Check all enumerable property sources.
+	 * @throws RedlockConfigurationException if a property is unknown
 	 */
 	static void check(Environment environment) {
 		for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
@@ -62,24 +64,24 @@ final class UnknownProperties {
 			if (member == null) {
 				if (!(source.getUnderlyingSource() instanceof PropertySource<?> underlying
 						&& UNCHECKED.contains(underlying.getName()))) {
-					throw new RedlockConfigurationException("There is no property " + name + where(name, source) + ".",
-							suggestion(name, i, type) + "Correct its name, or delete it.");
+					throw new RedlockConfigurationException("Unknown property " + name + origin(name, source) + ".",
+							suggestion(name, i, type) + "Correct the name or remove the property.");
 				}
 				return;
 			}
 			type = member;
 		}
-		checkServiceVariable(name, source);
+		checkServiceLink(name, source);
 	}
 
-	private static String where(ConfigurationPropertyName name, ConfigurationPropertySource source) {
+	private static String origin(ConfigurationPropertyName name, ConfigurationPropertySource source) {
 		Origin origin = Origin.from(source.getConfigurationProperty(name));
 		return (origin != null) ? " (" + origin + ")" : "";
 	}
 
 	/**
-	 * The known name that differs by a letter or two.
-	 * @param index of the element that the type does not have
+	 * Suggest a known property with a similar name, or return an empty string.
+	 * @param index the position of the unknown element in the name
 	 */
 	private static String suggestion(ConfigurationPropertyName name, int index, ResolvableType type) {
 		String written = DASH.matcher(name.getElement(index, Form.ORIGINAL))
@@ -92,18 +94,19 @@ final class UnknownProperties {
 	}
 
 	/**
-	 * Kubernetes tells each container where the services are: of one with the name
-	 * {@code redlock-nodes-0} by {@code REDLOCK_NODES_0_PORT=tcp://...}.
+	 * Reject a port that comes from a Kubernetes service link. For example, a service
+	 * named {@code redlock-nodes-0} sets {@code REDLOCK_NODES_0_PORT=tcp://...} in each
+	 * container.
 	 */
-	private static void checkServiceVariable(ConfigurationPropertyName name, ConfigurationPropertySource source) {
+	private static void checkServiceLink(ConfigurationPropertyName name, ConfigurationPropertySource source) {
 		ConfigurationProperty property = source.getConfigurationProperty(name);
 		if (property != null && name.getLastElement(Form.UNIFORM).equals("port")
 				&& String.valueOf(property.getValue()).contains("://")) {
 			throw new RedlockConfigurationException(
-					name + " = " + property.getValue() + where(name, source)
-							+ " is no port. Kubernetes sets this variable for a service with the name "
+					name + " = " + property.getValue() + origin(name, source)
+							+ " is not a valid port. Kubernetes sets this variable for a service named "
 							+ name.getParent().toString().replaceAll("[.\\[]", "-").replace("]", "") + ".",
-					"Set enableServiceLinks: false in the specification of the pod, or give the service another name.");
+					"Set 'enableServiceLinks: false' in the pod specification, or rename the service.");
 		}
 	}
 

@@ -1,13 +1,10 @@
 /**
- * Auto-configuration for Spring Boot. Nothing else depends on this package, except
- * {@link io.github.redlock.test}.
+ * Spring Boot auto-configuration for Redlock.
  * <p>
- * Applications implement the customizers and
- * {@link io.github.redlock.autoconfigure.RedlockConnectionDetails}. What they can rely on
- * otherwise are the properties under {@code redlock}, described by the configuration
- * metadata in the jar, and that each bean backs off where its documentation says so. The
- * configuration classes and {@code RedlockProperties} are public for Spring Boot, and
- * their methods may change with any release.
+ * The supported API consists of the {@code redlock.*} properties, the customizer
+ * interfaces and {@link io.github.redlock.autoconfigure.RedlockConnectionDetails}. The
+ * auto-configuration classes and {@code RedlockProperties} are public only so that Spring
+ * Boot can use them, and their methods may change in any release.
  */
 @NullMarked
 package io.github.redlock.autoconfigure;

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Simulates contention, outages and lost locks in tests. The in-memory locks support
- * TTLs, waiting, extension and fencing tokens like the real ones, but they exclude no one
- * outside their application context. Thread-safe.
+ * TTLs, waiting, extension and fencing tokens like Redis-backed locks, but they apply
+ * only within their application context. This class is thread-safe.
  * <p>
  * With {@link AutoConfigureRedlock @AutoConfigureRedlock} or
  * {@code redlock.mode=in-memory}, inject the bean of this type, which applies to all node
@@ -63,8 +63,8 @@ public final class InMemoryLocks implements AutoCloseable {
 
 	/**
 	 * Return the {@link Redlock} to pass to the code under test.
-	 * @return the primary bean, or an instance with default settings after
-	 * {@link #create()}
+	 * @return the primary bean, or an instance with default settings if this object was
+	 * obtained from {@link #create()}
 	 */
 	public Redlock getRedlock() {
 		return this.redlock.get();
@@ -123,7 +123,8 @@ public final class InMemoryLocks implements AutoCloseable {
 	}
 
 	/**
-	 * Close the {@link #getRedlock() Redlock}. Call this only after {@link #create()}.
+	 * Close the {@link #getRedlock() Redlock}. Call this method only on an instance that
+	 * was obtained from {@link #create()}.
 	 */
 	@Override
 	public void close() {

@@ -29,19 +29,21 @@ record RedlockContextCustomizer(boolean inMemory) implements ContextCustomizer {
 				.getPropertySources()
 				.addFirst(new MapPropertySource("AutoConfigureRedlock", Map.of("redlock.mode", "in-memory")));
 		}
-		context.addApplicationListener((ContextRefreshedEvent event) -> warnOfMissingLocks(context));
+		context.addApplicationListener((ContextRefreshedEvent event) -> warnIfLockingIsInactive(context));
 	}
 
-	private static void warnOfMissingLocks(ConfigurableApplicationContext context) {
-		boolean wanted = context.getEnvironment().getProperty("redlock.enabled", Boolean.class, true);
-		if (!wanted || context.getBeanProvider(DistributedLockValidator.class).stream().findAny().isPresent()) {
+	private static void warnIfLockingIsInactive(ConfigurableApplicationContext context) {
+		boolean enabled = context.getEnvironment().getProperty("redlock.enabled", Boolean.class, true);
+		if (!enabled || context.getBeanProvider(DistributedLockValidator.class).stream().findAny().isPresent()) {
 			return;
 		}
 		String[] locked = DistributedLockValidator.namesOfLockedBeans(context.getBeanFactory());
 		if (locked.length > 0) {
-			logger.warn("Methods with @DistributedLock run without a lock in this test, because the test slice does not"
-					+ " include the Redlock auto-configuration: beans {}. Add @AutoConfigureRedlock to the"
-					+ " test class to use in-memory locks.", String.join(", ", locked));
+			logger.warn(
+					"The @DistributedLock methods of the beans [{}] run without a lock in this test, because the test slice does not"
+							+ " include the Redlock auto-configuration. Add @AutoConfigureRedlock to the"
+							+ " test class to use in-memory locks.",
+					String.join(", ", locked));
 		}
 	}
 

@@ -14,7 +14,10 @@ final class RedlockTestExecutionListener extends AbstractTestExecutionListener {
 
 	private static final String CLEANUP = RedlockTestExecutionListener.class.getName() + ".cleanup";
 
-	/** Reset after a test-managed transaction (order 4000) has released its locks. */
+	/**
+	 * Return an order that resets the locks after a test-managed transaction (order 4000)
+	 * has ended.
+	 */
 	@Override
 	public int getOrder() {
 		return 3500;

@@ -67,7 +67,7 @@ class CurrentNodeSettingsTests {
 			assertThat(settings.get("b").host()).isEqualTo("b.invalid");
 		})).singleElement(as(InstanceOfAssertFactories.STRING))
 			.contains("redlock.nodes")
-			.contains("They name [a, c], and [a, b] at start-up")
+			.contains("changed from [a, b] to [a, c]")
 			.contains("restart the application to add or remove nodes")
 			.doesNotContain("three");
 	}
@@ -100,7 +100,7 @@ class CurrentNodeSettingsTests {
 		});
 		assertThat(LogCapture.during(() -> assertThat(settings.get("a").password()).isEqualTo("two")))
 			.singleElement(as(InstanceOfAssertFactories.STRING))
-			.contains("They cannot be asked")
+			.contains("Failed to read the connection details")
 			.contains("the vault is sealed");
 		say(node("a", "three"));
 		assertThat(settings.get("a").password()).isEqualTo("three");

@@ -71,7 +71,7 @@ class NodeConfigurationTests {
 	void severalUrlsInOneAreRefused() {
 		assertRefused(
 				this.runner.withPropertyValues("redlock.nodes[0].url=redis://user:secret@a:1,redis://user:secret@b:2"),
-				"redlock.nodes[0].url", "more than one URL", "an entry of its own");
+				"redlock.nodes[0].url", "more than one URL", "separate entry");
 		this.runner.withPropertyValues("redlock.nodes[0].url=redis://user:secret@a:1,redis://user:secret@b:2")
 			.run((context) -> assertThat(context.getStartupFailure()).message().doesNotContain("secret"));
 	}
@@ -79,8 +79,8 @@ class NodeConfigurationTests {
 	@ParameterizedTest
 	@CsvSource({ "REDLOCK_NODES_0_PASSWORD,secret", "REDLOCK_NODES_0_HOST,elsewhere" })
 	void singleValueInTheEnvironmentDoesNotHideTheListOfTheFile(String variable, String value) {
-		assertRefused(with(THREE, Map.of(variable, value)), "redlock.nodes has 1 of its entries in systemEnvironment",
-				"3 in application.yml", "redlock.credentials.<name>.password");
+		assertRefused(with(THREE, Map.of(variable, value)), "only 1 in systemEnvironment",
+				"redlock.nodes lists 3 nodes in application.yml", "redlock.credentials.<name>.password");
 	}
 
 	/** To try something out on one's own machine. */
@@ -97,7 +97,7 @@ class NodeConfigurationTests {
 				with(THREE,
 						Map.of("REDLOCK_NODES_0_PORT", "tcp://10.0.0.1:6379", "REDLOCK_NODES_0_SERVICE_HOST",
 								"10.0.0.1", "REDLOCK_NODES_0_PORT_6379_TCP_PROTO", "tcp")),
-				"REDLOCK_NODES_0_PORT", "tcp://10.0.0.1:6379", "service with the name redlock-nodes-0",
+				"REDLOCK_NODES_0_PORT", "tcp://10.0.0.1:6379", "service named redlock-nodes-0",
 				"enableServiceLinks: false");
 	}
 
@@ -115,7 +115,7 @@ class NodeConfigurationTests {
 				with(Map.of("redlock.nodes", "a:1", "redlock.sets.more.nodes[0].host", "b",
 						"redlock.sets.more.nodes[1].host", "c"),
 						Map.of("REDLOCK_SETS_MORE_NODES_0_PASSWORD", "secret")),
-				"redlock.sets.more.nodes has 1 of its entries in systemEnvironment");
+				"redlock.sets.more.nodes lists 2 nodes in application.yml but only 1 in systemEnvironment");
 	}
 
 	@Test
@@ -131,7 +131,7 @@ class NodeConfigurationTests {
 			.run((context) -> assertThat(TestConnections.nodes(context).nodes()).extracting(LockNode::name)
 				.containsExactly("a:1", "b:2", "c:3"));
 		assertRefused(with(Map.of("redlock.nodes", "a,b,c"), Map.of("REDLOCK_NODES_0_HOST", "d")),
-				"redlock.nodes has 1 of its entries in systemEnvironment and 3 in application.yml");
+				"redlock.nodes lists 3 nodes in application.yml but only 1 in systemEnvironment");
 	}
 
 	@Test
@@ -153,7 +153,7 @@ class NodeConfigurationTests {
 				.containsExactly(tuple("redis1:6379", "one"), tuple("redis:16379", null)));
 		assertRefused(this.runner.withPropertyValues("redlock.nodes[0].host=a", "redlock.nodes[0].name=node-1",
 				"redlock.nodes[1].host=b", "redlock.nodes[1].name=no-de1", "redlock.credentials.node1.password=x"),
-				"redlock.credentials.node1 may mean each of the nodes [node-1, no-de1]");
+				"redlock.credentials.node1 is ambiguous because it matches the nodes [node-1, no-de1]");
 	}
 
 	@Test
@@ -165,7 +165,7 @@ class NodeConfigurationTests {
 				.extracting(Node::username, Node::password)
 				.containsExactly(tuple(null, "one"), tuple("locker", "two"), tuple(null, null)));
 		assertRefused(with(THREE, Map.of("REDLOCK_CREDENTIALS_THIRD_PASSWORD", "secret")),
-				"redlock.credentials.third is the name of no node", "[first, second-one]");
+				"redlock.credentials.third does not match any node", "[first, second-one]");
 	}
 
 	@Test
@@ -190,15 +190,15 @@ class NodeConfigurationTests {
 
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', value = {
-			"redlock.nodes[0].sentinel.nodes=a | redlock.nodes[0].sentinel has no name of a master",
-			"redlock.nodes[0].sentinel.master=m | redlock.nodes[0].sentinel has no nodes",
+			"redlock.nodes[0].sentinel.nodes=a | redlock.nodes[0].sentinel.master is not set",
+			"redlock.nodes[0].sentinel.master=m | redlock.nodes[0].sentinel.nodes is not set",
 			"redlock.nodes[0].sentinel.master=m;redlock.nodes[0].sentinel.nodes=a;redlock.nodes[0].host=b"
-					+ " | a sentinel and also an address of its own",
-			"redlock.nodes[0].cluster.nodes=a;redlock.nodes[0].url=redis://b | a cluster and also an address of its own",
-			"redlock.nodes[0].cluster.nodes=a;redlock.nodes[0].database=1 | a Redis Cluster has database 0 only",
-			"redlock.nodes[0].cluster.nodes=a:0 | redlock.nodes[0].cluster.nodes[0] is no address",
+					+ " | both sentinel settings and a host",
+			"redlock.nodes[0].cluster.nodes=a;redlock.nodes[0].url=redis://b | both cluster settings and a host",
+			"redlock.nodes[0].cluster.nodes=a;redlock.nodes[0].database=1 | supports only database 0",
+			"redlock.nodes[0].cluster.nodes=a:0 | redlock.nodes[0].cluster.nodes[0] is not a valid address",
 			"redlock.nodes[0].cluster.nodes=a;redlock.nodes[0].sentinel.nodes=b;redlock.nodes[0].sentinel.master=m"
-					+ " | both a sentinel and a cluster" })
+					+ " | both sentinel and cluster settings" })
 	void entryThatIsTwoThingsOrNoneIsRefused(String properties, String problem) {
 		assertRefused(this.runner.withPropertyValues(properties.split(";")), problem);
 	}
@@ -226,7 +226,7 @@ class NodeConfigurationTests {
 	void unknownPropertyIsRefused(String property) {
 		assertRefused(
 				this.runner.withPropertyValues("redlock.mode=in-memory", "redlock.nodes[0].host=a", property + "=1s"),
-				"There is no property " + property);
+				"Unknown property " + property);
 	}
 
 }

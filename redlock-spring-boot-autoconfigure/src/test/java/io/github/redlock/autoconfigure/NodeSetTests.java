@@ -79,7 +79,7 @@ class NodeSetTests {
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
 				.isInstanceOf(RedlockConfigurationException.class)
-				.hasMessageContaining("redlock.sets.billing.nodes has the address 127.0.0.1:2 twice"));
+				.hasMessageContaining("redlock.sets.billing.nodes contains the address 127.0.0.1:2 twice"));
 		this.runner.withPropertyValues(NODES)
 			.withPropertyValues("redlock.sets.shipping.key-prefix=x")
 			.run((context) -> assertThat(context).getFailure()

@@ -425,10 +425,11 @@ class RedlockAutoConfigurationTests {
 
 	@ParameterizedTest
 	@CsvSource(delimiter = '|',
-			value = { "http://a.invalid|begins with neither", "a.invalid:6379|begins with neither",
-					"redis://|cannot be read", "redis:///3|has no host", "redis://a_b.invalid|has no host",
-					"redis://a.invalid/three|not a database number", "redis://a.invalid?x=1|query",
-					"redis://user:s3cr3t @a.invalid|cannot be read", "redis://user:s3cr3t@a.invalid/x|not a database" })
+			value = { "http://a.invalid|must start with redis://", "a.invalid:6379|must start with redis://",
+					"redis://|not a valid URL", "redis:///3|has no valid host", "redis://a_b.invalid|has no valid host",
+					"redis://a.invalid/three|not a database index", "redis://a.invalid?x=1|query",
+					"redis://user:s3cr3t @a.invalid|not a valid URL",
+					"redis://user:s3cr3t@a.invalid/x|not a database" })
 	void urlThatCannotBeReadIsRefusedWithoutItsPassword(String url, String inMessage) {
 		this.runner.withPropertyValues("redlock.nodes[0].url=" + url).run((context) -> {
 			FailureAnalysis analysis = analysis(context);
@@ -443,12 +444,12 @@ class RedlockAutoConfigurationTests {
 
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', value = {
-			"redlock.nodes[0].url=redis://a.invalid;redlock.nodes[0].host=a|a url and also a host",
-			"redlock.nodes[0].url=redis://a.invalid;redlock.nodes[0].port=1|a url and also a port",
+			"redlock.nodes[0].url=redis://a.invalid;redlock.nodes[0].host=a|both a url and a host",
+			"redlock.nodes[0].url=redis://a.invalid;redlock.nodes[0].port=1|both a url and a port",
 			"redlock.nodes[0].password=x|neither a host nor a url",
 			"redlock.nodes[0].host=a;redlock.nodes[0].port=70000|redlock.nodes[0].port = 70000",
 			"redlock.nodes[0].host=a;redlock.nodes[0].database=-1|redlock.nodes[0].database = -1",
-			"redlock.nodes[0].url=redis://:x@a;redlock.nodes[0].password=y|say different things",
+			"redlock.nodes[0].url=redis://:x@a;redlock.nodes[0].password=y|conflicts with another value",
 			"redlock.nodes[0].url=rediss://a;redlock.nodes[0].ssl.enabled=false|begins with rediss",
 			"redlock.nodes[0].host=a;redlock.nodes[0].ssl.bundle=b;redlock.nodes[0].ssl.enabled=false|ssl.bundle is set",
 			"redlock.nodes[0].host=a;redlock.nodes[0].ssl.bundle=none|\"none\" is not defined" })
