@@ -9,9 +9,9 @@ import java.util.function.BooleanSupplier;
 import io.github.redlock.internal.concurrent.TimeSource;
 
 /**
- * A thread of a simulated process that calls the synchronous API. A real thread, so that
- * interrupts and thread-locals are real, but it runs only when the world gives way to it,
- * and gives way itself whenever it waits.
+ * A thread of a simulated process that calls the blocking API. It is a real thread, so
+ * interrupts and thread locals work as usual. It runs only when the {@link World} passes
+ * control to it, and returns control whenever it waits.
  */
 final class Caller {
 
@@ -21,8 +21,8 @@ final class Caller {
 		return thread;
 	});
 
-	/** Real time, for code that blocks for ever. */
-	private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+	/** The real time after which a blocked thread is reported as hanging. */
+	private static final long HANG_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
 	private final World world;
 
@@ -62,23 +62,23 @@ final class Caller {
 				}
 			}
 			catch (Killed ex) {
-				// As intended.
+				// The simulation has ended.
 			}
 			catch (RuntimeException | Error ex) {
 				this.world.fail("unexpected in " + this.name + ": " + ex);
 			}
 			finally {
 				this.ended = true;
-				// The pool's thread must not take it into the next simulation.
+				// Clear the interrupt flag before the pool reuses this thread.
 				Thread.interrupted();
 				this.back.release();
 			}
 		});
-		this.process.execute(this::giveWay);
+		this.process.execute(this::resume);
 	}
 
-	/** Let this thread run until it waits or ends. */
-	private void giveWay() {
+	/** Run this thread until it waits or ends. */
+	private void resume() {
 		if (this.ended) {
 			return;
 		}
@@ -89,11 +89,11 @@ final class Caller {
 		this.world.setCurrent(previous);
 	}
 
-	/** A caller that blocks its thread, instead of waiting in virtual time, hangs. */
+	/** Report a hang if the caller blocks instead of waiting in virtual time. */
 	private void waitForReturn() {
 		boolean interrupted = false;
 		try {
-			long end = System.nanoTime() + PATIENCE_NANOS;
+			long end = System.nanoTime() + HANG_TIMEOUT_NANOS;
 			while (true) {
 				try {
 					if (!this.back.tryAcquire(end - System.nanoTime(), TimeUnit.NANOSECONDS)) {
@@ -115,8 +115,7 @@ final class Caller {
 	}
 
 	/**
-	 * Called by this thread: wait until somebody wakes it and this is so, or interrupts
-	 * it.
+	 * Wait in virtual time until the condition is true or this thread is interrupted.
 	 */
 	void await(BooleanSupplier ready) throws InterruptedException {
 		if (this.killed) {
@@ -127,7 +126,7 @@ final class Caller {
 		}
 	}
 
-	/** Called by this thread: do something else for a while. */
+	/** Simulate work that takes the given time. */
 	void work(long nanos) throws InterruptedException {
 		boolean[] done = new boolean[1];
 		TimeSource.Cancellable timer = this.process.schedule(nanos, () -> {
@@ -150,7 +149,8 @@ final class Caller {
 
 	private void pauseOnce() throws InterruptedException {
 		if (Thread.interrupted()) {
-			// What was waited for may come just now.
+			// Delay the reaction, so that the awaited result can race with the
+			// interrupt.
 			boolean[] reacted = new boolean[1];
 			this.process.execute(() -> {
 				reacted[0] = true;
@@ -177,12 +177,11 @@ final class Caller {
 	void wake() {
 		this.process.execute(() -> {
 			if (this.waiting) {
-				giveWay();
+				resume();
 			}
 		});
 	}
 
-	/** Somebody interrupts this thread. */
 	void interrupt() {
 		if (this.thread != null && !this.ended) {
 			this.thread.interrupt();
@@ -194,7 +193,7 @@ final class Caller {
 		return this.ended;
 	}
 
-	/** The simulation is over, or the process was killed: give the thread back. */
+	/** Terminate this thread and return it to the pool. */
 	void kill() {
 		this.killed = true;
 		this.world.setCurrent(this);

@@ -2,15 +2,13 @@ package io.github.redlock.simulation;
 
 import java.util.function.LongFunction;
 
-/**
- * A run as seen from outside its class loader.
- */
+/** Runs a {@link ChangeSimulation} from outside its class loader. */
 public final class ChangeFailure implements LongFunction<String> {
 
 	/**
 	 * Run a simulation.
-	 * @param seed its seed
-	 * @return what went wrong, or {@code null} if nothing did
+	 * @param seed the random seed
+	 * @return a description of the violation, or {@code null} if there is none
 	 */
 	@Override
 	public String apply(long seed) {

@@ -17,9 +17,9 @@ import io.github.redlock.event.NodeListConflictEvent;
 import io.github.redlock.internal.node.MembershipStore;
 
 /**
- * An operator changes the nodes by rolling updates while processes lock and links fail.
- * He begins each change as soon as the product says that he may, often before he has
- * restarted every process, and sometimes leaves out a step.
+ * Simulates rolling updates of the node list while processes acquire locks and links
+ * fail. Each change starts as soon as the status permits it, even if some processes have
+ * not been restarted yet.
  */
 final class ChangeSimulation {
 
@@ -29,7 +29,7 @@ final class ChangeSimulation {
 			{ { 0, 1, 2 }, { 0, 1, 2, 3 }, { 0, 1, 2, 3, 4 }, { 1, 2, 3, 4 }, { 2, 3, 4 } },
 			{ { 0, 1, 2 }, { 1, 2 }, { 1, 2, 3 }, { 1, 2 }, { 0, 1, 2 } } };
 
-	/** Each of them a letter. */
+	/** Each character is the name of one resource. */
 	private static final String RESOURCES = "abc";
 
 	private static final Duration TTL = Duration.ofSeconds(2);
@@ -44,7 +44,7 @@ final class ChangeSimulation {
 
 	private static final Duration START = Duration.ofSeconds(3);
 
-	/** A list is kept for 25 s, and what a process finds out is a little older. */
+	/** Allows for the 25s lifetime of a membership record and for detection delays. */
 	private static final int MAX_SECONDS = 300;
 
 	private static final LockOptions OPTIONS = LockOptions.builder()
@@ -61,7 +61,7 @@ final class ChangeSimulation {
 	private final int[][] lists;
 
 	/** Whether instances with an incompatible list try to start. */
-	private final boolean careless;
+	private final boolean startsIncompatibleInstances;
 
 	private final Oracle oracle;
 
@@ -77,7 +77,7 @@ final class ChangeSimulation {
 		this.seed = seed;
 		this.random = Scenario.random(seed, "change", 0);
 		this.lists = CHANGES[this.random.nextInt(CHANGES.length)];
-		this.careless = this.random.nextInt(3) == 0;
+		this.startsIncompatibleInstances = this.random.nextInt(3) == 0;
 		int smallest = Integer.MAX_VALUE;
 		for (int[] list : this.lists) {
 			smallest = Math.min(smallest, list.length);
@@ -95,40 +95,40 @@ final class ChangeSimulation {
 
 	/**
 	 * Run a simulation.
-	 * @return what went wrong, or {@code null} if nothing did
+	 * @return a description of the violation, or {@code null} if there is none
 	 */
 	static String run(long seed) {
 		return new ChangeSimulation(seed).run();
 	}
 
 	private String run() {
-		SimulatedProcess stranger = start(this.lists[0], AHEAD_MICROS);
-		this.processes.add(stranger);
-		lockOnce(stranger);
+		SimulatedProcess first = start(this.lists[0], AHEAD_MICROS);
+		this.processes.add(first);
+		lockOnce(first);
 		pass(5);
-		stranger.end();
+		first.end();
 		this.processes.clear();
 		for (int i = 0; i < 3; i++) {
-			this.processes.add(startToWork(this.lists[0]));
+			this.processes.add(startWorker(this.lists[0]));
 		}
 		pass(10);
 		for (int step = 1; step < this.lists.length && !this.world.failed(); step++) {
-			if (this.careless) {
+			if (this.startsIncompatibleInstances) {
 				startWithIncompatibleList(this.lists[step - 1]);
 			}
 			int left = this.random.nextInt(3);
 			restart(0, this.processes.size() - left, this.lists[step]);
 			if (left > 0 && isFinishedWithin(30)) {
-				// The others are forgotten, because the product says that there are none.
+				// The status reports completion, so skip the remaining processes.
 				continue;
 			}
 			restart(this.processes.size() - left, this.processes.size(), this.lists[step]);
 			if (!isFinishedWithin(MAX_SECONDS) && !this.world.failed()) {
-				this.world.fail("hang: the change to " + Arrays.toString(this.lists[step]) + " does not end: "
+				this.world.fail("hang: the change to " + Arrays.toString(this.lists[step]) + " did not complete: "
 						+ this.processes.get(0).redlock().nodes().membership());
 			}
 		}
-		// The quorum may be nodes that the stranger did not reach.
+		// The quorum may now consist of nodes that the first process never reached.
 		this.processes.forEach(this::lockOnce);
 		pass(5);
 		return this.world.failure();
@@ -151,7 +151,7 @@ final class ChangeSimulation {
 		}
 	}
 
-	/** Lock what nobody else locks for a long time, without one of the nodes. */
+	/** Lock a rarely used resource while one node is unreachable. */
 	private void lockOnce(SimulatedProcess process) {
 		interrupt(process);
 		use(process, "c", ONCE);
@@ -166,7 +166,7 @@ final class ChangeSimulation {
 
 	private void restart(int index, int[] list) {
 		SimulatedProcess old = this.processes.get(index);
-		this.processes.set(index, startToWork(list));
+		this.processes.set(index, startWorker(list));
 		pass(this.random.nextInt(3));
 		if (this.random.nextBoolean()) {
 			old.end();
@@ -180,7 +180,7 @@ final class ChangeSimulation {
 		}
 	}
 
-	/** Ask a process that was restarted whether the change is finished. */
+	/** Poll the status of a restarted process until the change is complete. */
 	private boolean isFinishedWithin(int seconds) {
 		for (int i = 0; i < seconds && !this.world.failed(); i++) {
 			if (this.processes.get(0).redlock().nodes().membership().changeBlockedBy().isEmpty()) {
@@ -194,7 +194,8 @@ final class ChangeSimulation {
 	private void pass(int seconds) {
 		for (int i = 0; i < seconds * 2; i++) {
 			SimulatedProcess process = this.processes.get(this.random.nextInt(this.processes.size()));
-			// Not at its start: a process cannot know what it cannot read then.
+			// Spare a starting process, because it cannot detect a conflict without a
+			// connection.
 			if (this.random.nextInt(6) == 0 && this.world.now() - this.startedAt.get(process) > START.toNanos()) {
 				interrupt(process);
 			}
@@ -202,7 +203,7 @@ final class ChangeSimulation {
 		}
 	}
 
-	/** One of the links is down for a while, and what is sent meanwhile is lost. */
+	/** Take one link down temporarily and discard its messages. */
 	private void interrupt(SimulatedProcess process) {
 		Link link = process.links().get(this.random.nextInt(process.links().size()));
 		long nanos = Duration.ofMillis(1000 + this.random.nextInt(3000)).toNanos();
@@ -210,7 +211,7 @@ final class ChangeSimulation {
 		this.world.schedule(nanos - 1, link::breakConnection);
 	}
 
-	private SimulatedProcess startToWork(int[] list) {
+	private SimulatedProcess startWorker(int[] list) {
 		SimulatedProcess process = start(list, 0);
 		use(process, "a", 300);
 		use(process, "b", 20_000);
@@ -238,15 +239,16 @@ final class ChangeSimulation {
 		return process;
 	}
 
-	/** Lock again and again, after pauses of any length. */
+	/** Acquire the resource repeatedly, with random pauses. */
 	private void use(SimulatedProcess process, String resource, int pauseMillis) {
 		int pause = (pauseMillis == ONCE) ? 0 : this.random.nextInt(pauseMillis);
 		process.schedule(Duration.ofMillis(pause).toNanos(), () -> {
 			if (process.isClosed()) {
 				return;
 			}
-			CompletionStage<LockHandle> asked = process.redlock().acquireAsync(List.of(resource), OPTIONS.withTtl(TTL));
-			asked.whenComplete((lock, error) -> {
+			CompletionStage<LockHandle> requested = process.redlock()
+				.acquireAsync(List.of(resource), OPTIONS.withTtl(TTL));
+			requested.whenComplete((lock, error) -> {
 				if (lock == null) {
 					useAgain(process, resource, pauseMillis);
 					return;
@@ -267,7 +269,7 @@ final class ChangeSimulation {
 		}
 	}
 
-	/** A link to a server on which processes tell each other which nodes they use. */
+	/** A link to a server that also stores membership records. */
 	private static final class Member extends Link implements MembershipStore {
 
 		private Member(World world, Oracle oracle, SimulatedProcess process, SimulatedServer server, Random random) {
@@ -279,7 +281,6 @@ final class ChangeSimulation {
 			return name();
 		}
 
-		/** Those of the resources. */
 		@Override
 		public int fences() {
 			return RESOURCES.length();

@@ -8,19 +8,17 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * The nodes are changed while processes lock; see {@link ChangeSimulation}.
- */
+/** Runs the {@link ChangeSimulation} with fixed seeds. */
 class ChangeSimulationTests {
 
 	@Test
-	void fewSeeds() {
+	void invariantsHoldForFewSeeds() {
 		assertThat(failures(0, 3)).isEmpty();
 	}
 
 	@Test
 	@Tag("long")
-	void manySeeds() {
+	void invariantsHoldForManySeeds() {
 		assertThat(failures(3, 30)).isEmpty();
 	}
 

@@ -79,12 +79,14 @@ public final class ContentionSimulation implements LongFunction<String> {
 
 		private final List<SimulatedServer> servers = new ArrayList<>();
 
-		/** The calls that are promised fair treatment and are still waiting. */
+		/** The waiting calls that must be treated fairly. */
 		private final List<Waiter> waiters = new ArrayList<>();
 
 		private int maxOvertakes;
 
-		/** Well below the shortest poll interval, so that a lost notification shows. */
+		/**
+		 * Well below the shortest poll interval, so that a lost notification is detected.
+		 */
 		private long maxIdle = ms(50);
 
 		private int maxScriptsPerGrant = 8;
@@ -161,8 +163,8 @@ public final class ContentionSimulation implements LongFunction<String> {
 				}
 				case CLIENT_THAT_CANNOT_WIN -> {
 					startWorkers(3, EXCLUSIVE);
-					// The others need every remaining node, including the only one it
-					// reaches.
+					// The other processes need every remaining node, including the only
+					// node that the isolated process can reach.
 					this.servers.stream()
 						.skip(this.servers.size() / 2 + 1)
 						.forEach((server) -> server.crash(true, ms(60_000)));
@@ -224,7 +226,7 @@ public final class ContentionSimulation implements LongFunction<String> {
 			}
 		}
 
-		/** Start a process whose distance differs from node to node. */
+		/** Start a process with a different latency to each node. */
 		private SimulatedProcess start(long clockOffsetMicros) {
 			int number = this.processes++;
 			SimulatedProcess process = new SimulatedProcess(this.world, "p" + number,
@@ -251,7 +253,7 @@ public final class ContentionSimulation implements LongFunction<String> {
 			process.execute(() -> step.accept(() -> repeat(process, step)));
 		}
 
-		/** Acquire the resource again and again, and expect fair treatment. */
+		/** Acquire the resource repeatedly, and expect fair treatment. */
 		private void work(SimulatedProcess process, LockOptions options, long maxHoldMillis) {
 			repeat(process, (next) -> {
 				Waiter waiter = new Waiter(process, Permits.of(options), this.world.now());
@@ -265,9 +267,7 @@ public final class ContentionSimulation implements LongFunction<String> {
 			});
 		}
 
-		/**
-		 * Try to acquire the resource again and again, with no expectation of success.
-		 */
+		/** Try to acquire the resource repeatedly, without expecting success. */
 		private void disturb(SimulatedProcess process, LockOptions options) {
 			repeat(process, (next) -> acquire(process, List.of(RESOURCE), options,
 					(lock) -> hold(process, lock, ms(5), () -> process.schedule(ms(10), next))));
@@ -306,7 +306,8 @@ public final class ContentionSimulation implements LongFunction<String> {
 			acquire(victim, List.of(RESOURCE), EXCLUSIVE.toBuilder().retryDelay(Duration.ofSeconds(3)).build(),
 					(lock) -> hold(victim, lock, 0, () -> {
 					}));
-			// Before it can win, because the lock of a dead holder stays for its TTL.
+			// Pause the process before it can win, because a dead holder would block the
+			// lock for a full TTL.
 			this.world.schedule(LATENCY / 2, () -> victim.pauseFor(ms(60_000)));
 		}
 

@@ -16,13 +16,13 @@ class ContentionSimulationTests {
 	private static final int SITUATIONS = Situation.values().length;
 
 	@Test
-	void eachSituationIsFairAndLive() {
+	void waitersAreServedFairlyInEachSituation() {
 		assertThat(failures(0, SITUATIONS)).isEmpty();
 	}
 
 	@Test
 	@Tag("long")
-	void manySeeds() {
+	void invariantsHoldForManySeeds() {
 		assertThat(failures(SITUATIONS, 6 * SITUATIONS)).isEmpty();
 	}
 

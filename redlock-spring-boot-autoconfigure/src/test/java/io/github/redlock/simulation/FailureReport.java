@@ -7,15 +7,15 @@ import java.util.Set;
 import java.util.function.LongFunction;
 
 /**
- * What a developer needs to understand a run that went wrong: the seed, the fewest
- * actions that still go wrong in the same way, what happened then, and how to repeat it.
+ * Describes a failed run: its seed, a minimal set of actions that causes the same
+ * failure, the trace, and the command to reproduce it.
  */
 public final class FailureReport implements LongFunction<String> {
 
 	/**
 	 * Run a simulation.
-	 * @param seed its seed
-	 * @return the report, or {@code null} if nothing went wrong
+	 * @param seed the random seed
+	 * @return the report, or {@code null} if the run succeeded
 	 */
 	@Override
 	public String apply(long seed) {
@@ -32,18 +32,18 @@ public final class FailureReport implements LongFunction<String> {
 		report.append("\nwith ").append(scenario.actions() - skipped.size()).append(" of its ");
 		report.append(scenario.actions()).append(" actions:\n");
 		shrunk.trace().forEach((line) -> report.append(line).append('\n'));
-		report.append("repeat it: ./mvnw test -pl redlock-spring-boot-autoconfigure -Dtest=SimulationTests");
+		report.append("To reproduce: ./mvnw test -pl redlock-spring-boot-autoconfigure -Dtest=SimulationTests");
 		report.append(" -Dsimulation.seed=").append(scenario.seed());
 		return report.toString();
 	}
 
-	/** The invariant that was violated. */
+	/** Return the name of the violated invariant. */
 	private static String kind(Simulation.Result result) {
 		return (result.failure() != null) ? result.failure().split(":", 2)[0] : "";
 	}
 
 	/**
-	 * Leave out as many actions as possible, first many at a time and then one by one
+	 * Remove as many actions as possible, first in large groups and then individually
 	 * (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", 2002).
 	 */
 	private static Set<Integer> shrink(Scenario scenario, String kind) {

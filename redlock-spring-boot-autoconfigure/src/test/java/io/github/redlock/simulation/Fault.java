@@ -1,85 +1,85 @@
 package io.github.redlock.simulation;
 
 /**
- * What can go wrong in a run. Each run draws which of them occur: runs with few kinds
- * reach states that runs with all of them do not.
+ * The faults that the simulation can inject. Each run enables a random subset, because
+ * runs with few kinds of faults reach states that other runs do not.
  */
 enum Fault {
 
-	/** A link is slow for a while, slower than the command timeout or the ttl. */
+	/** The latency of a link temporarily exceeds the command timeout or the TTL. */
 	SLOW_LINK,
 
-	/** A connection breaks: requests, or replies to requests that were done, are lost. */
+	/** A connection breaks and loses requests or replies. */
 	BROKEN_CONNECTION,
 
-	/** What was sent before a connection broke may arrive later than its successors. */
+	/** A request from a broken connection arrives after later requests. */
 	LATE_DELIVERY,
 
-	/** A driver sends again by itself what was unanswered when a connection broke. */
+	/** The driver resends unanswered requests after a connection breaks. */
 	DUPLICATE_DELIVERY,
 
-	/** A link lets nothing through for a while, without a word. */
+	/** A link temporarily blocks all traffic without reporting an error. */
 	PARTITION,
 
-	/** A server is down for a while and keeps its data. */
+	/** A server restarts with its data intact. */
 	CRASH,
 
-	/** A server is stopped for a while. */
+	/** A server process is temporarily suspended. */
 	FREEZE,
 
-	/** A server forgets its scripts. */
+	/** A server clears its script cache. */
 	SCRIPT_FLUSH,
 
-	/** A server answers with errors for a while. */
+	/** A server temporarily responds with errors. */
 	ERROR_REPLIES,
 
-	/** Clocks run at different speed, within the assumed bound. */
+	/** Clocks drift within the assumed bound. */
 	CLOCK_DRIFT,
 
 	/** The wall clock of a process jumps. */
 	WALL_CLOCK_JUMP,
 
-	/** A process stands still for a while. */
+	/** A client process is temporarily suspended. */
 	PAUSE,
 
-	/** A process may stand still whenever it reads a clock or sends. */
+	/** A client process may pause whenever it reads a clock or sends a request. */
 	PAUSE_ANYWHERE,
 
 	/** A caller is interrupted. */
 	INTERRUPT,
 
-	/** A future is cancelled. */
+	/** A future is canceled. */
 	CANCEL,
 
-	/** A lock is released by another thread than its owner's. */
+	/** A lock is released by a thread that did not acquire it. */
 	FOREIGN_RELEASE,
 
 	/** A {@code Redlock} is closed while it is in use. */
 	CLOSE,
 
-	/** A process ends without a word. */
+	/** A client process is killed. */
 	KILL,
 
-	/** A server loses its data. Breaks an assumption. */
+	/** A server loses its data, which violates an assumption. */
 	DATA_LOSS,
 
-	/** Clocks run at speeds further apart than assumed. Breaks an assumption. */
+	/** Clocks drift beyond the assumed bound. */
 	CLOCK_DRIFT_BEYOND_BOUND,
 
-	/** The clock of a server jumps. Breaks an assumption. */
+	/** The clock of a server jumps, which violates an assumption. */
 	SERVER_CLOCK_JUMP;
 
-	/** Whether mutual exclusion is promised nevertheless. */
-	boolean isAssumedAway() {
+	/** Return whether this fault voids the guarantee of mutual exclusion. */
+	boolean violatesAssumptions() {
 		return ordinal() >= DATA_LOSS.ordinal();
 	}
 
-	/** Whether it happens at a time of its own; the others are there all the time. */
+	/** Return whether this fault occurs at a specific time rather than continuously. */
 	boolean isEvent() {
 		return this != CLOCK_DRIFT && this != CLOCK_DRIFT_BEYOND_BOUND && this != PAUSE_ANYWHERE;
 	}
 
-	/** Whether no node and no message is affected, so that nothing may fail. */
+	/** Return whether lock operations must succeed despite this fault. */
 	boolean isHarmless() {
 		return switch (this) {
 			case SCRIPT_FLUSH, CLOCK_DRIFT, WALL_CLOCK_JUMP, INTERRUPT, CANCEL, FOREIGN_RELEASE -> true;

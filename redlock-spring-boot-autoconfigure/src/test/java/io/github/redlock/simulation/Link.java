@@ -19,9 +19,9 @@ import io.github.redlock.internal.redis.ImmediateLockNode;
 import org.springframework.data.redis.RedisConnectionFailureException;
 
 /**
- * What one process has of one server: connections, one after the other. A connection
- * keeps the order of its messages; what was sent on one that broke may be lost, or arrive
- * while its successor is in use.
+ * The network path from one process to one server, with one connection at a time. A
+ * connection preserves the order of its messages. Messages on a broken connection may be
+ * lost, or may arrive after the next connection has been opened.
  */
 class Link extends BatchingLockNode implements NotificationSource {
 
@@ -43,7 +43,7 @@ class Link extends BatchingLockNode implements NotificationSource {
 
 	private final double lateness;
 
-	private final List<Runnable> stuck = new ArrayList<>();
+	private final List<Runnable> blockedMessages = new ArrayList<>();
 
 	private final Set<String> released = new HashSet<>();
 
@@ -60,14 +60,10 @@ class Link extends BatchingLockNode implements NotificationSource {
 	private Connection connection;
 
 	/**
-	 * Connect nothing yet.
-	 * @param duplicates how probable it is that the driver sends again what was
-	 * unanswered when the connection broke
-	 * @param pipelining whether many messages are on their way at once; nothing is sent
-	 * again then by a driver
-	 * @param lateness how probable it is that a message in transit on a broken connection
-	 * arrives nevertheless
-	 * @param longestUnread how long an answer may lie there until somebody reads it
+	 * Create a link without connecting.
+	 * @param duplicates the probability that the driver resends an unanswered request
+	 * after a connection breaks
+	 * @param lateness the probability that a message on a broken connection still arrives
 	 */
 	Link(World world, Oracle oracle, SimulatedProcess process, SimulatedServer server, Random random, long latencyNanos,
 			Duration readTimeout, double duplicates, double lateness) {
@@ -88,12 +84,12 @@ class Link extends BatchingLockNode implements NotificationSource {
 	public void send(LockCommand command, LockRequest request, Consumer<Vote> callback) {
 		switch (command) {
 			case ACQUIRE, EXTEND -> {
-				this.oracle.asksFor(request.value(), request.ttl());
+				this.oracle.recordRequest(request.value(), request.ttl());
 				checkNotReleased(command.name(), request);
 			}
 			case HEAL -> checkNotReleased(command.name(), request);
 			case SWAP -> {
-				this.oracle.asksFor(request.value(), request.ttl());
+				this.oracle.recordRequest(request.value(), request.ttl());
 				this.server.allowSwap(request.previousValue(), request.value());
 				checkNotReleased(command.name(), request);
 			}
@@ -108,32 +104,32 @@ class Link extends BatchingLockNode implements NotificationSource {
 	}
 
 	/**
-	 * One subscription: it takes a message each way, and ends with the server. What is
-	 * told while nothing gets through is lost.
+	 * Subscribe with the usual latency. The subscription ends if the server crashes, and
+	 * notifications are lost while the link is blocked.
 	 */
 	@Override
 	public Cancellable subscribe(String client, Listener listener) {
 		String channel = ImmediateLockNode.channel(client);
-		boolean[] over = new boolean[1];
-		SimulatedServer.Subscriber subscriber = (message) -> deliver(over,
+		boolean[] done = new boolean[1];
+		SimulatedServer.Subscriber subscriber = (message) -> deliver(done,
 				() -> ImmediateLockNode.notify(message, listener));
 		this.world.schedule(latency(), () -> {
-			if (!over[0] && !this.blocked && !this.closed) {
+			if (!done[0] && !this.blocked && !this.closed) {
 				this.server.subscribe(channel, subscriber);
-				deliver(over, listener::onSubscribed);
+				deliver(done, listener::onSubscribed);
 			}
 		});
 		return () -> {
-			over[0] = true;
+			done[0] = true;
 			this.server.unsubscribe(channel, subscriber);
 		};
 	}
 
-	private void deliver(boolean[] over, Runnable listener) {
+	private void deliver(boolean[] done, Runnable listener) {
 		if (!this.blocked) {
 			this.world.schedule(latency(), () -> this.process.run(() -> {
-				if (!over[0] && !this.closed) {
-					this.oracle.noticed();
+				if (!done[0] && !this.closed) {
+					this.oracle.notified();
 					listener.run();
 				}
 			}));
@@ -159,7 +155,7 @@ class Link extends BatchingLockNode implements NotificationSource {
 			return;
 		}
 		if (this.closed || this.server.isDown()) {
-			this.process.execute(() -> flight.lost(unreachable("connection refused")));
+			this.process.execute(() -> flight.lost(unreachable("connection rejected")));
 			return;
 		}
 		if (this.connection == null) {
@@ -173,27 +169,26 @@ class Link extends BatchingLockNode implements NotificationSource {
 		return new RedisConnectionFailureException(message);
 	}
 
-	/** The connection breaks. */
 	void breakConnection() {
 		if (this.connection != null) {
 			this.connection.reset("connection reset");
 		}
 	}
 
-	/** Messages take longer for a while. */
+	/** Increase the latency temporarily. */
 	void slowDown(long latencyNanos, long nanos) {
 		this.latencyNanos = latencyNanos;
 		this.world.schedule(nanos, () -> this.latencyNanos = this.usualLatencyNanos);
 	}
 
-	/** Nothing gets through for a while; nobody is told. */
+	/** Block all traffic temporarily, without reporting an error. */
 	void block(long nanos) {
 		if (!this.blocked) {
 			this.blocked = true;
 			this.world.schedule(nanos, () -> {
 				this.blocked = false;
-				List<Runnable> through = List.copyOf(this.stuck);
-				this.stuck.clear();
+				List<Runnable> through = List.copyOf(this.blockedMessages);
+				this.blockedMessages.clear();
 				through.forEach(Runnable::run);
 			});
 		}
@@ -201,14 +196,13 @@ class Link extends BatchingLockNode implements NotificationSource {
 
 	private void pass(Runnable message) {
 		if (this.blocked) {
-			this.stuck.add(message);
+			this.blockedMessages.add(message);
 		}
 		else {
 			message.run();
 		}
 	}
 
-	/** The process is no more. */
 	void processEnded() {
 		this.closed = true;
 		if (this.connection != null) {
@@ -222,9 +216,6 @@ class Link extends BatchingLockNode implements NotificationSource {
 		breakConnection();
 	}
 
-	/**
-	 * One connection.
-	 */
 	final class Connection {
 
 		private boolean open = true;
@@ -233,14 +224,14 @@ class Link extends BatchingLockNode implements NotificationSource {
 
 		private long lastReply;
 
-		/** What was sent first may have been done already. */
+		/** Whether the first request may already have been executed. */
 		private boolean repeating = Link.this.repeating;
 
 		private Flight flight;
 
-		private boolean strayAllowed;
+		private boolean lateDeliveryAllowed;
 
-		private long strayDelay;
+		private long lateDeliveryDelay;
 
 		private void send(Flight flight) {
 			this.flight = flight;
@@ -259,9 +250,10 @@ class Link extends BatchingLockNode implements NotificationSource {
 			if (this.open) {
 				Link.this.server.receive(this, () -> execute(flight, message));
 			}
-			else if (this.strayAllowed) {
-				// Sent before the connection broke, and still in a buffer somewhere.
-				Link.this.world.schedule(this.strayDelay,
+			else if (this.lateDeliveryAllowed) {
+				// The request was sent before the connection broke and is still
+				// buffered.
+				Link.this.world.schedule(this.lateDeliveryDelay,
 						() -> Link.this.server.receive(this, () -> execute(flight, message)));
 			}
 		}
@@ -269,7 +261,7 @@ class Link extends BatchingLockNode implements NotificationSource {
 		private void execute(Flight flight, Message message) {
 			SimulatedServer server = Link.this.server;
 			if (!this.open) {
-				if (this.strayAllowed) {
+				if (this.lateDeliveryAllowed) {
 					server.executeOutOfOrder(() -> message.executeOn(server.redis()));
 				}
 				return;
@@ -295,10 +287,10 @@ class Link extends BatchingLockNode implements NotificationSource {
 			})));
 		}
 
-		/** The server is gone: what it had not read is lost. */
+		/** Handle a server crash, which discards all unread requests. */
 		void resetByServer() {
 			close();
-			this.strayAllowed = false;
+			this.lateDeliveryAllowed = false;
 			Link.this.process.execute(() -> lose("connection reset by peer"));
 		}
 
@@ -312,8 +304,8 @@ class Link extends BatchingLockNode implements NotificationSource {
 				Link.this.connection = null;
 			}
 			Link.this.server.closed(this);
-			this.strayAllowed = Link.this.random.nextDouble() < Link.this.lateness;
-			this.strayDelay = (long) (MAX_LATE_NANOS * Math.pow(Link.this.random.nextDouble(), 3));
+			this.lateDeliveryAllowed = Link.this.random.nextDouble() < Link.this.lateness;
+			this.lateDeliveryDelay = (long) (MAX_LATE_NANOS * Math.pow(Link.this.random.nextDouble(), 3));
 		}
 
 		private void reset(String message) {
@@ -329,7 +321,7 @@ class Link extends BatchingLockNode implements NotificationSource {
 				return;
 			}
 			if (!Link.this.closed && Link.this.random.nextDouble() < Link.this.duplicates) {
-				// A driver that tries again by itself.
+				// Simulate an automatic retry by the driver.
 				Link.this.repeating = true;
 				Link.this.send(lost);
 				Link.this.repeating = false;

@@ -2,25 +2,18 @@ package io.github.redlock.simulation;
 
 import io.github.redlock.annotation.DistributedLock;
 
-/**
- * A service with locked methods, as users write them.
- */
+/** A service with an annotated method. */
 interface LockedShop {
 
 	void sell(String item, Work work) throws InterruptedException;
 
-	/**
-	 * What a locked method does.
-	 */
+	/** The body of the locked method. */
 	interface Work {
 
 		void run() throws InterruptedException;
 
 	}
 
-	/**
-	 * The service.
-	 */
 	class Implementation implements LockedShop {
 
 		@Override

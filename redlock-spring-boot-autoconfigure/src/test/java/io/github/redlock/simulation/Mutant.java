@@ -3,9 +3,7 @@ package io.github.redlock.simulation;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The production code with a mistake in it.
- */
+/** A deliberate bug in the production code. */
 final class Mutant {
 
 	private final String name;
@@ -23,7 +21,7 @@ final class Mutant {
 	}
 
 	/**
-	 * Replace text that must be there exactly once.
+	 * Replace text that must occur exactly once.
 	 * @param file a source file, relative to the base package
 	 */
 	Mutant edit(String file, String from, String to) {
@@ -31,9 +29,7 @@ final class Mutant {
 		return this;
 	}
 
-	/**
-	 * A seed that has found it before, which is tried first.
-	 */
+	/** Set a seed that is known to detect this mutant, so that it is tried first. */
 	Mutant likelyFoundBy(long seed) {
 		this.likelySeed = seed;
 		return this;
@@ -52,16 +48,13 @@ final class Mutant {
 		return this.name;
 	}
 
-	/**
-	 * One replacement.
-	 */
 	record Edit(String file, String from, String to) {
 
 		String apply(String text) {
 			int at = text.indexOf(this.from);
 			if (at < 0 || text.indexOf(this.from, at + 1) >= 0) {
 				throw new IllegalStateException(
-						"the mutant has to follow the code: not exactly once in " + this.file + ": " + this.from);
+						"Update this mutant. Its text must occur exactly once in " + this.file + ": " + this.from);
 			}
 			return text.substring(0, at) + this.to + text.substring(at + this.from.length());
 		}

@@ -26,8 +26,8 @@ import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 
 /**
- * A world of its own for the classes of this project, one mistake included: the sources
- * concerned are changed and compiled, everything else is as it was built.
+ * Loads a separate copy of the project with one mutant applied. The edited sources are
+ * recompiled, and all other classes come from the regular build.
  */
 final class MutantClassLoader extends ClassLoader {
 

@@ -20,24 +20,20 @@ import org.slf4j.LoggerFactory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-/**
- * The simulation finds every one of the {@link Mutants} within its first 3000 seeds. A
- * simulation that finds no mistake shows only as much as this.
- */
+/** Verifies the simulations by checking that they detect each of the {@link Mutants}. */
 class MutantTests {
 
 	private static final String SIMULATION = "SimulationFailure";
 
 	private static final String CHANGE = "ChangeFailure";
 
-	/** Those among which every mutant is found. */
+	/** The number of seeds to try for each mutant. */
 	private static final int SEEDS = 3000;
 
 	private static final Logger logger = LoggerFactory.getLogger(MutantTests.class);
 
-	/** One in ten, each by a seed that finds it. */
 	@Test
-	void mutantsAreFound() {
+	void detectsEveryTenthMutant() {
 		for (int i = 0; i < Mutants.ALL.size(); i += 10) {
 			checkFound(firstFailure(Mutants.ALL.get(i), SIMULATION, 0));
 		}
@@ -45,36 +41,37 @@ class MutantTests {
 
 	@TestFactory
 	@Tag("long")
-	Stream<DynamicTest> everyMutantIsFound() {
+	Stream<DynamicTest> detectsEveryCoreMutant() {
 		return find(Mutants.ALL, SIMULATION, 0);
 	}
 
 	@TestFactory
 	@Tag("long")
-	Stream<DynamicTest> everyMistakeInAChangeIsFound() {
+	Stream<DynamicTest> detectsEveryNodeListMutant() {
 		return find(Mutants.CHANGES, CHANGE, 0);
 	}
 
 	@TestFactory
 	@Tag("long")
-	Stream<DynamicTest> everyMistakeInSharingIsFound() {
+	Stream<DynamicTest> detectsEverySharedLockMutant() {
 		return find(Mutants.SHARING, SIMULATION, Scenario.FIRST_SHARED);
 	}
 
 	@TestFactory
 	@Tag("long")
-	Stream<DynamicTest> everyMistakeUnderContentionIsFound() {
+	Stream<DynamicTest> detectsEveryContentionMutant() {
 		return find(Mutants.CONTENTION, "ContentionSimulation", 0);
 	}
 
 	@TestFactory
 	@Tag("long")
-	Stream<DynamicTest> everyTransferMutantIsDetected() {
+	Stream<DynamicTest> detectsEveryTransferMutant() {
 		return find(Mutants.TRANSFERS, "TransferSimulation", 0);
 	}
 
 	private static Stream<DynamicTest> find(List<Mutant> mutants, String simulation, long firstSeed) {
-		// Not the common pool: with few processors it starts a thread for each of them.
+		// On machines with few processors, the common pool would start one thread per
+		// task.
 		ExecutorService executor = Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
 		List<CompletableFuture<String>> found = mutants.stream()
 			.map((mutant) -> CompletableFuture.supplyAsync(() -> firstFailure(mutant, simulation, firstSeed), executor))
@@ -85,7 +82,7 @@ class MutantTests {
 	}
 
 	private static void checkFound(String failure) {
-		assertThat(failure).as("what the simulation found").isNotNull();
+		assertThat(failure).as("detected violation").isNotNull();
 		logger.info("found with {}", failure);
 	}
 
@@ -105,9 +102,9 @@ class MutantTests {
 
 	@Test
 	@Tag("long")
-	void failureIsReportedWithWhatLedToIt() {
+	void failureReportContainsSeedAndMinimalActions() {
 		Mutant mutant = Mutants.ALL.stream()
-			.filter((one) -> one.toString().equals("a retry keeps its own leftovers"))
+			.filter((one) -> one.toString().equals("a held key is overwritten"))
 			.findFirst()
 			.orElseThrow();
 		long seed = 0;

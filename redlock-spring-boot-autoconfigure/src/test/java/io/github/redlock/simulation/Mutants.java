@@ -5,8 +5,8 @@ import java.util.List;
 import io.github.redlock.internal.scope.HeldLock;
 
 /**
- * Mistakes that a Redlock can make, each of them as a change to this one. Those that
- * other lock libraries have made are among them.
+ * Deliberate bugs that the simulations must detect, including bugs that have occurred in
+ * other lock libraries.
  */
 final class Mutants {
 
@@ -24,7 +24,7 @@ final class Mutants {
 
 	private static final String REDLOCK = "internal/lock/DefaultRedlock.java";
 
-	private static final String ROUTINES = "internal/lock/ScopedCallbacks.java";
+	private static final String CALLBACKS = "internal/lock/ScopedCallbacks.java";
 
 	private static final String BACKOFF = "internal/lock/Backoff.java";
 
@@ -62,10 +62,10 @@ final class Mutants {
 
 	private static final String TOKENS = "internal/lock/FencingTokenGenerator.java";
 
-	/** What otherwise keeps tokens of one client far apart. */
+	/** The adjustment that normally keeps the tokens of one client far apart. */
 	private static final String LEARN_CLOCK = "this.behind.accumulateAndGet(token - this.wallClockMicros.getAsLong(), Math::max);";
 
-	/** Without what they have learnt, tokens are far ahead of a clock that is behind. */
+	/** The condition that normally disables token blocks if the clock is behind. */
 	private static final String ALL_WANTED = "farAhead ? 1 : wanted";
 
 	private static final String STALE = "if firstToken and counter >= tonumber(firstToken) then";
@@ -73,9 +73,9 @@ final class Mutants {
 	private Mutants() {
 	}
 
-	/** Mistakes in read locks and permits. */
+	/** Mutants of read locks and permits. */
 	static final List<Mutant> SHARING = List.of(
-			Mutant.of("a writer overlooks the readers")
+			Mutant.of("a writer ignores the readers")
 				.edit(LUA_QUEUE, "lock.exclusive or (lock.shared and wanted == 1)", "lock.exclusive"),
 			Mutant.of("a lost permit is extended")
 				.likelyFoundBy(15)
@@ -102,60 +102,60 @@ final class Mutants {
 
 	/** Mutants of the queue, which need sustained contention to be detected. */
 	static final List<Mutant> CONTENTION = List.of(
-			Mutant.of("1: a writer ignores the waiters ahead")
+			Mutant.of("a writer ignores the waiters ahead")
 				.edit(LUA_QUEUE, "if ahead >= wanted - lock.taken then",
 						"if wanted == 1 then return true elseif ahead >= wanted - lock.taken then"),
-			Mutant.of("1: a reader ignores a writer ahead")
+			Mutant.of("a reader ignores a writer ahead")
 				.likelyFoundBy(1)
 				.edit(LUA_QUEUE, "return not writer or rank(queue, writer) >= ahead", "return true"),
-			Mutant.of("1: permits are not reserved for the waiters ahead")
+			Mutant.of("permits are not reserved for the waiters ahead")
 				.likelyFoundBy(2)
 				.edit(LUA_QUEUE, "ahead >= wanted - lock.taken", "(wanted == 1 and ahead or 0) >= wanted - lock.taken"),
-			Mutant.of("1: a free lock is granted regardless of its queue").edit(LUA_UNCONTENDED, "== -2", "~= 0"),
-			Mutant.of("2: a slow clock is not corrected")
+			Mutant.of("a free lock is granted regardless of its queue").edit(LUA_UNCONTENDED, "== -2", "~= 0"),
+			Mutant.of("a slow clock is not corrected")
 				.likelyFoundBy(1)
 				.edit(ACQUISITION, "this.client.queues().observeTicket(vote.highestTicket());", ""),
-			Mutant.of("3: a rollback does not return to the queue")
+			Mutant.of("a rollback does not return to the queue")
 				.likelyFoundBy(1)
 				.edit(LUA_RELEASE, "elseif locks[i].owned and resources == 1 then", "elseif false then"),
-			Mutant.of("3: a waiter that gives up stays in the queue")
+			Mutant.of("a waiter that gives up stays in the queue")
 				.likelyFoundBy(5)
 				.edit(ATTEMPT, "this.round.request.ticket() != null && !this.released", "false"),
-			Mutant.of("3: a release does not leave the queue")
+			Mutant.of("a release does not leave the queue")
 				.likelyFoundBy(5)
 				.edit(LUA_RELEASE, "\t\tdequeue(queue, waiter)", ""),
-			Mutant.of("3: the receiver of a handoff stays in the queue")
+			Mutant.of("the receiver of a handoff stays in the queue")
 				.likelyFoundBy(12)
 				.edit(ACQUISITION, "discardTicket();\n\t\tVotingRound votes", "VotingRound votes"),
-			Mutant.of("4: eligible waiters are not notified").edit(LUA_QUEUE, "\t\tnotify(name, permit)", ""),
-			Mutant.of("4: a notification during an attempt is ignored")
+			Mutant.of("eligible waiters are not notified").edit(LUA_QUEUE, "\t\tnotify(name, permit)", ""),
+			Mutant.of("a notification during an attempt is ignored")
 				.likelyFoundBy(3)
 				.edit(ACQUISITION, "last.recordNotification(node, index);",
 						"if (this.state == State.PAUSING) { last.recordNotification(node, index); }"),
-			Mutant.of("5: a notification does not shorten the entry")
+			Mutant.of("a notification does not shorten the entry")
 				.likelyFoundBy(4)
 				.edit(LUA_QUEUE, "> queue.now + ELIGIBLE_LIFETIME then", "< 0 then"),
-			Mutant.of("5: all entries have the same lifetime")
+			Mutant.of("all entries have the same lifetime")
 				.likelyFoundBy(10)
 				.edit(BACKOFF, "POLLS_PER_ENTRY_LIFETIME * interval", "0"),
-			Mutant.of("6: a waiter without a quorum keeps its ticket")
+			Mutant.of("a waiter without a quorum keeps its ticket")
 				.likelyFoundBy(6)
 				.edit(ACQUISITION, "discardTicket();\n\t\tpause(attempt, now);",
 						"attempt.rollBack(); pause(attempt, now);"),
-			Mutant.of("7: callers without a wait time give up after a split vote")
+			Mutant.of("callers without a wait time give up after a split vote")
 				.likelyFoundBy(7)
 				.edit(ACQUISITION, "&& !attempt.hasOtherWinner()", "&& false"),
-			Mutant.of("8: all local waiters contact the nodes")
+			Mutant.of("all local waiters contact the nodes")
 				.likelyFoundBy(8)
 				.edit(QUEUE, "return this.active.size() + (awaitsHandoff ? this.leases.size() : 0) < permits",
 						"return true"),
-			Mutant.of("9: a waiter insists on its permit index")
+			Mutant.of("a waiter insists on its permit index")
 				.likelyFoundBy(2)
 				.edit(ACQUISITION, "last.nextIndex()", "last.round.request.index()"),
-			Mutant.of("10: a waiter for several resources reserves the free ones")
+			Mutant.of("a waiter for several resources reserves the free ones")
 				.likelyFoundBy(9)
 				.edit(LUA_ACQUIRE, "if locks[i].rejected then", "if status == 'HELD' or locks[i].rejected then"),
-			Mutant.of("11: the winner of a race is not healed early")
+			Mutant.of("the winner of a race is not healed early")
 				.likelyFoundBy(7)
 				.edit(HANDLE, "this.renewal.healing.start(this.votes);", ""),
 			// Safety
@@ -164,7 +164,7 @@ final class Mutants {
 				.edit(TOKENS, "now) + block - 1);", "now));")
 				.edit(TOKENS, ALL_WANTED, "wanted")
 				.edit(TOKENS, LEARN_CLOCK, ""),
-			Mutant.of("the nodes look at the last token of a block")
+			Mutant.of("the nodes check the last token of a block")
 				.likelyFoundBy(8)
 				.edit(LUA_ACQUIRE, "tonumber(firstToken)", "tonumber(lastToken)")
 				.edit(TOKENS, ALL_WANTED, "wanted")
@@ -193,13 +193,13 @@ final class Mutants {
 						"round.lease.confirmedAt = now; succeed(round, now);"),
 			Mutant.of("an extension counts from its decision")
 				.edit(RENEWAL, "= won.start;", "= this.nodes.time.nanoTime();"),
-			Mutant.of("success is not checked for the validity left")
+			Mutant.of("a lock is granted without remaining validity")
 				.likelyFoundBy(41)
 				.edit(ACQUISITION, "driftFactor()) - now > 0", "driftFactor()) - now != 0"),
-			Mutant.of("no drift")
+			Mutant.of("the drift allowance is zero")
 				.edit("internal/lock/Validity.java",
 						"return (long) Math.ceil(ttl.toNanos() * driftFactor) + FIXED_DRIFT_NANOS;", "return 0;"),
-			Mutant.of("the wall clock instead of the monotonic one")
+			Mutant.of("validity uses the wall clock")
 				.edit(GROUP, "this.time = time;", "TimeSource real = time; this.time = time = new TimeSource() {"
 						+ " public long nanoTime() { return real.wallClockMicros() * 1000; }"
 						+ " public void execute(Runnable task) { real.execute(task); }"
@@ -213,14 +213,14 @@ final class Mutants {
 				.likelyFoundBy(6)
 				.edit(LUA_HOLDERS, "if redis.call('PTTL', lock.key) < ttl then", "if true then"),
 			// Quorum
-			Mutant.of("a quorum of N / 2")
+			Mutant.of("the quorum is N / 2")
 				.edit("internal/quorum/Quorum.java", "return nodes / 2 + 1;", "return Math.max(nodes / 2, 1);"),
-			Mutant.of("a tie decides")
+			Mutant.of("half of the nodes form a quorum")
 				.likelyFoundBy(18)
 				.edit("internal/quorum/Quorum.java", "return nodes / 2 + 1;", "return (nodes + 1) / 2;"),
-			Mutant.of("answers count instead of grants")
+			Mutant.of("rejections count as grants")
 				.edit(ROUND, "return this.granted >=", "return this.granted + this.denied >="),
-			// Clean-up after an attempt
+			// Rollback
 			Mutant.of("only grants are rolled back")
 				.likelyFoundBy(2)
 				.edit(ATTEMPT, "!isRejection(this.firstRound.voteOf(node))",
@@ -234,28 +234,31 @@ final class Mutants {
 				.likelyFoundBy(7)
 				.edit(ATTEMPT, "!isRejection(this.firstRound.voteOf(node))",
 						"!isRejection(this.firstRound.voteOf(node)) && this.firstRound.voteOf(node) != null"),
-			Mutant.of("a retry keeps its own leftovers").likelyFoundBy(2).edit(ACQUISITION, "attempt.rollBack();", ""),
+			Mutant.of("a failed attempt is not rolled back before a retry")
+				.likelyFoundBy(2)
+				.edit(ACQUISITION, "attempt.rollBack();", ""),
 			Mutant.of("an attempt is decided while it is being sent")
 				.edit(ACQUISITION, ".round) {\n\t\t\twake();", ".round) { advance();"),
 			Mutant.of("an aborted acquisition keeps its keys")
 				.likelyFoundBy(7)
 				.edit(ACQUISITION, "last.release();", ""),
-			Mutant.of("a lock that nobody takes is not released")
+			Mutant.of("a lock for a canceled future is not released")
 				.likelyFoundBy(3)
 				.edit(REDLOCK, "ended.cancel(\"its future was completed\");", ""),
-			Mutant.of("one value for all attempts")
+			Mutant.of("all attempts use the same value")
 				.edit(ACQUISITION, "this.client.values().get()",
 						"(last != null) ? last.round.request.value() : this.client.values().get()"),
 			// Waiting
 			Mutant.of("the wait time does not end the waiting").edit(BACKOFF, "? remainingNanos(now) <= 0", "? false"),
 			Mutant.of("an interrupt does not end the acquisition")
 				.edit(REDLOCK, "acquisition.cancel(\"the waiting thread was interrupted\");", ""),
-			Mutant.of("an outage is taken for a held lock")
+			Mutant.of("an outage is reported as contention")
 				.edit(ACQUISITION, "stepBack(attempt, Reason.NO_QUORUM", "stepBack(attempt, Reason.HELD"),
 			Mutant.of("the successor in a local queue is not woken")
 				.likelyFoundBy(29)
 				.edit(QUEUE, "activated.forEach(Waiter::wake);", ""),
-			Mutant.of("nobody is told of the votes").edit(ROUND, "current.voted(this, node, vote);", ""),
+			Mutant.of("the owner of a round is not notified of votes")
+				.edit(ROUND, "current.voted(this, node, vote);", ""),
 			Mutant.of("an inactive waiter never times out")
 				.likelyFoundBy(4)
 				.edit(ACQUISITION, "setTimer(now + this.backoff.remainingNanos(now));", ""),
@@ -266,35 +269,35 @@ final class Mutants {
 				.edit(ACQUISITION, "this.ticket != 0 && last.isNotified()", "true"),
 			Mutant.of("one grant is enough")
 				.edit(ACQUISITION, "if (won && Validity", "if (attempt.countEligible() > 0 && Validity"),
-			// Hand-over
-			Mutant.of("a lock that was handed over is valid for its holder before")
+			// Handoff
+			Mutant.of("a lock stays valid for its previous holder after a handoff")
 				.likelyFoundBy(4)
 				.edit(HANDLE, ": null;\n\t\t\tthis.state = State.RELEASING;",
 						": null; this.state = (successors != null) ? State.HELD : State.RELEASING;"),
-			Mutant.of("the validity of a lock begins anew when it is handed over")
+			Mutant.of("a handoff restarts the validity")
 				.likelyFoundBy(3)
 				.edit(ACQUISITION, "succeed(votes, now);", "votes.lease.confirmedAt = now; succeed(votes, now);"),
-			Mutant.of("a lock is handed over with its token")
+			Mutant.of("a handoff reuses the fencing token")
 				.likelyFoundBy(4)
 				.edit(ACQUISITION, "votes.lease.handoffs++;", ""),
-			Mutant.of("more tokens are given out than were reserved")
+			Mutant.of("more tokens are issued than were reserved")
 				.likelyFoundBy(451)
 				.edit(HANDOFF, "lease.token() < request.token()", "true"),
-			Mutant.of("a lock with a shorter ttl is handed over for a longer one")
+			Mutant.of("a handoff ignores the requested TTL")
 				.likelyFoundBy(392)
 				.edit(HANDOFF, "this.ttl.equals(wantedTtl)", "true"),
 			// Tokens
-			Mutant.of("the fence is not raised")
+			Mutant.of("the fencing counter is not raised")
 				.edit(LUA_ACQUIRE, "redis.call('ZADD', KEYS[i], lastToken, 't')", "")
 				.edit(LUA_UNCONTENDED, "redis.call('ZADD', KEYS[FIRST_COUNTER], lastToken, 't')", ""),
-			Mutant.of("a free resource is granted whatever the token")
+			Mutant.of("a free resource is granted with a stale token")
 				.edit(LUA_UNCONTENDED, "< tonumber(firstToken)", "< 2 ^ 53"),
-			Mutant.of("the fence is not read").edit(LUA_ACQUIRE, STALE, "if false then"),
-			Mutant.of("a token equal to the fence is accepted")
+			Mutant.of("the fencing counter is not checked").edit(LUA_ACQUIRE, STALE, "if false then"),
+			Mutant.of("a token equal to the fencing counter is accepted")
 				.likelyFoundBy(16)
 				.edit(LUA_ACQUIRE, STALE, "if firstToken and counter > tonumber(firstToken) then")
 				.edit(TOKENS, LEARN_CLOCK, ""),
-			Mutant.of("the token is not learnt from STALE")
+			Mutant.of("the counter in a STALE reply is ignored")
 				.edit(ACQUISITION, ".learn(attempt.highestToken());", ";")
 				.edit(ATTEMPT, "tokens.learn(highestToken());", ""),
 			Mutant.of("the second round does not store its token").edit(LUA_HOLDERS, "< tonumber(lastToken)", "== 0"),
@@ -302,27 +305,29 @@ final class Mutants {
 				.edit(TOKENS, "Math.max(last + 1, now)", "now")
 				.edit(TOKENS, LEARN_CLOCK, ""),
 			// Extension
-			Mutant.of("healing inside the extension")
+			Mutant.of("an extension recreates missing keys")
 				.likelyFoundBy(10)
 				.edit(LUA_EXTEND, "elseif missing then\n",
 						"elseif missing then\nfor i = 1, resources do hold(locks[i]) end\n"),
-			Mutant.of("healed keys are counted")
+			Mutant.of("recreated keys count toward an extension")
 				.likelyFoundBy(10)
 				.edit(LUA_EXTEND, "elseif missing then", "elseif false then"),
 			Mutant.of("a missing key counts as extended")
 				.likelyFoundBy(9)
 				.edit(LUA_EXTEND, "{ 'MISSING' }", "{ 'GRANTED' }"),
-			Mutant.of("healing goes on after the release")
+			Mutant.of("repair continues after the release")
 				.likelyFoundBy(2)
 				.edit(RENEWAL, "(this.stopped || remainingNanos() <= 0)", "(remainingNanos() <= 0)"),
 			Mutant.of("an extension begins after the deadline")
 				.likelyFoundBy(10)
 				.edit(RENEWAL, "if (checkHeld() && (", "if (!this.stopped && ("),
-			Mutant.of("an extension goes on while the lock is released")
+			Mutant.of("an extension continues during the release")
 				.likelyFoundBy(14)
 				.edit(RENEWAL, "if (checkHeld() && (", "if ((checkHeld() || this.retrying) && (")
 				.edit(RENEWAL, "if (this.timer != null)", "if (this.timer != null && !this.retrying)"),
-			Mutant.of("an extension is not tried again").likelyFoundBy(1540).edit(RENEWAL, "this.retrying = true;", ""),
+			Mutant.of("a failed extension is not retried")
+				.likelyFoundBy(1540)
+				.edit(RENEWAL, "this.retrying = true;", ""),
 			Mutant.of("auto-extension never begins")
 				.likelyFoundBy(31)
 				.edit(RENEWAL, "return this.settings.autoExtend() &&", "return false &&"),
@@ -333,7 +338,7 @@ final class Mutants {
 			Mutant.of("the loss is not reported")
 				.edit(HANDLE, "this.nodes.events.fire(LockLostEvent.class,",
 						"if (error == null) this.nodes.events.fire(LockLostEvent.class,"),
-			Mutant.of("what is left of a lost lock is not released")
+			Mutant.of("the remaining keys of a lost lock are not released")
 				.likelyFoundBy(913)
 				.edit(HANDLE, "		if (release) {", "		if (false) {"),
 			Mutant.of("the deadline is not watched")
@@ -343,44 +348,44 @@ final class Mutants {
 			Mutant.of("the lock is valid until its release is confirmed")
 				.edit(HANDLE, "this.state == State.HELD && this.renewal.remainingNanos() > 0",
 						"this.state != State.LOST && !this.released.isDone() && this.renewal.remainingNanos() > 0"),
-			Mutant.of("a release always says that the lock was valid")
+			Mutant.of("a release never reports a loss")
 				.likelyFoundBy(6)
 				.edit(HANDLE, "return problem == null;", "return true;"),
-			Mutant.of("a key lives longer than was asked for")
+			Mutant.of("a key gets a longer TTL than requested")
 				.edit(LUA_REQUEST, "tonumber(ARGV[3])", "math.floor(ARGV[3] * 1.3)"),
 			Mutant.of("an asynchronous block never completes")
 				.likelyFoundBy(2)
-				.edit(ROUTINES, "future.complete(result)", "true"),
+				.edit(CALLBACKS, "future.complete(result)", "true"),
 			Mutant.of("the stage of the loss never completes")
 				.edit(HANDLE, "this.caller.execute(() -> this.lost.lose(error));", ""),
-			Mutant.of("a crash of the core is passed off as an outage")
+			Mutant.of("an internal error is reported as an outage")
 				.likelyFoundBy(6)
 				.edit(ACQUISITION, "else if (round.isUnreachable()) {",
 						"else if (round.isUnreachable()) { Objects.requireNonNull(null);"),
-			Mutant.of("a lost lock stays in use for ever")
+			Mutant.of("a lost lock remains registered")
 				.edit("internal/lock/ActiveLocks.java", "		this.held.remove(lock);\n", ""),
 			Mutant.of("the timer survives the release").likelyFoundBy(2).edit(RENEWAL, "this.timer.cancel();", ""),
-			Mutant.of("a release deletes whatever is there")
+			Mutant.of("a release deletes the key of another holder")
 				.edit(LUA_RELEASE, "\tif locks[i].owned then", "if locks[i].exclusive then"),
-			Mutant.of("an exception of the body keeps the lock")
+			Mutant.of("an exception in a callback prevents the release")
 				.likelyFoundBy(3)
-				.edit(ROUTINES, "attach(hold.exit(HeldLock::release), ex);", ""),
+				.edit(CALLBACKS, "attach(hold.exit(HeldLock::release), ex);", ""),
 			Mutant.of("a key that holds another value is extended")
 				.likelyFoundBy(10)
 				.edit(LUA_EXTEND, "locks[i] = readLock(i)",
 						"locks[i] = readLock(i) locks[i].owned = locks[i].exclusive"),
-			Mutant.of("a key that is held is taken").edit(LUA_QUEUE, "if lock.exclusive or (", "if false or ("),
+			Mutant.of("a held key is overwritten").edit(LUA_QUEUE, "if lock.exclusive or (", "if false or ("),
 			// Nodes
 			Mutant.of("a release that was not confirmed is forgotten")
 				.likelyFoundBy(44)
 				.edit(RELEASES, "this.pending.containsKey(lease)", "true"),
-			Mutant.of("a node that is silent is waited for")
+			Mutant.of("requests to an unresponsive node never time out")
 				.likelyFoundBy(22)
 				.edit(TIMEOUTS, "if (!this.ticking)", "if (false)"),
-			Mutant.of("a node that is down stays down")
+			Mutant.of("an unavailable node never recovers")
 				.likelyFoundBy(4)
 				.edit(HEALTH, "if (this.voting.compareAndSet(false, true)) {", "if (false) {"),
-			Mutant.of("releases behind an unknown script are not sent again, one by one")
+			Mutant.of("releases after a NOSCRIPT reply are not resent")
 				.likelyFoundBy(795)
 				.edit("internal/redis/Batch.java", "this.calls.size());",
 						"this.calls.size()).stream().map((call) -> (call.script == LockScript.RELEASE && !NodeErrors.isNoScript(this.replies.get(this.calls.indexOf(call)))) ? this.calls.get(this.firstPending) : call).toList();"),
@@ -395,35 +400,37 @@ final class Mutants {
 			Mutant.of("a nested call waits for its own lock")
 				.edit("internal/aop/LockedCall.java", "Hold hold = reenter(claim);", "Hold hold = null;"));
 
-	/** Those that concern a change of the nodes. */
+	/** Mutants of node list changes. */
 	static final List<Mutant> CHANGES = List.of(
-			Mutant.of("lists go together of which two quorums are apart")
+			Mutant.of("node lists with disjoint quorums count as compatible")
 				.likelyFoundBy(7)
 				.edit(PEER, "> size + addresses", ">= size + addresses"),
-			Mutant.of("a change ends while others have the old list")
+			Mutant.of("a change completes while instances use the old list")
 				.edit(MEMBERSHIP, "if (different.isPresent())", "if (false)"),
-			Mutant.of("fences are read from one node")
+			Mutant.of("fencing counters are read from one node")
 				.likelyFoundBy(12)
 				.edit(TRANSFER, "tokens.stream().mapToLong(Long::longValue).max().orElse(0)",
 						"tokens.get(tokens.size() - 1)"),
-			Mutant.of("fences are read and not written")
+			Mutant.of("fencing counters are read but not written")
 				.likelyFoundBy(12)
 				.edit(TRANSFER, "return onAll(behind,", "return onAll(List.of(),"),
-			Mutant.of("a new list has nothing to carry over")
+			Mutant.of("fencing counters are not copied for a new list")
 				.likelyFoundBy(3)
 				.edit("internal/membership/FencingCounterSync.java", "allMatch(String::isEmpty)",
 						"allMatch((marker) -> true)"),
-			Mutant.of("a list is not kept until its renewal")
+			Mutant.of("a membership record expires before its renewal")
 				.edit(LUA_ANNOUNCE, "tonumber(ARGV[3])", "math.min(tonumber(ARGV[3]), 2000)"),
-			Mutant.of("a client begins beside others that it does not exclude")
+			Mutant.of("a client starts despite an incompatible node list")
 				.likelyFoundBy(7)
 				.edit(MEMBERSHIP, "this.suspects.isEmpty()", "true"),
-			Mutant.of("who is late with a renewal has ended").likelyFoundBy(7).edit(MEMBERSHIP, "* 5 / 2", "/ 5"),
+			Mutant.of("an instance with a late heartbeat counts as stopped")
+				.likelyFoundBy(7)
+				.edit(MEMBERSHIP, "* 5 / 2", "/ 5"),
 			Mutant.of("an instance that is still starting raises an alarm")
 				.likelyFoundBy(7)
 				.edit(MEMBERSHIP, "peer.heartbeat().state() == State.RUNNING", "true"));
 
-	/** Mistakes in downgrading, detaching and resuming. */
+	/** Mutants of downgrading, detaching and resuming. */
 	static final List<Mutant> TRANSFERS = List.of(
 			Mutant.of("a reader downgrades the key of another holder")
 				.edit(LUA_HOLDERS, "callIfTypeMatches('GET', lock.key) == value", "true"),

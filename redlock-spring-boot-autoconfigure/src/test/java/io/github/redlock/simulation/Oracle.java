@@ -24,20 +24,18 @@ import io.github.redlock.testing.Permits;
 
 import org.springframework.test.util.ReflectionTestUtils;
 
-/**
- * What must always hold, looked at after every step.
- */
+/** Checks the invariants after every step of a simulation. */
 final class Oracle {
 
-	/** Wall clocks differ by less than this where fences may be lost. */
+	/** The maximum wall clock skew in scenarios that can lose fencing counters. */
 	static final long MAX_SKEW_NANOS = Duration.ofMillis(100).toNanos();
 
-	/** How long after a trouble a lock must be safe again. */
+	/** The time after a fault during which a lock may still be lost. */
 	private static final long RECOVERY_NANOS = Duration.ofSeconds(5).toNanos();
 
 	private static final long SLACK_NANOS = Duration.ofMillis(100).toNanos();
 
-	private static final int MAX_ATTEMPTS_AT_ONCE = 1000;
+	private static final int MAX_ATTEMPTS_PER_INSTANT = 1000;
 
 	private final World world;
 
@@ -51,28 +49,26 @@ final class Oracle {
 
 	private final List<Call> calls = new ArrayList<>();
 
-	private final Map<String, Long> asked = new HashMap<>();
+	private final Map<String, Long> requested = new HashMap<>();
 
 	private final Map<String, List<Grant>> grants = new HashMap<>();
 
 	private final Map<String, SimulatedProcess> owners = new HashMap<>();
 
-	/**
-	 * Who has ever held a lock by this value: one after the other, if it was handed over.
-	 */
+	/** The holders of each value. A value has several holders after a handoff. */
 	private final Map<String, List<Holder>> byValue = new HashMap<>();
 
 	private final Map<String, Long> longestTtl = new HashMap<>();
 
-	/** By value, when a node was last asked to keep it. */
-	private final Map<String, Long> lastAsked = new HashMap<>();
+	/** The time of the most recent acquire or extend request for each value. */
+	private final Map<String, Long> lastRequestedAt = new HashMap<>();
 
 	private final Map<Long, Events> events = new LinkedHashMap<>();
 
 	/** The handles by the ID that events use. */
 	private final Map<Long, LockHandle> handles = new HashMap<>();
 
-	private long troubleUntil;
+	private long faultsUntil;
 
 	private long attemptedAt;
 
@@ -83,42 +79,43 @@ final class Oracle {
 		this.scenario = scenario;
 		this.servers = servers;
 		this.statistics = statistics;
-		this.troubleUntil = scenario.isCalm() ? -RECOVERY_NANOS - 1 : 0;
+		this.faultsUntil = scenario.isFaultFree() ? -RECOVERY_NANOS - 1 : 0;
 	}
 
-	/** An attempt with a fresh value begins. Too many of them at one time have no end. */
+	/** Record a new attempt, and detect a retry loop that takes no time. */
 	void attempt(SimulatedProcess process, String value) {
 		this.attemptsNow = (this.attemptedAt == this.world.now()) ? this.attemptsNow + 1 : 1;
 		this.attemptedAt = this.world.now();
-		if (this.attemptsNow > MAX_ATTEMPTS_AT_ONCE) {
-			this.world.fail("loop: " + process + " asks again and again in no time");
-			throw new IllegalStateException("asks without end");
+		if (this.attemptsNow > MAX_ATTEMPTS_PER_INSTANT) {
+			this.world.fail("loop: " + process + " retries without a delay");
+			throw new IllegalStateException("Endless retry loop");
 		}
-		this.asked.put(value, this.world.now());
+		this.requested.put(value, this.world.now());
 		this.owners.put(value, process);
 	}
 
-	/** A request asks for this ttl. */
-	void asksFor(String value, Duration ttl) {
+	/** Record the TTL of a request. */
+	void recordRequest(String value, Duration ttl) {
 		this.longestTtl.merge(value, ttl.toMillis(), Math::max);
-		this.lastAsked.put(value, this.world.now());
+		this.lastRequestedAt.put(value, this.world.now());
 	}
 
-	/** A key lives that long from now. */
-	void lives(String value, long millis, String where) {
+	/** Check that a key does not get a longer TTL than was requested. */
+	void checkTtl(String value, long millis, String where) {
 		if (millis > this.longestTtl.getOrDefault(value, 0L)) {
-			this.world.fail("ttl: " + value + " lives for " + millis + " ms on " + where + ", which nobody asked for");
+			this.world.fail("ttl: " + value + " has a TTL of " + millis + " ms on " + where
+					+ ", which exceeds the requested TTL");
 		}
 	}
 
-	/** Somebody starts to wait for something that must end within a bound. */
+	/** Record the start of a call that must complete within the given time. */
 	Call waiting(SimulatedProcess process, String what, Duration bound) {
 		Call call = new Call(process, what, bound.toNanos() + SLACK_NANOS, process.activeNanos());
 		this.calls.add(call);
 		return call;
 	}
 
-	/** The wait is over. */
+	/** Record the completion of a call. */
 	void waited(Call call) {
 		if (this.calls.remove(call) && !call.process.hasEnded()) {
 			this.statistics.waited(call.process.activeNanos() - call.since);
@@ -130,12 +127,12 @@ final class Oracle {
 	}
 
 	/**
-	 * A caller has got a lock.
-	 * @param caller whose critical section it is, or {@code null} for one of no thread
+	 * Record a granted lock.
+	 * @param caller the holding thread, or {@code null} for an asynchronous holder
 	 */
 	Holder granted(SimulatedProcess process, Caller caller, LockHandle lock, boolean autoExtended) {
 		this.statistics.granted();
-		this.world.trace(() -> process + " has got " + lock.resources() + " with " + lock.value()
+		this.world.trace(() -> process + " acquired " + lock.resources() + " with " + lock.value()
 				+ (isFenced(lock) ? ", token " + lock.fencingToken() : ", permits " + Permits.of(lock)));
 		Holder holder = new Holder(process, caller, lock, autoExtended, this.world.now());
 		this.holders.add(holder);
@@ -151,7 +148,7 @@ final class Oracle {
 		return this.scenario.fencing() && Permits.of(lock) == 1;
 	}
 
-	/** The vote that made the quorum came while there was validity left. */
+	/** Check that the quorum was reached before the TTL elapsed. */
 	private void checkInTime(LockHandle lock) {
 		List<LockAttempt> attempts = lock.attempts();
 		long[] latencies = attempts.get(attempts.size() - 1)
@@ -169,45 +166,43 @@ final class Oracle {
 		long decided = latencies[this.scenario.quorum() - 1];
 		if (decided >= lock.ttl().toNanos()) {
 			this.world.fail("late: " + lock.value() + " was granted " + Duration.ofNanos(decided)
-					+ " after it was asked for, with a ttl of " + lock.ttl());
+					+ " after it was requested, with a TTL of " + lock.ttl());
 		}
 	}
 
 	private void checkToken(LockHandle lock) {
 		long token = lock.fencingToken();
-		long asked = this.asked.get(lock.value()) - (this.scenario.fencesMayBeLost() ? MAX_SKEW_NANOS : 0);
+		long requested = this.requested.get(lock.value()) - (this.scenario.countersMayBeLost() ? MAX_SKEW_NANOS : 0);
 		for (String resource : lock.resources()) {
 			List<Grant> earlier = this.grants.computeIfAbsent(resource, (key) -> new ArrayList<>());
 			for (Grant grant : earlier) {
-				if (grant.at <= asked && grant.token >= token) {
+				if (grant.at <= requested && grant.token >= token) {
 					this.world.fail("tokens: " + token + " of " + lock.value() + " for " + resource + " is not above "
-							+ grant.token + " of " + grant.value + ", which was granted before it was asked for");
+							+ grant.token + " of " + grant.value + ", which was granted before it was requested");
 				}
-				if (grant.token == token && !this.scenario.fencesMayBeLost()) {
+				if (grant.token == token && !this.scenario.countersMayBeLost()) {
 					this.world.fail("tokens: " + token + " for " + resource + " was given to " + grant.value + " and "
 							+ lock.value());
 				}
 				if (grant.value.equals(lock.value())) {
-					this.statistics.handedOver();
+					this.statistics.handedOff();
 					if (grant.token >= token) {
 						this.world.fail("tokens: " + token + " of " + lock.value() + " for " + resource
-								+ " is not above " + grant.token + " of its holder before");
+								+ " is not above " + grant.token + " of the previous holder");
 					}
 				}
 			}
-			earlier.add(new Grant(this.asked.get(lock.value()), this.world.now(), token, lock.value()));
+			earlier.add(new Grant(this.requested.get(lock.value()), this.world.now(), token, lock.value()));
 		}
 	}
 
-	/** The holder begins to release. */
+	/** Record that a holder has started its release. */
 	void releasing(Holder holder) {
 		this.holders.remove(holder);
 		holder.releases++;
 	}
 
-	/**
-	 * A request to release has left: the lock must not be valid for its holder any more.
-	 */
+	/** Check that a lock is invalid by the time its release is sent. */
 	void releaseSent(String value) {
 		for (Holder holder : this.byValue.getOrDefault(value, List.of())) {
 			if (!holder.process.hasEnded()) {
@@ -220,27 +215,26 @@ final class Oracle {
 		}
 	}
 
-	/** Somebody was told of a release. */
-	void noticed() {
-		this.statistics.noticed();
+	/** Record a delivered notification. */
+	void notified() {
+		this.statistics.notified();
 	}
 
-	/** A release has ended. */
+	/** Check the result of a release. */
 	void released(Holder holder, boolean wasValid, boolean validBefore) {
 		if (holder.process.isClosed() || holder.releases > 1) {
 			return;
 		}
 		if (wasValid && !validBefore) {
-			this.world.fail("release: " + holder + " was lost, and its release says it was valid");
+			this.world.fail("release: " + holder + " was lost, and its release reported it as valid");
 		}
-		if (!wasValid && validBefore && this.scenario.isCalm()) {
-			this.world.fail("release: " + holder + " was valid, and its release says it was lost");
+		if (!wasValid && validBefore && this.scenario.isFaultFree()) {
+			this.world.fail("release: " + holder + " was valid, and its release reported it as lost");
 		}
 	}
 
-	/** Whether a lock is valid for its holder now. */
 	boolean isValid(Holder holder) {
-		holder.look();
+		holder.refresh();
 		return holder.valid;
 	}
 
@@ -248,7 +242,7 @@ final class Oracle {
 		return this.holders.stream().filter((holder) -> !holder.process.hasEnded()).toList();
 	}
 
-	/** After every step. */
+	/** Check all invariants. */
 	void check() {
 		if (this.world.failed()) {
 			return;
@@ -260,7 +254,7 @@ final class Oracle {
 			}
 		}
 		for (Holder holder : this.holders) {
-			holder.look();
+			holder.refresh();
 		}
 		for (int i = 0; i < this.holders.size(); i++) {
 			check(this.holders.get(i), i);
@@ -273,7 +267,7 @@ final class Oracle {
 			return;
 		}
 		if (holder.invalidSince != Long.MIN_VALUE) {
-			this.world.fail("resurrection: " + holder + " was not valid any more, and now it is");
+			this.world.fail("resurrection: " + holder + " became valid again");
 		}
 		checkExtension(holder);
 		if (!this.scenario.assumptionsHold()) {
@@ -281,7 +275,7 @@ final class Oracle {
 		}
 		for (int i = 0; i < index; i++) {
 			Holder other = this.holders.get(i);
-			if (other.valid && other.isRivalOf(holder)) {
+			if (other.valid && other.conflictsWith(holder)) {
 				this.world.fail("mutual exclusion: " + other + " and " + holder);
 			}
 		}
@@ -299,16 +293,15 @@ final class Oracle {
 				.filter((server) -> server.redis().values(resource).contains(holder.value))
 				.count();
 			if (keys < this.scenario.quorum()) {
-				this.world
-					.fail("no quorum behind it: " + holder + " is valid, but only " + keys + " nodes hold " + resource);
+				this.world.fail("no quorum: " + holder + " is valid, but only " + keys + " nodes hold " + resource);
 			}
 		}
 	}
 
 	/**
-	 * If it was extended, nobody else held it in the meantime, whatever has gone wrong. A
-	 * request that arrives out of order can set a key again; where that is harmless,
-	 * mutual exclusion says so.
+	 * Check that an extended lock had no other holder in the meantime, regardless of
+	 * faults. Keys that a reordered request has set again are exempt, because the mutual
+	 * exclusion check covers them.
 	 */
 	private void checkExtension(Holder holder) {
 		long deadline = holder.deadline();
@@ -316,14 +309,14 @@ final class Oracle {
 			return;
 		}
 		long start = holder.extensionStart(deadline);
-		if (start - this.lastAsked.getOrDefault(holder.value, start) > 1000) {
-			this.world.fail("validity: " + holder + " counts from later than its request");
+		if (start - this.lastRequestedAt.getOrDefault(holder.value, start) > 1000) {
+			this.world.fail("validity: " + holder + " measures its validity from after its request");
 		}
 		if (holder.lastDeadline != 0
-				&& this.servers.stream().noneMatch((server) -> server.strays().contains(holder.value))) {
+				&& this.servers.stream().noneMatch((server) -> server.reorderedValues().contains(holder.value))) {
 			for (String resource : holder.lock.resources()) {
 				for (Grant grant : this.grants.getOrDefault(resource, List.of())) {
-					if (grant.asked > holder.grantedAt && grant.at < start && !grant.value.equals(holder.value)) {
+					if (grant.requested > holder.grantedAt && grant.at < start && !grant.value.equals(holder.value)) {
 						this.world.fail("resurrection: " + holder + " was extended although " + grant.value
 								+ " was granted in the meantime");
 					}
@@ -331,14 +324,14 @@ final class Oracle {
 			}
 		}
 		holder.lastDeadline = deadline;
-		// Look again at the last moment.
+		// Force another check immediately before the deadline.
 		this.world.schedule(deadline - 1000 - this.world.now(), () -> {
 		});
 	}
 
-	/** Something is wrong for a while. */
-	void trouble(long nanos) {
-		this.troubleUntil = Math.max(this.troubleUntil, this.world.now() + nanos);
+	/** Record a fault that lasts for the given time. */
+	void recordFault(long nanos) {
+		this.faultsUntil = Math.max(this.faultsUntil, this.world.now() + nanos);
 	}
 
 	private void checkReported(Holder holder) {
@@ -349,13 +342,14 @@ final class Oracle {
 		if (holder.invalidSince == Long.MIN_VALUE) {
 			holder.invalidSince = process.activeNanos();
 			if (holder.autoExtended && this.scenario.assumptionsHold() && !process.isClosed()
-					&& this.world.now() - this.troubleUntil > RECOVERY_NANOS) {
-				this.world.fail("lost for nothing: " + holder + " is extended, nothing is wrong, and it is not valid");
+					&& this.world.now() - this.faultsUntil > RECOVERY_NANOS) {
+				this.world
+					.fail("needless loss: " + holder + " is invalid although it is renewed and there is no fault");
 			}
 		}
 		Events events = this.events.get(idOf(holder.lock));
 		if (process.activeNanos() - holder.invalidSince > SLACK_NANOS && (events == null || events.lost == 0)) {
-			this.world.fail("silent loss: " + holder + " is not valid, and nobody was told");
+			this.world.fail("silent loss: " + holder + " is invalid, but no loss was reported");
 		}
 	}
 
@@ -423,16 +417,13 @@ final class Oracle {
 		return (lock != null) ? lock.value() : "an unknown lock";
 	}
 
-	/**
-	 * All is well again and nothing is in use: no key is left that its owner, who is
-	 * still there, should have released.
-	 */
+	/** After recovery, check that running processes have released all their keys. */
 	void checkNothingLeft() {
 		for (SimulatedServer server : this.servers) {
 			for (String key : lockKeys(server)) {
 				for (String value : server.redis().values(key)) {
 					SimulatedProcess owner = this.owners.get(value);
-					if (!server.strays().contains(value) && !owner.hasEnded() && !owner.isClosed()) {
+					if (!server.reorderedValues().contains(value) && !owner.hasEnded() && !owner.isClosed()) {
 						this.world.fail("leftover: " + key + " of " + value + " is still on " + server);
 					}
 				}
@@ -440,12 +431,12 @@ final class Oracle {
 		}
 	}
 
-	/** The longest ttl has passed since anybody did anything. */
+	/** Check that all keys have expired after the longest TTL. */
 	void checkNoKeys() {
 		for (SimulatedServer server : this.servers) {
 			List<String> keys = lockKeys(server);
 			if (!keys.isEmpty()) {
-				this.world.fail("a key outlives its ttl: " + keys + " on " + server);
+				this.world.fail("a key outlives its TTL: " + keys + " on " + server);
 			}
 		}
 	}
@@ -454,23 +445,21 @@ final class Oracle {
 		return server.redis().keys().stream().filter((key) -> !key.startsWith("fence:")).toList();
 	}
 
-	/** Every lock that was acquired has ended once, and its owner was told how. */
+	/** Check that exactly one outcome was reported for each acquired lock. */
 	void checkEvents() {
 		this.events.forEach((id, events) -> {
 			LockHandle lock = this.handles.get(id);
 			boolean lostIsDone = (lock != null) ? lock.lost().toCompletableFuture().isDone() : events.lost == 1;
-			if (!events.process.hasEnded() && !(events.areRight() && lostIsDone == (events.lost == 1))) {
+			if (!events.process.hasEnded() && !(events.areConsistent() && lostIsDone == (events.lost == 1))) {
 				this.world.fail("events: " + valueOf(id) + " was reported " + events);
 			}
 		});
 	}
 
-	private record Grant(long asked, long at, long token, String value) {
+	private record Grant(long requested, long at, long token, String value) {
 	}
 
-	/**
-	 * Somebody who waits.
-	 */
+	/** A call in progress. */
 	static final class Call {
 
 		private final SimulatedProcess process;
@@ -495,9 +484,7 @@ final class Oracle {
 
 	}
 
-	/**
-	 * Somebody in a critical section.
-	 */
+	/** A caller inside a critical section. */
 	static final class Holder {
 
 		private final SimulatedProcess process;
@@ -539,25 +526,25 @@ final class Oracle {
 			return this.lock;
 		}
 
-		private void look() {
+		private void refresh() {
 			this.process.observe(() -> {
 				this.valid = !this.process.hasEnded() && this.lock.isValid();
 				this.remaining = this.lock.remainingValidity().toNanos();
 			});
 		}
 
-		/** When the lock stops being valid, in the time of the world. */
+		/** Return the simulation time at which the lock expires. */
 		private long deadline() {
 			return this.process.now() + (long) (this.remaining / this.process.rate());
 		}
 
-		/** When the extension began that led to this deadline. */
+		/** Return the start time of the extension that produced the given deadline. */
 		private long extensionStart(long deadline) {
 			double validity = this.lock.ttl().toNanos() * 0.99 - 2_000_000;
 			return deadline - (long) (validity / this.process.rate());
 		}
 
-		private boolean isRivalOf(Holder other) {
+		private boolean conflictsWith(Holder other) {
 			return (Permits.of(this.lock) == 1 || Permits.of(other.lock) == 1)
 					&& (this.lock != other.lock || this.caller != other.caller)
 					&& this.lock.resources().stream().anyMatch(other.lock.resources()::contains);
@@ -570,9 +557,7 @@ final class Oracle {
 
 	}
 
-	/**
-	 * What was reported of one lock.
-	 */
+	/** The number of events of each type for one lock. */
 	private static final class Events {
 
 		private final SimulatedProcess process;
@@ -591,7 +576,7 @@ final class Oracle {
 			this.process = process;
 		}
 
-		private boolean areRight() {
+		private boolean areConsistent() {
 			if (this.acquired != 1 || this.lost > 1) {
 				return false;
 			}

@@ -8,24 +8,24 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * What a run is made of, all of it drawn from the seed.
+ * The parameters of a run, all derived from the seed.
  *
- * @param seed repeats the run
- * @param nodes how many servers
- * @param processes how many processes at a time
- * @param resources what they compete for
- * @param ttls the ttls they use
- * @param fencing whether locks carry tokens
- * @param faults what goes wrong
- * @param latency the longest that a message takes when all is well
- * @param commandTimeout how long an answer is waited for
- * @param threadDelay the longest that a task waits for a thread
- * @param actions how many things are done
- * @param useWeights how often each kind of use occurs
- * @param useShare the share of uses among the actions
- * @param shortHoldShare the share of locks that are held for a moment only
- * @param shortHold the longest such moment
- * @param pauseChance how probable a pause is where one is possible
+ * @param seed the random seed
+ * @param nodes the number of servers
+ * @param processes the number of concurrent processes
+ * @param resources the resources that the processes compete for
+ * @param ttls the TTLs to choose from
+ * @param fencing whether locks have fencing tokens
+ * @param faults the faults to inject
+ * @param latency the maximum latency of a message without faults
+ * @param commandTimeout the command timeout
+ * @param threadDelay the maximum time that a task waits for a thread
+ * @param actions the number of API calls and faults
+ * @param useWeights the relative frequency of each kind of API call
+ * @param useShare the fraction of actions that are API calls
+ * @param shortHoldShare the fraction of locks that are held only briefly
+ * @param shortHold the maximum duration of a brief hold
+ * @param pauseChance the probability of a pause at each point that permits one
  */
 record Scenario(long seed, int nodes, int processes, List<String> resources, List<Duration> ttls, boolean fencing,
 		Set<Fault> faults, Duration latency, Duration commandTimeout, Duration threadDelay, int actions,
@@ -35,28 +35,28 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 
 	private static final int TIMEOUTS_PER_LONG_TTL = 10;
 
-	private static final Duration MOMENT = Duration.ofMillis(100);
+	private static final Duration SHORT_HOLD = Duration.ofMillis(100);
 
 	static final Duration LONGEST_TTL = Duration.ofSeconds(30);
 
 	private static final int[] NODES = { 1, 3, 3, 3, 4, 5, 5 };
 
-	/** From this seed on, a resource may be held by several at a time. */
+	/** The first seed whose scenario includes read locks and permits. */
 	static final long FIRST_SHARED = 1_000_000_000;
 
-	/** As many permits as there are. */
+	/** The size of the semaphores. */
 	static final int PERMITS = 2;
 
 	static Scenario of(long seed) {
 		Random random = random(seed, "scenario", 0);
 		return switch (random.nextInt(10)) {
-			case 0 -> forgetfulServers(seed, random);
+			case 0 -> dataLoss(seed, random);
 			case 1 -> changingTtls(seed, random);
 			case 2 -> flushedScripts(seed, random);
-			case 3 -> withdrawnRequests(seed, random);
+			case 3 -> canceledRequests(seed, random);
 			case 4 -> extendedTogether(seed, random);
-			case 5 -> crowded(seed, random);
-			default -> anything(seed, random);
+			case 5 -> highContention(seed, random);
+			default -> mixed(seed, random);
 		};
 	}
 
@@ -64,12 +64,12 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 		return this.seed >= FIRST_SHARED;
 	}
 
-	private static Scenario anything(long seed, Random random) {
+	private static Scenario mixed(long seed, Random random) {
 		Set<Fault> faults = EnumSet.noneOf(Fault.class);
 		boolean assumptionsHold = random.nextInt(4) > 0;
 		double density = random.nextDouble();
 		for (Fault fault : Fault.values()) {
-			if (random.nextDouble() < density && !(assumptionsHold && fault.isAssumedAway())) {
+			if (random.nextDouble() < density && !(assumptionsHold && fault.violatesAssumptions())) {
 				faults.add(fault);
 			}
 		}
@@ -80,7 +80,7 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 			case 1 -> List.of(longTtl);
 			default -> List.of(shortTtl, longTtl, Duration.ofSeconds(1));
 		};
-		// Ten messages one after the other are in time, when all is well.
+		// Without faults, ten consecutive messages fit into the command timeout.
 		int latency = 1 + random.nextInt(20);
 		int commandTimeout = (latency <= 6 && random.nextBoolean()) ? 60 : 200;
 		return new Scenario(seed, NODES[random.nextInt(NODES.length)], 1 + random.nextInt(4),
@@ -88,17 +88,17 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 				Duration.ofMillis(latency), Duration.ofMillis(commandTimeout),
 				Duration.ofNanos(List.of(20_000, 5_000_000, 40_000_000).get(random.nextInt(3))),
 				20 + random.nextInt(60), useWeights(random), 0.4 + 0.4 * random.nextDouble(), random.nextDouble(),
-				MOMENT, faults.contains(Fault.PAUSE_ANYWHERE) ? 0.02 * Math.pow(random.nextDouble(), 3) : 0);
+				SHORT_HOLD, faults.contains(Fault.PAUSE_ANYWHERE) ? 0.02 * Math.pow(random.nextDouble(), 3) : 0);
 	}
 
-	/** Keys vanish under locks that are extended, while others ask for them. */
-	private static Scenario forgetfulServers(long seed, Random random) {
+	/** Servers lose the keys of renewed locks while other callers wait. */
+	private static Scenario dataLoss(long seed, Random random) {
 		return new Scenario(seed, 3, 3, List.of("a"), List.of(Duration.ofSeconds(1), Duration.ofSeconds(3)), true,
 				EnumSet.of(Fault.DATA_LOSS, Fault.PARTITION), Duration.ofMillis(5), Duration.ofMillis(60),
-				Duration.ofMillis(1), 80, new int[] { 4, 1, 1, 1, 0, 0, 0 }, 0.5, 0.7, MOMENT, 0);
+				Duration.ofMillis(1), 80, new int[] { 4, 1, 1, 1, 0, 0, 0 }, 0.5, 0.7, SHORT_HOLD, 0);
 	}
 
-	/** Long and short ttls by turns, on connections that break. */
+	/** Long and short TTLs alternate while connections break. */
 	private static Scenario changingTtls(long seed, Random random) {
 		Set<Fault> faults = EnumSet.of(Fault.LATE_DELIVERY,
 				random.nextBoolean() ? Fault.FREEZE : Fault.BROKEN_CONNECTION,
@@ -108,34 +108,38 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 		}
 		return new Scenario(seed, random.nextBoolean() ? 1 : 3, 1 + random.nextInt(2), List.of("a"),
 				List.of(Duration.ofMillis(300), Duration.ofSeconds(3)), true, faults, Duration.ofMillis(40),
-				Duration.ofMillis(200), Duration.ofMillis(1), 80, new int[] { 2, 0, 1, 0, 0, 0, 6 }, 0.7, 0, MOMENT, 0);
+				Duration.ofMillis(200), Duration.ofMillis(1), 80, new int[] { 2, 0, 1, 0, 0, 0, 6 }, 0.7, 0, SHORT_HOLD,
+				0);
 	}
 
-	/** Servers forget the scripts while requests queue for slow links. */
+	/** Servers clear their script caches while requests queue up on slow links. */
 	private static Scenario flushedScripts(long seed, Random random) {
 		return new Scenario(seed, 3, 2, List.of("a"), List.of(Duration.ofSeconds(30)), random.nextBoolean(),
 				EnumSet.of(Fault.SCRIPT_FLUSH, Fault.SLOW_LINK, Fault.CANCEL), Duration.ofMillis(20),
-				Duration.ofMillis(200), Duration.ofMillis(1), 60, new int[] { 4, 4, 1, 1, 0, 0, 0 }, 0.5, 1, MOMENT, 0);
+				Duration.ofMillis(200), Duration.ofMillis(1), 60, new int[] { 4, 4, 1, 1, 0, 0, 0 }, 0.5, 1, SHORT_HOLD,
+				0);
 	}
 
-	/** Callers lose interest at every moment. */
-	private static Scenario withdrawnRequests(long seed, Random random) {
+	/** Callers cancel their requests at random times. */
+	private static Scenario canceledRequests(long seed, Random random) {
 		return new Scenario(seed, 3, 2, List.of("a", "b"), List.of(Duration.ofSeconds(30)), random.nextBoolean(),
 				EnumSet.of(Fault.CANCEL, Fault.INTERRUPT), Duration.ofMillis(20), Duration.ofMillis(200),
-				Duration.ofMillis(40), 80, new int[] { 5, 1, 2, 1, 2, 1, 0 }, 0.5, 1, MOMENT, 0);
+				Duration.ofMillis(40), 80, new int[] { 5, 1, 2, 1, 2, 1, 0 }, 0.5, 1, SHORT_HOLD, 0);
 	}
 
-	/** Many locks are extended at once while keys vanish and messages are late. */
+	/**
+	 * Many locks are extended concurrently while keys are lost and messages are delayed.
+	 */
 	private static Scenario extendedTogether(long seed, Random random) {
 		return new Scenario(seed, 3, 2, List.of("a", "b", "{x}c", "{x}d", "{x}e", "{x}f"),
 				List.of(Duration.ofSeconds(30)), random.nextInt(4) > 0,
 				EnumSet.of(Fault.DATA_LOSS, random.nextBoolean() ? Fault.PARTITION : Fault.SLOW_LINK),
 				Duration.ofMillis(20), Duration.ofMillis(200), Duration.ofMillis(1), 160,
-				new int[] { 6, 1, 1, 1, 0, 0, 0 }, 0.8, 0.2, MOMENT, 0);
+				new int[] { 6, 1, 1, 1, 0, 0, 0 }, 0.8, 0.2, SHORT_HOLD, 0);
 	}
 
-	/** Many want the same thing, for a moment each. */
-	private static Scenario crowded(long seed, Random random) {
+	/** Many callers compete for one resource and hold it briefly. */
+	private static Scenario highContention(long seed, Random random) {
 		Set<Fault> faults = switch (random.nextInt(5)) {
 			case 0 -> EnumSet.of(Fault.BROKEN_CONNECTION, Fault.LATE_DELIVERY, Fault.CANCEL);
 			case 1 -> EnumSet.of(Fault.PARTITION, Fault.SLOW_LINK, Fault.SCRIPT_FLUSH);
@@ -156,7 +160,7 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 		for (int i = 0; i < USES; i++) {
 			weights[i] = (random.nextInt(3) > 0) ? 1 + random.nextInt(10) : 0;
 		}
-		// Something has to be locked.
+		// Ensure that at least some locks are acquired.
 		weights[0]++;
 		return weights;
 	}
@@ -171,8 +175,8 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 	}
 
 	/**
-	 * An independent source for one purpose, so that leaving out one thing changes no
-	 * other.
+	 * Create a separate generator per purpose, so that skipping one action does not
+	 * affect the others.
 	 */
 	static Random random(long seed, String purpose, int number) {
 		long mixed = (seed * 0x9E3779B97F4A7C15L) ^ (purpose.hashCode() * 0xC2B2AE3D27D4EB4FL)
@@ -185,18 +189,18 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 		return this.faults.contains(fault);
 	}
 
-	/** Whether clocks and memory are as the algorithm assumes. */
+	/** Return whether the assumptions about clocks and persistence hold. */
 	boolean assumptionsHold() {
-		return this.faults.stream().noneMatch(Fault::isAssumedAway);
+		return this.faults.stream().noneMatch(Fault::violatesAssumptions);
 	}
 
-	/** Whether a node can forget a fence before its time. */
-	boolean fencesMayBeLost() {
+	/** Return whether a node can lose a fencing counter prematurely. */
+	boolean countersMayBeLost() {
 		return has(Fault.DATA_LOSS) || has(Fault.SERVER_CLOCK_JUMP);
 	}
 
-	/** Whether nothing happens that could make a lock fail. */
-	boolean isCalm() {
+	/** Return whether no fault can cause a lock operation to fail. */
+	boolean isFaultFree() {
 		return this.faults.stream().allMatch(Fault::isHarmless);
 	}
 

@@ -17,8 +17,8 @@ import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.internal.lock.RedlockAssembler;
 
 /**
- * A process: clocks of its own, pauses at any point, callers, and a connection to each
- * server.
+ * A client process with its own clocks and a link to each server. It can pause at any
+ * point.
  */
 final class SimulatedProcess implements TimeSource {
 
@@ -64,10 +64,10 @@ final class SimulatedProcess implements TimeSource {
 
 	/**
 	 * Start a process.
-	 * @param rate how fast its clocks run, 1 for right
-	 * @param pauseChance how probable a pause is where one is possible
-	 * @param threadDelay the longest that a task waits for a thread
-	 * @param onPause told of each such pause
+	 * @param rate the speed of its clocks, where 1 is exact
+	 * @param pauseChance the probability of a pause at each point that permits one
+	 * @param threadDelay the maximum time that a task waits for a thread
+	 * @param onPause notified of the duration of each pause
 	 */
 	SimulatedProcess(World world, String name, Random random, double rate, long wallMicros, double pauseChance,
 			Duration threadDelay, LongConsumer onPause) {
@@ -79,8 +79,8 @@ final class SimulatedProcess implements TimeSource {
 		this.rate = rate;
 		this.wallMicros = wallMicros;
 		this.pauseChance = pauseChance;
-		// Any number is a possible origin; one close to an overflow finds comparisons by
-		// <.
+		// An origin near the overflow detects code that compares nanoTime values
+		// directly.
 		this.origin = switch (random.nextInt(3)) {
 			case 0 -> 0;
 			case 1 -> Long.MAX_VALUE - Duration.ofSeconds(random.nextInt(20)).toNanos() - (long) (world.now() * rate);
@@ -92,7 +92,7 @@ final class SimulatedProcess implements TimeSource {
 		this.redlock = redlock;
 	}
 
-	/** What makes its client; the oracle is told of each attempt and each event. */
+	/** Return a builder whose client reports each attempt and event to the oracle. */
 	RedlockAssembler builder(Oracle oracle) {
 		int[] attempt = new int[1];
 		return new RedlockAssembler().nodes(this.links).time(this).random(this.random).values(() -> {
@@ -122,32 +122,31 @@ final class SimulatedProcess implements TimeSource {
 		return this.links;
 	}
 
-	/** Look without touching: no pause while the oracle reads the clock. */
-	void observe(Runnable look) {
+	/** Run a check without injecting a pause. */
+	void observe(Runnable refresh) {
 		boolean before = this.observed;
 		this.observed = true;
 		try {
-			look.run();
+			refresh.run();
 		}
 		finally {
 			this.observed = before;
 		}
 	}
 
-	/** Whatever this process would do now happens later; the others go on. */
+	/** Pause this process at random while the other processes continue. */
 	void maybePause() {
 		if (!this.observed && !this.paused && !this.ended && this.pauseChance > 0
 				&& this.random.nextDouble() < this.pauseChance) {
 			long nanos = (long) (Duration.ofMillis(1).toNanos() * Math.pow(10, 4.6 * this.random.nextDouble()));
 			this.onPause.accept(nanos);
-			this.world.trace(() -> this.name + " stands still for " + Duration.ofNanos(nanos));
+			this.world.trace(() -> this.name + " pauses for " + Duration.ofNanos(nanos));
 			pause();
 			this.world.runUntil(this.world.now() + nanos);
 			resume();
 		}
 	}
 
-	/** Stop the process. */
 	void pauseFor(long nanos) {
 		if (!this.paused && !this.ended) {
 			pause();
@@ -171,12 +170,11 @@ final class SimulatedProcess implements TimeSource {
 		due.forEach((action) -> this.world.schedule(0, () -> run(action)));
 	}
 
-	/** No pauses from now on. */
-	void calmDown() {
+	void disablePauses() {
 		this.pauseChance = 0;
 	}
 
-	/** The process ends without another word. */
+	/** Kill this process. */
 	void end() {
 		this.ended = true;
 		this.links.forEach(Link::processEnded);
@@ -198,7 +196,7 @@ final class SimulatedProcess implements TimeSource {
 		return this.paused;
 	}
 
-	/** How long this process has run, without its pauses. */
+	/** Return how long this process has run, excluding pauses. */
 	long activeNanos() {
 		return this.world.now() - this.pausedNanos - (this.paused ? this.world.now() - this.pausedSince : 0);
 	}
@@ -207,22 +205,21 @@ final class SimulatedProcess implements TimeSource {
 		return this.rate;
 	}
 
-	/** The time of the world. */
+	/** Return the simulation time. */
 	long now() {
 		return this.world.now();
 	}
 
-	/** How many timers are set. */
+	/** Return the number of pending timers. */
 	int scheduled() {
 		return this.scheduled;
 	}
 
-	/** Somebody sets the wall clock. */
 	void moveWallClock(Duration by) {
 		this.wallMicros += by.toNanos() / 1000;
 	}
 
-	/** Do something in this process. */
+	/** Run an action now, or after the current pause. */
 	void run(Runnable action) {
 		if (this.ended) {
 			return;
@@ -244,34 +241,35 @@ final class SimulatedProcess implements TimeSource {
 	@Override
 	public long wallClockMicros() {
 		maybePause();
-		// Kept right by a time service, whatever the speed of the monotonic clock.
+		// The wall clock is synchronized, so it does not share the drift of the
+		// monotonic clock.
 		return this.wallMicros + this.world.now() / 1000;
 	}
 
 	@Override
 	public Cancellable schedule(long delayNanos, Runnable task) {
-		// A timer is always a little late.
+		// Timers fire slightly late.
 		long late = this.random.nextInt(100_000);
-		boolean[] over = new boolean[1];
+		boolean[] done = new boolean[1];
 		this.scheduled++;
 		World.Event event = this.world.schedule((long) Math.ceil(Math.max(delayNanos, 0) / this.rate) + late,
 				() -> run(() -> {
-					if (!over[0]) {
-						over[0] = true;
+					if (!done[0]) {
+						done[0] = true;
 						this.scheduled--;
 						task.run();
 					}
 				}));
 		return () -> {
-			if (!over[0]) {
-				over[0] = true;
+			if (!done[0]) {
+				done[0] = true;
 				this.scheduled--;
 				event.cancel();
 			}
 		};
 	}
 
-	/** Another thread of this process takes the task, now or in a moment. */
+	/** Run the task after a random scheduling delay. */
 	@Override
 	public void execute(Runnable task) {
 		this.world.schedule((long) (this.random.nextDouble() * this.threadDelayNanos), () -> run(task));

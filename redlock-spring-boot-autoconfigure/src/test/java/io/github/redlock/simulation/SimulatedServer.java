@@ -15,9 +15,7 @@ import java.util.function.Predicate;
 
 import io.github.redlock.internal.redis.ScriptedRedis;
 
-/**
- * A Redis server that freezes, crashes, comes back, and whose clock is its own.
- */
+/** A Redis server with its own clock that can freeze, crash and restart. */
 final class SimulatedServer implements ScriptedRedis.Witness {
 
 	private final World world;
@@ -32,7 +30,7 @@ final class SimulatedServer implements ScriptedRedis.Witness {
 
 	private final Map<Link.Connection, List<Runnable>> backlog = new LinkedHashMap<>();
 
-	private final Set<String> strays = new HashSet<>();
+	private final Set<String> reorderedValues = new HashSet<>();
 
 	/** The pairs of a previous value and the value that may replace it. */
 	private final Set<List<String>> swaps = new HashSet<>();
@@ -79,9 +77,7 @@ final class SimulatedServer implements ScriptedRedis.Witness {
 		this.connections.remove(connection);
 	}
 
-	/**
-	 * A message is there; what it asks for is done at once, or when the process goes on.
-	 */
+	/** Execute a request now, or when the server is no longer frozen. */
 	void receive(Link.Connection connection, Runnable execution) {
 		if (this.down) {
 			return;
@@ -94,7 +90,7 @@ final class SimulatedServer implements ScriptedRedis.Witness {
 		}
 	}
 
-	/** Do something that arrives after its connection was given up, or a second time. */
+	/** Execute a duplicate request or a request from a closed connection. */
 	void executeOutOfOrder(Runnable execution) {
 		this.executingOutOfOrder = true;
 		try {
@@ -105,9 +101,9 @@ final class SimulatedServer implements ScriptedRedis.Witness {
 		}
 	}
 
-	/** Values whose keys were set out of order. */
-	Set<String> strays() {
-		return this.strays;
+	/** Return the values whose keys were set by a reordered request. */
+	Set<String> reorderedValues() {
+		return this.reorderedValues;
 	}
 
 	void freeze(long nanos) {
@@ -117,7 +113,7 @@ final class SimulatedServer implements ScriptedRedis.Witness {
 		}
 	}
 
-	/** Go on; connections are read in any order, each of them in its own. */
+	/** Process the backlog, preserving the order only within each connection. */
 	private void thaw() {
 		this.frozen = false;
 		List<List<Runnable>> arrived = new ArrayList<>(this.backlog.values());
@@ -157,7 +153,7 @@ final class SimulatedServer implements ScriptedRedis.Witness {
 		this.oracle = oracle;
 	}
 
-	/** Somebody listens from now on, until the server or he goes down. */
+	/** Add a subscriber until it unsubscribes or the server crashes. */
 	void subscribe(String channel, Subscriber subscriber) {
 		if (!this.down) {
 			this.subscribers.computeIfAbsent(channel, (key) -> new ArrayList<>()).add(subscriber);
@@ -174,9 +170,6 @@ final class SimulatedServer implements ScriptedRedis.Witness {
 		List.copyOf(this.subscribers.getOrDefault(channel, List.of())).forEach((each) -> each.onMessage(message));
 	}
 
-	/**
-	 * Somebody who listens.
-	 */
 	@FunctionalInterface
 	interface Subscriber {
 
@@ -218,10 +211,10 @@ final class SimulatedServer implements ScriptedRedis.Witness {
 				.fail("ownership: " + by + " writes to " + key + " on " + this.name + ", which is held by " + before);
 		}
 		if (ttlMillis > 0) {
-			this.oracle.lives(by, ttlMillis, this.name);
+			this.oracle.checkTtl(by, ttlMillis, this.name);
 		}
 		if (this.executingOutOfOrder && !by.equals(before)) {
-			this.strays.add(by);
+			this.reorderedValues.add(by);
 		}
 	}
 

@@ -34,19 +34,16 @@ import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 
 /**
- * One run: processes with the production code in them compete for locks on servers that
- * run the production scripts, while things go wrong. One thread at a time, virtual time,
- * every choice drawn from the seed. Afterwards everything is well again, and it is looked
- * at what is left.
+ * One deterministic run in which processes compete for locks while faults occur. The
+ * processes run the production code, and the servers run the production scripts. Only one
+ * thread runs at a time, time is virtual, and every choice is derived from the seed. At
+ * the end, all faults stop and the remaining state is checked.
  */
 final class Simulation {
 
-	private static final Duration PATIENCE = Duration.ofMinutes(5);
+	private static final Duration MAX_WAIT = Duration.ofMinutes(5);
 
-	/**
-	 * An attempt may be repeated that often at once with a larger token, and follow a
-	 * hand-over that failed.
-	 */
+	/** Covers immediate retries with a higher token, and a failed handoff. */
 	private static final int ROUNDS_PER_ATTEMPT = 7;
 
 	private static final long WALL_CLOCK_MICROS = 1_700_000_000_000_000L;
@@ -63,7 +60,7 @@ final class Simulation {
 
 	private final List<SimulatedProcess> processes = new ArrayList<>();
 
-	private final List<SimulatedProcess> everyProcess = new ArrayList<>();
+	private final List<SimulatedProcess> allProcesses = new ArrayList<>();
 
 	private final List<Caller> callers = new ArrayList<>();
 
@@ -88,22 +85,21 @@ final class Simulation {
 		this.world.afterStep(this.oracle::check);
 	}
 
-	/** Run what the seed says. */
 	static Result run(long seed) {
 		return new Simulation(Scenario.of(seed), Set.of(), false).run();
 	}
 
-	/** Run it once more, without some of the actions, and write down what happens. */
+	/** Repeat a run with tracing enabled, skipping the given actions. */
 	static Result run(long seed, Set<Integer> skipped) {
 		return new Simulation(Scenario.of(seed), skipped, true).run();
 	}
 
 	/**
-	 * How a run went.
+	 * The result of a run.
 	 *
-	 * @param failure what went wrong, {@code null} if nothing did
-	 * @param trace what happened last, if it was written down
-	 * @param statistics what was seen
+	 * @param failure the violation, or {@code null} if there is none
+	 * @param trace the last trace lines, if tracing was enabled
+	 * @param statistics the counts of operations and faults
 	 */
 	record Result(Scenario scenario, String failure, List<String> trace, Statistics statistics) {
 	}
@@ -113,7 +109,7 @@ final class Simulation {
 			for (int i = 0; i < this.scenario.processes(); i++) {
 				this.processes.add(startProcess());
 			}
-			// Processes may have stood still while they started.
+			// Time may have advanced if a process paused during startup.
 			long at = this.world.now();
 			for (int i = 0; i < this.scenario.actions(); i++) {
 				Random random = Scenario.random(this.scenario.seed(), "action", i);
@@ -152,11 +148,11 @@ final class Simulation {
 	private SimulatedProcess startProcess() {
 		int number = this.processNumber++;
 		Random random = Scenario.random(this.scenario.seed(), "process", number);
-		long skew = this.scenario.fencesMayBeLost() ? random.nextInt(40_000)
+		long skew = this.scenario.countersMayBeLost() ? random.nextInt(40_000)
 				: random.nextInt(3) * random.nextInt(1_000_000_000);
 		SimulatedProcess process = new SimulatedProcess(this.world, "p" + number, random, rate(random),
 				WALL_CLOCK_MICROS + skew, this.scenario.pauseChance(), this.scenario.threadDelay(), (nanos) -> {
-					this.oracle.trouble(nanos);
+					this.oracle.recordFault(nanos);
 					this.statistics.happened(Fault.PAUSE_ANYWHERE, 1);
 				});
 		double duplicates = this.scenario.has(Fault.DUPLICATE_DELIVERY) ? 0.3 : 0;
@@ -172,15 +168,15 @@ final class Simulation {
 			.defaultTtl(this.scenario.ttls().get(0))
 			.fencing(this.scenario.fencing())
 			.build());
-		this.everyProcess.add(process);
+		this.allProcesses.add(process);
 		return process;
 	}
 
 	private void act(int number, Random random) {
 		SimulatedProcess process = this.processes.get(random.nextInt(this.processes.size()));
 		List<Fault> faults = this.scenario.faults().stream().filter(Fault::isEvent).toList();
-		boolean useful = faults.isEmpty() || random.nextDouble() < this.scenario.useShare();
-		if (useful) {
+		boolean apiCall = faults.isEmpty() || random.nextDouble() < this.scenario.useShare();
+		if (apiCall) {
 			use(number, process, random);
 		}
 		else {
@@ -188,39 +184,39 @@ final class Simulation {
 			this.world.trace(() -> "action " + number + ": " + fault);
 			long nanos = (random.nextInt(3) > 0) ? millis(random, 500) : millis(random, 5000);
 			if (fault == Fault.PAUSE && random.nextInt(4) == 0) {
-				// Longer than any ttl.
+				// Exceed the longest TTL.
 				nanos *= 10;
 			}
 			if (!fault.isHarmless()) {
-				// Also for what is still on its way when it is over.
-				this.oracle.trouble(nanos + TimeUnit.SECONDS.toNanos(1));
+				// Allow for messages that are still in flight when the fault ends.
+				this.oracle.recordFault(nanos + TimeUnit.SECONDS.toNanos(1));
 			}
-			if (happen(fault, process, nanos, random)) {
+			if (inject(fault, process, nanos, random)) {
 				this.statistics.happened(fault, 1);
 			}
 		}
 	}
 
-	/** What users do. */
+	/** Perform a random API call. */
 	private void use(int number, SimulatedProcess process, Random random) {
 		int kind = this.scenario.anyUse(random);
-		Ask ask = new Ask(random);
-		this.world.trace(() -> "action " + number + ": use " + kind + " in " + process + " with " + ask);
+		CallSpec spec = new CallSpec(random);
+		this.world.trace(() -> "action " + number + ": use " + kind + " in " + process + " with " + spec);
 		process.run(() -> {
 			switch (kind) {
-				case 0 -> acquireAsync(process, ask);
-				case 1 -> tryAcquireAsync(process, ask);
-				case 2 -> call(process, "acquire", (caller) -> acquire(caller, ask));
-				case 3 -> call(process, "using", (caller) -> using(caller, ask));
-				case 4 -> usingAsync(process, ask);
-				case 5 -> call(process, "annotated", (caller) -> annotated(caller, ask));
-				default -> extend(random, ask);
+				case 0 -> acquireAsync(process, spec);
+				case 1 -> tryAcquireAsync(process, spec);
+				case 2 -> call(process, "acquire", (caller) -> acquire(caller, spec));
+				case 3 -> call(process, "using", (caller) -> using(caller, spec));
+				case 4 -> usingAsync(process, spec);
+				case 5 -> call(process, "annotated", (caller) -> annotated(caller, spec));
+				default -> extend(random, spec);
 			}
 		});
 	}
 
-	/** What somebody asks for. */
-	private final class Ask {
+	/** The random parameters of an API call. */
+	private final class CallSpec {
 
 		private final List<String> resources;
 
@@ -228,7 +224,7 @@ final class Simulation {
 
 		private final Duration otherTtl;
 
-		private final boolean extendsByHand;
+		private final boolean extendsManually;
 
 		private final boolean fails;
 
@@ -240,24 +236,24 @@ final class Simulation {
 
 		private final long holdNanos;
 
-		private Ask(Random random) {
+		private CallSpec(Random random) {
 			Scenario scenario = Simulation.this.scenario;
 			List<String> all = scenario.resources();
 			this.resources = (random.nextInt(4) == 0) ? all : List.of(all.get(random.nextInt(all.size())));
 			this.ttl = scenario.ttls().get(random.nextInt(scenario.ttls().size()));
 			this.otherTtl = scenario.ttls().get(random.nextInt(scenario.ttls().size()));
-			this.extendsByHand = random.nextInt(3) == 0;
+			this.extendsManually = random.nextInt(3) == 0;
 			this.fails = random.nextInt(6) == 0;
 			Duration delay = Duration.ofMillis(random.nextInt(80));
 			Duration jitter = Duration.ofMillis(random.nextInt(60));
 			LockOptions.Builder options = LockOptions.builder().retryDelay(delay).retryJitter(jitter);
 			Duration round = scenario.commandTimeout().multipliedBy(ROUNDS_PER_ATTEMPT);
-			int patience = random.nextInt(16);
-			if (patience == 15) {
+			int waitKind = random.nextInt(16);
+			if (waitKind == 15) {
 				options.retryCount(-1);
-				this.bound = PATIENCE;
+				this.bound = MAX_WAIT;
 			}
-			else if (patience < 4) {
+			else if (waitKind < 4) {
 				int count = random.nextInt(5);
 				options.retryCount(count);
 				// A pause has a minimum of 1 ms.
@@ -288,7 +284,7 @@ final class Simulation {
 
 	private Call waiting(SimulatedProcess process, String what, Duration bound) {
 		this.statistics.called();
-		// A slow clock makes a longer wait.
+		// Allow for a slow clock.
 		return this.oracle.waiting(process, what, bound.multipliedBy(11).dividedBy(10));
 	}
 
@@ -296,28 +292,28 @@ final class Simulation {
 		return this.oracle.waiting(process, "release", this.scenario.commandTimeout().multipliedBy(11).dividedBy(10));
 	}
 
-	private void acquireAsync(SimulatedProcess process, Ask ask) {
-		async(process, ask, (redlock) -> redlock.acquireAsync(ask.resources, ask.options.withTtl(ask.ttl)),
-				(lock) -> hold(process, lock, ask));
+	private void acquireAsync(SimulatedProcess process, CallSpec spec) {
+		async(process, spec, (redlock) -> redlock.acquireAsync(spec.resources, spec.options.withTtl(spec.ttl)),
+				(lock) -> hold(process, lock, spec));
 	}
 
-	private void tryAcquireAsync(SimulatedProcess process, Ask ask) {
-		async(process, ask, (redlock) -> redlock.tryAcquireAsync(ask.resources, ask.options.withTtl(ask.ttl)),
-				(lock) -> lock.ifPresent((handle) -> hold(process, handle, ask)));
+	private void tryAcquireAsync(SimulatedProcess process, CallSpec spec) {
+		async(process, spec, (redlock) -> redlock.tryAcquireAsync(spec.resources, spec.options.withTtl(spec.ttl)),
+				(lock) -> lock.ifPresent((handle) -> hold(process, handle, spec)));
 	}
 
-	private <T> void async(SimulatedProcess process, Ask ask, Function<Redlock, CompletableFuture<T>> request,
+	private <T> void async(SimulatedProcess process, CallSpec spec, Function<Redlock, CompletableFuture<T>> request,
 			Consumer<T> use) {
 		if (process.isClosed()) {
 			return;
 		}
-		Call call = waiting(process, "acquireAsync", ask.bound);
+		Call call = waiting(process, "acquireAsync", spec.bound);
 		CompletableFuture<T> future = request.apply(process.redlock());
 		this.futures.put(future, process);
 		future.whenComplete((result, error) -> {
 			this.oracle.waited(call);
 			if (error != null) {
-				refused(process, error);
+				checkFailure(process, error);
 			}
 			else {
 				use.accept(result);
@@ -325,11 +321,11 @@ final class Simulation {
 		});
 	}
 
-	/** Hold a lock for a while, without a thread. */
-	private void hold(SimulatedProcess process, LockHandle lock, Ask ask) {
-		Holder holder = this.oracle.granted(process, null, lock, ask.autoExtended);
+	/** Hold a lock without occupying a thread. */
+	private void hold(SimulatedProcess process, LockHandle lock, CallSpec spec) {
+		Holder holder = this.oracle.granted(process, null, lock, spec.autoExtended);
 		this.working.add(holder);
-		process.schedule(ask.holdNanos, () -> {
+		process.schedule(spec.holdNanos, () -> {
 			this.working.remove(holder);
 			release(process, holder);
 		});
@@ -342,7 +338,7 @@ final class Simulation {
 		holder.lock().releaseAsync().whenComplete((wasValid, error) -> {
 			this.oracle.waited(call);
 			if (error != null) {
-				refused(process, error);
+				checkFailure(process, error);
 			}
 			else {
 				this.oracle.released(holder, wasValid, validBefore);
@@ -350,18 +346,18 @@ final class Simulation {
 		});
 	}
 
-	private void usingAsync(SimulatedProcess process, Ask ask) {
+	private void usingAsync(SimulatedProcess process, CallSpec spec) {
 		if (process.isClosed()) {
 			return;
 		}
-		Call call = waiting(process, "usingAsync", ask.bound);
+		Call call = waiting(process, "usingAsync", spec.bound);
 		CompletableFuture<String> future = process.redlock()
-			.usingAsync(ask.resources, ask.options.withTtl(ask.ttl), (lock) -> {
+			.usingAsync(spec.resources, spec.options.withTtl(spec.ttl), (lock) -> {
 				this.oracle.waited(call);
-				Holder holder = this.oracle.granted(process, null, lock, ask.autoExtended);
+				Holder holder = this.oracle.granted(process, null, lock, spec.autoExtended);
 				CompletableFuture<String> work = new CompletableFuture<>();
 				this.working.add(holder);
-				process.schedule(ask.holdNanos, () -> {
+				process.schedule(spec.holdNanos, () -> {
 					this.working.remove(holder);
 					this.oracle.releasing(holder);
 					work.complete("done");
@@ -373,7 +369,7 @@ final class Simulation {
 		future.whenComplete((result, error) -> {
 			this.oracle.waited(call);
 			if (error != null) {
-				refused(process, error);
+				checkFailure(process, error);
 			}
 		});
 	}
@@ -386,10 +382,10 @@ final class Simulation {
 				work.run(caller);
 			}
 			catch (RedlockException | IllegalStateException ex) {
-				refused(process, ex);
+				checkFailure(process, ex);
 			}
 			catch (Failure ex) {
-				this.world.trace(() -> caller + " failed, as it was to");
+				this.world.trace(() -> caller + " failed as planned");
 			}
 			catch (InterruptedException ex) {
 				this.world.trace(() -> caller + " was interrupted");
@@ -397,23 +393,23 @@ final class Simulation {
 		});
 	}
 
-	private void acquire(Caller caller, Ask ask) throws InterruptedException {
+	private void acquire(Caller caller, CallSpec spec) throws InterruptedException {
 		SimulatedProcess process = caller.process();
-		Call call = waiting(process, "acquire", ask.bound);
+		Call call = waiting(process, "acquire", spec.bound);
 		LockHandle lock;
 		try {
-			lock = process.redlock().acquire(ask.resources, ask.options.withTtl(ask.ttl));
+			lock = process.redlock().acquire(spec.resources, spec.options.withTtl(spec.ttl));
 		}
 		finally {
 			this.oracle.waited(call);
 		}
-		Holder holder = this.oracle.granted(process, caller, lock, ask.autoExtended);
+		Holder holder = this.oracle.granted(process, caller, lock, spec.autoExtended);
 		try {
-			caller.work(ask.holdNanos / 2);
-			if (ask.extendsByHand) {
-				lock.extend(ask.otherTtl);
+			caller.work(spec.holdNanos / 2);
+			if (spec.extendsManually) {
+				lock.extend(spec.otherTtl);
 			}
-			caller.work(ask.holdNanos / 2);
+			caller.work(spec.holdNanos / 2);
 		}
 		finally {
 			boolean validBefore = this.oracle.isValid(holder);
@@ -428,26 +424,27 @@ final class Simulation {
 		}
 	}
 
-	private void using(Caller caller, Ask ask) throws InterruptedException {
+	private void using(Caller caller, CallSpec spec) throws InterruptedException {
 		SimulatedProcess process = caller.process();
-		Call call = waiting(process, "using", ask.bound);
+		Call call = waiting(process, "using", spec.bound);
 		try {
-			process.redlock().<Void, InterruptedException>using(ask.resources, ask.options.withTtl(ask.ttl), (lock) -> {
-				this.oracle.waited(call);
-				work(caller, lock, ask);
-				return null;
-			});
+			process.redlock()
+				.<Void, InterruptedException>using(spec.resources, spec.options.withTtl(spec.ttl), (lock) -> {
+					this.oracle.waited(call);
+					work(caller, lock, spec);
+					return null;
+				});
 		}
 		finally {
 			this.oracle.waited(call);
 		}
 	}
 
-	private void work(Caller caller, LockHandle lock, Ask ask) throws InterruptedException {
-		Holder holder = this.oracle.granted(caller.process(), caller, lock, ask.autoExtended);
+	private void work(Caller caller, LockHandle lock, CallSpec spec) throws InterruptedException {
+		Holder holder = this.oracle.granted(caller.process(), caller, lock, spec.autoExtended);
 		try {
-			caller.work(ask.holdNanos);
-			if (ask.fails) {
+			caller.work(spec.holdNanos);
+			if (spec.fails) {
 				throw new Failure();
 			}
 		}
@@ -456,9 +453,9 @@ final class Simulation {
 		}
 	}
 
-	private void annotated(Caller caller, Ask ask) throws InterruptedException {
+	private void annotated(Caller caller, CallSpec spec) throws InterruptedException {
 		SimulatedProcess process = caller.process();
-		String item = ask.resources.get(0);
+		String item = spec.resources.get(0);
 		LockedShop shop = shop(process);
 		Call call = waiting(process, "annotated method",
 				Duration.ofMillis(900).plus(this.scenario.commandTimeout().multipliedBy(ROUNDS_PER_ATTEMPT)));
@@ -466,17 +463,17 @@ final class Simulation {
 			shop.sell(item, () -> {
 				this.oracle.waited(call);
 				LockHandle lock = CurrentLock.get();
-				// Called from inside: joins the lock of its caller.
-				Call joining = this.oracle.waiting(process, "nested method", Duration.ZERO);
+				// The nested call must reenter the lock without waiting.
+				Call reentering = this.oracle.waiting(process, "nested method", Duration.ZERO);
 				try {
-					if (ask.extendsByHand) {
-						shop.sell(item, () -> checkJoined(lock));
+					if (spec.extendsManually) {
+						shop.sell(item, () -> checkReentered(lock));
 					}
 				}
 				finally {
-					this.oracle.waited(joining);
+					this.oracle.waited(reentering);
 				}
-				work(caller, lock, ask);
+				work(caller, lock, spec);
 			});
 		}
 		finally {
@@ -484,9 +481,9 @@ final class Simulation {
 		}
 	}
 
-	private void checkJoined(LockHandle lock) {
+	private void checkReentered(LockHandle lock) {
 		if (CurrentLock.get() != lock) {
-			this.world.fail("a nested method runs under another lock than its caller's");
+			this.world.fail("a nested method did not reenter the lock of its caller");
 		}
 	}
 
@@ -496,13 +493,13 @@ final class Simulation {
 		return (LockedShop) factory.getProxy(LockedShop.class.getClassLoader());
 	}
 
-	private void extend(Random random, Ask ask) {
+	private void extend(Random random, CallSpec spec) {
 		anyHolder(random).ifPresent((holder) -> holder.process().run(() -> {
-			CompletableFuture<LockHandle> extended = holder.lock().extendAsync(ask.ttl);
+			CompletableFuture<LockHandle> extended = holder.lock().extendAsync(spec.ttl);
 			this.futures.put(extended, holder.process());
 			extended.whenComplete((lock, error) -> {
 				if (error != null) {
-					refused(holder.process(), error);
+					checkFailure(holder.process(), error);
 				}
 			});
 		}));
@@ -513,10 +510,10 @@ final class Simulation {
 		return holders.isEmpty() ? Optional.empty() : Optional.of(holders.get(random.nextInt(holders.size())));
 	}
 
-	/** A call did not give what was asked for: look at the reason. */
-	private void refused(SimulatedProcess process, Throwable error) {
+	/** Check that a call has failed for a legitimate reason. */
+	private void checkFailure(SimulatedProcess process, Throwable error) {
 		Throwable cause = (error instanceof CompletionException) ? error.getCause() : error;
-		this.world.trace(() -> process + " was told: " + cause.getMessage());
+		this.world.trace(() -> process + " received an error: " + cause.getMessage());
 		boolean expected = cause instanceof RedlockException || cause instanceof CancellationException
 				|| cause instanceof IllegalStateException;
 		if (!expected) {
@@ -525,15 +522,15 @@ final class Simulation {
 		if (String.valueOf(cause.getMessage()).contains("unexpected error")) {
 			this.world.fail("crash: " + cause.getMessage());
 		}
-		boolean outage = cause instanceof LockReleaseException || cause instanceof LockNotAcquiredException refusal
-				&& refusal.getReason() == LockNotAcquiredException.Reason.NO_QUORUM;
-		if (outage && this.scenario.isCalm() && !process.isClosed()) {
-			this.world.fail("an outage was reported and there was none: " + cause.getMessage());
+		boolean outage = cause instanceof LockReleaseException || cause instanceof LockNotAcquiredException failure
+				&& failure.getReason() == LockNotAcquiredException.Reason.NO_QUORUM;
+		if (outage && this.scenario.isFaultFree() && !process.isClosed()) {
+			this.world.fail("an outage was reported although all nodes were available: " + cause.getMessage());
 		}
 	}
 
-	/** What goes wrong. */
-	private boolean happen(Fault fault, SimulatedProcess process, long nanos, Random random) {
+	/** Inject a fault and return whether it was applicable. */
+	private boolean inject(Fault fault, SimulatedProcess process, long nanos, Random random) {
 		SimulatedServer server = this.servers.get(random.nextInt(this.servers.size()));
 		Link link = process.links().get(this.servers.indexOf(server));
 		switch (fault) {
@@ -592,7 +589,7 @@ final class Simulation {
 	}
 
 	private void moveWallClock(SimulatedProcess process, Random random) {
-		if (!this.scenario.fencesMayBeLost()) {
+		if (!this.scenario.countersMayBeLost()) {
 			process.moveWallClock(Duration.ofMillis((random.nextInt(3) - 1L) * random.nextInt(3_600_000)));
 		}
 	}
@@ -612,16 +609,14 @@ final class Simulation {
 		}
 	}
 
-	/**
-	 * Everything is well again; everybody ends what he does; then look at what is left.
-	 */
+	/** Stop all faults, wait for all callers, and check the remaining state. */
 	private void recover() {
-		this.world.trace(() -> "all is well from now on");
+		this.world.trace(() -> "all faults have stopped");
 		Random random = Scenario.random(this.scenario.seed(), "recovery", 0);
-		List<SimulatedProcess> alive = this.everyProcess.stream().filter((process) -> !process.hasEnded()).toList();
+		List<SimulatedProcess> alive = this.allProcesses.stream().filter((process) -> !process.hasEnded()).toList();
 		advance(Duration.ofSeconds(8));
-		alive.forEach(SimulatedProcess::calmDown);
-		long limit = this.world.now() + PATIENCE.toNanos();
+		alive.forEach(SimulatedProcess::disablePauses);
+		long limit = this.world.now() + MAX_WAIT.toNanos();
 		while (!isIdle() && this.world.now() < limit && !this.world.failed()) {
 			advance(Duration.ofMillis(100));
 		}
@@ -656,7 +651,7 @@ final class Simulation {
 			.toList();
 		advance(Duration.ofSeconds(1));
 		if (!this.world.failed() && !idle.stream().allMatch((stage) -> stage.toCompletableFuture().isDone())) {
-			this.world.fail("hang: a process that does nothing is not idle");
+			this.world.fail("hang: a process without locks or waiters is not idle");
 		}
 		for (SimulatedProcess process : alive) {
 			process.markClosed();
@@ -677,7 +672,7 @@ final class Simulation {
 
 	private List<Object> unfinished() {
 		List<Object> unfinished = new ArrayList<>(this.oracle.holders());
-		this.everyProcess.stream()
+		this.allProcesses.stream()
 			.filter((process) -> !process.hasEnded() && process.isPaused())
 			.forEach(unfinished::add);
 		unfinished.addAll(this.working.stream().filter((holder) -> !holder.process().hasEnded()).toList());
@@ -696,15 +691,16 @@ final class Simulation {
 		for (SimulatedProcess process : alive) {
 			if (process.scheduled() > allowed) {
 				this.world.fail("timers: " + process.scheduled() + " are still set in " + process
-						+ (process.isPaused() ? ", which stands still" : ""));
+						+ (process.isPaused() ? ", which is paused" : ""));
 			}
 		}
 	}
 
 	/**
-	 * Everything is free: with a quorum it can be had, without one the caller is told so.
+	 * Check that free resources can be acquired with a quorum, and that the missing
+	 * quorum is reported otherwise.
 	 */
-	private void expect(SimulatedProcess process, LockNotAcquiredException.Reason refusal) {
+	private void expect(SimulatedProcess process, LockNotAcquiredException.Reason expected) {
 		if (this.world.failed()) {
 			return;
 		}
@@ -719,28 +715,23 @@ final class Simulation {
 			if (lock != null) {
 				lock.releaseAsync();
 			}
-			else if (error instanceof LockNotAcquiredException refused) {
-				reason[0] = refused.getReason();
+			else if (error instanceof LockNotAcquiredException rejected) {
+				reason[0] = rejected.getReason();
 			}
 		});
 		advance(Duration.ofSeconds(3));
-		if (!this.world.failed() && (!future.isDone() || reason[0] != refusal)) {
-			this.world.fail("liveness: " + process + " asked for what is free, expected " + refusal + ", but got "
-					+ (future.isDone() ? reason[0] : "no answer"));
+		if (!this.world.failed() && (!future.isDone() || reason[0] != expected)) {
+			this.world.fail("liveness: " + process + " requested a free resource and expected " + expected
+					+ ", but got " + (future.isDone() ? reason[0] : "no result"));
 		}
 	}
 
-	/**
-	 * What a body throws.
-	 */
+	/** An exception thrown by a critical section. */
 	@SuppressWarnings("serial")
 	private static final class Failure extends RuntimeException {
 
 	}
 
-	/**
-	 * What a caller does.
-	 */
 	@FunctionalInterface
 	private interface Work {
 

@@ -14,13 +14,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 /**
- * The production core and the production scripts in simulated processes, networks,
- * servers and time. {@link Oracle} says what must hold, {@link Fault} what goes wrong,
- * {@link MutantTests} whether anybody would notice.
+ * Runs the production code and scripts with simulated processes, networks, servers and
+ * time. {@link Oracle} defines the invariants, {@link Fault} lists the injected faults,
+ * and {@link MutantTests} verifies that bugs are detected.
  * <p>
- * One run: {@code -Dsimulation.seed=957}. A long one:
- * {@code -Dsimulation.steps=10000000}, from {@code -Dsimulation.first-seed=1000} if
- * wanted.
+ * Use {@code -Dsimulation.seed=957} to replay one run. Use
+ * {@code -Dsimulation.steps=10000000} for a long run, optionally with
+ * {@code -Dsimulation.first-seed=1000}.
  */
 class SimulationTests {
 
@@ -31,31 +31,31 @@ class SimulationTests {
 	@Test
 	@DisabledIfSystemProperty(named = "simulation.seed", matches = ".+")
 	@DisabledIfSystemProperty(named = "simulation.steps", matches = ".+")
-	void fewSeeds() {
+	void invariantsHoldForFewSeeds() {
 		Statistics statistics = new Statistics();
 		LongStream.range(0, FEW_SEEDS).parallel().forEach((seed) -> run(seed, statistics));
-		assertThat(statistics.grants()).as("locks granted, or the runs show nothing").isGreaterThan(5L * FEW_SEEDS);
+		assertThat(statistics.grants()).as("granted locks").isGreaterThan(5L * FEW_SEEDS);
 	}
 
 	@Test
 	@DisabledIfSystemProperty(named = "simulation.seed", matches = ".+")
 	@DisabledIfSystemProperty(named = "simulation.steps", matches = ".+")
-	void fewSeedsWithSharedLocks() {
+	void invariantsHoldWithSharedLocksForFewSeeds() {
 		Statistics statistics = new Statistics();
 		LongStream.range(0, FEW_SEEDS).parallel().forEach((seed) -> run(Scenario.FIRST_SHARED + seed, statistics));
-		assertThat(statistics.grants()).as("locks granted, or the runs show nothing").isGreaterThan(5L * FEW_SEEDS);
+		assertThat(statistics.grants()).as("granted locks").isGreaterThan(5L * FEW_SEEDS);
 	}
 
 	@Test
 	@Tag("long")
 	@DisabledIfSystemProperty(named = "simulation.seed", matches = ".+")
 	@DisabledIfSystemProperty(named = "simulation.steps", matches = ".+")
-	void fixedSeeds() {
+	void invariantsHoldForManySeeds() {
 		Statistics statistics = new Statistics();
 		LongStream.range(0, SEEDS).parallel().forEach((seed) -> run(seed, statistics));
-		assertThat(statistics.grants()).as("locks granted, or the runs show nothing").isGreaterThan(5L * SEEDS);
-		assertThat(statistics.handovers()).as("locks handed over without a round trip").isGreaterThan(SEEDS / 2);
-		assertThat(statistics.notices()).as("notices of releases").isGreaterThan(SEEDS);
+		assertThat(statistics.grants()).as("granted locks").isGreaterThan(5L * SEEDS);
+		assertThat(statistics.handoffs()).as("handoffs").isGreaterThan(SEEDS / 2);
+		assertThat(statistics.notifications()).as("release notifications").isGreaterThan(SEEDS);
 		for (Fault fault : Fault.values()) {
 			if (fault.isEvent() || fault == Fault.PAUSE_ANYWHERE) {
 				assertThat(statistics.happened(fault)).as("occurrences of %s", fault).isGreaterThan(SEEDS / 20);
@@ -67,14 +67,14 @@ class SimulationTests {
 	@Tag("long")
 	@DisabledIfSystemProperty(named = "simulation.seed", matches = ".+")
 	@DisabledIfSystemProperty(named = "simulation.steps", matches = ".+")
-	void moreSeedsWithSharedLocks() {
+	void invariantsHoldWithSharedLocksForManySeeds() {
 		LongStream.range(FEW_SEEDS, SEEDS / 5)
 			.parallel()
 			.forEach((seed) -> run(Scenario.FIRST_SHARED + seed, new Statistics()));
 	}
 
 	@Test
-	void runCanBeRepeated() {
+	void sameSeedProducesSameTrace() {
 		for (long seed = 0; seed < 3; seed++) {
 			assertThat(traceOf(seed)).as("seed %d", seed).isNotEmpty().isEqualTo(traceOf(seed));
 		}
@@ -86,7 +86,7 @@ class SimulationTests {
 
 	@Test
 	@EnabledIfSystemProperty(named = "simulation.seed", matches = ".+")
-	void givenSeed() {
+	void replaysConfiguredSeed() {
 		Simulation.Result result = Simulation.run(Long.getLong("simulation.seed"), Set.of());
 		System.out.println(result.scenario());
 		result.trace().forEach(System.out::println);
@@ -95,7 +95,7 @@ class SimulationTests {
 
 	@Test
 	@EnabledIfSystemProperty(named = "simulation.steps", matches = ".+")
-	void givenSteps() {
+	void runsConfiguredNumberOfSteps() {
 		long steps = Long.getLong("simulation.steps");
 		long first = Long.getLong("simulation.first-seed", 0);
 		AtomicLong next = new AtomicLong(first);

@@ -5,7 +5,7 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * What runs have seen. Only adding up is thread-safe.
+ * Counts of operations and faults. Only {@link #add} and {@link #steps} are thread-safe.
  */
 final class Statistics {
 
@@ -23,9 +23,9 @@ final class Statistics {
 
 	private long lost;
 
-	private long handedOver;
+	private long handedOff;
 
-	private long noticed;
+	private long notified;
 
 	private long longestWaitNanos;
 
@@ -50,14 +50,12 @@ final class Statistics {
 		this.lost++;
 	}
 
-	/** A lock changed hands without a round trip. */
-	void handedOver() {
-		this.handedOver++;
+	void handedOff() {
+		this.handedOff++;
 	}
 
-	/** Somebody was told of a release. */
-	void noticed() {
-		this.noticed++;
+	void notified() {
+		this.notified++;
 	}
 
 	void waited(long nanos) {
@@ -76,12 +74,12 @@ final class Statistics {
 		return this.granted;
 	}
 
-	long handovers() {
-		return this.handedOver;
+	long handoffs() {
+		return this.handedOff;
 	}
 
-	long notices() {
-		return this.noticed;
+	long notifications() {
+		return this.notified;
 	}
 
 	long happened(Fault fault) {
@@ -95,8 +93,8 @@ final class Statistics {
 		this.granted += other.granted;
 		this.extended += other.extended;
 		this.lost += other.lost;
-		this.handedOver += other.handedOver;
-		this.noticed += other.noticed;
+		this.handedOff += other.handedOff;
+		this.notified += other.notified;
 		this.longestWaitNanos = Math.max(this.longestWaitNanos, other.longestWaitNanos);
 		other.faults.forEach(this::happened);
 	}
@@ -105,10 +103,10 @@ final class Statistics {
 	public String toString() {
 		StringBuilder text = new StringBuilder();
 		text.append(String.format(
-				"runs %,d, steps %,d, acquisitions asked for %,d, granted %,d, extensions %,d, losses %,d, "
-						+ "handed over %,d, notices %,d, longest wait %.3f s%n",
-				this.runs, this.steps, this.calls, this.granted, this.extended, this.lost, this.handedOver,
-				this.noticed, Duration.ofNanos(this.longestWaitNanos).toMillis() / 1000.0));
+				"runs %,d, steps %,d, acquisitions requested %,d, granted %,d, extensions %,d, losses %,d, "
+						+ "handoffs %,d, notifications %,d, longest wait %.3f s%n",
+				this.runs, this.steps, this.calls, this.granted, this.extended, this.lost, this.handedOff,
+				this.notified, Duration.ofNanos(this.longestWaitNanos).toMillis() / 1000.0));
 		this.faults.forEach((fault, count) -> text.append(String.format("  %-26s %,12d%n", fault, count)));
 		return text.toString();
 	}

@@ -63,7 +63,7 @@ public final class TransferSimulation implements LongFunction<String> {
 
 		private final Random random;
 
-		private final boolean calm;
+		private final boolean faultFree;
 
 		private final List<SimulatedServer> servers = new ArrayList<>();
 
@@ -79,7 +79,7 @@ public final class TransferSimulation implements LongFunction<String> {
 
 		private Run(long seed) {
 			this.random = Scenario.random(seed, "transfer", 0);
-			this.calm = seed % 3 == 0;
+			this.faultFree = seed % 3 == 0;
 			Scenario scenario = new Scenario(seed, List.of(1, 3, 3, 3, 4, 5).get(this.random.nextInt(6)), 3,
 					List.of(RESOURCE), List.of(TTL), true, EnumSet.of(Fault.KILL), LATENCY, COMMAND_TIMEOUT,
 					Duration.ZERO, 0, new int[0], 0, 0, Duration.ZERO, 0);
@@ -121,7 +121,7 @@ public final class TransferSimulation implements LongFunction<String> {
 			try {
 				for (int i = 0; i < ACTIONS; i++) {
 					this.world.schedule(upTo(8000), () -> call(this::acquire));
-					if (!this.calm) {
+					if (!this.faultFree) {
 						this.world.schedule(upTo(8000), this::injectFault);
 					}
 				}
@@ -157,7 +157,7 @@ public final class TransferSimulation implements LongFunction<String> {
 					work.run(caller);
 				}
 				catch (RedlockException | InterruptedException ex) {
-					require(!this.calm || ex instanceof LockNotAcquiredException, "without a fault: " + ex);
+					require(!this.faultFree || ex instanceof LockNotAcquiredException, "without a fault: " + ex);
 				}
 			});
 		}

@@ -9,8 +9,8 @@ import java.util.PriorityQueue;
 import java.util.function.Supplier;
 
 /**
- * Everything that happens, one event after the other. Only one thread runs at any time:
- * the one that runs the world, or the {@link Caller} that it gave way to.
+ * The event loop of a simulation. Only one thread runs at a time: either the thread of
+ * the loop or the {@link Caller} that it has passed control to.
  */
 final class World {
 
@@ -40,12 +40,12 @@ final class World {
 		this.tracing = tracing;
 	}
 
-	/** Nanoseconds since the beginning. */
+	/** Return the nanoseconds since the start of the simulation. */
 	long now() {
 		return this.now;
 	}
 
-	/** How many events have happened. */
+	/** Return the number of processed events. */
 	long steps() {
 		return this.steps;
 	}
@@ -61,8 +61,8 @@ final class World {
 	}
 
 	/**
-	 * Let time pass. May be called by something that happens: whoever does that stands
-	 * still while the others go on.
+	 * Process events until the given time. An event may call this method to pause its own
+	 * process while the others continue.
 	 */
 	void runUntil(long end) {
 		while (this.failure == null) {
@@ -87,7 +87,7 @@ final class World {
 		}
 	}
 
-	/** Something that must never happen has happened: time stands still from now on. */
+	/** Record a violation and stop the simulation. */
 	void fail(String what) {
 		fail(what, null);
 	}
@@ -133,9 +133,7 @@ final class World {
 		this.current = caller;
 	}
 
-	/**
-	 * Something that will happen.
-	 */
+	/** A scheduled action. */
 	static final class Event {
 
 		private final long at;
