@@ -68,4 +68,19 @@ class RedlockLockProviderTests {
 		lock.unlock();
 	}
 
+	@Test
+	void newLockReplacesExpiredLockThatWasNeverUnlocked() {
+		FakeCluster cluster = new FakeCluster(3);
+		try (DefaultRedlock redlock = cluster.client()) {
+			RedlockLockProvider provider = new RedlockLockProvider(redlock);
+			LockConfiguration job = new LockConfiguration(Instant.now(), "job", Duration.ofSeconds(5), Duration.ZERO);
+			assertThat(provider.lock(job)).isPresent();
+			cluster.time().advance(Duration.ofSeconds(10));
+			SimpleLock lock = provider.lock(job).orElseThrow();
+			redlock.run("job", (reentered) -> assertThat(reentered.isValid()).isTrue());
+			lock.unlock();
+			assertThat(CurrentLock.find()).isEmpty();
+		}
+	}
+
 }
