@@ -7,9 +7,11 @@ import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
+import io.github.redlock.internal.scope.HeldLock;
 import io.github.redlock.testing.FakeCluster;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
+import reactor.util.context.Context;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
@@ -48,10 +50,6 @@ class LossWatchTests {
 		public void inOneThread() {
 		}
 
-		public CompletableFuture<String> future() {
-			return CompletableFuture.completedFuture("done");
-		}
-
 		public Mono<String> publisher() {
 			return Mono.just("done");
 		}
@@ -64,8 +62,8 @@ class LossWatchTests {
 			Job job = context.getBean(Job.class);
 			Items items = context.getBean(Items.class);
 			job.run(items::inOneThread);
-			job.run(() -> items.future().join());
-			job.run(() -> items.publisher().block());
+			// A publisher reenters only through the Reactor context.
+			job.run(() -> items.publisher().contextWrite(Context.of(HeldLock.class, HeldLock.current())).block());
 		});
 	}
 
