@@ -13,77 +13,82 @@ import org.junit.jupiter.api.Timeout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What the threads of the core have from the thread that needed one first: nothing. */
+/** Tests that internal threads inherit no state from the thread that starts them. */
 @Timeout(60)
 class DaemonThreadsTests {
 
 	private static final InheritableThreadLocal<String> USER = new InheritableThreadLocal<>();
 
-	/** What a thread looks like from inside. */
-	private record Seen(Thread thread, ClassLoader loader, ThreadGroup group, String user) {
+	/** The state of a thread, captured on that thread. */
+	private record ThreadState(Thread thread, ClassLoader loader, ThreadGroup group, String user) {
 
-		private static Seen here() {
+		private static ThreadState current() {
 			Thread thread = Thread.currentThread();
-			return new Seen(thread, thread.getContextClassLoader(), thread.getThreadGroup(), USER.get());
+			return new ThreadState(thread, thread.getContextClassLoader(), thread.getThreadGroup(), USER.get());
 		}
 
 	}
 
-	/** A request of an application that was deployed into a server. */
-	private static Seen startedByAStranger(Consumer<CompletableFuture<Seen>> action) throws Exception {
-		CompletableFuture<Seen> seen = new CompletableFuture<>();
-		CompletableFuture<Void> over = new CompletableFuture<>();
+	/**
+	 * Run an action on a thread that resembles a request thread of a deployed
+	 * application, with its own class loader, thread group and inheritable thread-local
+	 * value.
+	 */
+	private static ThreadState runOnRequestThread(Consumer<CompletableFuture<ThreadState>> action) throws Exception {
+		CompletableFuture<ThreadState> state = new CompletableFuture<>();
+		CompletableFuture<Void> finished = new CompletableFuture<>();
 		try (URLClassLoader application = new URLClassLoader(new URL[0])) {
-			Thread stranger = new Thread(new ThreadGroup("application"), () -> {
+			Thread requestThread = new Thread(new ThreadGroup("application"), () -> {
 				USER.set("alice");
 				Thread.currentThread().setContextClassLoader(application);
 				try {
-					action.accept(seen);
-					over.complete(null);
+					action.accept(state);
+					finished.complete(null);
 				}
 				catch (Throwable ex) {
-					over.completeExceptionally(ex);
+					finished.completeExceptionally(ex);
 				}
 			});
-			stranger.start();
-			over.get(20, TimeUnit.SECONDS);
-			return seen.get(20, TimeUnit.SECONDS);
+			requestThread.start();
+			finished.get(20, TimeUnit.SECONDS);
+			return state.get(20, TimeUnit.SECONDS);
 		}
 	}
 
-	private static void checkInheritsNothing(Seen seen) {
-		assertThat(seen.user()).isNull();
-		assertThat(seen.loader()).isSameAs(DefaultRedlock.class.getClassLoader());
-		assertThat(seen.group().getParent()).isNull();
-		assertThat(seen.thread().isDaemon()).isTrue();
+	private static void assertNoInheritedState(ThreadState state) {
+		assertThat(state.user()).isNull();
+		assertThat(state.loader()).isSameAs(DefaultRedlock.class.getClassLoader());
+		assertThat(state.group().getParent()).isNull();
+		assertThat(state.thread().isDaemon()).isTrue();
 	}
 
 	@Test
-	void threadOfCallbacksInheritsNothing() throws Exception {
+	void callbackThreadInheritsNoStateFromCaller() throws Exception {
 		SystemTimeSource executor = new SystemTimeSource();
-		Seen seen = startedByAStranger((result) -> executor.execute(() -> result.complete(Seen.here())));
+		ThreadState state = runOnRequestThread(
+				(result) -> executor.execute(() -> result.complete(ThreadState.current())));
 		executor.close();
-		checkInheritsNothing(seen);
-		assertThat(seen.thread().getName()).isEqualTo("redlock-callback-1");
+		assertNoInheritedState(state);
+		assertThat(state.thread().getName()).isEqualTo("redlock-callback-1");
 	}
 
 	@Test
-	void timerInheritsNothing() throws Exception {
-		CompletableFuture<SystemTimeSource> made = new CompletableFuture<>();
-		Seen seen = startedByAStranger((result) -> {
+	void timerThreadInheritsNoStateFromCaller() throws Exception {
+		CompletableFuture<SystemTimeSource> created = new CompletableFuture<>();
+		ThreadState state = runOnRequestThread((result) -> {
 			SystemTimeSource time = new SystemTimeSource();
-			made.complete(time);
-			time.schedule(Duration.ZERO.toNanos(), () -> result.complete(Seen.here()));
+			created.complete(time);
+			time.schedule(Duration.ZERO.toNanos(), () -> result.complete(ThreadState.current()));
 		});
-		made.join().close();
-		checkInheritsNothing(seen);
-		assertThat(seen.thread().getName()).isEqualTo("redlock-timer");
+		created.join().close();
+		assertNoInheritedState(state);
+		assertThat(state.thread().getName()).isEqualTo("redlock-timer");
 	}
 
 	@Test
-	void everyThreadInheritsNothing() throws Exception {
-		checkInheritsNothing(startedByAStranger(
-				(result) -> DaemonThreads.create("redlock-test", () -> result.complete(Seen.here())).start()));
+	void createdThreadInheritsNoStateFromCaller() throws Exception {
+		assertNoInheritedState(runOnRequestThread((
+				result) -> DaemonThreads.create("redlock-test", () -> result.complete(ThreadState.current())).start()));
 	}
 
 }

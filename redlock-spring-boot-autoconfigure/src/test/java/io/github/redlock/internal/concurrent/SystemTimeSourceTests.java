@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The clocks and the timer of production. */
+/** Tests for {@link SystemTimeSource}. */
 class SystemTimeSourceTests {
 
 	private final SystemTimeSource time = new SystemTimeSource();
@@ -22,7 +22,7 @@ class SystemTimeSourceTests {
 	}
 
 	@Test
-	void clocksAreThoseOfTheJvm() {
+	void usesJvmClocks() {
 		long before = System.nanoTime();
 		assertThat(this.time.nanoTime() - before).isBetween(0L, Duration.ofMinutes(1).toNanos());
 		assertThat(this.time.wallClockMicros() / 1000).isCloseTo(Instant.now().toEpochMilli(),
@@ -30,10 +30,10 @@ class SystemTimeSourceTests {
 	}
 
 	@Test
-	void taskRunsOnADaemonThreadEvenAfterOneThatFailed() throws Exception {
+	void runsTaskOnDaemonThreadAfterEarlierTaskFails() throws Exception {
 		CompletableFuture<Boolean> daemon = new CompletableFuture<>();
 		this.time.schedule(0, () -> {
-			throw new IllegalStateException("as intended");
+			throw new IllegalStateException("simulated failure");
 		});
 		this.time.schedule(1, () -> daemon
 			.complete(Thread.currentThread().isDaemon() && Thread.currentThread().getName().equals("redlock-timer")));
@@ -41,7 +41,7 @@ class SystemTimeSourceTests {
 	}
 
 	@Test
-	void taskDoesNotWaitForThoseOfWaiters() throws Exception {
+	void blockedWaiterTaskDoesNotDelayOtherTasks() throws Exception {
 		CompletableFuture<Void> waiters = new CompletableFuture<>();
 		CompletableFuture<String> extended = new CompletableFuture<>();
 		try {
@@ -56,18 +56,18 @@ class SystemTimeSourceTests {
 	}
 
 	@Test
-	void nothingRunsAfterTheEnd() throws Exception {
+	void closeRejectsNewTasksWithoutInterruptingRunningTask() throws Exception {
 		CompletableFuture<Void> busy = new CompletableFuture<>();
-		CompletableFuture<Boolean> ended = new CompletableFuture<>();
+		CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
 		CompletableFuture<Void> late = new CompletableFuture<>();
 		this.time.schedule(0, () -> {
 			busy.join();
-			ended.complete(Thread.currentThread().isInterrupted());
+			interrupted.complete(Thread.currentThread().isInterrupted());
 		});
 		this.time.close();
 		this.time.schedule(0, () -> late.complete(null)).cancel();
 		busy.complete(null);
-		assertThat(ended.get(1, TimeUnit.MINUTES)).as("what runs is left alone").isFalse();
+		assertThat(interrupted.get(1, TimeUnit.MINUTES)).as("running task was interrupted").isFalse();
 		assertThat(late).isNotDone();
 	}
 
@@ -75,7 +75,7 @@ class SystemTimeSourceTests {
 	void cancelledTaskDoesNotRun() throws Exception {
 		CompletableFuture<String> first = new CompletableFuture<>();
 		CompletableFuture<Void> busy = new CompletableFuture<>();
-		// The one thread is busy until the task is cancelled.
+		// Block the only timer thread until the task has been cancelled.
 		this.time.schedule(0, busy::join);
 		Cancellable cancelled = this.time.schedule(0, () -> first.complete("cancelled"));
 		cancelled.cancel();

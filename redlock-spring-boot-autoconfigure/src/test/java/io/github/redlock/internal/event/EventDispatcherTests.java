@@ -43,7 +43,7 @@ class EventDispatcherTests {
 
 	private final Recorder recorder = new Recorder();
 
-	/** What the executor was given and has not run. */
+	/** Tasks that were submitted to the executor and have not run yet. */
 	private final Deque<Runnable> tasks = new ArrayDeque<>();
 
 	private final Logger logger = (Logger) LoggerFactory.getLogger(EventDispatcher.class);
@@ -51,7 +51,7 @@ class EventDispatcherTests {
 	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
 	@BeforeEach
-	void listen() {
+	void captureLog() {
 		this.logger.setLevel(Level.INFO);
 		this.logger.setAdditive(false);
 		this.logger.addAppender(this.log);
@@ -59,7 +59,7 @@ class EventDispatcherTests {
 	}
 
 	@AfterEach
-	void restore() {
+	void restoreLogger() {
 		this.logger.detachAppender(this.log);
 		this.logger.setAdditive(true);
 		this.logger.setLevel(null);
@@ -70,7 +70,7 @@ class EventDispatcherTests {
 	}
 
 	private static LockLostException loss() {
-		return new LockLostException(List.of("a"), "as intended", null);
+		return new LockLostException(List.of("a"), "simulated loss", null);
 	}
 
 	private void runAll() {
@@ -80,12 +80,12 @@ class EventDispatcherTests {
 	}
 
 	@Test
-	void listenerThatBlocksDelaysNoOther() {
+	void blockedListenerDoesNotDelayOtherListeners() {
 		Recorder other = new Recorder();
 		EventDispatcher events = dispatcher(this.recorder, other);
 		events.fire(NodeDownEvent.class, (set) -> new NodeDownEvent(set, "node0", loss()));
 		events.fire(NodeUpEvent.class, (set) -> new NodeUpEvent(set, "node0"));
-		// The first one does not return.
+		// Simulate a blocked first listener by never running its task.
 		this.tasks.remove();
 		runAll();
 		assertThat(this.recorder.events()).isEmpty();
@@ -99,7 +99,7 @@ class EventDispatcherTests {
 	}
 
 	@Test
-	void fullQueueDropsEverythingExceptLosses() {
+	void fullQueueDropsAllEventsExceptLockLostEvents() {
 		EventDispatcher events = dispatcher(this.recorder);
 		fill(events);
 		events.fire(NodeUpEvent.class, (set) -> new NodeUpEvent(set, "dropped"));
@@ -112,7 +112,7 @@ class EventDispatcherTests {
 	}
 
 	@Test
-	void whatIsDroppedIsSaidWhenItBeginsAndCountedAtTheEnd() {
+	void logsWarningOnFirstDroppedEventAndCountAfterQueueDrains() {
 		EventDispatcher events = dispatcher(this.recorder);
 		for (int round = 0; round < 2; round++) {
 			fill(events);

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+/** Tests for {@link Acquisition}. */
 class AcquisitionTests {
 
 	private final VirtualTime time = new VirtualTime();
@@ -24,32 +25,32 @@ class AcquisitionTests {
 	}
 
 	/**
-	 * Its thread was told of the end and has not looked yet, when the timer does: the
-	 * thread would sleep for ever.
+	 * The timer may process the abort before the notified thread does. The thread must
+	 * still see the completion, or it would block forever.
 	 */
 	@Test
-	void threadSeesTheEndWhoeverHasLookedBefore() {
+	void waitingThreadSeesCompletionAlreadyProcessedByTimer() {
 		Acquisition acquisition = acquisition();
 		acquisition.advance();
 		assertThat(acquisition.isReady()).isFalse();
-		acquisition.abort(Reason.CLOSED, "as intended");
-		assertThat(acquisition.advance()).as("the timer is late").isTrue();
+		acquisition.abort(Reason.CLOSED, "simulated shutdown");
+		assertThat(acquisition.advance()).as("timer sees the completion first").isTrue();
 		assertThat(acquisition.isReady()).isTrue();
 	}
 
 	/**
-	 * A waiter without a limit has no timer while it is behind others, and these nodes
-	 * send no notices.
+	 * A waiter with no time limit has no timer while it is queued behind other waiters,
+	 * and the key expires without a release notification.
 	 */
 	@Test
-	void waiterBehindALockThatIsKeptAfterItsReleaseNeedsNoNotice() {
+	void waiterAcquiresAfterDelayedReleaseWithoutNotification() {
 		FakeCluster cluster = new FakeCluster(3);
 		DefaultRedlock redlock = cluster.client();
 		Duration ttl = Duration.ofSeconds(10);
-		LockOptions endless = LockOptions.builder().retryCount(-1).build();
+		LockOptions unlimitedRetries = LockOptions.builder().retryCount(-1).build();
 		LockHandle holder = redlock.acquire("a", ttl);
-		CompletableFuture<LockHandle> first = redlock.acquireAsync(List.of("a"), endless.withTtl(ttl));
-		CompletableFuture<LockHandle> second = redlock.acquireAsync(List.of("a"), endless.withTtl(ttl));
+		CompletableFuture<LockHandle> first = redlock.acquireAsync(List.of("a"), unlimitedRetries.withTtl(ttl));
+		CompletableFuture<LockHandle> second = redlock.acquireAsync(List.of("a"), unlimitedRetries.withTtl(ttl));
 		cluster.time().advance(Duration.ofMillis(1));
 		holder.release();
 		cluster.time().advance(Duration.ofMillis(1));

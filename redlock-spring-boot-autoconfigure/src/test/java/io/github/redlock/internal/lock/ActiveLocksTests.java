@@ -16,17 +16,17 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Who waits and what is held, at the moments when that changes. */
+/** Tests for {@link ActiveLocks}. */
 class ActiveLocksTests {
 
 	private static final Duration TTL = Duration.ofSeconds(10);
 
 	/**
-	 * A pause of the process between the grant and whatever comes next: the timer is the
-	 * first to go on, and finds the time over.
+	 * The process pauses right after the lock is granted, so the expiry timer fires
+	 * before the handle is fully initialized.
 	 */
 	@Test
-	void lockThatIsLostWhileItIsMadeIsNotHeldForEver() {
+	void lockLostDuringInitializationIsNoLongerTracked() {
 		FakeCluster cluster = new FakeCluster(3);
 		Recorder recorder = new Recorder();
 		DefaultRedlock redlock = cluster
@@ -39,23 +39,24 @@ class ActiveLocksTests {
 		assertThat(recorder.events()).containsSubsequence("acquired [a]", "lost [a]");
 	}
 
-	/** Asking for the end of everything from within such an end. */
 	@Test
-	void everybodyWhoAsksHearsOfTheEnd() {
-		List<CompletableFuture<Void>> asked = new ArrayList<>();
+	void whenIdleCompletesWhenCalledDuringIdleNotification() {
+		List<CompletableFuture<Void>> futures = new ArrayList<>();
 		ActiveLocks[] active = new ActiveLocks[1];
-		AtomicBoolean again = new AtomicBoolean(true);
+		AtomicBoolean firstCall = new AtomicBoolean(true);
 		active[0] = new ActiveLocks((task) -> {
-			if (again.getAndSet(false)) {
-				asked.add(active[0].whenIdle());
+			if (firstCall.getAndSet(false)) {
+				futures.add(active[0].whenIdle());
 			}
 			task.run();
 		}, false);
-		asked.add(active[0].whenIdle());
-		assertThat(asked).hasSize(2).allMatch(CompletableFuture::isDone);
+		futures.add(active[0].whenIdle());
+		assertThat(futures).hasSize(2).allMatch(CompletableFuture::isDone);
 	}
 
-	/** Every timer of a lock is overdue when it is set. */
+	/**
+	 * A time source that pauses for a full TTL and then runs a lock's timer immediately.
+	 */
 	private record OverdueTimers(VirtualTime time) implements TimeSource {
 
 		@Override

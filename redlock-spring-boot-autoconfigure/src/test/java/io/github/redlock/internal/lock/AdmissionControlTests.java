@@ -14,137 +14,135 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Callers that come in a crowd: the nodes are not asked for all of them at once.
- */
+/** Tests for {@link AdmissionControl}, which limits in-flight requests during bursts. */
 class AdmissionControlTests {
 
 	private static final Duration TTL = Duration.ofSeconds(9);
 
-	private static final Duration WAY = Duration.ofMillis(5);
+	private static final Duration LATENCY = Duration.ofMillis(5);
 
-	private static final int CROWD = AdmissionControl.MAX_UNANSWERED * 5 / 2;
+	private static final int BURST_SIZE = AdmissionControl.MAX_UNANSWERED * 5 / 2;
 
 	private final FakeCluster cluster = new FakeCluster(3);
 
 	private final DefaultRedlock redlock = this.cluster.client();
 
-	private CompletableFuture<LockHandle> ask(String resource) {
+	private CompletableFuture<LockHandle> acquire(String resource) {
 		LockOptions options = LockOptions.builder().waitTime(Duration.ofSeconds(5)).autoExtend(false).build();
 		return this.redlock.acquireAsync(List.of(resource), options.withTtl(TTL));
 	}
 
-	private List<CompletableFuture<LockHandle>> askAll() {
-		this.cluster.nodes().forEach((node) -> node.latency(WAY, WAY));
-		List<CompletableFuture<LockHandle>> crowd = new ArrayList<>();
-		for (int i = 0; i < CROWD; i++) {
-			crowd.add(ask("a" + i));
+	private List<CompletableFuture<LockHandle>> startBurst() {
+		this.cluster.nodes().forEach((node) -> node.latency(LATENCY, LATENCY));
+		List<CompletableFuture<LockHandle>> burst = new ArrayList<>();
+		for (int i = 0; i < BURST_SIZE; i++) {
+			burst.add(acquire("a" + i));
 		}
-		return crowd;
+		return burst;
 	}
 
-	private void pass(Duration time) {
+	private void advance(Duration time) {
 		this.cluster.time().advance(time);
 	}
 
 	@Test
-	void nodeIsAskedForSoManyAtOnceAndForTheOthersWhenItHasAnswered() {
-		List<CompletableFuture<LockHandle>> crowd = askAll();
-		CompletableFuture<LockHandle> late = ask("late");
+	void limitsInFlightAcquisitionsAndAdmitsRemainderInOrder() {
+		List<CompletableFuture<LockHandle>> burst = startBurst();
+		CompletableFuture<LockHandle> late = acquire("late");
 		this.cluster.clearLogs();
-		pass(WAY);
+		advance(LATENCY);
 		assertThat(this.cluster.node(0).log()).hasSize(AdmissionControl.MAX_UNANSWERED);
-		pass(Duration.ofSeconds(1));
-		assertThat(crowd).allMatch(CompletableFuture::isDone).allMatch((lock) -> lock.join().isValid());
+		advance(Duration.ofSeconds(1));
+		assertThat(burst).allMatch(CompletableFuture::isDone).allMatch((lock) -> lock.join().isValid());
 		assertThat(late).isDone();
-		assertThat(this.cluster.node(0).log()).as("in the order of their arrival").endsWith("acquire [late]");
+		assertThat(this.cluster.node(0).log()).as("requests in arrival order").endsWith("acquire [late]");
 	}
 
 	@Test
-	void holderIsNotHeldUp() {
-		CompletableFuture<LockHandle> holder = ask("held");
-		pass(Duration.ofMillis(1));
+	void releaseIsNotDelayedByQueuedAcquisitions() {
+		CompletableFuture<LockHandle> holder = acquire("held");
+		advance(Duration.ofMillis(1));
 		LockHandle lock = holder.join();
-		askAll();
+		startBurst();
 		CompletableFuture<Boolean> released = lock.releaseAsync();
-		pass(WAY);
+		advance(LATENCY);
 		assertThat(this.cluster.node(0).log()).endsWith("release [held]");
-		pass(WAY);
+		advance(LATENCY);
 		assertThat(released).isCompletedWithValue(true);
 	}
 
 	@Test
-	void whoGivesUpMeanwhileIsNotAskedFor() {
-		List<CompletableFuture<LockHandle>> crowd = askAll();
-		crowd.get(CROWD - 1).cancel(true);
-		pass(Duration.ofSeconds(1));
-		assertThat(this.cluster.node(0).log()).doesNotContain("acquire [a" + (CROWD - 1) + "]")
-			.contains("acquire [a" + (CROWD - 2) + "]");
+	void acquisitionCancelledBeforeAdmissionIsNotSent() {
+		List<CompletableFuture<LockHandle>> burst = startBurst();
+		burst.get(BURST_SIZE - 1).cancel(true);
+		advance(Duration.ofSeconds(1));
+		assertThat(this.cluster.node(0).log()).doesNotContain("acquire [a" + (BURST_SIZE - 1) + "]")
+			.contains("acquire [a" + (BURST_SIZE - 2) + "]");
 	}
 
 	@Test
-	void nodesThatAreNeededAreNotFloodedWhileAnotherOneIsDown() {
+	void limitAppliesToRemainingNodesWhenOneIsUnavailable() {
 		this.cluster.node(0).refuse(true);
-		ask("before");
-		pass(Duration.ofMillis(1));
-		this.cluster.node(2).latency(WAY, WAY);
+		acquire("before");
+		advance(Duration.ofMillis(1));
+		this.cluster.node(2).latency(LATENCY, LATENCY);
 		this.cluster.clearLogs();
-		for (int i = 0; i < CROWD; i++) {
-			ask("a" + i);
-			pass(Duration.ofNanos(1));
+		for (int i = 0; i < BURST_SIZE; i++) {
+			acquire("a" + i);
+			advance(Duration.ofNanos(1));
 		}
-		pass(WAY);
+		advance(LATENCY);
 		assertThat(this.cluster.node(2).log()).hasSize(AdmissionControl.MAX_UNANSWERED);
 	}
 
 	@Test
-	void nodeThatHangsKeepsNobodyWaiting() {
+	void hungNodeDoesNotDelayAdmission() {
 		this.cluster.node(1).freeze();
-		List<CompletableFuture<LockHandle>> crowd = new ArrayList<>();
-		for (int i = 0; i < CROWD; i++) {
-			crowd.add(ask("a" + i));
-			pass(Duration.ofNanos(1));
+		List<CompletableFuture<LockHandle>> burst = new ArrayList<>();
+		for (int i = 0; i < BURST_SIZE; i++) {
+			burst.add(acquire("a" + i));
+			advance(Duration.ofNanos(1));
 		}
-		assertThat(crowd).allMatch(CompletableFuture::isDone);
+		assertThat(burst).allMatch(CompletableFuture::isDone);
 	}
 
 	@Tag("long")
 	@Test
-	void silentNodesDoNotKeepTheOthersWaitingForEver() {
+	void queuedAcquisitionsFailWhenAllNodesHang() {
 		this.cluster.nodes().forEach((node) -> node.freeze());
-		List<CompletableFuture<LockHandle>> crowd = askAll();
-		pass(Duration.ofSeconds(6));
-		assertThat(crowd).allMatch(CompletableFuture::isCompletedExceptionally);
+		List<CompletableFuture<LockHandle>> burst = startBurst();
+		advance(Duration.ofSeconds(6));
+		assertThat(burst).allMatch(CompletableFuture::isCompletedExceptionally);
 	}
 
 	@Test
-	void closingLeavesNoTimerForAttemptsThatWereHeldBack() {
-		askAll();
+	void closeCancelsTimersOfQueuedAcquisitions() {
+		startBurst();
 		this.redlock.close();
-		pass(Duration.ofSeconds(1));
+		advance(Duration.ofSeconds(1));
 		assertThat(this.cluster.time().scheduled()).isZero();
 	}
 
 	@Test
-	void extensionsThatAreDueTogetherDoNotFloodTheNodes() {
+	void limitsInFlightExtensionsThatAreDueSimultaneously() {
 		LockOptions extended = LockOptions.builder().autoExtend(true).build();
-		List<LockHandle> locks = IntStream.range(0, CROWD)
+		List<LockHandle> locks = IntStream.range(0, BURST_SIZE)
 			.mapToObj((i) -> this.redlock.acquire("a" + i, extended.withTtl(TTL)))
 			.toList();
-		this.cluster.nodes().forEach((node) -> node.latency(WAY, WAY));
+		this.cluster.nodes().forEach((node) -> node.latency(LATENCY, LATENCY));
 		this.cluster.clearLogs();
-		pass(TTL.dividedBy(3).plus(WAY));
+		advance(TTL.dividedBy(3).plus(LATENCY));
 		assertThat(this.cluster.node(0).log()).hasSize(2 * AdmissionControl.MAX_UNANSWERED);
-		pass(Duration.ofMillis(200));
+		advance(Duration.ofMillis(200));
 		assertThat(locks).allMatch((lock) -> lock.remainingValidity().compareTo(TTL.minusSeconds(1)) > 0);
 	}
 
 	@Test
 	void waitTimeBoundsWaitingForAdmission() {
-		askAll();
+		startBurst();
 		this.cluster.nodes().forEach((node) -> node.connecting(true).freeze());
 		CompletableFuture<?> late = this.redlock.tryAcquireAsync("late", TTL);
-		pass(FakeCluster.COMMAND_TIMEOUT);
+		advance(FakeCluster.COMMAND_TIMEOUT);
 		assertThat(late).isCompletedExceptionally();
 	}
 

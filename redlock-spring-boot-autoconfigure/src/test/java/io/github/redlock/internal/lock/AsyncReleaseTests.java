@@ -36,7 +36,7 @@ class AsyncReleaseTests {
 	}
 
 	@Test
-	void takesOneRoundTripAndAllowsImmediateReacquisition() {
+	void acquireAndReleaseTakeOneRoundTripAndAllowImmediateReacquisition() {
 		this.redlock.acquire("a", TTL).close();
 		assertThat(this.redlock.tryAcquire("a", TTL).orElseThrow().release()).isTrue();
 		assertThat(this.cluster.time().elapsed()).isEqualTo(ROUND_TRIP.multipliedBy(2));
@@ -60,7 +60,7 @@ class AsyncReleaseTests {
 	}
 
 	@Test
-	void lossFoundByReleaseBecomesEvent() {
+	void publishesEventWhenReleaseDetectsLoss() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		this.cluster.nodes().forEach(FakeLockNode::wipe);
 		lock.close();
@@ -69,7 +69,7 @@ class AsyncReleaseTests {
 	}
 
 	@Test
-	void knownLossIsStillThrown() {
+	void closeThrowsWhenLossIsAlreadyKnown() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		this.cluster.time().pause(TTL);
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::close);

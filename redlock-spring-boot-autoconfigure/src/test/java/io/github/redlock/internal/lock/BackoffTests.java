@@ -12,22 +12,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * How long a caller goes on trying; all times in milliseconds.
- */
+/** Tests for {@link Backoff}. Times in the parameter tables are in milliseconds. */
 class BackoffTests {
 
 	private static final long START = Long.MAX_VALUE - ms(100);
 
 	private static final RandomGenerator NO_JITTER = () -> {
-		throw new AssertionError("there is no jitter");
+		throw new AssertionError("Unexpected request for jitter");
 	};
 
 	private static long ms(long millis) {
 		return Duration.ofMillis(millis).toNanos();
 	}
 
-	/** With pauses of 200 ms. */
+	/** Create a backoff with a retry delay of 200ms and no jitter. */
 	private static Backoff backoff(Long waitMillis, int retryCount) {
 		Duration waitTime = (waitMillis != null) ? Duration.ofMillis(waitMillis) : null;
 		return new Backoff(new LockSettings("", waitTime, retryCount, Duration.ofMillis(200), Duration.ZERO, 0.01,
@@ -36,7 +34,7 @@ class BackoffTests {
 
 	@ParameterizedTest
 	@CsvSource(textBlock = """
-			# wait time, retry count, retries so far, cut short, passed, over
+			# wait time, retry count, retries so far, bound by time, elapsed, exhausted
 			          ,           0,               0, false,          0, true
 			          ,           3,               2, false,       9999, false
 			          ,           3,               3, false,        600, true
@@ -48,21 +46,21 @@ class BackoffTests {
 			      1000,          -1,               0, false,       1000, true
 			         0,          -1,               0, false,          0, true
 			""")
-	void waitTimeBoundsTheTimeAndElseTheRetriesDoUnlessAPauseWasCutShort(Long waitMillis, int retryCount, int retries,
-			boolean cutShort, long passed, boolean over) {
+	void isExhaustedWhenWaitTimeOrRetryLimitIsReached(Long waitMillis, int retryCount, int retries, boolean boundByTime,
+			long elapsed, boolean exhausted) {
 		Backoff backoff = backoff(waitMillis, retryCount);
 		for (int i = 0; i < retries; i++) {
 			backoff.nextPauseNanos(0, 1, START, NO_JITTER);
 		}
-		if (cutShort) {
+		if (boundByTime) {
 			backoff.boundByTime();
 		}
-		assertThat(backoff.isOver(START + ms(passed))).isEqualTo(over);
+		assertThat(backoff.isOver(START + ms(elapsed))).isEqualTo(exhausted);
 	}
 
 	@ParameterizedTest
 	@CsvSource(textBlock = """
-			# wait time, until free, passed, cut short, pause
+			# wait time, until free, elapsed, bound by time, pause
 			          ,           0,      0, false,       200
 			          ,          -1,      0, false,       200
 			          ,          50,      0, false,        51
@@ -72,25 +70,26 @@ class BackoffTests {
 			      1000,           0,    900, false,       100
 			      1000,          20,    900, false,        21
 			""")
-	void pauseEndsWithTheTtlOfTheHolderAndWithTheWaitTime(Long waitMillis, long untilFree, long passed,
-			boolean cutShort, long pause) {
+	void pauseIsCappedByHolderTtlAndRemainingWaitTime(Long waitMillis, long untilFree, long elapsed,
+			boolean boundByTime, long pause) {
 		Backoff backoff = backoff(waitMillis, 3);
-		if (cutShort) {
+		if (boundByTime) {
 			backoff.boundByTime();
 		}
-		assertThat(backoff.nextPauseNanos(ms(untilFree), 1, START + ms(passed), NO_JITTER)).isEqualTo(ms(pause));
+		assertThat(backoff.nextPauseNanos(ms(untilFree), 1, START + ms(elapsed), NO_JITTER)).isEqualTo(ms(pause));
 	}
 
 	@Test
-	void callersOfACrowdAskLessOften() {
+	void pauseGrowsWithNumberOfWaiters() {
 		assertThat(backoff(600_000L, 3).nextPauseNanos(0, 200, START, NO_JITTER)).isEqualTo(ms(200));
 		assertThat(backoff(600_000L, 3).nextPauseNanos(0, 5000, START, NO_JITTER)).isBetween(ms(5000), ms(5050));
 		Backoff backoff = backoff(600_000L, 3);
-		assertThat(backoff.nextPauseNanos(ms(700), 10_000, START, NO_JITTER)).as("the ttl ends").isEqualTo(ms(701));
+		assertThat(backoff.nextPauseNanos(ms(700), 10_000, START, NO_JITTER)).as("pause capped by the holder's TTL")
+			.isEqualTo(ms(701));
 	}
 
 	@Test
-	void longPausesEndTogether() {
+	void longPausesEndOnSharedTimerTicks() {
 		long[] ends = new long[3];
 		for (int i = 0; i < ends.length; i++) {
 			long now = START - ms(2000) + i * ms(6);
@@ -101,7 +100,7 @@ class BackoffTests {
 	}
 
 	@Test
-	void longPauseEndsWithWhatTheRetriesWouldHaveTaken() {
+	void longPauseIsCappedByTotalRetryTime() {
 		Backoff backoff = backoff(null, 3);
 		assertThat(backoff.nextPauseNanos(0, 1, START, NO_JITTER)).isEqualTo(ms(200));
 		assertThat(backoff.nextPauseNanos(0, 10_000, START + ms(300), NO_JITTER)).isEqualTo(ms(300));
@@ -110,13 +109,13 @@ class BackoffTests {
 	}
 
 	@Test
-	void staleAttemptsAreRepeatedAtOnceSeveralTimes() {
+	void allowsLimitedImmediateRetriesBetweenPauses() {
 		Backoff backoff = backoff(null, 3);
 		for (int round = 0; round < 2; round++) {
 			for (int i = 0; i < Backoff.MAX_CORRECTIONS; i++) {
 				assertThat(backoff.tryCorrection()).isTrue();
 			}
-			assertThat(backoff.tryCorrection()).as("once more before a pause").isFalse();
+			assertThat(backoff.tryCorrection()).as("immediate retry beyond the limit").isFalse();
 			backoff.nextPauseNanos(0, 1, START, NO_JITTER);
 		}
 	}
@@ -137,7 +136,7 @@ class BackoffTests {
 	}
 
 	@Test
-	void pollsOfACrowdAreSpreadByJitter() {
+	void jitterSpreadsPollsOfManyWaiters() {
 		LockSettings settings = LockFixtures.retrying(Duration.ofMillis(200), Duration.ofMillis(100))
 			.with(LockOptions.builder().retryCount(-1).build(), false);
 		Random random = new Random(1);

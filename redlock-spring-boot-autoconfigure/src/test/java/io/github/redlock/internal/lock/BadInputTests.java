@@ -16,8 +16,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 /**
- * Whatever a caller passes: a lock, or an error that says what is wrong, and nothing left
- * behind.
+ * Fuzz tests for arguments. Every call must either succeed or fail with a descriptive
+ * error, and must leave no keys behind.
  */
 @Tag("long")
 class BadInputTests {
@@ -25,11 +25,11 @@ class BadInputTests {
 	private static final Duration TTL = Duration.ofSeconds(10);
 
 	@Test
-	void everyNameIsLockedOrRefused() {
-		FuzzInput.forSeeds(2000, (garbage) -> {
+	void arbitraryResourceNameIsLockedOrRejected() {
+		FuzzInput.forSeeds(2000, (input) -> {
 			FakeCluster cluster = new FakeCluster(3);
 			DefaultRedlock redlock = cluster.client();
-			String name = garbage.text();
+			String name = input.text();
 			try (LockHandle lock = redlock.acquire(name, TTL)) {
 				assertThat(cluster.client().tryAcquire(name, TTL)).isEmpty();
 				try (LockHandle other = redlock.acquire(name + "x", TTL)) {
@@ -51,15 +51,14 @@ class BadInputTests {
 		});
 	}
 
-	/** Whoever locks one must not be in the way of whoever locks the other. */
 	@Test
-	void namesThatDifferAreDifferentLocks() {
-		FuzzInput.forSeeds(2000, (garbage) -> {
+	void differentResourceNamesNeverConflict() {
+		FuzzInput.forSeeds(2000, (input) -> {
 			FakeCluster cluster = new FakeCluster(1);
 			DefaultRedlock redlock = cluster.client();
-			String first = garbage.text();
-			String second = garbage.random().nextBoolean() ? garbage.text()
-					: garbage.anyOf(List.of("fence:{" + first + "}", "fence:" + first, first + "}", "{" + first));
+			String first = input.text();
+			String second = input.random().nextBoolean() ? input.text()
+					: input.anyOf(List.of("fence:{" + first + "}", "fence:" + first, first + "}", "{" + first));
 			if (first.equals(second)) {
 				return;
 			}
@@ -75,20 +74,20 @@ class BadInputTests {
 	}
 
 	@Test
-	void everyTtlAndOptionWorksOrIsRefused() {
-		FuzzInput.forSeeds(3000, (garbage) -> {
+	void arbitraryTtlAndOptionsAreHonoredOrRejected() {
+		FuzzInput.forSeeds(3000, (input) -> {
 			FakeCluster cluster = new FakeCluster(3);
 			DefaultRedlock redlock = cluster.client();
-			Duration ttl = garbage.duration();
+			Duration ttl = input.duration();
 			LockHandle lock;
 			try {
 				LockOptions.Builder options = LockOptions.builder()
-					.retryDelay(garbage.duration())
-					.retryJitter(garbage.duration())
-					.retryCount(garbage.random().nextInt(5) - 2)
-					.driftFactor(garbage.anyOf(List.of(0.0, 0.01, 0.3, 1.0, -1.0, Double.NaN, Double.MAX_VALUE)));
-				if (garbage.random().nextBoolean()) {
-					options.waitTime(garbage.duration());
+					.retryDelay(input.duration())
+					.retryJitter(input.duration())
+					.retryCount(input.random().nextInt(5) - 2)
+					.driftFactor(input.anyOf(List.of(0.0, 0.01, 0.3, 1.0, -1.0, Double.NaN, Double.MAX_VALUE)));
+				if (input.random().nextBoolean()) {
+					options.waitTime(input.duration());
 				}
 				lock = redlock.acquire("a", options.build().withTtl(ttl));
 			}
@@ -99,7 +98,7 @@ class BadInputTests {
 			}
 			assertThat(lock.isValid()).isTrue();
 			assertThat(lock.remainingValidity()).isPositive().isLessThan(ttl);
-			Duration other = garbage.duration();
+			Duration other = input.duration();
 			try {
 				lock.extend(other);
 				assertThat(lock.remainingValidity()).isPositive().isLessThan(other);
@@ -114,21 +113,17 @@ class BadInputTests {
 		});
 	}
 
-	/**
-	 * However long somebody is ready to wait: he waits until it is free, and not in a
-	 * loop.
-	 */
 	@Test
-	void everyWaitEnds() {
-		FuzzInput.forSeeds(1000, (garbage) -> {
+	void arbitraryWaitOptionsTerminateWithoutBusyPolling() {
+		FuzzInput.forSeeds(1000, (input) -> {
 			FakeCluster cluster = new FakeCluster(3);
 			DefaultRedlock redlock = cluster.client();
 			cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofSeconds(3)));
 			try {
 				LockOptions options = LockOptions.builder()
-					.waitTime(garbage.duration())
-					.retryDelay(garbage.duration())
-					.retryJitter(garbage.duration())
+					.waitTime(input.duration())
+					.retryDelay(input.duration())
+					.retryJitter(input.duration())
 					.build();
 				redlock.acquire("a", options.withTtl(TTL)).release();
 				assertThat(cluster.time().elapsed()).isGreaterThan(Duration.ofSeconds(3));
@@ -141,7 +136,7 @@ class BadInputTests {
 				return;
 			}
 			if (cluster.node(0).log().size() > 20_000) {
-				fail("asked too often: " + cluster.node(0).log().size());
+				fail("Too many requests: " + cluster.node(0).log().size());
 			}
 		});
 	}

@@ -19,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-/** What {@link Lock} promises, as far as a distributed one can. */
+/** Tests for the {@link Lock} returned by {@code Redlock.getLock}. */
 class DefaultLockTests {
 
 	private final FakeCluster cluster = new FakeCluster(3);
@@ -29,7 +29,7 @@ class DefaultLockTests {
 	private final Lock lock = this.redlock.getLock("a");
 
 	@AfterEach
-	void nothingIsLeftOnTheThread() {
+	void assertThreadHoldsNoLock() {
 		Thread.interrupted();
 		assertThat(CurrentLock.find()).isEmpty();
 	}
@@ -43,17 +43,17 @@ class DefaultLockTests {
 	}
 
 	@Test
-	void lockIsHeldUntilItIsUnlocked() {
+	void lockIsRenewedUntilUnlocked() {
 		this.lock.lock();
 		this.cluster.time().advance(Duration.ofMinutes(10));
-		assertThat(isHeld()).as("extended").isTrue();
+		assertThat(isHeld()).as("held after the TTL has elapsed").isTrue();
 		assertThat(CurrentLock.get().fencingToken()).isPositive();
 		this.lock.unlock();
 		assertThat(isHeld()).isFalse();
 	}
 
 	@Test
-	void threadEntersAgainAndUnlocksAsOften() throws InterruptedException {
+	void reentrantLockIsReleasedByLastUnlock() throws InterruptedException {
 		this.lock.lock();
 		this.redlock.getLock("a").lockInterruptibly();
 		assertThat(this.lock.tryLock()).isTrue();
@@ -69,7 +69,7 @@ class DefaultLockTests {
 	}
 
 	@Test
-	void locksAreUnlockedInAnyOrder() {
+	void locksCanBeUnlockedInAnyOrder() {
 		Lock other = this.redlock.getLock("b");
 		this.lock.lock();
 		other.lock();
@@ -94,7 +94,7 @@ class DefaultLockTests {
 	}
 
 	@Test
-	void somebodyElsesLockIsWaitedFor() throws InterruptedException {
+	void waitsForLockHeldByAnotherClient() throws InterruptedException {
 		LockHandle theirs = this.cluster.client().acquire("a", seconds(5));
 		assertThat(this.lock.tryLock()).isFalse();
 		assertThat(this.lock.tryLock(2, TimeUnit.SECONDS)).isFalse();
@@ -112,7 +112,7 @@ class DefaultLockTests {
 	}
 
 	@Test
-	void interruptEndsOnlyTheWaitingThatCanBeInterrupted() {
+	void interruptAbortsOnlyInterruptibleMethods() {
 		this.cluster.nodes().forEach((node) -> node.hold("a", "theirs", seconds(5)));
 		this.cluster.time().schedule(seconds(1).toNanos(), () -> Thread.currentThread().interrupt());
 		assertThatExceptionOfType(InterruptedException.class).isThrownBy(this.lock::lockInterruptibly);
@@ -124,21 +124,21 @@ class DefaultLockTests {
 		assertThat(isHeld()).isTrue();
 		this.lock.unlock();
 		assertThat(isHeld()).isFalse();
-		assertThat(Thread.interrupted()).as("the flag is kept").isTrue();
+		assertThat(Thread.interrupted()).as("interrupt flag").isTrue();
 	}
 
 	@Test
-	void lossIsToldByWhateverIsCalledNext() {
+	void tryLockAndUnlockThrowAfterLoss() {
 		this.lock.lock();
 		this.cluster.nodes().forEach((node) -> node.hold("a", "theirs", seconds(60)));
 		this.cluster.time().advance(seconds(30));
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(this.lock::tryLock);
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(this.lock::unlock);
-		assertThat(this.lock.tryLock()).as("another time").isFalse();
+		assertThat(this.lock.tryLock()).as("new attempt after unlock").isFalse();
 	}
 
 	@Test
-	void outageIsNotTakenForContention() {
+	void tryLockThrowsDuringOutageWhileLockWaitsForRecovery() {
 		this.cluster.node(0).freeze();
 		this.cluster.node(1).freeze();
 		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(this.lock::tryLock)
@@ -150,7 +150,7 @@ class DefaultLockTests {
 	}
 
 	@Test
-	void optionsHoldForTheLock() {
+	void appliesOptionsAndRejectsUnsupportedUse() {
 		LockOptions options = LockOptions.builder().maxHold(seconds(20)).build();
 		Lock bounded = this.redlock.getLock("a", options.withTtl(seconds(10)));
 		bounded.lock();

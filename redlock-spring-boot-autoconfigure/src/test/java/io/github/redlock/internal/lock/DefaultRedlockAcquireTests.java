@@ -51,8 +51,8 @@ class DefaultRedlockAcquireTests {
 		return assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(acquisition::run).actual();
 	}
 
-	/** How often the first node was asked for the lock. */
-	private static long asked(FakeCluster cluster) {
+	/** Return the number of acquire requests that the first node received. */
+	private static long acquireRequests(FakeCluster cluster) {
 		return cluster.node(0).log().stream().filter("acquire [a]"::equals).count();
 	}
 
@@ -75,29 +75,29 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void validityCountsFromBeforeTheRequestLeft() {
+	void validityStartsWhenRequestIsSent() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.nodes().forEach((node) -> node.latency(ms(30), ms(40)));
 		LockHandle lock = redlock.acquire("a", TTL);
-		// 10 s - 1 % - 2 ms - the 70 ms that the winning round took
+		// The TTL minus the drift (1% + 2ms) and the 70ms round trip.
 		assertThat(lock.remainingValidity()).isEqualTo(ms(10_000 - 100 - 2 - 70));
 	}
 
 	@Test
-	void driftFactorOfTheCallIsUsed() {
+	void usesDriftFactorFromOptions() {
 		FakeCluster cluster = new FakeCluster(3);
 		LockOptions options = LockOptions.builder().driftFactor(0.1).build();
 		LockHandle lock = cluster.client().acquire("a", options.withTtl(TTL));
 		assertThat(lock.remainingValidity()).isEqualTo(ms(10_000 - 1_000 - 2));
 	}
 
-	private static Stream<List<Vote>> everyCombination() {
+	private static Stream<List<Vote>> allVoteCombinations() {
 		Vote held = new Vote.Held(HOUR, 0, "", "");
 		Vote failed = new Vote.Failed(Vote.Failed.Reason.ERROR_REPLY, new IllegalStateException("LOADING"));
-		Vote silent = new Vote.Failed(Vote.Failed.Reason.TIMEOUT, new IllegalStateException("silent"));
+		Vote timedOut = new Vote.Failed(Vote.Failed.Reason.TIMEOUT, new IllegalStateException("silent"));
 		Vote stale = new Vote.Stale(1);
-		List<Vote> kinds = List.of(Vote.Granted.INSTANCE, held, failed, silent, stale);
+		List<Vote> kinds = List.of(Vote.Granted.INSTANCE, held, failed, timedOut, stale);
 		List<List<Vote>> all = new ArrayList<>();
 		List<List<Vote>> longer = List.of(List.of());
 		for (int n = 1; n <= 5; n++) {
@@ -117,8 +117,8 @@ class DefaultRedlockAcquireTests {
 
 	@Test
 	@Tag("long")
-	void everyCombinationOfVotesHasItsOutcome() {
-		assertThat(everyCombination()).hasSize(5 + 25 + 125 + 625 + 3125)
+	void everyCombinationOfVotesProducesExpectedOutcome() {
+		assertThat(allVoteCombinations()).hasSize(5 + 25 + 125 + 625 + 3125)
 			.allSatisfy(DefaultRedlockAcquireTests::assertOutcome);
 	}
 
@@ -141,7 +141,8 @@ class DefaultRedlockAcquireTests {
 				}
 			}
 		}
-		// A stale token is raised at once, so those nodes grant in the end.
+		// A stale token is retried immediately with a higher value, so these nodes
+		// eventually grant the lock.
 		long granted = votes.stream()
 			.filter((vote) -> vote instanceof Vote.Granted || vote instanceof Vote.Stale)
 			.count();
@@ -161,7 +162,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void evenSplitBetweenTwoContendersIsDecidedAgainstBoth() {
+	void evenlySplitVoteFailsAfterGracePeriod() {
 		FakeCluster cluster = new FakeCluster(4);
 		Redlock redlock = cluster.client();
 		cluster.node(2).hold("a", "stranger", HOUR);
@@ -171,7 +172,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void hangingNodeCostsNoLatency() {
+	void hungNodeDoesNotDelayAcquisition() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.nodes().forEach((node) -> node.latency(ms(1), ms(1)));
@@ -185,7 +186,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void heldIsDecidedWithoutTheHangingNode() {
+	void reportsContentionWithoutWaitingForHungNode() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.node(0).freeze();
@@ -195,9 +196,11 @@ class DefaultRedlockAcquireTests {
 		assertThat(cluster.time().elapsed()).isZero();
 	}
 
-	/** With one HELD, one FAILED and one silent node it is not known yet what to say. */
+	/**
+	 * After one HELD and one FAILED vote, the failure reason depends on the third node.
+	 */
 	@Test
-	void outageIsNotTakenForContentionBecauseOneNodeIsSlow() {
+	void reportsNoQuorumWhenDecidingNodeTimesOut() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.node(0).hold("a", "stranger", HOUR);
@@ -209,10 +212,10 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void quorumThatComesTooLateIsNoLockAndIsReleasedEverywhere() {
+	void quorumReachedAfterValidityEndsFailsAndReleasesAllNodes() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client((builder) -> builder.commandTimeout(Duration.ofSeconds(5)));
-		// ttl 1000 ms - 10 ms - 2 ms = 988 ms, all of it spent: validity is exactly zero
+		// The round trip uses the entire validity: 1000ms minus 12ms of drift is 988ms.
 		cluster.nodes().forEach((node) -> node.latency(ms(488), ms(500)));
 		LockNotAcquiredException error = failure(() -> redlock.acquire("a", NO_WAIT.withTtl(ms(1000))));
 		assertThat(error.getReason()).isEqualTo(Reason.EXPIRED);
@@ -222,7 +225,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void oneNanosecondOfValidityIsEnough() {
+	void succeedsWithOneNanosecondOfValidity() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client((builder) -> builder.commandTimeout(Duration.ofSeconds(5)));
 		cluster.nodes().forEach((node) -> node.latency(ms(488), ms(500).minusNanos(1)));
@@ -231,7 +234,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void minorityIsReleasedBeforeTheNextAttempt() {
+	void releasesPartialLockBeforeNextAttempt() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.node(1).hold("a", "stranger", HOUR);
@@ -244,9 +247,8 @@ class DefaultRedlockAcquireTests {
 		assertThat(cluster.node(0).valueOf("a")).isNull();
 	}
 
-	/** The vote must be won on the nodes that were won before. */
 	@Test
-	void ownLeftoverNeverBlocksTheNextAttempt() {
+	void keyFromFailedAttemptDoesNotBlockNextAttempt() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.node(1).hold("a", "stranger", ms(150));
@@ -257,7 +259,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void voteThatArrivesAfterTheFailureIsCleanedUp() {
+	void releasesKeyGrantedAfterAttemptFailed() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.node(0).freeze();
@@ -272,7 +274,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void requestWhoseReplyWasLostIsTakenAsMaybeDoneAndReleased() {
+	void releasesKeyWhenAcquireResponseWasLost() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.node(0).loseReplies(true);
@@ -280,14 +282,14 @@ class DefaultRedlockAcquireTests {
 		cluster.node(2).hold("a", "stranger", HOUR);
 		assertThatExceptionOfType(LockNotAcquiredException.class)
 			.isThrownBy(() -> redlock.acquire("a", NO_WAIT.withTtl(TTL)));
-		assertThat(cluster.node(0).valueOf("a")).as("the node did it").isNotNull();
+		assertThat(cluster.node(0).valueOf("a")).as("key set despite the lost response").isNotNull();
 		cluster.node(0).loseReplies(false);
 		cluster.time().advance(Duration.ofSeconds(1));
 		assertThat(cluster.node(0).valueOf("a")).isNull();
 	}
 
 	@Test
-	void validityCountsFromTheWinningAttempt() {
+	void validityStartsWithSuccessfulAttempt() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.node(0).hold("a", "stranger", ms(250));
@@ -298,7 +300,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void movingTheWallClockChangesNoDeadline() {
+	void wallClockChangesDoNotAffectValidity() {
 		FakeCluster cluster = new FakeCluster(3);
 		LockHandle lock = cluster.client().acquire("a", TTL);
 		Duration before = lock.remainingValidity();
@@ -310,9 +312,12 @@ class DefaultRedlockAcquireTests {
 		assertThat(lock.isValid()).isFalse();
 	}
 
-	/** [8] What the README excludes. A minority that is set harms nobody. */
+	/**
+	 * Demonstrates a documented limitation: mutual exclusion fails if the clocks of a
+	 * quorum of nodes jump forward. A jump on a minority of nodes is harmless.
+	 */
 	@Test
-	void clocksOfNodesThatAreSetForwardLetASecondHolderIn() {
+	void clockJumpOnQuorumAdmitsSecondHolderWithHigherToken() {
 		FakeCluster cluster = new FakeCluster(3);
 		LockHandle lock = cluster.client().acquire("a", TTL);
 		Redlock other = cluster.client();
@@ -327,16 +332,18 @@ class DefaultRedlockAcquireTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 2, 3, 4, 5 })
-	void ofTwoContendersOneWinsWithinABoundedTime(int size) {
+	void exactlyOneOfTwoContendersAcquiresWithinBoundedTime(int size) {
 		FakeCluster cluster = new FakeCluster(size);
-		LockOptions patient = LockOptions.builder().waitTime(Duration.ofSeconds(30)).build();
+		LockOptions waitingOptions = LockOptions.builder().waitTime(Duration.ofSeconds(30)).build();
 		Redlock first = cluster.client((builder) -> builder.random(new java.util.Random(1)));
 		Redlock second = cluster.client((builder) -> builder.random(new java.util.Random(2)));
 		for (int i = 0; i < size; i++) {
 			cluster.node(i).latency(ms(1 + i), ms(1));
 		}
-		CompletableFuture<LockHandle> one = first.acquireAsync(List.of("a"), patient.withTtl(Duration.ofMinutes(5)));
-		CompletableFuture<LockHandle> two = second.acquireAsync(List.of("a"), patient.withTtl(Duration.ofMinutes(5)));
+		CompletableFuture<LockHandle> one = first.acquireAsync(List.of("a"),
+				waitingOptions.withTtl(Duration.ofMinutes(5)));
+		CompletableFuture<LockHandle> two = second.acquireAsync(List.of("a"),
+				waitingOptions.withTtl(Duration.ofMinutes(5)));
 		cluster.time().advance(Duration.ofSeconds(3));
 		assertThat(one.isDone() ^ two.isDone()).as("exactly one has won").isTrue();
 		cluster.time().advance(Duration.ofSeconds(30));
@@ -344,7 +351,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void quorumIsCountedFromConfiguredNodes() {
+	void quorumIsBasedOnConfiguredNodesRatherThanAvailableNodes() {
 		FakeCluster cluster = new FakeCluster(5);
 		for (int i = 0; i < 3; i++) {
 			cluster.node(i).refuse(true);
@@ -357,7 +364,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void nodeThatWasDownAtStartUpVotesOnceItIsBack() {
+	void usesNodeThatRecoversAfterBeingUnavailableAtStartup() {
 		FakeCluster cluster = new FakeCluster(3);
 		cluster.node(0).refuse(true);
 		cluster.node(1).refuse(true);
@@ -369,7 +376,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void withoutWaitTimeThereIsOneAttemptAndNoPause() {
+	void zeroWaitTimeMakesSingleAttempt() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.nodes().forEach((node) -> node.hold("a", "stranger", HOUR));
@@ -381,19 +388,19 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void waitTimeBoundsTheWaitingWhateverTheRetryCountSays() {
+	void waitTimeTakesPrecedenceOverRetryCount() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.nodes().forEach((node) -> node.hold("a", "stranger", HOUR));
 		LockOptions options = LockOptions.builder().waitTime(Duration.ofSeconds(10)).retryCount(1).build();
 		LockNotAcquiredException error = failure(() -> redlock.acquire("a", options.withTtl(TTL)));
 		assertThat(error.getReason()).isEqualTo(Reason.HELD);
-		assertThat(asked(cluster)).isGreaterThan(30);
+		assertThat(acquireRequests(cluster)).isGreaterThan(30);
 		assertThat(cluster.time().elapsed()).isEqualTo(Duration.ofSeconds(10));
 	}
 
 	@Test
-	void waitingForEverIsALongTimeAndNoOverflow() {
+	void maximumWaitTimeAndJitterDoNotOverflow() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofMinutes(5)));
@@ -405,7 +412,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void pauseIsNotCutShortWhereNobodyHoldsTheResource() {
+	void retryDelayIsNotShortenedWhenResourceHasNoHolder() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.nodes().forEach((node) -> node.fence("a", FencingTokenGenerator.MAX_TOKEN));
@@ -414,30 +421,30 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void inheritedWaitTimeBoundsTheWaitingWhateverTheRetryCountOfTheCallSays() {
+	void defaultWaitTimeTakesPrecedenceOverRetryCountOfCall() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster
 			.client((builder) -> builder.defaults(LockOptions.builder().waitTime(Duration.ofSeconds(10)).build()));
 		cluster.nodes().forEach((node) -> node.hold("a", "stranger", HOUR));
 		LockOptions options = LockOptions.builder().retryCount(2).build();
 		failure(() -> redlock.acquire("a", options.withTtl(TTL)));
-		assertThat(asked(cluster)).isGreaterThan(30);
+		assertThat(acquireRequests(cluster)).isGreaterThan(30);
 		assertThat(cluster.time().elapsed()).isEqualTo(Duration.ofSeconds(10));
 	}
 
 	@Test
-	void unlimitedRetriesGoOnUntilTheResourceIsFree() {
+	void unlimitedRetriesContinueUntilResourceIsFree() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofMinutes(5)));
 		LockHandle lock = redlock.acquire("a", LockOptions.builder().ttl(TTL).retryCount(-1).build());
 		assertThat(cluster.time().elapsed()).isBetween(Duration.ofMinutes(5), Duration.ofMinutes(5).plusMillis(300));
-		assertThat(lock.attempts()).as("the first and the last ones are kept").hasSize(Acquisition.MAX_HISTORY);
+		assertThat(lock.attempts()).as("bounded attempt history").hasSize(Acquisition.MAX_HISTORY);
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "\ud800", "a\udc00", "\ud800x", "\ud800\ud800", "fence:{1}" })
-	void namesThatWouldShareAKeyAreRefused(String name) {
+	void rejectsResourceNamesThatCouldCollideWithOtherKeys(String name) {
 		Redlock redlock = new FakeCluster(1).client();
 		assertThatIllegalArgumentException().isThrownBy(() -> redlock.acquire(name, TTL))
 			.withMessageContaining("resources");
@@ -445,7 +452,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void locksAreEqualToThemselvesOnly() {
+	void lockHandleEqualsOnlyItself() {
 		Redlock redlock = new FakeCluster(1).client();
 		LockHandle one = redlock.acquire("a", TTL);
 		LockHandle other = redlock.acquire("b", TTL);
@@ -456,22 +463,22 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void retryDelayAndJitterOfZeroWork() {
+	void supportsZeroRetryDelayAndJitter() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.nodes().forEach((node) -> node.hold("a", "stranger", ms(20)));
-		LockOptions eager = LockOptions.builder()
+		LockOptions noDelay = LockOptions.builder()
 			.retryCount(100)
 			.retryDelay(Duration.ZERO)
 			.retryJitter(Duration.ZERO)
 			.build();
-		LockHandle lock = redlock.acquire("a", eager.withTtl(TTL));
+		LockHandle lock = redlock.acquire("a", noDelay.withTtl(TTL));
 		assertThat(cluster.time().elapsed()).isEqualTo(ms(21));
-		assertThat(asked(cluster)).isEqualTo(22);
+		assertThat(acquireRequests(cluster)).isEqualTo(22);
 	}
 
 	@Test
-	void pausesLieWithinTheJitter() {
+	void retryDelaysStayWithinJitterRange() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.nodes().forEach((node) -> node.hold("a", "stranger", HOUR));
@@ -482,10 +489,10 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void endOfTheHoldersTtlCutsThePauseShort() {
+	void retriesAsSoonAsHolderTtlExpires() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
-		// Two nodes make a quorum; the third one's long ttl does not matter.
+		// Two nodes form a quorum, so the long TTL on the third node is irrelevant.
 		cluster.node(0).hold("a", "stranger", ms(40));
 		cluster.node(1).hold("a", "stranger", ms(30));
 		cluster.node(2).hold("a", "stranger", HOUR);
@@ -494,7 +501,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void ttlThatCannotWorkIsRefused() {
+	void rejectsInvalidTtl() {
 		Redlock redlock = new FakeCluster(3).client();
 		for (Duration ttl : List.of(Duration.ZERO, ms(-1), Duration.ofNanos(1), Duration.ofNanos(1_500_000), ms(2),
 				Duration.ofDays(4000))) {
@@ -507,7 +514,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void resourcesThatCannotWorkAreRefused() {
+	void rejectsInvalidResourcesAndNullArguments() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		List<String> withNull = new ArrayList<>();
@@ -529,7 +536,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void heldAndNoQuorumAreDifferentAndShowEveryNode() {
+	void exceptionDistinguishesContentionFromOutageAndListsNodeResults() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.node(0).hold("a", "stranger", ms(4200));
@@ -563,7 +570,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void interruptEndsTheWaitingAndLeavesNothing() {
+	void interruptAbortsWaitAndLeavesNoKeysOrTimers() {
 		FakeCluster cluster = new FakeCluster(3);
 		Recorder recorder = new Recorder();
 		Redlock redlock = cluster.client((builder) -> builder.listener(recorder));
@@ -573,51 +580,51 @@ class DefaultRedlockAcquireTests {
 		LockOptions options = LockOptions.builder().retryCount(-1).autoExtend(true).build();
 		LockNotAcquiredException error = failure(() -> redlock.acquire("a", options.withTtl(TTL)));
 		assertThat(error.getReason()).isEqualTo(Reason.INTERRUPTED);
-		assertThat(Thread.interrupted()).as("the flag is set again").isTrue();
+		assertThat(Thread.interrupted()).as("interrupt flag").isTrue();
 		cluster.time().advance(ms(1));
 		assertThat(cluster.node(0).valueOf("a")).isNull();
 		cluster.clearLogs();
 		cluster.time().advance(Duration.ofMinutes(1));
-		assertThat(cluster.node(0).log()).as("nothing is retried or renewed").isEmpty();
+		assertThat(cluster.node(0).log()).as("requests after the interrupt").isEmpty();
 		assertThat(cluster.time().scheduled()).isZero();
 		assertThat(recorder.events()).containsExactly("acquireFailed [a] INTERRUPTED");
 	}
 
 	@Test
-	void singleAttemptWaitsForNobodyAndKeepsAnInterrupt() {
+	void tryAcquireCompletesAndPreservesInterruptFlag() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.nodes().forEach((node) -> node.latency(ms(10), ms(10)));
 		Thread.currentThread().interrupt();
 		assertThat(redlock.tryAcquire("a", TTL)).isPresent();
-		assertThat(Thread.interrupted()).as("the flag stays").isTrue();
+		assertThat(Thread.interrupted()).as("interrupt flag").isTrue();
 		cluster.time().schedule(ms(5).toNanos(), () -> Thread.currentThread().interrupt());
 		assertThat(redlock.tryAcquire("a", TTL)).isEmpty();
 		assertThat(Thread.interrupted()).isTrue();
 	}
 
 	@Test
-	void whoAsksWaitsOnlyIfItsOptionsSaySo() {
+	void tryAcquireWaitsOnlyWithExplicitWaitTime() {
 		FakeCluster cluster = new FakeCluster(3);
-		LockOptions patient = LockOptions.builder().waitTime(Duration.ofSeconds(2)).build();
-		Redlock redlock = cluster.client((builder) -> builder.defaults(patient));
+		LockOptions waitingOptions = LockOptions.builder().waitTime(Duration.ofSeconds(2)).build();
+		Redlock redlock = cluster.client((builder) -> builder.defaults(waitingOptions));
 		cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofSeconds(3)));
 		assertThat(redlock.tryAcquire("a", TTL)).isEmpty();
 		assertThat(cluster.time().elapsed()).isZero();
-		assertThat(redlock.tryAcquire(List.of("a"), patient.withTtl(TTL))).isEmpty();
+		assertThat(redlock.tryAcquire(List.of("a"), waitingOptions.withTtl(TTL))).isEmpty();
 		assertThat(cluster.time().elapsed()).isBetween(Duration.ofSeconds(2), ms(2200));
-		assertThat(redlock.tryAcquire(List.of("a"), patient.withTtl(TTL))).isPresent();
+		assertThat(redlock.tryAcquire(List.of("a"), waitingOptions.withTtl(TTL))).isPresent();
 	}
 
 	@Test
-	void interruptDoesNotEndTheWaitingIfTheOptionsSaySo() {
+	void uninterruptibleAcquireKeepsWaitingAfterInterrupt() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofSeconds(3)));
 		cluster.time().schedule(ms(500).toNanos(), () -> Thread.currentThread().interrupt());
 		LockOptions options = LockOptions.builder().waitTime(HOUR).interruptible(false).build();
 		assertThat(redlock.acquire("a", options.withTtl(TTL)).isValid()).isTrue();
-		assertThat(Thread.interrupted()).as("the flag stays").isTrue();
+		assertThat(Thread.interrupted()).as("interrupt flag").isTrue();
 	}
 
 	@Test
@@ -635,7 +642,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void interruptWhileARequestIsUnderWayReleasesIt() {
+	void interruptDuringRequestReleasesGrantedKeys() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.nodes().forEach((node) -> node.latency(ms(10), ms(10)));
@@ -648,7 +655,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void ttlIsTheSameAfterManyFailedRounds() {
+	void usesFullTtlAfterManyFailedAttempts() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofSeconds(3)));
@@ -671,11 +678,11 @@ class DefaultRedlockAcquireTests {
 	}
 
 	/**
-	 * Why values are fresh: with one value for all attempts, the repeated release of the
-	 * first attempt would delete what the second one won.
+	 * If all attempts shared one value, a resent release of the first attempt would
+	 * delete the key set by the second attempt.
 	 */
 	@Test
-	void releaseThatIsSentAgainLateDoesNotTouchALaterAttempt() {
+	void resentReleaseDoesNotAffectLaterAttempt() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.node(0).loseReplies(true);
@@ -688,7 +695,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void severalResourcesAreLockedTogetherOrNotAtAll() {
+	void acquiresMultipleResourcesAtomically() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		LockHandle lock = redlock.acquire(List.of("a", "b"), LockOptions.defaults().withTtl(TTL));
@@ -702,14 +709,14 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void resourceNamedTwiceCountsOnce() {
+	void ignoresDuplicateResources() {
 		FakeCluster cluster = new FakeCluster(3);
 		LockHandle lock = cluster.client().acquire(List.of("a", "b", "a"), LockOptions.defaults().withTtl(TTL));
 		assertThat(lock.resources()).containsExactly("a", "b");
 	}
 
 	@Test
-	void cancelledFutureGivesUpAndLeavesNothing() {
+	void cancellingFutureStopsRetriesAndLeavesNoKeys() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.node(1).hold("a", "stranger", HOUR);
@@ -725,13 +732,13 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void lockThatIsGrantedAfterItsFutureWasCompletedIsReleased() {
+	void releasesLockGrantedAfterCallerCompletedFuture() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		CompletableFuture<LockHandle> future = redlock.acquireAsync("a", TTL);
 		cluster.time().advance(Duration.ZERO);
 		CompletableFuture<LockHandle> second = redlock.acquireAsync("b", TTL);
-		second.completeExceptionally(new IllegalStateException("a timeout of the caller"));
+		second.completeExceptionally(new IllegalStateException("caller timed out"));
 		cluster.time().advance(ms(1));
 		assertThat(future).isCompleted();
 		assertThat(cluster.holding("a")).isEqualTo(3);
@@ -764,7 +771,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void closedRedlockTakesNoMoreLocksAndEndsTheWaiting() {
+	void closeAbortsWaitersAndRejectsNewAcquisitions() {
 		FakeCluster cluster = new FakeCluster(3);
 		DefaultRedlock redlock = cluster.client();
 		cluster.nodes().forEach((node) -> node.hold("a", "stranger", HOUR));
@@ -780,9 +787,9 @@ class DefaultRedlockAcquireTests {
 			.withMessageContaining("closed");
 	}
 
-	/** Many callers may wait, and each of them for days. */
+	/** The history is bounded because many callers may each wait for days. */
 	@Test
-	void firstAttemptAndTheLastOnesAreKept() {
+	void historyRetainsFirstAndMostRecentAttempts() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.nodes().forEach((node) -> node.hold("a", "stranger", ms(10_000)));
@@ -798,7 +805,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void messageSaysHowOftenAndHowLongItWasTried() {
+	void exceptionReportsAttemptCountAndElapsedTime() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.nodes().forEach((node) -> node.hold("a", "stranger", HOUR));
@@ -808,7 +815,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void retryCountOfZeroIsASingleAttempt() {
+	void zeroRetryCountMakesSingleAttempt() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.nodes().forEach((node) -> node.hold("a", "stranger", HOUR));
@@ -816,9 +823,9 @@ class DefaultRedlockAcquireTests {
 		assertThat(failure(() -> redlock.acquire("a", options.withTtl(TTL))).getAttempts()).hasSize(1);
 	}
 
-	/** A larger token would not help where too few nodes answer. */
+	/** A higher token cannot help if too few nodes respond. */
 	@Test
-	void staleTokenInAnOutageIsNotRaisedInALoop() {
+	void staleTokenIsNotRetriedDuringOutage() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.node(0).fence("a", Long.MAX_VALUE >> 11);
@@ -830,7 +837,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void votesTellHowLongTheyTook() {
+	void nodeResultReportsLatency() {
 		FakeCluster cluster = new FakeCluster(3);
 		cluster.node(0).latency(ms(20), ms(10));
 		LockHandle lock = cluster.client().acquire("a", TTL);
@@ -844,7 +851,7 @@ class DefaultRedlockAcquireTests {
 		RandomGenerator random = new RandomGenerator() {
 			@Override
 			public long nextLong() {
-				throw new AssertionError("asks without bounds");
+				throw new AssertionError("Unexpected request for an unbounded random number");
 			}
 
 			@Override
@@ -860,20 +867,18 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void sourceOfJitterThatThrowsIsAFailureAndNoHang() {
+	void acquisitionFailsWhenRandomGeneratorThrows() {
 		FakeCluster cluster = new FakeCluster(3);
 		cluster.nodes().forEach((node) -> node.hold("a", "stranger", HOUR));
 		RandomGenerator random = mock(RandomGenerator.class);
-		given(random.nextLong(anyLong(), anyLong())).willThrow(new IllegalStateException("no dice"));
+		given(random.nextLong(anyLong(), anyLong())).willThrow(new IllegalStateException("generator failed"));
 		DefaultRedlock redlock = cluster.client((builder) -> builder.random(random));
-		assertThat(failure(() -> redlock.acquire("a", TTL))).hasMessageContaining("no dice");
+		assertThat(failure(() -> redlock.acquire("a", TTL))).hasMessageContaining("generator failed");
 	}
 
-	/**
-	 * Not even an Error may leave somebody waiting, here who waits for the end of all.
-	 */
+	/** An {@link Error} must not leave the caller or {@code whenIdle()} waiting. */
 	@Test
-	void errorOfASourceOfValuesEndsTheAcquisition() {
+	void acquisitionFailsWhenValueGeneratorThrowsError() {
 		FakeCluster cluster = new FakeCluster(3);
 		DefaultRedlock redlock = cluster.client((builder) -> builder.values(() -> {
 			throw new StackOverflowError();
@@ -885,7 +890,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void asynchronousCallersOfOneClientDoNotShareAHold() {
+	void asyncAcquisitionsOfSameClientExcludeEachOther() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		LockOptions once = LockOptions.builder().retryCount(0).build();

@@ -119,7 +119,7 @@ class DetachTests {
 	}
 
 	@Test
-	void referenceWorksOnceAndAFailedResumeLeavesTheWinnerAlone() {
+	void referenceIsSingleUseAndFailedResumeDoesNotAffectHolder() {
 		String reference = detached(RENEWED);
 		LockHandle winner = this.second.resume(reference);
 		assertRejected(this.first, reference, Reason.NOT_FOUND, "already been used");
@@ -189,7 +189,7 @@ class DetachTests {
 	}
 
 	@Test
-	void splitResumeReportsThatTheReferenceIsNoLongerUsable() {
+	void resumeWithSplitVoteReportsReferenceAsUnusable() {
 		String reference = detached(RENEWED);
 		this.cluster.node(0).delete("a");
 		this.cluster.node(1).refuse(true);
@@ -211,7 +211,7 @@ class DetachTests {
 	}
 
 	@Test
-	void otherNodesAndAlteredReferencesDoNotMatch() {
+	void resumeRejectsAlteredReferenceAndDifferentNodes() {
 		LockHandle lock = this.first.acquire(A, RENEWED.withTtl(TTL));
 		String reference = lock.detach();
 		assertRejected(new FakeCluster(3).client(), reference, Reason.NOT_FOUND, "key prefix or nodes differ");
@@ -223,7 +223,7 @@ class DetachTests {
 	}
 
 	@Test
-	void malformedReferenceIsRejectedWithoutBeingQuoted() {
+	void malformedReferenceIsRejectedWithoutAppearingInMessage() {
 		String reference = detached(RENEWED);
 		this.cluster.clearLogs();
 		for (String malformed : List.of("", "secret", reference.substring(0, reference.length() - 1), reference + "\n",
@@ -238,7 +238,7 @@ class DetachTests {
 	}
 
 	@Test
-	void lockWithTooLongAReferenceStaysHeld() {
+	void lockStaysHeldWhenReferenceWouldBeTooLong() {
 		LockHandle lock = this.first.acquire("a".repeat(4000), TTL);
 		assertThatIllegalStateException().isThrownBy(lock::detach).withMessageContaining("4096");
 		assertThat(lock.release()).isTrue();

@@ -23,7 +23,10 @@ class DowngradeTests {
 
 	private static final List<String> A = List.of("a");
 
-	/** Polls so rarely that only a notification or a handoff can end the wait in time. */
+	/**
+	 * Options with a retry delay so long that only a notification or a handoff can end
+	 * the wait in time.
+	 */
 	private static final LockOptions WRITE = LockOptions.builder()
 		.waitTime(Duration.ofMinutes(1))
 		.retryDelay(Duration.ofSeconds(5))
@@ -47,7 +50,7 @@ class DowngradeTests {
 	}
 
 	@Test
-	void admitsLeadingReadersButNoWriterAndNoReaderBehindIt() {
+	void admitsOnlyReadersQueuedAheadOfFirstWriter() {
 		LockHandle lock = this.redlock.acquire(A, WRITE.withTtl(TTL));
 		CompletableFuture<LockHandle> local = waiter(this.redlock, READ);
 		CompletableFuture<LockHandle> remote = waiter(this.cluster.client(), READ);

@@ -57,7 +57,7 @@ class FairnessTests {
 		return options.toBuilder().waitTime(Duration.ofMillis(millis)).build();
 	}
 
-	private void pass(long millis) {
+	private void advance(long millis) {
 		this.cluster.time().advance(Duration.ofMillis(millis));
 	}
 
@@ -81,7 +81,9 @@ class FairnessTests {
 			});
 	}
 
-	/** Use a lock in a loop, and add the time spent waiting to a list. */
+	/**
+	 * Acquire and release a lock repeatedly, recording each wait time in the given list.
+	 */
 	private void loop(DefaultRedlock client, LockOptions options, long holdMillis, long pauseMillis, List<Long> waits) {
 		use(client, options, holdMillis).thenAccept((waited) -> {
 			waits.add(waited);
@@ -100,16 +102,16 @@ class FairnessTests {
 		List<Integer> order = new ArrayList<>();
 		for (int i = 0; i < 8; i++) {
 			int client = i;
-			pass(10);
+			advance(10);
 			use(this.cluster.client(), permits(permits), 10).thenRun(() -> order.add(client));
 		}
-		pass(200);
+		advance(200);
 		assertThat(order).containsExactly(0, 1, 2, 3, 4, 5, 6, 7);
 		assertThat(this.cluster.nodes()).noneMatch((node) -> node.hasQueue("a"));
 	}
 
 	@Test
-	void readersRecoverAfterOneWrite() {
+	void readLatencyReturnsToNormalAfterWrite() {
 		List<CompletableFuture<Long>> reads = new ArrayList<>();
 		LockOptions defaultRetries = LockOptions.builder().mode(LockMode.READ).build();
 		for (int millis = 0; millis < 400; millis++) {
@@ -117,25 +119,25 @@ class FairnessTests {
 			if (millis == 100) {
 				use(this.two, WRITE, 50);
 			}
-			pass(1);
+			advance(1);
 		}
-		pass(10);
+		advance(10);
 		assertThat(reads).allSatisfy((read) -> assertThat(read).isCompleted());
 		assertThat(reads.subList(200, 400)).allSatisfy((read) -> assertThat(read).isCompletedWithValue(2L));
 	}
 
 	@Test
-	void burstOnLargeSemaphoreReadsNoListOfHoldersOrWaiters() {
+	void burstOnLargeSemaphoreDoesNotReadAllHoldersOrWaiters() {
 		FakeLockNode node = this.cluster.node(0);
 		List<CompletableFuture<Long>> holders = Stream.generate(() -> use(this.one, permits(300), 20_000))
 			.limit(270)
 			.toList();
-		pass(1000);
+		advance(1000);
 		assertThat(holders).allSatisfy((holder) -> assertThat(holder).isCompleted());
 		List<CompletableFuture<Long>> burst = Stream.generate(() -> use(this.two, within(0, permits(300)), 20_000))
 			.limit(100)
 			.toList();
-		pass(100);
+		advance(100);
 		assertThat(burst).allSatisfy((call) -> assertThat(call).isDone());
 		assertThat(burst).filteredOn((call) -> !call.isCompletedExceptionally()).hasSize(30);
 		assertThat(node.redis().longestReply()).isLessThanOrEqualTo(2);
@@ -149,7 +151,7 @@ class FairnessTests {
 			this.cluster.nodes().forEach((node) -> node.ask(LockCommand.ACQUIRE, dead));
 		}
 		LockHandle live = this.one.acquire("a", permits(300).withTtl(TTL));
-		pass(1100);
+		advance(1100);
 		live.release();
 		assertThat(tryOnce(this.two, WRITE)).isPresent();
 		assertThat(this.cluster.node(0).redis().longestReply()).isLessThanOrEqualTo(50);
@@ -168,7 +170,7 @@ class FairnessTests {
 				LockRequest.SHARED, 0, null);
 		this.cluster.nodes().forEach((node) -> node.ask(LockCommand.ACQUIRE, dead));
 		tryOnce(this.one, READ).orElseThrow().release();
-		pass(1100);
+		advance(1100);
 		assertThat(tryOnce(this.two, WRITE)).isPresent();
 	}
 
@@ -179,7 +181,7 @@ class FairnessTests {
 				new Ticket(1, "dead", 1, Duration.ofSeconds(5)));
 		this.cluster.nodes().forEach((node) -> node.hold("b", "stranger", TTL).ask(LockCommand.ACQUIRE, dead));
 		CompletableFuture<Long> next = use(this.two, WRITE, 0);
-		pass(5010);
+		advance(5010);
 		assertThat(next.getNow(-1L)).isBetween(600L, 620L);
 		assertThat(this.cluster.nodes()).noneMatch((node) -> node.hasQueue("a") || node.hasQueue("b"));
 	}
@@ -201,10 +203,10 @@ class FairnessTests {
 			use(this.two, WRITE, 0, other);
 		}
 		use(this.one, permits(permits), 3000);
-		pass(10);
+		advance(10);
 		CompletableFuture<Long> write = use(this.two, WRITE, 1000);
 		for (int i = 0; i < 30; i++) {
-			pass(100);
+			advance(100);
 			assertThat(tryOnce(this.one, permits(permits))).isEmpty();
 		}
 		assertThat(write.getNow(-1L)).isBetween(2990L, 3000L);
@@ -216,7 +218,7 @@ class FairnessTests {
 		List<Long> writes = new ArrayList<>();
 		IntStream.range(0, 16).forEach((i) -> loop(this.one, READ, 50, 0, reads));
 		loop(this.two, WRITE, 5, 20, writes);
-		pass(2000);
+		advance(2000);
 		assertThat(writes).hasSizeGreaterThan(25).allMatch((waited) -> waited <= 60);
 		assertThat(reads).hasSizeGreaterThan(16 * 25).allMatch((waited) -> waited <= 20);
 	}
@@ -227,7 +229,7 @@ class FairnessTests {
 		List<CompletableFuture<Long>> transfers = IntStream.range(0, 100)
 			.mapToObj((i) -> use(this.one, WRITE, 2, "bank", "account" + i))
 			.toList();
-		pass(700);
+		advance(700);
 		assertThat(transfers).allSatisfy((transfer) -> assertThat(transfer).isCompleted());
 		assertThat(this.cluster.node(2).log()).hasSizeLessThan(100 * 10);
 	}
@@ -238,18 +240,18 @@ class FairnessTests {
 		this.cluster.node(slow).latency(Duration.ofMillis(60), Duration.ofMillis(60));
 		List<Long> waits = new ArrayList<>();
 		List.of(this.one, this.two, this.cluster.client()).forEach((client) -> loop(client, WRITE, 2, 0, waits));
-		pass(1000);
+		advance(1000);
 		assertThat(waits).hasSizeGreaterThan(140).allMatch((waited) -> waited <= 20);
 	}
 
 	@Test
-	void waiterBehindLocalHolderNoticesForcedRelease() {
+	void waiterBehindLocalHolderDetectsForcedRelease() {
 		use(this.one, WRITE, 100);
 		use(this.one, WRITE, 25_000);
 		CompletableFuture<Long> third = use(this.one, WRITE, 10);
-		pass(500);
+		advance(500);
 		this.cluster.nodes().forEach((node) -> node.delete("a"));
-		pass(305);
+		advance(305);
 		assertThat(third).isCompleted();
 	}
 
@@ -258,12 +260,12 @@ class FairnessTests {
 		LockHandle first = this.one.acquire("a", permits(2).withTtl(TTL));
 		this.two.acquire("a", permits(2).withTtl(TTL));
 		CompletableFuture<LockHandle> next = this.one.acquireAsync(List.of("a"), permits(2).withTtl(TTL));
-		pass(10);
+		advance(10);
 		first.releaseAsync();
-		pass(0);
+		advance(0);
 		assertThat(first.isValid()).isFalse();
 		assertThat(next.getNow(null).value()).isEqualTo(first.value());
-		pass(10);
+		advance(10);
 		assertThat(this.cluster.nodes()).noneMatch((node) -> node.hasQueue("a"));
 	}
 
@@ -271,20 +273,20 @@ class FairnessTests {
 	void waitersAreServedWhenAllNotificationsAreLost() {
 		this.cluster.nodes().forEach(FakeLockNode::loseNotifications);
 		use(this.one, WRITE, 50);
-		pass(10);
+		advance(10);
 		CompletableFuture<Long> next = use(this.two, WRITE, 0);
-		pass(350);
+		advance(350);
 		assertThat(next).isCompleted();
 	}
 
 	@Test
 	void subscriptionsEndAfterTheLastWaiter() {
 		use(this.one, WRITE, 5000);
-		pass(10);
+		advance(10);
 		use(this.two, WRITE, 0);
-		pass(4900);
+		advance(4900);
 		assertThat(this.cluster.nodes()).allMatch((node) -> node.countSubscribers() == 1);
-		pass(20_000);
+		advance(20_000);
 		assertThat(this.cluster.nodes()).allMatch((node) -> node.countSubscribers() == 0);
 		assertThat(this.cluster.time().scheduled()).isZero();
 	}
@@ -295,9 +297,9 @@ class FairnessTests {
 		DefaultRedlock client = new RedlockAssembler().nodes(locks.newNodes()).time(this.cluster.time()).build();
 		use(client, READ, 50);
 		CompletableFuture<Long> write = use(client, WRITE, 10);
-		pass(10);
+		advance(10);
 		assertThat(tryOnce(client, READ)).isEmpty();
-		pass(40);
+		advance(40);
 		assertThat(write).isCompletedWithValue(50L);
 	}
 

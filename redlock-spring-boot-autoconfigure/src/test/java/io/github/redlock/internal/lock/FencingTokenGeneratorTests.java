@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+/** Tests for {@link FencingTokenGenerator} and the tokens of acquired locks. */
 class FencingTokenGeneratorTests {
 
 	private static final Duration TTL = Duration.ofSeconds(10);
@@ -33,7 +34,7 @@ class FencingTokenGeneratorTests {
 	}
 
 	@Test
-	void tokensGrowEvenIfTheWallClockDoesNot() {
+	void tokensIncreaseWhenWallClockStopsOrMovesBack() {
 		VirtualTime time = new VirtualTime();
 		FencingTokenGenerator tokens = new FencingTokenGenerator(time::wallClockMicros);
 		long first = tokens.next();
@@ -43,7 +44,7 @@ class FencingTokenGeneratorTests {
 	}
 
 	@Test
-	void requestsThatReserveManyTokensDoNotRunAwayFromTheClock() {
+	void reservingTokenBlocksStaysCloseToWallClock() {
 		VirtualTime time = new VirtualTime();
 		FencingTokenGenerator tokens = new FencingTokenGenerator(time::wallClockMicros);
 		long token = 0;
@@ -59,7 +60,7 @@ class FencingTokenGeneratorTests {
 	}
 
 	@Test
-	void tokenSeenElsewhereIsSurpassed() {
+	void nextTokenExceedsHighestObservedToken() {
 		FencingTokenGenerator tokens = new FencingTokenGenerator(new VirtualTime()::wallClockMicros);
 		long seen = tokens.next() + 1_000_000_000_000L;
 		tokens.learn(seen);
@@ -69,32 +70,32 @@ class FencingTokenGeneratorTests {
 	}
 
 	/**
-	 * Many resources share a fence. Without what it has learnt, a client whose clock is
-	 * behind would be refused for each of them.
+	 * Many resources share a fencing counter. Unless a client remembers its clock offset,
+	 * a lagging clock would cause a rejection for every resource.
 	 */
 	@Test
-	void clockThatIsBehindIsRefusedOnce() {
+	void clientWithLaggingClockIsRejectedOnlyOnce() {
 		VirtualTime time = new VirtualTime();
 		FencingTokenGenerator behind = new FencingTokenGenerator(time::wallClockMicros);
 		long ahead = Duration.ofHours(1).toNanos() / 1000;
-		long fence = time.wallClockMicros() + ahead;
-		int refused = 0;
+		long counter = time.wallClockMicros() + ahead;
+		int rejected = 0;
 		for (int i = 0; i < 100; i++) {
 			long token = behind.next();
-			if (token <= fence) {
-				refused++;
-				behind.learn(fence);
+			if (token <= counter) {
+				rejected++;
+				behind.learn(counter);
 				token = behind.next();
 			}
 			time.advance(Duration.ofSeconds(1));
-			// The other client, whose clock is ahead, locked something a moment ago.
-			fence = Math.max(token, time.wallClockMicros() + ahead - 1000);
+			// Another client, whose clock is ahead, has just acquired a lock.
+			counter = Math.max(token, time.wallClockMicros() + ahead - 1000);
 		}
-		assertThat(refused).isOne();
+		assertThat(rejected).isOne();
 	}
 
 	@Test
-	void tokenThatNoNodeCouldStoreIsRefusedWithTheRemedy() {
+	void failsWhenTokenWouldExceedMaximum() {
 		FencingTokenGenerator tokens = new FencingTokenGenerator(new VirtualTime()::wallClockMicros);
 		tokens.learn(FencingTokenGenerator.MAX_TOKEN - 1);
 		assertThat(tokens.next()).isEqualTo(FencingTokenGenerator.MAX_TOKEN);
@@ -102,7 +103,7 @@ class FencingTokenGeneratorTests {
 	}
 
 	@Test
-	void numbersThatCannotBeTokensAreIgnored() {
+	void ignoresObservedTokensThatAreOutOfRange() {
 		VirtualTime time = new VirtualTime();
 		FencingTokenGenerator tokens = new FencingTokenGenerator(time::wallClockMicros);
 		tokens.learn(FencingTokenGenerator.MAX_TOKEN);
@@ -111,7 +112,7 @@ class FencingTokenGeneratorTests {
 	}
 
 	@Test
-	void laterHolderHasALargerTokenWhicheverClientItIs() {
+	void tokensIncreaseAcrossClientsWithSkewedClocks() {
 		Redlock fast = this.cluster.client();
 		Redlock slow = this.cluster.client();
 		long last = 0;
@@ -125,18 +126,18 @@ class FencingTokenGeneratorTests {
 	}
 
 	@Test
-	void staleTokenIsRaisedAtOnceAndCountsAsNoAttempt() {
+	void staleTokenIsRetriedImmediatelyEvenWithoutWaitTime() {
 		Redlock redlock = this.cluster.client();
 		long ahead = this.cluster.time().wallClockMicros() + Duration.ofDays(1).toNanos() / 1000;
 		this.cluster.nodes().forEach((node) -> node.fence("a", ahead));
 		LockHandle lock = redlock.acquire("a", NO_WAIT.withTtl(TTL));
 		assertThat(lock.fencingToken()).isEqualTo(ahead + 1);
 		assertThat(this.cluster.time().elapsed()).isZero();
-		assertThat(lock.attempts()).as("both are on record").hasSize(2);
+		assertThat(lock.attempts()).as("stale attempt and successful attempt").hasSize(2);
 	}
 
 	@Test
-	void raisingTheTokenIsBounded() {
+	void limitsRetriesForStaleToken() {
 		Redlock redlock = this.cluster.client();
 		this.cluster.nodes().forEach((node) -> node.fence("a", FencingTokenGenerator.MAX_TOKEN));
 		assertThatExceptionOfType(LockNotAcquiredException.class)
@@ -148,7 +149,7 @@ class FencingTokenGeneratorTests {
 	}
 
 	@Test
-	void tokenOfAHeldResourceIsNotRaisedInALoop() {
+	void staleTokenIsNotRetriedRepeatedlyWhileResourceIsHeld() {
 		Redlock redlock = this.cluster.client();
 		this.cluster.node(0).fence("a", this.cluster.time().wallClockMicros() + 1000);
 		this.cluster.node(1).hold("a", "stranger", TTL);
@@ -158,11 +159,11 @@ class FencingTokenGeneratorTests {
 	}
 
 	/**
-	 * Holds even where mutual exclusion does not: the first holder sleeps past its ttl,
-	 * and a node of its quorum answers the second one.
+	 * Token order is preserved even when mutual exclusion is not. The first holder pauses
+	 * beyond its TTL, but the two quorums share at least one node.
 	 */
 	@Test
-	void holderThatOutlivedItsTtlHasTheSmallerToken() {
+	void expiredHolderHasLowerTokenThanCurrentHolder() {
 		Redlock sleeper = this.cluster.client();
 		Redlock other = this.cluster.client();
 		this.cluster.time().moveWallClock(Duration.ofHours(1));
@@ -174,14 +175,14 @@ class FencingTokenGeneratorTests {
 	}
 
 	@Test
-	void oneTokenServesAllResources() {
+	void multiResourceLockUsesOneTokenForAllResources() {
 		LockHandle lock = this.cluster.client().acquire(List.of("a", "b"), LockOptions.defaults().withTtl(TTL));
 		assertThat(this.cluster.node(0).fencingCounterOf("a")).isEqualTo(lock.fencingToken());
 		assertThat(this.cluster.node(0).fencingCounterOf("b")).isEqualTo(lock.fencingToken());
 	}
 
 	@Test
-	void fencingCanBeSwitchedOff() {
+	void disabledFencingIssuesNoTokenAndIgnoresCounters() {
 		Redlock redlock = this.cluster.client((builder) -> builder.fencing(false));
 		this.cluster.nodes().forEach((node) -> node.fence("a", FencingTokenGenerator.MAX_TOKEN - 1));
 		LockHandle lock = redlock.acquire("a", TTL);

@@ -77,7 +77,7 @@ class InspectionTests {
 	}
 
 	@Test
-	void ignoresLeftoversOnMinorities() {
+	void ignoresKeysPresentOnlyOnMinorityOfNodes() {
 		for (int node = 0; node < 2; node++) {
 			this.nodes.get(node)
 				.ask(LockCommand.ACQUIRE, new LockRequest(List.of("a"), "value" + node, TTL, LockRequest.NO_TOKEN))

@@ -49,7 +49,7 @@ class KeepAliveTests {
 
 	@Tag("long")
 	@Test
-	void manyLocksThatAreExtendedLateAreExtendedInTime() {
+	void manyLocksStayValidWhenRenewedCloseToExpiry() {
 		DefaultRedlock late = this.cluster.client((builder) -> builder.listener(this.recorder).extendAfter(0.9));
 		List<LockHandle> locks = new ArrayList<>();
 		for (int i = 0; i < 3000; i++) {
@@ -61,7 +61,7 @@ class KeepAliveTests {
 	}
 
 	@Test
-	void lockThatIsAloneIsExtendedExactlyWhenItIsDue() {
+	void singleLockIsExtendedExactlyWhenDue() {
 		acquire(1);
 		advance(PERIOD.minusNanos(1));
 		assertThat(extensions(0)).isEmpty();
@@ -70,7 +70,7 @@ class KeepAliveTests {
 	}
 
 	@Test
-	void lockThatIsLostDoesNotConcernTheOthers() {
+	void lossOfOneLockDoesNotAffectOtherLocks() {
 		List<LockHandle> locks = acquire(3);
 		this.cluster.node(0).delete("lock1");
 		this.cluster.node(2).delete("lock1");
@@ -79,11 +79,11 @@ class KeepAliveTests {
 		assertThat(locks.get(1).isValid()).isFalse();
 		assertThat(locks.get(2).isValid()).isTrue();
 		assertThat(this.recorder.events("lost")).containsExactly("lost [lock1]");
-		assertThat(this.cluster.holding("lock1")).as("what is left of it is released").isZero();
+		assertThat(this.cluster.holding("lock1")).as("remaining keys of the lost lock").isZero();
 	}
 
 	@Test
-	void nodeThatLostItsKeysGetsThemBack() {
+	void renewalRestoresKeysOnNodeThatLostThem() {
 		List<LockHandle> locks = acquire(3);
 		this.cluster.node(1).wipe();
 		advance(PERIOD.plusMillis(1));
@@ -92,7 +92,7 @@ class KeepAliveTests {
 	}
 
 	@Test
-	void keysThatComeTooLateAreHealedToo() {
+	void renewalRestoresKeysOnSlowNode() {
 		List<LockHandle> locks = acquire(3);
 		this.cluster.node(1).wipe().latency(Duration.ofMillis(50), Duration.ZERO);
 		advance(PERIOD.plusMillis(150));
@@ -101,7 +101,7 @@ class KeepAliveTests {
 	}
 
 	@Test
-	void nothingIsSetOnANodeWhereNoQuorumConfirmed() {
+	void doesNotRestoreKeysWithoutQuorum() {
 		acquire(3);
 		this.cluster.node(0).wipe();
 		this.cluster.node(1).wipe();
@@ -111,7 +111,7 @@ class KeepAliveTests {
 	}
 
 	@Test
-	void failingMinorityCostsNothing() {
+	void locksStayValidWhenMinorityOfNodesHangs() {
 		List<LockHandle> locks = acquire(3);
 		this.cluster.node(2).freeze();
 		advance(Duration.ofMinutes(1));
@@ -119,7 +119,7 @@ class KeepAliveTests {
 	}
 
 	@Test
-	void failingMajorityIsTriedAgainLockByLock() {
+	void retriesRenewalAfterMajorityOfNodesFails() {
 		List<LockHandle> locks = acquire(3);
 		this.cluster.node(1).failWith(new IllegalStateException("OOM"));
 		this.cluster.node(2).failWith(new IllegalStateException("OOM"));
@@ -131,7 +131,7 @@ class KeepAliveTests {
 	}
 
 	@Test
-	void silentMajorityLosesTheLocksInTime() {
+	void locksAreLostBeforeTtlExpiresWhenAllNodesHang() {
 		List<LockHandle> locks = acquire(3);
 		this.cluster.nodes().forEach(FakeLockNode::freeze);
 		advance(TTL.minusMillis(92));
@@ -139,13 +139,12 @@ class KeepAliveTests {
 		assertThat(this.recorder.events("lost")).hasSize(3);
 	}
 
-	/** The timer's thread may be out of memory. */
 	@Test
-	void errorWhileTheyAreExtendedLeavesNobodyWithoutATimer() {
+	void renewalContinuesAfterOutOfMemoryError() {
 		List<LockHandle> locks = acquire(3);
-		this.cluster.node(1).throwOnNextExtend(new OutOfMemoryError("as intended"));
+		this.cluster.node(1).throwOnNextExtend(new OutOfMemoryError("simulated failure"));
 		advance(PERIOD.plusMillis(1));
-		assertThat(locks.get(1).release()).as("not stuck").isTrue();
+		assertThat(locks.get(1).release()).as("release after the error").isTrue();
 		advance(Duration.ofMinutes(1));
 		assertThat(locks.get(0).isValid()).isTrue();
 		assertThat(locks.get(2).isValid()).isTrue();
@@ -154,7 +153,7 @@ class KeepAliveTests {
 	}
 
 	@Test
-	void releasedLockIsNotExtendedAnyMore() {
+	void releasedLockIsNoLongerExtended() {
 		List<LockHandle> locks = acquire(3);
 		locks.get(1).release();
 		this.cluster.clearLogs();
@@ -171,7 +170,7 @@ class KeepAliveTests {
 	}
 
 	@Test
-	void lockThatIsReleasedWhileItIsExtendedStaysReleased() {
+	void lockReleasedDuringRenewalStaysReleased() {
 		List<LockHandle> locks = acquire(2);
 		this.cluster.nodes().forEach((node) -> node.latency(Duration.ofMillis(10), Duration.ofMillis(10)));
 		advance(PERIOD.plusMillis(5));
@@ -183,7 +182,7 @@ class KeepAliveTests {
 	}
 
 	@Test
-	void extensionByHandWaitsForTheOneUnderWay() {
+	void manualExtensionWaitsForRenewalInFlight() {
 		List<LockHandle> locks = acquire(2);
 		this.cluster.nodes().forEach((node) -> node.latency(Duration.ofMillis(10), Duration.ofMillis(10)));
 		advance(PERIOD.plusMillis(5));

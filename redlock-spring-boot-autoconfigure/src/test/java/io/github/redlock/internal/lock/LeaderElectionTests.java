@@ -123,7 +123,7 @@ class LeaderElectionTests {
 	}
 
 	@Test
-	void isNotLeaderAsSoonAsValidityEnds() throws Exception {
+	void leadershipEndsAsSoonAsLockValidityEnds() throws Exception {
 		AtomicLong skipped = new AtomicLong();
 		SystemTimeSource system = this.opened.add(new SystemTimeSource());
 		TimeSource time = mock(TimeSource.class, delegatesTo(system));
@@ -223,7 +223,7 @@ class LeaderElectionTests {
 	}
 
 	@Test
-	void rejectsMisuse() {
+	void rejectsInvalidOptionsAndCallsInWrongState() {
 		assertThatIllegalArgumentException().isThrownBy(() -> this.redlock.getLeaderElection(" "));
 		for (LockOptions.Builder options : List.of(LockOptions.builder().mode(LockMode.READ),
 				LockOptions.builder().permits(2), LockOptions.builder().autoExtend(false),

@@ -34,7 +34,7 @@ class LockExtensionTests {
 
 	private static final Duration TTL = Duration.ofSeconds(9);
 
-	/** 9 s - 1 % - 2 ms */
+	/** The TTL minus the drift of 1% + 2ms. */
 	private static final Duration VALIDITY = Duration.ofMillis(9000 - 90 - 2);
 
 	private static final LockOptions AUTO = LockOptions.builder().autoExtend(true).build();
@@ -59,7 +59,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void newValidityCountsFromTheStartOfTheExtension() {
+	void validityRestartsWhenExtensionIsSent() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		advance(ms(4000));
 		this.cluster.nodes().forEach((node) -> node.latency(ms(20), ms(30)));
@@ -94,12 +94,12 @@ class LockExtensionTests {
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::extend).withMessageContaining("[a]");
 		assertThat(lock.isValid()).isFalse();
 		advance(ms(1));
-		assertThat(this.cluster.holding("a")).as("what is left of a lost lock is released").isZero();
+		assertThat(this.cluster.holding("a")).as("remaining keys of the lost lock").isZero();
 	}
 
-	/** Granted by all, but with no time left */
+	/** Every node grants the extension, but only after the validity has ended. */
 	@Test
-	void extensionThatComesTooLateLosesTheLock() {
+	void lockIsLostWhenExtensionIsConfirmedTooLate() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		advance(VALIDITY.minusMillis(5));
 		this.cluster.nodes().forEach((node) -> node.latency(ms(5), ms(0)));
@@ -109,7 +109,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void extensionIsRefusedAfterTheDeadline() {
+	void rejectsExtensionAfterDeadline() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		this.cluster.time().pause(VALIDITY);
 		this.cluster.clearLogs();
@@ -118,7 +118,7 @@ class LockExtensionTests {
 		assertThat(this.cluster.node(0).log()).containsExactly("release [a]");
 	}
 
-	/** The process was paused while the answers were on their way. */
+	/** The process pauses while the responses are in flight. */
 	@Test
 	void extensionDecidedAfterTheOldDeadlineDoesNotReviveTheLock() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
@@ -135,9 +135,9 @@ class LockExtensionTests {
 		assertThat(this.cluster.holding("a")).isZero();
 	}
 
-	/** The process was paused between two tries. */
+	/** The process pauses between two attempts. */
 	@Test
-	void extensionIsNotTriedAgainAfterTheDeadline() {
+	void doesNotRetryExtensionAfterDeadline() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		advance(ms(1));
 		this.cluster.nodes().forEach((node) -> node.failWith(new IllegalStateException("BUSY")));
@@ -152,7 +152,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void failedExtensionLeavesTheLockAndALaterOnePossible() {
+	void lockStaysValidWhileFailedExtensionIsRetried() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		advance(ms(3000));
 		this.cluster.node(0).failWith(new IllegalStateException("LOADING"));
@@ -161,7 +161,8 @@ class LockExtensionTests {
 		advance(ms(2000));
 		assertThat(extension).isNotDone();
 		assertThat(lock.isValid()).isTrue();
-		assertThat(lock.remainingValidity()).as("still the old validity").isEqualTo(VALIDITY.minusMillis(5000));
+		assertThat(lock.remainingValidity()).as("validity before the extension succeeds")
+			.isEqualTo(VALIDITY.minusMillis(5000));
 		this.cluster.node(0).failWith(null);
 		advance(ms(1500));
 		assertThat(extension).isCompletedWithValue(lock);
@@ -169,7 +170,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void failureOnOneNodeDoesNotSpoilAQuorum() {
+	void extensionSucceedsWhenOneNodeFails() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		advance(ms(1000));
 		this.cluster.node(1).refuse(true);
@@ -178,7 +179,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void extensionNeverTouchesTheKeyOfSomebodyElse() {
+	void extensionDoesNotModifyKeyOfAnotherClient() {
 		LockHandle mine = this.redlock.acquire("a", TTL);
 		for (FakeLockNode node : this.cluster.nodes()) {
 			node.hold("a", "stranger", ms(5000));
@@ -190,7 +191,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void lostLockIsNeverTakenAgain() {
+	void lostLockIsNeverReacquired() {
 		LockHandle lock = this.redlock.acquire("a", AUTO.withTtl(TTL));
 		advance(ms(1));
 		this.cluster.nodes().forEach(FakeLockNode::wipe);
@@ -204,7 +205,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void autoExtensionGoesOnAfterErrorsWithinTheValidity() {
+	void autoExtensionRecoversFromErrorsWithinValidity() {
 		LockHandle lock = this.redlock.acquire("a", AUTO.withTtl(TTL));
 		advance(ms(2900));
 		this.cluster.nodes().forEach((node) -> node.failWith(new IllegalStateException("BUSY")));
@@ -217,14 +218,14 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void lossIsReportedOnceBeforeTheTtlRunsOut() {
+	void reportsLossOnceBeforeTtlExpires() {
 		LockHandle lock = this.redlock.acquire("a", AUTO.withTtl(TTL));
 		List<Duration> lostAt = new ArrayList<>();
 		lock.lost().thenAccept((error) -> lostAt.add(this.cluster.time().elapsed()));
 		advance(ms(3100));
 		this.cluster.nodes().forEach((node) -> node.refuse(true));
 		advance(Duration.ofMinutes(1));
-		// Extended at 3 s; the validity of that extension ends before its ttl does.
+		// The last extension was at 3s, and its validity ends before its TTL expires.
 		assertThat(lostAt).containsExactly(ms(3000).plus(VALIDITY));
 		assertThat(this.recorder.events("lost")).containsExactly("lost [a]");
 		assertThat(lock.isValid()).isFalse();
@@ -232,7 +233,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void lockWithoutAutoExtensionReportsItsEnd() {
+	void reportsLossWhenLockWithoutAutoExtensionExpires() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		advance(VALIDITY.minusNanos(1));
 		assertThat(lock.isValid()).isTrue();
@@ -244,7 +245,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void validityEndsByTheClockEvenIfNoThreadEverRan() {
+	void lockBecomesInvalidAtDeadlineEvenIfTimerHasNotRun() {
 		LockHandle lock = this.redlock.acquire("a", AUTO.withTtl(TTL));
 		this.cluster.time().pause(VALIDITY);
 		assertThat(lock.isValid()).isFalse();
@@ -255,7 +256,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void extendSetsTheRemainingTime() {
+	void extendReplacesTtlAndRemainingValidity() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		advance(ms(1000));
 		lock.extend(ms(3000));
@@ -268,14 +269,12 @@ class LockExtensionTests {
 	}
 
 	/**
-	 * A node keeps a key for the longest time it was ever asked for. Found by simulation
-	 * (seed 957 as it was then): an extension by 300 ms was under way when its connection
-	 * broke, and was sent again; an extension by 3 s followed and was granted; then the
-	 * first message came out of a buffer. It set the key to 300 ms, and somebody else got
-	 * the lock that its owner held to be valid for 3 s.
+	 * A node must never shorten the TTL of a key. Otherwise, a delayed 300ms extension
+	 * that arrives after a 3s extension would let another client acquire the lock while
+	 * the holder still considers it valid.
 	 */
 	@Test
-	void extensionThatComesLateDoesNotShortenTheKeys() {
+	void delayedExtensionDoesNotShortenKeyTtl() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		lock.extend(ms(3000));
 		LockRequest late = new LockRequest(List.of("a"), lock.value(), ms(300), lock.fencingToken());
@@ -287,7 +286,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void extensionToAShorterTtlThatFailsChangesNothing() {
+	void failedExtensionToShorterTtlDoesNotChangeValidity() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		Duration before = lock.remainingValidity();
 		this.cluster.node(0).loseReplies(true);
@@ -298,7 +297,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void optionsOfTheCallApplyToExtensions() {
+	void extensionUsesDriftFactorOfAcquisition() {
 		LockOptions options = LockOptions.builder().driftFactor(0.2).build();
 		LockHandle lock = this.redlock.acquire("a", options.withTtl(TTL));
 		advance(ms(1000));
@@ -307,7 +306,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void workOfTenTimesTheTtlKeepsItsLock() {
+	void autoExtensionKeepsLockForTenTimesTheTtl() {
 		LockHandle lock = this.redlock.acquire("a", AUTO.withTtl(TTL));
 		Redlock second = this.cluster.client();
 		for (int i = 0; i < 900; i++) {
@@ -332,7 +331,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void autoExtensionBeginsWhereItIsConfigured() {
+	void autoExtensionBeginsAfterConfiguredFractionOfTtl() {
 		Redlock late = this.cluster.client((builder) -> builder.extendAfter(0.5));
 		late.acquire("a", AUTO.withTtl(TTL));
 		this.cluster.clearLogs();
@@ -343,7 +342,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void autoExtensionComesBeforeTheDeadlineEvenWithTheLargestDrift() {
+	void autoExtensionKeepsLockWithMaximumDriftFactor() {
 		Redlock drifting = this.cluster.client((builder) -> builder.extendAfter(0.9));
 		LockHandle lock = drifting.acquire("a",
 				LockOptions.builder().ttl(TTL).autoExtend(true).driftFactor(LockOptions.MAX_DRIFT_FACTOR).build());
@@ -352,7 +351,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void autoExtensionTriesAgainSeveralTimesBeforeTheEnd() {
+	void autoExtensionRetriesSeveralTimesBeforeLockExpires() {
 		this.redlock.acquire("a", AUTO.withTtl(ms(600)));
 		advance(ms(100));
 		this.cluster.nodes()
@@ -365,7 +364,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void nothingIsExtendedAfterTheRelease() {
+	void autoExtensionStopsAfterRelease() {
 		LockHandle lock = this.redlock.acquire("a", AUTO.withTtl(TTL));
 		advance(ms(3100));
 		lock.release();
@@ -393,7 +392,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void extensionsOfOneLockFollowOneAnother() {
+	void concurrentExtensionsOfSameLockRunSequentially() {
 		this.cluster.nodes().forEach((node) -> node.latency(ms(10), ms(10)));
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		advance(ms(100));
@@ -409,7 +408,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void nodeThatHadLostTheKeyIsHealedAfterASuccessfulExtension() {
+	void successfulExtensionRestoresMissingKey() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		advance(ms(1));
 		this.cluster.node(2).wipe();
@@ -421,7 +420,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void nodeThatAnswersLateIsHealedToo() {
+	void restoresMissingKeyOnNodeThatRespondsLate() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		advance(ms(1));
 		this.cluster.node(2).wipe().latency(ms(50), ms(50));
@@ -432,7 +431,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void nothingIsHealedAfterTheRelease() {
+	void doesNotRestoreKeyAfterRelease() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		advance(ms(1));
 		this.cluster.node(2).wipe().latency(ms(50), ms(50));
@@ -443,9 +442,12 @@ class LockExtensionTests {
 		assertThat(this.cluster.node(2).log()).doesNotContain("heal [a]");
 	}
 
-	/** The node has refused the last one, and says only then that it had lost the key. */
+	/**
+	 * The node rejects the second extension before its response to the first extension
+	 * reports the missing key.
+	 */
 	@Test
-	void healingThatComesLateSetsTheTtlOfTheLastExtension() {
+	void restoredKeyUsesTtlOfLatestExtension() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		advance(ms(1));
 		FakeLockNode slow = this.cluster.node(2).wipe().latency(ms(50), ms(50));
@@ -460,12 +462,12 @@ class LockExtensionTests {
 	}
 
 	/**
-	 * A healing that was decided for an earlier, shorter extension arrives behind a later
-	 * one. If it shortened the key, a node of the quorum would forget its vote while the
-	 * lock counts on it, and a second holder could win.
+	 * A heal request triggered by an earlier, shorter extension arrives after a longer
+	 * extension. If it shortened the TTL, the key would expire on a node that the quorum
+	 * depends on, and another client could acquire the lock.
 	 */
 	@Test
-	void healingThatComesLateDoesNotMakeTwoHolders() {
+	void delayedHealRequestDoesNotAdmitSecondHolder() {
 		FakeLockNode slow = this.cluster.node(2).refuse(true);
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		slow.refuse(false);
@@ -484,7 +486,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void nodeHeldBySomebodyElseIsNotHealed() {
+	void doesNotRestoreKeyOnNodeHeldByAnotherClient() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		advance(ms(1));
 		this.cluster.node(2).hold("a", "stranger", Duration.ofHours(1));
@@ -494,9 +496,9 @@ class LockExtensionTests {
 		assertThat(this.cluster.node(2).log()).doesNotContain("heal [a]");
 	}
 
-	/** A fence left by somebody's failed attempt must not keep the key off the node. */
+	/** Another client's failed attempt may have raised the fencing counter. */
 	@Test
-	void higherFenceDoesNotForbidHealingAndIsKept() {
+	void restoresKeyWithoutLoweringHigherFencingCounter() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		advance(ms(1));
 		this.cluster.node(2).wipe().fence("a", lock.fencingToken() + 5);
@@ -507,11 +509,11 @@ class LockExtensionTests {
 	}
 
 	/**
-	 * The schedule for which healing lies behind the extension: expired everywhere, held
-	 * by somebody else, released again, then extended.
+	 * Keys are restored only after a quorum has confirmed the extension, because another
+	 * client may have acquired and released the lock in the meantime.
 	 */
 	@Test
-	void lockThatWasGoneOnAQuorumIsLostEvenIfNobodyHoldsItNow() {
+	void lockMissingOnQuorumIsLostEvenIfResourceIsFree() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		advance(ms(1));
 		this.cluster.nodes().forEach(FakeLockNode::wipe);
@@ -523,7 +525,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void extendingAReleasedLockIsRefused() {
+	void rejectsExtensionOfReleasedLock() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		lock.release();
 		this.cluster.clearLogs();
@@ -535,7 +537,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void extendWithATtlThatCannotWorkLeavesTheLockAlone() {
+	void invalidExtensionTtlDoesNotAffectLock() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		for (Duration ttl : List.of(Duration.ZERO, ms(-5), Duration.ofNanos(1_500_000), ms(2))) {
 			assertThatIllegalArgumentException().isThrownBy(() -> lock.extend(ttl));
@@ -544,7 +546,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void interruptEndsTheWaitingForAnExtensionButNotTheLock() {
+	void interruptAbortsWaitForExtensionButKeepsLock() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		this.cluster.node(0).freeze();
 		this.cluster.node(1).freeze();
@@ -555,7 +557,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void lostStageCannotBeCompletedByItsReader() {
+	void lostFutureCannotBeCompletedByCaller() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		CompletableFuture<LockLostException> lost = lock.lost().toCompletableFuture();
 		lost.complete(null);
@@ -568,7 +570,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void lookingForALossAgainAndAgainLeavesNothingBehind() {
+	void pollingLostFutureDoesNotAccumulateDependents() {
 		CompletionStage<LockLostException> lost = this.redlock.acquire("a", TTL).lost();
 		for (int i = 0; i < 10; i++) {
 			assertThat(lost.toCompletableFuture().isDone()).isFalse();
@@ -576,7 +578,6 @@ class LockExtensionTests {
 		assertThat(lost.toCompletableFuture().getNumberOfDependents()).isZero();
 	}
 
-	/** Timers, not threads; the transport batches what falls due together */
 	@Tag("long")
 	@Test
 	void thousandHeldLocksUseOneTimerEach() {
@@ -593,7 +594,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void lossSaysWhatTheNodesAnsweredToTheLastExtension() {
+	void lossExceptionIncludesNodeResultsOfLastExtension() {
 		LockHandle lock = this.redlock.acquire("a", AUTO.withTtl(TTL));
 		this.cluster.node(0).refuse(true);
 		this.cluster.node(1).refuse(true);

@@ -15,9 +15,7 @@ import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.Quorum;
 import io.github.redlock.internal.quorum.VotingRound;
 
-/**
- * LockFixtures of a client, for tests that look at one of them.
- */
+/** Factory methods for testing the internal components of a client in isolation. */
 public final class LockFixtures {
 
 	static final Duration TIMEOUT = Duration.ofMillis(200);
@@ -38,9 +36,7 @@ public final class LockFixtures {
 		return new LockSettings("", null, 0, delay, jitter, 0.01, true, Duration.ZERO, null, 1, false);
 	}
 
-	/**
-	 * A client whose callbacks run at once.
-	 */
+	/** Create a client context that runs callbacks on the calling thread. */
 	static LockContext client(List<? extends LockNode> nodes, TimeSource time, RedlockListener... listeners) {
 		NodeGroup group = new NodeGroup("redlock", nodes, TIMEOUT, time, () -> 0,
 				new EventDispatcher("redlock", List.of(listeners), Runnable::run, List.of()));

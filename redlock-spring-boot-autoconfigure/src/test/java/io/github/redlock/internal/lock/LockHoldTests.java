@@ -44,7 +44,7 @@ class LockHoldTests {
 	}
 
 	@Test
-	void resourceStaysLockedForAsLongAsTheReleaseSays() {
+	void delayedReleaseKeepsResourceLockedForGivenDuration() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		assertThatIllegalArgumentException().isThrownBy(() -> lock.release(Duration.ofSeconds(-1)))
 			.withMessageContaining("rest");
@@ -58,11 +58,11 @@ class LockHoldTests {
 	}
 
 	@Test
-	void resourceStaysLockedForTheMinimumAndNoLonger() {
+	void resourceStaysLockedUntilMinimumHoldTimeElapses() {
 		LockHandle lock = this.redlock.acquire("a", atLeast(MINUTE).withTtl(TTL));
 		advance(ms(5));
 		assertThat(lock.release()).isTrue();
-		assertThat(lock.isValid()).as("the holder is rid of it").isFalse();
+		assertThat(lock.isValid()).as("handle validity after release").isFalse();
 		advance(MINUTE.minus(ms(6)));
 		assertThat(this.redlock.tryAcquire("a")).isEmpty();
 		advance(Duration.ofSeconds(1));
@@ -70,14 +70,14 @@ class LockHoldTests {
 	}
 
 	@Test
-	void minimumMayBeShorterThanTheTtl() {
+	void minimumHoldTimeCanBeShorterThanTtl() {
 		this.redlock.acquire("a", atLeast(Duration.ofSeconds(2)).withTtl(TTL)).close();
 		advance(Duration.ofSeconds(3));
 		assertThat(this.cluster.holding("a")).isZero();
 	}
 
 	@Test
-	void nothingIsExtendedWhileTheMinimumLasts() {
+	void releasedLockIsNotRenewedDuringMinimumHoldTime() {
 		LockHandle lock = this.redlock.acquire("a", atLeast(MINUTE).withTtl(TTL));
 		lock.release();
 		this.cluster.clearLogs();
@@ -87,7 +87,7 @@ class LockHoldTests {
 	}
 
 	@Test
-	void minimumThatHasPassedMakesAnOrdinaryRelease() {
+	void releaseAfterMinimumHoldTimeDeletesKeysImmediately() {
 		LockHandle lock = this.redlock.acquire("a", atLeast(MINUTE).withTtl(TTL));
 		advance(MINUTE);
 		assertThat(lock.release()).isTrue();
@@ -96,7 +96,7 @@ class LockHoldTests {
 	}
 
 	@Test
-	void lockThatWasLostIsNotKept() {
+	void minimumHoldTimeDoesNotApplyToLostLock() {
 		LockHandle lock = this.redlock.acquire("a", atLeast(MINUTE).withTtl(TTL));
 		this.cluster.nodes().forEach((node) -> node.delete("a"));
 		advance(TTL);
@@ -105,7 +105,7 @@ class LockHoldTests {
 	}
 
 	@Test
-	void lockThatNobodyGotIsNotKept() {
+	void minimumHoldTimeDoesNotApplyToCancelledAcquisition() {
 		CompletableFuture<LockHandle> future = this.redlock.acquireAsync(java.util.List.of("a"),
 				atLeast(MINUTE).withTtl(TTL));
 		future.cancel(false);
@@ -113,9 +113,8 @@ class LockHoldTests {
 		assertThat(this.cluster.holding("a")).isZero();
 	}
 
-	/** A node that comes back keeps the key for what is left of the minimum. */
 	@Test
-	void nodeThatMissedTheReleaseIsToldWhatIsLeft() {
+	void resentReleaseAppliesRemainingMinimumHoldTime() {
 		LockHandle lock = this.redlock.acquire("a", atLeast(MINUTE).withTtl(TTL));
 		advance(ms(1));
 		this.cluster.node(0).refuse(true);
@@ -128,7 +127,7 @@ class LockHoldTests {
 	}
 
 	@Test
-	void nodeThatMissedTheReleaseIsToldAnOrdinaryOneOnceTheMinimumIsOver() {
+	void resentReleaseDeletesKeyAfterMinimumHoldTime() {
 		LockHandle lock = this.redlock.acquire("a", atLeast(Duration.ofSeconds(3)).withTtl(TTL));
 		advance(ms(1));
 		this.cluster.node(0).refuse(true);
@@ -141,7 +140,7 @@ class LockHoldTests {
 	}
 
 	@Test
-	void maximumEndsTheLockOfAStuckHolder() {
+	void lockIsLostWhenMaximumHoldTimeElapses() {
 		LockHandle lock = this.redlock.acquire("a", atMost(MINUTE).withTtl(TTL));
 		advance(MINUTE.minus(ms(1)));
 		assertThat(lock.isValid()).isTrue();
@@ -150,14 +149,14 @@ class LockHoldTests {
 		assertThat(lock.isValid()).isFalse();
 		advance(ms(1));
 		assertThat(this.recorder.events("lost")).hasSize(1);
-		assertThat(this.cluster.holding("a")).as("others can have it").isZero();
+		assertThat(this.cluster.holding("a")).as("keys after the maximum hold time").isZero();
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::ensureValid)
 			.withMessageContaining("PT1M that it may be held at most");
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::close);
 	}
 
 	@Test
-	void maximumIsNotPassedByAnExtensionByHand() {
+	void manualExtensionCannotExceedMaximumHoldTime() {
 		LockHandle lock = this.redlock.acquire("a", atMost(MINUTE).withTtl(TTL));
 		advance(Duration.ofSeconds(50));
 		lock.extend(Duration.ofHours(1));
@@ -167,7 +166,7 @@ class LockHoldTests {
 	}
 
 	@Test
-	void maximumBelowTheTtlBoundsTheFirstValidityToo() {
+	void maximumHoldTimeBelowTtlLimitsInitialValidity() {
 		LockHandle lock = this.redlock.acquire("a", atMost(Duration.ofSeconds(2)).withTtl(TTL));
 		assertThat(lock.remainingValidity()).isLessThanOrEqualTo(Duration.ofSeconds(2));
 		advance(Duration.ofSeconds(2));
@@ -175,9 +174,8 @@ class LockHoldTests {
 		assertThat(this.recorder.events("extended")).isEmpty();
 	}
 
-	/** Also of one whose handle was forgotten. */
 	@Test
-	void defaultMaximumHoldsForEveryLock() {
+	void defaultMaximumHoldTimeReleasesAbandonedLock() {
 		DefaultRedlock bounded = this.cluster
 			.client((builder) -> builder.defaults(LockOptions.builder().maxHold(MINUTE).build()));
 		bounded.acquire("a", LockOptions.builder().ttl(TTL).autoExtend(true).build());
@@ -187,7 +185,7 @@ class LockHoldTests {
 	}
 
 	@Test
-	void boundsThatCannotWorkAreRefused() {
+	void rejectsInvalidHoldTimes() {
 		LockOptions.Builder builder = LockOptions.builder();
 		assertThatIllegalArgumentException().isThrownBy(() -> builder.holdAtLeast(ms(-1)))
 			.withMessageContaining("holdAtLeast")
@@ -209,7 +207,7 @@ class LockHoldTests {
 	}
 
 	@Test
-	void optionsCanBeBuiltFromOthers() {
+	void toBuilderCopiesOptions() {
 		LockOptions options = LockOptions.builder()
 			.waitTime(TTL)
 			.retryCount(7)

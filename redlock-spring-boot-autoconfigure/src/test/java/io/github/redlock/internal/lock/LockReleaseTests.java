@@ -58,7 +58,7 @@ class LockReleaseTests {
 	}
 
 	@Test
-	void lockIsInvalidHereBeforeAnyNodeIsTold() {
+	void handleBecomesInvalidBeforeNodesReceiveRelease() {
 		this.cluster.nodes().forEach((node) -> node.latency(ms(10), ms(10)));
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		CompletableFuture<Boolean> release = lock.releaseAsync();
@@ -69,7 +69,7 @@ class LockReleaseTests {
 	}
 
 	@Test
-	void releaseReturnsOnceAQuorumHasAnswered() {
+	void releaseReturnsOnceQuorumHasResponded() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		this.cluster.node(0).freeze();
 		assertThat(lock.release()).isTrue();
@@ -77,7 +77,7 @@ class LockReleaseTests {
 	}
 
 	@Test
-	void releaseOfAnExpiredLockReturnsAtOnceAndSaysSo() {
+	void releaseOfExpiredLockReturnsFalseImmediately() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		this.cluster.time().pause(TTL);
 		this.cluster.nodes().forEach(FakeLockNode::freeze);
@@ -88,18 +88,18 @@ class LockReleaseTests {
 	}
 
 	@Test
-	void releaseNeverRemovesTheKeyOfSomebodyElse() {
+	void releaseDoesNotDeleteKeyOfAnotherClient() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", TTL));
-		assertThat(lock.release()).as("it had been lost before").isFalse();
+		assertThat(lock.release()).as("result of releasing a lost lock").isFalse();
 		advance(ms(1));
 		assertThat(this.cluster.holding("a", "stranger")).isEqualTo(3);
-		assertThat(this.recorder.events("lost")).as("a loss is never silent").containsExactly("lost [a]");
+		assertThat(this.recorder.events("lost")).as("loss events").containsExactly("lost [a]");
 		assertThat(this.recorder.events("released")).containsExactly("released [a] false");
 	}
 
 	@Test
-	void releaseIsTrueAsLongAsTheValueWasNotGoneFromTooManyNodes() {
+	void releaseReturnsTrueWhenKeyIsMissingOnMinority() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		advance(ms(1));
 		this.cluster.node(0).wipe();
@@ -107,7 +107,7 @@ class LockReleaseTests {
 	}
 
 	@Test
-	void releaseReachesNodesThatHadNotGranted() {
+	void releaseIsSentToNodesThatDidNotGrantLock() {
 		this.cluster.node(0).freeze();
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		lock.release();
@@ -118,7 +118,7 @@ class LockReleaseTests {
 	}
 
 	@Test
-	void oneExpiredKeyDoesNotStopTheOthersFromBeingDeleted() {
+	void releaseDeletesRemainingKeysWhenOneResourceWasLost() {
 		LockHandle lock = this.redlock.acquire(List.of("a", "b"), LockOptions.defaults().withTtl(TTL));
 		advance(ms(1));
 		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", ms(60_000)));
@@ -129,7 +129,7 @@ class LockReleaseTests {
 	}
 
 	@Test
-	void releasingTwiceIsHarmlessAndGivesTheSameAnswer() {
+	void releaseIsIdempotent() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		assertThat(lock.release()).isTrue();
 		LockHandle next = this.cluster.client().acquire("a", TTL);
@@ -153,7 +153,7 @@ class LockReleaseTests {
 	}
 
 	@Test
-	void releaseThatIsRepeatedAfterALostReplyIsNoError() {
+	void releaseResentAfterLostResponseIsNotReportedAsFailure() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		this.cluster.node(0).loseReplies(true);
 		assertThat(lock.release()).isTrue();
@@ -165,7 +165,7 @@ class LockReleaseTests {
 	}
 
 	@Test
-	void releaseWithoutAQuorumIsReportedAndSentAgain() {
+	void releaseWithoutQuorumThrowsAndIsRetried() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		advance(ms(1));
 		this.cluster.node(0).refuse(true);
@@ -181,11 +181,11 @@ class LockReleaseTests {
 		this.cluster.node(0).refuse(false);
 		this.cluster.node(1).refuse(false);
 		advance(ms(2000));
-		assertThat(this.cluster.holding("a")).as("long before the ttl is over").isZero();
+		assertThat(this.cluster.holding("a")).as("keys after the release was retried").isZero();
 	}
 
 	@Test
-	void closeThrowsALossAndOnlyThat() {
+	void closeThrowsForLostLockButNotForUnconfirmedRelease() {
 		LockHandle lost = this.redlock.acquire("a", TTL);
 		this.cluster.time().pause(TTL);
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(lost::close);
@@ -198,26 +198,25 @@ class LockReleaseTests {
 	}
 
 	@Test
-	void tryWithResourcesReleases() {
+	void tryWithResourcesReleasesLock() {
 		try (LockHandle lock = this.redlock.acquire("a", TTL)) {
 			assertThat(lock.isValid()).isTrue();
 		}
 		assertThat(this.cluster.holding("a")).isZero();
 	}
 
-	/** An interrupted holder still releases. */
 	@Test
-	void interruptDoesNotCutAReleaseShort() {
+	void interruptedThreadCompletesRelease() {
 		this.cluster.nodes().forEach((node) -> node.latency(ms(5), ms(5)));
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		Thread.currentThread().interrupt();
 		assertThat(lock.release()).isTrue();
-		assertThat(Thread.interrupted()).as("the flag stays").isTrue();
+		assertThat(Thread.interrupted()).as("interrupt flag").isTrue();
 		assertThat(this.cluster.holding("a")).isZero();
 	}
 
 	@Test
-	void releaseSharesTheWireWithOthersByValueOnly() {
+	void releaseOfExpiredLockDoesNotAffectNextHolder() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		this.cluster.time().pause(TTL.plusMillis(1));
 		LockHandle next = this.cluster.client().acquire("a", TTL);
@@ -228,20 +227,20 @@ class LockReleaseTests {
 	}
 
 	@Test
-	void closingTheRedlockGivesUpWhatIsHeldWithoutDeletingIt() {
+	void closingRedlockInvalidatesHeldLocksWithoutDeletingKeys() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		this.redlock.close();
 		advance(ms(1));
 		assertThat(lock.isValid()).isFalse();
 		assertThat(lock.release()).isFalse();
 		assertThat(this.recorder.events("lost")).hasSize(1);
-		assertThat(this.cluster.holding("a")).as("its holder may still be at work").isEqualTo(3);
+		assertThat(this.cluster.holding("a")).as("keys of a holder that may still be running").isEqualTo(3);
 		advance(FakeCluster.COMMAND_TIMEOUT);
 		assertThat(this.cluster.time().scheduled()).isZero();
 	}
 
 	@Test
-	void nothingIsExtendedAfterTheClose() {
+	void closingRedlockStopsAutoExtension() {
 		LockHandle lock = this.redlock.acquire("a", LockOptions.builder().ttl(TTL).autoExtend(true).build());
 		advance(TTL);
 		assertThat(lock.isValid()).isTrue();
@@ -253,7 +252,7 @@ class LockReleaseTests {
 	}
 
 	@Test
-	void closingTheRedlockReleasesWhatIsHeldIfThatIsWanted() {
+	void closingRedlockReleasesHeldLocksWhenConfigured() {
 		DefaultRedlock redlock = this.cluster
 			.client((builder) -> builder.listener(this.recorder).releaseHeldOnClose(true));
 		LockHandle lock = redlock.acquire("b", TTL);
@@ -270,7 +269,7 @@ class LockReleaseTests {
 	}
 
 	@Test
-	void thousandCyclesLeaveNoTimer() {
+	void repeatedAcquireAndReleaseLeavesNoTimers() {
 		int before = this.cluster.time().scheduled();
 		LockOptions extended = LockOptions.builder().autoExtend(true).build();
 		for (int i = 0; i < 1000; i++) {
@@ -290,7 +289,7 @@ class LockReleaseTests {
 		this.cluster.nodes().forEach((node) -> node.latency(ms(10), ms(10)));
 		second.releaseAsync();
 		advance(ms(19));
-		assertThat(idle).as("while the release is on its way").isNotDone();
+		assertThat(idle).as("idle while the release is in flight").isNotDone();
 		advance(ms(2));
 		assertThat(idle).isDone();
 		CompletableFuture<Void> again = this.redlock.whenIdle().toCompletableFuture();

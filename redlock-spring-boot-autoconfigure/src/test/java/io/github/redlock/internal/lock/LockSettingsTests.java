@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
+/** Tests for {@link LockSettings}. */
 class LockSettingsTests {
 
 	private static LockSettings settings(@Nullable Long waitMillis, int retryCount) {
@@ -20,25 +21,26 @@ class LockSettingsTests {
 				Duration.ofMillis(200), Duration.ofMillis(50), 0.01, true, Duration.ZERO, null, 1, false);
 	}
 
-	/** Times in milliseconds, -1 for ever. */
+	/** Times are in milliseconds. A maximum wait of -1 means unlimited. */
 	@ParameterizedTest
 	@CsvSource(textBlock = """
-			# wait time, retry count, may wait, patience
+			# wait time, retry count, may wait, max wait
 			          ,           0,    false,        0
 			          ,           3,     true,      750
 			          ,          -1,     true,       -1
 			         0,           3,    false,        0
 			         1,           0,     true,        1
 			""")
-	void waitTimeCountsMoreThanRetries(@Nullable Long waitMillis, int retryCount, boolean mayWait, long patience) {
+	void waitTimeTakesPrecedenceOverRetryCount(@Nullable Long waitMillis, int retryCount, boolean mayWait,
+			long maxWait) {
 		LockSettings settings = settings(waitMillis, retryCount);
 		assertThat(settings.mayWait()).isEqualTo(mayWait);
 		assertThat(settings.maxWaitNanos())
-			.isEqualTo((patience < 0) ? Nanos.FOREVER : Duration.ofMillis(patience).toNanos());
+			.isEqualTo((maxWait < 0) ? Nanos.FOREVER : Duration.ofMillis(maxWait).toNanos());
 	}
 
 	@Test
-	void endlessRetriesAreNoOverflow() {
+	void maximumRetryCountDoesNotOverflowMaxWait() {
 		assertThat(settings(null, Integer.MAX_VALUE).maxWaitNanos()).isPositive();
 		assertThat(new LockSettings("", null, Integer.MAX_VALUE, Duration.ofDays(3650), Duration.ZERO, 0.01, true,
 				Duration.ZERO, null, 1, false)
@@ -46,7 +48,7 @@ class LockSettingsTests {
 	}
 
 	@Test
-	void blockIsExtendedUnlessItsOptionsOrTheDefaultsSayOtherwise() {
+	void scopedLockIsAutoExtendedUnlessDisabledByOptionsOrDefaults() {
 		LockSettings extended = settings(null, 0);
 		LockSettings plain = extended.with(LockOptions.builder().autoExtend(false).build(), true);
 		assertThat(plain.autoExtend()).isFalse();
@@ -57,7 +59,7 @@ class LockSettingsTests {
 	}
 
 	@Test
-	void optionsShowWhatIsInForce() {
+	void exposesEffectiveOptions() {
 		LockOptions options = settings(null, 7).over(LockOptions.builder().name("orders").build());
 		assertThat(options.name()).hasValue("orders");
 		assertThat(options.retryCount()).hasValue(7);
@@ -65,7 +67,7 @@ class LockSettingsTests {
 	}
 
 	@Test
-	void lockCannotBeKeptForLongerThanItLives() {
+	void rejectsMinimumHoldTimeAboveTtlWithoutAutoExtension() {
 		LockSettings kept = new LockSettings("", null, 0, Duration.ZERO, Duration.ZERO, 0.01, false,
 				Duration.ofSeconds(10), null, 1, false);
 		assertThatNoException().isThrownBy(() -> kept.check(Duration.ofSeconds(10)));

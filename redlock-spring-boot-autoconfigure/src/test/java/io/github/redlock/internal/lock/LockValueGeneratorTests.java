@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Values of processes that were restored from one snapshot: their stock is the same, and
- * so is their generator.
+ * Tests for {@link LockValueGenerator}. Two generators with the same seed simulate
+ * processes that were restored from the same snapshot.
  */
 class LockValueGeneratorTests {
 
@@ -28,20 +28,20 @@ class LockValueGeneratorTests {
 
 	private final LockValueGenerator otherValues = new LockValueGenerator("", this.otherTime, () -> new Random(SEED));
 
-	private static List<String> draw(LockValueGenerator values, int count) {
+	private static List<String> generate(LockValueGenerator values, int count) {
 		return Stream.generate(values).limit(count).toList();
 	}
 
 	@Test
-	void processesFromOneSnapshotNeverDrawTheSameValueAgain() {
-		assertThat(draw(this.values, 10)).as("before the snapshot").isEqualTo(draw(this.otherValues, 10));
+	void processesRestoredFromSameSnapshotGenerateDistinctValues() {
+		assertThat(generate(this.values, 10)).as("before the snapshot").isEqualTo(generate(this.otherValues, 10));
 		this.time.advance(Duration.ofNanos(1));
-		Set<String> drawn = new HashSet<>(draw(this.values, 1));
-		drawn.addAll(draw(this.otherValues, 1));
+		Set<String> generated = new HashSet<>(generate(this.values, 1));
+		generated.addAll(generate(this.otherValues, 1));
 		this.otherTime.advance(Duration.ofNanos(1));
-		drawn.addAll(draw(this.values, 1000));
-		drawn.addAll(draw(this.otherValues, 1000));
-		assertThat(drawn).hasSize(2002).allMatch((value) -> value.matches("[0-9a-f]{32}"));
+		generated.addAll(generate(this.values, 1000));
+		generated.addAll(generate(this.otherValues, 1000));
+		assertThat(generated).hasSize(2002).allMatch((value) -> value.matches("[0-9a-f]{32}"));
 	}
 
 }

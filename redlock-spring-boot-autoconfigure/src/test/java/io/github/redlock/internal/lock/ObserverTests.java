@@ -23,9 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-/**
- * What can be measured of a lock client, and what its status says.
- */
+/** Tests for {@link RedlockObserver} notifications and {@link RedlockStatus}. */
 class ObserverTests {
 
 	private static final Duration TTL = Duration.ofSeconds(10);
@@ -36,61 +34,62 @@ class ObserverTests {
 
 	private final Recorder recorder = new Recorder();
 
-	private final List<String> seen = new ArrayList<>();
+	private final List<String> notifications = new ArrayList<>();
 
 	private final DefaultRedlock redlock = this.cluster.client((builder) -> builder.name("orders")
 		.listener(this.recorder)
-		.observer(new Throwing())
-		.observer(new Seeing("nobody")));
+		.observer(new FailingObserver())
+		.observer(new RecordingObserver("unnamed")));
 
-	/** Writes down what it is told. */
-	private final class Seeing implements RedlockObserver {
+	/** An observer that records every notification. */
+	private final class RecordingObserver implements RedlockObserver {
 
 		private final String client;
 
-		private Seeing(String client) {
+		private RecordingObserver(String client) {
 			this.client = client;
 		}
 
 		@Override
 		public RedlockObserver forClient(String name) {
-			return new Seeing(name);
+			return new RecordingObserver(name);
 		}
 
 		@Override
 		public void acquired(String name, LockHandle lock, Duration took, Duration queued) {
-			see("acquired " + name + " " + lock.resources() + " in " + took.toMillis() + " queued "
+			recordNotification("acquired " + name + " " + lock.resources() + " in " + took.toMillis() + " queued "
 					+ queued.toMillis());
 		}
 
 		@Override
 		public void notAcquired(String name, LockNotAcquiredException.Reason reason, Duration took, Duration queued) {
-			see("not acquired " + name + " " + reason + " in " + took.toMillis() + " queued " + queued.toMillis());
+			recordNotification(
+					"not acquired " + name + " " + reason + " in " + took.toMillis() + " queued " + queued.toMillis());
 		}
 
 		@Override
 		public void extensionFailed(String name) {
-			see("not extended " + name);
+			recordNotification("not extended " + name);
 		}
 
 		@Override
 		public void ended(String name, End end, Duration held) {
-			see("ended " + name + " " + end + " after " + held.toMillis());
+			recordNotification("ended " + name + " " + end + " after " + held.toMillis());
 		}
 
 		@Override
 		public void nodeFailed(String node, Vote.Failed.Reason reason) {
-			see(node + " " + reason);
+			recordNotification(node + " " + reason);
 		}
 
-		private void see(String what) {
-			ObserverTests.this.seen.add(this.client + ": " + what);
+		private void recordNotification(String notification) {
+			ObserverTests.this.notifications.add(this.client + ": " + notification);
 		}
 
 	}
 
-	/** It must harm nobody. */
-	private static final class Throwing implements RedlockObserver {
+	/** An observer whose failures must not affect locks or other observers. */
+	private static final class FailingObserver implements RedlockObserver {
 
 		@Override
 		public void acquired(String name, LockHandle lock, Duration took, Duration queued) {
@@ -104,43 +103,43 @@ class ObserverTests {
 
 	}
 
-	private void pass(Duration time) {
+	private void advance(Duration time) {
 		this.cluster.time().advance(time);
 	}
 
 	@Test
-	void lockIsMeasuredFromItsCallToItsEnd() {
+	void reportsAcquisitionTimeAndHoldTime() {
 		this.cluster.nodes().forEach((node) -> node.latency(Duration.ofMillis(2), Duration.ofMillis(3)));
 		LockHandle lock = this.redlock.acquire(List.of("a"), PAY.withTtl(TTL));
-		assertThat(this.seen).containsExactly("orders: acquired pay [a] in 5 queued 0");
-		pass(Duration.ofSeconds(1));
+		assertThat(this.notifications).containsExactly("orders: acquired pay [a] in 5 queued 0");
+		advance(Duration.ofSeconds(1));
 		lock.release();
-		assertThat(this.seen).element(1).asString().startsWith("orders: ended pay RELEASED after 10");
+		assertThat(this.notifications).element(1).asString().startsWith("orders: ended pay RELEASED after 10");
 	}
 
 	@Test
-	void timeInTheQueueAndTheReasonOfAFailureAreMeasured() {
+	void reportsQueueTimeAndReasonOfFailedAcquisition() {
 		LockHandle lock = this.redlock.acquire(List.of("a"), LockOptions.builder().ttl(TTL).autoExtend(true).build());
 		CompletableFuture<LockHandle> waiting = this.redlock.acquireAsync(List.of("a"),
 				PAY.toBuilder().waitTime(Duration.ofSeconds(1)).build().withTtl(TTL));
-		pass(Duration.ofSeconds(2));
+		advance(Duration.ofSeconds(2));
 		assertThat(waiting).isCompletedExceptionally();
-		assertThat(this.seen).contains("orders: not acquired pay HELD in 1000 queued 1000");
+		assertThat(this.notifications).contains("orders: not acquired pay HELD in 1000 queued 1000");
 		lock.release();
-		assertThat(this.seen).anyMatch((each) -> each.startsWith("orders: ended  RELEASED"));
+		assertThat(this.notifications).anyMatch((each) -> each.startsWith("orders: ended  RELEASED"));
 	}
 
 	@Test
-	void lossAndFailedExtensionsAndUnconfirmedReleasesAreMeasured() {
+	void reportsLossFailedExtensionAndUnconfirmedRelease() {
 		LockHandle lock = this.redlock.acquire(List.of("a"), PAY.toBuilder().autoExtend(true).build().withTtl(TTL));
 		LockHandle another = this.redlock.acquire(List.of("b"), PAY.withTtl(TTL.multipliedBy(10)));
 		this.cluster.nodes().subList(0, 2).forEach((node) -> node.refuse(true));
-		pass(TTL);
+		advance(TTL);
 		assertThat(lock.isValid()).isFalse();
-		assertThat(this.seen).contains("orders: not extended pay", "orders: node0 UNREACHABLE")
+		assertThat(this.notifications).contains("orders: not extended pay", "orders: node0 UNREACHABLE")
 			.anyMatch((each) -> each.startsWith("orders: ended pay LOST after 98"));
 		assertThatExceptionOfType(RuntimeException.class).isThrownBy(another::release);
-		assertThat(this.seen).anyMatch((each) -> each.startsWith("orders: ended pay UNCONFIRMED"));
+		assertThat(this.notifications).anyMatch((each) -> each.startsWith("orders: ended pay UNCONFIRMED"));
 	}
 
 	@Test
@@ -148,7 +147,7 @@ class ObserverTests {
 		LockHandle lock = this.redlock.acquire(List.of("a"), PAY.toBuilder().autoExtend(true).build().withTtl(TTL));
 		this.redlock.acquireAsync(List.of("a"), PAY.toBuilder().waitTime(Duration.ofMinutes(1)).build().withTtl(TTL));
 		this.cluster.node(2).refuse(true);
-		pass(Duration.ofSeconds(4));
+		advance(Duration.ofSeconds(4));
 		RedlockStatus status = this.redlock.status();
 		assertThat(status.name()).isEqualTo("orders");
 		assertThat(status.availableNodes()).isEqualTo(2);
@@ -174,32 +173,32 @@ class ObserverTests {
 	}
 
 	@Test
-	void probeMeasuresTheRoundTripAndFindsWhoIsSilent() {
+	void probeMeasuresRoundTripAndDetectsUnresponsiveNode() {
 		this.cluster.nodes().forEach((node) -> node.latency(Duration.ofMillis(1), Duration.ofMillis(2)));
 		this.cluster.node(1).freeze();
 		CompletableFuture<RedlockStatus> first = this.redlock.probe();
-		pass(FakeCluster.COMMAND_TIMEOUT.multipliedBy(2));
+		advance(FakeCluster.COMMAND_TIMEOUT.multipliedBy(2));
 		assertThat(first).isCompleted();
 		assertThat(first.join().nodes()).extracting(NodeStatus::roundTrip)
 			.extracting((time) -> time.map(Duration::toMillis).orElse(-1L))
 			.containsExactly(3L, -1L, 3L);
 		CompletableFuture<RedlockStatus> second = this.redlock.probe();
-		pass(FakeCluster.COMMAND_TIMEOUT.multipliedBy(2));
+		advance(FakeCluster.COMMAND_TIMEOUT.multipliedBy(2));
 		assertThat(second.join().nodes()).extracting(NodeStatus::available).containsExactly(true, false, true);
 	}
 
 	@Test
-	void quorumThatIsLostAndRegainedIsAnEvent() {
+	void publishesEventsWhenQuorumIsLostAndRegained() {
 		this.cluster.nodes().subList(0, 2).forEach((node) -> node.refuse(true));
 		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> this.redlock.acquire("a", TTL));
 		assertThat(this.recorder.events("quorum")).containsExactly("quorumLost 1 of 2");
 		this.cluster.nodes().forEach((node) -> node.refuse(false));
-		pass(Duration.ofSeconds(5));
+		advance(Duration.ofSeconds(5));
 		assertThat(this.recorder.events("quorum")).containsExactly("quorumLost 1 of 2", "quorumRegained 2 of 2");
 	}
 
 	@Test
-	void valueNamesItsOwner() {
+	void lockValueStartsWithSanitizedOwner() {
 		DefaultRedlock named = this.cluster.client((builder) -> builder.owner("shop\u00e9 1:42"));
 		assertThat(named.acquire("b", TTL).value()).matches("shop--1:42:[0-9a-f]{32}");
 		assertThat(this.redlock.acquire("c", TTL).value()).matches("[0-9a-f]{32}");
@@ -208,7 +207,7 @@ class ObserverTests {
 	}
 
 	@Test
-	void startIsOneLine() {
+	void startupSummaryListsNodesAndTheirAvailability() {
 		assertThat(DefaultRedlock.describe(this.redlock.status()))
 			.hasToString("orders: 3 nodes, quorum 2, all answer (node0, node1, node2)");
 		this.cluster.node(0).refuse(true);
@@ -218,7 +217,7 @@ class ObserverTests {
 	}
 
 	@Test
-	void nameIsNotBlank() {
+	void rejectsBlankLockName() {
 		assertThatIllegalArgumentException().isThrownBy(() -> LockOptions.builder().name(" "))
 			.withMessageContaining("name \" \" is blank");
 	}

@@ -13,14 +13,12 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Waiters for sets of resources that have some of them in common.
- */
+/** Tests fairness between callers that wait for overlapping sets of resources. */
 class OverlappingSetsTests {
 
 	private static final Duration TTL = Duration.ofSeconds(10);
 
-	private static final Duration WORK = Duration.ofMillis(2);
+	private static final Duration HOLD_TIME = Duration.ofMillis(2);
 
 	private static final LockOptions WAITING = LockOptions.builder()
 		.waitTime(Duration.ofSeconds(2))
@@ -31,7 +29,7 @@ class OverlappingSetsTests {
 
 	private final DefaultRedlock redlock = this.cluster.client();
 
-	/** One who locks again and again, and works for a while each time. */
+	/** A caller that repeatedly acquires the lock, holds it briefly and releases it. */
 	private final class Caller {
 
 		private final List<String> resources;
@@ -48,8 +46,8 @@ class OverlappingSetsTests {
 		}
 
 		private Caller start() {
-			CompletionStage<LockHandle> asked = this.redlock.acquireAsync(this.resources, WAITING.withTtl(TTL));
-			asked.whenComplete((lock, error) -> {
+			CompletionStage<LockHandle> acquisition = this.redlock.acquireAsync(this.resources, WAITING.withTtl(TTL));
+			acquisition.whenComplete((lock, error) -> {
 				if (error != null) {
 					this.failures++;
 					start();
@@ -57,7 +55,7 @@ class OverlappingSetsTests {
 				else {
 					this.locks++;
 					OverlappingSetsTests.this.cluster.time()
-						.schedule(WORK.toNanos(), () -> lock.releaseAsync().thenRun(this::start));
+						.schedule(HOLD_TIME.toNanos(), () -> lock.releaseAsync().thenRun(this::start));
 				}
 			});
 			return this;
@@ -88,52 +86,52 @@ class OverlappingSetsTests {
 	}
 
 	@Test
-	void largerSetHasItsTurnBesideABusySmallerOne() {
+	void largerSetIsNotStarvedByBusySubset() {
 		List<Caller> busy = callers(4, "a", "b");
 		List<Caller> larger = callers(1, "c", "b", "a");
 		run(Duration.ofSeconds(3));
 		assertThat(larger).allSatisfy((caller) -> assertThat(caller.failures).isZero());
-		assertThat(locks(larger)).as("beside %s", locks(busy)).isGreaterThan(locks(busy) / (Handoff.MAX_HOLDERS + 2));
-		assertThat(locks(busy)).as("beside %s", locks(larger)).isGreaterThan(locks(larger));
+		assertThat(locks(larger)).as("acquisitions compared with %s by competing callers", locks(busy))
+			.isGreaterThan(locks(busy) / (Handoff.MAX_HOLDERS + 2));
+		assertThat(locks(busy)).as("acquisitions compared with %s by competing callers", locks(larger))
+			.isGreaterThan(locks(larger));
 	}
 
 	@Test
-	void singleResourceHasItsTurnBesideABusySet() {
+	void singleResourceIsNotStarvedByBusySet() {
 		List<Caller> busy = callers(4, "a", "b");
 		List<Caller> single = callers(1, "b");
 		run(Duration.ofSeconds(3));
 		assertThat(single).allSatisfy((caller) -> assertThat(caller.failures).isZero());
-		assertThat(locks(single)).as("beside %s", locks(busy)).isGreaterThan(locks(busy) / (Handoff.MAX_HOLDERS + 2));
+		assertThat(locks(single)).as("acquisitions compared with %s by competing callers", locks(busy))
+			.isGreaterThan(locks(busy) / (Handoff.MAX_HOLDERS + 2));
 	}
 
 	@Test
-	void eachOfThreeSetsHasItsTurn() {
+	void threeOverlappingSetsAllMakeProgress() {
 		List<List<Caller>> sets = List.of(callers(2, "a"), callers(2, "a", "b"), callers(2, "a", "c"));
 		run(Duration.ofSeconds(3));
 		int all = sets.stream().mapToInt(OverlappingSetsTests::locks).sum();
 		assertThat(sets).allSatisfy((callers) -> {
 			assertThat(callers).allSatisfy((caller) -> assertThat(caller.failures).isZero());
-			assertThat(locks(callers)).as("of %d", all).isGreaterThan(all / 6);
+			assertThat(locks(callers)).as("acquisitions out of %d in total", all).isGreaterThan(all / 6);
 		});
 	}
 
-	/**
-	 * Another process waits for one of the resources, and this one uses it all the time.
-	 */
 	@Test
-	void otherProcessHasItsTurnBesideBusySets() {
+	void anotherClientIsNotStarvedByBusyLocalSets() {
 		DefaultRedlock another = this.cluster.client();
 		List<Caller> busy = new ArrayList<>(callers(2, "a"));
 		busy.addAll(callers(2, "a", "b"));
 		List<Caller> other = List.of(new Caller(another, "a").start());
 		run(Duration.ofSeconds(3));
 		assertThat(other).allSatisfy((caller) -> assertThat(caller.failures).isZero());
-		assertThat(locks(other)).as("beside %s", locks(busy)).isGreaterThan(locks(busy) / 40);
+		assertThat(locks(other)).as("acquisitions compared with %s by competing callers", locks(busy))
+			.isGreaterThan(locks(busy) / 40);
 	}
 
-	/** Whoever waits for more than that does not keep others from what is free. */
 	@Test
-	void nobodyWaitsForWhatIsFree() {
+	void waiterForSetDoesNotBlockItsFreeResources() {
 		LockHandle held = this.redlock.acquire("c", Duration.ofMinutes(1));
 		CompletableFuture<LockHandle> larger = this.redlock.acquireAsync(List.of("a", "c"),
 				WAITING.toBuilder().waitTime(Duration.ofMinutes(1)).build().withTtl(TTL));
@@ -151,12 +149,12 @@ class OverlappingSetsTests {
 	}
 
 	@Test
-	void releaseOfASetReachesTheWaiterForOneOfItsResources() {
+	void releasingSetWakesWaiterForOneOfItsResources() {
 		LockHandle both = this.redlock.acquire(List.of("a", "b"), WAITING.withTtl(TTL));
 		CompletableFuture<LockHandle> one = this.redlock.acquireAsync(List.of("a"), WAITING.withTtl(TTL));
-		this.cluster.time().advance(WORK);
+		this.cluster.time().advance(HOLD_TIME);
 		both.release();
-		this.cluster.time().advance(WORK);
+		this.cluster.time().advance(HOLD_TIME);
 		assertThat(one).isCompleted();
 	}
 

@@ -34,9 +34,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * The hand-written concurrent parts under a model checker: Lincheck runs each race again
- * and again, every time with other switches between the threads. Too slow for every
- * build; {@code -Dtest=RaceChecks} runs it, {@code -Drace.invocations} says how often.
+ * Checks the concurrent code with the Lincheck model checker, which runs each race under
+ * many thread interleavings. These checks are too slow for the default build. Run them
+ * with {@code -Dtest=RaceChecks} and set the number of interleavings with {@code
+ * -Drace.invocations}.
  */
 class RaceChecks {
 
@@ -46,10 +47,11 @@ class RaceChecks {
 
 	private static final LockRequest REQUEST = new LockRequest(List.of("a"), "v", Duration.ofSeconds(10), 1);
 
-	private static final Vote LOST = new Vote.Failed(Vote.Failed.Reason.UNREACHABLE, new IllegalStateException("gone"));
+	private static final Vote UNREACHABLE_VOTE = new Vote.Failed(Vote.Failed.Reason.UNREACHABLE,
+			new IllegalStateException("gone"));
 
-	/** Run actions at the same time. */
-	private static void together(Runnable... actions) {
+	/** Run the actions concurrently and wait for all of them to finish. */
+	private static void runConcurrently(Runnable... actions) {
 		List<Thread> threads = new ArrayList<>();
 		for (Runnable action : actions) {
 			Thread thread = new Thread(action);
@@ -66,76 +68,76 @@ class RaceChecks {
 		}
 	}
 
-	private static void check(boolean condition, Object what) {
+	private static void check(boolean condition, Object description) {
 		if (!condition) {
-			throw new AssertionError(what);
+			throw new AssertionError(description);
 		}
 	}
 
 	@BeforeAll
-	static void withoutStackReserve() {
+	static void disableStackReserve() {
 		StackReserve.disable();
 	}
 
 	@Test
-	void releaseAndExtension() {
+	void releaseRacingWithExtensionEndsLockOnce() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture();
 			DefaultLockHandle lock = fixture.hold();
 			CompletableFuture<LockHandle> extension = lock.extendAsync(Duration.ofSeconds(5));
-			together(lock::discard, () -> fixture.node.answer("extend", Vote.Missing.INSTANCE));
-			fixture.checkNothingFollowsTheRelease();
+			runConcurrently(lock::discard, () -> fixture.node.respond("extend", Vote.Missing.INSTANCE));
+			fixture.checkNoRequestFollowsRelease();
 			check(!lock.isValid(), lock);
-			check(extension.isDone(), "the extension ends");
-			fixture.node.answer("release", GRANTED);
+			check(extension.isDone(), "The extension did not complete");
+			fixture.node.respond("release", GRANTED);
 			fixture.checkEndedOnce();
 		});
 	}
 
 	@Test
-	void releaseAndAnswerThatHeals() {
+	void healRequestIsNeverSentAfterConcurrentRelease() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture(3);
 			DefaultLockHandle lock = fixture.hold();
 			lock.extendAsync(Duration.ofSeconds(5));
-			fixture.nodes.get(0).answer("extend", GRANTED);
-			together(lock::discard, () -> fixture.nodes.get(1).answer("extend", GRANTED),
-					() -> fixture.nodes.get(2).answer("extend", Vote.Missing.INSTANCE));
-			fixture.checkNothingFollowsTheRelease();
+			fixture.nodes.get(0).respond("extend", GRANTED);
+			runConcurrently(lock::discard, () -> fixture.nodes.get(1).respond("extend", GRANTED),
+					() -> fixture.nodes.get(2).respond("extend", Vote.Missing.INSTANCE));
+			fixture.checkNoRequestFollowsRelease();
 		});
 	}
 
 	@Test
-	void releaseAndEndOfTime() {
+	void releaseRacingWithExpiryEndsLockOnce() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture();
 			DefaultLockHandle lock = fixture.hold();
-			together(lock::discard, () -> fixture.time.passAndRun(Duration.ofSeconds(11)));
-			fixture.node.answerAll(GRANTED);
+			runConcurrently(lock::discard, () -> fixture.time.advance(Duration.ofSeconds(11)));
+			fixture.node.respondToAll(GRANTED);
 			check(!lock.isValid(), lock);
 			fixture.checkEndedOnce();
 		});
 	}
 
 	@Test
-	void twoReleases() {
+	void concurrentReleasesSendOneRequest() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture();
 			DefaultLockHandle lock = fixture.hold();
-			together(lock::discard, lock::discard);
-			fixture.node.answerAll(GRANTED);
+			runConcurrently(lock::discard, lock::discard);
+			fixture.node.respondToAll(GRANTED);
 			fixture.checkEndedOnce();
 			check(fixture.node.count("release") == 1, fixture.node.log);
 		});
 	}
 
 	@Test
-	void abortAndGrant() {
+	void abortRacingWithGrantEitherHoldsOrReleasesLock() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture();
 			Acquisition acquisition = fixture.acquire();
-			together(() -> acquisition.abort(Reason.INTERRUPTED, "test"),
-					() -> fixture.node.answer("acquire", GRANTED));
+			runConcurrently(() -> acquisition.abort(Reason.INTERRUPTED, "test"),
+					() -> fixture.node.respond("acquire", GRANTED));
 			boolean granted = fixture.client.active().countHeld() == 1;
 			check(granted == (fixture.node.count("release") == 0), fixture.node.log);
 			check(fixture.node.log.peek().startsWith("acquire"), fixture.node.log);
@@ -143,148 +145,146 @@ class RaceChecks {
 	}
 
 	@Test
-	void abortAndRefusal() {
+	void abortRacingWithRejectionReleasesEveryAttempt() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture();
 			Acquisition acquisition = fixture.acquire();
-			together(() -> acquisition.abort(Reason.INTERRUPTED, "test"),
-					() -> fixture.node.answer("acquire", new Vote.Held(Duration.ofSeconds(1), 0, "", "")),
-					() -> fixture.time.passAndRun(Duration.ofSeconds(1)));
-			check(acquisition.advance(), "the acquisition ends");
+			runConcurrently(() -> acquisition.abort(Reason.INTERRUPTED, "test"),
+					() -> fixture.node.respond("acquire", new Vote.Held(Duration.ofSeconds(1), 0, "", "")),
+					() -> fixture.time.advance(Duration.ofSeconds(1)));
+			check(acquisition.advance(), "The acquisition did not complete");
 			check(fixture.node.count("release") >= fixture.node.count("acquire"), fixture.node.log);
 		});
 	}
 
-	/** Nobody else would tell the new caller that the lock is free. */
+	/** The new caller receives no other notification that the lock is free. */
 	@Test
-	void releaseAndNextCaller() {
+	void callerArrivingDuringReleaseDoesNotMissIt() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture();
 			Vote held = new Vote.Held(Duration.ofSeconds(1), 0, "", "");
 			Acquisition before = fixture.acquire();
-			fixture.node.answer("acquire", held);
-			fixture.time.passAndRun(Duration.ZERO);
+			fixture.node.respond("acquire", held);
+			fixture.time.advance(Duration.ZERO);
 			before.abort(Reason.INTERRUPTED, "test");
 			DefaultLockHandle lock = fixture.hold();
-			together(lock::discard, fixture::acquire);
+			runConcurrently(lock::discard, fixture::acquire);
 			List<String> log = List.copyOf(fixture.node.log);
-			fixture.node.answer("acquire", held);
-			fixture.time.passAndRun(Duration.ofMillis(50));
-			boolean asksAgain = fixture.node.count("acquire") > log.stream().filter("acquire"::equals).count();
-			check(log.lastIndexOf("acquire") > log.lastIndexOf("release") || asksAgain, log);
+			fixture.node.respond("acquire", held);
+			fixture.time.advance(Duration.ofMillis(50));
+			boolean retried = fixture.node.count("acquire") > log.stream().filter("acquire"::equals).count();
+			check(log.lastIndexOf("acquire") > log.lastIndexOf("release") || retried, log);
 		});
 	}
 
 	@Test
-	void closingAndBeginning() {
+	void closeEndsConcurrentlyRegisteredAcquisitionAndLock() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture();
 			ActiveLocks active = new ActiveLocks(Runnable::run, false);
 			Acquisition acquisition = fixture.acquire();
 			DefaultLockHandle lock = fixture.hold();
-			together(active::close, () -> active.began(acquisition), () -> active.began(lock));
-			check(acquisition.advance(), "the acquisition ends");
+			runConcurrently(active::close, () -> active.began(acquisition), () -> active.began(lock));
+			check(acquisition.advance(), "The acquisition did not complete");
 			check(!lock.isValid(), lock);
 			check(fixture.listener.lost.get() == 1, fixture.listener);
 		});
 	}
 
 	@Test
-	void idleIsSeen() {
+	void whenIdleCompletesWhenLastAcquisitionEndsConcurrently() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture();
 			ActiveLocks active = new ActiveLocks(Runnable::run, false);
 			Acquisition acquisition = fixture.acquire();
 			active.began(acquisition);
 			List<CompletableFuture<Void>> idle = new ArrayList<>();
-			together(() -> idle.add(active.whenIdle()), () -> active.ended(acquisition));
-			check(idle.get(0).isDone(), "whoever waits for the end of everything hears of it");
+			runConcurrently(() -> idle.add(active.whenIdle()), () -> active.ended(acquisition));
+			check(idle.get(0).isDone(), "whenIdle() did not complete");
 		});
 	}
 
 	@Test
-	void eventsKeepTheirOrder() {
+	void eventsFromOneThreadStayInOrder() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
-			List<String> heard = new ArrayList<>();
+			List<String> received = new ArrayList<>();
 			EventDispatcher events = new EventDispatcher("redlock",
-					List.of((event) -> heard.add(((NodeUpEvent) event).node())), Runnable::run, List.of());
-			together(() -> {
+					List.of((event) -> received.add(((NodeUpEvent) event).node())), Runnable::run, List.of());
+			runConcurrently(() -> {
 				events.fire(NodeUpEvent.class, (set) -> new NodeUpEvent(set, "1"));
 				events.fire(NodeUpEvent.class, (set) -> new NodeUpEvent(set, "2"));
 			}, () -> events.fire(NodeUpEvent.class, (set) -> new NodeUpEvent(set, "3")));
-			check(heard.size() == 3 && heard.indexOf("1") < heard.indexOf("2"), heard);
+			check(received.size() == 3 && received.indexOf("1") < received.indexOf("2"), received);
 		});
 	}
 
 	@Test
-	void tokensAreUnique() {
+	void concurrentlyGeneratedTokensAreUnique() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
-			FencingTokenGenerator tokens = new FencingTokenGenerator(new Time()::wallClockMicros);
+			FencingTokenGenerator tokens = new FencingTokenGenerator(new ManualTime()::wallClockMicros);
 			long[] token = new long[2];
-			together(() -> token[0] = tokens.next(), () -> token[1] = tokens.next(), () -> tokens.learn(1000));
+			runConcurrently(() -> token[0] = tokens.next(), () -> token[1] = tokens.next(), () -> tokens.learn(1000));
 			check(token[0] != token[1] && tokens.next() > 1000, List.of(token[0], token[1]));
 		});
 	}
 
 	@Test
-	void answerAndTimeout() {
+	void responseRacingWithTimeoutProducesOneVote() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture();
 			AtomicInteger votes = new AtomicInteger();
 			fixture.send(LockCommand.ACQUIRE, (vote) -> votes.incrementAndGet());
-			together(() -> fixture.node.answer("acquire", GRANTED),
-					() -> fixture.time.passAndRun(Fixture.TIMEOUT.plusMillis(1)));
+			runConcurrently(() -> fixture.node.respond("acquire", GRANTED),
+					() -> fixture.time.advance(Fixture.TIMEOUT.plusMillis(1)));
 			check(votes.get() == 1, votes);
 		});
 	}
 
-	/** However the node comes back, it is told of the release. */
 	@Test
-	void releaseThatFailsWhileTheNodeComesBack() {
+	void releaseRacingWithNodeRecoveryReachesNode() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture();
 			fixture.send(LockCommand.ACQUIRE, (vote) -> {
 			});
-			fixture.node.answer("acquire", LOST);
-			fixture.time.passAndRun(Duration.ofMillis(1));
-			together(() -> fixture.node.answer("probe", GRANTED), () -> fixture.send(LockCommand.RELEASE, (vote) -> {
-			}));
+			fixture.node.respond("acquire", UNREACHABLE_VOTE);
+			fixture.time.advance(Duration.ofMillis(1));
+			runConcurrently(() -> fixture.node.respond("probe", GRANTED),
+					() -> fixture.send(LockCommand.RELEASE, (vote) -> {
+					}));
 			for (int i = 0; i < 5; i++) {
-				fixture.time.passAndRun(Duration.ofSeconds(1));
-				fixture.node.answerAll(GRANTED);
+				fixture.time.advance(Duration.ofSeconds(1));
+				fixture.node.respondToAll(GRANTED);
 			}
 			check(fixture.node.count("release") > 0, fixture.node.log);
 		});
 	}
 
 	@Test
-	void requestsAreWatchedWhoeverSendsThem() {
+	void concurrentlySentRequestsAllTimeOut() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture();
 			AtomicInteger votes = new AtomicInteger();
-			together(() -> fixture.send(LockCommand.ACQUIRE, (vote) -> votes.incrementAndGet()),
-					() -> fixture.time.passAndRun(Fixture.TIMEOUT.plusMillis(1)),
+			runConcurrently(() -> fixture.send(LockCommand.ACQUIRE, (vote) -> votes.incrementAndGet()),
+					() -> fixture.time.advance(Fixture.TIMEOUT.plusMillis(1)),
 					() -> fixture.send(LockCommand.EXTEND, (vote) -> votes.incrementAndGet()));
-			fixture.time.passAndRun(Fixture.TIMEOUT.plusMillis(1));
-			fixture.time.passAndRun(Fixture.TIMEOUT.plusMillis(1));
+			fixture.time.advance(Fixture.TIMEOUT.plusMillis(1));
+			fixture.time.advance(Fixture.TIMEOUT.plusMillis(1));
 			check(votes.get() == 2, votes);
 		});
 	}
 
-	/**
-	 * Nodes that answer when told, and a clock that moves when told.
-	 */
+	/** A client whose node responses and clock are controlled by the test. */
 	private static final class Fixture {
 
 		private static final Duration TIMEOUT = LockFixtures.TIMEOUT;
 
-		private final Time time = new Time();
+		private final ManualTime time = new ManualTime();
 
-		private final Counting listener = new Counting();
+		private final CountingListener listener = new CountingListener();
 
-		private final List<Wire> nodes = new ArrayList<>();
+		private final List<ManualNode> nodes = new ArrayList<>();
 
-		private final Wire node;
+		private final ManualNode node;
 
 		private final LockContext client;
 
@@ -299,7 +299,7 @@ class RaceChecks {
 
 		private Fixture(int size) {
 			for (int i = 0; i < size; i++) {
-				this.nodes.add(new Wire());
+				this.nodes.add(new ManualNode());
 			}
 			this.node = this.nodes.get(0);
 			this.client = LockFixtures.client(this.nodes, this.time, this.listener);
@@ -327,23 +327,23 @@ class RaceChecks {
 			return acquisition;
 		}
 
-		private void checkNothingFollowsTheRelease() {
-			for (Wire wire : this.nodes) {
-				List<String> log = List.copyOf(wire.log);
+		private void checkNoRequestFollowsRelease() {
+			for (ManualNode manualNode : this.nodes) {
+				List<String> log = List.copyOf(manualNode.log);
 				int release = log.indexOf("release");
 				check(release < 0 || log.lastIndexOf("extend") < release && log.lastIndexOf("heal") < release, log);
 			}
 		}
 
 		private void checkEndedOnce() {
-			// The timer finds out how a release has ended for which nobody waits.
-			this.time.passAndRun(Duration.ZERO);
+			// If no caller waits for a release, the timer processes its result.
+			this.time.advance(Duration.ZERO);
 			check(this.listener.lost.get() + this.listener.released.get() == 1, this.listener);
 		}
 
 	}
 
-	private static final class Counting implements RedlockListener {
+	private static final class CountingListener implements RedlockListener {
 
 		private final AtomicInteger lost = new AtomicInteger();
 
@@ -367,27 +367,27 @@ class RaceChecks {
 
 	}
 
-	private static final class Wire implements LockNode {
+	private static final class ManualNode implements LockNode {
 
 		private final Queue<String> log = new ConcurrentLinkedQueue<>();
 
-		private final Queue<Open> open = new ConcurrentLinkedQueue<>();
+		private final Queue<PendingRequest> pending = new ConcurrentLinkedQueue<>();
 
 		private long count(String command) {
 			return this.log.stream().filter(command::equals).count();
 		}
 
-		private void answer(String command, Vote vote) {
-			for (Open one : this.open) {
-				if (one.command.equals(command) && this.open.remove(one)) {
-					one.callback.accept(vote);
+		private void respond(String command, Vote vote) {
+			for (PendingRequest request : this.pending) {
+				if (request.command.equals(command) && this.pending.remove(request)) {
+					request.callback.accept(vote);
 				}
 			}
 		}
 
-		private void answerAll(Vote vote) {
-			for (Open one = this.open.poll(); one != null; one = this.open.poll()) {
-				one.callback.accept(vote);
+		private void respondToAll(Vote vote) {
+			for (PendingRequest request = this.pending.poll(); request != null; request = this.pending.poll()) {
+				request.callback.accept(vote);
 			}
 		}
 
@@ -404,19 +404,19 @@ class RaceChecks {
 				default -> command.name().toLowerCase(Locale.ROOT);
 			};
 			this.log.add(name);
-			this.open.add(new Open(name, callback));
+			this.pending.add(new PendingRequest(name, callback));
 		}
 
 		@Override
 		public void close() {
 		}
 
-		private record Open(String command, Consumer<Vote> callback) {
+		private record PendingRequest(String command, Consumer<Vote> callback) {
 		}
 
 	}
 
-	private static final class Time implements TimeSource {
+	private static final class ManualTime implements TimeSource {
 
 		private final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
 
@@ -444,8 +444,8 @@ class RaceChecks {
 			return () -> this.tasks.remove(task);
 		}
 
-		/** Let time pass, and run what is due by then. */
-		private void passAndRun(Duration duration) {
+		/** Advance the clock and run the tasks that are due. */
+		private void advance(Duration duration) {
 			this.now += duration.toNanos();
 			for (Task task : this.tasks) {
 				if (task.at - this.now <= 0 && this.tasks.remove(task)) {
@@ -456,7 +456,7 @@ class RaceChecks {
 
 		@Override
 		public void await(Operation operation) {
-			throw new UnsupportedOperationException("nobody waits here");
+			throw new UnsupportedOperationException("Blocking is not supported in race checks");
 		}
 
 		private record Task(long at, Runnable action) {

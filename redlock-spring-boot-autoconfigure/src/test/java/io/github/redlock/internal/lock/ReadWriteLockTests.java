@@ -21,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+/** Tests for {@link Redlock#getReadWriteLock(String)}. */
 class ReadWriteLockTests {
 
 	private static final LockOptions READ = LockOptions.builder().mode(LockMode.READ).build();
@@ -38,7 +39,7 @@ class ReadWriteLockTests {
 	private final Lock write = this.redlock.getReadWriteLock("a").writeLock();
 
 	@AfterEach
-	void threadHoldsNoLock() {
+	void assertThreadHoldsNoLock() {
 		assertThat(CurrentLock.find()).isEmpty();
 	}
 

@@ -17,9 +17,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * A client without Spring: what was set is in force, and what it tells of itself.
- */
+/** Tests for {@link RedlockAssembler} and the status of the client that it builds. */
 class RedlockAssemblerTests {
 
 	private static final Duration TTL = Duration.ofSeconds(7);
@@ -30,7 +28,7 @@ class RedlockAssemblerTests {
 
 	private final AtomicInteger values = new AtomicInteger();
 
-	private final AtomicInteger blocks = new AtomicInteger();
+	private final AtomicInteger interceptedCalls = new AtomicInteger();
 
 	private final DefaultRedlock redlock = new RedlockAssembler().nodes(List.of(this.node))
 		.name("orders")
@@ -41,13 +39,13 @@ class RedlockAssemblerTests {
 		.fencing(false)
 		.releaseHeldOnClose(true)
 		.values(() -> "value" + this.values.incrementAndGet())
-		.interceptor(new Counting())
+		.interceptor(new CountingInterceptor())
 		.time(this.time)
 		.random(() -> 0)
 		.build();
 
 	@Test
-	void everythingThatWasSetIsInForce() {
+	void appliesConfiguredSettings() {
 		assertThat(this.redlock.defaultOptions().ttl().orElseThrow()).isEqualTo(TTL);
 		assertThat(this.redlock.defaultOptions().retryCount()).hasValue(0);
 		LockHandle lock = this.redlock.acquire("a");
@@ -55,21 +53,21 @@ class RedlockAssemblerTests {
 		assertThat(this.node.fencingCounterOf("a")).isZero();
 		this.redlock.close();
 		this.time.advance(Duration.ofMillis(1));
-		assertThat(this.node.valueOf("a")).as("released with the client").isNull();
+		assertThat(this.node.valueOf("a")).as("key after the client is closed").isNull();
 	}
 
 	@Test
-	void blocksPassThroughTheInterceptor() {
+	void scopedCallsPassThroughInterceptor() {
 		assertThat(this.redlock.<String, RuntimeException>using("a", TTL, (lock) -> "done")).isEqualTo("done");
 		CompletableFuture<String> later = this.redlock.usingAsync(List.of("a"), LockOptions.defaults().withTtl(TTL),
 				(lock) -> CompletableFuture.completedFuture("later"));
 		this.time.advance(Duration.ofMillis(1));
 		assertThat(later).isCompletedWithValue("later");
-		assertThat(this.blocks).hasValue(2);
+		assertThat(this.interceptedCalls).hasValue(2);
 	}
 
 	@Test
-	void statusTellsOfNodesLocksAndCallers() {
+	void statusReportsNodesLocksAndWaiters() {
 		LockHandle lock = this.redlock.acquire("a");
 		CompletableFuture<LockHandle> waiting = this.redlock.acquireAsync(List.of("a"),
 				LockOptions.builder().ttl(TTL).waitTime(Duration.ofSeconds(5)).build());
@@ -95,7 +93,7 @@ class RedlockAssemblerTests {
 	}
 
 	@Test
-	void probeTellsWhenAllHaveAnswered() {
+	void probeCompletesWhenAllNodesHaveResponded() {
 		this.node.latency(Duration.ofMillis(5), Duration.ofMillis(5));
 		CompletableFuture<RedlockStatus> probed = this.redlock.probe();
 		this.time.advance(Duration.ofMillis(9));
@@ -105,19 +103,19 @@ class RedlockAssemblerTests {
 		assertThat(probed.join().nodes().get(0).roundTrip()).hasValue(Duration.ofMillis(10));
 	}
 
-	private final class Counting implements UsingInterceptor {
+	private final class CountingInterceptor implements UsingInterceptor {
 
 		@Override
 		public <T, X extends Throwable> T using(LockOptions options, LockCallback<T, X> callback, Block<T, X> block)
 				throws X {
-			RedlockAssemblerTests.this.blocks.incrementAndGet();
+			RedlockAssemblerTests.this.interceptedCalls.incrementAndGet();
 			return block.run(callback);
 		}
 
 		@Override
 		public <T> CompletableFuture<T> usingAsync(LockOptions options, AsyncLockCallback<T> callback,
 				AsyncBlock<T> block) {
-			RedlockAssemblerTests.this.blocks.incrementAndGet();
+			RedlockAssemblerTests.this.interceptedCalls.incrementAndGet();
 			return block.start(callback);
 		}
 

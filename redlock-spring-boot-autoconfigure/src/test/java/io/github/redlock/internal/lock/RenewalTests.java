@@ -10,18 +10,14 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * When a lock is extended, and what watches it.
- */
+/** Tests for {@link Renewal}. */
 class RenewalTests {
 
 	private static final Duration TTL = Duration.ofSeconds(9);
 
-	/**
-	 * The process stands still between the votes and their evaluation.
-	 */
+	/** The process pauses after the votes arrive but before they are counted. */
 	@Test
-	void extensionThatIsDecidedAfterTheDeadlineRevivesNothing() {
+	void votesCountedAfterDeadlineDoNotReviveLock() {
 		FakeCluster cluster = new FakeCluster(3);
 		LockHandle lock = cluster.client().acquire("a", TTL);
 		cluster.nodes().forEach(FakeLockNode::bufferReplies);

@@ -27,18 +27,18 @@ class SharedFenceTests {
 
 	@Tag("long")
 	@Test
-	void fewTokensAreRefusedWhereNamesAreSpread() {
-		assertThat(shareOfRefused(10_000, SLOTS, 10)).isLessThan(0.001);
-		assertThat(shareOfRefused(100_000, SLOTS, 4)).isLessThan(0.005);
+	void fewTokensAreRejectedWhenResourcesAreSpreadAcrossSlots() {
+		assertThat(rejectionRate(10_000, SLOTS, 10)).isLessThan(0.001);
+		assertThat(rejectionRate(100_000, SLOTS, 4)).isLessThan(0.005);
 	}
 
-	/** Where all names have the same hash tag, learning takes longer. */
+	/** Clients take longer to adapt to clock skew if all resources share a hash tag. */
 	@Test
-	void skewIsLearntOnASingleSlot() {
-		assertThat(shareOfRefused(100, 1, 200)).isLessThan(0.15);
+	void rejectionRateStaysBoundedWhenResourcesShareOneSlot() {
+		assertThat(rejectionRate(100, 1, 200)).isLessThan(0.15);
 	}
 
-	private static double shareOfRefused(int perSecond, int slots, int seconds) {
+	private static double rejectionRate(int perSecond, int slots, int seconds) {
 		Random random = new Random(1);
 		long[] clock = { 1_700_000_000_000_000L };
 		List<FencingTokenGenerator> clients = new ArrayList<>();
@@ -46,30 +46,31 @@ class SharedFenceTests {
 			long skew = random.nextInt(SKEW_MICROS);
 			clients.add(new FencingTokenGenerator(() -> clock[0] + skew));
 		}
-		long[] fences = new long[slots];
-		Queue<Request> onTheWay = new PriorityQueue<>(Comparator.comparingLong(Request::arrival));
-		int refused = 0;
+		long[] counters = new long[slots];
+		Queue<Request> inFlight = new PriorityQueue<>(Comparator.comparingLong(Request::arrival));
+		int rejected = 0;
 		int total = seconds * perSecond;
 		for (int i = 0; i < total; i++) {
 			long now = i * 1_000_000L / perSecond;
 			clock[0] = 1_700_000_000_000_000L + now;
-			while (!onTheWay.isEmpty() && onTheWay.element().arrival <= now) {
-				Request request = onTheWay.remove();
-				if (fences[request.slot] >= request.token) {
-					request.client.learn(fences[request.slot]);
-					// The first half is the time in which clients learn.
-					refused += (i > total / 2) ? 1 : 0;
+			while (!inFlight.isEmpty() && inFlight.element().arrival <= now) {
+				Request request = inFlight.remove();
+				if (counters[request.slot] >= request.token) {
+					request.client.learn(counters[request.slot]);
+					// Ignore the first half of the run, during which clients adapt to the
+					// skew.
+					rejected += (i > total / 2) ? 1 : 0;
 				}
 				else {
-					fences[request.slot] = request.token;
+					counters[request.slot] = request.token;
 				}
 			}
 			FencingTokenGenerator client = clients.get(random.nextInt(CLIENTS));
-			onTheWay.add(new Request(client, client.next(), random.nextInt(slots), now + 100 + random.nextInt(900)));
+			inFlight.add(new Request(client, client.next(), random.nextInt(slots), now + 100 + random.nextInt(900)));
 		}
-		double share = 2.0 * refused / total;
-		logger.warn("{} locks a second on {} slots: {} % refused", perSecond, slots, 100 * share);
-		return share;
+		double rate = 2.0 * rejected / total;
+		logger.warn("{} locks/s on {} slots: {}% of tokens rejected", perSecond, slots, 100 * rate);
+		return rate;
 	}
 
 	private record Request(FencingTokenGenerator client, long token, int slot, long arrival) {

@@ -20,12 +20,12 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/** Several hold a lock at the same time. */
+/** Tests for read locks and semaphore permits. */
 class SharedLockTests {
 
 	private static final Duration TTL = Duration.ofSeconds(10);
 
-	private static final LockOptions ALONE = LockOptions.defaults();
+	private static final LockOptions EXCLUSIVE = LockOptions.defaults();
 
 	private static final LockOptions SHARED = permits(LockRequest.SHARED);
 
@@ -37,11 +37,11 @@ class SharedLockTests {
 		return Permits.set(LockOptions.builder(), permits).build();
 	}
 
-	private static LockOptions patient(LockOptions options) {
+	private static LockOptions waiting(LockOptions options) {
 		return options.toBuilder().waitTime(Duration.ofMinutes(1)).autoExtend(true).build();
 	}
 
-	private Optional<LockHandle> take(Redlock redlock, LockOptions options) {
+	private Optional<LockHandle> tryAcquire(Redlock redlock, LockOptions options) {
 		return redlock.tryAcquire(List.of("a"), options.withTtl(TTL));
 	}
 
@@ -50,19 +50,19 @@ class SharedLockTests {
 	}
 
 	@Test
-	void permitsAreHeldTogetherAndNoMoreThanThereAre() {
+	void limitsConcurrentHoldersToNumberOfPermits() {
 		for (int permits = 2; permits < 10; permits++) {
 			LockOptions options = permits(permits);
 			List<LockHandle> holders = new ArrayList<>();
 			for (int i = 0; i < permits; i++) {
-				holders.add(take(this.cluster.client(), options).orElseThrow());
+				holders.add(tryAcquire(this.cluster.client(), options).orElseThrow());
 			}
-			assertThat(take(this.cluster.client(), options)).isEmpty();
-			assertThat(take(this.cluster.client(), permits(permits + 1))).as("who allows for more")
+			assertThat(tryAcquire(this.cluster.client(), options)).isEmpty();
+			assertThat(tryAcquire(this.cluster.client(), permits(permits + 1))).as("caller with a higher permit limit")
 				.hasValueSatisfying(LockHandle::release);
 			assertThat(holders.get(1).release()).isTrue();
-			holders.set(1, take(this.cluster.client(), options).orElseThrow());
-			assertThat(take(this.cluster.client(), ALONE)).isEmpty();
+			holders.set(1, tryAcquire(this.cluster.client(), options).orElseThrow());
+			assertThat(tryAcquire(this.cluster.client(), EXCLUSIVE)).isEmpty();
 			holders.forEach((lock) -> assertThat(lock.release()).isTrue());
 			this.cluster.time().advance(ms(200));
 		}
@@ -70,31 +70,31 @@ class SharedLockTests {
 	}
 
 	@Test
-	void whoSharesAndWhoWantsItAloneExcludeEachOther() {
+	void readersAndWritersExcludeEachOther() {
 		Redlock one = this.cluster.client();
 		Redlock two = this.cluster.client();
-		LockHandle reader = take(one, SHARED).orElseThrow();
-		LockHandle another = take(two, SHARED).orElseThrow();
-		assertThat(take(one, ALONE)).isEmpty();
+		LockHandle reader = tryAcquire(one, SHARED).orElseThrow();
+		LockHandle another = tryAcquire(two, SHARED).orElseThrow();
+		assertThat(tryAcquire(one, EXCLUSIVE)).isEmpty();
 		reader.release();
 		another.release();
-		LockHandle writer = take(one, ALONE).orElseThrow();
-		assertThat(take(one, SHARED)).isEmpty();
-		assertThat(take(two, SHARED)).isEmpty();
+		LockHandle writer = tryAcquire(one, EXCLUSIVE).orElseThrow();
+		assertThat(tryAcquire(one, SHARED)).isEmpty();
+		assertThat(tryAcquire(two, SHARED)).isEmpty();
 		writer.release();
-		assertThat(take(two, SHARED)).isPresent();
+		assertThat(tryAcquire(two, SHARED)).isPresent();
 	}
 
 	@Test
-	void lockThatIsSharedHasNoToken() {
-		LockHandle lock = take(this.cluster.client(), permits(5)).orElseThrow();
+	void permitHasNoFencingToken() {
+		LockHandle lock = tryAcquire(this.cluster.client(), permits(5)).orElseThrow();
 		assertThat(lock.permits()).isEqualTo(5);
 		assertThatIllegalStateException().isThrownBy(lock::fencingToken).withMessageContaining("at the same time");
 		assertThat(this.cluster.node(0).fencingCounterOf("a")).isZero();
 	}
 
 	@Test
-	void permitsGoWithOneResource() {
+	void rejectsPermitsForMultipleResourcesAndZeroPermits() {
 		Redlock redlock = this.cluster.client();
 		assertThatIllegalArgumentException()
 			.isThrownBy(() -> redlock.acquire(List.of("a", "b"), permits(5).withTtl(TTL)))
@@ -104,23 +104,23 @@ class SharedLockTests {
 	}
 
 	@Test
-	void permitIsExtendedAndFreeAgainWhenItsHolderIsGone() {
-		LockHandle lock = this.cluster.client().acquire("a", patient(permits(2)).withTtl(TTL));
+	void renewedPermitStaysHeldWhileUnrenewedPermitExpires() {
+		LockHandle lock = this.cluster.client().acquire("a", waiting(permits(2)).withTtl(TTL));
 		LockHandle dying = this.cluster.client().acquire("a", permits(2).withTtl(TTL));
 		this.cluster.time().advance(Duration.ofSeconds(9));
-		assertThat(take(this.cluster.client(), permits(2))).isEmpty();
+		assertThat(tryAcquire(this.cluster.client(), permits(2))).isEmpty();
 		this.cluster.time().advance(Duration.ofSeconds(2));
 		assertThat(dying.isValid()).isFalse();
 		assertThat(lock.isValid()).isTrue();
-		assertThat(take(this.cluster.client(), permits(2))).isPresent();
+		assertThat(tryAcquire(this.cluster.client(), permits(2))).isPresent();
 		this.cluster.nodes().forEach((node) -> node.delete("a"));
 		this.cluster.time().advance(Duration.ofSeconds(5));
 		assertThat(lock.lost().toCompletableFuture()).isCompleted();
 	}
 
-	/** Hold it for a while, as soon as there is a place. */
+	/** Wait for the lock, then hold it for the given time. */
 	private CompletableFuture<LockHandle> hold(DefaultRedlock redlock, LockOptions options, Duration time) {
-		CompletableFuture<LockHandle> lock = redlock.acquireAsync(List.of("a"), patient(options).withTtl(TTL));
+		CompletableFuture<LockHandle> lock = redlock.acquireAsync(List.of("a"), waiting(options).withTtl(TTL));
 		lock.thenAccept((handle) -> {
 			this.held.add(handle);
 			this.cluster.time().schedule(time.toNanos(), handle::releaseAsync);
@@ -133,23 +133,23 @@ class SharedLockTests {
 	}
 
 	@Test
-	void waitersGetThePermitsThatBecomeFree() {
+	void waitersAcquirePermitsAsTheyAreReleased() {
 		this.cluster.nodes().forEach((node) -> node.latency(ms(1), ms(1)));
 		List<DefaultRedlock> clients = List.of(this.cluster.client(), this.cluster.client());
 		for (int i = 0; i < 30; i++) {
 			hold(clients.get(i % 2), permits(3), ms(100));
 		}
-		long most = 0;
+		long maxHeld = 0;
 		while (this.held.size() < 30) {
 			this.cluster.time().advance(ms(1));
-			most = Math.max(most, countHeld());
+			maxHeld = Math.max(maxHeld, countHeld());
 		}
-		assertThat(most).isEqualTo(3);
-		assertThat(this.cluster.time().elapsed()).as("10 times 100 ms, one after the other").isLessThan(ms(2000));
+		assertThat(maxHeld).isEqualTo(3);
+		assertThat(this.cluster.time().elapsed()).as("time for ten consecutive rounds of 100ms").isLessThan(ms(2000));
 	}
 
 	@Test
-	void thoseWhoWaitToShareGetItTogether() {
+	void waitingReadersAcquireTogetherAfterWriterReleases() {
 		DefaultRedlock redlock = this.cluster.client();
 		LockHandle writer = redlock.acquire("a", TTL);
 		for (int i = 0; i < 20; i++) {
@@ -162,9 +162,9 @@ class SharedLockTests {
 		assertThat(countHeld()).isEqualTo(20);
 	}
 
-	/** There is always somebody who reads. */
+	/** The read locks overlap, so the resource is never free. */
 	@Test
-	void whoWantsItAloneGetsItsTurn() {
+	void writerIsNotStarvedByContinuousReaders() {
 		List<DefaultRedlock> readers = List.of(this.cluster.client(), this.cluster.client());
 		for (int i = 0; i < 200; i++) {
 			DefaultRedlock redlock = readers.get(i % 2);
@@ -173,22 +173,22 @@ class SharedLockTests {
 		this.cluster.time().advance(Duration.ofSeconds(2));
 		Duration begin = this.cluster.time().elapsed();
 		assertThat(countHeld()).isGreaterThan(4);
-		CompletableFuture<LockHandle> writer = hold(this.cluster.client(), ALONE, ms(100));
+		CompletableFuture<LockHandle> writer = hold(this.cluster.client(), EXCLUSIVE, ms(100));
 		while (!writer.isDone()) {
 			this.cluster.time().advance(ms(1));
 		}
 		assertThat(this.cluster.time().elapsed().minus(begin)).isLessThan(ms(900));
 		assertThat(countHeld()).isEqualTo(1);
 		this.cluster.time().advance(Duration.ofSeconds(1));
-		assertThat(countHeld()).as("others read again").isGreaterThan(4);
+		assertThat(countHeld()).as("readers after the writer has released").isGreaterThan(4);
 	}
 
 	@Test
-	void outageIsNoLackOfPermits() {
+	void outageIsNotReportedAsExhaustedPermits() {
 		Redlock redlock = this.cluster.client();
 		this.cluster.node(0).refuse(true);
 		this.cluster.node(1).refuse(true);
-		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> take(redlock, permits(3)))
+		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> tryAcquire(redlock, permits(3)))
 			.withMessageContaining("no quorum");
 	}
 

@@ -18,9 +18,7 @@ import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * The warning of a ttl that leaves hardly any room for a slow node.
- */
+/** Tests the warning for a TTL that is short compared with the command timeout. */
 class ShortTtlWarningTests {
 
 	private final FakeCluster cluster = new FakeCluster(3);
@@ -30,7 +28,7 @@ class ShortTtlWarningTests {
 	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
 	@BeforeEach
-	void listen() {
+	void captureLog() {
 		this.logger.setLevel(Level.WARN);
 		this.logger.setAdditive(false);
 		this.logger.addAppender(this.log);
@@ -38,42 +36,42 @@ class ShortTtlWarningTests {
 	}
 
 	@AfterEach
-	void restore() {
+	void restoreLogger() {
 		this.logger.detachAppender(this.log);
 		this.logger.setAdditive(true);
 		this.logger.setLevel(null);
 	}
 
-	private List<Object> warned() {
+	private List<Object> loggedTtls() {
 		return this.log.list.stream().map((event) -> event.getArgumentArray()[0]).toList();
 	}
 
 	@Test
-	void everyShortTtlIsWarnedOfOnce() {
+	void warnsOncePerShortTtl() {
 		DefaultRedlock redlock = this.cluster.client();
 		((OptionsValidator) redlock)
 			.validate(LockOptions.defaults().withTtl(FakeCluster.COMMAND_TIMEOUT.multipliedBy(3)));
-		assertThat(warned()).isEmpty();
+		assertThat(loggedTtls()).isEmpty();
 		for (int i = 0; i < 2; i++) {
 			((OptionsValidator) redlock).validate(LockOptions.defaults().withTtl(Duration.ofMillis(599)));
 			redlock.acquire("a", Duration.ofMillis(598)).release();
 		}
-		assertThat(warned()).containsExactly(Duration.ofMillis(599), Duration.ofMillis(598));
+		assertThat(loggedTtls()).containsExactly(Duration.ofMillis(599), Duration.ofMillis(598));
 	}
 
 	@Test
-	void warningsComeToAnEnd() {
+	void limitsNumberOfWarnings() {
 		DefaultRedlock redlock = this.cluster.client();
 		for (int millis = 100; millis < 200; millis++) {
 			((OptionsValidator) redlock).validate(LockOptions.defaults().withTtl(Duration.ofMillis(millis)));
 		}
-		assertThat(warned()).hasSize(20);
+		assertThat(loggedTtls()).hasSize(20);
 	}
 
 	@Test
-	void defaultTtlIsWarnedOfAtTheStart() {
+	void warnsAboutShortDefaultTtlAtStartup() {
 		this.cluster.client((builder) -> builder.defaultTtl(Duration.ofMillis(597)));
-		assertThat(warned()).containsExactly(Duration.ofMillis(597));
+		assertThat(loggedTtls()).containsExactly(Duration.ofMillis(597));
 	}
 
 }

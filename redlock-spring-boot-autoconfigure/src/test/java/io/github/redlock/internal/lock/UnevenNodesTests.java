@@ -23,7 +23,7 @@ class UnevenNodesTests {
 
 	@ParameterizedTest
 	@CsvSource({ "1,2", "1,100", "3,2" })
-	void raceWinnerHealsEarlyAndSurvivesNodeFailure(int permits, int loserMillis) {
+	void lockWonOnBareQuorumIsHealedEarlyAndSurvivesNodeFailure(int permits, int loserMillis) {
 		this.cluster.node(2)
 			.hold("a", "loser", Duration.ofMillis(loserMillis))
 			.latency(Duration.ZERO, Duration.ofMillis(1));
@@ -47,7 +47,7 @@ class UnevenNodesTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 1, 60 })
-	void distantClientAcquiresFreeResourceWhileCounterIsBusy(int millis) {
+	void highLatencyClientAcquiresWhileFencingCounterKeepsRising(int millis) {
 		this.cluster.nodes().forEach((node) -> node.latency(Duration.ofMillis(millis), Duration.ofMillis(millis)));
 		raiseCounterContinuously();
 		for (int i = 0; i < 20; i++) {

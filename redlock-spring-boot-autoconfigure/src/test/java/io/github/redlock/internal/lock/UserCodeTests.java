@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What threads of the lock inherit from the caller that happens to start them, and what
- * the code of a user finds there.
+ * Tests the context class loader and the inheritable thread-local values that application
+ * callbacks see.
  */
 class UserCodeTests {
 
@@ -35,19 +35,19 @@ class UserCodeTests {
 
 	private final InMemoryNodes nodes = new InMemoryNodes(this.time::nanoTime);
 
-	private final Map<String, ClassLoader> seen = new ConcurrentHashMap<>();
+	private final Map<String, ClassLoader> loaders = new ConcurrentHashMap<>();
 
-	private ClassLoader before;
+	private ClassLoader originalLoader;
 
 	private DefaultRedlock redlock;
 
 	@BeforeEach
 	void build() {
-		this.before = Thread.currentThread().getContextClassLoader();
+		this.originalLoader = Thread.currentThread().getContextClassLoader();
 		this.redlock = withLoader("owner",
 				() -> new RedlockAssembler().nodes(this.nodes.newNodes()).listener((event) -> {
 					if (event instanceof LockAcquiredEvent) {
-						see("listener");
+						recordLoader("listener");
 					}
 				}).build());
 		this.nodes.register(this.redlock);
@@ -57,18 +57,18 @@ class UserCodeTests {
 	void close() {
 		this.redlock.close();
 		this.time.close();
-		assertThat(Thread.currentThread().getContextClassLoader()).isSameAs(this.before);
+		assertThat(Thread.currentThread().getContextClassLoader()).isSameAs(this.originalLoader);
 	}
 
-	private void see(String what) {
-		this.seen.put(what, Thread.currentThread().getContextClassLoader());
+	private void recordLoader(String callback) {
+		this.loaders.put(callback, Thread.currentThread().getContextClassLoader());
 	}
 
-	private static final class Named extends URLClassLoader {
+	private static final class NamedClassLoader extends URLClassLoader {
 
 		private final String loaderName;
 
-		private Named(String name) {
+		private NamedClassLoader(String name) {
 			super(new URL[0]);
 			this.loaderName = name;
 		}
@@ -81,12 +81,12 @@ class UserCodeTests {
 	}
 
 	private <T> T withLoader(String name, Supplier<T> action) {
-		Thread.currentThread().setContextClassLoader(new Named(name));
+		Thread.currentThread().setContextClassLoader(new NamedClassLoader(name));
 		try {
 			return action.get();
 		}
 		finally {
-			Thread.currentThread().setContextClassLoader(this.before);
+			Thread.currentThread().setContextClassLoader(this.originalLoader);
 		}
 	}
 
@@ -95,35 +95,35 @@ class UserCodeTests {
 	}
 
 	@Test
-	void codeRunsWithTheClassLoaderOfWhoeverAskedForIt() {
+	void callbacksRunWithContextClassLoaderOfCaller() {
 		for (String name : new String[] { "first", "second" }) {
-			this.seen.clear();
+			this.loaders.clear();
 			LockHandle lock = withLoader(name, () -> {
 				CompletableFuture<LockHandle> acquired = this.redlock.acquireAsync(name, TTL);
-				acquired.thenRun(() -> see("dependent"));
-				CompletableFuture<Void> later = acquired.thenRunAsync(() -> see("asynchronous dependent"));
+				acquired.thenRun(() -> recordLoader("dependent"));
+				CompletableFuture<Void> later = acquired.thenRunAsync(() -> recordLoader("asynchronous dependent"));
 				join(later);
 				return join(acquired);
 			});
-			CompletableFuture<Void> lost = lock.lost().thenRun(() -> see("loss")).toCompletableFuture();
+			CompletableFuture<Void> lost = lock.lost().thenRun(() -> recordLoader("loss")).toCompletableFuture();
 			this.nodes.lose(name);
 			join(lost);
 			withLoader(name, () -> join(this.redlock.usingAsync(name, TTL, (held) -> {
-				see("routine");
+				recordLoader("callback");
 				return CompletableFuture.completedFuture(1);
 			}).thenApply((one) -> {
-				see("end of the routine");
+				recordLoader("callback result");
 				return one;
 			})));
-			assertThat(this.seen).containsKeys("asynchronous dependent", "loss", "routine", "end of the routine")
-				.allSatisfy((what, loader) -> assertThat(loader).as(what)
-					.hasToString(what.equals("listener") ? "owner" : name));
+			assertThat(this.loaders).containsKeys("asynchronous dependent", "loss", "callback", "callback result")
+				.allSatisfy((callback, loader) -> assertThat(loader).as(callback)
+					.hasToString(callback.equals("listener") ? "owner" : name));
 		}
 	}
 
-	/** All threads of the pool are started by the first user's calls. */
+	/** The calls of the first user start all threads of the pool. */
 	@Test
-	void threadsKeepNothingOfTheCallerThatStartedThem() {
+	void poolThreadsInheritNoStateFromCallerThatStartedThem() {
 		USER.set("first");
 		try {
 			for (int i = 0; i < 200; i++) {

@@ -29,19 +29,20 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * On which threads code of the user's runs where the executor that is meant for it takes
- * nothing. The thread of the test is the timer, and delivers the answers of nodes.
+ * Tests that application code never runs on the timer thread, even if the callback
+ * executor rejects tasks or runs them inline. The test thread acts as the timer and
+ * delivers the node responses.
  */
 @Timeout(60)
 class UserCodeThreadTests {
 
 	private static final Duration TTL = Duration.ofSeconds(9);
 
-	private static final Duration MOMENT = Duration.ofMillis(1);
+	private static final Duration TICK = Duration.ofMillis(1);
 
 	private final FakeCluster cluster = new FakeCluster(3);
 
-	/** Where code of the user's ran. */
+	/** The threads on which application code ran. */
 	private final BlockingQueue<Thread> ranOn = new LinkedBlockingQueue<>();
 
 	private final List<DefaultRedlock> clients = new ArrayList<>();
@@ -51,8 +52,8 @@ class UserCodeThreadTests {
 		this.clients.forEach(DefaultRedlock::close);
 	}
 
-	/** An executor that takes nothing, in the ways there are. */
-	private record Unwilling(String name, Executor executor) {
+	/** An executor that fails or runs tasks on the calling thread. */
+	private record FaultyExecutor(String name, Executor executor) {
 
 		@Override
 		public String toString() {
@@ -61,8 +62,8 @@ class UserCodeThreadTests {
 
 	}
 
-	/** Something that runs code of the user's, by whatever the test hands out. */
-	private record Use(String name, UserCode code) {
+	/** A scenario that causes application code to run. */
+	private record Scenario(String name, UserCode code) {
 
 		@Override
 		public String toString() {
@@ -78,8 +79,8 @@ class UserCodeThreadTests {
 
 	}
 
-	private static Unwilling throwing(Supply error) {
-		return new Unwilling("throws " + error.get().getClass().getSimpleName(), (task) -> {
+	private static FaultyExecutor throwing(FailureSupplier error) {
+		return new FaultyExecutor("throws " + error.get().getClass().getSimpleName(), (task) -> {
 			Throwable thrown = error.get();
 			if (thrown instanceof Error fatal) {
 				throw fatal;
@@ -89,148 +90,150 @@ class UserCodeThreadTests {
 	}
 
 	@FunctionalInterface
-	private interface Supply {
+	private interface FailureSupplier {
 
 		Throwable get();
 
 	}
 
-	private static List<Unwilling> unwilling() {
+	private static List<FaultyExecutor> faultyExecutors() {
 		return List.of(throwing(() -> new RejectedExecutionException("full")),
 				throwing(() -> new IllegalStateException("not running")),
 				throwing(() -> new OutOfMemoryError("unable to create native thread")),
-				throwing(StackOverflowError::new), new Unwilling("runs it on the calling thread", Runnable::run),
-				new Unwilling("runs it on the calling thread and throws", (task) -> {
+				throwing(StackOverflowError::new),
+				new FaultyExecutor("runs the task on the calling thread", Runnable::run),
+				new FaultyExecutor("runs the task on the calling thread and throws", (task) -> {
 					task.run();
 					throw new RejectedExecutionException("too late");
-				}), new Unwilling("takes it and throws", (task) -> {
-					new Thread(task, "given").start();
+				}), new FaultyExecutor("accepts the task and throws", (task) -> {
+					new Thread(task, "executor").start();
 					throw new StackOverflowError();
 				}));
 	}
 
-	private static List<Use> uses() {
-		List<Use> uses = new ArrayList<>();
-		uses.add(new Use("stage of a loss", (test, redlock) -> {
+	private static List<Scenario> scenarios() {
+		List<Scenario> scenarios = new ArrayList<>();
+		scenarios.add(new Scenario("lost", (test, redlock) -> {
 			redlock.acquire("a", TTL).lost().thenRun(test::userCode);
 			test.advance(TTL);
 		}));
-		uses.add(new Use("end of everything", (test, redlock) -> {
+		scenarios.add(new Scenario("whenIdle", (test, redlock) -> {
 			LockHandle lock = redlock.acquire("a", TTL);
 			redlock.whenIdle().thenRun(test::userCode);
 			lock.releaseAsync();
-			test.advance(MOMENT);
+			test.advance(TICK);
 		}));
-		uses.add(new Use("acquireAsync", (test, redlock) -> {
+		scenarios.add(new Scenario("acquireAsync", (test, redlock) -> {
 			redlock.acquireAsync("a", TTL).thenRun(test::userCode);
-			test.advance(MOMENT);
+			test.advance(TICK);
 		}));
-		uses.add(new Use("acquireAsync that fails", (test, redlock) -> {
-			test.holdEverywhere();
+		scenarios.add(new Scenario("acquireAsync that fails", (test, redlock) -> {
+			test.holdOnAllNodes();
 			redlock.acquireAsync("a", TTL).whenComplete((lock, error) -> test.userCode());
 			test.advance(Duration.ofSeconds(3));
 		}));
-		uses.add(new Use("tryAcquireAsync", (test, redlock) -> {
+		scenarios.add(new Scenario("tryAcquireAsync", (test, redlock) -> {
 			redlock.tryAcquireAsync("a", TTL).thenRun(test::userCode);
-			test.advance(MOMENT);
+			test.advance(TICK);
 		}));
-		uses.add(new Use("dependent stage without an executor", (test, redlock) -> {
+		scenarios.add(new Scenario("dependent stage without an executor", (test, redlock) -> {
 			redlock.acquireAsync("a", TTL).thenRunAsync(test::userCode);
-			test.advance(MOMENT);
+			test.advance(TICK);
 		}));
-		uses.add(new Use("routine of usingAsync", (test, redlock) -> {
+		scenarios.add(new Scenario("callback of usingAsync", (test, redlock) -> {
 			redlock.usingAsync("a", TTL, (lock) -> {
 				test.userCode();
 				return new CompletableFuture<>();
 			});
-			test.advance(MOMENT);
+			test.advance(TICK);
 		}));
-		uses.add(new Use("result of usingAsync", (test, redlock) -> {
-			CompletableFuture<String> routine = new CompletableFuture<>();
-			CompletableFuture<Void> begun = new CompletableFuture<>();
+		scenarios.add(new Scenario("result of usingAsync", (test, redlock) -> {
+			CompletableFuture<String> work = new CompletableFuture<>();
+			CompletableFuture<Void> started = new CompletableFuture<>();
 			redlock.usingAsync("a", TTL, (lock) -> {
-				begun.completeAsync(() -> null);
-				return routine;
+				started.completeAsync(() -> null);
+				return work;
 			}).thenRun(test::userCode);
-			test.advance(MOMENT);
-			begun.join();
-			Awaitility.await().pollInterval(MOMENT).until(() -> routine.getNumberOfDependents() > 0);
-			routine.complete("done");
-			test.advance(MOMENT);
+			test.advance(TICK);
+			started.join();
+			Awaitility.await().pollInterval(TICK).until(() -> work.getNumberOfDependents() > 0);
+			work.complete("done");
+			test.advance(TICK);
 		}));
-		uses.add(new Use("extendAsync", (test, redlock) -> {
+		scenarios.add(new Scenario("extendAsync", (test, redlock) -> {
 			redlock.acquire("a", TTL).extendAsync(TTL).thenRun(test::userCode);
-			test.advance(MOMENT);
+			test.advance(TICK);
 		}));
-		uses.add(new Use("extendAsync of a lock that is lost", (test, redlock) -> {
+		scenarios.add(new Scenario("extendAsync of a lost lock", (test, redlock) -> {
 			CompletableFuture<LockHandle> extension = redlock.acquire("a", TTL).extendAsync(TTL);
 			extension.whenComplete((lock, error) -> test.userCode());
 			test.cluster.nodes().forEach(FakeLockNode::wipe);
 			test.advance(TTL);
 		}));
-		uses.add(new Use("releaseAsync", (test, redlock) -> {
+		scenarios.add(new Scenario("releaseAsync", (test, redlock) -> {
 			redlock.acquire("a", TTL).releaseAsync().thenRun(test::userCode);
-			test.advance(MOMENT);
+			test.advance(TICK);
 		}));
-		return uses;
+		return scenarios;
 	}
 
-	private static List<Use> events() {
-		List<Use> events = new ArrayList<>();
-		events.add(new Use("acquired", (test, redlock) -> redlock.acquire("a", TTL)));
-		events.add(new Use("acquireFailed", (test, redlock) -> {
-			test.holdEverywhere();
+	private static List<Scenario> events() {
+		List<Scenario> events = new ArrayList<>();
+		events.add(new Scenario("acquired", (test, redlock) -> redlock.acquire("a", TTL)));
+		events.add(new Scenario("acquireFailed", (test, redlock) -> {
+			test.holdOnAllNodes();
 			redlock.tryAcquire("a", TTL);
 		}));
-		events.add(new Use("extended", (test, redlock) -> redlock.acquire("a", TTL).extend(TTL)));
-		events.add(new Use("lost", (test, redlock) -> {
+		events.add(new Scenario("extended", (test, redlock) -> redlock.acquire("a", TTL).extend(TTL)));
+		events.add(new Scenario("lost", (test, redlock) -> {
 			redlock.acquire("a", TTL);
 			test.advance(TTL);
 		}));
-		events.add(new Use("released", (test, redlock) -> redlock.acquire("a", TTL).release()));
-		events.add(new Use("releaseFailed", (test, redlock) -> {
+		events.add(new Scenario("released", (test, redlock) -> redlock.acquire("a", TTL).release()));
+		events.add(new Scenario("releaseFailed", (test, redlock) -> {
 			LockHandle lock = redlock.acquire("a", TTL);
 			test.cluster.nodes().forEach((node) -> node.refuse(true));
 			lock.releaseAsync();
-			test.advance(MOMENT);
+			test.advance(TICK);
 		}));
-		events.add(new Use("nodeError", (test, redlock) -> {
+		events.add(new Scenario("nodeError", (test, redlock) -> {
 			test.cluster.node(0).failWith(new IllegalStateException("OOM"));
 			redlock.acquire("a", TTL);
-			test.advance(MOMENT);
+			test.advance(TICK);
 		}));
-		events.add(new Use("nodeDown", (test, redlock) -> {
+		events.add(new Scenario("nodeDown", (test, redlock) -> {
 			test.cluster.node(0).refuse(true);
 			redlock.acquire("a", TTL);
-			test.advance(MOMENT);
+			test.advance(TICK);
 		}));
-		events.add(new Use("nodeUp", (test, redlock) -> {
+		events.add(new Scenario("nodeUp", (test, redlock) -> {
 			test.cluster.node(0).refuse(true);
 			redlock.acquire("a", TTL);
-			test.advance(MOMENT);
+			test.advance(TICK);
 			test.cluster.node(0).refuse(false);
 			test.advance(TTL);
 		}));
 		return events;
 	}
 
-	private static Stream<Arguments> everyUse() {
-		return combine(uses());
+	private static Stream<Arguments> callbackScenarios() {
+		return combine(scenarios());
 	}
 
-	private static Stream<Arguments> everyEvent() {
+	private static Stream<Arguments> eventScenarios() {
 		return combine(events());
 	}
 
-	private static Stream<Arguments> combine(Collection<Use> uses) {
-		return unwilling().stream().flatMap((unwilling) -> uses.stream().map((use) -> Arguments.of(unwilling, use)));
+	private static Stream<Arguments> combine(Collection<Scenario> scenarios) {
+		return faultyExecutors().stream()
+			.flatMap((faulty) -> scenarios.stream().map((scenario) -> Arguments.of(faulty, scenario)));
 	}
 
 	private void userCode() {
 		this.ranOn.add(Thread.currentThread());
 	}
 
-	private void holdEverywhere() {
+	private void holdOnAllNodes() {
 		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
 	}
 
@@ -238,42 +241,43 @@ class UserCodeThreadTests {
 		this.cluster.time().advance(duration);
 	}
 
-	private DefaultRedlock client(Unwilling unwilling, Consumer<RedlockAssembler> customizer) {
+	private DefaultRedlock client(FaultyExecutor faulty, Consumer<RedlockAssembler> customizer) {
 		this.cluster.time().setCallbacks((task) -> new Thread(task, "callback").start());
 		DefaultRedlock redlock = this.cluster.client((builder) -> {
-			builder.callbackExecutor(unwilling.executor());
+			builder.callbackExecutor(faulty.executor());
 			customizer.accept(builder);
 		});
 		this.clients.add(redlock);
 		return redlock;
 	}
 
-	private void checkRanOnce() throws InterruptedException {
+	private void assertRanOnceOnAnotherThread() throws InterruptedException {
 		Thread thread = this.ranOn.poll(20, TimeUnit.SECONDS);
 		assertThat(thread).isNotNull().isNotSameAs(Thread.currentThread());
-		assertThat(thread.getName()).matches("callback|given");
+		assertThat(thread.getName()).matches("callback|executor");
 		assertThat(this.ranOn).isEmpty();
 	}
 
 	@ParameterizedTest(name = "{1}, executor {0}")
-	@MethodSource("everyUse")
-	void userCodeNeverRunsOnTheTimer(Unwilling unwilling, Use use) throws Exception {
-		DefaultRedlock redlock = client(unwilling, (builder) -> {
+	@MethodSource("callbackScenarios")
+	void userCodeNeverRunsOnTheTimer(FaultyExecutor faulty, Scenario scenario) throws Exception {
+		DefaultRedlock redlock = client(faulty, (builder) -> {
 		});
-		use.code().attach(this, redlock);
-		checkRanOnce();
+		scenario.code().attach(this, redlock);
+		assertRanOnceOnAnotherThread();
 	}
 
 	@ParameterizedTest(name = "{1}, executor {0}")
-	@MethodSource("everyEvent")
-	void listenerNeverRunsOnTheTimer(Unwilling unwilling, Use event) throws Exception {
-		DefaultRedlock redlock = client(unwilling, (builder) -> builder.listener(new OneEvent(this, event.name())));
+	@MethodSource("eventScenarios")
+	void listenerNeverRunsOnTheTimer(FaultyExecutor faulty, Scenario event) throws Exception {
+		DefaultRedlock redlock = client(faulty,
+				(builder) -> builder.listener(new SingleEventListener(this, event.name())));
 		event.code().attach(this, redlock);
-		checkRanOnce();
+		assertRanOnceOnAnotherThread();
 	}
 
-	/** Hears one kind of event. */
-	private record OneEvent(UserCodeThreadTests test, String kind) implements RedlockListener {
+	/** A listener that runs application code for one kind of event. */
+	private record SingleEventListener(UserCodeThreadTests test, String kind) implements RedlockListener {
 
 		@Override
 		public void onEvent(RedlockEvent event) {

@@ -48,7 +48,7 @@ class UsingTests {
 	}
 
 	@Test
-	void resultComesOutAndTheLockIsReleased() {
+	void returnsCallbackResultAndReleasesLock() {
 		String result = this.redlock.using("a", TTL, (lock) -> {
 			assertThat(lock.isValid()).isTrue();
 			assertThat(lock.isValid()).isTrue();
@@ -60,7 +60,7 @@ class UsingTests {
 	}
 
 	@Test
-	void lockIsExtendedWhileTheRoutineRuns() {
+	void extendsLockWhileCallbackRuns() {
 		this.redlock.using("a", TTL, (lock) -> {
 			advance(TTL.multipliedBy(10));
 			lock.ensureValid();
@@ -70,7 +70,7 @@ class UsingTests {
 	}
 
 	@Test
-	void lockIsNotExtendedWhereThatIsSwitchedOff() {
+	void doesNotExtendLockWhenAutoExtensionIsDisabled() {
 		LockOptions options = LockOptions.builder().autoExtend(false).build();
 		assertThatExceptionOfType(LockLostException.class)
 			.isThrownBy(() -> this.redlock.using(List.of("a"), options.withTtl(TTL), (lock) -> {
@@ -80,17 +80,17 @@ class UsingTests {
 	}
 
 	@Test
-	void exceptionOfTheRoutineComesOutUnchangedWithTheReleaseErrorSuppressed() {
-		IOException mine = new IOException("mine");
+	void rethrowsCallbackExceptionWithReleaseFailureSuppressed() {
+		IOException failure = new IOException("callback failed");
 		assertThatExceptionOfType(IOException.class).isThrownBy(() -> this.redlock.using("a", TTL, (lock) -> {
 			breakQuorum();
-			throw mine;
-		})).isSameAs(mine);
-		assertThat(mine.getSuppressed()).singleElement().isInstanceOf(LockReleaseException.class);
+			throw failure;
+		})).isSameAs(failure);
+		assertThat(failure.getSuppressed()).singleElement().isInstanceOf(LockReleaseException.class);
 	}
 
 	@Test
-	void resultComesOutEvenIfTheReleaseFails() {
+	void returnsCallbackResultWhenReleaseFails() {
 		String result = this.redlock.using("a", TTL, (lock) -> {
 			breakQuorum();
 			return "done";
@@ -101,7 +101,7 @@ class UsingTests {
 	}
 
 	@Test
-	void lossTurnsANormalReturnIntoAnException() {
+	void throwsWhenLockIsLostDuringCallback() {
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> this.redlock.using("a", TTL, (lock) -> {
 			this.cluster.nodes().forEach(FakeLockNode::wipe);
 			advance(TTL);
@@ -110,9 +110,8 @@ class UsingTests {
 		})).withMessageContaining("[a]");
 	}
 
-	/** Found only when the nodes are asked to delete what is not there any more. */
 	@Test
-	void lossThatNobodyNoticedBeforeTheReleaseIsAnExceptionToo() {
+	void throwsWhenLossIsFirstDetectedByRelease() {
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> this.redlock.using("a", TTL, (lock) -> {
 			advance(Duration.ofMillis(1));
 			this.cluster.nodes().forEach(FakeLockNode::wipe);
@@ -121,17 +120,17 @@ class UsingTests {
 	}
 
 	@Test
-	void lossIsSuppressedIntoTheExceptionOfTheRoutine() {
-		IllegalStateException mine = new IllegalStateException("mine");
+	void rethrowsCallbackExceptionWithLossSuppressed() {
+		IllegalStateException failure = new IllegalStateException("callback failed");
 		assertThatExceptionOfType(IllegalStateException.class).isThrownBy(() -> this.redlock.using("a", TTL, (lock) -> {
 			this.cluster.time().pause(TTL);
-			throw mine;
-		})).isSameAs(mine);
-		assertThat(mine.getSuppressed()).singleElement().isInstanceOf(LockLostException.class);
+			throw failure;
+		})).isSameAs(failure);
+		assertThat(failure.getSuppressed()).singleElement().isInstanceOf(LockLostException.class);
 	}
 
 	@Test
-	void ensureValidDetectsExpiryFromClockAlone() {
+	void ensureValidDetectsExpiryBeforeTimerRuns() {
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> this.redlock.using("a", TTL, (lock) -> {
 			lock.ensureValid();
 			this.cluster.time().pause(TTL);
@@ -147,7 +146,7 @@ class UsingTests {
 	}
 
 	@Test
-	void routineDoesNotRunWithoutTheLock() {
+	void doesNotRunCallbackWhenLockIsNotAcquired() {
 		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
 		assertThatExceptionOfType(LockNotAcquiredException.class)
 			.isThrownBy(() -> this.redlock.using("a", TTL, (lock) -> {
@@ -155,9 +154,8 @@ class UsingTests {
 			}));
 	}
 
-	/** Whatever ends a worker ends its lock. */
 	@Test
-	void workerThatIsInterruptedOrDiesReleases() {
+	void releasesLockWhenCallbackIsInterruptedOrThrowsError() {
 		assertThatExceptionOfType(InterruptedException.class).isThrownBy(() -> this.redlock.using("a", TTL, (lock) -> {
 			Thread.currentThread().interrupt();
 			throw new InterruptedException("a blocking call was interrupted");
@@ -172,7 +170,7 @@ class UsingTests {
 	}
 
 	@Test
-	void routineMayReleaseEarly() {
+	void callbackCanReleaseLockEarly() {
 		this.redlock.using("a", TTL, (lock) -> {
 			assertThat(lock.release()).isTrue();
 			assertThat(lock.lost().toCompletableFuture()).isNotDone();
@@ -183,71 +181,71 @@ class UsingTests {
 	}
 
 	@Test
-	void asynchronousRoutineHoldsTheLockUntilItsStageCompletes() {
-		CompletableFuture<String> routine = new CompletableFuture<>();
-		CompletableFuture<String> result = this.redlock.usingAsync("a", TTL, (lock) -> routine);
+	void usingAsyncHoldsLockUntilStageCompletes() {
+		CompletableFuture<String> work = new CompletableFuture<>();
+		CompletableFuture<String> result = this.redlock.usingAsync("a", TTL, (lock) -> work);
 		advance(TTL.multipliedBy(5));
 		assertThat(this.cluster.holding("a")).isEqualTo(3);
 		assertThat(result).isNotDone();
-		routine.complete("done");
+		work.complete("done");
 		advance(Duration.ofMillis(1));
 		assertThat(result).isCompletedWithValue("done");
 		assertThat(this.cluster.holding("a")).isZero();
 	}
 
 	@Test
-	void asynchronousRoutineThatFailsReleasesToo() {
-		IllegalStateException mine = new IllegalStateException("mine");
+	void usingAsyncReleasesLockWhenCallbackFails() {
+		IllegalStateException failure = new IllegalStateException("callback failed");
 		CompletableFuture<String> failed = this.redlock.usingAsync("a", TTL,
-				(lock) -> CompletableFuture.failedFuture(mine));
+				(lock) -> CompletableFuture.failedFuture(failure));
 		CompletableFuture<String> thrown = this.redlock.usingAsync("b", TTL, (lock) -> {
-			throw mine;
+			throw failure;
 		});
 		advance(Duration.ofMillis(1));
-		assertThatExceptionOfType(ExecutionException.class).isThrownBy(failed::get).havingCause().isSameAs(mine);
-		assertThatExceptionOfType(ExecutionException.class).isThrownBy(thrown::get).havingCause().isSameAs(mine);
+		assertThatExceptionOfType(ExecutionException.class).isThrownBy(failed::get).havingCause().isSameAs(failure);
+		assertThatExceptionOfType(ExecutionException.class).isThrownBy(thrown::get).havingCause().isSameAs(failure);
 		assertThat(this.cluster.holding("a") + this.cluster.holding("b")).isZero();
 	}
 
 	@Test
-	void asynchronousRoutineThatThrowsAnErrorReleasesToo() {
-		AssertionError mine = new AssertionError("mine");
+	void usingAsyncReleasesLockWhenCallbackThrowsError() {
+		AssertionError failure = new AssertionError("callback failed");
 		CompletableFuture<String> thrown = this.redlock.usingAsync("a", TTL, (lock) -> {
-			throw mine;
+			throw failure;
 		});
 		advance(Duration.ofMillis(1));
-		assertThatExceptionOfType(ExecutionException.class).isThrownBy(thrown::get).havingCause().isSameAs(mine);
+		assertThatExceptionOfType(ExecutionException.class).isThrownBy(thrown::get).havingCause().isSameAs(failure);
 		assertThat(this.cluster.holding("a")).isZero();
 	}
 
 	@Test
-	void asynchronousRoutineMayReturnAStageThatCannotBeCancelled() {
-		CompletableFuture<String> routine = new CompletableFuture<>() {
+	void cancelledUsingAsyncHoldsLockUntilUncancellableStageCompletes() {
+		CompletableFuture<String> work = new CompletableFuture<>() {
 			@Override
 			public CompletableFuture<String> toCompletableFuture() {
 				throw new UnsupportedOperationException();
 			}
 		};
-		CompletableFuture<String> result = this.redlock.usingAsync("a", TTL, (lock) -> routine);
+		CompletableFuture<String> result = this.redlock.usingAsync("a", TTL, (lock) -> work);
 		advance(Duration.ofMillis(1));
 		result.cancel(true);
 		advance(Duration.ofMillis(1));
-		assertThat(this.cluster.holding("a")).as("until the routine ends").isEqualTo(3);
-		routine.complete("done");
+		assertThat(this.cluster.holding("a")).as("keys while the stage is running").isEqualTo(3);
+		work.complete("done");
 		advance(Duration.ofMillis(1));
 		assertThat(this.cluster.holding("a")).isZero();
 	}
 
-	static List<RuntimeException> refusals() {
+	static List<RuntimeException> rejections() {
 		return List.of(new RejectedExecutionException("full"), new IllegalStateException("not running"));
 	}
 
 	@ParameterizedTest
-	@MethodSource("refusals")
-	void executorThatRefusesEverythingHurtsNobody(RuntimeException refusal) {
+	@MethodSource("rejections")
+	void locksAndEventsWorkWhenExecutorRejectsAllTasks(RuntimeException rejection) {
 		DefaultRedlock redlock = this.cluster
 			.client((builder) -> builder.listener(this.recorder).callbackExecutor((task) -> {
-				throw refusal;
+				throw rejection;
 			}));
 		assertThat(redlock.acquire("a", TTL).release()).isTrue();
 		CompletableFuture<LockHandle> future = redlock.acquireAsync("b", TTL);
@@ -258,7 +256,7 @@ class UsingTests {
 	}
 
 	@Test
-	void sourceOfValuesThatThrowsIsAFailureAndNoHang() {
+	void acquisitionFailsWhenValueGeneratorThrows() {
 		DefaultRedlock redlock = this.cluster.client((builder) -> builder.values(() -> {
 			throw new IllegalStateException("no entropy");
 		}));
@@ -267,11 +265,11 @@ class UsingTests {
 	}
 
 	@Test
-	void asynchronousRoutineHearsOfALoss() {
-		CompletableFuture<String> routine = new CompletableFuture<>();
+	void asyncCallbackIsNotifiedOfLoss() {
+		CompletableFuture<String> work = new CompletableFuture<>();
 		CompletableFuture<String> result = this.redlock.usingAsync("a", TTL, (lock) -> {
-			lock.lost().thenAccept((error) -> routine.complete("stopped"));
-			return routine;
+			lock.lost().thenAccept((error) -> work.complete("stopped"));
+			return work;
 		});
 		advance(Duration.ofMillis(1));
 		this.cluster.nodes().forEach(FakeLockNode::wipe);
@@ -281,19 +279,19 @@ class UsingTests {
 	}
 
 	@Test
-	void cancelledAsynchronousBlockCancelsItsRoutineAndReleasesOnce() {
-		CompletableFuture<String> routine = new CompletableFuture<>();
-		CompletableFuture<String> result = this.redlock.usingAsync("a", TTL, (lock) -> routine);
+	void cancellingUsingAsyncCancelsStageAndReleasesOnce() {
+		CompletableFuture<String> work = new CompletableFuture<>();
+		CompletableFuture<String> result = this.redlock.usingAsync("a", TTL, (lock) -> work);
 		advance(Duration.ofMillis(1));
 		result.cancel(true);
 		advance(Duration.ofMillis(1));
-		assertThat(routine).isCancelled();
+		assertThat(work).isCancelled();
 		assertThat(this.cluster.holding("a")).isZero();
 		assertThat(this.recorder.events("released")).hasSize(1);
 	}
 
 	@Test
-	void asynchronousBlockWithoutLockFails() {
+	void usingAsyncFailsWhenLockIsNotAcquired() {
 		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
 		CompletableFuture<String> result = this.redlock.usingAsync("a", TTL, (lock) -> {
 			throw new AssertionError("ran without the lock");
@@ -304,7 +302,7 @@ class UsingTests {
 	}
 
 	@Test
-	void listenerThatThrowsHurtsNobody() {
+	void failingListenerDoesNotAffectLockOrOtherListeners() {
 		DefaultRedlock redlock = this.cluster.client((builder) -> builder.listener((event) -> {
 			throw new IllegalStateException("a bug in the listener");
 		}).listener(this.recorder));
@@ -314,37 +312,36 @@ class UsingTests {
 	}
 
 	@Test
-	void listenerThatThrowsAnErrorGoesOnHearing() {
-		List<String> heard = new ArrayList<>();
+	void listenerReceivesLaterEventsAfterThrowingError() {
+		List<String> received = new ArrayList<>();
 		DefaultRedlock redlock = this.cluster.client((builder) -> builder.listener((event) -> {
 			if (event instanceof LockAcquiredEvent) {
-				heard.add("acquired");
+				received.add("acquired");
 			}
 			throw new AssertionError("a bug in the listener");
 		}));
 		redlock.acquire("a", TTL);
 		redlock.acquire("b", TTL);
 		advance(Duration.ofMillis(1));
-		assertThat(heard).hasSize(2);
+		assertThat(received).hasSize(2);
 	}
 
 	@Test
-	void nodeErrorsAreReportedEvenIfTheQuorumMadeThemHarmless() {
+	void reportsNodeErrorEvenWhenQuorumIsReached() {
 		this.cluster.node(2).failWith(new IllegalStateException("OOM"));
 		this.redlock.acquire("a", TTL);
 		advance(Duration.ofMillis(1));
 		assertThat(this.recorder.events()).startsWith("acquired [a]", "nodeError node2");
 	}
 
-	/** A routine that fails after the loss fails with its own exception. */
 	@Test
-	void lossIsSuppressedIntoTheExceptionOfAnAsynchronousRoutine() {
-		CompletableFuture<String> routine = new CompletableFuture<>();
-		CompletableFuture<String> result = this.redlock.usingAsync("a", TTL, (lock) -> routine);
+	void usingAsyncFailsWithCallbackExceptionAndLossSuppressed() {
+		CompletableFuture<String> work = new CompletableFuture<>();
+		CompletableFuture<String> result = this.redlock.usingAsync("a", TTL, (lock) -> work);
 		advance(Duration.ofMillis(1));
 		this.cluster.nodes().forEach(FakeLockNode::wipe);
 		advance(TTL);
-		routine.completeExceptionally(new IllegalStateException("card declined"));
+		work.completeExceptionally(new IllegalStateException("card declined"));
 		advance(Duration.ofMillis(1));
 		assertThatExceptionOfType(ExecutionException.class).isThrownBy(result::get)
 			.satisfies((ex) -> assertThat(ex.getCause()).hasMessage("card declined")
@@ -353,20 +350,20 @@ class UsingTests {
 	}
 
 	@Test
-	void cancelledAsynchronousBlockStopsWaitingForItsLock() {
+	void cancellingUsingAsyncStopsWaitingForLock() {
 		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
-		LockOptions patient = LockOptions.builder().retryDelay(Duration.ofMinutes(1)).build();
-		CompletableFuture<String> result = this.redlock.usingAsync(List.of("a"), patient.withTtl(TTL),
+		LockOptions slowRetries = LockOptions.builder().retryDelay(Duration.ofMinutes(1)).build();
+		CompletableFuture<String> result = this.redlock.usingAsync(List.of("a"), slowRetries.withTtl(TTL),
 				(lock) -> CompletableFuture.completedFuture("ran"));
 		advance(Duration.ofSeconds(1));
-		assertThat(this.cluster.time().scheduled()).as("the pause and the subscription").isEqualTo(2);
+		assertThat(this.cluster.time().scheduled()).as("retry and subscription timers").isEqualTo(2);
 		result.cancel(true);
 		advance(Duration.ofSeconds(20));
-		assertThat(this.cluster.time().scheduled()).as("what is left of it").isZero();
+		assertThat(this.cluster.time().scheduled()).as("timers after cancellation").isZero();
 	}
 
 	@Test
-	void closingClosesTheNodes() {
+	void closeClosesNodesOnce() {
 		List<String> closed = new ArrayList<>();
 		DefaultRedlock redlock = new RedlockAssembler().time(this.cluster.time())
 			.nodes(List.of(new FakeLockNode("node", this.cluster.time()) {
@@ -382,15 +379,15 @@ class UsingTests {
 	}
 
 	@Test
-	void builderRefusesWhatCannotWork() {
+	void assemblerRejectsInvalidSettings() {
 		RedlockAssembler builder = new RedlockAssembler();
 		assertThatIllegalArgumentException().isThrownBy(builder::build).withMessageContaining("nodes");
 		builder.nodes(this.cluster.nodes()).defaultTtl(Duration.ofNanos(1));
 		assertThatIllegalArgumentException().isThrownBy(builder::build).withMessageContaining("ttl");
 		assertThatIllegalArgumentException().isThrownBy(() -> builder.commandTimeout(Duration.ZERO))
 			.withMessageContaining("commandTimeout");
-		for (double share : new double[] { 0, -1, 0.91, Double.NaN }) {
-			assertThatIllegalArgumentException().isThrownBy(() -> builder.extendAfter(share))
+		for (double fraction : new double[] { 0, -1, 0.91, Double.NaN }) {
+			assertThatIllegalArgumentException().isThrownBy(() -> builder.extendAfter(fraction))
 				.withMessageContaining("extendAfter");
 		}
 	}

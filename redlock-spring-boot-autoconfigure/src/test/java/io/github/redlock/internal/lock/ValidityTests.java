@@ -9,10 +9,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
+/** Tests for {@link Validity}. */
 class ValidityTests {
 
 	@Test
-	void driftIsAShareOfTheTtlAndTwoMilliseconds() {
+	void driftIsFractionOfTtlPlusTwoMilliseconds() {
 		assertThat(Validity.driftNanos(Duration.ofSeconds(10), 0.01)).isEqualTo(Duration.ofMillis(102).toNanos());
 		assertThat(Validity.driftNanos(Duration.ofSeconds(10), 0)).isEqualTo(Duration.ofMillis(2).toNanos());
 	}
@@ -23,19 +24,19 @@ class ValidityTests {
 	}
 
 	@Test
-	void enormousDurationsAreForEver() {
+	void hugeDurationsSaturateInsteadOfOverflowing() {
 		assertThat(Nanos.of(Duration.ofMillis(Long.MAX_VALUE))).isEqualTo(Nanos.FOREVER);
 		assertThat(Nanos.of(Duration.ofSeconds(1))).isEqualTo(1_000_000_000L);
 	}
 
 	@Test
-	void deadlineSurvivesTheOverflowOfTheClock() {
+	void deadlineIsCorrectWhenNanoTimeOverflows() {
 		long start = Long.MAX_VALUE - 5;
 		assertThat(Validity.deadline(start, Duration.ofSeconds(10), 0.01) - start).isEqualTo(9_898_000_000L);
 	}
 
 	@Test
-	void smallestTtlIsTheFirstThatLeavesValidity() {
+	void rejectsTtlThatLeavesNoValidityAfterDrift() {
 		assertThatIllegalArgumentException().isThrownBy(() -> Validity.check(Duration.ofMillis(2), 0.01))
 			.withMessageContaining("leaves no validity");
 		assertThatNoException().isThrownBy(() -> Validity.check(Duration.ofMillis(3), 0.01));

@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Delivers the winning vote while an acquisition is counting the earlier votes. */
+/** Tests a deciding vote that arrives while an acquisition is counting earlier votes. */
 class VoteDuringCountTests {
 
 	@Test
-	void lockIsAcquiredWhicheverClockReadTheWinningVoteInterrupts() {
+	void acquiresLockWhenDecidingVoteArrivesDuringCounting() {
 		for (int read = 1; read <= 15; read++) {
 			FakeCluster cluster = new FakeCluster(3);
 			InterruptingClock clock = new InterruptingClock(cluster);

@@ -21,10 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-/**
- * Those of one process who wait for the same resource: a queue, and locks that are handed
- * over in it.
- */
+/** Tests the local wait queue and lock handoff between callers of the same client. */
 class WaitingTests {
 
 	private static final Duration TTL = Duration.ofSeconds(9);
@@ -44,28 +41,28 @@ class WaitingTests {
 
 	private final DefaultRedlock redlock = this.cluster.client((builder) -> builder.listener(this.recorder));
 
-	private CompletableFuture<LockHandle> ask(LockOptions options) {
-		return ask(TTL, options);
+	private CompletableFuture<LockHandle> acquire(LockOptions options) {
+		return acquire(TTL, options);
 	}
 
-	private CompletableFuture<LockHandle> ask(Duration ttl, LockOptions options) {
-		CompletableFuture<LockHandle> asked = this.redlock.acquireAsync(List.of("a"), options.withTtl(ttl));
-		pass(Duration.ofMillis(1));
-		return asked;
+	private CompletableFuture<LockHandle> acquire(Duration ttl, LockOptions options) {
+		CompletableFuture<LockHandle> acquisition = this.redlock.acquireAsync(List.of("a"), options.withTtl(ttl));
+		advance(Duration.ofMillis(1));
+		return acquisition;
 	}
 
-	private void pass(Duration time) {
+	private void advance(Duration time) {
 		this.cluster.time().advance(time);
 	}
 
-	private LockHandle got(CompletableFuture<LockHandle> asked) {
-		assertThat(asked).isDone();
-		return asked.join();
+	private LockHandle acquired(CompletableFuture<LockHandle> acquisition) {
+		assertThat(acquisition).isDone();
+		return acquisition.join();
 	}
 
 	private void release(LockHandle lock) {
 		CompletableFuture<Boolean> released = lock.releaseAsync();
-		pass(LATENCY.multipliedBy(4));
+		advance(LATENCY.multipliedBy(4));
 		assertThat(released).isCompletedWithValue(true);
 	}
 
@@ -75,23 +72,27 @@ class WaitingTests {
 		this.cluster.nodes().forEach((node) -> node.ask(LockCommand.RELEASE, request));
 	}
 
-	private void slow() {
+	private void addLatency() {
 		this.cluster.nodes().forEach((node) -> node.latency(LATENCY, LATENCY));
 	}
 
 	@Test
-	void lockIsHandedOverInTheOrderOfArrivalWithoutAskingANode() {
-		LockHandle first = got(ask(EXTENDED));
-		LockHandle second = handOverTo(first, List.of(ask(EXTENDED), ask(EXTENDED), ask(EXTENDED))).get(0);
+	void handsOffLockInArrivalOrderWithoutContactingNodes() {
+		LockHandle first = acquired(acquire(EXTENDED));
+		LockHandle second = assertHandoffsInOrder(first,
+				List.of(acquire(EXTENDED), acquire(EXTENDED), acquire(EXTENDED)))
+			.get(0);
 		assertThat(second.isValid()).isFalse();
 	}
 
-	/** Release one after the other; each has the lock in its turn, and alone. */
-	private List<LockHandle> handOverTo(LockHandle first, List<CompletableFuture<LockHandle>> waiting) {
-		// The block of tokens is reserved by the first who had to wait.
+	/**
+	 * Release each holder in turn and verify that only the next waiter acquires the lock.
+	 */
+	private List<LockHandle> assertHandoffsInOrder(LockHandle first, List<CompletableFuture<LockHandle>> waiting) {
+		// The first caller that had to wait reserves the block of fencing tokens.
 		release(first);
 		List<LockHandle> holders = new ArrayList<>();
-		LockHandle holder = got(waiting.get(0));
+		LockHandle holder = acquired(waiting.get(0));
 		this.cluster.clearLogs();
 		for (CompletableFuture<LockHandle> next : waiting.subList(1, waiting.size())) {
 			assertThat(holder.isValid()).isTrue();
@@ -99,8 +100,8 @@ class WaitingTests {
 			holders.add(holder);
 			holder.releaseAsync();
 			assertThat(holder.isValid()).isFalse();
-			pass(Duration.ofMillis(1));
-			LockHandle following = got(next);
+			advance(Duration.ofMillis(1));
+			LockHandle following = acquired(next);
 			assertThat(following.isValid()).isTrue();
 			assertThat(following.value()).isEqualTo(holder.value());
 			assertThat(following.fencingToken()).isGreaterThan(holder.fencingToken());
@@ -114,25 +115,25 @@ class WaitingTests {
 	}
 
 	@Test
-	void everyHolderOfALeaseIsToldOfItsOwnLock() {
-		LockHandle first = got(ask(EXTENDED));
-		handOverTo(first, List.of(ask(EXTENDED), ask(EXTENDED), ask(EXTENDED)));
+	void publishesEventsForEachHolderDuringHandoff() {
+		LockHandle first = acquired(acquire(EXTENDED));
+		assertHandoffsInOrder(first, List.of(acquire(EXTENDED), acquire(EXTENDED), acquire(EXTENDED)));
 		assertThat(this.recorder.events("acquired")).hasSize(4);
 		assertThat(this.recorder.events("released")).containsOnly("released [a] true").hasSize(4);
 		assertThat(this.recorder.events("lost")).isEmpty();
 	}
 
 	@Test
-	void lockThatIsNotExtendedIsReleasedAndAcquired() {
-		LockHandle first = got(ask(PLAIN));
-		CompletableFuture<LockHandle> second = ask(PLAIN);
+	void doesNotHandOffLockWithoutAutoExtension() {
+		LockHandle first = acquired(acquire(PLAIN));
+		CompletableFuture<LockHandle> second = acquire(PLAIN);
 		this.cluster.clearLogs();
-		slow();
+		addLatency();
 		CompletableFuture<Boolean> released = first.releaseAsync();
 		assertThat(first.isValid()).isFalse();
-		pass(LATENCY.multipliedBy(4));
+		advance(LATENCY.multipliedBy(4));
 		assertThat(released).isCompletedWithValue(true);
-		LockHandle next = got(second);
+		LockHandle next = acquired(second);
 		assertThat(next.value()).isNotEqualTo(first.value());
 		assertThat(next.fencingToken()).isGreaterThan(first.fencingToken());
 		assertThat(this.cluster.nodes())
@@ -142,101 +143,104 @@ class WaitingTests {
 	}
 
 	@Test
-	void lockOfAnotherTtlIsReleasedAndAcquired() {
-		LockHandle first = got(ask(EXTENDED));
-		CompletableFuture<LockHandle> second = ask(TTL.multipliedBy(2), EXTENDED);
+	void doesNotHandOffLockToWaiterWithDifferentTtl() {
+		LockHandle first = acquired(acquire(EXTENDED));
+		CompletableFuture<LockHandle> second = acquire(TTL.multipliedBy(2), EXTENDED);
 		release(first);
-		assertThat(got(second).ttl()).isEqualTo(TTL.multipliedBy(2));
+		assertThat(acquired(second).ttl()).isEqualTo(TTL.multipliedBy(2));
 		assertThat(this.cluster.node(0).log()).contains("release [a]");
 	}
 
 	@Test
-	void lockThatWasLostGoesToTheNextAllTheSame() {
-		LockHandle first = got(ask(PLAIN));
-		CompletableFuture<LockHandle> second = ask(PLAIN);
-		// Gone on two nodes: whoever is next starts from nothing.
+	void nextWaiterAcquiresAfterLostLockIsReleased() {
+		LockHandle first = acquired(acquire(PLAIN));
+		CompletableFuture<LockHandle> second = acquire(PLAIN);
+		// The key is missing on a quorum, so the next waiter must acquire a new lock.
 		this.cluster.node(0).wipe();
 		this.cluster.node(1).wipe();
 		CompletableFuture<Boolean> released = first.releaseAsync();
-		pass(Duration.ofMillis(1));
-		assertThat(released).as("it was lost").isCompletedWithValue(false);
+		advance(Duration.ofMillis(1));
+		assertThat(released).as("result of releasing a lost lock").isCompletedWithValue(false);
 		assertThat(this.recorder.events("lost")).hasSize(1);
-		LockHandle next = got(second);
+		LockHandle next = acquired(second);
 		assertThat(this.cluster.holding("a", next.value())).isEqualTo(3);
 		release(next);
 		assertThat(this.cluster.holding("a")).isZero();
 	}
 
 	@Test
-	void streakEndsSoThatOtherProcessesGetTheirTurn() {
+	void limitsConsecutiveHandoffsSoOtherClientsCanAcquire() {
 		List<CompletableFuture<LockHandle>> waiting = new ArrayList<>();
-		LockHandle holder = got(ask(EXTENDED));
+		LockHandle holder = acquired(acquire(EXTENDED));
 		for (int i = 0; i < 2 * Handoff.MAX_HOLDERS; i++) {
-			waiting.add(ask(EXTENDED));
+			waiting.add(acquire(EXTENDED));
 		}
 		int released = 0;
 		for (CompletableFuture<LockHandle> next : waiting) {
 			this.cluster.clearLogs();
 			holder.releaseAsync();
-			pass(Duration.ofMillis(1));
-			holder = got(next);
+			advance(Duration.ofMillis(1));
+			holder = acquired(next);
 			released += this.cluster.node(0).log().contains("release [a]") ? 1 : 0;
 		}
 		assertThat(released).isEqualTo(2);
 	}
 
 	@Test
-	void streakOfShortHoldersLastsForTwoMilliseconds() {
+	void handoffsExceedCountLimitUntilMinimumDurationElapses() {
 		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
 		List<CompletableFuture<LockHandle>> waiting = new ArrayList<>();
 		for (int i = 0; i < 3 * Handoff.MAX_HOLDERS; i++) {
-			waiting.add(ask(EXTENDED));
+			waiting.add(acquire(EXTENDED));
 		}
 		releaseForeignLock();
-		pass(Duration.ZERO);
+		advance(Duration.ZERO);
 		this.cluster.clearLogs();
 		for (CompletableFuture<LockHandle> next : waiting.subList(0, waiting.size() - 1)) {
-			got(next).releaseAsync();
-			pass(Duration.ZERO);
+			acquired(next).releaseAsync();
+			advance(Duration.ZERO);
 		}
 		assertThat(this.cluster.node(0).log()).isEmpty();
-		pass(Duration.ofNanos(Handoff.MIN_NANOS));
-		ask(EXTENDED);
-		release(got(waiting.get(waiting.size() - 1)));
+		advance(Duration.ofNanos(Handoff.MIN_NANOS));
+		acquire(EXTENDED);
+		release(acquired(waiting.get(waiting.size() - 1)));
 		assertThat(this.cluster.node(0).log()).contains("release [a]");
 	}
 
 	@Test
-	void callerDoesNotAskTheNodesForWhatThisProcessHolds() {
-		LockHandle first = got(ask(EXTENDED));
-		CompletableFuture<LockHandle> second = ask(EXTENDED);
+	void waiterDoesNotContactNodesWhileLockIsHeldLocally() {
+		LockHandle first = acquired(acquire(EXTENDED));
+		CompletableFuture<LockHandle> second = acquire(EXTENDED);
 		release(first);
 		this.cluster.clearLogs();
-		CompletableFuture<LockHandle> third = ask(EXTENDED);
-		got(second).releaseAsync();
-		pass(Duration.ofMillis(1));
-		assertThat(got(third).isValid()).isTrue();
+		CompletableFuture<LockHandle> third = acquire(EXTENDED);
+		acquired(second).releaseAsync();
+		advance(Duration.ofMillis(1));
+		assertThat(acquired(third).isValid()).isTrue();
 		assertThat(this.cluster.nodes()).allSatisfy((node) -> assertThat(node.log()).isEmpty());
 	}
 
 	@Test
-	void callerWhoseProcessLosesTheLockTriesAtOnce() {
+	void waiterRetriesImmediatelyWhenLocalHolderLosesLock() {
 		Duration ttl = Duration.ofMillis(800);
-		LockOptions rare = PLAIN.toBuilder().retryDelay(Duration.ofSeconds(20)).retryJitter(Duration.ZERO).build();
-		LockHandle first = got(ask(ttl, PLAIN));
-		CompletableFuture<LockHandle> second = ask(ttl, PLAIN);
+		LockOptions slowRetries = PLAIN.toBuilder()
+			.retryDelay(Duration.ofSeconds(20))
+			.retryJitter(Duration.ZERO)
+			.build();
+		LockHandle first = acquired(acquire(ttl, PLAIN));
+		CompletableFuture<LockHandle> second = acquire(ttl, PLAIN);
 		release(first);
-		CompletableFuture<LockHandle> third = ask(rare);
-		pass(ttl);
-		assertThat(got(second).isValid()).isFalse();
-		assertThat(got(third).isValid()).isTrue();
+		CompletableFuture<LockHandle> third = acquire(slowRetries);
+		advance(ttl);
+		assertThat(acquired(second).isValid()).isFalse();
+		assertThat(acquired(third).isValid()).isTrue();
 	}
 
 	@Test
-	void streakEndsWithTimeToo() {
-		LockHandle holder = got(ask(EXTENDED));
-		CompletableFuture<LockHandle> second = ask(EXTENDED);
-		pass(Duration.ofNanos(Handoff.MAX_NANOS));
+	void doesNotHandOffLockAfterMaximumDuration() {
+		LockHandle holder = acquired(acquire(EXTENDED));
+		CompletableFuture<LockHandle> second = acquire(EXTENDED);
+		advance(Duration.ofNanos(Handoff.MAX_NANOS));
 		this.cluster.clearLogs();
 		release(holder);
 		assertThat(this.cluster.node(0).log()).contains("release [a]");
@@ -245,70 +249,70 @@ class WaitingTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1, 2 })
-	void freeLockIsFoundWhicheverNodeHangs(int hanging) {
+	void waiterAcquiresFreeLockWhenOneNodeHangs(int hanging) {
 		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofMinutes(5)));
-		CompletableFuture<LockHandle> waiting = ask(PLAIN);
-		pass(Duration.ofSeconds(20));
+		CompletableFuture<LockHandle> waiting = acquire(PLAIN);
+		advance(Duration.ofSeconds(20));
 		this.cluster.node(hanging).freeze();
 		this.cluster.nodes().forEach((node) -> node.delete("a"));
-		pass(Duration.ofMillis(500).plus(FakeCluster.COMMAND_TIMEOUT));
+		advance(Duration.ofMillis(500).plus(FakeCluster.COMMAND_TIMEOUT));
 		assertThat(waiting).isCompleted();
 	}
 
-	/** The holder has died in the middle of its release, or cannot reach that node. */
+	/** The previous holder crashed during its release or could not reach one node. */
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1, 2 })
-	void freeLockIsFoundWhicheverNodeKeepsTheLastHolder(int keeping) {
+	void waiterAcquiresFreeLockWhenOneNodeRetainsStaleKey(int staleNode) {
 		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofMinutes(5)));
-		CompletableFuture<LockHandle> waiting = ask(PLAIN);
-		pass(Duration.ofSeconds(20));
+		CompletableFuture<LockHandle> waiting = acquire(PLAIN);
+		advance(Duration.ofSeconds(20));
 		this.cluster.nodes()
 			.stream()
-			.filter((node) -> node != this.cluster.node(keeping))
+			.filter((node) -> node != this.cluster.node(staleNode))
 			.forEach((node) -> node.delete("a"));
-		pass(Duration.ofMillis(601));
+		advance(Duration.ofMillis(601));
 		assertThat(waiting).isCompleted();
 	}
 
 	@Test
-	void freeLockIsFoundAfterTheRetryDelayWhereItsHolderTellsNobody() {
+	void waiterAcquiresAfterRetryDelayWithoutReleaseNotification() {
 		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofMinutes(5)));
-		CompletableFuture<LockHandle> waiting = ask(PLAIN);
-		pass(Duration.ofSeconds(20));
+		CompletableFuture<LockHandle> waiting = acquire(PLAIN);
+		advance(Duration.ofSeconds(20));
 		this.cluster.nodes().forEach((node) -> node.delete("a"));
-		pass(Duration.ofMillis(301));
+		advance(Duration.ofMillis(301));
 		assertThat(waiting).isCompleted();
 	}
 
 	@Test
-	void whoIsToldOfReleasesAsksWhenTheTtlOfAHolderThatIsGoneIsOver() {
+	void waiterAcquiresWhenTtlOfCrashedHolderExpires() {
 		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofSeconds(8)));
-		CompletableFuture<LockHandle> waiting = ask(PLAIN);
-		pass(Duration.ofMillis(7990));
+		CompletableFuture<LockHandle> waiting = acquire(PLAIN);
+		advance(Duration.ofMillis(7990));
 		assertThat(waiting).isNotDone();
-		pass(Duration.ofMillis(20));
+		advance(Duration.ofMillis(20));
 		assertThat(waiting).isCompleted();
 	}
 
 	@Test
-	void whoWaitsInTheQueueAsksNoNode() {
-		got(ask(PLAIN));
-		ask(PLAIN);
+	void queuedWaitersDoNotContactNodes() {
+		acquired(acquire(PLAIN));
+		acquire(PLAIN);
 		this.cluster.clearLogs();
-		ask(PLAIN);
-		ask(PLAIN);
+		acquire(PLAIN);
+		acquire(PLAIN);
 		assertThat(this.cluster.nodes()).allSatisfy((node) -> assertThat(node.log()).isEmpty());
 	}
 
 	@Test
-	void whoseTimeIsOverInTheQueueAsksNoNode() {
-		got(ask(EXTENDED));
-		ask(PLAIN);
-		LockOptions short_ = LockOptions.builder().waitTime(Duration.ofMillis(700)).build();
-		CompletableFuture<LockHandle> third = ask(short_);
-		pass(Duration.ofMillis(698));
+	void queuedWaiterTimesOutWithoutContactingNodes() {
+		acquired(acquire(EXTENDED));
+		acquire(PLAIN);
+		LockOptions shortWait = LockOptions.builder().waitTime(Duration.ofMillis(700)).build();
+		CompletableFuture<LockHandle> third = acquire(shortWait);
+		advance(Duration.ofMillis(698));
 		assertThat(third).isNotDone();
-		pass(Duration.ofMillis(5));
+		advance(Duration.ofMillis(5));
 		assertThat(third).isCompletedExceptionally();
 		LockNotAcquiredException error = (LockNotAcquiredException) catchThrowable(third::join).getCause();
 		assertThat(error.getReason()).isEqualTo(Reason.HELD);
@@ -317,212 +321,216 @@ class WaitingTests {
 	}
 
 	@Test
-	void whoseTimeIsOverInTheQueueIsToldThatNoQuorumVotes() {
-		got(ask(EXTENDED));
-		ask(PLAIN);
-		CompletableFuture<LockHandle> third = ask(LockOptions.builder().waitTime(Duration.ofSeconds(2)).build());
+	void queuedWaiterReportsNoQuorumWhenTimingOutDuringOutage() {
+		acquired(acquire(EXTENDED));
+		acquire(PLAIN);
+		CompletableFuture<LockHandle> third = acquire(LockOptions.builder().waitTime(Duration.ofSeconds(2)).build());
 		this.cluster.node(0).refuse(true);
 		this.cluster.node(1).refuse(true);
-		pass(Duration.ofMillis(2005));
+		advance(Duration.ofMillis(2005));
 		LockNotAcquiredException error = (LockNotAcquiredException) catchThrowable(third::join).getCause();
 		assertThat(error.getReason()).isEqualTo(Reason.NO_QUORUM);
 	}
 
 	@Test
-	void timeInTheQueueIsBoundedByTheRetriesWhereThereIsNoWaitTime() {
-		got(ask(EXTENDED));
-		ask(PLAIN);
-		// Three retries after 200 ms +- 100 ms.
-		CompletableFuture<LockHandle> third = ask(LockOptions.defaults());
-		pass(Duration.ofMillis(890));
+	void retrySettingsLimitQueueTimeWhenWaitTimeIsNotSet() {
+		acquired(acquire(EXTENDED));
+		acquire(PLAIN);
+		// The default is three retries, each after 200ms with up to 100ms of jitter.
+		CompletableFuture<LockHandle> third = acquire(LockOptions.defaults());
+		advance(Duration.ofMillis(890));
 		assertThat(third).isNotDone();
-		pass(Duration.ofMillis(20));
+		advance(Duration.ofMillis(20));
 		assertThat(third).isCompletedExceptionally();
 	}
 
 	@Test
-	void whoGivesUpIsPassedOver() {
-		LockHandle first = got(ask(EXTENDED));
-		CompletableFuture<LockHandle> second = ask(EXTENDED);
-		CompletableFuture<LockHandle> third = ask(EXTENDED);
+	void skipsCancelledWaiter() {
+		LockHandle first = acquired(acquire(EXTENDED));
+		CompletableFuture<LockHandle> second = acquire(EXTENDED);
+		CompletableFuture<LockHandle> third = acquire(EXTENDED);
 		second.cancel(true);
-		pass(Duration.ofMillis(1));
+		advance(Duration.ofMillis(1));
 		release(first);
-		release(got(third));
+		release(acquired(third));
 		assertThat(this.cluster.holding("a")).isZero();
 	}
 
 	@Test
-	void nobodyIsForgottenWhereTheFirstGaveUp() {
-		// Held by somebody else: only the first of the queue asks.
+	void nextWaiterTakesOverWhenFirstWaiterIsCancelled() {
+		// Another client holds the lock, so only the first waiter polls the nodes.
 		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofSeconds(5)));
-		CompletableFuture<LockHandle> first = ask(PLAIN);
-		CompletableFuture<LockHandle> second = ask(PLAIN);
+		CompletableFuture<LockHandle> first = acquire(PLAIN);
+		CompletableFuture<LockHandle> second = acquire(PLAIN);
 		first.cancel(true);
-		pass(Duration.ofSeconds(6));
-		assertThat(got(second).isValid()).isTrue();
+		advance(Duration.ofSeconds(6));
+		assertThat(acquired(second).isValid()).isTrue();
 	}
 
-	/** The lock of a holder who has had it for so long that he does not hand it over. */
-	private LockHandle held() {
-		LockHandle held = got(ask(PLAIN));
-		pass(Duration.ofNanos(Handoff.MAX_NANOS));
+	/** Acquire a lock and hold it until it is too old to be handed off. */
+	private LockHandle holdBeyondHandoffLimit() {
+		LockHandle held = acquired(acquire(PLAIN));
+		advance(Duration.ofNanos(Handoff.MAX_NANOS));
 		return held;
 	}
 
 	@Test
 	void frozenNodeDoesNotDelayTheLocalSuccessor() {
-		LockHandle held = held();
-		CompletableFuture<LockHandle> waiting = ask(PLAIN.toBuilder().retryDelay(Duration.ofSeconds(20)).build());
+		LockHandle held = holdBeyondHandoffLimit();
+		CompletableFuture<LockHandle> waiting = acquire(PLAIN.toBuilder().retryDelay(Duration.ofSeconds(20)).build());
 		this.cluster.node(2).freeze();
 		held.releaseAsync();
-		pass(Duration.ofMillis(5));
-		assertThat(got(waiting).isValid()).isTrue();
+		advance(Duration.ofMillis(5));
+		assertThat(acquired(waiting).isValid()).isTrue();
 	}
 
 	@Test
-	void noticeForAWaiterWhoseTimeIsOverIsForTheNext() {
+	void notificationForTimedOutWaiterWakesNextWaiter() {
 		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
-		LockOptions rare = PLAIN.toBuilder().retryDelay(Duration.ofSeconds(20)).build();
-		CompletableFuture<LockHandle> first = ask(rare.toBuilder().waitTime(Duration.ofSeconds(1)).build());
-		CompletableFuture<LockHandle> second = ask(rare);
+		LockOptions slowRetries = PLAIN.toBuilder().retryDelay(Duration.ofSeconds(20)).build();
+		CompletableFuture<LockHandle> first = acquire(slowRetries.toBuilder().waitTime(Duration.ofSeconds(1)).build());
+		CompletableFuture<LockHandle> second = acquire(slowRetries);
 		this.cluster.nodes().forEach((node) -> node.latency(LATENCY, LATENCY));
-		pass(Duration.ofSeconds(1).plus(LATENCY));
-		// The nodes have refused the last attempt of the first, and it does not know yet.
+		advance(Duration.ofSeconds(1).plus(LATENCY));
+		// The nodes have rejected the first waiter's last attempt, but their responses
+		// are still in flight.
 		releaseForeignLock();
-		pass(LATENCY.multipliedBy(8));
+		advance(LATENCY.multipliedBy(8));
 		assertThat(first).isCompletedExceptionally();
-		assertThat(got(second).isValid()).isTrue();
+		assertThat(acquired(second).isValid()).isTrue();
 	}
 
 	@Test
-	void releaseIsForTheNextWhereWhoWasToldOfItGivesUpBeforeItHasAsked() {
+	void notificationPassesToNextWaiterWhenNotifiedWaitersAreCancelled() {
 		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
-		LockOptions rare = PLAIN.toBuilder().retryDelay(Duration.ofSeconds(20)).build();
-		List<CompletableFuture<LockHandle>> waiting = List.of(ask(rare), ask(rare), ask(rare));
+		LockOptions slowRetries = PLAIN.toBuilder().retryDelay(Duration.ofSeconds(20)).build();
+		List<CompletableFuture<LockHandle>> waiting = List.of(acquire(slowRetries), acquire(slowRetries),
+				acquire(slowRetries));
 		this.cluster.nodes().forEach((node) -> node.latency(LATENCY, LATENCY));
 		releaseForeignLock();
-		// The first is asking, and the second hears that it has given up.
+		// Cancel the first waiter during its attempt, and the second waiter just after it
+		// has been woken.
 		waiting.get(0).cancel(false);
 		waiting.get(1).cancel(false);
-		pass(LATENCY.multipliedBy(8));
-		assertThat(got(waiting.get(2)).isValid()).isTrue();
+		advance(LATENCY.multipliedBy(8));
+		assertThat(acquired(waiting.get(2)).isValid()).isTrue();
 	}
 
 	@Test
-	void whoGivesUpALockThatIsBeingReleasedWakesTheNext() {
-		LockHandle held = got(ask(PLAIN));
-		LockOptions rare = PLAIN.toBuilder().retryDelay(Duration.ofSeconds(20)).build();
-		CompletableFuture<LockHandle> second = ask(rare);
-		CompletableFuture<LockHandle> third = ask(rare);
-		slow();
+	void cancellingWaiterDuringReleaseWakesNextWaiter() {
+		LockHandle held = acquired(acquire(PLAIN));
+		LockOptions slowRetries = PLAIN.toBuilder().retryDelay(Duration.ofSeconds(20)).build();
+		CompletableFuture<LockHandle> second = acquire(slowRetries);
+		CompletableFuture<LockHandle> third = acquire(slowRetries);
+		addLatency();
 		held.releaseAsync();
 		second.cancel(true);
-		pass(LATENCY.multipliedBy(8));
-		assertThat(got(third).isValid()).isTrue();
-		release(got(third));
+		advance(LATENCY.multipliedBy(8));
+		assertThat(acquired(third).isValid()).isTrue();
+		release(acquired(third));
 		assertThat(this.cluster.holding("a")).isZero();
 	}
 
 	@Test
-	void nodesThatDoNotAnswerTheReleaseDoNotProlongTheWaiting() {
-		LockHandle held = got(ask(PLAIN));
-		CompletableFuture<LockHandle> waiting = ask(PLAIN.toBuilder().waitTime(Duration.ofMillis(50)).build());
+	void unconfirmedReleaseDoesNotProlongWait() {
+		LockHandle held = acquired(acquire(PLAIN));
+		CompletableFuture<LockHandle> waiting = acquire(PLAIN.toBuilder().waitTime(Duration.ofMillis(50)).build());
 		this.cluster.nodes().forEach(FakeLockNode::freeze);
 		held.releaseAsync();
-		// The time to wait, and one attempt.
-		pass(FakeCluster.COMMAND_TIMEOUT.plusMillis(100));
+		// Allow for the wait time plus one attempt.
+		advance(FakeCluster.COMMAND_TIMEOUT.plusMillis(100));
 		assertThat(waiting).isCompletedExceptionally();
 	}
 
 	@Test
-	void errorWhileTheOthersAreAskedCostsOneVote() {
+	void errorWhileSendingToOneNodeLosesOnlyThatVote() {
 		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
-		CompletableFuture<LockHandle> waiting = ask(PLAIN);
-		this.cluster.node(1).throwOnNextAcquire(new StackOverflowError("as in the thread of a caller"));
+		CompletableFuture<LockHandle> waiting = acquire(PLAIN);
+		this.cluster.node(1).throwOnNextAcquire(new StackOverflowError("simulated failure"));
 		releaseForeignLock();
-		pass(Duration.ofMillis(1));
-		assertThat(got(waiting).isValid()).isTrue();
+		advance(Duration.ofMillis(1));
+		assertThat(acquired(waiting).isValid()).isTrue();
 		assertThat(this.cluster.holding("a")).isEqualTo(2);
 	}
 
 	@Test
-	void minimumOfTheHolderIsKept() {
-		LockHandle first = got(ask(EXTENDED.toBuilder().holdAtLeast(Duration.ofSeconds(3)).build()));
-		CompletableFuture<LockHandle> second = ask(EXTENDED);
+	void waiterRespectsMinimumHoldTimeOfPreviousHolder() {
+		LockHandle first = acquired(acquire(EXTENDED.toBuilder().holdAtLeast(Duration.ofSeconds(3)).build()));
+		CompletableFuture<LockHandle> second = acquire(EXTENDED);
 		release(first);
-		pass(Duration.ofMillis(2900));
+		advance(Duration.ofMillis(2900));
 		assertThat(second).isNotDone();
-		pass(Duration.ofMillis(500));
+		advance(Duration.ofMillis(500));
 		assertThat(second).isDone();
 	}
 
 	@Test
-	void maximumCountsForEachHolder() {
+	void maximumHoldTimeRestartsForEachHolder() {
 		LockOptions bounded = EXTENDED.toBuilder().maxHold(Duration.ofMillis(500)).build();
-		LockHandle first = got(ask(bounded));
-		CompletableFuture<LockHandle> second = ask(bounded);
-		pass(Duration.ofMillis(50));
+		LockHandle first = acquired(acquire(bounded));
+		CompletableFuture<LockHandle> second = acquire(bounded);
+		advance(Duration.ofMillis(50));
 		release(first);
-		LockHandle next = got(second);
+		LockHandle next = acquired(second);
 		assertThat(next.remainingValidity()).isBetween(Duration.ofMillis(400), Duration.ofMillis(500));
-		pass(Duration.ofMillis(500));
+		advance(Duration.ofMillis(500));
 		assertThat(next.isValid()).isFalse();
 	}
 
 	@Test
-	void lockThatWasHandedOverIsExtended() {
-		LockHandle first = got(ask(EXTENDED));
-		CompletableFuture<LockHandle> second = ask(EXTENDED);
+	void handedOffLockIsRenewed() {
+		LockHandle first = acquired(acquire(EXTENDED));
+		CompletableFuture<LockHandle> second = acquire(EXTENDED);
 		release(first);
-		LockHandle next = got(second);
-		pass(Duration.ofMinutes(1));
+		LockHandle next = acquired(second);
+		advance(Duration.ofMinutes(1));
 		assertThat(next.isValid()).isTrue();
 		assertThat(this.recorder.events("extended")).isNotEmpty();
 		release(next);
-		pass(Duration.ofSeconds(20));
+		advance(Duration.ofSeconds(20));
 		assertThat(this.cluster.time().scheduled()).as("timers").isZero();
 	}
 
 	@Test
-	void attemptWithoutWaitingDoesNotQueue() {
-		LockHandle first = got(ask(EXTENDED));
-		ask(EXTENDED);
+	void tryAcquireDoesNotJoinQueue() {
+		LockHandle first = acquired(acquire(EXTENDED));
+		acquire(EXTENDED);
 		assertThat(this.redlock.tryAcquire("a")).isEmpty();
 		assertThat(first.isValid()).isTrue();
 	}
 
 	@Test
-	void closingEndsTheQueue() {
-		got(ask(EXTENDED));
-		CompletableFuture<LockHandle> second = ask(EXTENDED);
-		CompletableFuture<LockHandle> third = ask(EXTENDED);
+	void closeFailsAllQueuedWaiters() {
+		acquired(acquire(EXTENDED));
+		CompletableFuture<LockHandle> second = acquire(EXTENDED);
+		CompletableFuture<LockHandle> third = acquire(EXTENDED);
 		this.redlock.close();
-		pass(Duration.ofMillis(1));
-		assertThat(List.of(second, third)).allSatisfy((asked) -> assertThat(asked).isCompletedExceptionally());
-		pass(Duration.ofSeconds(2));
+		advance(Duration.ofMillis(1));
+		assertThat(List.of(second, third))
+			.allSatisfy((acquisition) -> assertThat(acquisition).isCompletedExceptionally());
+		advance(Duration.ofSeconds(2));
 		assertThat(this.cluster.time().scheduled()).isZero();
 	}
 
 	@Test
-	void severalResourcesQueueInAnyOrder() {
+	void waiterAcquiresSameResourcesListedInDifferentOrder() {
 		LockHandle first = this.redlock.acquire(List.of("a", "b"), EXTENDED.withTtl(TTL));
 		CompletableFuture<LockHandle> second = this.redlock.acquireAsync(List.of("b", "a"), EXTENDED.withTtl(TTL));
-		pass(Duration.ofMillis(1));
+		advance(Duration.ofMillis(1));
 		release(first);
-		assertThat(got(second).isValid()).isTrue();
+		assertThat(acquired(second).isValid()).isTrue();
 	}
 
 	@Test
-	void eachHolderHasATokenOfHisOwn() {
+	void fencingTokensIncreaseAcrossHandoffs() {
 		List<Long> tokens = new ArrayList<>();
-		LockHandle holder = got(ask(EXTENDED));
+		LockHandle holder = acquired(acquire(EXTENDED));
 		for (int i = 0; i < 50; i++) {
-			CompletableFuture<LockHandle> next = ask(EXTENDED);
+			CompletableFuture<LockHandle> next = acquire(EXTENDED);
 			tokens.add(holder.fencingToken());
 			holder.releaseAsync();
-			pass(Duration.ofMillis(1));
-			holder = got(next);
+			advance(Duration.ofMillis(1));
+			holder = acquired(next);
 		}
 		assertThat(tokens).doesNotHaveDuplicates().isSorted();
 	}

@@ -37,8 +37,8 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Clients whose lists of nodes differ, on real servers. They tell each other ten times as
- * often as usual.
+ * Integration tests for clients with different node lists, using real Redis servers. The
+ * heartbeat period is shortened to keep the tests fast.
  */
 class MembershipIT {
 
@@ -104,77 +104,84 @@ class MembershipIT {
 		return redlock.nodes().membership();
 	}
 
-	private static void awaitFinished(DefaultRedlock redlock) {
+	private static void awaitChangeComplete(DefaultRedlock redlock) {
 		Awaitility.await()
 			.atMost(Duration.ofSeconds(30))
 			.untilAsserted(() -> assertThat(membership(redlock).changeBlockedBy()).isEmpty());
 	}
 
-	/** An application that locks all the time, whatever its nodes. */
+	/**
+	 * An application that acquires locks continuously, even while its node list changes.
+	 */
 	private final class Application {
 
 		private final AtomicReference<DefaultRedlock> redlock = new AtomicReference<>();
 
 		private final List<Thread> threads;
 
-		private volatile boolean ended;
+		private volatile boolean stopped;
 
-		private Application(Register register, Integer... servers) {
+		private Application(ProtectedResource protectedResource, Integer... servers) {
 			this.redlock.set(client(servers));
 			this.threads = IntStream.range(0, 3).mapToObj((i) -> new Thread(() -> {
-				while (!this.ended) {
-					register.use(this.redlock.get(), "order" + i % 2);
+				while (!this.stopped) {
+					protectedResource.use(this.redlock.get(), "order" + i % 2);
 				}
 			})).toList();
 			this.threads.forEach(Thread::start);
 		}
 
-		/** Start the new instance, then end the old one. */
+		/**
+		 * Perform a rolling restart by starting the new instance before stopping the old
+		 * one.
+		 */
 		private void restart(Integer... servers) {
 			DefaultRedlock old = this.redlock.getAndSet(client(servers));
 			old.whenIdle().toCompletableFuture().join();
 			old.close();
 		}
 
-		private void end() {
-			this.ended = true;
+		private void stop() {
+			this.stopped = true;
 			this.threads.forEach(MembershipIT::join);
 		}
 
 	}
 
-	/** Sees what a lock protects. */
-	private static final class Register {
+	/**
+	 * A protected resource that records mutual exclusion and fencing token violations.
+	 */
+	private static final class ProtectedResource {
 
-		private final Map<String, AtomicInteger> inside = new ConcurrentHashMap<>();
+		private final Map<String, AtomicInteger> holders = new ConcurrentHashMap<>();
 
 		private final Map<String, AtomicLong> tokens = new ConcurrentHashMap<>();
 
-		private final List<String> mistakes = new CopyOnWriteArrayList<>();
+		private final List<String> violations = new CopyOnWriteArrayList<>();
 
 		private final AtomicInteger uses = new AtomicInteger();
 
-		private final AtomicLong longest = new AtomicLong();
+		private final AtomicLong longestWaitNanos = new AtomicLong();
 
 		private void use(DefaultRedlock redlock, String resource) {
-			long asked = System.nanoTime();
+			long start = System.nanoTime();
 			try (LockHandle lock = redlock.acquire(resource, WAITING.withTtl(TTL))) {
-				this.longest.accumulateAndGet(System.nanoTime() - asked, Math::max);
-				AtomicInteger inside = this.inside.computeIfAbsent(resource, (first) -> new AtomicInteger());
-				if (inside.incrementAndGet() > 1 && lock.isValid()) {
-					this.mistakes.add("a second holder: " + lock.attempts());
+				this.longestWaitNanos.accumulateAndGet(System.nanoTime() - start, Math::max);
+				AtomicInteger holders = this.holders.computeIfAbsent(resource, (first) -> new AtomicInteger());
+				if (holders.incrementAndGet() > 1 && lock.isValid()) {
+					this.violations.add("two concurrent holders: " + lock.attempts());
 				}
 				long before = this.tokens.computeIfAbsent(resource, (first) -> new AtomicLong())
 					.getAndSet(lock.fencingToken());
 				if (before >= lock.fencingToken()) {
-					this.mistakes.add("a token backwards: " + lock.fencingToken() + " after " + before);
+					this.violations.add("fencing token did not increase: " + lock.fencingToken() + " after " + before);
 				}
 				this.uses.incrementAndGet();
-				inside.decrementAndGet();
+				holders.decrementAndGet();
 			}
 			catch (LockNotAcquiredException | IllegalStateException ex) {
 				if (!String.valueOf(ex.getMessage()).contains("is closed")) {
-					this.mistakes.add(ex.toString());
+					this.violations.add(ex.toString());
 				}
 			}
 		}
@@ -190,39 +197,41 @@ class MembershipIT {
 		}
 	}
 
-	private void replace(Integer[][] lists) {
-		Register register = new Register();
-		Application first = new Application(register, 1, 2, 3);
-		Application second = new Application(register, 1, 2, 3);
+	private void applyNodeListsUnderLoad(Integer[][] lists) {
+		ProtectedResource protectedResource = new ProtectedResource();
+		Application first = new Application(protectedResource, 1, 2, 3);
+		Application second = new Application(protectedResource, 1, 2, 3);
 		try {
-			awaitFinished(first.redlock.get());
+			awaitChangeComplete(first.redlock.get());
 			for (Integer[] list : lists) {
 				first.restart(list);
 				second.restart(list);
-				awaitFinished(first.redlock.get());
-				assertThat(register.mistakes).as("at %s", List.of(list)).isEmpty();
+				awaitChangeComplete(first.redlock.get());
+				assertThat(protectedResource.violations).as("violations with node list %s", List.of(list)).isEmpty();
 			}
 		}
 		finally {
-			first.end();
-			second.end();
+			first.stop();
+			second.stop();
 		}
-		assertThat(register.uses).hasValueGreaterThan(100 * lists.length);
-		assertThat(register.longest.get()).as("the longest wait").isLessThan(TimeUnit.SECONDS.toNanos(1));
+		assertThat(protectedResource.uses).hasValueGreaterThan(100 * lists.length);
+		assertThat(protectedResource.longestWaitNanos.get()).as("the longest wait")
+			.isLessThan(TimeUnit.SECONDS.toNanos(1));
 		assertThat(this.conflicts).isEmpty();
 	}
 
 	@Test
 	@Tag("long")
-	void oneNodeIsReplacedWhileApplicationsLock() {
-		replace(new Integer[][] { { 1, 2, 3, 4 }, { 1, 2, 4 } });
+	void replacesOneNodeUnderLoad() {
+		applyNodeListsUnderLoad(new Integer[][] { { 1, 2, 3, 4 }, { 1, 2, 4 } });
 	}
 
 	@Test
 	@Tag("long")
-	void allNodesAreReplacedAndReplacedAgain() {
-		replace(new Integer[][] { { 1, 2, 3, 4 }, { 2, 3, 4 }, { 2, 3, 4, 5 }, { 3, 4, 5 }, { 3, 4, 5, 6 }, { 4, 5, 6 },
-				{ 3, 4, 5, 6 }, { 3, 4, 5 }, { 2, 3, 4, 5 }, { 2, 3, 4 }, { 1, 2, 3, 4 }, { 1, 2, 3 } });
+	void replacesAllNodesTwiceUnderLoad() {
+		applyNodeListsUnderLoad(
+				new Integer[][] { { 1, 2, 3, 4 }, { 2, 3, 4 }, { 2, 3, 4, 5 }, { 3, 4, 5 }, { 3, 4, 5, 6 }, { 4, 5, 6 },
+						{ 3, 4, 5, 6 }, { 3, 4, 5 }, { 2, 3, 4, 5 }, { 2, 3, 4 }, { 1, 2, 3, 4 }, { 1, 2, 3 } });
 	}
 
 	@Test
@@ -251,7 +260,7 @@ class MembershipIT {
 
 	@Test
 	@Tag("long")
-	void clientsThatDoNotExcludeEachOtherRaiseAnAlarm() {
+	void reportsConflictWhenQuorumsDoNotOverlap() {
 		for (Integer[][] lists : new Integer[][][] { { { 1, 2, 3 }, { 1, 2, 4 } }, { { 1 }, { 1, 2, 3 } },
 				{ { 1, 2, 3 }, { 1, 2, 3, 4, 5 } } }) {
 			this.conflicts.clear();
@@ -267,13 +276,15 @@ class MembershipIT {
 		}
 	}
 
-	/** Thousands of fences are not looked at for nothing. */
+	/**
+	 * Scanning thousands of fencing counters is unnecessary if there is no earlier list.
+	 */
 	@Test
-	void firstListHasNothingToCarryOver() {
+	void doesNotCopyFencingCountersForInitialNodeList() {
 		DefaultRedlock redlock = client(1, 2, 3);
-		awaitFinished(redlock);
+		awaitChangeComplete(redlock);
 		redlock.acquire("a", TTL).release();
-		awaitFinished(client(1, 2, 3));
+		awaitChangeComplete(client(1, 2, 3));
 		try (Jedis jedis = this.servers.server(0).connect()) {
 			String calls = jedis.info("commandstats")
 				.lines()
@@ -284,15 +295,18 @@ class MembershipIT {
 		}
 	}
 
-	/** Servers are restarted and emptied, others use other keys or end. */
+	/**
+	 * Covers restarted and flushed servers, other key prefixes and databases, and clients
+	 * that shut down.
+	 */
 	@Test
 	@Tag("long")
-	void nothingElseRaisesAnAlarm() {
+	void reportsNoConflictDuringNormalOperation() {
 		DefaultRedlock one = client(1, 2, 3);
 		DefaultRedlock same = client(nodes("redlock:", "server", 0, 3, 2, 1));
 		client(nodes("redlock:other:", "s", 0, 1, 4, 5));
 		client(nodes("redlock:", "s", 1, 2, 4, 5));
-		awaitFinished(one);
+		awaitChangeComplete(one);
 		client(1, 2).close();
 		this.servers.server(0).kill();
 		this.servers.server(0).start();
@@ -303,24 +317,24 @@ class MembershipIT {
 			clients.forEach((client) -> client.acquire("a", TTL).release());
 			assertThat(this.conflicts).isEmpty();
 		});
-		awaitFinished(one);
+		awaitChangeComplete(one);
 	}
 
 	@Test
 	@Tag("long")
-	void nodeThatLostItsDataGetsTheFencesOfTheOthers() {
+	void restoresFencingCountersOnNodeThatLostItsData() {
 		DefaultRedlock redlock = client(1, 2, 3);
-		awaitFinished(redlock);
+		awaitChangeComplete(redlock);
 		long token;
 		try (LockHandle lock = redlock.acquire("a", TTL)) {
 			token = lock.fencingToken();
 		}
 		try (Jedis jedis = this.servers.server(0).connect()) {
-			String fence = jedis.keys("redlock:fence:{*}").iterator().next();
+			String counterKey = jedis.keys("redlock:fence:{*}").iterator().next();
 			jedis.flushAll();
 			Awaitility.await()
 				.atMost(Duration.ofSeconds(20))
-				.untilAsserted(() -> assertThat(jedis.zscore(fence, "t")).isEqualTo(token));
+				.untilAsserted(() -> assertThat(jedis.zscore(counterKey, "t")).isEqualTo(token));
 		}
 	}
 

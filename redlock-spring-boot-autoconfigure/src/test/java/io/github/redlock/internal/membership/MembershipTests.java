@@ -40,7 +40,7 @@ class MembershipTests {
 	private final Set<String> hungAddresses = new HashSet<>();
 
 	@Test
-	void lockCallsDoNotWaitForCheck() {
+	void lockCallsDoNotWaitForStartupCheck() {
 		start("a1 a2 a3");
 		DefaultRedlock checking = start("a1 a2 a4");
 		assertThat(checking.tryAcquire("free")).isPresent();
@@ -49,7 +49,7 @@ class MembershipTests {
 	}
 
 	@Test
-	void restartsNeitherDelayStartupNorRaiseAlarmsNorDisableCheck() {
+	void repeatedRestartsDoNotAffectStartupCheck() {
 		start("a1 a2 a3");
 		start("b1 b2 b3");
 		for (int i = 0; i < 40; i++) {
@@ -57,32 +57,32 @@ class MembershipTests {
 			try (DefaultRedlock same = start("a1 a2 a3")) {
 				assertStarted(same);
 			}
-			pass(2);
+			advanceSeconds(2);
 		}
-		pass(10);
+		advanceSeconds(10);
 		assertFailsToStart(start("a1 a2 a4"));
 	}
 
 	@Test
-	void wrongStartersDoNotVouchForEachOtherAndLeaveNoRecord() {
+	void misconfiguredInstancesStartingTogetherBothFailAndLeaveNoRecord() {
 		DefaultRedlock running = start("a1 a2 a3");
 		assertFailsToStart(start("a1 a2 a4"), start("a1 a2 a4"));
 		assertThat(this.servers.get(4).pttl("fence:{0}:nodes:redlock:instances")).isNotPositive();
-		pass(20);
+		advanceSeconds(20);
 		assertThat(running.nodes().membership().changeBlockedBy()).isEmpty();
 	}
 
 	@Test
-	void wrongNodeRaisesAlarmOnceReachableButDoesNotLockOutCorrectInstances() {
+	void reportsConflictOnceWrongNodeIsReachableButAllowsCorrectInstancesToStart() {
 		start("a1 a2 a3");
 		this.hungAddresses.add("a4");
 		DefaultRedlock wrong = start("a1 a2 a4");
-		pass(1);
+		advanceSeconds(1);
 		assertStarted(wrong);
-		pass(60);
+		advanceSeconds(60);
 		assertThat(this.recorder.events("nodesConflict")).isEmpty();
 		this.hungAddresses.clear();
-		pass(30);
+		advanceSeconds(30);
 		assertThat(this.recorder.events("nodesConflict")).hasSize(2);
 		assertStarted(start("a1 a2 a3"));
 	}
@@ -96,11 +96,11 @@ class MembershipTests {
 	}
 
 	@Test
-	void crashedInstanceProvesNoConflict() {
+	void recordOfCrashedInstanceDoesNotFailStartup() {
 		start("b1 b2 b3");
 		this.hungAddresses.addAll(Set.of("b1", "b2", "b3"));
 		DefaultRedlock next = start("a1 a2 a4");
-		pass(14);
+		advanceSeconds(14);
 		assertStarted(next);
 	}
 
@@ -114,18 +114,18 @@ class MembershipTests {
 			case "extended" -> old.acquire("job").extend(tenMinutes);
 			case "left" -> {
 				old.acquire("job").release(tenMinutes);
-				pass(5);
+				advanceSeconds(5);
 			}
 			default -> {
 				old.acquire("job", tenMinutes).release();
-				pass(5);
+				advanceSeconds(5);
 			}
 		}
 		this.hungAddresses.addAll(Set.of("b1", "b2", "b3"));
 		DefaultRedlock next = start("a1 a2 a3 a4");
-		pass(590);
+		advanceSeconds(590);
 		assertThat(next.nodes().membership().changeBlockedBy().isPresent()).isEqualTo(blocks);
-		pass(60);
+		advanceSeconds(60);
 		assertThat(next.nodes().membership().changeBlockedBy()).isEmpty();
 	}
 
@@ -133,11 +133,11 @@ class MembershipTests {
 	void nextChangeNeedsTwoConsecutiveHeartbeatsFromQuorum() {
 		DefaultRedlock redlock = start("a1 a2 a3");
 		this.hungAddresses.addAll(Set.of("a1", "a2"));
-		pass(6);
+		advanceSeconds(6);
 		this.hungAddresses.clear();
-		pass(5);
+		advanceSeconds(5);
 		assertThat(redlock.nodes().membership().changeBlockedBy()).isPresent();
-		pass(5);
+		advanceSeconds(5);
 		assertThat(redlock.nodes().membership().changeBlockedBy()).isEmpty();
 	}
 
@@ -149,11 +149,11 @@ class MembershipTests {
 			.listener(this.recorder)
 			.failOnConflict(true)
 			.build();
-		pass(0);
+		advanceSeconds(0);
 		return redlock;
 	}
 
-	private void pass(int seconds) {
+	private void advanceSeconds(int seconds) {
 		this.time.advance(Duration.ofSeconds(seconds));
 	}
 
@@ -161,10 +161,10 @@ class MembershipTests {
 		assertThat(redlock.startupConflict()).isCompletedWithValue(Optional.empty());
 	}
 
-	private void assertFailsToStart(DefaultRedlock... starters) {
-		pass(12);
-		assertThat(starters).allSatisfy(
-				(starter) -> assertThat(starter.startupConflict()).isCompletedWithValueMatching(Optional::isPresent));
+	private void assertFailsToStart(DefaultRedlock... instances) {
+		advanceSeconds(12);
+		assertThat(instances).allSatisfy(
+				(instance) -> assertThat(instance.startupConflict()).isCompletedWithValueMatching(Optional::isPresent));
 		assertThat(this.recorder.events("nodesConflict")).isEmpty();
 	}
 

@@ -24,9 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Timeouts, marking down, probing and repeated releases of one node.
- */
+/** Tests for {@link ManagedNode}: timeouts, availability, probes and release retries. */
 class ManagedNodeTests {
 
 	private static final Duration TIMEOUT = Duration.ofMillis(200);
@@ -37,21 +35,21 @@ class ManagedNodeTests {
 
 	private final Recorder recorder = new Recorder();
 
-	private final ManagedNode guard = guard(this.node, this.time);
+	private final ManagedNode managedNode = manage(this.node, this.time);
 
 	private final List<Vote> votes = new ArrayList<>();
 
 	private final Map<String, Lease> leases = new HashMap<>();
 
-	private ManagedNode guard(FakeLockNode node, TimeSource time) {
+	private ManagedNode manage(FakeLockNode node, TimeSource time) {
 		return new ManagedNode(node, 0, LockFixtures.quorum(3), TIMEOUT, time,
 				new EventDispatcher("redlock", List.of(this.recorder), this.time, List.of()));
 	}
 
-	private void send(ManagedNode guard, LockCommand command, LockRequest request, Consumer<Vote> onVote) {
+	private void send(ManagedNode managedNode, LockCommand command, LockRequest request, Consumer<Vote> onVote) {
 		long now = this.time.nanoTime();
 		Lease lease = this.leases.computeIfAbsent(request.value(), (value) -> new Lease(request, now, 3));
-		guard.send(new VotingRound(LockFixtures.quorum(3), command, request, lease, now,
+		managedNode.send(new VotingRound(LockFixtures.quorum(3), command, request, lease, now,
 				(round, node, vote) -> onVote.accept(vote)));
 	}
 
@@ -64,7 +62,7 @@ class ManagedNodeTests {
 	}
 
 	private void send(LockCommand command, String value) {
-		send(this.guard, command, request("a", value), this.votes::add);
+		send(this.managedNode, command, request("a", value), this.votes::add);
 	}
 
 	private Vote.Failed failure(int index) {
@@ -72,7 +70,7 @@ class ManagedNodeTests {
 	}
 
 	@Test
-	void silentNodeIsGivenUpExactlyAfterTheTimeout() {
+	void requestToUnresponsiveNodeFailsExactlyAtTimeout() {
 		this.node.freeze();
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(TIMEOUT.minusNanos(1));
@@ -83,7 +81,7 @@ class ManagedNodeTests {
 	}
 
 	@Test
-	void timeoutDoesNotRunWhileAConnectionIsBeingOpened() {
+	void timeoutIsSuspendedWhileConnecting() {
 		this.node.freeze().connecting(true);
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(TIMEOUT.multipliedBy(4));
@@ -100,7 +98,7 @@ class ManagedNodeTests {
 	}
 
 	@Test
-	void timeoutIsWholeAfterAConnectionThatWasOpenedBetweenTwoLooks() {
+	void fullTimeoutAppliesWhenConnectionOpensBetweenTimeoutChecks() {
 		this.node.freeze().connecting(true);
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(TIMEOUT.minusMillis(10));
@@ -112,7 +110,7 @@ class ManagedNodeTests {
 	}
 
 	@Test
-	void nobodyWaitsForAConnectionWithoutAnEnd() {
+	void requestTimesOutWhenConnectionNeverOpens() {
 		this.node.freeze().connecting(true);
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(this.node.connectTime().plus(TIMEOUT).minusNanos(1));
@@ -133,7 +131,7 @@ class ManagedNodeTests {
 	}
 
 	@Test
-	void timerOfAnAnsweredRequestDoesNotShortenTheWaitForTheNext() {
+	void timerOfCompletedRequestDoesNotShortenNextTimeout() {
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(TIMEOUT.dividedBy(2));
 		this.node.bufferReplies();
@@ -159,7 +157,7 @@ class ManagedNodeTests {
 	}
 
 	@Test
-	void lateAnswerIsNotDeliveredTwice() {
+	void responseAfterTimeoutDoesNotProduceSecondVote() {
 		this.node.latency(ms(150), ms(150));
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(Duration.ofSeconds(1));
@@ -167,20 +165,20 @@ class ManagedNodeTests {
 	}
 
 	@Test
-	void nodeThatRefusesConnectionsIsDownAtOnceAndAskedNoMore() {
+	void refusedConnectionMarksNodeUnavailableImmediately() {
 		this.node.refuse(true);
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(Duration.ZERO);
 		assertThat(failure(0).reason()).isEqualTo(Vote.Failed.Reason.UNREACHABLE);
 		send(LockCommand.ACQUIRE, "v2");
 		assertThat(failure(1).reason()).isEqualTo(Vote.Failed.Reason.DOWN);
-		assertThat(failure(1).error()).as("says why it is down").hasMessage("connection refused");
+		assertThat(failure(1).error()).as("cause of the outage").hasMessage("connection refused");
 		this.time.advance(Duration.ZERO);
 		assertThat(this.recorder.events("nodeDown")).hasSize(1);
 	}
 
 	@Test
-	void oneSilenceIsForgivenTwoAreNot() {
+	void marksNodeUnavailableAfterTwoConsecutiveTimeouts() {
 		this.node.freeze();
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(TIMEOUT);
@@ -193,7 +191,7 @@ class ManagedNodeTests {
 	}
 
 	@Test
-	void answerBetweenTwoSilencesKeepsTheNodeUp() {
+	void responseBetweenTimeoutsKeepsNodeAvailable() {
 		for (int i = 0; i < 5; i++) {
 			this.node.freeze();
 			send(LockCommand.ACQUIRE, "v" + i);
@@ -215,7 +213,7 @@ class ManagedNodeTests {
 	}
 
 	@Test
-	void requestThatIsRefusedIsNoReasonNotToVote() {
+	void rejectedRequestsKeepNodeAvailable() {
 		this.node.failWith(Vote.Failed.Reason.REFUSED, new IllegalStateException("CROSSSLOT"));
 		for (int i = 0; i < 10; i++) {
 			send(LockCommand.EXTEND, "v" + i);
@@ -225,7 +223,7 @@ class ManagedNodeTests {
 	}
 
 	@Test
-	void nodeThatCannotServeDoesNotVoteUntilAProbeSucceeds() {
+	void readOnlyNodeIsUnavailableUntilProbeSucceeds() {
 		this.node.failWith(Vote.Failed.Reason.UNABLE, new IllegalStateException("it is a read-only replica"));
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(ms(1));
@@ -245,7 +243,7 @@ class ManagedNodeTests {
 	}
 
 	@Test
-	void nodeThatIsSilentOnceIsProbedWhileItVotes() {
+	void singleTimeoutTriggersProbeWhileNodeRemainsAvailable() {
 		this.node.freeze();
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(TIMEOUT);
@@ -255,34 +253,34 @@ class ManagedNodeTests {
 	}
 
 	@Test
-	void releasesThatAreKeptAreBounded() {
+	void dropsOldestPendingReleasesWhenLimitIsExceeded() {
 		for (int i = 0; i < PendingReleases.MAX_PENDING + 1000; i++) {
-			send(this.guard, LockCommand.ACQUIRE, request("a" + i, "v" + i), this.votes::add);
+			send(this.managedNode, LockCommand.ACQUIRE, request("a" + i, "v" + i), this.votes::add);
 		}
 		this.time.advance(ms(1));
 		this.node.refuse(true);
 		for (int i = 0; i < PendingReleases.MAX_PENDING + 1000; i++) {
-			send(this.guard, LockCommand.RELEASE, request("a" + i, "v" + i), this.votes::add);
+			send(this.managedNode, LockCommand.RELEASE, request("a" + i, "v" + i), this.votes::add);
 		}
 		this.time.advance(Duration.ofSeconds(1));
 		this.node.refuse(false).log().clear();
 		this.time.advance(Duration.ofSeconds(3));
 		assertThat(this.node.log().stream().filter((entry) -> entry.startsWith("release")))
 			.hasSize(PendingReleases.MAX_PENDING);
-		assertThat(this.node.valueOf("a999")).as("the oldest was dropped").isEqualTo("v999");
+		assertThat(this.node.valueOf("a999")).as("key of a dropped release").isEqualTo("v999");
 		assertThat(this.node.valueOf("a1000")).isNull();
 	}
 
-	/** A node that comes back is not flooded. */
+	/** Batching avoids overloading a node that has just recovered. */
 	@Test
-	void releasesThatAreKeptAreSentAgainAFewAtATime() {
+	void resendsPendingReleasesInBatches() {
 		for (int i = 0; i < 3 * PendingReleases.BATCH; i++) {
-			send(this.guard, LockCommand.ACQUIRE, request("a" + i, "v" + i), this.votes::add);
+			send(this.managedNode, LockCommand.ACQUIRE, request("a" + i, "v" + i), this.votes::add);
 		}
 		this.time.advance(ms(1));
 		this.node.refuse(true);
 		for (int i = 0; i < 3 * PendingReleases.BATCH; i++) {
-			send(this.guard, LockCommand.RELEASE, request("a" + i, "v" + i), this.votes::add);
+			send(this.managedNode, LockCommand.RELEASE, request("a" + i, "v" + i), this.votes::add);
 		}
 		this.time.advance(Duration.ofSeconds(1));
 		this.node.refuse(false).latency(ms(5), ms(5)).log().clear();
@@ -294,12 +292,12 @@ class ManagedNodeTests {
 				arrived.add(this.node.log().size() - before);
 			}
 		}
-		assertThat(arrived).as("the probe, and what came together").containsExactly(1, 100, 100, 100);
+		assertThat(arrived).as("one probe followed by three batches").containsExactly(1, 100, 100, 100);
 	}
 
-	/** A node that refuses everything costs no memory. */
+	/** Pending releases must not accumulate in memory during a long outage. */
 	@Test
-	void releasesThatHaveExpiredAreForgottenWhileTheNodeIsDown() {
+	void discardsExpiredPendingReleasesWhileNodeIsUnavailable() {
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(ms(1));
 		this.node.refuse(true);
@@ -313,26 +311,26 @@ class ManagedNodeTests {
 	@ParameterizedTest
 	@EnumSource(names = { "REFUSED", "ERROR_REPLY" })
 	void repeatedRequestErrorIsLoggedOnceAndKeepsNodeAvailable(Vote.Failed.Reason reason) {
-		ManagedNode guard = guard(
-				answering(LockCommand.EXTEND, () -> new Vote.Failed(reason, new IllegalStateException("ERR"))),
+		ManagedNode managedNode = manage(
+				stubbedNode(LockCommand.EXTEND, () -> new Vote.Failed(reason, new IllegalStateException("ERR"))),
 				this.time);
 		assertThat(LogCapture.during(() -> {
 			for (int i = 0; i < 5; i++) {
-				send(guard, LockCommand.EXTEND, request("a", "v"), this.votes::add);
+				send(managedNode, LockCommand.EXTEND, request("a", "v"), this.votes::add);
 				this.time.advance(ms(1));
 			}
 		})).singleElement().asString().contains("one vote is missing");
 		assertThat(this.recorder.events("nodeDown")).isEmpty();
 	}
 
-	/** A node that answers one command by itself. */
-	private FakeLockNode answering(LockCommand answered, Supplier<Vote> answer) {
+	/** Create a node that returns the given response for one command. */
+	private FakeLockNode stubbedNode(LockCommand stubbedCommand, Supplier<Vote> response) {
 		return new FakeLockNode("node", this.time) {
 
 			@Override
 			public void send(LockCommand command, LockRequest request, Consumer<Vote> callback) {
-				if (command == answered) {
-					callback.accept(answer.get());
+				if (command == stubbedCommand) {
+					callback.accept(response.get());
 				}
 				else {
 					super.send(command, request, callback);
@@ -343,8 +341,8 @@ class ManagedNodeTests {
 	}
 
 	@Test
-	void nodeThatThrowsIsAVoteAgainst() {
-		ManagedNode throwing = guard(answering(LockCommand.ACQUIRE, () -> {
+	void exceptionFromNodeBecomesFailedVote() {
+		ManagedNode throwing = manage(stubbedNode(LockCommand.ACQUIRE, () -> {
 			throw new IllegalStateException("broken implementation");
 		}), this.time);
 		send(throwing, LockCommand.ACQUIRE, request("a", "v"), this.votes::add);
@@ -352,7 +350,7 @@ class ManagedNodeTests {
 	}
 
 	@Test
-	void nodeThatIsBackVotesAgain() {
+	void nodeIsAvailableAgainAfterRecovery() {
 		this.node.refuse(true);
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(ms(50));
@@ -364,11 +362,11 @@ class ManagedNodeTests {
 		assertThat(this.recorder.events("nodeUp")).containsExactly("nodeUp node");
 	}
 
-	/** A machine that is busy starting applications must not take its nodes for dead. */
+	/** High CPU load during application startup must not be mistaken for an outage. */
 	@Test
-	void slowStartIsNoFailure() {
+	void slowInitialProbeDoesNotMarkNodeUnavailable() {
 		this.node.freeze();
-		this.guard.start(() -> {
+		this.managedNode.start(() -> {
 		});
 		this.time.advance(Duration.ofSeconds(1));
 		this.node.thaw();
@@ -380,9 +378,9 @@ class ManagedNodeTests {
 	}
 
 	@Test
-	void nodeThatCannotBeReachedAtTheStartIsDownAndProbed() {
+	void nodeUnreachableAtStartupIsUnavailableUntilProbeSucceeds() {
 		this.node.refuse(true);
-		this.guard.start(() -> {
+		this.managedNode.start(() -> {
 		});
 		this.time.advance(ms(50));
 		send(LockCommand.ACQUIRE, "v1");
@@ -393,20 +391,20 @@ class ManagedNodeTests {
 	}
 
 	@Test
-	void probesBackOffUpToALimitOneAtATime() {
+	void probesRunSequentiallyWithBoundedBackoff() {
 		this.node.refuse(true);
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(Duration.ofSeconds(60));
-		// The request and probes at 0, 0.1, 0.3, 0.7, 1.5, 3.1 s and every 2 s from then
-		// on.
+		// Errors come from the request and from probes at 0, 0.1, 0.3, 0.7, 1.5 and 3.1
+		// seconds, then every 2 seconds.
 		assertThat(this.recorder.events("nodeError")).hasSizeBetween(30, 36);
 		assertThat(this.time.scheduled()).isEqualTo(1);
 	}
 
 	@Test
-	void flappingNodeIsNotAskedInATightLoop() {
+	void flappingNodeIsRetriedWithBackoff() {
 		this.node.loseReplies(true);
-		ManagedNode flapping = guard(answering(LockCommand.ACQUIRE, () -> {
+		ManagedNode flapping = manage(stubbedNode(LockCommand.ACQUIRE, () -> {
 			return new Vote.Failed(Vote.Failed.Reason.UNREACHABLE, new IllegalStateException("reset"));
 		}), this.time);
 		for (int i = 0; i < 10_000; i++) {
@@ -418,7 +416,7 @@ class ManagedNodeTests {
 	}
 
 	@Test
-	void unconfirmedReleaseIsSentAgainBeforeAnythingElse() {
+	void resendsUnconfirmedReleaseOnceAfterRecovery() {
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(ms(1));
 		this.node.loseRequests(true);
@@ -431,12 +429,12 @@ class ManagedNodeTests {
 		assertThat(this.node.log()).containsExactly("probe", "release [a]");
 		assertThat(this.node.valueOf("a")).isNull();
 		this.time.advance(Duration.ofMinutes(1));
-		assertThat(this.node.log()).as("and only once").hasSize(2);
+		assertThat(this.node.log()).as("requests after the release was confirmed").hasSize(2);
 	}
 
-	/** Else its connection, which is closed after the pause, would be opened again. */
+	/** Resending would reopen the connection, which is closed when the node is paused. */
 	@Test
-	void unconfirmedReleaseWaitsForTheEndOfAPause() {
+	void doesNotResendReleaseWhileNodeIsPaused() {
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(ms(1));
 		this.node.loseRequests(true);
@@ -446,17 +444,17 @@ class ManagedNodeTests {
 		this.node.latency(Duration.ZERO, ms(10));
 		this.time.advance(ms(1));
 		assertThat(this.node.log()).containsExactly("probe");
-		this.guard.health.pause();
+		this.managedNode.health.pause();
 		this.time.advance(Duration.ofSeconds(1));
 		assertThat(this.node.log()).containsExactly("probe");
-		send(this.guard, LockCommand.ACQUIRE, request("b", "v2"), this.votes::add);
+		send(this.managedNode, LockCommand.ACQUIRE, request("b", "v2"), this.votes::add);
 		this.time.advance(Duration.ofSeconds(1));
 		assertThat(this.node.log()).contains("release [a]");
 		assertThat(this.node.valueOf("a")).isNull();
 	}
 
 	@Test
-	void releaseOfANodeThatIsDownAlreadyIsKeptToo() {
+	void releaseForUnavailableNodeIsSentAfterRecovery() {
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(ms(1));
 		this.node.refuse(true);
@@ -470,9 +468,9 @@ class ManagedNodeTests {
 	}
 
 	@Test
-	void releaseIsNotKeptWhereNothingWasEverSent() {
+	void discardsReleaseIfNodeNeverReceivedAcquisition() {
 		this.node.refuse(true);
-		this.guard.start(() -> {
+		this.managedNode.start(() -> {
 		});
 		this.time.advance(ms(1));
 		send(LockCommand.ACQUIRE, "v1");
@@ -482,9 +480,9 @@ class ManagedNodeTests {
 		assertThat(this.node.log()).containsExactly("probe");
 	}
 
-	/** The acquisition may have been carried out only now, by a node that stood still. */
+	/** A stalled node may execute the acquisition long after it was sent. */
 	@Test
-	void releaseIsSentAgainOnceHoweverMuchTimeHasPassed() {
+	void resendsReleaseOfUnconfirmedAcquisitionEvenAfterTtl() {
 		this.node.loseReplies(true);
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(ms(1));
@@ -497,13 +495,13 @@ class ManagedNodeTests {
 		assertThat(this.node.valueOf("a")).isNull();
 	}
 
-	/** The node may have carried out an extension of which nobody heard. */
+	/** The node may have applied an extension whose response was lost. */
 	@Test
-	void releaseIsKeptForTheLongestTtlThatTheNodeMayHave() {
+	void retainsReleaseForTtlOfUnconfirmedExtension() {
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(ms(1));
 		this.node.loseReplies(true);
-		send(this.guard, LockCommand.EXTEND, request("a", "v1").withTtl(Duration.ofSeconds(60)), this.votes::add);
+		send(this.managedNode, LockCommand.EXTEND, request("a", "v1").withTtl(Duration.ofSeconds(60)), this.votes::add);
 		this.time.advance(ms(1));
 		this.node.refuse(true).loseReplies(false);
 		send(LockCommand.RELEASE, "v1");
@@ -515,18 +513,18 @@ class ManagedNodeTests {
 	}
 
 	@Test
-	void releaseIsKeptForTheTtlOfAnExtensionThatPassedTheNodeBy() {
+	void retainsReleaseForTtlOfExtensionThatNodeInitiallyMissed() {
 		LockRequest longer = request("a", "v1").withTtl(Duration.ofSeconds(60));
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(ms(1));
 		this.node.refuse(true);
 		send(LockCommand.EXTEND, "v1");
 		this.time.advance(ms(1));
-		send(this.guard, LockCommand.EXTEND, longer, this.votes::add);
+		send(this.managedNode, LockCommand.EXTEND, longer, this.votes::add);
 		assertThat(failure(2).reason()).isEqualTo(Vote.Failed.Reason.DOWN);
 		this.node.refuse(false);
 		this.time.advance(Duration.ofSeconds(1));
-		send(this.guard, LockCommand.EXTEND, longer, this.votes::add);
+		send(this.managedNode, LockCommand.EXTEND, longer, this.votes::add);
 		this.time.advance(ms(1));
 		assertThat(this.votes.get(3)).isInstanceOf(Vote.Granted.class);
 		this.node.refuse(true);
@@ -539,14 +537,14 @@ class ManagedNodeTests {
 	}
 
 	/**
-	 * The node was down when the lock was acquired, and owes nothing until it is healed.
+	 * The node missed the acquisition, so it has no key to release until it is healed.
 	 */
 	@Test
-	void releaseIsKeptForTheTtlOfAnExtensionThatOvertookTheHealing() {
+	void retainsReleaseForTtlOfExtensionSentBeforeHealing() {
 		LockRequest longer = request("a", "v1").withTtl(Duration.ofSeconds(60));
-		send(this.guard, LockCommand.EXTEND, longer, this.votes::add);
+		send(this.managedNode, LockCommand.EXTEND, longer, this.votes::add);
 		send(LockCommand.HEAL, "v1");
-		send(this.guard, LockCommand.EXTEND, longer, this.votes::add);
+		send(this.managedNode, LockCommand.EXTEND, longer, this.votes::add);
 		this.time.advance(ms(1));
 		this.node.refuse(true);
 		send(LockCommand.RELEASE, "v1");
@@ -557,32 +555,26 @@ class ManagedNodeTests {
 		assertThat(this.node.valueOf("a")).isNull();
 	}
 
-	/**
-	 * Once it was sent again, it is kept until the longest ttl is over, and no longer.
-	 */
 	@Test
-	void releaseThatKeepsFailingIsForgottenWhenTheKeyIsGoneAnyway() {
+	void stopsRetryingFailedReleaseAfterLongestTtl() {
 		List<Duration> releases = new ArrayList<>();
-		ManagedNode picky = guard(answering(LockCommand.RELEASE, () -> {
+		ManagedNode failing = manage(stubbedNode(LockCommand.RELEASE, () -> {
 			releases.add(ManagedNodeTests.this.time.elapsed());
 			return new Vote.Failed(Vote.Failed.Reason.ERROR_REPLY, new IllegalStateException("WRONGTYPE"));
 		}), this.time);
-		send(picky, LockCommand.ACQUIRE, request("a", "v1"), this.votes::add);
+		send(failing, LockCommand.ACQUIRE, request("a", "v1"), this.votes::add);
 		for (int seconds : new int[] { 60, 20 }) {
-			send(picky, LockCommand.EXTEND, request("a", "v1").withTtl(Duration.ofSeconds(seconds)), this.votes::add);
+			send(failing, LockCommand.EXTEND, request("a", "v1").withTtl(Duration.ofSeconds(seconds)), this.votes::add);
 		}
-		send(picky, LockCommand.RELEASE, request("a", "v1"), this.votes::add);
+		send(failing, LockCommand.RELEASE, request("a", "v1"), this.votes::add);
 		this.time.advance(Duration.ofMinutes(5));
-		assertThat(releases).as("while the key may be there").hasSizeGreaterThan(3);
+		assertThat(releases).as("release attempts while the key may exist").hasSizeGreaterThan(3);
 		assertThat(releases.get(releases.size() - 1)).isBetween(Duration.ofSeconds(25), Duration.ofSeconds(60));
-		assertThat(this.time.scheduled()).as("once it is gone").isZero();
+		assertThat(this.time.scheduled()).as("timers after the key has expired").isZero();
 	}
 
-	/**
-	 * A confirmed release shows that the node works again: the next one starts afresh.
-	 */
 	@Test
-	void pauseBeforeAReleaseIsSentAgainIsShortOnceOneWasConfirmed() {
+	void confirmedReleaseResetsRetryBackoff() {
 		for (String value : List.of("v1", "v2")) {
 			send(LockCommand.ACQUIRE, value);
 			this.time.advance(ms(1));
@@ -604,22 +596,22 @@ class ManagedNodeTests {
 	}
 
 	@Test
-	void releaseThatAlwaysFailsIsNotSentInATightLoopHoweverMuchElseSucceeds() {
-		ManagedNode picky = guard(answering(LockCommand.RELEASE, () -> {
+	void successfulExtensionsDoNotResetBackoffOfFailingRelease() {
+		ManagedNode failing = manage(stubbedNode(LockCommand.RELEASE, () -> {
 			return new Vote.Failed(Vote.Failed.Reason.ERROR_REPLY, new IllegalStateException("WRONGTYPE"));
 		}), this.time);
-		send(picky, LockCommand.ACQUIRE, request("a", "v1"), this.votes::add);
+		send(failing, LockCommand.ACQUIRE, request("a", "v1"), this.votes::add);
 		this.time.advance(ms(1));
-		send(picky, LockCommand.RELEASE, request("a", "v1"), this.votes::add);
+		send(failing, LockCommand.RELEASE, request("a", "v1"), this.votes::add);
 		for (int i = 0; i < 2000; i++) {
-			send(picky, LockCommand.EXTEND, request("a", "v1"), this.votes::add);
+			send(failing, LockCommand.EXTEND, request("a", "v1"), this.votes::add);
 			this.time.advance(ms(5));
 		}
 		assertThat(this.recorder.events("nodeError")).hasSizeBetween(3, 12);
 	}
 
 	@Test
-	void releaseAnsweredWithAnErrorIsSentAgainLater() {
+	void retriesReleaseAfterErrorResponse() {
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(ms(1));
 		this.node.failWith(new IllegalStateException("BUSY Redis is busy running a script"));
@@ -631,7 +623,7 @@ class ManagedNodeTests {
 	}
 
 	@Test
-	void confirmationThatComesLateIsEnough() {
+	void lateConfirmationStopsReleaseRetries() {
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(ms(1));
 		this.node.latency(ms(0), ms(250));
@@ -644,8 +636,8 @@ class ManagedNodeTests {
 	}
 
 	@Test
-	void closedGuardAnswersAtOnceAndSchedulesNothing() {
-		this.guard.close();
+	void closedNodeFailsRequestsImmediatelyWithoutSchedulingTimers() {
+		this.managedNode.close();
 		send(LockCommand.ACQUIRE, "v1");
 		send(LockCommand.RELEASE, "v1");
 		assertThat(this.votes).hasSize(2)
@@ -654,10 +646,10 @@ class ManagedNodeTests {
 	}
 
 	@Test
-	void startEndsWithTheFirstAnswer() {
+	void startCompletesOnFirstResponse() {
 		List<String> started = new ArrayList<>();
 		this.node.latency(ms(300), ms(300));
-		this.guard.start(() -> started.add("started"));
+		this.managedNode.start(() -> started.add("started"));
 		this.time.advance(ms(599));
 		assertThat(started).isEmpty();
 		this.time.advance(ms(1));

@@ -14,9 +14,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Whether a node votes, and what is said of it.
- */
+/** Tests for {@link NodeHealth}. */
 class NodeHealthTests {
 
 	private final VirtualTime time = new VirtualTime();
@@ -32,12 +30,12 @@ class NodeHealthTests {
 				new Vote.Failed(reason, new IllegalStateException(message, new IllegalStateException(cause))), false);
 	}
 
-	private void pass(long millis) {
+	private void advance(long millis) {
 		this.time.advance(Duration.ofMillis(millis));
 	}
 
 	@Test
-	void reasonIsSaidOnceUntilTheNodeHasAnsweredAgain() {
+	void logsEachFailureReasonOnceUntilNodeRespondsAgain() {
 		List<String> warnings = LogCapture.during(() -> {
 			fail(Reason.UNABLE, "it is full", "OOM");
 			fail(Reason.UNABLE, "it is full", "OOM");
@@ -55,20 +53,19 @@ class NodeHealthTests {
 				"Redis node n1 does not vote: it is full (OOM). redlock: 2 of 3 nodes left, quorum 2.");
 	}
 
-	/** A node may have as many troubles as it likes, but not as many lines. */
 	@Test
-	void reasonsAreBounded() {
+	void limitsNumberOfLoggedFailureReasons() {
 		List<String> warnings = LogCapture.during(() -> {
 			for (int i = 0; i < 50; i++) {
-				fail(Reason.UNABLE, "trouble " + i, "cause");
-				fail(Reason.REFUSED, "refusal " + i, "cause");
+				fail(Reason.UNABLE, "failure " + i, "cause");
+				fail(Reason.REFUSED, "rejection " + i, "cause");
 			}
 		});
 		assertThat(warnings).hasSize(40);
 	}
 
 	@Test
-	void silenceIsForgivenWhereAnAnswerComesInBetween() {
+	void responseBetweenTimeoutsKeepsNodeAvailable() {
 		for (int i = 0; i < 3; i++) {
 			fail(Reason.TIMEOUT, "slow", "slow");
 			this.health.answered();
@@ -79,16 +76,16 @@ class NodeHealthTests {
 	}
 
 	@Test
-	void timeOfTheLastChangeIsKnown() {
-		pass(100);
+	void tracksTimeSinceLastAvailabilityChange() {
+		advance(100);
 		assertThat(this.health.unchangedFor()).isEqualTo(Duration.ofMillis(100));
 		fail(Reason.UNREACHABLE, "refused", "gone");
-		pass(20);
+		advance(20);
 		fail(Reason.UNREACHABLE, "refused", "gone");
-		pass(10);
+		advance(10);
 		assertThat(this.health.unchangedFor()).isEqualTo(Duration.ofMillis(30));
 		this.health.probed(Vote.Granted.INSTANCE);
-		pass(5);
+		advance(5);
 		assertThat(this.health.unchangedFor()).isEqualTo(Duration.ofMillis(5));
 	}
 

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Releases that are sent again, answered one by one. What a node makes of them is in
- * {@link ManagedNodeTests}.
+ * Tests for {@link PendingReleases} with manually completed responses. See
+ * {@link ManagedNodeTests} for the interaction with a node.
  */
 class PendingReleasesTests {
 
@@ -27,20 +27,20 @@ class PendingReleasesTests {
 
 	private final VirtualTime time = new VirtualTime();
 
-	private final AtomicBoolean voting = new AtomicBoolean();
+	private final AtomicBoolean available = new AtomicBoolean();
 
-	private final List<Sent> sent = new ArrayList<>();
+	private final List<SentRelease> sent = new ArrayList<>();
 
-	private final PendingReleases releases = new PendingReleases("node", 0, this.time, this::send, this.voting::get);
+	private final PendingReleases releases = new PendingReleases("node", 0, this.time, this::send, this.available::get);
 
 	private CompletableFuture<Vote> send(LockCommand command, LockRequest request, Lease lease) {
 		CompletableFuture<Vote> vote = new CompletableFuture<>();
-		this.sent.add(new Sent(lease, vote::complete));
+		this.sent.add(new SentRelease(lease, vote::complete));
 		return vote;
 	}
 
 	@BeforeEach
-	void keepThemWhileTheNodeIsDown() {
+	void addReleasesWhileNodeIsUnavailable() {
 		for (int i = 0; i < COUNT; i++) {
 			LockRequest request = new LockRequest(List.of("a" + i), "v" + i, Duration.ofMinutes(1),
 					LockRequest.NO_TOKEN);
@@ -49,12 +49,12 @@ class PendingReleasesTests {
 			this.releases.add(new VotingRound(LockFixtures.quorum(1), LockCommand.RELEASE, request, lease,
 					lease.requestedAt, null));
 		}
-		this.voting.set(true);
+		this.available.set(true);
 	}
 
-	private void confirm(Sent one) {
-		one.lease.keys[0] = null;
-		one.onEnd.accept(Vote.Granted.INSTANCE);
+	private void confirm(SentRelease release) {
+		release.lease.keys[0] = null;
+		release.callback.accept(Vote.Granted.INSTANCE);
 	}
 
 	private void confirmAll() {
@@ -63,25 +63,26 @@ class PendingReleasesTests {
 		}
 	}
 
-	/** The timer of the one that failed goes off while others are on their way. */
+	/** The retry timer of the failed release fires while other releases are in flight. */
 	@Test
-	void oneThatFailsKeepsNoneFromBeingSent() {
+	void failedReleaseDoesNotBlockRemainingReleases() {
 		this.releases.resend();
 		assertThat(this.sent).hasSize(PendingReleases.BATCH);
 		confirm(this.sent.remove(0));
-		Sent failing = this.sent.remove(0);
+		SentRelease failing = this.sent.remove(0);
 		this.releases.resendLater();
-		failing.onEnd
+		failing.callback
 			.accept(new Vote.Failed(Vote.Failed.Reason.ERROR_REPLY, new IllegalStateException("TRYAGAIN later")));
 		this.time.advance(Duration.ofMillis(1));
 		confirmAll();
 		this.time.advance(Duration.ofSeconds(1));
-		assertThat(this.sent).as("the rest, and the one that failed").hasSize(COUNT - PendingReleases.BATCH + 1);
+		assertThat(this.sent).as("remaining releases plus the failed release")
+			.hasSize(COUNT - PendingReleases.BATCH + 1);
 		confirmAll();
-		assertThat(this.time.scheduled()).as("when nothing is left").isZero();
+		assertThat(this.time.scheduled()).as("timers after all releases are confirmed").isZero();
 	}
 
-	private record Sent(Lease lease, Consumer<Vote> onEnd) {
+	private record SentRelease(Lease lease, Consumer<Vote> callback) {
 	}
 
 }

@@ -10,17 +10,19 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+/** Tests for {@link VotingRound}. */
 class VotingRoundTests {
 
 	private static final Vote HELD = new Vote.Held(Duration.ofSeconds(1), 0, "", "");
 
-	private final List<Integer> heard = new ArrayList<>();
+	private final List<Integer> notifiedVotes = new ArrayList<>();
 
-	private final VotingRound round = LockFixtures.round(3, (round, index, vote) -> this.heard.add(index));
+	private final VotingRound round = LockFixtures.round(3, (round, index, vote) -> this.notifiedVotes.add(index));
 
 	@Test
-	void ownerHearsOfEachVoteAfterItWasWrittenDown() {
-		VotingRound round = LockFixtures.round(3, (told, index, vote) -> assertThat(told.voteOf(index)).isSameAs(vote));
+	void notifiesOwnerAfterRecordingVote() {
+		VotingRound round = LockFixtures.round(3,
+				(current, index, vote) -> assertThat(current.voteOf(index)).isSameAs(vote));
 		round.vote(2, Vote.Granted.INSTANCE, 1);
 		assertThat(round.isDecided()).isFalse();
 		round.vote(0, Vote.Granted.INSTANCE, 2);
@@ -29,7 +31,7 @@ class VotingRoundTests {
 	}
 
 	@Test
-	void nodeHasOneVote() {
+	void ignoresRepeatedVotesFromSameNode() {
 		this.round.vote(0, Vote.Granted.INSTANCE, 1);
 		this.round.vote(0, Vote.Granted.INSTANCE, 2);
 		this.round.vote(0, HELD, 3);
@@ -37,14 +39,16 @@ class VotingRoundTests {
 		assertThat(this.round.snapshot().results()).hasSize(1);
 	}
 
-	/** A lock keeps the votes on it, but not the acquisition that has won it. */
+	/**
+	 * A lock retains its voting round but must not retain the acquisition that owned it.
+	 */
 	@Test
-	void votesComeInAfterTheOwnerWasDetached() {
+	void recordsVotesWithoutNotifyingDetachedOwner() {
 		this.round.vote(0, Vote.Granted.INSTANCE, 1);
 		this.round.vote(1, Vote.Granted.INSTANCE, 2);
 		this.round.detach();
 		this.round.vote(2, HELD, 3);
-		assertThat(this.heard).containsExactly(0, 1);
+		assertThat(this.notifiedVotes).containsExactly(0, 1);
 		assertThat(this.round.isComplete()).isTrue();
 	}
 
