@@ -1,6 +1,8 @@
 package com.example;
 
-import org.springframework.boot.CommandLineRunner;
+import io.github.redlock.LeaderElection;
+import io.github.redlock.Redlock;
+
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
@@ -12,9 +14,11 @@ public class OrdersApplication {
 		SpringApplication.run(OrdersApplication.class, args);
 	}
 
-	@Bean
-	CommandLineRunner pay(Payments payments) {
-		return (args) -> payments.pay("42");
+	@Bean(initMethod = "start")
+	LeaderElection leaderElection(Redlock redlock) {
+		return redlock.getLeaderElection("orders-leader")
+			.onElected((lock) -> System.out.println("This instance is the leader"))
+			.onRevoked(() -> System.out.println("This instance is no longer the leader"));
 	}
 
 }

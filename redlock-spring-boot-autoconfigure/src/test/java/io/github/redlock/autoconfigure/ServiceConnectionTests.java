@@ -102,11 +102,10 @@ class ServiceConnectionTests {
 			});
 	}
 
-	/** What docs/testing.md tells to copy. */
 	@Test
 	@SuppressWarnings("unchecked")
 	void servicesOfTheDocumentedFileAreThreeNodes() throws IOException {
-		Map<String, Object> file = new Yaml().load(Files.readString(Path.of("../docs/compose.yaml")));
+		Map<String, Object> file = new Yaml().load(Files.readString(Path.of("../docs/guide/compose.yaml")));
 		List<RunningService> services = new ArrayList<>();
 		((Map<String, Map<String, Object>>) file.get("services")).forEach((name, service) -> {
 			List<String> ports = (List<String>) service.get("ports");

@@ -25,7 +25,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /**
- * Where the lock lies beside {@code @Validated}; the table is in docs/annotation.md.
+ * Tests for the order of the lock advice relative to {@code @Validated}.
  */
 class ValidatedMethodTests {
 

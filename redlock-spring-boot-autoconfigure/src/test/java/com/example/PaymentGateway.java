@@ -1,0 +1,15 @@
+package com.example;
+
+import io.github.redlock.annotation.DistributedLock;
+
+import org.springframework.stereotype.Component;
+
+@Component
+public class PaymentGateway {
+
+	@DistributedLock(key = "payment-gateway", permits = 5, waitTimeString = "10s")
+	public void charge(String orderId) throws InterruptedException {
+		Thread.sleep(2000); // Simulates a remote call
+	}
+
+}

@@ -1,0 +1,62 @@
+package io.github.redlock.docs;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+/**
+ * Tests for the documented Prometheus alert rules. Evaluating the rules requires
+ * {@code promtool}. If it is missing, that test is skipped unless {@code CI} is set.
+ */
+class AlertRulesTests {
+
+	private static final Path RULES = Document.ROOT.resolve("docs/operations/prometheus-alerts.yml").toAbsolutePath();
+
+	private static boolean isInstalled() {
+		return Pattern.compile(File.pathSeparator)
+			.splitAsStream(System.getenv("PATH"))
+			.anyMatch((directory) -> Files.isExecutable(Path.of(directory, "promtool")));
+	}
+
+	@Test
+	void alertsFireOnlyUnderExpectedConditions(@TempDir Path directory) throws Exception {
+		assumeTrue(isInstalled() || System.getenv("CI") != null, "promtool is not installed");
+		String cases = Files.readString(Path.of("src/test/resources/prometheus-alerts-test.yml"));
+		Path file = Files.writeString(directory.resolve("test.yml"), cases.replace("- RULES", "- " + RULES));
+		Process process = new ProcessBuilder("promtool", "test", "rules", file.toString()).redirectErrorStream(true)
+			.start();
+		String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+		assertThat(process.waitFor()).as(output).isZero();
+		assertThat(alerts()).isNotEmpty().allSatisfy((alert) -> assertThat(cases).contains(alert));
+	}
+
+	@Test
+	void everyAlertLinksToItsRunbook() throws IOException {
+		String page = Files.readString(Document.ROOT.resolve("docs/operations/monitoring.md"));
+		String rules = Files.readString(RULES);
+		assertThat(alerts()).allSatisfy((alert) -> {
+			assertThat(rules).contains("docs/operations/monitoring.md#" + alert.toLowerCase(Locale.ROOT) + "\n");
+			assertThat(page).contains("### " + alert + "\n");
+		});
+	}
+
+	private static List<String> alerts() throws IOException {
+		return Pattern.compile("- alert: (\\w+)")
+			.matcher(Files.readString(RULES))
+			.results()
+			.map((match) -> match.group(1))
+			.toList();
+	}
+
+}

@@ -1,0 +1,232 @@
+package io.github.redlock.docs;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+import io.github.redlock.CurrentLock;
+import io.github.redlock.LockLostException;
+import io.github.redlock.LockMode;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockOptions;
+import io.github.redlock.ReactiveCurrentLock;
+import io.github.redlock.Redlock;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.test.AutoConfigureRedlock;
+import io.github.redlock.test.InMemoryLocks;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Mono;
+
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
+import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+/** Runs the examples of the README and the annotation guide. */
+@SpringJUnitConfig({ AopAutoConfiguration.class, AnnotationGuideTests.Examples.class,
+		AnnotationGuideTests.Recorder.class, CoroutineReservations.class })
+@AutoConfigureRedlock
+class AnnotationGuideTests {
+
+	@Autowired
+	private Examples examples;
+
+	@Autowired
+	private Recorder recorder;
+
+	@Autowired
+	private InMemoryLocks locks;
+
+	@BeforeEach
+	void resetRecorder() {
+		this.recorder.resources.clear();
+		this.recorder.afterCharge = () -> {
+		};
+	}
+
+	@Test
+	void locksResourceFromNameAndKey() {
+		this.examples.pay("41");
+		this.examples.pay(new Order("42"));
+		assertThat(this.recorder.resources).containsExactly("order:41", "order:42");
+	}
+
+	@Test
+	void resolvesDocumentedKindsOfKeys() {
+		assertThat(this.examples.literal()).containsExactly("report");
+		assertThat(this.examples.template(42)).containsExactly("user-42");
+		assertThat(this.examples.recordKey(new Seat("opera", 7))).containsExactly("seat:opera,7");
+		assertThat(this.examples.collection(List.of(1, 2))).containsExactly("item:1", "item:2");
+		assertThatIllegalArgumentException().isThrownBy(() -> this.examples.collection(List.of()));
+	}
+
+	@Test
+	void defaultWaitIsLessThanOneSecond(@Autowired Redlock redlock) {
+		LockOptions defaults = redlock.defaultOptions();
+		Duration longestPause = defaults.retryDelay().orElseThrow().plus(defaults.retryJitter().orElseThrow());
+		assertThat(defaults.waitTime()).isEmpty();
+		assertThat(longestPause.multipliedBy(defaults.retryCount().orElseThrow())).isLessThan(Duration.ofSeconds(1));
+	}
+
+	@Test
+	void callsFallbackOnContentionButNotDuringOutage() {
+		assertThat(this.examples.send(1)).isEqualTo("Sent invoice 1");
+		this.locks.hold("invoice:1", Duration.ofMinutes(1));
+		assertThat(this.examples.send(1)).isEqualTo("Invoice 1 is already being sent");
+		this.locks.fail();
+		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> this.examples.send(2));
+	}
+
+	@Test
+	void stopsAtNextStepAfterLoss() {
+		this.recorder.afterCharge = () -> this.locks.lose("order-import");
+		assertThatExceptionOfType(LockLostException.class)
+			.isThrownBy(() -> this.examples.importOrders(List.of(new Order("1"), new Order("2"))));
+		assertThat(this.recorder.resources).hasSize(1);
+	}
+
+	@Test
+	void locksSeveralKeysTogether() {
+		this.examples.transfer("a", "b", 5);
+		assertThat(this.recorder.resources).containsExactly("account:a", "account:b");
+	}
+
+	@Test
+	void holdsAllRepeatedLocks() {
+		this.recorder.afterCharge = () -> CurrentLock.assertLocked("catalog", "order:42");
+		this.examples.reprice(new Order("42"));
+		assertThat(this.recorder.resources).hasSize(1);
+	}
+
+	@Test
+	void providesFencingTokenToAsynchronousMethods(@Autowired CoroutineReservations reservations) {
+		long future = this.examples.reserveAsync("7").join();
+		long mono = this.examples.reserve("7").block();
+		long coroutine = CoroutineSnippetsKt.reserveBlocking(reservations, "7");
+		assertThat(mono).isGreaterThan(future).isLessThan(coroutine);
+		assertThat(this.locks.isHeld("seat:7")).isFalse();
+	}
+
+	record Order(String id) {
+	}
+
+	record Seat(String show, int number) {
+	}
+
+	static class Examples {
+
+		private final Recorder payments;
+
+		private final Recorder accounts;
+
+		private final Recorder seats;
+
+		Examples(Recorder recorder) {
+			this.payments = recorder;
+			this.accounts = recorder;
+			this.seats = recorder;
+		}
+
+		@DistributedLock(name = "order", key = "#orderId")
+		public void pay(String orderId) {
+			this.payments.charge(orderId);
+		}
+
+		@DistributedLock(name = "order", key = "#order.id", waitTimeString = "5s")
+		public void pay(Order order) {
+			this.payments.charge(order);
+		}
+
+		@DistributedLock(name = "invoice", key = "#id", waitTime = 0, fallback = "alreadySending")
+		public String send(long id) {
+			return "Sent invoice " + id;
+		}
+
+		String alreadySending(long id, LockNotAcquiredException ex) {
+			return "Invoice " + id + " is already being sent";
+		}
+
+		@DistributedLock("order-import")
+		public void importOrders(List<Order> orders) {
+			for (Order order : orders) {
+				CurrentLock.get().ensureValid();
+				this.payments.charge(order);
+			}
+		}
+
+		@DistributedLock(name = "account", key = { "#from", "#to" })
+		public void transfer(String from, String to, long amount) {
+			this.accounts.move(from, to, amount);
+		}
+
+		@DistributedLock(key = "catalog", mode = LockMode.READ)
+		@DistributedLock(name = "order", key = "#order.id")
+		public void reprice(Order order) {
+			this.payments.charge(order);
+		}
+
+		@DistributedLock(name = "seat", key = "#seat")
+		public CompletableFuture<Long> reserveAsync(String seat) {
+			long token = CurrentLock.get().fencingToken();
+			return CompletableFuture.supplyAsync(() -> this.seats.reserve(seat, token));
+		}
+
+		@DistributedLock(name = "seat", key = "#seat")
+		public Mono<Long> reserve(String seat) {
+			return ReactiveCurrentLock.get().flatMap((lock) -> this.seats.reserveReactively(seat, lock.fencingToken()));
+		}
+
+		@DistributedLock("report")
+		public List<String> literal() {
+			return CurrentLock.get().resources();
+		}
+
+		@DistributedLock(key = "user-#{#id}")
+		public List<String> template(long id) {
+			return CurrentLock.get().resources();
+		}
+
+		@DistributedLock(name = "seat", key = "#seat")
+		public List<String> recordKey(Seat seat) {
+			return CurrentLock.get().resources();
+		}
+
+		@DistributedLock(name = "item", key = "#ids")
+		public List<String> collection(List<Integer> ids) {
+			return CurrentLock.get().resources();
+		}
+
+	}
+
+	/** Stands in for all collaborators and records the resources that are locked. */
+	static class Recorder {
+
+		private final List<String> resources = new ArrayList<>();
+
+		private Runnable afterCharge;
+
+		void charge(Object order) {
+			this.resources.addAll(CurrentLock.get().resources());
+			this.afterCharge.run();
+		}
+
+		void move(String from, String to, long amount) {
+			this.resources.addAll(CurrentLock.get().resources());
+		}
+
+		long reserve(String seat, long token) {
+			return token;
+		}
+
+		Mono<Long> reserveReactively(String seat, long token) {
+			return Mono.just(token);
+		}
+
+	}
+
+}

@@ -1,0 +1,29 @@
+package io.github.redlock.docs;
+
+import io.github.redlock.LockLostException;
+import io.github.redlock.LockNotAcquiredException;
+
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpStatus;
+import org.springframework.web.ErrorResponse;
+import org.springframework.web.bind.annotation.ExceptionHandler;
+import org.springframework.web.bind.annotation.RestControllerAdvice;
+
+@RestControllerAdvice
+class LockErrorAdvice {
+
+	@ExceptionHandler
+	ErrorResponse notAcquired(LockNotAcquiredException ex) {
+		boolean busy = ex.getReason() == LockNotAcquiredException.Reason.HELD;
+		HttpStatus status = busy ? HttpStatus.CONFLICT : HttpStatus.SERVICE_UNAVAILABLE;
+		String detail = busy ? "The resource is in use. Try again later." : "Locking is temporarily unavailable.";
+		return ErrorResponse.builder(ex, status, detail).header(HttpHeaders.RETRY_AFTER, "1").build();
+	}
+
+	@ExceptionHandler
+	ErrorResponse lost(LockLostException ex) {
+		return ErrorResponse.create(ex, HttpStatus.INTERNAL_SERVER_ERROR,
+				"The lock was lost during processing. The request may have taken effect; check before retrying.");
+	}
+
+}

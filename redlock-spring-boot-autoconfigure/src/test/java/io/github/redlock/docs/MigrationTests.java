@@ -1,0 +1,112 @@
+package io.github.redlock.docs;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+import org.junit.jupiter.api.Test;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.io.ByteArrayResource;
+
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockListener;
+import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.autoconfigure.RedlockConnectionDetails;
+import io.github.redlock.event.NodeErrorEvent;
+import io.github.redlock.testing.FakeCluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** Verifies the examples and claims in the node-redlock migration guide. */
+class MigrationTests {
+
+	private final FakeCluster cluster = new FakeCluster(3);
+
+	private final List<String> updated = new ArrayList<>();
+
+	private final List<String> failedNodes = new ArrayList<>();
+
+	private final RedlockListener listener = (event) -> {
+		if (event instanceof NodeErrorEvent error) {
+			this.failedNodes.add(error.node());
+		}
+	};
+
+	private final Redlock redlock = this.cluster.client((builder) -> builder.listener(this.listener));
+
+	@Test
+	void callbackExampleRunsAndReleasesLocks() {
+		assertThat(callbackExample()).isEqualTo("done");
+		assertThat(this.updated).containsExactly("foo", "bar")
+			.allSatisfy((resource) -> assertThat(this.cluster.holding(resource)).isZero());
+	}
+
+	@Test
+	void defaultRetryCountAllowsFourAttempts() {
+		holdWithOtherLibrary("a");
+		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> this.redlock.acquire("a"))
+			.satisfies((ex) -> assertThat(ex.getAttempts()).hasSize(4));
+	}
+
+	@Test
+	void nodeErrorIsPublishedAlthoughLockIsGranted() {
+		this.cluster.node(0).failWith(new IllegalStateException("broken"));
+		assertThat(this.redlock.acquire("a").release()).isTrue();
+		this.cluster.time().advance(Duration.ofSeconds(1));
+		assertThat(this.failedNodes).containsOnly("node0");
+	}
+
+	@Test
+	void nodeErrorIsNotPublishedForContention() {
+		holdWithOtherLibrary("a");
+		assertThat(this.redlock.tryAcquire("a")).isEmpty();
+		this.cluster.time().advance(Duration.ofSeconds(1));
+		assertThat(this.failedNodes).isEmpty();
+	}
+
+	@Test
+	void configurationExampleMatchesNodeRedlockDefaults() throws IOException {
+		String yaml = Document.of("docs/reference/migration/node-redlock.md").blocks("yaml").get(0);
+		PropertySource<?> source = new YamlPropertySourceLoader()
+			.load("example", new ByteArrayResource(yaml.getBytes(StandardCharsets.UTF_8)))
+			.get(0);
+		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
+			.withInitializer((context) -> context.getEnvironment().getPropertySources().addFirst(source))
+			.run((context) -> {
+				assertThat(context.getBean(RedlockConnectionDetails.class).getNodes()).hasSize(3);
+				LockOptions defaults = context.getBean(Redlock.class).defaultOptions();
+				assertThat(defaults.retryCount()).contains(10);
+				assertThat(defaults.retryDelay()).contains(Duration.ofMillis(200));
+				assertThat(defaults.retryJitter()).contains(Duration.ofMillis(100));
+				assertThat(defaults.driftFactor()).contains(0.01);
+			});
+	}
+
+	private String callbackExample() {
+		return this.redlock.using(List.of("foo", "bar"), LockOptions.defaults().withTtl(Duration.ofSeconds(5)),
+				(lock) -> {
+					update("foo");
+					lock.ensureValid();
+					update("bar");
+					return "done";
+				});
+	}
+
+	private void update(String resource) {
+		this.updated.add(resource);
+	}
+
+	private void holdWithOtherLibrary(String resource) {
+		this.cluster.nodes().forEach((node) -> node.hold(resource, "other", Duration.ofMinutes(10)));
+	}
+
+}

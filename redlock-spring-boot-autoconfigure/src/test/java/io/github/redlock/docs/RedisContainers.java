@@ -1,0 +1,22 @@
+package io.github.redlock.docs;
+
+import org.testcontainers.containers.GenericContainer;
+
+import org.springframework.boot.test.context.TestConfiguration;
+import org.springframework.boot.testcontainers.service.connection.ServiceConnection;
+import org.springframework.context.annotation.Bean;
+
+/**
+ * The Testcontainers example of the testing guide. It is only compiled, because the build
+ * does not require Docker.
+ */
+@TestConfiguration(proxyBeanMethods = false)
+class RedisContainers {
+
+	@Bean
+	@ServiceConnection("redlock")
+	GenericContainer<?> redis() {
+		return new GenericContainer<>("redis:8").withExposedPorts(6379);
+	}
+
+}

@@ -1,0 +1,33 @@
+package io.github.redlock.docs;
+
+import java.util.concurrent.CompletableFuture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The collaborator in the examples of the programmatic API. */
+class Reports {
+
+	private int rebuilds;
+
+	void rebuild() {
+		this.rebuilds++;
+	}
+
+	void rebuild(long fencingToken) {
+		assertThat(fencingToken).isPositive();
+		rebuild();
+	}
+
+	void publish() {
+		assertThat(this.rebuilds).isPositive();
+	}
+
+	int count() {
+		return this.rebuilds;
+	}
+
+	CompletableFuture<Integer> countAsync() {
+		return CompletableFuture.supplyAsync(this::count);
+	}
+
+}

@@ -1,0 +1,309 @@
+package io.github.redlock.docs;
+
+import io.github.redlock.CurrentLock;
+import io.github.redlock.LockLostException;
+import io.github.redlock.Redlock;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.test.AutoConfigureRedlock;
+import io.github.redlock.test.InMemoryLocks;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
+import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/**
+ * Runs the examples of the transaction and fencing guides, and the consumer recipe,
+ * against an H2 database.
+ */
+@SpringJUnitConfig
+@AutoConfigureRedlock
+class TransactionGuideTests {
+
+	@Autowired
+	private AccountService accountService;
+
+	@Autowired
+	private Accounts accounts;
+
+	@Autowired
+	private InMemoryLocks locks;
+
+	@Autowired
+	private JdbcTemplate jdbc;
+
+	@BeforeEach
+	void createTables() {
+		this.jdbc.execute("DROP ALL OBJECTS");
+		this.jdbc.execute("CREATE TABLE message (id VARCHAR(20) PRIMARY KEY)");
+		this.jdbc.execute("CREATE TABLE account (id VARCHAR(20) PRIMARY KEY, balance BIGINT)");
+		this.jdbc.execute("ALTER TABLE account ADD COLUMN fencing_token BIGINT DEFAULT 0 NOT NULL");
+		this.jdbc.update("INSERT INTO account (id, balance) VALUES ('alice', 100)");
+	}
+
+	@Test
+	void commitsUnderLock() {
+		this.accountService.withdraw("alice", 10);
+		this.accountService.deposit("alice", 5);
+		assertThat(this.accounts.getBalance("alice")).isEqualTo(95);
+	}
+
+	@Test
+	void rollsBackTransactionTemplateAfterLoss() {
+		this.accounts.afterNextWrite = this::loseLock;
+		assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> this.accountService.deposit("alice", 5));
+		assertThat(this.accounts.getBalance("alice")).isEqualTo(100);
+	}
+
+	@Test
+	void retriesAfterRollback() {
+		this.accounts.afterNextWrite = this::loseLock;
+		withdrawWithRetry();
+		assertThat(this.accounts.getBalance("alice")).isEqualTo(90);
+	}
+
+	@Test
+	void doesNotRetryAfterCommit() {
+		TransactionSynchronization loseAfterCommit = new TransactionSynchronization() {
+
+			@Override
+			public void afterCommit() {
+				loseLock();
+			}
+
+		};
+		this.accounts.afterNextWrite = () -> TransactionSynchronizationManager.registerSynchronization(loseAfterCommit);
+		assertThatExceptionOfType(LockLostException.class).isThrownBy(this::withdrawWithRetry);
+		assertThat(this.accounts.getBalance("alice")).isEqualTo(90);
+	}
+
+	@Test
+	void holdsLockUntilCallersTransactionEnds(@Autowired TransactionTemplate transaction) {
+		transaction.executeWithoutResult((status) -> {
+			this.accountService.withdraw("alice", 10);
+			assertThat(this.locks.isHeld("account:alice")).isTrue();
+		});
+		assertThat(this.locks.isHeld("account:alice")).isFalse();
+	}
+
+	@Test
+	void fencingAcceptsSuccessiveHolders(@Autowired FencedAccounts fenced) {
+		fenced.withdraw("alice", 10);
+		fenced.withdraw("alice", 10);
+		assertThat(this.accounts.getBalance("alice")).isEqualTo(80);
+	}
+
+	@Test
+	void fencingRejectsStaleToken(@Autowired FencedAccounts fenced) {
+		this.jdbc.update("UPDATE account SET fencing_token = ?", Long.MAX_VALUE);
+		assertThatExceptionOfType(OptimisticLockingFailureException.class)
+			.isThrownBy(() -> fenced.withdraw("alice", 10));
+		assertThat(this.accounts.getBalance("alice")).isEqualTo(100);
+	}
+
+	@Test
+	void fencingRejectsWriteAfterNextHolderHasStoredItsToken(@Autowired Redlock redlock,
+			@Autowired EmbeddedDatabase database) {
+		FencedAccounts paused = new FencedAccounts(new JdbcTemplate(database) {
+
+			@Override
+			public <T> T queryForObject(String sql, Class<T> requiredType, Object... args) {
+				T result = super.queryForObject(sql, requiredType, args);
+				update("UPDATE account SET fencing_token = fencing_token + 1");
+				return result;
+			}
+
+		});
+		assertThatExceptionOfType(OptimisticLockingFailureException.class)
+			.isThrownBy(() -> redlock.run("account:alice", (lock) -> paused.withdraw("alice", 10)));
+		assertThat(this.accounts.getBalance("alice")).isEqualTo(100);
+	}
+
+	@Test
+	void consumerProcessesDuplicateMessageOnce(@Autowired PaymentConsumer consumer) {
+		consumer.process(new PaymentMessage("m1", 10));
+		consumer.process(new PaymentMessage("m1", 10));
+		assertThat(this.accounts.getBalance("alice")).isEqualTo(90);
+	}
+
+	private void loseLock() {
+		this.locks.lose("account:alice");
+	}
+
+	private void withdrawWithRetry() {
+		try {
+			accountService.withdraw("alice", 10);
+		}
+		catch (LockLostException ex) {
+			if (ex.isCommitted()) {
+				throw ex;
+			}
+			accountService.withdraw("alice", 10);
+		}
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@EnableTransactionManagement(proxyTargetClass = true)
+	@Import({ Accounts.class, AccountService.class, FencedAccounts.class, PaymentConsumer.class })
+	static class DatabaseConfiguration {
+
+		@Bean
+		EmbeddedDatabase database() {
+			return new EmbeddedDatabaseBuilder().generateUniqueName(true).setType(EmbeddedDatabaseType.H2).build();
+		}
+
+		@Bean
+		JdbcTemplate jdbcTemplate(EmbeddedDatabase database) {
+			return new JdbcTemplate(database);
+		}
+
+		@Bean
+		DataSourceTransactionManager transactionManager(EmbeddedDatabase database) {
+			return new DataSourceTransactionManager(database);
+		}
+
+		@Bean
+		TransactionTemplate transactionTemplate(PlatformTransactionManager transactionManager) {
+			return new TransactionTemplate(transactionManager);
+		}
+
+	}
+
+	static class Accounts {
+
+		private final JdbcTemplate jdbc;
+
+		private Runnable afterNextWrite;
+
+		Accounts(JdbcTemplate jdbc) {
+			this.jdbc = jdbc;
+		}
+
+		long getBalance(String id) {
+			return this.jdbc.queryForObject("SELECT balance FROM account WHERE id = ?", Long.class, id);
+		}
+
+		void setBalance(String id, long balance) {
+			this.jdbc.update("UPDATE account SET balance = ? WHERE id = ?", balance, id);
+			Runnable action = this.afterNextWrite;
+			this.afterNextWrite = null;
+			if (action != null) {
+				action.run();
+			}
+		}
+
+	}
+
+	static class AccountService {
+
+		private final Accounts accounts;
+
+		private final Redlock redlock;
+
+		private final TransactionTemplate transactionTemplate;
+
+		AccountService(Accounts accounts, Redlock redlock, TransactionTemplate transactionTemplate) {
+			this.accounts = accounts;
+			this.redlock = redlock;
+			this.transactionTemplate = transactionTemplate;
+		}
+
+		@DistributedLock(name = "account", key = "#id", waitTimeString = "5s")
+		@Transactional
+		public void withdraw(String id, long amount) {
+			this.accounts.setBalance(id, this.accounts.getBalance(id) - amount);
+		}
+
+		public void deposit(String id, long amount) {
+			this.redlock.run("account:" + id, (lock) -> this.transactionTemplate
+				.executeWithoutResult((status) -> this.accounts.setBalance(id, this.accounts.getBalance(id) + amount)));
+		}
+
+	}
+
+	static class FencedAccounts {
+
+		private final JdbcTemplate jdbcTemplate;
+
+		FencedAccounts(JdbcTemplate jdbcTemplate) {
+			this.jdbcTemplate = jdbcTemplate;
+		}
+
+		@DistributedLock(name = "account", key = "#id")
+		public void withdraw(String id, long amount) {
+			long token = CurrentLock.get().fencingToken();
+			update("UPDATE account SET fencing_token = ? WHERE id = ? AND fencing_token <= ?", token, id, token);
+			long balance = this.jdbcTemplate.queryForObject("SELECT balance FROM account WHERE id = ?", Long.class, id);
+			update("UPDATE account SET balance = ? WHERE id = ? AND fencing_token = ?", balance - amount, id, token);
+		}
+
+		private void update(String sql, Object... args) {
+			if (this.jdbcTemplate.update(sql, args) == 0) {
+				throw new OptimisticLockingFailureException("Stale fencing token");
+			}
+		}
+
+	}
+
+	static class PaymentConsumer {
+
+		private final ProcessedMessages processedMessages;
+
+		private final PaymentProvider provider;
+
+		PaymentConsumer(JdbcTemplate jdbc) {
+			this.processedMessages = new ProcessedMessages(jdbc);
+			this.provider = (key, amount) -> jdbc.update("UPDATE account SET balance = balance - ?", amount);
+		}
+
+		@DistributedLock(name = "payment", key = "#message.id", waitTimeString = "10s")
+		@Transactional
+		public void process(PaymentMessage message) {
+			if (!this.processedMessages.contains(message.id())) {
+				this.provider.charge(message.id(), message.amount());
+				this.processedMessages.add(message.id());
+			}
+		}
+
+	}
+
+	record PaymentMessage(String id, long amount) {
+	}
+
+	record ProcessedMessages(JdbcTemplate jdbc) {
+
+		boolean contains(String id) {
+			return !this.jdbc.queryForList("SELECT id FROM message WHERE id = ?", id).isEmpty();
+		}
+
+		void add(String id) {
+			this.jdbc.update("INSERT INTO message VALUES (?)", id);
+		}
+
+	}
+
+	interface PaymentProvider {
+
+		void charge(String idempotencyKey, long amount);
+
+	}
+
+}
