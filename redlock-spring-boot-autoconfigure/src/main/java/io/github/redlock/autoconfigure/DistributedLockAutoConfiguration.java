@@ -124,7 +124,7 @@ public final class DistributedLockAutoConfiguration {
 				BeanDefinitionRegistry registry) {
 			AopConfigUtils.registerAutoProxyCreatorIfNecessary(registry);
 			if (registry instanceof ConfigurableListableBeanFactory beanFactory) {
-				DistributedLockValidator.recordMadeBeans(beanFactory);
+				DistributedLockValidator.trackCreatedBeans(beanFactory);
 			}
 		}
 

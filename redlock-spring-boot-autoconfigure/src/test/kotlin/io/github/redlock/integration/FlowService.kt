@@ -12,7 +12,9 @@ import kotlinx.coroutines.flow.take
 import kotlinx.coroutines.flow.toList
 import kotlinx.coroutines.runBlocking
 
-/** Locked flows. */
+/**
+ * A service with locked methods that return a flow.
+ */
 open class FlowService {
 
 	@DistributedLock(key = ["numbers"], waitTime = 0)
@@ -23,7 +25,9 @@ open class FlowService {
 
 }
 
-/** How a coroutine ends a flow. */
+/**
+ * The ways in which a collector can terminate a flow.
+ */
 enum class FlowEnd {
 
 	COMPLETION {
@@ -52,7 +56,9 @@ enum class FlowEnd {
 
 	abstract suspend fun end(numbers: Flow<Int>)
 
-	/** For a Java test. */
+	/**
+	 * Collect the flow from Java code, blocking until it terminates.
+	 */
 	fun read(numbers: Flow<Int>) = runBlocking { end(numbers) }
 
 }

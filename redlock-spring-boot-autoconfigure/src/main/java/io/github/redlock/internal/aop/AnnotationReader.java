@@ -17,7 +17,7 @@ import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.LockFailurePolicy;
 import io.github.redlock.annotation.LockLossPolicy;
-import io.github.redlock.internal.aop.DistributedLockAttributes.Reactions;
+import io.github.redlock.internal.aop.DistributedLockAttributes.Policies;
 import io.github.redlock.internal.aop.key.AnnotatedMethod;
 import io.github.redlock.internal.aop.key.LockExpression;
 import io.github.redlock.internal.aop.key.LockKeyExpression;
@@ -63,21 +63,21 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 			.toList();
 		String name = text("name");
 		if (EXPRESSION.matcher(name).find()) {
-			throw locked().invalid("name", name, "looks like an expression, but a name is literal text",
+			throw description().invalid("name", name, "looks like an expression, but a name is literal text",
 					"Move the expression to key, as in name = \"job\", key = \"#id\"");
 		}
-		LockOptions.Builder options = options().name(name.isEmpty() ? locked().sectionName() : name);
+		LockOptions.Builder options = options().name(name.isEmpty() ? description().sectionName() : name);
 		if (keys.isEmpty()) {
-			name = name.isEmpty() ? locked().qualifiedName() : name;
-			locked().require("name", name, LockRules::resource);
+			name = name.isEmpty() ? description().qualifiedName() : name;
+			description().require("name", name, LockRules::resource);
 		}
 		boolean semaphore = this.annotation.getInt("permits") != 1 || !text("permitsString").isEmpty();
 		LockExpression permits = readPermits(options, semaphore);
 		String condition = text("condition");
 		String redlock = text("redlock");
-		return new DistributedLockAttributes(locked(), kind, keys, name,
+		return new DistributedLockAttributes(description(), kind, keys, name,
 				condition.isEmpty() ? null : LockExpression.parse("condition", condition, annotated()), permits,
-				duration("ttl", LockRules::ttl).orElse(null), options.build(), reactions(kind),
+				duration("ttl", LockRules::ttl).orElse(null), options.build(), policies(kind),
 				this.annotation.getBoolean("releaseAfterTransaction") && !semaphore && !hasOwnTransaction(),
 				SingletonSupplier.of(() -> redlock(redlock, primary)));
 	}
@@ -89,10 +89,10 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 		}
 		catch (NoSuchBeanDefinitionException ex) {
 			if (name.isEmpty()) {
-				throw locked().unsuitable("there is no default Redlock bean: " + ex.getMessage(),
+				throw description().unsupported("there is no default Redlock bean: " + ex.getMessage(),
 						"Mark one Redlock bean as @Primary");
 			}
-			throw locked().invalid("redlock", name, "does not match a Redlock bean: " + ex.getMessage(),
+			throw description().invalid("redlock", name, "does not match a Redlock bean: " + ex.getMessage(),
 					"Use an existing bean name or qualifier, or configure redlock.sets." + name + ".nodes", ex);
 		}
 	}
@@ -112,8 +112,8 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 		return AnnotatedMethod.of(this.annotation, this.method, this.targetClass);
 	}
 
-	private MethodDescription locked() {
-		return annotated().locked();
+	private MethodDescription description() {
+		return annotated().description();
 	}
 
 	private LockOptions.Builder options() {
@@ -139,25 +139,27 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 		String attribute = text.isEmpty() ? "permits" : "permitsString";
 		String value = text.isEmpty() ? String.valueOf(number) : text;
 		if (number != 1 && !text.isEmpty()) {
-			throw locked().invalid(attribute, text, "is set together with permits = " + number, "Remove one of them");
+			throw description().invalid(attribute, text, "is set together with permits = " + number,
+					"Remove one of them");
 		}
 		if (semaphore && mode == LockMode.READ) {
-			throw locked().invalid(attribute, value, "cannot be combined with LockMode.READ", "Remove one of them");
+			throw description().invalid(attribute, value, "cannot be combined with LockMode.READ",
+					"Remove one of them");
 		}
 		if ((semaphore || mode == LockMode.READ) && this.annotation.getStringArray("key").length > 1) {
-			throw locked().invalid(semaphore ? attribute : "mode", semaphore ? value : mode,
+			throw description().invalid(semaphore ? attribute : "mode", semaphore ? value : mode,
 					"cannot be combined with several keys", "Use a single key");
 		}
 		options.mode(mode);
 		if (EXPRESSION.matcher(value).find()) {
 			return LockExpression.parse(attribute, value, annotated());
 		}
-		locked().require(attribute, value, DistributedLockAttributes::checkPermits);
+		description().require(attribute, value, DistributedLockAttributes::checkPermits);
 		options.permits(Integer.parseInt(value));
 		return null;
 	}
 
-	private Reactions reactions(ResultKind kind) {
+	private Policies policies(ResultKind kind) {
 		String fallback = text("fallback");
 		LockFailurePolicy onContention = this.annotation.getEnum("onContention", LockFailurePolicy.class);
 		if (onContention == LockFailurePolicy.DEFAULT && !fallback.isEmpty()) {
@@ -165,7 +167,7 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 		}
 		LockFailurePolicy onNoQuorum = this.annotation.getEnum("onNoQuorum", LockFailurePolicy.class);
 		List<LockFailurePolicy> policies = List.of(onContention, onNoQuorum);
-		return new Reactions(onContention, onNoQuorum,
+		return new Policies(onContention, onNoQuorum,
 				policies.contains(LockFailurePolicy.SKIP) ? SkippedResult.of(this.method, this.targetClass, kind)
 						: null,
 				fallback(fallback, policies.contains(LockFailurePolicy.FALLBACK)),
@@ -174,11 +176,11 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 
 	private @Nullable FallbackMethod fallback(String name, boolean used) {
 		if (used && name.isEmpty()) {
-			throw locked().invalid("fallback", name, "is required by the FALLBACK policy",
+			throw description().invalid("fallback", name, "is required by the FALLBACK policy",
 					"Name a method of the same bean");
 		}
 		if (!used && !name.isEmpty()) {
-			throw locked().invalid("fallback", name, "would never be called",
+			throw description().invalid("fallback", name, "would never be called",
 					"Remove onContention, set onNoQuorum to FALLBACK, or remove fallback");
 		}
 		if (!used) {
@@ -186,7 +188,8 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 		}
 		FallbackMethod fallback = FallbackMethod.find(name, this.method, this.targetClass);
 		if (!LockAnnotations.find(fallback.method(), this.targetClass).isEmpty()) {
-			throw locked().invalid("fallback", name, "is itself locked by a method-level or class-level annotation",
+			throw description().invalid("fallback", name,
+					"is itself locked by a method-level or class-level annotation",
 					"Remove that annotation, or make the method protected to exclude it from a class-level annotation");
 		}
 		return fallback;
@@ -194,10 +197,10 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 
 	/** Read a string attribute, which may be omitted but must not be blank. */
 	private String text(String attribute) {
-		String written = this.annotation.getString(attribute);
-		String text = resolve(attribute, written);
-		if (!written.isEmpty() && text.isBlank()) {
-			throw locked().invalid(attribute, written, "is blank", "Specify a value or remove the attribute");
+		String declared = this.annotation.getString(attribute);
+		String text = resolve(attribute, declared);
+		if (!declared.isEmpty() && text.isBlank()) {
+			throw description().invalid(attribute, declared, "is blank", "Specify a value or remove the attribute");
 		}
 		return text;
 	}
@@ -207,7 +210,7 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 		long number = this.annotation.getLong(name);
 		String text = this.annotation.getString(name + "String");
 		if (number != DistributedLock.UNSET && !text.isEmpty()) {
-			throw locked().invalid(name + "String", text, "is set together with " + name + " = " + number,
+			throw description().invalid(name + "String", text, "is set together with " + name + " = " + number,
 					"Remove one of them");
 		}
 		if (number == DistributedLock.UNSET && text.isEmpty()) {
@@ -215,13 +218,13 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 		}
 		String attribute = text.isEmpty() ? name : name + "String";
 		Duration value = parseDuration(attribute, text.isEmpty() ? String.valueOf(number) : text);
-		locked().require(attribute, value, rule);
+		description().require(attribute, value, rule);
 		return Optional.of(value);
 	}
 
-	private Duration parseDuration(String attribute, String written) {
+	private Duration parseDuration(String attribute, String declared) {
 		TimeUnit unit = this.annotation.getEnum("timeUnit", TimeUnit.class);
-		String text = resolve(attribute, written);
+		String text = resolve(attribute, declared);
 		boolean plain = NUMBER.matcher(text).matches();
 		Duration value;
 		try {
@@ -229,15 +232,15 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 					: DurationFormatterUtils.detectAndParse(text);
 		}
 		catch (IllegalArgumentException | ArithmeticException ex) {
-			String what = plain ? "is out of range in " + unit : "is not a duration";
-			throw locked().invalid(attribute, written,
-					text.equals(written) ? what : "resolves to \"" + text + "\", which " + what,
+			String problem = plain ? "is out of range in " + unit : "is not a duration";
+			throw description().invalid(attribute, declared,
+					text.equals(declared) ? problem : "resolves to \"" + text + "\", which " + problem,
 					"Use a value such as 10s, 500ms or PT10S", ex);
 		}
 		// A small number without a unit was probably meant as seconds.
-		long least = attribute.startsWith("waitTime") ? 100 : 1000;
-		if (plain && unit == TimeUnit.MILLISECONDS && value.toMillis() > 0 && value.toMillis() < least) {
-			throw locked().invalid(attribute, text, "means " + text + " milliseconds",
+		long minimumMillis = attribute.startsWith("waitTime") ? 100 : 1000;
+		if (plain && unit == TimeUnit.MILLISECONDS && value.toMillis() > 0 && value.toMillis() < minimumMillis) {
+			throw description().invalid(attribute, text, "means " + text + " milliseconds",
 					attribute.endsWith("String") ? "Add a unit, as in " + text + "s or " + text + "ms"
 							: "Add timeUnit = TimeUnit.SECONDS, or use " + attribute + "String = \"" + text + "ms\"");
 		}
@@ -249,7 +252,7 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 			return Objects.requireNonNullElse(this.beanFactory.resolveEmbeddedValue(text), "");
 		}
 		catch (IllegalArgumentException ex) {
-			throw locked().invalid(attribute, text, "cannot be resolved: " + ex.getMessage(),
+			throw description().invalid(attribute, text, "cannot be resolved: " + ex.getMessage(),
 					"Define the property or add a default value, as in ${some.property:value}", ex);
 		}
 	}

@@ -13,17 +13,15 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.Ordered;
 
 /**
- * Puts the lock around every method that has {@link DistributedLock}. Its order places it
- * outside a transaction, whose advice has the lowest precedence by default, so that the
- * commit comes before the release.
- *
- * @since 0.1.0
+ * Advisor that applies locking to methods annotated with {@link DistributedLock}. By
+ * default it runs outside the transaction advice, so that a transaction commits before
+ * the lock is released.
  */
 public final class DistributedLockAdvisor extends DefaultPointcutAdvisor {
 
 	/**
-	 * The order of the advice. Spring's own advice for transactions and caches comes
-	 * later, which means further inside, unless it was given another order.
+	 * The default order, which has higher precedence than the default order of Spring's
+	 * transaction and cache advice.
 	 */
 	public static final int ORDER = Ordered.LOWEST_PRECEDENCE - 100;
 
@@ -31,15 +29,18 @@ public final class DistributedLockAdvisor extends DefaultPointcutAdvisor {
 
 	/**
 	 * Create an advisor.
-	 * @param redlock takes the locks where the annotation names no other; asked for at
-	 * the first call, since an advisor is made before ordinary beans
-	 * @param beanFactory resolves placeholders, and beans in key expressions
+	 * @param redlock supplies the default {@link Redlock} lazily, because advisors are
+	 * created before regular beans
+	 * @param beanFactory resolves placeholders and bean references in expressions
 	 */
 	public DistributedLockAdvisor(Supplier<Redlock> redlock, ConfigurableListableBeanFactory beanFactory) {
 		this(redlock, beanFactory, true);
 	}
 
-	/** Create an advisor that only provides placeholder handles unless it is enabled. */
+	/**
+	 * Create an advisor that, if disabled, runs methods with a placeholder handle instead
+	 * of acquiring locks.
+	 */
 	public DistributedLockAdvisor(Supplier<Redlock> redlock, ConfigurableListableBeanFactory beanFactory,
 			boolean enabled) {
 		super(new LockedMethods(), new DistributedLockInterceptor(redlock, beanFactory, enabled));

@@ -24,40 +24,38 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 
 /**
- * The parsed annotation of one method: every placeholder resolved, every value checked.
+ * The resolved and validated attributes of one lock annotation.
  *
- * @param locked the method of the target class
- * @param kind when its work is over
- * @param keys the keys, none if the name says it all
- * @param name put in front of the keys, or the resource itself; empty for none
- * @param condition whether to lock, {@code null} for always
- * @param permits the number of permits per call, {@code null} if it is constant
- * @param ttl the ttl, {@code null} for the default
- * @param options wait time, auto-extension and the bounds of holding
- * @param reactions what happens where there is no lock or it is lost
- * @param releaseAfterTransaction whether a transaction of the caller is waited for, which
- * ends after that of the method
- * @param redlock takes the lock; asked for at the first call, since an advisor is made
- * before ordinary beans
+ * @param description the annotated method
+ * @param kind determines when the method's work is complete
+ * @param keys the key expressions, empty if the name alone identifies the resource
+ * @param name the prefix of the keys (may be empty), or the resource if there are no keys
+ * @param condition decides whether a call is locked, or {@code null} to lock every call
+ * @param permits the expression for the number of permits, or {@code null} if it is
+ * constant
+ * @param ttl the TTL, or {@code null} to use the default
+ * @param options the options that the annotation sets
+ * @param policies how to handle a failed acquisition or a lost lock
+ * @param releaseAfterTransaction whether to keep the lock until the caller's transaction
+ * completes
+ * @param redlock supplies the {@link Redlock} lazily, because advisors are created before
+ * regular beans
  */
-public record DistributedLockAttributes(MethodDescription locked, ResultKind kind, List<LockKeyExpression> keys,
+public record DistributedLockAttributes(MethodDescription description, ResultKind kind, List<LockKeyExpression> keys,
 		String name, @Nullable LockExpression condition, @Nullable LockExpression permits, @Nullable Duration ttl,
-		LockOptions options, Reactions reactions, boolean releaseAfterTransaction, Supplier<Redlock> redlock) {
+		LockOptions options, Policies policies, boolean releaseAfterTransaction, Supplier<Redlock> redlock) {
 
-	/**
-	 * The ttl where this lock takes it.
-	 */
-	public Duration actualTtl() {
+	public Duration effectiveTtl() {
 		return (this.ttl != null) ? this.ttl : defaults().ttl().orElse(Duration.ofSeconds(30));
 	}
 
 	/**
-	 * The options where this lock takes them: auto-extension that is switched off for all
-	 * is off here.
+	 * Return the options to acquire the lock with. If automatic extension is disabled
+	 * globally, the annotation cannot enable it.
 	 */
-	public LockOptions actualOptions() {
-		boolean switchedOff = this.options.autoExtend().orElse(true) && !defaults().autoExtend().orElse(true);
-		return switchedOff ? this.options.toBuilder().autoExtend(false).build() : this.options;
+	public LockOptions effectiveOptions() {
+		boolean disabledGlobally = this.options.autoExtend().orElse(true) && !defaults().autoExtend().orElse(true);
+		return disabledGlobally ? this.options.toBuilder().autoExtend(false).build() : this.options;
 	}
 
 	/** Add the number of permits for one call to the given options. */
@@ -68,7 +66,7 @@ public record DistributedLockAttributes(MethodDescription locked, ResultKind kin
 		String value = String.valueOf(ResourceName.of(this.permits.value(invocation, beanFactory)));
 		Optional<Violation> violation = checkPermits(value);
 		if (violation.isPresent()) {
-			throw this.permits.unusable(value + ", which " + violation.get().problem(), null);
+			throw this.permits.invalidResult(value + ", which " + violation.get().problem());
 		}
 		return options.toBuilder().permits(Integer.parseInt(value)).build();
 	}
@@ -84,8 +82,7 @@ public record DistributedLockAttributes(MethodDescription locked, ResultKind kin
 	}
 
 	/**
-	 * The options where neither a call nor an annotation names them. A mock of the lock
-	 * that nobody has told them has none.
+	 * Return the default options of the {@link Redlock}, tolerating an unstubbed mock.
 	 */
 	public LockOptions defaults() {
 		LockOptions defaults = this.redlock.get().defaultOptions();
@@ -93,9 +90,9 @@ public record DistributedLockAttributes(MethodDescription locked, ResultKind kin
 	}
 
 	/**
-	 * Whether this call is to be locked.
+	 * Evaluate the condition and return whether the call must be locked.
 	 */
-	boolean applyTo(MethodInvocation invocation, BeanFactory beanFactory) {
+	boolean appliesTo(MethodInvocation invocation, BeanFactory beanFactory) {
 		if (this.condition == null) {
 			return true;
 		}
@@ -103,11 +100,11 @@ public record DistributedLockAttributes(MethodDescription locked, ResultKind kin
 		if (value instanceof Boolean applies) {
 			return applies;
 		}
-		throw this.condition.unusable("\"" + value + "\", which is neither true nor false", null);
+		throw this.condition.invalidResult("\"" + value + "\", which is not a boolean");
 	}
 
 	/**
-	 * What one call has to lock.
+	 * Evaluate the keys and return the resources to lock.
 	 */
 	List<String> resources(MethodInvocation invocation, BeanFactory beanFactory) {
 		if (this.keys.isEmpty()) {
@@ -123,18 +120,18 @@ public record DistributedLockAttributes(MethodDescription locked, ResultKind kin
 	}
 
 	/**
-	 * What happens where there is no lock or it is lost.
+	 * The failure policies of an annotation.
 	 *
-	 * @param onContention if somebody else has it
-	 * @param onNoQuorum if the nodes cannot say
-	 * @param skipped what a skipped call returns, {@code null} if none is skipped
-	 * @param fallback the method called instead, {@code null} if there is none
-	 * @param onLost if it is lost
+	 * @param onContention applies if another client holds the lock
+	 * @param onNoQuorum applies if too few nodes respond in time
+	 * @param skipped the result of a skipped call, or {@code null} if no policy skips
+	 * @param fallback the fallback method, or {@code null} if there is none
+	 * @param onLost applies if the lock is lost while the method runs
 	 */
-	public record Reactions(LockFailurePolicy onContention, LockFailurePolicy onNoQuorum,
+	public record Policies(LockFailurePolicy onContention, LockFailurePolicy onNoQuorum,
 			@Nullable SkippedResult skipped, @Nullable FallbackMethod fallback, LockLossPolicy onLost) {
 
-		LockFailurePolicy to(LockNotAcquiredException error) {
+		LockFailurePolicy forFailure(LockNotAcquiredException error) {
 			return switch (error.getReason()) {
 				case HELD -> this.onContention;
 				case NO_QUORUM, EXPIRED -> this.onNoQuorum;

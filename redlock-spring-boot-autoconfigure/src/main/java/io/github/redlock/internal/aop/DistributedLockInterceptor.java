@@ -26,7 +26,8 @@ import org.springframework.core.MethodClassKey;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Runs a method under its locks.
+ * Interceptor that acquires the declared locks, invokes the method and releases the
+ * locks.
  */
 final class DistributedLockInterceptor implements MethodInterceptor {
 
@@ -55,7 +56,7 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 		DistributedLockAttributes first = declared.get(0);
 		try {
 			List<LockClaim> claims = declared.stream()
-				.filter((attributes) -> attributes.applyTo(invocation, this.beanFactory))
+				.filter((attributes) -> attributes.appliesTo(invocation, this.beanFactory))
 				.map((attributes) -> LockClaim.of(attributes, invocation, this.beanFactory, this.enabled))
 				.toList();
 			if (claims.isEmpty()) {
@@ -67,14 +68,14 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 			}
 			LockedCall call = new LockedCall(claims, invocation, registry, null);
 			return (first.kind() == ResultKind.FUTURE)
-					? call.section().<@Nullable Object>observeFuture(() -> FutureLocking.run(call))
-					: call.section().<@Nullable Object, Throwable>observe(() -> runOnThisThread(call));
+					? call.observation().<@Nullable Object>observeFuture(() -> FutureLocking.run(call))
+					: call.observation().<@Nullable Object, Throwable>observe(() -> runOnThisThread(call));
 		}
 		catch (IllegalArgumentException | IllegalStateException | RedlockException ex) {
 			return switch (first.kind()) {
 				case VALUE, ASYNC -> throw ex;
 				case FUTURE -> CompletableFuture.failedFuture(ex);
-				case PUBLISHER -> ReactiveLocking.failed(first.locked().method(), ex);
+				case PUBLISHER -> ReactiveLocking.failed(first.description().method(), ex);
 			};
 		}
 	}

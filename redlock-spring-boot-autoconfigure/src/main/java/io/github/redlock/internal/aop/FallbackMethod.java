@@ -20,18 +20,18 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * The method that is called where there is no lock. It is called through the proxy, so
- * that it has its transaction and whatever other advice applies to it.
+ * The method to call if the lock is not acquired. It is called through the proxy when
+ * possible, so that transactions and other advice apply.
  *
- * @param method the method
- * @param exceptionAt where among its arguments the exception goes, -1 for nowhere
+ * @param method the fallback method
+ * @param exceptionIndex the index of the exception parameter, or -1 if there is none
  */
-record FallbackMethod(Method method, int exceptionAt) {
+record FallbackMethod(Method method, int exceptionIndex) {
 
 	/**
-	 * Find the method of that name whose parameters and result fit; the one that takes
-	 * the exception comes first.
-	 * @throws io.github.redlock.RedlockConfigurationException if there is none
+	 * Find a method with the given name and a compatible signature, preferring one that
+	 * accepts the exception.
+	 * @throws io.github.redlock.RedlockConfigurationException if no method matches
 	 */
 	static FallbackMethod find(String name, Method locked, Class<?> targetClass) {
 		List<Method> named = Stream
@@ -40,25 +40,25 @@ record FallbackMethod(Method method, int exceptionAt) {
 			.filter((method) -> method.getName().equals(name) && !method.isBridge() && !method.equals(locked))
 			.distinct()
 			.toList();
-		int exceptionAt = KotlinDetector.isSuspendingFunction(locked) ? locked.getParameterCount() - 1
+		int exceptionIndex = KotlinDetector.isSuspendingFunction(locked) ? locked.getParameterCount() - 1
 				: locked.getParameterCount();
-		return Stream.of(exceptionAt, -1)
+		return Stream.of(exceptionIndex, -1)
 			.flatMap((at) -> named.stream().map((method) -> new FallbackMethod(method, at)))
 			.filter((fallback) -> fallback.hasParametersOf(locked) && fallback.returnsSameAs(locked, targetClass))
 			.findFirst()
 			.orElseThrow(() -> new MethodDescription(locked).invalid("fallback", name,
-					named.isEmpty() ? "is no method of " + targetClass.getName()
-							: "has other parameters or another result: "
-									+ named.stream().map(MethodDescription::new).toList(),
-					"Give " + targetClass.getSimpleName() + " a method " + name
-							+ " with the same parameters, optionally a LockNotAcquiredException after them, and the"
-							+ " result " + locked.getGenericReturnType().getTypeName()));
+					named.isEmpty() ? "is not a method of " + targetClass.getName()
+							: "has an incompatible signature: " + named.stream().map(MethodDescription::new).toList(),
+					"Declare a method '" + name + "' in " + targetClass.getSimpleName()
+							+ " that has the same parameters, optionally followed by a LockNotAcquiredException,"
+							+ " and returns " + locked.getGenericReturnType().getTypeName()));
 	}
 
 	private boolean hasParametersOf(Method locked) {
 		List<Class<?>> types = new ArrayList<>(List.of(this.method.getParameterTypes()));
-		if (this.exceptionAt >= 0) {
-			Class<?> exception = (this.exceptionAt < types.size()) ? types.remove(this.exceptionAt) : Object.class;
+		if (this.exceptionIndex >= 0) {
+			Class<?> exception = (this.exceptionIndex < types.size()) ? types.remove(this.exceptionIndex)
+					: Object.class;
 			if (!Throwable.class.isAssignableFrom(exception)
 					|| !exception.isAssignableFrom(LockNotAcquiredException.class)) {
 				return false;
@@ -78,8 +78,8 @@ record FallbackMethod(Method method, int exceptionAt) {
 
 	@Nullable Object invoke(MethodInvocation invocation, LockNotAcquiredException error) throws Throwable {
 		List<@Nullable Object> arguments = new ArrayList<>(Arrays.asList(invocation.getArguments()));
-		if (this.exceptionAt >= 0) {
-			arguments.add(this.exceptionAt, error);
+		if (this.exceptionIndex >= 0) {
+			arguments.add(this.exceptionIndex, error);
 		}
 		Object proxy = (invocation instanceof ProxyMethodInvocation known) ? known.getProxy() : null;
 		Method advised = (proxy != null) ? advisedBy(proxy) : null;
@@ -88,8 +88,8 @@ record FallbackMethod(Method method, int exceptionAt) {
 	}
 
 	/**
-	 * The method to call on the proxy.
-	 * @return {@code null} if the proxy does not intercept it, as if it is private
+	 * Return the method to invoke on the proxy, or {@code null} if the proxy does not
+	 * intercept the fallback method, for example because it is private.
 	 */
 	@Nullable Method advisedBy(Object proxy) {
 		if (AopUtils.isJdkDynamicProxy(proxy)) {
@@ -102,7 +102,7 @@ record FallbackMethod(Method method, int exceptionAt) {
 	}
 
 	/**
-	 * The bean itself, which may lie behind a second proxy.
+	 * Return the target object, unwrapping nested proxies.
 	 */
 	private static @Nullable Object target(MethodInvocation invocation) {
 		Object target = invocation.getThis();

@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One call of a locked method that returns a future. The caller's future completes after
- * the release; to cancel it cancels the waiting or the work.
+ * Handles one call of a locked method that returns a future. The caller's future
+ * completes after the locks are released. Canceling it cancels the acquisition or the
+ * future that the method returned.
  */
 final class FutureLocking {
 
@@ -122,8 +123,8 @@ final class FutureLocking {
 	}
 
 	/**
-	 * Follow a future to its end. One that is no stage cannot call back, and is waited
-	 * for on this thread, which may be blocked.
+	 * Return a stage that completes with the given future. A plain {@link Future} does
+	 * not support callbacks, so the current thread blocks until it completes.
 	 */
 	private CompletionStage<@Nullable Object> follow(@Nullable Object returned) throws Throwable {
 		this.work = (returned instanceof Future<?> future) ? future : null;
@@ -138,10 +139,11 @@ final class FutureLocking {
 	}
 
 	/**
-	 * Wait until a future completes. An interrupt does not end the waiting as long as the
-	 * lock is valid, because the work goes on and needs it; the interrupt flag is set
-	 * again.
-	 * @throws LockLostException if this thread was interrupted, and the lock is over
+	 * Wait for a future to complete. While the locks are valid, an interrupt does not end
+	 * the wait, because the work is still running and needs them. The interrupt flag is
+	 * restored afterwards.
+	 * @throws LockLostException if the thread was interrupted and a lock is no longer
+	 * valid
 	 */
 	static @Nullable Object await(Future<?> future, List<LockHandle> locks) throws Throwable {
 		boolean interrupted = false;
@@ -154,7 +156,7 @@ final class FutureLocking {
 					interrupted = true;
 				}
 				catch (TimeoutException ex) {
-					logger.debug("Interrupted, but the work behind {} goes on under its lock", future);
+					logger.debug("Interrupted while waiting for {}; holding the lock until it completes", future);
 				}
 				if (locks.isEmpty()) {
 					throw new InterruptedException("Interrupted while waiting for a fallback");
@@ -175,9 +177,8 @@ final class FutureLocking {
 	}
 
 	/**
-	 * Cancel the work if the caller has cancelled its future or the lock is lost. Called
-	 * after each of these events and after the start of the work, so that the last of
-	 * them sees the others.
+	 * Cancel the work if the caller has canceled its future or a lock is lost. These
+	 * events race with the start of the work, so all three call this method.
 	 */
 	private void cancelWork() {
 		Future<?> work = this.work;
@@ -186,13 +187,13 @@ final class FutureLocking {
 				work.cancel(true);
 			}
 			catch (RuntimeException ex) {
-				logger.debug("The work cannot be cancelled; its lock is released when it ends", ex);
+				logger.debug("Failed to cancel the method's future; the lock will be released when it completes", ex);
 			}
 		}
 	}
 
 	/**
-	 * Go on when a stage has ended, in one way or the other.
+	 * Run a step after a stage completes, either normally or exceptionally.
 	 */
 	private static <T extends @Nullable Object> CompletionStage<@Nullable Object> then(CompletionStage<T> stage,
 			Executor executor, Step<T> step) {
@@ -206,11 +207,6 @@ final class FutureLocking {
 		}, executor).thenCompose(Function.identity());
 	}
 
-	/**
-	 * What comes after a stage, with its value or its error.
-	 *
-	 * @param <T> the type of the value
-	 */
 	@FunctionalInterface
 	private interface Step<T extends @Nullable Object> {
 

@@ -29,7 +29,7 @@ import org.springframework.util.ReflectionUtils;
 import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /**
- * Finds {@link DistributedLock}, wherever it may stand.
+ * Finds {@link DistributedLock} annotations on methods, classes and their supertypes.
  */
 public final class LockAnnotations {
 
@@ -38,15 +38,15 @@ public final class LockAnnotations {
 		.map((name) -> "org.springframework." + name + ".")
 		.toList();
 
-	private static final Map<Class<?>, Boolean> OCCURS = new ConcurrentReferenceHashMap<>();
+	private static final Map<Class<?>, Boolean> ANNOTATED_TYPES = new ConcurrentReferenceHashMap<>();
 
 	private LockAnnotations() {
 	}
 
 	/**
-	 * Whether a class may have the annotation. Classes of the framework do not, and most
-	 * beans of a small application are such. The packages are named one by one, because
-	 * an application may lie below {@code org.springframework}, too.
+	 * Return whether a class can carry the annotation. Framework classes are skipped to
+	 * speed up startup. Their packages are listed individually because applications may
+	 * also use the {@code org.springframework} prefix.
 	 */
 	public static boolean isCandidate(Class<?> type) {
 		return FRAMEWORK.stream().noneMatch(type.getName()::startsWith)
@@ -54,11 +54,11 @@ public final class LockAnnotations {
 	}
 
 	/**
-	 * Whether the annotation stands anywhere in a class or above it. Only such a class is
-	 * searched method by method, which takes much longer.
+	 * Return whether the annotation is present anywhere in the type hierarchy. This check
+	 * avoids the much slower search of each method for most classes.
 	 */
-	private static boolean occursIn(Class<?> type) {
-		return OCCURS.computeIfAbsent(type, LockAnnotations::searchHierarchy);
+	private static boolean hasAnnotations(Class<?> type) {
+		return ANNOTATED_TYPES.computeIfAbsent(type, LockAnnotations::searchHierarchy);
 	}
 
 	private static boolean searchHierarchy(@Nullable Class<?> type) {
@@ -76,10 +76,10 @@ public final class LockAnnotations {
 	}
 
 	/**
-	 * The methods of a class to which an annotation applies.
+	 * Return the methods of a class to which a lock annotation applies.
 	 */
 	public static Set<Method> lockedMethods(Class<?> type) {
-		return (isCandidate(type) && occursIn(type))
+		return (isCandidate(type) && hasAnnotations(type))
 				? MethodIntrospector.selectMethods(type, (MethodFilter) (method) -> !find(method, type).isEmpty())
 				: Set.of();
 	}
@@ -89,7 +89,7 @@ public final class LockAnnotations {
 	 * inherited, composed and type-level annotations.
 	 */
 	static List<MergedAnnotation<DistributedLock>> find(Method method, Class<?> targetClass) {
-		if (!occursIn(targetClass) && !occursIn(method.getDeclaringClass())) {
+		if (!hasAnnotations(targetClass) && !hasAnnotations(method.getDeclaringClass())) {
 			return List.of();
 		}
 		Method specific = specific(method, targetClass);
@@ -119,7 +119,7 @@ public final class LockAnnotations {
 				if (earlier != null
 						&& !Arrays.deepEquals(earlier.asMap().values().toArray(), each.asMap().values().toArray())) {
 					throw new MethodDescription(method)
-						.unsuitable(
+						.unsupported(
 								"the same lock is declared with different attributes on " + earlier.getSource()
 										+ " and on " + each.getSource(),
 								"Declare the lock once, on the implementing method");
@@ -153,19 +153,19 @@ public final class LockAnnotations {
 	 * type and its subtypes, but not to methods that the annotated class inherits.
 	 */
 	private static Stream<MergedAnnotation<DistributedLock>> findOnClass(Method method, Class<?> targetClass) {
-		boolean ordinary = Modifier.isPublic(method.getModifiers()) && !Modifier.isStatic(method.getModifiers())
+		boolean eligible = Modifier.isPublic(method.getModifiers()) && !Modifier.isStatic(method.getModifiers())
 				&& !method.isSynthetic() && !ReflectionUtils.isObjectMethod(method);
 		return MergedAnnotations.from(targetClass, SearchStrategy.TYPE_HIERARCHY)
 			.stream(DistributedLock.class)
-			.filter((annotation) -> ordinary && annotation.getSource() instanceof Class<?> annotated
+			.filter((annotation) -> eligible && annotation.getSource() instanceof Class<?> annotated
 					&& (annotated.isAssignableFrom(method.getDeclaringClass()) || (annotated.isInterface() && Stream
 						.of(annotated.getMethods())
 						.anyMatch((declared) -> AnnotatedMethod.isImplementedBy(declared, method, targetClass)))));
 	}
 
 	/**
-	 * The method of the source code, with the names of its parameters; a proxy class has
-	 * only copies.
+	 * Return the most specific method. The methods of a JDK proxy class are not used,
+	 * because they lack annotations and parameter names.
 	 */
 	static Method specific(Method method, Class<?> targetClass) {
 		return Proxy.isProxyClass(targetClass) ? method : AopUtils.getMostSpecificMethod(method, targetClass);

@@ -49,7 +49,7 @@ record LockClaim(DistributedLockAttributes attributes, @Nullable Redlock redlock
 	static LockClaim of(DistributedLockAttributes attributes, MethodInvocation invocation, BeanFactory beanFactory,
 			boolean enabled) {
 		List<String> resources = attributes.resources(invocation, beanFactory);
-		LockOptions options = attributes.withPermits(enabled ? attributes.actualOptions() : attributes.options(),
+		LockOptions options = attributes.withPermits(enabled ? attributes.effectiveOptions() : attributes.options(),
 				invocation, beanFactory);
 		return new LockClaim(attributes, enabled ? attributes.redlock().get() : null, resources, options,
 				enabled ? List.of() : List.of(new DisabledLockHandle(resources, options)));
@@ -64,20 +64,20 @@ record LockClaim(DistributedLockAttributes attributes, @Nullable Redlock redlock
 	}
 
 	LockLossPolicy onLost() {
-		return this.attributes.reactions().onLost();
+		return this.attributes.policies().onLost();
 	}
 
 	LockHandle acquire() {
 		return stubbed(
 				Objects.requireNonNull(this.redlock)
-					.acquire(this.resources, this.options.withTtl(this.attributes.actualTtl())),
+					.acquire(this.resources, this.options.withTtl(this.attributes.effectiveTtl())),
 				"acquire; the method was not run");
 	}
 
 	CompletableFuture<LockHandle> acquireAsync() {
 		return stubbed(
 				Objects.requireNonNull(this.redlock)
-					.acquireAsync(this.resources, this.options.withTtl(this.attributes.actualTtl())),
+					.acquireAsync(this.resources, this.options.withTtl(this.attributes.effectiveTtl())),
 				"acquireAsync; the method was not run");
 	}
 

@@ -20,25 +20,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The observation of one locked section, from the call to its end: the time until there
- * is a lock, each attempt as an event, and the work, which sees it as the current one.
- * The event of the attempt that wins the lock is that of the acquisition. Without a
- * registry it does nothing.
+ * Observes one critical section, including the acquisition of its lock. Failed attempts
+ * and the outcome of the acquisition are recorded as events. Thread-safe.
  * <p>
- * What a handler of observations throws is said once in the log, and harms neither the
- * lock nor the work: nobody would release the lock, or end a publisher, after it.
- * <p>
- * Thread-safe.
+ * Exceptions from observation handlers are caught, because they could otherwise prevent
+ * the release of the lock or the termination of a publisher. Only the first one is
+ * logged.
  */
 final class LockObservation {
 
-	/** What metrics call it; the timer and the span have this name. */
+	/** The name of the observation and of its timer. */
 	static final String NAME = "redlock.section";
 
-	/** Where Reactor's context has the current observation. */
+	/** The key of the current observation in the Reactor context. */
 	static final String REACTOR_KEY = "micrometer.observation";
 
-	/** Of what is not observed. */
 	static final LockObservation NONE = new LockObservation(ObservationRegistry.NOOP, Observation.NOOP);
 
 	private static final Event ATTEMPT = Event.of("attempt", "lock attempt");
@@ -53,8 +49,8 @@ final class LockObservation {
 
 	private final AtomicBoolean stopped = new AtomicBoolean();
 
-	/** Whether it is known how the acquisition ended. */
-	private volatile boolean decided;
+	/** Whether the outcome of the acquisition has been recorded. */
+	private volatile boolean outcomeRecorded;
 
 	private LockObservation(ObservationRegistry registry, Observation observation) {
 		this.registry = registry;
@@ -62,10 +58,9 @@ final class LockObservation {
 	}
 
 	/**
-	 * Begin to observe a section.
-	 * @param options name the section
-	 * @param parent the observation that it is a part of, {@code null} for the current
-	 * one of this thread
+	 * Start an observation.
+	 * @param options provide the value of the {@code name} tag
+	 * @param parent the parent observation, or {@code null} for the current one
 	 */
 	static LockObservation start(ObservationRegistry registry, LockOptions options, @Nullable Observation parent) {
 		if (registry.isNoop()) {
@@ -81,11 +76,11 @@ final class LockObservation {
 		if (parent != null) {
 			observation.parentObservation(parent);
 		}
-		tell(observation::start);
+		notifyHandlers(observation::start);
 		return new LockObservation(registry, observation);
 	}
 
-	private static void tell(Runnable notification) {
+	private static void notifyHandlers(Runnable notification) {
 		try {
 			notification.run();
 		}
@@ -96,7 +91,8 @@ final class LockObservation {
 
 	private static void handlerFailed(Throwable error) {
 		if (warned.compareAndSet(false, true)) {
-			logger.warn("A handler of observations failed; no lock is affected. This is said once", error);
+			logger.warn("An observation handler failed. Locks are not affected, and further failures are not logged",
+					error);
 		}
 	}
 
@@ -105,9 +101,9 @@ final class LockObservation {
 	}
 
 	/**
-	 * Do something while it is the current one of this thread.
+	 * Run the work with this observation as the current observation of the thread.
 	 */
-	<T extends @Nullable Object, X extends Throwable> T during(Work<T, X> work) throws X {
+	<T extends @Nullable Object, X extends Throwable> T inScope(Work<T, X> work) throws X {
 		if (this.observation.equals(this.registry.getCurrentObservation())) {
 			return work.run();
 		}
@@ -124,18 +120,18 @@ final class LockObservation {
 			return work.run();
 		}
 		finally {
-			tell(scope::close);
-			// Where a handler failed, the scope is open still.
+			notifyHandlers(scope::close);
+			// The scope is still open if a handler threw an exception.
 			this.registry.setCurrentObservationScope(before);
 		}
 	}
 
 	/**
-	 * Observe a section that runs on this thread, to its end.
+	 * Run a blocking critical section and then stop the observation.
 	 */
 	<T extends @Nullable Object, X extends Throwable> T observe(Work<T, X> section) throws X {
 		try {
-			return during(section);
+			return inScope(section);
 		}
 		catch (Throwable ex) {
 			failed(ex);
@@ -147,13 +143,13 @@ final class LockObservation {
 	}
 
 	/**
-	 * Observe a section that ends with its future, or fails before there is one.
+	 * Start an asynchronous critical section and stop the observation when it completes.
 	 */
 	<T extends @Nullable Object> CompletableFuture<T> observeFuture(
 			Work<CompletableFuture<T>, RuntimeException> section) {
 		CompletableFuture<T> result;
 		try {
-			result = during(section);
+			result = inScope(section);
 		}
 		catch (Throwable ex) {
 			failed(ex);
@@ -170,70 +166,51 @@ final class LockObservation {
 		return result;
 	}
 
-	/**
-	 * The lock was acquired; the work begins.
-	 */
 	void acquired(LockHandle lock) {
 		List<LockAttempt> attempts = lock.attempts();
-		ended((attempts != null) ? attempts.size() - 1 : 0, "acquired");
+		recordOutcome((attempts != null) ? attempts.size() - 1 : 0, "acquired");
 	}
 
-	/**
-	 * A lock that the caller has covers the section.
-	 */
-	void joined() {
-		ended(0, "joined");
+	void reentered() {
+		recordOutcome(0, "reentered");
 	}
 
-	/**
-	 * There is no lock.
-	 */
 	void notAcquired(LockNotAcquiredException error) {
-		ended(error.getAttempts().size(), error.getReason().name().toLowerCase(Locale.ROOT));
+		recordOutcome(error.getAttempts().size(), error.getReason().name().toLowerCase(Locale.ROOT));
 	}
 
 	/**
-	 * The acquisition has ended.
-	 * @param attempts how many won no lock
+	 * Record the failed attempts and the outcome of the acquisition.
 	 */
-	private void ended(int attempts, String outcome) {
+	private void recordOutcome(int attempts, String outcome) {
 		if (this.observation.isNoop()) {
 			return;
 		}
-		this.decided = true;
+		this.outcomeRecorded = true;
 		for (int i = 0; i < attempts; i++) {
-			tell(() -> this.observation.event(ATTEMPT));
+			notifyHandlers(() -> this.observation.event(ATTEMPT));
 		}
 		this.observation.lowCardinalityKeyValue("outcome", outcome);
-		tell(() -> this.observation.event(Event.of(outcome, "lock " + outcome)));
+		notifyHandlers(() -> this.observation.event(Event.of(outcome, "lock " + outcome)));
 	}
 
-	/**
-	 * The section failed: its work did, or there is no lock.
-	 */
 	void failed(Throwable error) {
-		// Work that locks something else may end with such an exception too.
-		if (!this.decided && error instanceof LockNotAcquiredException notAcquired) {
+		// After the acquisition, this exception comes from a nested lock.
+		if (!this.outcomeRecorded && error instanceof LockNotAcquiredException notAcquired) {
 			notAcquired(notAcquired);
 		}
-		tell(() -> this.observation.error(error));
+		notifyHandlers(() -> this.observation.error(error));
 	}
 
 	/**
-	 * The section is over. Only the first call counts.
+	 * Stop the observation. Repeated calls have no effect.
 	 */
 	void stop() {
 		if (!this.observation.isNoop() && this.stopped.compareAndSet(false, true)) {
-			tell(this.observation::stop);
+			notifyHandlers(this.observation::stop);
 		}
 	}
 
-	/**
-	 * What is done.
-	 *
-	 * @param <T> its result
-	 * @param <X> what it may throw
-	 */
 	@FunctionalInterface
 	interface Work<T extends @Nullable Object, X extends Throwable> {
 

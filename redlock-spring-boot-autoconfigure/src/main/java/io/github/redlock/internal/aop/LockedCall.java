@@ -19,7 +19,7 @@ import io.github.redlock.LockReleaseException;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
 import io.github.redlock.annotation.LockLossPolicy;
-import io.github.redlock.internal.aop.DistributedLockAttributes.Reactions;
+import io.github.redlock.internal.aop.DistributedLockAttributes.Policies;
 import io.github.redlock.internal.aop.key.MethodDescription;
 import io.github.redlock.internal.scope.HeldLock;
 import io.github.redlock.internal.scope.Scopable;
@@ -42,7 +42,7 @@ final class LockedCall {
 
 	private final MethodInvocation invocation;
 
-	private final LockObservation section;
+	private final LockObservation observation;
 
 	/** The claims that are not yet satisfied, in acquisition order. */
 	private final Deque<LockClaim> pending;
@@ -64,15 +64,15 @@ final class LockedCall {
 		this.declared = declared;
 		this.invocation = invocation;
 		this.pending = new ArrayDeque<>(declared.stream().sorted(LockClaim.ORDER).toList());
-		this.section = LockObservation.start(registry, declared.get(0).options(), parent);
+		this.observation = LockObservation.start(registry, declared.get(0).options(), parent);
 	}
 
-	LockObservation section() {
-		return this.section;
+	LockObservation observation() {
+		return this.observation;
 	}
 
 	MethodDescription method() {
-		return this.declared.get(0).attributes().locked();
+		return this.declared.get(0).attributes().description();
 	}
 
 	ResultKind kind() {
@@ -95,7 +95,7 @@ final class LockedCall {
 			}
 			this.holds.addFirst(hold);
 			this.pending.removeFirst();
-			this.section.joined();
+			this.observation.reentered();
 		}
 		return null;
 	}
@@ -131,7 +131,7 @@ final class LockedCall {
 			Redlock owner = threadOwner(claim);
 			this.holds.addFirst(new Hold(claim, List.of(Scopable.mark(lock)), false,
 					(owner != null) ? ThreadHold.first(owner, lock) : null));
-			this.section.acquired(lock);
+			this.observation.acquired(lock);
 			if (this.closed) {
 				close();
 			}
@@ -145,12 +145,12 @@ final class LockedCall {
 	 */
 	@Nullable Object notAcquired(LockClaim claim, LockNotAcquiredException error) throws Throwable {
 		close();
-		this.section.notAcquired(error);
-		Reactions reactions = claim.attributes().reactions();
-		return switch (reactions.to(error)) {
+		this.observation.notAcquired(error);
+		Policies policies = claim.attributes().policies();
+		return switch (policies.forFailure(error)) {
 			case DEFAULT, THROW -> throw error;
-			case SKIP -> Objects.requireNonNull(reactions.skipped()).get();
-			case FALLBACK -> Objects.requireNonNull(reactions.fallback()).invoke(this.invocation, error);
+			case SKIP -> Objects.requireNonNull(policies.skipped()).get();
+			case FALLBACK -> Objects.requireNonNull(policies.fallback()).invoke(this.invocation, error);
 		};
 	}
 
@@ -190,8 +190,8 @@ final class LockedCall {
 		Runnable unbind = HeldLock.pushAll(this::bind);
 		try {
 			// Inner aspects look up the invocation that they belong to.
-			return this.section
-				.<@Nullable Object, Throwable>during(() -> ExposeInvocationInterceptor.INSTANCE.invoke(copy));
+			return this.observation
+				.<@Nullable Object, Throwable>inScope(() -> ExposeInvocationInterceptor.INSTANCE.invoke(copy));
 		}
 		finally {
 			unbind.run();

@@ -10,9 +10,10 @@ import io.github.redlock.annotation.LockLossPolicy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Interrupts a thread when its lock is lost, but never later than the work that the lock
- * protects: the thread may belong to a pool and have gone on to something else. Shared by
- * the nested methods of a thread, which has one interrupt flag.
+ * Interrupts a thread if its lock is lost while the protected work is running. No
+ * interrupt is sent after the work ends, because a pooled thread may already be running
+ * another task. Nested locked methods share one instance, because a thread has only one
+ * interrupt flag.
  */
 final class LossInterrupt {
 
@@ -20,7 +21,9 @@ final class LossInterrupt {
 
 	private final Thread holder = Thread.currentThread();
 
-	/** What runs, each with whether its lock is lost. */
+	/**
+	 * The running work, mapped to whether its lock is lost.
+	 */
 	@GuardedBy("this")
 	private final Map<Work, Boolean> running = new HashMap<>();
 
@@ -29,7 +32,8 @@ final class LossInterrupt {
 	private boolean interruptedBefore;
 
 	/**
-	 * Run the work on the current thread, interrupted on a loss if the call wants that.
+	 * Run the work on the current thread, and interrupt it if a lock with the
+	 * {@code INTERRUPT} policy is lost.
 	 */
 	static @Nullable Object watch(LockedCall call, Work work) throws Throwable {
 		List<LockHandle> locks = call.locks(LockLossPolicy.INTERRUPT);
@@ -68,9 +72,9 @@ final class LossInterrupt {
 	}
 
 	/**
-	 * The work is over. Clear the interrupt flag, in case the work did not notice it,
-	 * unless an enclosing method has lost its lock, too, or the thread had been
-	 * interrupted before.
+	 * Stop tracking the work and clear the interrupt that its lost lock caused. The flag
+	 * stays set if an enclosing method has also lost its lock, or if the thread was
+	 * already interrupted.
 	 */
 	private synchronized void end(Work work) {
 		boolean lost = Boolean.TRUE.equals(this.running.remove(work));
@@ -82,9 +86,6 @@ final class LossInterrupt {
 		}
 	}
 
-	/**
-	 * What the lock protects.
-	 */
 	@FunctionalInterface
 	interface Work {
 

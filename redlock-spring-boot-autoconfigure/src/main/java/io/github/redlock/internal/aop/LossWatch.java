@@ -8,22 +8,23 @@ import java.util.stream.Stream;
 import io.github.redlock.LockHandle;
 
 /**
- * Does something when a lock is lost, while certain work runs under it. Work that joins a
- * lock may end long before that does, and many times over: nothing of it is kept then.
+ * Runs an action if a lock is lost before the watch ends. An ended watch leaves no
+ * callback on the lock, so a long-lived lock can be reentered many times without leaking
+ * memory.
  */
 final class LossWatch {
 
-	private final CompletableFuture<Object> over = new CompletableFuture<>();
+	private final CompletableFuture<Object> ended = new CompletableFuture<>();
 
 	/**
-	 * Begin to watch.
-	 * @param action run at most once, at once if the lock is lost already
+	 * Start watching the given locks.
+	 * @param action runs at most once, and immediately if a lock is already lost
 	 */
 	LossWatch(List<LockHandle> locks, Runnable action) {
-		// A future forgets what waits for it only if that waits for any of several, and
-		// another one completes (JDK-8160402).
+		// A callback cannot be removed from a future, but anyOf unlinks itself from the
+		// other futures when one of them completes (JDK-8160402).
 		CompletionStage<Object> first = CompletableFuture
-			.anyOf(Stream.concat(locks.stream().map((lock) -> lock.lost().toCompletableFuture()), Stream.of(this.over))
+			.anyOf(Stream.concat(locks.stream().map((lock) -> lock.lost().toCompletableFuture()), Stream.of(this.ended))
 				.toArray(CompletableFuture<?>[]::new));
 		first.whenComplete((end, error) -> {
 			if (end != this) {
@@ -32,11 +33,8 @@ final class LossWatch {
 		});
 	}
 
-	/**
-	 * The work has ended.
-	 */
 	void end() {
-		this.over.complete(this);
+		this.ended.complete(this);
 	}
 
 }

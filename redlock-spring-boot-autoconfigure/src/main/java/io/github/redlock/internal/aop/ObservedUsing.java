@@ -11,23 +11,14 @@ import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Observes the blocks of {@link io.github.redlock.Redlock#using} and
- * {@link io.github.redlock.Redlock#usingAsync} as sections, like methods that are locked
- * by the annotation.
- * <p>
+ * Observes calls of {@link io.github.redlock.Redlock#using} and
+ * {@link io.github.redlock.Redlock#usingAsync} in the same way as annotated methods.
  * Thread-safe.
- *
- * @since 0.1.0
  */
 public final class ObservedUsing implements UsingInterceptor {
 
 	private final Supplier<ObservationRegistry> registry;
 
-	/**
-	 * Create an interceptor.
-	 * @param registry asked at each call; nothing is observed while its registry is the
-	 * one that does nothing
-	 */
 	public ObservedUsing(Supplier<ObservationRegistry> registry) {
 		this.registry = registry;
 	}
@@ -35,9 +26,9 @@ public final class ObservedUsing implements UsingInterceptor {
 	@Override
 	public <T extends @Nullable Object, X extends Throwable> T using(LockOptions options, LockCallback<T, X> callback,
 			Block<T, X> block) throws X {
-		LockObservation section = LockObservation.start(this.registry.get(), options, null);
-		return section.observe(() -> block.run((lock) -> {
-			section.acquired(lock);
+		LockObservation observation = LockObservation.start(this.registry.get(), options, null);
+		return observation.observe(() -> block.run((lock) -> {
+			observation.acquired(lock);
 			return callback.call(lock);
 		}));
 	}
@@ -45,10 +36,10 @@ public final class ObservedUsing implements UsingInterceptor {
 	@Override
 	public <T> CompletableFuture<T> usingAsync(LockOptions options, AsyncLockCallback<T> callback,
 			AsyncBlock<T> block) {
-		LockObservation section = LockObservation.start(this.registry.get(), options, null);
-		return section.observeFuture(() -> block.start((lock) -> {
-			section.acquired(lock);
-			return section.during(() -> callback.call(lock));
+		LockObservation observation = LockObservation.start(this.registry.get(), options, null);
+		return observation.observeFuture(() -> block.start((lock) -> {
+			observation.acquired(lock);
+			return observation.inScope(() -> callback.call(lock));
 		}));
 	}
 

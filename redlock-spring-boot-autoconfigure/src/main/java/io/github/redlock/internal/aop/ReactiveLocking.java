@@ -26,8 +26,8 @@ import org.springframework.core.MethodParameter;
 import org.springframework.core.ReactiveAdapter;
 
 /**
- * Locked methods that return a publisher, and suspending functions, which look like one
- * to an interceptor. Apart from the other kinds, so that Reactor need not be there.
+ * Handles locked methods that return a publisher, including suspending functions, which
+ * Spring adapts to publishers. This is a separate class because Reactor is optional.
  */
 final class ReactiveLocking {
 
@@ -36,13 +36,13 @@ final class ReactiveLocking {
 
 	/** Return a publisher that locks and runs the method for each subscription. */
 	static Object run(List<LockClaim> claims, MethodInvocation invocation, ObservationRegistry registry) {
-		ReactiveAdapter adapter = adapter(claims.get(0).attributes().locked().method());
+		ReactiveAdapter adapter = adapter(claims.get(0).attributes().description().method());
 		Flux<Object> locked = Flux.deferContextual((context) -> {
 			LockedCall call = new LockedCall(
 					claims.stream().map((claim) -> claim.withOuter(outer(claim, context))).toList(), invocation,
 					registry, context.getOrDefault(LockObservation.REACTOR_KEY, null));
 			Flux<Object> result = new Subscription(call, adapter).publisher();
-			return registry.isNoop() ? result : observed(result, call.section());
+			return registry.isNoop() ? result : observed(result, call.observation());
 		});
 		return adapter.fromPublisher(adapter.isMultiValue() ? locked : locked.singleOrEmpty());
 	}
@@ -53,11 +53,11 @@ final class ReactiveLocking {
 				: claim.outer();
 	}
 
-	private static Flux<Object> observed(Flux<Object> result, LockObservation section) {
-		return result.doOnError(section::failed)
-			.doOnTerminate(section::stop)
-			.doOnCancel(section::stop)
-			.contextWrite((inner) -> inner.put(LockObservation.REACTOR_KEY, section.observation()));
+	private static Flux<Object> observed(Flux<Object> result, LockObservation observation) {
+		return result.doOnError(observation::failed)
+			.doOnTerminate(observation::stop)
+			.doOnCancel(observation::stop)
+			.contextWrite((inner) -> inner.put(LockObservation.REACTOR_KEY, observation.observation()));
 	}
 
 	static Object failed(Method method, RuntimeException error) {
@@ -66,8 +66,8 @@ final class ReactiveLocking {
 	}
 
 	/**
-	 * The adapter of what an interceptor sees: of a suspending function that is a Mono or
-	 * a Flux, which the proxy turns back.
+	 * Return the adapter for the result that an interceptor receives. For a suspending
+	 * function, that result is a {@code Mono} or a {@code Flux}.
 	 */
 	private static ReactiveAdapter adapter(Method method) {
 		Class<?> type = method.getReturnType();
@@ -75,7 +75,7 @@ final class ReactiveLocking {
 			String result = new MethodParameter(method, -1).getParameterType().getName();
 			type = result.equals(ResultKind.COROUTINE_FLOW) ? Flux.class : Mono.class;
 		}
-		return Objects.requireNonNull(ResultKind.adapter(type), "checked at start-up");
+		return Objects.requireNonNull(ResultKind.adapter(type), "No reactive adapter for the return type");
 	}
 
 	/**

@@ -25,33 +25,33 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ClassUtils;
 
 /**
- * When the work of a method is over, by its result type.
+ * Classifies a method by its return type, which determines when the lock is released.
  */
 enum ResultKind {
 
-	/** When the method returns. */
+	/** The lock is released when the method returns. */
 	VALUE,
 
-	/** When the returned future completes. */
+	/** The lock is released when the returned future completes. */
 	FUTURE,
 
 	/**
-	 * When the returned future completes; but the calling thread is one of an
-	 * asynchronous executor, which may be blocked.
+	 * Like {@link #FUTURE}, but the method is {@code @Async}, so the executor thread can
+	 * block until the future completes.
 	 */
 	ASYNC,
 
-	/** When the returned publisher completes or is cancelled, once per subscription. */
+	/** The lock is released when a subscription terminates or is canceled. */
 	PUBLISHER;
 
-	/** Kotlin's publisher, also as the result of a suspending function. */
 	static final String COROUTINE_FLOW = "kotlinx.coroutines.flow.Flow";
 
 	private static final boolean REACTOR = ClassUtils.isPresent("reactor.core.publisher.Flux",
 			ResultKind.class.getClassLoader());
 
 	/**
-	 * Types whose work may go on after the method, with an end that cannot be observed.
+	 * Types whose work can continue after the method returns and whose completion cannot
+	 * be observed.
 	 */
 	private static final List<String> UNFINISHED = List.of(BaseStream.class.getName(), "kotlin.sequences.Sequence",
 			"org.springframework.web.context.request.async.DeferredResult",
@@ -59,76 +59,73 @@ enum ResultKind {
 			"org.springframework.web.servlet.mvc.method.annotation.ResponseBodyEmitter",
 			"org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody");
 
-	/** Publishers that Spring may not know without other libraries. */
+	/** Publisher types that Spring can only adapt with additional libraries. */
 	private static final List<String> PUBLISHERS = List.of(Flow.Publisher.class.getName(),
 			"org.reactivestreams.Publisher", COROUTINE_FLOW, "kotlinx.coroutines.Deferred");
 
 	/**
-	 * The kind of a method.
-	 * @throws io.github.redlock.RedlockConfigurationException if no lock can be held
-	 * until its work is over
+	 * Determine the kind of a method.
+	 * @throws io.github.redlock.RedlockConfigurationException if the lock cannot be held
+	 * until the method's work is complete
 	 */
 	static ResultKind of(Method method, Class<?> targetClass) {
-		checkInside(method, targetClass);
-		MethodDescription locked = new MethodDescription(method);
+		checkNestedTypes(method, targetClass);
+		MethodDescription description = new MethodDescription(method);
 		Class<?> type = method.getReturnType();
 		ReactiveAdapter adapter = adapter(type);
 		if (KotlinDetector.isSuspendingFunction(method)) {
 			if (!ClassUtils.isPresent("kotlinx.coroutines.reactor.MonoKt", ResultKind.class.getClassLoader())) {
-				throw locked.unsuitable(
-						"Spring calls a suspending function through Reactor, and the library that connects both is missing",
+				throw description.unsupported(
+						"suspending functions require kotlinx-coroutines-reactor, which is not on the classpath",
 						"Add org.jetbrains.kotlinx:kotlinx-coroutines-reactor");
 			}
 			return PUBLISHER;
 		}
 		if (isFuture(type)) {
 			if (!type.isAssignableFrom(CompletableFuture.class)) {
-				throw locked.unsuitable(
-						"the lock cannot give the caller a " + type.getName() + " that completes after the release",
-						"Declare a CompletableFuture");
+				throw description.unsupported("the future type " + type.getName() + " is not supported",
+						"Change the return type to CompletableFuture");
 			}
 			return (AnnotatedElementUtils.hasAnnotation(method, Async.class)
 					|| AnnotatedElementUtils.hasAnnotation(targetClass, Async.class)) ? ASYNC : FUTURE;
 		}
-		if (adapter != null || isAny(PUBLISHERS, type)) {
+		if (adapter != null || isAssignableToAny(PUBLISHERS, type)) {
 			if (adapter == null || !REACTOR) {
-				throw locked.unsuitable(
-						"to hold a lock until a " + type.getSimpleName()
-								+ " has completed needs Reactor, and the library that connects the type to it",
-						"Add io.projectreactor:reactor-core, for Kotlin kotlinx-coroutines-reactor, or return the"
-								+ " finished result");
+				throw description.unsupported(
+						"the return type " + type.getSimpleName() + " requires Reactor and a reactive adapter",
+						"Add io.projectreactor:reactor-core (and kotlinx-coroutines-reactor for Kotlin types)");
 			}
 			if (!type.isAssignableFrom(adapter.getReactiveType())) {
-				throw locked.unsuitable(
-						"the lock cannot give the caller a " + type.getName() + " that ends after the release",
-						"Declare the general type, such as Flux");
+				throw description.unsupported("the publisher type " + type.getName() + " is not supported",
+						"Change the return type to a general publisher type, such as Flux");
 			}
 			return PUBLISHER;
 		}
-		if (Callable.class.isAssignableFrom(type) || isAny(UNFINISHED, type)) {
-			throw locked.unsuitable(
-					"the method's work may go on after it returned a " + type.getSimpleName()
-							+ ", and the lock would not cover that",
-					"Return the finished result or a CompletableFuture, or lock where the work is done");
+		if (Callable.class.isAssignableFrom(type) || isAssignableToAny(UNFINISHED, type)) {
+			throw description.unsupported(
+					"the returned " + type.getSimpleName() + " may continue to run after the lock is released",
+					"Return a computed value or a CompletableFuture, or lock the code that does the work");
 		}
 		return VALUE;
 	}
 
 	/**
-	 * A result that contains something unfinished, such as a list of futures or a
-	 * response with a publisher as its body, ends before that.
+	 * Reject a result that wraps asynchronous work, such as a list of futures or a
+	 * response with a publisher as its body. The lock would be released before that work
+	 * completes.
 	 */
-	private static void checkInside(Method method, Class<?> targetClass) {
-		Stream<ResolvableType> inside = Stream
+	private static void checkNestedTypes(Method method, Class<?> targetClass) {
+		Stream<ResolvableType> nestedTypes = Stream
 			.of(ResolvableType.forMethodReturnType(method, targetClass).getGenerics());
 		if (KotlinDetector.isSuspendingFunction(method)) {
 			ResolvableType result = ResolvableType.forClass(new MethodParameter(method, -1).getParameterType());
-			inside = result.toClass().getName().equals(COROUTINE_FLOW) ? Stream.empty() : Stream.of(result);
+			nestedTypes = result.toClass().getName().equals(COROUTINE_FLOW) ? Stream.empty() : Stream.of(result);
 		}
-		inside.filter(ResultKind::mayBeUnfinished).findFirst().ifPresent((type) -> {
-			throw new MethodDescription(method).unsuitable(
-					"its result contains a " + type.toClass().getName() + ", whose work may go on after the release",
-					"Return the finished result, or the future or publisher itself");
+		nestedTypes.filter(ResultKind::mayBeUnfinished).findFirst().ifPresent((type) -> {
+			throw new MethodDescription(method).unsupported(
+					"its result contains a " + type.toClass().getName()
+							+ ", which may continue to run after the lock is released",
+					"Return a computed value, or return the future or publisher directly");
 		});
 	}
 
@@ -144,7 +141,7 @@ enum ResultKind {
 		Class<?> resolved = type.toClass();
 		// Bounds can be recursive, as in <S extends Enum<S>>.
 		return visited.add(List.of(type.getType(), resolved)) && (isFuture(resolved) || adapter(resolved) != null
-				|| isAny(PUBLISHERS, resolved) || isAny(UNFINISHED, resolved)
+				|| isAssignableToAny(PUBLISHERS, resolved) || isAssignableToAny(UNFINISHED, resolved)
 				|| Stream.of(type.getGenerics()).anyMatch((generic) -> mayBeUnfinished(generic, visited)));
 	}
 
@@ -161,25 +158,26 @@ enum ResultKind {
 	}
 
 	/**
-	 * Whether a type is one of others, whose libraries need not be there.
+	 * Return whether a type is assignable to any of the named types, which may be absent
+	 * from the classpath.
 	 */
-	private static boolean isAny(List<String> others, Class<?> type) {
+	private static boolean isAssignableToAny(List<String> typeNames, Class<?> type) {
 		ClassLoader classLoader = (type.getClassLoader() != null) ? type.getClassLoader()
 				: ResultKind.class.getClassLoader();
-		return others.stream()
+		return typeNames.stream()
 			.filter((name) -> ClassUtils.isPresent(name, classLoader))
 			.anyMatch((name) -> ClassUtils.resolveClassName(name, classLoader).isAssignableFrom(type));
 	}
 
 	/**
-	 * What turns a publisher into one of Reactor, and back; {@code null} for other types.
+	 * Return the reactive adapter for a type, or {@code null} if there is none.
 	 */
 	static @Nullable ReactiveAdapter adapter(Class<?> type) {
 		return ReactiveAdapterRegistry.getSharedInstance().getAdapter(type);
 	}
 
 	/**
-	 * Whether a result that was declared as something else turns out to be unfinished.
+	 * Return whether a result is a publisher or an incomplete future.
 	 */
 	static boolean isUnfinished(Object result) {
 		if (result instanceof CompletionStage<?> stage) {

@@ -21,9 +21,9 @@ import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ResolvableType;
 
 /**
- * What a skipped method returns: nothing, in the way of its result type.
+ * The empty result that a skipped method returns.
  *
- * @param type the result type, of a future that of its result
+ * @param type the return type, or the value type if the method returns a future
  * @param future whether the method returns a future
  */
 record SkippedResult(Class<?> type, boolean future) {
@@ -33,8 +33,9 @@ record SkippedResult(Class<?> type, boolean future) {
 			OptionalDouble.empty());
 
 	/**
-	 * The result of a method.
-	 * @throws io.github.redlock.RedlockConfigurationException if it cannot be nothing
+	 * Determine the empty result for a method.
+	 * @throws io.github.redlock.RedlockConfigurationException if the return type has no
+	 * empty value
 	 */
 	static SkippedResult of(Method method, Class<?> targetClass, ResultKind kind) {
 		boolean future = kind == ResultKind.FUTURE || kind == ResultKind.ASYNC;
@@ -43,17 +44,17 @@ record SkippedResult(Class<?> type, boolean future) {
 		Class<?> type = suspending ? new MethodParameter(method, -1).getParameterType()
 				: (future ? returned.getGeneric(0) : returned).toClass();
 		SkippedResult result = new SkippedResult(type, future);
-		String problem = (kind == ResultKind.PUBLISHER && !suspending) ? problemOfPublisher(type)
+		String problem = (kind == ResultKind.PUBLISHER && !suspending) ? publisherProblem(type)
 				: result.problem(method);
 		if (problem != null) {
-			throw new MethodDescription(method).unsuitable(
+			throw new MethodDescription(method).unsupported(
 					"a skipped call needs an empty result, but the return type " + type.getName() + " " + problem,
 					"Return void, a List, Set or Map, an Optional such as OptionalInt, or a nullable type");
 		}
 		return result;
 	}
 
-	private static @Nullable String problemOfPublisher(Class<?> type) {
+	private static @Nullable String publisherProblem(Class<?> type) {
 		ReactiveAdapter adapter = ResultKind.adapter(type);
 		return (adapter != null && adapter.supportsEmpty()) ? null : "cannot be empty";
 	}
@@ -66,12 +67,12 @@ record SkippedResult(Class<?> type, boolean future) {
 			return (value() == null && isNeverNull(method)) ? "is not nullable" : null;
 		}
 		catch (RuntimeException ex) {
-			return "has no empty instance that could be made: " + ex.getMessage();
+			return "cannot be instantiated: " + ex.getMessage();
 		}
 	}
 
 	/**
-	 * Whether the method is one of Kotlin whose result type is not nullable.
+	 * Return whether the method is a Kotlin function with a non-nullable return type.
 	 */
 	private boolean isNeverNull(Method method) {
 		return !this.future && this.type != void.class && !this.type.getName().equals("kotlin.Unit")
@@ -80,7 +81,7 @@ record SkippedResult(Class<?> type, boolean future) {
 	}
 
 	/**
-	 * A new result.
+	 * Create the result. Collections may be mutable, so each call gets a new instance.
 	 */
 	@Nullable Object get() {
 		return this.future ? CompletableFuture.completedFuture(value()) : value();

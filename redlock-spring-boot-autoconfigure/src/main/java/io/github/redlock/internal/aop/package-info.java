@@ -1,5 +1,6 @@
 /**
- * The interceptor behind {@link io.github.redlock.annotation.DistributedLock}.
+ * The AOP infrastructure that implements
+ * {@link io.github.redlock.annotation.DistributedLock}.
  */
 @NullMarked
 package io.github.redlock.internal.aop;

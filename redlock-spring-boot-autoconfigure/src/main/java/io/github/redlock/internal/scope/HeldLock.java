@@ -36,7 +36,7 @@ public final class HeldLock {
 
 	private final boolean guardsCommit;
 
-	private volatile boolean over;
+	private volatile boolean ended;
 
 	public HeldLock(@Nullable Redlock redlock, LockHandle lock, boolean guardsCommit, @Nullable HeldLock outer) {
 		this.guardsCommit = guardsCommit;
@@ -59,7 +59,7 @@ public final class HeldLock {
 	 */
 	public static @Nullable HeldLock innermost(@Nullable HeldLock first) {
 		HeldLock held = first;
-		while (held != null && held.over) {
+		while (held != null && held.ended) {
 			held = held.outer;
 		}
 		return held;
@@ -186,7 +186,7 @@ public final class HeldLock {
 			pushed.add(held);
 		}
 		return () -> {
-			pushed.forEach((held) -> held.over = true);
+			pushed.forEach((held) -> held.ended = true);
 			HeldLock innermost = current();
 			HELD.set(innermost);
 			// Unlink scopes that ended out of order, so that the chain cannot grow
@@ -197,21 +197,21 @@ public final class HeldLock {
 		};
 	}
 
-	public static void assertLocked(@Nullable HeldLock innermost, List<String> wanted) {
+	public static void assertLocked(@Nullable HeldLock innermost, List<String> expected) {
 		List<LockHandle> held = all(innermost).stream().map(HeldLock::lock).toList();
-		List<LockHandle> covering = wanted.isEmpty() ? held.subList(0, 1)
-				: held.stream().filter((lock) -> lock.resources().stream().anyMatch(wanted::contains)).toList();
+		List<LockHandle> covering = expected.isEmpty() ? held.subList(0, 1)
+				: held.stream().filter((lock) -> lock.resources().stream().anyMatch(expected::contains)).toList();
 		Set<String> covered = covering.stream()
 			.flatMap((lock) -> lock.resources().stream())
 			.collect(Collectors.toSet());
-		if (!covered.containsAll(wanted)) {
-			throw new IllegalStateException("Expected a lock on " + wanted + ", but the caller holds "
+		if (!covered.containsAll(expected)) {
+			throw new IllegalStateException("Expected a lock on " + expected + ", but the caller holds "
 					+ held.stream().flatMap((lock) -> lock.resources().stream()).toList()
 					+ ". Self-invocation may have bypassed the proxy");
 		}
 		for (LockHandle lock : covering) {
 			if (!lock.isValid()) {
-				throw new IllegalStateException("The lock on " + lock.resources() + " is not valid any more");
+				throw new IllegalStateException("The lock on " + lock.resources() + " is no longer valid");
 			}
 		}
 	}

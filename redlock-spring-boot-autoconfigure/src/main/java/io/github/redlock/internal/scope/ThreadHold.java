@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ThreadHold {
 
-	/** The holds of each thread, most recent first. Each deque guards itself. */
+	/** The holds of each thread, most recent first. Access synchronizes on the deque. */
 	private static final ThreadLocal<Deque<ThreadHold>> HOLDS = ThreadLocal.withInitial(() -> new ArrayDeque<>(2));
 
 	private final Deque<ThreadHold> holds = HOLDS.get();
@@ -86,7 +86,10 @@ public final class ThreadHold {
 		}
 	}
 
-	/** A lock that is bound to the thread without a hold has an asynchronous scope. */
+	/**
+	 * Reject a blocking call inside an asynchronous scope that holds the same resource.
+	 * Such a lock is bound to the thread but has no hold.
+	 */
 	private static void rejectAsyncScope(Redlock redlock, Collection<String> resources) {
 		HeldLock current = HeldLock.current();
 		if (current != null && !HeldLock.findAnyOf(HeldLock.all(current), redlock, resources).isEmpty()) {
@@ -148,10 +151,11 @@ public final class ThreadHold {
 	}
 
 	/**
-	 * Make this hold the current lock of the thread until it ends.
+	 * Make this hold the current lock of the thread until it ends. A lost lock prevents
+	 * commits only if it belongs to a callback, because an explicit lock that is never
+	 * unlocked would prevent them forever.
 	 * @param tag identifies a hold that is ended by an explicit unlock, or {@code null}
-	 * for a callback. Only a lost lock of a callback prevents commits, because a lock
-	 * that is never unlocked would prevent them forever
+	 * for a callback
 	 */
 	public void bind(@Nullable Object tag) {
 		this.tag = tag;

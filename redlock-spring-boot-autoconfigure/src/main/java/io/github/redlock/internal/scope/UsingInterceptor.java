@@ -12,68 +12,39 @@ import org.jspecify.annotations.Nullable;
  * Internal hook that wraps {@link Redlock#using} and {@link Redlock#usingAsync} in an
  * observation, so that the core does not depend on Micrometer. Implementations must be
  * thread-safe and must run the block exactly once, on the calling thread.
- *
- * @since 0.1.0
  */
 public interface UsingInterceptor {
 
 	/**
-	 * Run a block on this thread.
-	 * @param options the options of the call
-	 * @param callback the routine of the caller
-	 * @param block acquires the lock, runs the routine that it is given, and releases
-	 * @param <T> what the routine returns
-	 * @param <X> what the routine may throw
-	 * @return the result of the block
-	 * @throws X whatever the routine throws
+	 * Intercept a blocking call and return the result of the block.
 	 */
 	<T extends @Nullable Object, X extends Throwable> T using(LockOptions options, LockCallback<T, X> callback,
 			Block<T, X> block) throws X;
 
 	/**
-	 * Start a block.
-	 * @param options the options of the call
-	 * @param callback the routine of the caller
-	 * @param block acquires the lock, starts the routine that it is given, and releases
-	 * when that has ended
-	 * @param <T> what the routine completes with
-	 * @return the future of the block: the caller cancels that one
+	 * Intercept an asynchronous call. Implementations must return the future of the block
+	 * itself, so that the caller can cancel it.
 	 */
 	<T> CompletableFuture<T> usingAsync(LockOptions options, AsyncLockCallback<T> callback, AsyncBlock<T> block);
 
 	/**
-	 * A block that is still to be run.
-	 *
-	 * @param <T> what the routine returns
-	 * @param <X> what the routine may throw
+	 * Acquires the lock, runs the given callback and releases the lock.
 	 */
 	@FunctionalInterface
 	interface Block<T extends @Nullable Object, X extends Throwable> {
 
-		/**
-		 * Run.
-		 * @param routine what runs under the lock
-		 * @return its result
-		 * @throws X whatever the routine throws
-		 */
-		T run(LockCallback<T, X> routine) throws X;
+		T run(LockCallback<T, X> callback) throws X;
 
 	}
 
 	/**
-	 * A block that is still to be started.
-	 *
-	 * @param <T> what the routine completes with
+	 * Acquires the lock, starts the given callback and releases the lock when the
+	 * callback's stage completes.
 	 */
 	@FunctionalInterface
 	interface AsyncBlock<T> {
 
-		/**
-		 * Start.
-		 * @param routine what runs under the lock
-		 * @return the end of the block
-		 */
-		CompletableFuture<T> start(AsyncLockCallback<T> routine);
+		CompletableFuture<T> start(AsyncLockCallback<T> callback);
 
 	}
 

@@ -47,7 +47,7 @@ class AdviceOrderTests {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(DistributedLockAutoConfiguration.class, AopAutoConfiguration.class))
-		.withUserConfiguration(Everything.class)
+		.withUserConfiguration(AllAdviceConfiguration.class)
 		.withBean(Redlock.class, () -> cluster.client((builder) -> builder.listener(this.recorder)));
 
 	AdviceOrderTests() {
@@ -55,12 +55,12 @@ class AdviceOrderTests {
 		cluster = new FakeCluster(3);
 	}
 
-	private static void note(String what) {
-		trace.add(what + ((cluster.holding("a") >= 2) ? " held" : " free"));
+	private static void recordStep(String step) {
+		trace.add(step + ((cluster.holding("a") >= 2) ? " held" : " free"));
 	}
 
 	@Test
-	void everyAdviceHasItsPlace() {
+	void lockRunsInsideRetryAndOutsideTransactionAndCache() {
 		this.runner.run((context) -> {
 			assertThat(context).hasNotFailed();
 			Service bean = context.getBean(Service.class);
@@ -72,7 +72,7 @@ class AdviceOrderTests {
 			trace.clear();
 			assertThat(bean.run("x").get()).as("from the cache").isEqualTo("result");
 			assertThat(trace).isEmpty();
-			assertThat(this.recorder.events("acquired")).as("the cache is asked under the lock").hasSize(3);
+			assertThat(this.recorder.events("acquired")).as("the cache is read while the lock is held").hasSize(3);
 		});
 	}
 
@@ -94,7 +94,7 @@ class AdviceOrderTests {
 	}
 
 	@Test
-	void orderIsAProperty() {
+	void orderIsConfigurable() {
 		this.runner.withPropertyValues("redlock.annotation.order=7")
 			.run((context) -> assertThat(context.getBean(DistributedLockAdvisor.class).getOrder()).isEqualTo(7));
 		this.runner.run((context) -> assertThat(context.getBean(DistributedLockAdvisor.class).getOrder())
@@ -112,7 +112,7 @@ class AdviceOrderTests {
 		@Transactional
 		@Cacheable("results")
 		public CompletableFuture<String> run(String id) {
-			note("body " + ++this.calls + " on " + Thread.currentThread().getName());
+			recordStep("body " + ++this.calls + " on " + Thread.currentThread().getName());
 			if (this.calls == 1) {
 				throw new IllegalStateException("try again");
 			}
@@ -126,7 +126,7 @@ class AdviceOrderTests {
 	@EnableCaching
 	@EnableResilientMethods
 	@EnableTransactionManagement
-	static class Everything {
+	static class AllAdviceConfiguration {
 
 		@Bean
 		Service service() {
@@ -164,17 +164,17 @@ class AdviceOrderTests {
 
 		@Override
 		protected void doBegin(Object transaction, TransactionDefinition definition) {
-			note("begin");
+			recordStep("begin");
 		}
 
 		@Override
 		protected void doCommit(DefaultTransactionStatus status) {
-			note("commit");
+			recordStep("commit");
 		}
 
 		@Override
 		protected void doRollback(DefaultTransactionStatus status) {
-			note("rollback");
+			recordStep("rollback");
 		}
 
 	}

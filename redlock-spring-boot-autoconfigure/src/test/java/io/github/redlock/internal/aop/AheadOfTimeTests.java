@@ -21,7 +21,7 @@ import org.springframework.mock.env.MockEnvironment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What is kept when an application is processed ahead of time.
+ * Tests the runtime hints that AOT processing generates.
  */
 class AheadOfTimeTests {
 
@@ -59,7 +59,7 @@ class AheadOfTimeTests {
 	}
 
 	@Test
-	void scriptsExpressionsAndFallbacksAreKept() throws Exception {
+	void registersHintsForScriptsExpressionsAndFallbacks() throws Exception {
 		RuntimeHints hints = hints();
 		for (String script : new String[] { "acquire", "extend", "heal", "release", "release-later", "ping" }) {
 			assertThat(RuntimeHintsPredicates.resource()
@@ -71,7 +71,7 @@ class AheadOfTimeTests {
 		assertThat(RuntimeHintsPredicates.reflection().onMethodInvocation(LockKeyRoot.class.getMethod("getTarget")))
 			.accepts(hints);
 		assertThat(RuntimeHintsPredicates.reflection().onMethodInvocation(Service.class.getMethod("run", String.class)))
-			.as("found by its annotation")
+			.as("annotated method")
 			.accepts(hints);
 	}
 

@@ -41,8 +41,8 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
 
 /**
- * Tests of applications that replace a bean: the service with the locked method, or the
- * lock itself.
+ * Tests overriding a bean that has locked methods, and overriding the {@link Redlock}
+ * bean.
  */
 class BeanOverrideTests {
 
@@ -89,7 +89,7 @@ class BeanOverrideTests {
 
 	@Nested
 	@SpringBootTest(classes = Application.class, properties = "redlock.mode=in-memory")
-	class MockOfTheService {
+	class MockedService {
 
 		@MockitoBean
 		private Service service;
@@ -98,7 +98,7 @@ class BeanOverrideTests {
 		private Caller caller;
 
 		@Test
-		void isStubbed() {
+		void returnsStubbedValue() {
 			given(this.service.book(any())).willReturn("stubbed");
 			assertThat(this.caller.call()).isEqualTo("stubbed");
 		}
@@ -108,7 +108,7 @@ class BeanOverrideTests {
 	@Nested
 	@SpringBootTest(classes = Application.class,
 			properties = { "redlock.mode=in-memory", "redlock.annotation.on-unadvisable=warn" })
-	class MockOfTheServiceWhereProblemsAreWarnings {
+	class MockedServiceInWarnMode {
 
 		@MockitoBean
 		private Service service;
@@ -117,7 +117,7 @@ class BeanOverrideTests {
 		private Caller caller;
 
 		@Test
-		void isStubbed() {
+		void startsAndCallsMock() {
 			assertThat(this.caller.call()).isNull();
 		}
 
@@ -125,7 +125,7 @@ class BeanOverrideTests {
 
 	@Nested
 	@SpringBootTest(classes = Application.class, properties = "redlock.mode=in-memory")
-	class SpyOfTheService {
+	class SpiedService {
 
 		@MockitoSpyBean
 		private Service service;
@@ -134,7 +134,7 @@ class BeanOverrideTests {
 		private Caller caller;
 
 		@Test
-		void isLockedAndSeen() {
+		void locksAndRecordsCall() {
 			assertThat(this.caller.call()).isEqualTo("booked 1 true");
 			verify(this.service).book("1");
 		}
@@ -143,7 +143,7 @@ class BeanOverrideTests {
 
 	@Nested
 	@SpringBootTest(classes = Application.class, properties = "redlock.mode=in-memory")
-	class ObjectInThePlaceOfTheService {
+	class ServiceReplacedByTestBean {
 
 		@TestBean
 		private Service service;
@@ -164,7 +164,7 @@ class BeanOverrideTests {
 
 	@Nested
 	@SpringBootTest(classes = Application.class)
-	class MockOfTheLock {
+	class MockedRedlock {
 
 		@MockitoBean
 		private Redlock redlock;
@@ -173,7 +173,7 @@ class BeanOverrideTests {
 		private Service service;
 
 		@Test
-		void needsNeitherNodesNorStubsToStart() {
+		void startsWithoutStubsAndExplainsMissingStubOnCall() {
 			assertThatIllegalStateException().isThrownBy(() -> this.service.book("1"))
 				.withMessageContainingAll("returned null from acquire", "If it is a mock", "redlock.mode=in-memory");
 			assertThatExceptionOfType(ExecutionException.class)
@@ -184,7 +184,7 @@ class BeanOverrideTests {
 		}
 
 		@Test
-		void isStubbed() {
+		void runsMethodWithStubbedLock() {
 			LockHandle lock = mock(LockHandle.class);
 			given(lock.isValid()).willReturn(true);
 			given(lock.release()).willReturn(true);
@@ -193,9 +193,8 @@ class BeanOverrideTests {
 			verify(lock).release();
 		}
 
-		/** A stub that forgets something is an error, and nobody waits for ever. */
 		@Test
-		void isStubbedInPart() {
+		void failsInsteadOfHangingWhenStubsAreIncomplete() {
 			given(this.redlock.acquireAsync(anyCollection(), any()))
 				.willReturn(CompletableFuture.completedFuture(mock(LockHandle.class)));
 			assertThatExceptionOfType(ExecutionException.class)
@@ -217,7 +216,7 @@ class BeanOverrideTests {
 	}
 
 	@Nested
-	class FinishedObject {
+	class ManuallyRegisteredSingleton {
 
 		@Test
 		void startsAndIsNotLocked() {
@@ -233,8 +232,7 @@ class BeanOverrideTests {
 					assertThat(context).hasNotFailed();
 					assertThat(context.getBean(Service.class).book("1")).isEqualTo("booked 1 false");
 				}));
-			assertThat(log).filteredOn((line) -> line.contains("was put into the context as a finished object"))
-				.hasSize(1);
+			assertThat(log).filteredOn((line) -> line.contains("was registered as an existing instance")).hasSize(1);
 		}
 
 	}

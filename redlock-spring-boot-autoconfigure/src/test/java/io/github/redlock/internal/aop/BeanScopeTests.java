@@ -30,7 +30,8 @@ import org.springframework.context.support.SimpleThreadScope;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Beans of other scopes than singleton get one lock per call, whatever lies between.
+ * Tests that each call acquires exactly one lock, regardless of the bean's scope and
+ * proxies.
  */
 class BeanScopeTests {
 
@@ -48,7 +49,7 @@ class BeanScopeTests {
 	@CsvSource({ "prototype, true", "prototype, false", "requested, true", "requested, false", "byInterface, true",
 			"byInterface, false" })
 	@SuppressWarnings("unchecked")
-	void oneLockPerCall(String bean, boolean proxyTargetClass) {
+	void acquiresOneLockPerCall(String bean, boolean proxyTargetClass) {
 		this.runner.withPropertyValues("spring.aop.proxy-target-class=" + proxyTargetClass).run((context) -> {
 			assertThat(context).hasNotFailed();
 			for (int i = 1; i <= 2; i++) {
@@ -61,7 +62,7 @@ class BeanScopeTests {
 	}
 
 	@Test
-	void prototypeWithAnAnnotationThatCannotWorkStopsTheApplication() {
+	void invalidAnnotationOnScopedBeanFailsStartup() {
 		this.runner.withBean("broken", Broken.class, Broken::new, (definition) -> definition.setScope("request"))
 			.run((context) -> assertThat(context).getFailure().hasMessageContaining("Broken.run"));
 	}

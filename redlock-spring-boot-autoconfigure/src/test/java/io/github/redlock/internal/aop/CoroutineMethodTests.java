@@ -101,7 +101,7 @@ class CoroutineMethodTests {
 	}
 
 	@Test
-	void functionWithoutResultHoldsItsLockToo() {
+	void unitFunctionHoldsLockUntilItEnds() {
 		run((bean) -> {
 			CompletableFuture<?> result = bean.nothing(this.work);
 			settle();
@@ -114,21 +114,21 @@ class CoroutineMethodTests {
 	}
 
 	@Test
-	void failureComesOutUnchanged() {
+	void propagatesExceptionUnchanged() {
 		run((bean) -> {
 			CompletableFuture<String> result = bean.suspending("a", this.work);
 			settle();
-			this.work.getGo().completeExceptionally(new IllegalStateException("mine"));
+			this.work.getGo().completeExceptionally(new IllegalStateException("test failure"));
 			settle();
 			assertThatExceptionOfType(ExecutionException.class).isThrownBy(result::get)
 				.havingRootCause()
-				.withMessage("mine");
+				.withMessage("test failure");
 			assertReleasedOnce();
 		});
 	}
 
 	@Test
-	void cancelledCoroutineReleases() {
+	void releasesLockWhenCoroutineIsCanceled() {
 		run((bean) -> {
 			CompletableFuture<String> result = bean.suspending("a", this.work);
 			settle();
@@ -153,7 +153,7 @@ class CoroutineMethodTests {
 	}
 
 	@Test
-	void flowOfWhichOnlyTheBeginningIsWantedReleases() {
+	void releasesLockWhenFlowIsPartiallyCollected() {
 		run((bean) -> {
 			CompletableFuture<String> result = bean.firstOfFlow(this.work);
 			settle();
@@ -163,7 +163,7 @@ class CoroutineMethodTests {
 	}
 
 	@Test
-	void nextCallerFindsNoLockOfAFlowWhoseBeginningWasWanted() {
+	void lockIsAvailableImmediatelyAfterFlowIsPartiallyCollected() {
 		run((bean) -> {
 			CompletableFuture<?> result = bean.firstOfFlowTwice("a");
 			settle();
@@ -202,7 +202,7 @@ class CoroutineMethodTests {
 	}
 
 	@Test
-	void lossCancelsTheCoroutineWhereThatIsWanted() {
+	void lossCancelsCoroutineWithInterruptPolicy() {
 		run((bean) -> {
 			CompletableFuture<String> result = bean.cancelledOnLoss(this.work);
 			settle();
@@ -216,8 +216,8 @@ class CoroutineMethodTests {
 	}
 
 	@Test
-	void heldLockIsSkippedOrAnsweredByTheFallback() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
+	void skipsOrCallsFallbackOnContention() {
+		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofHours(1)));
 		run((bean) -> {
 			CompletableFuture<String> skipped = bean.skipped();
 			CompletableFuture<String> fallback = bean.withFallback("42");
@@ -228,7 +228,7 @@ class CoroutineMethodTests {
 	}
 
 	@Test
-	void nestedFunctionJoinsTheLockOfItsCaller() {
+	void nestedFunctionReentersCallersLock() {
 		this.runner.withBean(OuterCoroutineService.class).run((context) -> {
 			Coroutines bean = new Coroutines(context.getBean(CoroutineService.class));
 			CompletableFuture<String> result = bean.nested(context.getBean(OuterCoroutineService.class), this.work);
@@ -241,8 +241,8 @@ class CoroutineMethodTests {
 	}
 
 	@Test
-	void skippedFunctionReturnsNothingInTheWayOfItsType() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
+	void skippedFunctionReturnsEmptyValue() {
+		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofHours(1)));
 		run((bean) -> {
 			CompletableFuture<?> list = bean.skippedList();
 			CompletableFuture<?> unit = bean.skippedUnit();
@@ -253,7 +253,7 @@ class CoroutineMethodTests {
 	}
 
 	@Test
-	void skippingWhatIsNeverNullIsRefused() {
+	void rejectsSkipPolicyForNonNullableReturnType() {
 		this.runner.withBean(SkippingNumber.class)
 			.run((context) -> assertThat(context).getFailure()
 				.hasMessageContaining("SkippingNumber.run")
@@ -275,8 +275,8 @@ class CoroutineMethodTests {
 	}
 
 	@Test
-	void coroutineThatIsCancelledWhileItWaitsLeavesNothing() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
+	void cancelingWaitingCoroutineLeavesNoLock() {
+		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofHours(1)));
 		run((bean) -> {
 			CompletableFuture<String> result = bean.suspending("a", this.work);
 			settle();

@@ -12,9 +12,8 @@ import static org.mockito.Mockito.mock;
 
 class DistributedLockAdvisorTests {
 
-	/** As with an introduction in a proxy that is built by hand. */
 	@Test
-	void methodOfAnInterfaceThatOnlyTheProxyHasIsLocked() throws Exception {
+	void advisesMethodOfIntroducedInterface() throws Exception {
 		DistributedLockAdvisor advisor = new DistributedLockAdvisor(() -> mock(Redlock.class),
 				new DefaultListableBeanFactory());
 		ProxyFactory proxy = new ProxyFactory(Introduced.class);

@@ -44,8 +44,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 
 /**
- * Annotations that cannot work stop the application, with the method, the value and the
- * remedy.
+ * Tests that an invalid annotation fails startup with a message that names the method,
+ * the value and the fix.
  */
 @ExtendWith(OutputCaptureExtension.class)
 class DistributedLockStartupTests {
@@ -55,7 +55,7 @@ class DistributedLockStartupTests {
 				PropertyPlaceholderAutoConfiguration.class))
 		.withBean(Redlock.class, () -> new FakeCluster(3).client());
 
-	private void assertRefused(Class<?> type, String... inMessage) {
+	private void assertRejected(Class<?> type, String... inMessage) {
 		this.runner.withBean(type).run((context) -> {
 			assertThat(context).hasFailed();
 			Throwable failure = context.getStartupFailure();
@@ -102,11 +102,11 @@ class DistributedLockStartupTests {
 	}
 
 	@Test
-	void methodThatNoProxyCanInterceptIsRefused() {
-		assertRefused(PrivateMethod.class, "private", "ordinary method");
-		assertRefused(StaticMethod.class, "static");
-		assertRefused(FinalMethod.class, "final");
-		assertRefused(FinalMethodOfALockedClass.class, "final");
+	void rejectsPrivateStaticAndFinalMethods() {
+		assertRejected(PrivateMethod.class, "private", "Remove the private modifier");
+		assertRejected(StaticMethod.class, "static");
+		assertRejected(FinalMethod.class, "final");
+		assertRejected(FinalMethodOfALockedClass.class, "final");
 	}
 
 	static final class FinalJob implements Callable<String> {
@@ -127,15 +127,19 @@ class DistributedLockStartupTests {
 
 	}
 
-	/** As a class of Kotlin is without the plugin for Spring. */
+	/**
+	 * Kotlin classes are final unless the kotlin-spring plugin is applied.
+	 */
 	@Test
-	void classThatNoProxyCanExtendIsRefusedWithTheRemedy() {
-		assertRefused(FinalClass.class, "the class is final", "kotlin-spring");
+	void rejectsFinalClass() {
+		assertRejected(FinalClass.class, "the class is final", "kotlin-spring");
 	}
 
-	/** As a scheduler makes its jobs. */
+	/**
+	 * Schedulers such as Quartz create their jobs in this way.
+	 */
 	@Test
-	void objectThatIsMadeAfterTheStartIsCheckedToo() {
+	void validatesObjectsCreatedAfterStartup() {
 		this.runner.run((context) -> {
 			for (Class<?> type : List.of(FinalMethod.class, FinalMethod.class, FinalClass.class, FinalJob.class)) {
 				assertThatException().isThrownBy(() -> context.getAutowireCapableBeanFactory().createBean(type))
@@ -179,14 +183,14 @@ class DistributedLockStartupTests {
 	}
 
 	@Test
-	void numberThatIsMostLikelyMeantInSecondsIsRefused() {
-		assertRefused(Seconds.class, "ttl = \"30\" means 30 milliseconds", "TimeUnit.SECONDS", "ttlString = \"30ms\"");
-		assertRefused(SecondsAsText.class, "300 milliseconds");
-		assertRefused(SecondsToWait.class, "waitTime = \"10\" means 10 milliseconds");
+	void rejectsSmallDurationWithoutUnit() {
+		assertRejected(Seconds.class, "ttl = \"30\" means 30 milliseconds", "TimeUnit.SECONDS", "ttlString = \"30ms\"");
+		assertRejected(SecondsAsText.class, "300 milliseconds");
+		assertRejected(SecondsToWait.class, "waitTime = \"10\" means 10 milliseconds");
 	}
 
 	@Test
-	void lazyAndPrototypeBeansAreLookedAtToo() {
+	void validatesLazyAndPrototypeBeans() {
 		this.runner
 			.withBean(PrivateMethod.class, () -> new PrivateMethod(),
 					(definition) -> definition.setScope(BeanDefinition.SCOPE_PROTOTYPE))
@@ -213,9 +217,9 @@ class DistributedLockStartupTests {
 	}
 
 	@Test
-	void literalThatLooksLikeAParameterIsRefused() {
-		assertRefused(MissingHash.class, "order.id", "Did you mean #order.id?");
-		assertRefused(MissingHashWithoutProperty.class, "Did you mean #order?");
+	void rejectsLiteralKeyThatMatchesParameterName() {
+		assertRejected(MissingHash.class, "order.id", "Did you mean #order.id?");
+		assertRejected(MissingHashWithoutProperty.class, "Did you mean #order?");
 	}
 
 	static class SimilarLiteral {
@@ -227,7 +231,7 @@ class DistributedLockStartupTests {
 	}
 
 	@Test
-	void literalThatOnlyBeginsLikeAParameterIsFine() {
+	void acceptsLiteralKeyThatOnlySharesPrefixWithParameterName() {
 		this.runner.withBean(SimilarLiteral.class).run((context) -> assertThat(context).hasNotFailed());
 	}
 
@@ -296,15 +300,15 @@ class DistributedLockStartupTests {
 	}
 
 	@Test
-	void keyThatCannotWorkIsRefused() {
-		assertRefused(BrokenExpression.class, "'order:' +", "not a valid expression");
-		assertRefused(UnquotedHash.class, "order#1", "single quotes");
-		assertRefused(UnknownVariable.class, "#ordr", "#order");
-		assertRefused(UnknownVariableInTemplate.class, "#ordr", "#order");
-		assertRefused(PositionOutOfRange.class, "#p1", "#p0");
-		assertRefused(BlankKey.class, "key", "blank");
-		assertRefused(BlankName.class, "name", "blank");
-		assertRefused(UnknownPlaceholder.class, "no.such.property");
+	void rejectsInvalidKeyOrName() {
+		assertRejected(BrokenExpression.class, "'order:' +", "not a valid expression");
+		assertRejected(UnquotedHash.class, "order#1", "single quotes");
+		assertRejected(UnknownVariable.class, "#ordr", "#order");
+		assertRejected(UnknownVariableInTemplate.class, "#ordr", "#order");
+		assertRejected(PositionOutOfRange.class, "#p1", "#p0");
+		assertRejected(BlankKey.class, "key", "blank");
+		assertRejected(BlankName.class, "name", "blank");
+		assertRejected(UnknownPlaceholder.class, "no.such.property");
 	}
 
 	static class ZeroTtl {
@@ -388,17 +392,17 @@ class DistributedLockStartupTests {
 	}
 
 	@Test
-	void timeThatCannotWorkIsRefused() {
-		assertRefused(ZeroTtl.class, "ttl", "0s", "not positive");
-		assertRefused(NegativeTtl.class, "ttl", "not positive");
-		assertRefused(FractionalTtl.class, "whole number of milliseconds");
-		assertRefused(TtlWithoutValidity.class, "leaves no validity");
-		assertRefused(TtlTooLong.class, "longer than");
-		assertRefused(TwoTtls.class, "ttlString", "together with ttl = 1000");
-		assertRefused(UnreadableTtl.class, "ttlString", "ten seconds", "not a duration");
-		assertRefused(UnreadableTtlProperty.class, "ttlString", "resolves to");
-		assertRefused(NegativeWaitTime.class, "waitTime", "negative");
-		assertRefused(TwoWaitTimes.class, "waitTimeString");
+	void rejectsInvalidTtlOrWaitTime() {
+		assertRejected(ZeroTtl.class, "ttl", "0s", "not positive");
+		assertRejected(NegativeTtl.class, "ttl", "not positive");
+		assertRejected(FractionalTtl.class, "whole number of milliseconds");
+		assertRejected(TtlWithoutValidity.class, "leaves no validity");
+		assertRejected(TtlTooLong.class, "longer than");
+		assertRejected(TwoTtls.class, "ttlString", "together with ttl = 1000");
+		assertRejected(UnreadableTtl.class, "ttlString", "ten seconds", "not a duration");
+		assertRejected(UnreadableTtlProperty.class, "ttlString", "resolves to");
+		assertRejected(NegativeWaitTime.class, "waitTime", "negative");
+		assertRejected(TwoWaitTimes.class, "waitTimeString");
 	}
 
 	static class ReturnsCallable {
@@ -429,10 +433,10 @@ class DistributedLockStartupTests {
 	}
 
 	@Test
-	void methodWhoseEndNobodyCanFollowIsRefused() {
-		assertRefused(ReturnsCallable.class, "Callable", "CompletableFuture");
-		assertRefused(ReturnsStream.class, "Stream");
-		assertRefused(ReturnsFutureTask.class, "FutureTask", "Declare a CompletableFuture");
+	void rejectsReturnTypeWhoseCompletionCannotBeObserved() {
+		assertRejected(ReturnsCallable.class, "Callable", "CompletableFuture");
+		assertRejected(ReturnsStream.class, "Stream");
+		assertRejected(ReturnsFutureTask.class, "FutureTask", "Change the return type");
 	}
 
 	static class NoPermits {
@@ -452,9 +456,9 @@ class DistributedLockStartupTests {
 	}
 
 	@Test
-	void permitsThatCannotWorkAreRefused() {
-		assertRefused(NoPermits.class, "permits = \"0\" is not positive");
-		assertRefused(PermitsForSeveralKeys.class, "permits = \"5\" cannot be combined with several keys");
+	void rejectsInvalidPermits() {
+		assertRejected(NoPermits.class, "permits = \"0\" is not positive");
+		assertRejected(PermitsForSeveralKeys.class, "permits = \"5\" cannot be combined with several keys");
 	}
 
 	static class NegativeHoldAtLeast {
@@ -498,17 +502,17 @@ class DistributedLockStartupTests {
 	}
 
 	@Test
-	void boundsOfHoldingThatCannotWorkAreRefused() {
-		assertRefused(NegativeHoldAtLeast.class, "holdAtLeast", "-1ms", "negative");
-		assertRefused(ZeroMaxHold.class, "maxHold", "0s", "not positive");
-		assertRefused(MaxHoldBelowHoldAtLeast.class, "maxHoldString", "30s",
+	void rejectsInvalidHoldAtLeastOrMaxHold() {
+		assertRejected(NegativeHoldAtLeast.class, "holdAtLeast", "-1ms", "negative");
+		assertRejected(ZeroMaxHold.class, "maxHold", "0s", "not positive");
+		assertRejected(MaxHoldBelowHoldAtLeast.class, "maxHoldString", "30s",
 				"Make maxHold at least as long as holdAtLeast");
-		assertRefused(HoldAtLeastBeyondTtl.class, "holdAtLeast = 6s", "5s");
-		assertRefused(TwoMaxHolds.class, "maxHoldString");
+		assertRejected(HoldAtLeastBeyondTtl.class, "holdAtLeast = 6s", "5s");
+		assertRejected(TwoMaxHolds.class, "maxHoldString");
 	}
 
 	@Test
-	void maxHoldOfAllThatIsTooShortForAMethodIsRefused() {
+	void rejectsHoldAtLeastLongerThanDefaultMaxHold() {
 		LockOptions bounded = LockOptions.builder().maxHold(Duration.ofSeconds(10)).build();
 		new ApplicationContextRunner()
 			.withConfiguration(
@@ -607,19 +611,19 @@ class DistributedLockStartupTests {
 	}
 
 	@Test
-	void fallbackThatCannotBeCalledIsRefused() {
-		assertRefused(FallbackWithoutMethod.class, "fallback", "is required by the FALLBACK policy");
-		assertRefused(UselessFallback.class, "fallback", "other", "never be called");
-		assertRefused(UnknownFallback.class, "other", "no method of");
-		assertRefused(FallbackWithOtherParameters.class, "other", "other parameters", "(long)");
-		assertRefused(FallbackWithOtherResult.class, "other", "another result", "List<java.lang.String>");
-		assertRefused(FallbackWithOtherException.class, "other", "LockNotAcquiredException");
+	void rejectsMissingUnusedOrIncompatibleFallback() {
+		assertRejected(FallbackWithoutMethod.class, "fallback", "is required by the FALLBACK policy");
+		assertRejected(UselessFallback.class, "fallback", "other", "never be called");
+		assertRejected(UnknownFallback.class, "other", "is not a method of");
+		assertRejected(FallbackWithOtherParameters.class, "other", "incompatible signature", "(long)");
+		assertRejected(FallbackWithOtherResult.class, "other", "incompatible signature", "List<java.lang.String>");
+		assertRejected(FallbackWithOtherException.class, "other", "LockNotAcquiredException");
 	}
 
 	@Test
-	void skippingAPrimitiveIsRefused() {
-		assertRefused(SkipsPrimitive.class, "int", "OptionalInt");
-		assertRefused(SkipsPrimitiveInAnOutage.class, "boolean");
+	void rejectsSkipPolicyForPrimitiveReturnType() {
+		assertRejected(SkipsPrimitive.class, "int", "OptionalInt");
+		assertRejected(SkipsPrimitiveInAnOutage.class, "boolean");
 	}
 
 	static class BlankCondition {
@@ -671,17 +675,17 @@ class DistributedLockStartupTests {
 	}
 
 	@Test
-	void conditionAndQualifierThatCannotWorkAreRefused() {
-		assertRefused(BlankCondition.class, "condition", "blank");
-		assertRefused(UnknownVariableInCondition.class, "condition", "#oder", "#order");
-		assertRefused(BrokenCondition.class, "condition", "not a valid expression");
-		assertRefused(UnknownRedlock.class, "redlock", "billing", "redlock.sets.billing.nodes");
-		assertRefused(UnresolvableRedlock.class, "redlock", "${no.such}", "Define the property");
-		assertRefused(UnresolvableMaxHold.class, "maxHoldString", "${no.such}", "Define the property");
+	void rejectsInvalidConditionQualifierOrPlaceholder() {
+		assertRejected(BlankCondition.class, "condition", "blank");
+		assertRejected(UnknownVariableInCondition.class, "condition", "#oder", "#order");
+		assertRejected(BrokenCondition.class, "condition", "not a valid expression");
+		assertRejected(UnknownRedlock.class, "redlock", "billing", "redlock.sets.billing.nodes");
+		assertRejected(UnresolvableRedlock.class, "redlock", "${no.such}", "Define the property");
+		assertRejected(UnresolvableMaxHold.class, "maxHoldString", "${no.such}", "Define the property");
 	}
 
 	@Test
-	void unadvisableMethodIsOnlyWarnedOfWhereThatIsWanted(CapturedOutput output) {
+	void logsUnadvisableMethodInWarnMode(CapturedOutput output) {
 		this.runner.withPropertyValues("redlock.annotation.on-unadvisable=warn")
 			.withInitializer((context) -> LoggingSystem.get(getClass().getClassLoader())
 				.setLogLevel(ProxyValidator.class.getName(), LogLevel.WARN))
@@ -712,7 +716,7 @@ class DistributedLockStartupTests {
 	}
 
 	@Test
-	void methodThatAJdkProxyDoesNotHaveIsRefused() {
+	void rejectsMethodNotExposedByJdkProxy() {
 		new ApplicationContextRunner()
 			.withConfiguration(
 					AutoConfigurations.of(DistributedLockAutoConfiguration.class, AopAutoConfiguration.class))
@@ -721,11 +725,11 @@ class DistributedLockStartupTests {
 			.withBean(BehindAnInterface.class)
 			.run((context) -> assertThat(context).getFailure()
 				.hasMessageContaining("BehindAnInterface.run")
-				.hasMessageContaining("proxied for its interfaces"));
+				.hasMessageContaining("uses a JDK proxy"));
 		this.runner.withBean(BehindAnInterface.class).run((context) -> assertThat(context).hasNotFailed());
 	}
 
-	static class Fine {
+	static class ValidLockedMethod {
 
 		@DistributedLock
 		public void run() {
@@ -733,7 +737,7 @@ class DistributedLockStartupTests {
 
 	}
 
-	static class InheritsFine extends Fine {
+	static class InheritsLockedMethod extends ValidLockedMethod {
 
 	}
 
@@ -741,18 +745,20 @@ class DistributedLockStartupTests {
 	static class TooEarly {
 
 		@Bean
-		static InheritsFine fine() {
-			return new InheritsFine();
+		static InheritsLockedMethod lockedBean() {
+			return new InheritsLockedMethod();
 		}
 
 		@Bean
-		static EarlyProcessor early(InheritsFine fine) {
+		static EarlyProcessor early(InheritsLockedMethod lockedBean) {
 			return new EarlyProcessor();
 		}
 
 	}
 
-	/** Comes before the one that makes proxies. */
+	/**
+	 * Initialized before the auto-proxy creator.
+	 */
 	static class EarlyProcessor implements BeanPostProcessor, PriorityOrdered {
 
 		@Override
@@ -763,10 +769,10 @@ class DistributedLockStartupTests {
 	}
 
 	@Test
-	void beanThatWasCreatedBeforeProxiesIsRefused() {
+	void rejectsBeanCreatedTooEarlyToBeProxied() {
 		this.runner.withUserConfiguration(TooEarly.class).run((context) -> {
 			assertThat(context).hasFailed();
-			assertThat(context.getStartupFailure()).hasStackTraceContaining("created too early for a proxy");
+			assertThat(context.getStartupFailure()).hasStackTraceContaining("created too early to be proxied");
 		});
 	}
 
@@ -789,9 +795,9 @@ class DistributedLockStartupTests {
 	}
 
 	@Test
-	void skippingWhatCannotBeEmptyIsRefused() {
-		assertRefused(SkipsQueue.class, "java.util.Queue", "a List");
-		assertRefused(SkipsSingle.class, "Single", "cannot be empty");
+	void rejectsSkipPolicyForReturnTypeWithoutEmptyValue() {
+		assertRejected(SkipsQueue.class, "java.util.Queue", "a List");
+		assertRejected(SkipsSingle.class, "Single", "cannot be empty");
 	}
 
 	static class LockedFallback {
@@ -807,8 +813,8 @@ class DistributedLockStartupTests {
 	}
 
 	@Test
-	void fallbackWithALockOfItsOwnIsRefused() {
-		assertRefused(LockedFallback.class, "fallback", "other", "is itself locked");
+	void rejectsLockedFallback() {
+		assertRejected(LockedFallback.class, "fallback", "other", "is itself locked");
 	}
 
 	static class ReturnsConnectable {
@@ -821,11 +827,11 @@ class DistributedLockStartupTests {
 	}
 
 	@Test
-	void publisherThatTheLockCannotMakeIsRefused() {
-		assertRefused(ReturnsConnectable.class, "ConnectableFlux", "Declare the general type");
+	void rejectsUnsupportedPublisherSubtype() {
+		assertRejected(ReturnsConnectable.class, "ConnectableFlux", "general publisher type");
 	}
 
-	static class TooLongAWait {
+	static class OverflowingWaitTime {
 
 		@DistributedLock(waitTime = Long.MAX_VALUE, timeUnit = TimeUnit.DAYS)
 		public void run() {
@@ -834,11 +840,11 @@ class DistributedLockStartupTests {
 	}
 
 	@Test
-	void numberThatOverflowsIsRefusedByName() {
-		assertRefused(TooLongAWait.class, "waitTime", "9223372036854775807", "out of range");
+	void rejectsDurationThatOverflows() {
+		assertRejected(OverflowingWaitTime.class, "waitTime", "9223372036854775807", "out of range");
 	}
 
-	static class WaitsAndRunsAgain {
+	static class WaitTimeCoversHoldAtLeast {
 
 		@DistributedLock(waitTime = 500, holdAtLeastString = "500ms", onContention = LockFailurePolicy.SKIP)
 		public void run() {
@@ -847,9 +853,9 @@ class DistributedLockStartupTests {
 	}
 
 	@Test
-	void jobThatOthersWouldRunAgainIsRefused() {
-		assertRefused(WaitsAndRunsAgain.class, "holdAtLeast", "waitTime",
-				"a waiting caller would get the lock when it ends and run what it should skip");
+	void rejectsSkipPolicyWhenWaitTimeCoversHoldAtLeast() {
+		assertRejected(WaitTimeCoversHoldAtLeast.class, "holdAtLeast", "waitTime",
+				"does not exceed the maximum wait time");
 	}
 
 	static class InAnotherPackage extends OtherPackage.Base {
@@ -860,11 +866,11 @@ class DistributedLockStartupTests {
 	}
 
 	@Test
-	void packagePrivateMethodOfAnotherPackageIsRefused() {
+	void rejectsPackagePrivateMethodInheritedFromAnotherPackage() {
 		this.runner.withBean(InAnotherPackage.class)
 			.run((context) -> assertThat(context).getFailure()
 				.hasMessageContaining("OtherPackage$Base.hidden")
-				.hasMessageContaining("lies in another"));
+				.hasMessageContaining("package-private"));
 	}
 
 	static class ReturnsFutureInside {
@@ -895,13 +901,13 @@ class DistributedLockStartupTests {
 	}
 
 	@Test
-	void resultWithUnfinishedWorkInsideIsRefused() {
-		assertRefused(ReturnsFutureInside.class, "contains a java.util.concurrent.CompletableFuture");
-		assertRefused(ReturnsFluxInside.class, "may go on after the release");
-		assertRefused(ReturnsStreamInside.class, "java.util.stream.Stream");
+	void rejectsReturnTypeThatWrapsAsynchronousWork() {
+		assertRejected(ReturnsFutureInside.class, "contains a java.util.concurrent.CompletableFuture");
+		assertRejected(ReturnsFluxInside.class, "after the lock is released");
+		assertRejected(ReturnsStreamInside.class, "java.util.stream.Stream");
 	}
 
-	static class FallbackThatGoesOn {
+	static class AsynchronousFallback {
 
 		@DistributedLock(onContention = LockFailurePolicy.FALLBACK, fallback = "other")
 		public void run() {
@@ -913,7 +919,7 @@ class DistributedLockStartupTests {
 
 	}
 
-	static class FenceName {
+	static class ReservedName {
 
 		@DistributedLock(name = "fence:{a}")
 		public void run() {
@@ -922,14 +928,17 @@ class DistributedLockStartupTests {
 	}
 
 	@Test
-	void fallbackThatNobodyWouldFollowAndNamesOfFencesAreRefused() {
-		assertRefused(FallbackThatGoesOn.class, "fallback", "other");
-		assertRefused(FenceName.class, "name", "fence:{a}");
+	void rejectsAsynchronousFallbackForVoidMethod() {
+		assertRejected(AsynchronousFallback.class, "fallback", "other");
 	}
 
-	/** The wait may come from the defaults. */
 	@Test
-	void jobThatOthersWouldRunAgainByTheDefaultsIsRefused() {
+	void rejectsNameReservedForFencingCounters() {
+		assertRejected(ReservedName.class, "name", "fence:{a}");
+	}
+
+	@Test
+	void rejectsSkipPolicyWhenDefaultWaitTimeCoversHoldAtLeast() {
 		new ApplicationContextRunner()
 			.withConfiguration(
 					AutoConfigurations.of(DistributedLockAutoConfiguration.class, AopAutoConfiguration.class))
@@ -938,7 +947,7 @@ class DistributedLockStartupTests {
 			.withBean(SkipsForAMinute.class)
 			.run((context) -> assertThat(context).getFailure().hasMessageContaining("2m"));
 		this.runner.withBean(SkipsForAMinute.class).run((context) -> assertThat(context).hasNotFailed());
-		assertRefused(SkipsForHalfASecond.class, "holdAtLeast", "900ms");
+		assertRejected(SkipsForHalfASecond.class, "holdAtLeast", "900ms");
 	}
 
 	static class SkipsForAMinute {

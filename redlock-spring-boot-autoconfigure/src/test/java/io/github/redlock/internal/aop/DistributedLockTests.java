@@ -51,8 +51,8 @@ class DistributedLockTests {
 		.withBean(Redlock.class, () -> this.cluster.client((builder) -> builder.listener(this.recorder)))
 		.withPropertyValues("app.name=prod", "app.ttl=7s", "app.unit=shop");
 
-	/** What the methods saw of their lock. */
-	private static final List<LockHandle> seen = new ArrayList<>();
+	/** The locks that the annotated methods ran with. */
+	private static final List<LockHandle> captured = new ArrayList<>();
 
 	private interface BeanTest<T> {
 
@@ -61,19 +61,19 @@ class DistributedLockTests {
 	}
 
 	private <T> void with(Class<T> type, BeanTest<T> test) {
-		seen.clear();
+		captured.clear();
 		this.runner.withBean(type).run((context) -> {
 			assertThat(context).hasNotFailed();
 			test.accept(context.getBean(type));
 		});
 	}
 
-	private static void see() {
-		seen.add(CurrentLock.get());
+	private static void captureLock() {
+		captured.add(CurrentLock.get());
 	}
 
-	private static List<String> seenResources() {
-		return seen.stream().flatMap((lock) -> lock.resources().stream()).toList();
+	private static List<String> capturedResources() {
+		return captured.stream().flatMap((lock) -> lock.resources().stream()).toList();
 	}
 
 	public record Order(String id, List<String> items) {
@@ -83,17 +83,17 @@ class DistributedLockTests {
 
 		@DistributedLock(key = "'order:' + #order.id")
 		public void byName(Order order) {
-			see();
+			captureLock();
 		}
 
 		@DistributedLock(key = "#p0 + '-' + #a1")
 		public void byPosition(String first, int second) {
-			see();
+			captureLock();
 		}
 
 		@DistributedLock(key = "#root.method.name + #root.target.prefix + #root.targetClass.simpleName + #root.args[0]")
 		public void byRoot(String argument) {
-			see();
+			captureLock();
 		}
 
 		public String getPrefix() {
@@ -102,67 +102,67 @@ class DistributedLockTests {
 
 		@DistributedLock(key = "@names.shop")
 		public void byBean() {
-			see();
+			captureLock();
 		}
 
 		@DistributedLock(key = "nightly-report")
 		public void literal() {
-			see();
+			captureLock();
 		}
 
 		@DistributedLock(key = "user-#{#id}")
 		public void template(long id) {
-			see();
+			captureLock();
 		}
 
 		@DistributedLock(key = "'order#' + #id")
 		public void literalWithHash(long id) {
-			see();
+			captureLock();
 		}
 
 		@DistributedLock(name = "order", key = "#id")
 		public void named(long id) {
-			see();
+			captureLock();
 		}
 
 		@DistributedLock(name = "report")
 		public void nameOnly() {
-			see();
+			captureLock();
 		}
 
 		@DistributedLock
 		public void nothing() {
-			see();
+			captureLock();
 		}
 
 		@DistributedLock(name = "account", key = { "#from", "#to" })
 		public void several(String from, String to) {
-			see();
+			captureLock();
 		}
 
 		@DistributedLock(key = "#order.items")
 		public void collection(Order order) {
-			see();
+			captureLock();
 		}
 
 		@DistributedLock(key = "#ids")
 		public void array(long[] ids) {
-			see();
+			captureLock();
 		}
 
 		@DistributedLock(name = "${app.unit}", key = "'${app.name}:' + #id")
 		public void placeholders(long id) {
-			see();
+			captureLock();
 		}
 
 		@DistributedLock(key = "${app.name}-report")
 		public void placeholderInLiteral() {
-			see();
+			captureLock();
 		}
 
 		@DistributedLock(key = "#list[0]")
 		public void keyOfAMutatedArgument(List<String> list) {
-			see();
+			captureLock();
 			list.set(0, "changed");
 		}
 
@@ -180,7 +180,7 @@ class DistributedLockTests {
 	void keysAreEvaluated() {
 		this.runner.withBean("names", Names.class).withBean(Keys.class).run((context) -> {
 			Keys keys = context.getBean(Keys.class);
-			seen.clear();
+			captured.clear();
 			keys.byName(new Order("42", List.of()));
 			keys.byPosition("a", 1);
 			keys.byRoot("x");
@@ -193,7 +193,7 @@ class DistributedLockTests {
 			keys.nothing();
 			keys.placeholders(5);
 			keys.placeholderInLiteral();
-			assertThat(seenResources()).containsExactly("order:42", "a-1", "byRoot/Keysx", "corner-shop",
+			assertThat(capturedResources()).containsExactly("order:42", "a-1", "byRoot/Keysx", "corner-shop",
 					"nightly-report", "user-7", "order#8", "order:9", "report", Keys.class.getName() + ".nothing",
 					"shop:prod:5", "prod-report");
 		});
@@ -206,7 +206,7 @@ class DistributedLockTests {
 			keys.several("a", "a");
 			keys.collection(new Order("1", List.of("x", "y")));
 			keys.array(new long[] { 1, 2 });
-			assertThat(seen).extracting(LockHandle::resources)
+			assertThat(captured).extracting(LockHandle::resources)
 				.containsExactly(List.of("account:a", "account:b"), List.of("account:a"), List.of("x", "y"),
 						List.of("1", "2"));
 		});
@@ -216,7 +216,7 @@ class DistributedLockTests {
 	void keyIsEvaluatedOnceBeforeTheBody() {
 		with(Keys.class, (keys) -> {
 			keys.keyOfAMutatedArgument(new ArrayList<>(List.of("original")));
-			assertThat(seenResources()).containsExactly("original");
+			assertThat(capturedResources()).containsExactly("original");
 			assertThat(this.cluster.holding("original")).isZero();
 		});
 	}
@@ -231,7 +231,7 @@ class DistributedLockTests {
 	}
 
 	@Test
-	void keyThatCannotBeUsedIsAnErrorAndTheBodyDoesNotRun() {
+	void invalidKeyFailsWithoutRunningMethod() {
 		with(BadAtRuntime.class, (bean) -> {
 			assertThatIllegalArgumentException().isThrownBy(() -> bean.pay(new Order(null, List.of())))
 				.withMessageContaining("#order.id")
@@ -252,43 +252,43 @@ class DistributedLockTests {
 
 		@DistributedLock(key = "a", ttl = 10_000)
 		public void millis() {
-			see();
+			captureLock();
 		}
 
 		@DistributedLock(key = "a", ttl = 2, timeUnit = TimeUnit.MINUTES)
 		public void unit() {
-			see();
+			captureLock();
 		}
 
 		@DistributedLock(key = "a", ttlString = "10s")
 		public void text() {
-			see();
+			captureLock();
 		}
 
 		@DistributedLock(key = "a", ttlString = "PT20S")
 		public void iso() {
-			see();
+			captureLock();
 		}
 
 		@DistributedLock(key = "a", ttlString = "15", timeUnit = TimeUnit.SECONDS)
 		public void number() {
-			see();
+			captureLock();
 		}
 
 		@DistributedLock(key = "a", ttlString = "${app.ttl}")
 		public void placeholder() {
-			see();
+			captureLock();
 		}
 
 		@DistributedLock(key = "a")
 		public void unset() {
-			see();
+			captureLock();
 		}
 
 	}
 
 	@Test
-	void ttlMayBeANumberOrATextOrLeftOut() {
+	void readsTtlFromNumberStringOrDefault() {
 		with(Times.class, (times) -> {
 			times.millis();
 			times.unit();
@@ -297,7 +297,7 @@ class DistributedLockTests {
 			times.number();
 			times.placeholder();
 			times.unset();
-			assertThat(seen).extracting((lock) -> lock.ttl().toSeconds())
+			assertThat(captured).extracting((lock) -> lock.ttl().toSeconds())
 				.containsExactly(10L, 120L, 10L, 20L, 15L, 7L, 30L);
 		});
 	}
@@ -317,12 +317,12 @@ class DistributedLockTests {
 		}
 
 		@DistributedLock(key = "a", waitTime = 0)
-		public String runAtOnce() throws Exception {
+		public String runWithoutWaiting() throws Exception {
 			return this.work.call();
 		}
 
 		@DistributedLock(key = "a", waitTimeString = "3s")
-		public String runPatiently() throws Exception {
+		public String runWithWaitTime() throws Exception {
 			return this.work.call();
 		}
 
@@ -338,7 +338,7 @@ class DistributedLockTests {
 	}
 
 	@Test
-	void lockIsHeldDuringTheMethodAndGoneAfterIt() {
+	void holdsLockDuringMethodAndReleasesAfterwards() {
 		with(Worker.class, (worker) -> {
 			worker.doing(() -> {
 				assertThat(this.cluster.holding("a", CurrentLock.get().value())).isGreaterThanOrEqualTo(2);
@@ -353,7 +353,7 @@ class DistributedLockTests {
 
 	@Test
 	void bodyDoesNotRunWithoutTheLock() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
+		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofHours(1)));
 		with(Worker.class, (worker) -> {
 			worker.doing(() -> {
 				throw new AssertionError("ran without the lock");
@@ -364,18 +364,18 @@ class DistributedLockTests {
 
 	@Test
 	void waitTimeOfTheAnnotationIsUsed() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
+		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofHours(1)));
 		with(Worker.class, (worker) -> {
 			Duration start = elapsed();
-			assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(worker::runAtOnce);
+			assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(worker::runWithoutWaiting);
 			assertThat(elapsed()).isEqualTo(start);
-			assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(worker::runPatiently);
+			assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(worker::runWithWaitTime);
 			assertThat(elapsed().minus(start)).isEqualTo(Duration.ofSeconds(3));
 		});
 	}
 
 	@Test
-	void lockIsExtendedForTenTimesItsTtl() {
+	void extendsLockBeyondTtlUnlessAutoExtendIsDisabled() {
 		with(Worker.class, (worker) -> {
 			worker.doing(() -> {
 				this.cluster.time().advance(Duration.ofSeconds(90));
@@ -394,21 +394,21 @@ class DistributedLockTests {
 	}
 
 	@Test
-	void exceptionOfTheBodyComesOutUnchangedWithTheProblemOfTheReleaseSuppressed() {
-		IOException mine = new IOException("mine");
+	void addsReleaseFailureAsSuppressedToMethodException() {
+		IOException failure = new IOException("test failure");
 		with(Worker.class, (worker) -> {
 			worker.doing(() -> {
 				this.cluster.node(0).refuse(true);
 				this.cluster.node(1).refuse(true);
-				throw mine;
+				throw failure;
 			});
-			assertThatExceptionOfType(IOException.class).isThrownBy(worker::run).isSameAs(mine);
-			assertThat(mine.getSuppressed()).singleElement().isInstanceOf(LockReleaseException.class);
+			assertThatExceptionOfType(IOException.class).isThrownBy(worker::run).isSameAs(failure);
+			assertThat(failure.getSuppressed()).singleElement().isInstanceOf(LockReleaseException.class);
 		});
 	}
 
 	@Test
-	void resultComesOutEvenIfTheReleaseFails() {
+	void returnsResultWhenReleaseFails() {
 		with(Worker.class, (worker) -> {
 			worker.doing(() -> {
 				this.cluster.node(0).refuse(true);
@@ -421,7 +421,7 @@ class DistributedLockTests {
 
 	@Test
 	void lossIsThrownAfterANormalReturnAndSuppressedOtherwise() {
-		IllegalStateException mine = new IllegalStateException("mine");
+		IllegalStateException failure = new IllegalStateException("test failure");
 		with(Worker.class, (worker) -> {
 			worker.doing(() -> {
 				this.cluster.time().advance(Duration.ofMillis(1));
@@ -432,10 +432,10 @@ class DistributedLockTests {
 			assertThatExceptionOfType(LockLostException.class).isThrownBy(worker::run);
 			worker.doing(() -> {
 				this.cluster.time().pause(Duration.ofSeconds(9));
-				throw mine;
+				throw failure;
 			});
-			assertThatIllegalStateException().isThrownBy(worker::run).isSameAs(mine);
-			assertThat(mine.getSuppressed()).singleElement().isInstanceOf(LockLostException.class);
+			assertThatIllegalStateException().isThrownBy(worker::run).isSameAs(failure);
+			assertThat(failure.getSuppressed()).singleElement().isInstanceOf(LockLostException.class);
 		});
 	}
 
@@ -449,21 +449,21 @@ class DistributedLockTests {
 
 		@DistributedLock(key = "a")
 		public void nestedSame() {
-			see();
+			captureLock();
 			this.inner.same();
-			see();
+			captureLock();
 		}
 
 		@DistributedLock(key = "a")
 		public void nestedOther() {
-			see();
+			captureLock();
 			this.inner.other();
-			see();
+			captureLock();
 		}
 
 		@DistributedLock(key = { "'a'", "'b'" })
 		public void nestedSubset() {
-			see();
+			captureLock();
 			this.inner.same();
 		}
 
@@ -474,13 +474,13 @@ class DistributedLockTests {
 
 		@DistributedLock(key = "a")
 		public void nestedBackAgain() {
-			see();
+			captureLock();
 			this.inner.otherThen(() -> this.inner.same());
 		}
 
 		@DistributedLock(key = "a")
 		public void nestedUnion() {
-			see();
+			captureLock();
 			this.inner.otherThen(() -> this.inner.both());
 		}
 
@@ -496,43 +496,43 @@ class DistributedLockTests {
 
 		@DistributedLock(key = "a")
 		public void same() {
-			see();
+			captureLock();
 		}
 
 		@DistributedLock(key = "b")
 		public void other() {
-			see();
+			captureLock();
 		}
 
 		@DistributedLock(key = "b")
 		public void otherThen(Runnable action) {
-			see();
+			captureLock();
 			action.run();
-			see();
+			captureLock();
 		}
 
 		@DistributedLock(key = { "'a'", "'b'" })
 		public void both() {
-			see();
+			captureLock();
 		}
 
 	}
 
 	private void withOuter(BeanTest<Outer> test) {
-		seen.clear();
+		captured.clear();
 		this.runner.withBean(Inner.class)
 			.withBean(Outer.class)
 			.run((context) -> test.accept(context.getBean(Outer.class)));
 	}
 
 	@Test
-	void nestedCallWithTheSameResourceJoins() {
+	void nestedCallReentersLockOnSameResource() {
 		withOuter((outer) -> {
 			outer.nestedSame();
 			outer.nestedSubset();
-			assertThat(seen).hasSize(5);
-			assertThat(seen.get(0)).isSameAs(seen.get(1)).isSameAs(seen.get(2));
-			assertThat(seen.get(3)).isSameAs(seen.get(4));
+			assertThat(captured).hasSize(5);
+			assertThat(captured.get(0)).isSameAs(captured.get(1)).isSameAs(captured.get(2));
+			assertThat(captured.get(3)).isSameAs(captured.get(4));
 			this.cluster.time().advance(Duration.ofMillis(1));
 			assertThat(this.recorder.events("acquired")).hasSize(2);
 			assertThat(this.recorder.events("released")).hasSize(2);
@@ -543,7 +543,7 @@ class DistributedLockTests {
 	void nestedCallsWithOtherResourcesAreReleasedInReverseOrder() {
 		withOuter((outer) -> {
 			outer.nestedOther();
-			assertThat(seenResources()).containsExactly("a", "b", "a");
+			assertThat(capturedResources()).containsExactly("a", "b", "a");
 			this.cluster.time().advance(Duration.ofMillis(1));
 			assertThat(this.recorder.events()).containsExactly("acquired [a]", "acquired [b]", "released [b] true",
 					"released [a] true");
@@ -551,18 +551,18 @@ class DistributedLockTests {
 	}
 
 	@Test
-	void currentLockIsThatOfTheInnermostMethod() {
+	void currentLockReturnsInnermostLock() {
 		withOuter((outer) -> {
 			outer.nestedBackAgain();
-			assertThat(seenResources()).containsExactly("a", "b", "a", "b");
-			assertThat(seen.get(2)).isSameAs(seen.get(0));
+			assertThat(capturedResources()).containsExactly("a", "b", "a", "b");
+			assertThat(captured.get(2)).isSameAs(captured.get(0));
 			assertThat(CurrentLock.find()).isEmpty();
 			assertThatIllegalStateException().isThrownBy(CurrentLock::get).withMessageContaining("proxy");
 		});
 	}
 
 	@Test
-	void nestedCallThatWouldWaitForItselfFailsAtOnce() {
+	void nestedCallWithPartiallyHeldResourcesFailsImmediately() {
 		withOuter((outer) -> {
 			assertThatIllegalStateException().isThrownBy(outer::nestedOverlap)
 				.withMessageContaining("[b]")
@@ -572,26 +572,26 @@ class DistributedLockTests {
 	}
 
 	@Test
-	void nestedCallJoinsSeveralLocksThatCoverItTogether() {
+	void nestedCallReentersSeveralLocksThatCoverItsResources() {
 		withOuter((outer) -> {
 			outer.nestedUnion();
-			assertThat(seen).hasSize(4);
-			assertThat(seen.get(2)).as("the one acquired last").isSameAs(seen.get(1));
+			assertThat(captured).hasSize(4);
+			assertThat(captured.get(2)).as("most recently acquired lock").isSameAs(captured.get(1));
 			assertThat(elapsed()).isZero();
 		});
 	}
 
 	@Test
-	void nestedCallDoesNotJoinALostLock() {
+	void nestedCallDoesNotReenterLostLock() {
 		withOuter((outer) -> {
 			assertThatExceptionOfType(LockLostException.class)
 				.isThrownBy(() -> outer.nestedAfter(() -> this.cluster.time().pause(Duration.ofSeconds(2))));
-			assertThat(seen).isEmpty();
+			assertThat(captured).isEmpty();
 		});
 	}
 
 	@Test
-	void fencingTokenIsReachableInsideTheMethod() {
+	void exposesIncreasingFencingTokenToMethod() {
 		with(Worker.class, (worker) -> {
 			List<Long> tokens = new ArrayList<>();
 			worker.doing(() -> {
@@ -608,12 +608,12 @@ class DistributedLockTests {
 	static class OnClass {
 
 		public void locked() {
-			see();
+			captureLock();
 		}
 
 		@DistributedLock(name = "own")
 		public void own() {
-			see();
+			captureLock();
 		}
 
 		void packagePrivate() {
@@ -631,7 +631,7 @@ class DistributedLockTests {
 
 		@Override
 		public void locked() {
-			see();
+			captureLock();
 		}
 
 	}
@@ -647,7 +647,7 @@ class DistributedLockTests {
 
 		@Override
 		public void onInterface(String id) {
-			see();
+			captureLock();
 		}
 
 	}
@@ -663,7 +663,7 @@ class DistributedLockTests {
 
 		@Override
 		public void handle(String value) {
-			see();
+			captureLock();
 		}
 
 	}
@@ -682,7 +682,7 @@ class DistributedLockTests {
 
 		@Composed(key = "#id")
 		public void run(long id) {
-			see();
+			captureLock();
 		}
 
 	}
@@ -693,37 +693,37 @@ class DistributedLockTests {
 			bean.locked();
 			bean.own();
 			bean.packagePrivate();
-			assertThat(seenResources()).containsExactly("class-level", "own");
+			assertThat(capturedResources()).containsExactly("class-level", "own");
 		});
 		with(SubClass.class, (bean) -> {
 			bean.locked();
-			assertThat(seenResources()).containsExactly("class-level");
+			assertThat(capturedResources()).containsExactly("class-level");
 		});
 		with(Implementation.class, (bean) -> {
 			bean.onInterface("i");
-			assertThat(seenResources()).containsExactly("i");
+			assertThat(capturedResources()).containsExactly("i");
 		});
 		with(Bridged.class, (bean) -> {
 			((Generic<String>) bean).handle("g");
-			assertThat(seenResources()).containsExactly("g");
+			assertThat(capturedResources()).containsExactly("g");
 		});
 		with(WithComposed.class, (bean) -> {
 			bean.run(3);
-			assertThat(seenResources()).containsExactly("composed:3");
-			assertThat(seen.get(0).ttl()).isEqualTo(Duration.ofSeconds(5));
+			assertThat(capturedResources()).containsExactly("composed:3");
+			assertThat(captured.get(0).ttl()).isEqualTo(Duration.ofSeconds(5));
 		});
 	}
 
 	@Test
 	void annotationIsFoundThroughAJdkProxy() {
-		seen.clear();
+		captured.clear();
 		this.runner.withPropertyValues("spring.aop.proxy-target-class=false")
 			.withBean("impl", Implementation.class)
 			.run((context) -> {
 				assertThat(org.springframework.aop.support.AopUtils.isJdkDynamicProxy(context.getBean("impl")))
 					.isTrue();
 				context.getBean(Api.class).onInterface("i");
-				assertThat(seenResources()).containsExactly("i");
+				assertThat(capturedResources()).containsExactly("i");
 			});
 	}
 
@@ -737,38 +737,38 @@ class DistributedLockTests {
 	static class Store {
 
 		public void save() {
-			see();
+			captureLock();
 		}
 
 	}
 
 	/**
-	 * As a repository or an HTTP client is made: a proxy whose target does not have the
+	 * Repositories and HTTP clients are proxies whose target does not implement the
 	 * interface.
 	 */
 	@Test
-	void annotationOnAnInterfaceIsFoundThroughSomebodyElsesProxy() {
-		seen.clear();
+	void findsInterfaceAnnotationThroughThirdPartyProxy() {
+		captured.clear();
 		this.runner.withBean(Repository.class, () -> {
 			ProxyFactory factory = new ProxyFactory(new Store());
 			factory.addInterface(Repository.class);
 			factory.addAdvice((MethodInterceptor) (invocation) -> {
-				see();
+				captureLock();
 				return null;
 			});
 			return (Repository) factory.getProxy();
 		})
-			.withBean("handMade", Api.class, () -> (Api) Proxy.newProxyInstance(getClass().getClassLoader(),
+			.withBean("jdkProxy", Api.class, () -> (Api) Proxy.newProxyInstance(getClass().getClassLoader(),
 					new Class<?>[] { Api.class }, (proxy, method, arguments) -> {
 						if (method.getDeclaringClass() == Api.class) {
-							see();
+							captureLock();
 						}
 						return null;
 					}))
 			.run((context) -> {
 				context.getBean(Repository.class).save();
 				context.getBean(Api.class).onInterface("i");
-				assertThat(seenResources()).containsExactly("repository", "i");
+				assertThat(capturedResources()).containsExactly("repository", "i");
 			});
 	}
 
@@ -776,7 +776,7 @@ class DistributedLockTests {
 	static class WithFrameworkParent extends ApplicationObjectSupport {
 
 		public void locked() {
-			see();
+			captureLock();
 		}
 
 		@Override
@@ -787,13 +787,12 @@ class DistributedLockTests {
 
 	}
 
-	/** A class speaks for its own methods, not for final ones of a framework. */
 	@Test
-	void annotationOnAClassLeavesInheritedAndObjectMethodsAlone() {
+	void classAnnotationDoesNotApplyToInheritedOrObjectMethods() {
 		with(WithFrameworkParent.class, (bean) -> {
 			bean.locked();
 			assertThat(bean.toString()).isEqualTo("not locked");
-			assertThat(seenResources()).containsExactly("service");
+			assertThat(capturedResources()).containsExactly("service");
 		});
 	}
 
@@ -801,33 +800,33 @@ class DistributedLockTests {
 
 		@DistributedLock(key = "a")
 		public Object run() {
-			see();
+			captureLock();
 			return null;
 		}
 
 	}
 
 	@Test
-	void nullResultComesOut() {
+	void returnsNullResult() {
 		with(NullResult.class, (bean) -> {
 			assertThat(bean.run()).isNull();
-			assertThat(seenResources()).containsExactly("a");
+			assertThat(capturedResources()).containsExactly("a");
 		});
 	}
 
 	@Test
-	void annotationWorksEvenIfAutoConfiguredAopIsSwitchedOff() {
-		seen.clear();
+	void locksWhenAopAutoConfigurationIsDisabled() {
+		captured.clear();
 		this.runner.withPropertyValues("spring.aop.auto=false").withBean(Keys.class).run((context) -> {
 			context.getBean(Keys.class).literal();
-			assertThat(seenResources()).containsExactly("nightly-report");
+			assertThat(capturedResources()).containsExactly("nightly-report");
 		});
 	}
 
-	interface Runnable2 {
+	interface AnnotatedMethodInterface {
 
 		@DistributedLock(key = "declared")
-		void run2();
+		void runDeclared();
 
 	}
 
@@ -838,14 +837,14 @@ class DistributedLockTests {
 
 	}
 
-	static class KnowsNoInterface {
+	static class PlainSuperclass {
 
-		public void run2() {
-			see();
+		public void runDeclared() {
+			captureLock();
 		}
 
 		public void ofType() {
-			see();
+			captureLock();
 		}
 
 		public void own() {
@@ -854,7 +853,7 @@ class DistributedLockTests {
 
 	}
 
-	static class Joins extends KnowsNoInterface implements Runnable2, Type {
+	static class InheritsImplementation extends PlainSuperclass implements AnnotatedMethodInterface, Type {
 
 	}
 
@@ -878,38 +877,36 @@ class DistributedLockTests {
 	static class Narrowed {
 
 		public String narrowed() {
-			see();
+			captureLock();
 			return "";
 		}
 
 	}
 
-	static class JoinsBoth extends Narrowed implements Both {
+	static class InheritsNarrowedImplementation extends Narrowed implements Both {
 
 	}
 
-	/** Several interfaces declare it, and not all of them annotate it. */
 	@Test
 	void annotationIsFoundOnAnyOfTheInterfacesThatDeclareTheMethod() {
-		with(JoinsBoth.class, (bean) -> {
+		with(InheritsNarrowedImplementation.class, (bean) -> {
 			bean.narrowed();
-			assertThat(seenResources()).containsExactly("narrow");
+			assertThat(capturedResources()).containsExactly("narrow");
 		});
 	}
 
 	@Test
-	void annotationIsFoundInAPackageBelowThatOfTheFramework() {
+	void findsAnnotationInApplicationUnderSpringPackage() {
 		with(SampleService.class, (bean) -> assertThat(bean.isLocked()).isTrue());
 	}
 
-	/** The class that has the method does not have the interface. */
 	@Test
-	void annotationOnAnInterfaceIsFoundWhereASuperclassProvidesTheMethod() {
-		with(Joins.class, (bean) -> {
-			bean.run2();
+	void findsInterfaceAnnotationWhenSuperclassImplementsMethod() {
+		with(InheritsImplementation.class, (bean) -> {
+			bean.runDeclared();
 			bean.ofType();
 			bean.own();
-			assertThat(seenResources()).containsExactly("declared", "type");
+			assertThat(capturedResources()).containsExactly("declared", "type");
 		});
 	}
 

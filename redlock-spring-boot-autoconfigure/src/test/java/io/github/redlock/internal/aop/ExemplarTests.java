@@ -26,8 +26,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Samples in Prometheus lead to the trace of the section that they come from, wired as
- * Spring Boot does it.
+ * Tests that Prometheus exemplars link lock metrics to the trace of the locked method.
  */
 class ExemplarTests {
 
@@ -47,7 +46,7 @@ class ExemplarTests {
 	}
 
 	@Test
-	void samplesOfASectionNameItsTrace() {
+	void lockMetricsHaveExemplarWithTraceId() {
 		this.observations.observationConfig().observationHandler(new DefaultTracingObservationHandler(this.tracer));
 		new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class,
@@ -71,7 +70,9 @@ class ExemplarTests {
 			});
 	}
 
-	/** What Spring Boot's bean of this type does. */
+	/**
+	 * Mirrors the {@code SpanContext} bean that Spring Boot auto-configures.
+	 */
 	private final class CurrentSpan implements SpanContext {
 
 		private @Nullable Span span() {

@@ -63,7 +63,9 @@ class FutureMethodTests {
 		.withBean(Redlock.class, () -> this.cluster.client((builder) -> builder.listener(this.recorder)))
 		.withBean(Service.class);
 
-	/** Static, because a bean behind a proxy cannot be asked for its fields. */
+	/**
+	 * Static because the fields of a proxied bean are not accessible through the proxy.
+	 */
 	private static CompletableFuture<String> work;
 
 	private static FutureTask<String> task;
@@ -105,9 +107,11 @@ class FutureMethodTests {
 		this.cluster.time().advance(duration);
 	}
 
-	/** An application that ends interrupts its threads, and closes its locks. */
+	/**
+	 * At shutdown, threads are interrupted and locks are released.
+	 */
 	@Test
-	void interruptEndsTheWaitingForWorkWhoseLockIsOver() throws Throwable {
+	void interruptEndsWaitWhenLockIsNoLongerValid() throws Throwable {
 		LockHandle lock = this.cluster.client((builder) -> {
 		}).acquire("a", TTL);
 		Thread.currentThread().interrupt();
@@ -154,7 +158,7 @@ class FutureMethodTests {
 
 		@DistributedLock(key = "a", ttl = 9_000)
 		public CompletableFuture<String> throwing() {
-			throw new IllegalStateException("mine");
+			throw new IllegalStateException("test failure");
 		}
 
 		@DistributedLock(key = "a")
@@ -209,7 +213,7 @@ class FutureMethodTests {
 	}
 
 	@Test
-	void stageThatIsNoFutureIsFollowedToo() {
+	void holdsLockUntilCompletionStageCompletes() {
 		run((bean) -> {
 			CompletionStage<String> result = bean.stage();
 			settle();
@@ -222,7 +226,7 @@ class FutureMethodTests {
 	}
 
 	@Test
-	void futureThatCannotTellIsWaitedFor() {
+	void waitsForPlainFuture() {
 		run((bean) -> {
 			Future<String> result = bean.task();
 			task.run();
@@ -234,24 +238,24 @@ class FutureMethodTests {
 	}
 
 	@Test
-	void failureOfTheFutureComesOutUnchanged() {
+	void propagatesFutureFailureUnchanged() {
 		run((bean) -> {
 			CompletableFuture<String> result = bean.future();
 			settle();
-			work.completeExceptionally(new IllegalStateException("mine"));
+			work.completeExceptionally(new IllegalStateException("test failure"));
 			settle();
-			assertFailed(result).havingCause().isInstanceOf(IllegalStateException.class).withMessage("mine");
+			assertFailed(result).havingCause().isInstanceOf(IllegalStateException.class).withMessage("test failure");
 			assertThat(released()).isEqualTo(1);
 		});
 	}
 
 	@Test
-	void methodThatThrowsReleasesToo() {
+	void releasesLockWhenMethodThrows() {
 		run((bean) -> {
 			CompletableFuture<String> result = bean.throwing();
 			settle();
 			settle();
-			assertFailed(result).havingCause().withMessage("mine");
+			assertFailed(result).havingCause().withMessage("test failure");
 			assertThat(released()).isEqualTo(1);
 		});
 	}
@@ -268,8 +272,8 @@ class FutureMethodTests {
 	}
 
 	@Test
-	void cancellingGivesUpTheWaiting() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", HOUR));
+	void cancellationStopsAcquisition() {
+		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", HOUR));
 		run((bean) -> {
 			CompletableFuture<String> result = bean.future();
 			settle();
@@ -284,7 +288,7 @@ class FutureMethodTests {
 	}
 
 	@Test
-	void cancellingCancelsTheWorkAndReleasesOnce() {
+	void cancellationCancelsWorkAndReleasesOnce() {
 		run((bean) -> {
 			CompletableFuture<String> result = bean.future();
 			settle();
@@ -295,12 +299,11 @@ class FutureMethodTests {
 		});
 	}
 
-	/** The future was completed by its reader just when the lock came. */
 	@Test
-	void lockThatComesTooLateIsReleasedAndTheMethodDoesNotRun() {
+	void releasesLockWithoutRunningMethodWhenCallerCompletedFuture() {
 		run((bean) -> {
 			CompletableFuture<String> result = bean.future();
-			result.completeExceptionally(new CancellationException("a timeout of the caller"));
+			result.completeExceptionally(new CancellationException("caller timed out"));
 			advance(Duration.ofSeconds(1));
 			assertThat(seen).isEmpty();
 			assertThat(this.cluster.holding("a")).isZero();
@@ -313,8 +316,8 @@ class FutureMethodTests {
 	}
 
 	@Test
-	void noLockFailsTheFuture() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", HOUR));
+	void failsFutureWhenLockIsNotAcquired() {
+		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", HOUR));
 		run((bean) -> {
 			CompletableFuture<String> result = bean.future();
 			advance(Duration.ofSeconds(5));
@@ -324,8 +327,8 @@ class FutureMethodTests {
 	}
 
 	@Test
-	void fallbackAnswersInsteadOfTheMethod() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", HOUR));
+	void callsFallbackOnContention() {
+		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", HOUR));
 		run((bean) -> {
 			CompletableFuture<String> result = bean.withFallback();
 			advance(Duration.ofSeconds(1));
@@ -352,7 +355,7 @@ class FutureMethodTests {
 	}
 
 	@Test
-	void lossCancelsTheWorkWhereThatIsWanted() {
+	void lossCancelsWorkWithInterruptPolicy() {
 		run((bean) -> {
 			CompletableFuture<String> result = bean.cancelledOnLoss();
 			lose();
@@ -363,7 +366,7 @@ class FutureMethodTests {
 	}
 
 	@Test
-	void lossThatIsOnlyLoggedLetsTheResultOut() {
+	void returnsResultAfterLossWithLogPolicy() {
 		run((bean) -> {
 			CompletableFuture<String> result = bean.loggedOnLoss();
 			lose();
@@ -428,9 +431,6 @@ class FutureMethodTests {
 
 	}
 
-	/**
-	 * The lock lies inside @Async: taken, and waited for, on the thread of its executor.
-	 */
 	@Test
 	void asyncMethodIsLockedOnTheThreadOfItsExecutor() {
 		this.runner.withUserConfiguration(AsyncConfiguration.class).run((context) -> {
@@ -443,26 +443,28 @@ class FutureMethodTests {
 	}
 
 	@Test
-	void failureOfAnAsyncMethodComesOutUnchanged() {
+	void propagatesAsyncMethodFailureUnchanged() {
 		this.runner.withUserConfiguration(AsyncConfiguration.class).run((context) -> {
 			AsyncService bean = context.getBean(AsyncService.class);
-			work.completeExceptionally(new IllegalStateException("mine"));
+			work.completeExceptionally(new IllegalStateException("test failure"));
 			CompletableFuture<String> result = bean.run();
 			assertThatExceptionOfType(ExecutionException.class).isThrownBy(result::get)
 				.havingRootCause()
-				.withMessage("mine");
+				.withMessage("test failure");
 			assertThat(this.cluster.holding("a")).isZero();
 		});
 	}
 
-	/** It says that it is a future, and throws when it is treated as one. */
+	/**
+	 * A minimal stage implements {@code Future}, but its {@code cancel} method throws.
+	 */
 	@Test
-	void stageThatCannotBeCancelledIsStillFollowed() {
+	void holdsLockUntilUncancelableStageCompletes() {
 		run((bean) -> {
 			onCall = () -> cancelled.cancel(true);
 			cancelled = (CompletableFuture<String>) bean.stage();
 			settle();
-			assertThat(this.cluster.holding("a")).as("the work goes on").isEqualTo(3);
+			assertThat(this.cluster.holding("a")).as("the work is still running").isEqualTo(3);
 			work.complete("done");
 			settle();
 			assertReleased();
@@ -492,7 +494,7 @@ class FutureMethodTests {
 	}
 
 	@Test
-	void outageIsNoReasonToSkipAFuture() {
+	void outageFailsFutureInsteadOfCallingFallback() {
 		run((bean) -> {
 			this.cluster.node(0).refuse(true);
 			this.cluster.node(1).refuse(true);
@@ -503,11 +505,13 @@ class FutureMethodTests {
 	}
 
 	@Test
-	void nameThatIsRefusedFailsTheFutureToo() {
+	void reservedResourceNameFailsFuture() {
 		run((bean) -> assertFailed(bean.keyed("fence:{1}")).havingCause().withMessageContaining("fence:{"));
 	}
 
-	/** The lock may be there before the caller has its future. */
+	/**
+	 * The lock can be granted before the call returns, so the test repeats the race.
+	 */
 	@Test
 	void methodNeverRunsOnTheThreadOfItsCaller() {
 		DefaultRedlock redlock = new RedlockAssembler().nodes(new InMemoryNodes(System::nanoTime).newNodes()).build();
@@ -535,9 +539,11 @@ class FutureMethodTests {
 
 	}
 
-	/** As aspects do, which ask for the invocation they belong to. */
+	/**
+	 * AspectJ advice relies on the exposed invocation.
+	 */
 	@Test
-	void adviceFurtherInsideFindsItsInvocation() {
+	void exposesInvocationToInnerAdvice() {
 		List<String> invoked = new ArrayList<>();
 		DefaultPointcutAdvisor inside = new DefaultPointcutAdvisor((MethodInterceptor) (invocation) -> {
 			invoked.add(ExposeInvocationInterceptor.currentInvocation().getMethod().getName());

@@ -36,7 +36,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /**
- * What is observed of a locked section, for traces and metrics.
+ * Tests the observations of annotated methods.
  */
 class LockObservationTests {
 
@@ -68,12 +68,12 @@ class LockObservationTests {
 		}
 
 		@DistributedLock(key = "#key", waitTime = 20_000)
-		public void patient(String key) {
+		public void waiting(String key) {
 		}
 
 		@DistributedLock(name = "failing", key = "#key")
 		public void failing(String key) {
-			throw new IllegalStateException("as the work may");
+			throw new IllegalStateException("test failure");
 		}
 
 		@DistributedLock(name = "skipped", key = "#key", waitTime = 0, onContention = LockFailurePolicy.SKIP)
@@ -93,7 +93,7 @@ class LockObservationTests {
 
 		@DistributedLock(key = "#key", waitTime = 0)
 		public Flux<String> flux(String key) {
-			return Flux.error(new IllegalStateException("as the work may"));
+			return Flux.error(new IllegalStateException("test failure"));
 		}
 
 	}
@@ -109,7 +109,9 @@ class LockObservationTests {
 		assertOne(this.registry, section, outcome);
 	}
 
-	/** A section ends just after its future, or its publisher. */
+	/**
+	 * The observation stops shortly after the future or publisher completes.
+	 */
 	private void awaitOne(String section, String outcome) {
 		Awaitility.await().untilAsserted(() -> assertOne(section, outcome));
 	}
@@ -126,7 +128,7 @@ class LockObservationTests {
 	}
 
 	@Test
-	void workOfAPlainMethodSeesItsSection() {
+	void observationIsCurrentInBlockingMethod() {
 		run((service, locks) -> {
 			assertThat(service.plain("a")).isEqualTo(LockObservation.NAME);
 			assertThat(this.registry.getCurrentObservation()).isNull();
@@ -135,7 +137,7 @@ class LockObservationTests {
 	}
 
 	@Test
-	void workOfAFutureSeesItsSection() {
+	void observationIsCurrentInFutureMethod() {
 		run((service, locks) -> {
 			assertThat(service.future("a").get(20, TimeUnit.SECONDS)).isEqualTo(LockObservation.NAME);
 			awaitOne("Service.future", "acquired");
@@ -143,7 +145,7 @@ class LockObservationTests {
 	}
 
 	@Test
-	void workOfAPublisherSeesItsSection() {
+	void observationIsInReactorContext() {
 		run((service, locks) -> {
 			Mono<String> mono = service.mono("a");
 			assertThat(this.registry).doesNotHaveAnyObservation();
@@ -153,7 +155,7 @@ class LockObservationTests {
 	}
 
 	@Test
-	void errorOfTheWorkIsOneOfTheSection() {
+	void recordsMethodException() {
 		run((service, locks) -> {
 			assertThatIllegalStateException().isThrownBy(() -> service.failing("a"));
 			assertOne("failing", "acquired");
@@ -162,7 +164,7 @@ class LockObservationTests {
 	}
 
 	@Test
-	void errorOfAPublisherIsOneOfTheSection() {
+	void recordsPublisherError() {
 		run((service, locks) -> {
 			assertThatIllegalStateException().isThrownBy(() -> service.flux("a").blockLast(Duration.ofSeconds(20)));
 			awaitOne("Service.flux", "acquired");
@@ -171,7 +173,7 @@ class LockObservationTests {
 	}
 
 	@Test
-	void sectionWithoutALockSaysWhy() {
+	void recordsReasonWhenLockIsNotAcquired() {
 		run((service, locks) -> {
 			locks.hold("a", Duration.ofHours(1));
 			assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> service.plain("a"));
@@ -179,10 +181,13 @@ class LockObservationTests {
 		});
 	}
 
-	/** A linkage error is fatal to Reactor: its chain would never end. */
+	/**
+	 * Reactor treats a {@code LinkageError} as fatal and would never terminate the
+	 * publisher.
+	 */
 	@ParameterizedTest
 	@ValueSource(strings = { "start", "event", "error", "close", "stop" })
-	void handlerThatFailsHarmsNoSection(String when) {
+	void failingHandlerDoesNotAffectLocking(String when) {
 		run((service, locks) -> {
 			this.registry.observationConfig().observationHandler(new BrokenHandler(when));
 			assertThat(service.plain("a")).isEqualTo(LockObservation.NAME);
@@ -196,7 +201,7 @@ class LockObservationTests {
 	}
 
 	@Test
-	void sectionWhoseScopeCannotBeOpenedIsNotTheCurrentOne() {
+	void runsMethodWithoutScopeWhenOpeningScopeFails() {
 		run((service, locks) -> {
 			this.registry.observationConfig().observationHandler(new BrokenHandler("open"));
 			assertThat(service.plain("a")).isEqualTo("none");
@@ -206,7 +211,7 @@ class LockObservationTests {
 	}
 
 	@Test
-	void skippedSectionIsNoError() {
+	void skippedCallIsNotRecordedAsError() {
 		run((service, locks) -> {
 			locks.hold("skipped:a", Duration.ofHours(1));
 			service.skipped("a");
@@ -216,7 +221,7 @@ class LockObservationTests {
 	}
 
 	@Test
-	void sectionIsASpanWithItsAcquisitionAsAnEvent() {
+	void createsChildSpanWithAcquisitionEvent() {
 		SimpleTracer tracer = new SimpleTracer();
 		this.registry.observationConfig().observationHandler(new DefaultTracingObservationHandler(tracer));
 		run((service, locks) -> {
@@ -231,12 +236,12 @@ class LockObservationTests {
 	}
 
 	@Test
-	void eachAttemptThatWinsNoLockIsAnEvent() {
+	void recordsEventForEachFailedAttempt() {
 		SimpleTracer tracer = new SimpleTracer();
 		this.registry.observationConfig().observationHandler(new DefaultTracingObservationHandler(tracer));
 		run((service, locks) -> {
 			locks.hold("a", Duration.ofMillis(200));
-			service.patient("a");
+			service.waiting("a");
 			assertThat(tracer.onlySpan().getEvents()).extracting(java.util.Map.Entry::getValue)
 				.hasSizeGreaterThan(1)
 				.startsWith("lock attempt")
@@ -246,7 +251,7 @@ class LockObservationTests {
 	}
 
 	@Test
-	void attemptsOfASectionWithoutALockAreEvents() {
+	void recordsAttemptEventsWhenLockIsNotAcquired() {
 		SimpleTracer tracer = new SimpleTracer();
 		this.registry.observationConfig().observationHandler(new DefaultTracingObservationHandler(tracer));
 		run((service, locks) -> {
@@ -258,7 +263,7 @@ class LockObservationTests {
 	}
 
 	@Test
-	void sectionOnOneThreadBecomesTheCurrentOneOnce() {
+	void opensScopeOnceForBlockingMethod() {
 		AtomicInteger opened = new AtomicInteger();
 		this.registry.observationConfig().observationHandler(new ObservationHandler<Observation.Context>() {
 
@@ -280,7 +285,7 @@ class LockObservationTests {
 	}
 
 	@Test
-	void keyValuesOfTheApplicationAreThoseOfTheSectionToo() {
+	void appliesObservationFilters() {
 		this.registry.observationConfig()
 			.observationFilter((context) -> context.addLowCardinalityKeyValue(KeyValue.of("region", "west")));
 		run((service, locks) -> {
@@ -298,7 +303,9 @@ class LockObservationTests {
 
 	}
 
-	/** Throws at one kind of notification. */
+	/**
+	 * A handler that throws an error from one of its callbacks.
+	 */
 	static final class BrokenHandler implements ObservationHandler<Observation.Context> {
 
 		private final String when;
@@ -309,7 +316,7 @@ class LockObservationTests {
 
 		private void failIf(String event) {
 			if (event.equals(this.when)) {
-				throw new NoSuchMethodError("as intended");
+				throw new NoSuchMethodError("test failure");
 			}
 		}
 

@@ -72,7 +72,7 @@ class LockPolicyTests {
 	}
 
 	private void holdElsewhere() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", HOUR));
+		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", HOUR));
 	}
 
 	private void breakQuorum() {
@@ -133,7 +133,7 @@ class LockPolicyTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
-	void fallbackHasItsTransaction(boolean proxyTargetClass) {
+	void transactionalFallbackRunsInTransaction(boolean proxyTargetClass) {
 		holdElsewhere();
 		this.runner.withUserConfiguration(Transactions.class)
 			.withPropertyValues("spring.aop.proxy-target-class=" + proxyTargetClass)
@@ -204,7 +204,7 @@ class LockPolicyTests {
 	}
 
 	@Test
-	void skippedMethodReturnsNothingInTheWayOfItsType() {
+	void skippedMethodReturnsEmptyValue() {
 		holdElsewhere();
 		with(Skipping.class, (bean) -> {
 			bean.nothing();
@@ -248,7 +248,7 @@ class LockPolicyTests {
 		});
 	}
 
-	static class Reacting {
+	static class WithFallbacks {
 
 		@DistributedLock(key = "a", waitTime = 0, onContention = LockFailurePolicy.SKIP,
 				onNoQuorum = LockFailurePolicy.FALLBACK, fallback = "later")
@@ -261,7 +261,7 @@ class LockPolicyTests {
 		}
 
 		String later(String order) {
-			throw new AssertionError("the one with the exception comes first");
+			throw new AssertionError("the overload that accepts the exception should be preferred");
 		}
 
 		@DistributedLock(key = "a", waitTime = 0, onContention = LockFailurePolicy.FALLBACK, fallback = "busy")
@@ -270,7 +270,7 @@ class LockPolicyTests {
 		}
 
 		public CharSequence busy(Object order) {
-			throw new AssertionError("has other parameters");
+			throw new AssertionError("the overload with different parameters should not be called");
 		}
 
 		public String busy(String order) {
@@ -282,14 +282,14 @@ class LockPolicyTests {
 		}
 
 		void failing() throws java.io.IOException {
-			throw new java.io.IOException("mine");
+			throw new java.io.IOException("test failure");
 		}
 
 	}
 
 	@Test
-	void reactionsToAHeldLockAndToAnOutageAreDifferent() {
-		with(Reacting.class, (bean) -> {
+	void appliesSeparatePoliciesToContentionAndOutage() {
+		with(WithFallbacks.class, (bean) -> {
 			assertThat(bean.run("42")).isEqualTo("ran");
 			holdElsewhere();
 			assertThat(bean.run("42")).isNull();
@@ -301,9 +301,10 @@ class LockPolicyTests {
 	@Test
 	void fallbackIsCalledWithTheSameArguments() {
 		holdElsewhere();
-		with(Reacting.class, (bean) -> {
+		with(WithFallbacks.class, (bean) -> {
 			assertThat(bean.runOrBusy("42")).isEqualTo("busy 42");
-			assertThatExceptionOfType(java.io.IOException.class).isThrownBy(bean::runOrFail).withMessage("mine");
+			assertThatExceptionOfType(java.io.IOException.class).isThrownBy(bean::runOrFail)
+				.withMessage("test failure");
 		});
 	}
 
@@ -359,12 +360,12 @@ class LockPolicyTests {
 	void lossIsAttachedToAnExceptionOfTheMethod() {
 		with(Losing.class, (bean) -> assertThatIllegalStateException().isThrownBy(() -> bean.fail(() -> {
 			lose();
-			throw new IllegalStateException("mine");
+			throw new IllegalStateException("test failure");
 		})).satisfies((ex) -> assertThat(ex.getSuppressed()).hasExactlyElementsOfTypes(LockLostException.class)));
 	}
 
 	@Test
-	void lossThatTheMethodNoticedItselfComesOutOnce() {
+	void lossThrownByMethodIsNotReportedTwice() {
 		with(Losing.class,
 				(bean) -> assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> bean.fail(() -> {
 					lose();
@@ -373,12 +374,12 @@ class LockPolicyTests {
 	}
 
 	@Test
-	void lossThatIsOnlyLoggedLetsTheResultOut() {
+	void returnsResultAfterLossWithLogPolicy() {
 		with(Losing.class, (bean) -> {
 			assertThat(bean.log(this::lose)).isEqualTo("result");
 			assertThatIllegalStateException().isThrownBy(() -> bean.log(() -> {
 				lose();
-				throw new IllegalStateException("mine");
+				throw new IllegalStateException("test failure");
 			}));
 		});
 	}
@@ -394,9 +395,11 @@ class LockPolicyTests {
 		});
 	}
 
-	/** The thread may belong to a pool: the interrupt must not meet its next task. */
+	/**
+	 * The interrupt must not affect the next task of a pooled thread.
+	 */
 	@Test
-	void interruptThatNobodyNoticedEndsWithTheMethod() {
+	void clearsUnhandledInterruptWhenMethodReturns() {
 		with(Losing.class, (bean) -> {
 			assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> bean.interrupt(() -> {
 				lose();
@@ -407,7 +410,7 @@ class LockPolicyTests {
 	}
 
 	@Test
-	void interruptOfSomebodyElseStays() {
+	void preservesUnrelatedInterrupt() {
 		with(Losing.class, (bean) -> {
 			assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> bean.interrupt(() -> {
 				Thread.currentThread().interrupt();
@@ -417,9 +420,11 @@ class LockPolicyTests {
 		});
 	}
 
-	/** The loss is noticed while or after the method returns. */
+	/**
+	 * The loss notification is delivered after the method has returned.
+	 */
 	@Test
-	void lateInterruptNeverHitsTheNextTaskOfThePool() {
+	void lateLossNotificationDoesNotInterruptNextPoolTask() {
 		List<Runnable> late = new ArrayList<>();
 		ExecutorService pool = Executors.newSingleThreadExecutor();
 		FakeCluster other = new FakeCluster(3);
@@ -462,13 +467,13 @@ class LockPolicyTests {
 	}
 
 	@Test
-	void whereTheConditionIsFalseTheMethodRunsWithoutALock() {
+	void runsWithoutLockWhenConditionIsFalse() {
 		with(Conditional.class, (bean) -> {
 			assertThat(bean.isLocked(101)).isTrue();
 			assertThat(bean.isLocked(100)).isFalse();
 			assertThatIllegalArgumentException().isThrownBy(() -> bean.byObject("perhaps"))
 				.withMessageContaining("condition")
-				.withMessageContaining("neither true nor false");
+				.withMessageContaining("not a boolean");
 		});
 	}
 
@@ -498,7 +503,7 @@ class LockPolicyTests {
 	}
 
 	@Test
-	void assertionFindsOutThatTheProxyWasPassedBy() {
+	void assertLockedDetectsSelfInvocationAndLoss() {
 		with(Asserting.class, (bean) -> {
 			bean.locked("a");
 			assertThatIllegalStateException().isThrownBy(() -> bean.selfInvoking("a"))
@@ -506,11 +511,11 @@ class LockPolicyTests {
 				.withMessageContaining("[outer]");
 			assertThatIllegalStateException().isThrownBy(bean::unlocked).withMessageContaining("proxy");
 			assertThatIllegalStateException().isThrownBy(() -> bean.losing(this::lose))
-				.withMessageContaining("not valid any more");
+				.withMessageContaining("no longer valid");
 		});
 	}
 
-	static class Dishonest {
+	static class ReturnsObject {
 
 		@DistributedLock(key = "a")
 		public Object run() {
@@ -525,10 +530,10 @@ class LockPolicyTests {
 	}
 
 	@Test
-	void unfinishedResultThatWasDeclaredAsSomethingElseIsAnError() {
-		with(Dishonest.class, (bean) -> {
+	void rejectsIncompleteFutureReturnedAsObject() {
+		with(ReturnsObject.class, (bean) -> {
 			assertThatIllegalStateException().isThrownBy(bean::run)
-				.withMessageContaining("Dishonest.run")
+				.withMessageContaining("ReturnsObject.run")
 				.withMessageContaining("CompletableFuture");
 			assertThat(bean.finished()).isInstanceOf(CompletableFuture.class);
 			assertThat(this.cluster.holding("a")).isZero();
@@ -550,7 +555,7 @@ class LockPolicyTests {
 	}
 
 	@Test
-	void boundsOfHoldingReachTheLock() {
+	void appliesMaxHoldAndHoldAtLeast() {
 		with(Bounded.class, (bean) -> {
 			assertThatExceptionOfType(LockLostException.class)
 				.isThrownBy(() -> bean.atMost(() -> this.cluster.time().advance(Duration.ofSeconds(61))))
@@ -565,7 +570,7 @@ class LockPolicyTests {
 	}
 
 	@Test
-	void autoExtensionThatIsSwitchedOffForAllIsOffHere() {
+	void doesNotExtendWhenAutoExtendIsDisabledGlobally() {
 		FakeCluster other = new FakeCluster(3);
 		new ApplicationContextRunner()
 			.withConfiguration(
@@ -594,7 +599,7 @@ class LockPolicyTests {
 	}
 
 	@Test
-	void typeThatASubclassFillsInIsSkippedInItsWay() {
+	void skippedMethodResolvesGenericReturnType() {
 		holdElsewhere();
 		with(ListFinder.class, (bean) -> assertThat(bean.find()).isEmpty());
 	}
@@ -629,7 +634,7 @@ class LockPolicyTests {
 	}
 
 	@Test
-	void assertionHoldsWhereSeveralLocksCoverTheMethod() {
+	void assertLockedPassesWhenSeveralLocksCoverResources() {
 		this.runner.withBean(Inner.class).withBean(Nesting.class).run((context) -> {
 			Nesting bean = context.getBean(Nesting.class);
 			bean.first(bean);
@@ -661,9 +666,8 @@ class LockPolicyTests {
 
 	}
 
-	/** The caller only logs the loss of his lock, but the method that joined it fails. */
 	@Test
-	void lossReachesTheMethodThatJoined() {
+	void reenteringMethodAppliesItsOwnLossPolicy() {
 		this.runner.withBean(Losing.class)
 			.withBean(LoggingOuter.class)
 			.run((context) -> assertThatExceptionOfType(LockLostException.class)
@@ -671,7 +675,7 @@ class LockPolicyTests {
 	}
 
 	@Test
-	void endOfAnInnerMethodDoesNotTakeTheInterruptOfTheOuterOne() {
+	void innerMethodDoesNotClearInterruptOfOuterMethod() {
 		this.runner.withBean(Losing.class).withBean(LoggingOuter.class).run((context) -> {
 			assertThatExceptionOfType(LockLostException.class)
 				.isThrownBy(() -> context.getBean(LoggingOuter.class).interrupted(this::lose))

@@ -21,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A lock that is held for long, under which much is done that wants to hear of its loss.
+ * Tests that reentering a long-lived lock does not accumulate loss callbacks.
  */
 class LossWatchTests {
 
@@ -47,7 +47,7 @@ class LossWatchTests {
 	@DistributedLock(key = "'job'", onLost = LockLossPolicy.INTERRUPT)
 	static class Items {
 
-		public void inOneThread() {
+		public void blocking() {
 		}
 
 		public Mono<String> publisher() {
@@ -57,11 +57,11 @@ class LossWatchTests {
 	}
 
 	@Test
-	void workThatIsOverIsForgottenWhileItsLockIsHeld() {
+	void removesLossCallbackWhenReenteringCallEnds() {
 		this.runner.run((context) -> {
 			Job job = context.getBean(Job.class);
 			Items items = context.getBean(Items.class);
-			job.run(items::inOneThread);
+			job.run(items::blocking);
 			// A publisher reenters only through the Reactor context.
 			job.run(() -> items.publisher().contextWrite(Context.of(HeldLock.class, HeldLock.current())).block());
 		});

@@ -100,7 +100,7 @@ class MultipleLocksTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void currentLockIsThatOfTheFirstAnnotationAndAllLocksAreReentrant(Kind kind) {
+	void firstAnnotationProvidesCurrentLockAndAllLocksAreReentrant(Kind kind) {
 		with(Accounts.class, (bean) -> {
 			assertThat(settled(kind.transfer(bean, "b", "a", () -> CurrentLock.get().resources())))
 				.isCompletedWithValue(List.of("b"));

@@ -30,7 +30,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 /**
- * What is observed of blocks that run under a lock without an annotation.
+ * Tests the observations of {@code using} and {@code usingAsync}.
  */
 class ObservedUsingTests {
 
@@ -56,8 +56,8 @@ class ObservedUsingTests {
 		return (current != null) ? current.getContext().getName() : "none";
 	}
 
-	private <T, X extends Throwable> T pay(Redlock redlock, LockCallback<T, X> routine) throws X {
-		return redlock.using(List.of("a"), PAY.withTtl(TTL), routine);
+	private <T, X extends Throwable> T pay(Redlock redlock, LockCallback<T, X> callback) throws X {
+		return redlock.using(List.of("a"), PAY.withTtl(TTL), callback);
 	}
 
 	private void assertOne(String section, String outcome) {
@@ -70,7 +70,7 @@ class ObservedUsingTests {
 	}
 
 	@Test
-	void routineSeesItsSection() {
+	void observationIsCurrentInCallback() {
 		run((redlock, locks) -> {
 			String seen = pay(redlock, (lock) -> current());
 			assertThat(seen).isEqualTo(LockObservation.NAME);
@@ -79,7 +79,7 @@ class ObservedUsingTests {
 	}
 
 	@Test
-	void blockWithoutANameIsOneOfNone() {
+	void nameTagDefaultsToNone() {
 		run((redlock, locks) -> {
 			redlock.using("a", TTL, (lock) -> 1);
 			assertOne("none", "acquired");
@@ -87,18 +87,18 @@ class ObservedUsingTests {
 	}
 
 	@Test
-	void errorOfTheRoutineIsOneOfTheSection() {
+	void recordsCallbackException() {
 		run((redlock, locks) -> {
 			assertThatIllegalStateException().isThrownBy(() -> pay(redlock, (lock) -> {
-				throw new IllegalStateException("as the work may");
-			})).withMessage("as the work may");
+				throw new IllegalStateException("test failure");
+			})).withMessage("test failure");
 			assertOne("pay", "acquired");
 			assertError();
 		});
 	}
 
 	@Test
-	void sectionWithoutALockSaysWhy() {
+	void recordsReasonWhenLockIsNotAcquired() {
 		run((redlock, locks) -> {
 			locks.hold("a", Duration.ofHours(1));
 			assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> pay(redlock, (lock) -> 1));
@@ -108,7 +108,7 @@ class ObservedUsingTests {
 	}
 
 	@Test
-	void lockThatTheRoutineDoesNotGetIsAnErrorOfItsOwn() {
+	void failedNestedAcquisitionDoesNotChangeOutcome() {
 		run((redlock, locks) -> {
 			locks.hold("b", Duration.ofHours(1));
 			assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(
@@ -118,7 +118,7 @@ class ObservedUsingTests {
 	}
 
 	@Test
-	void asynchronousRoutineSeesItsSectionUntilItEnds() {
+	void observesAsyncCallbackUntilItCompletes() {
 		run((redlock, locks) -> {
 			CompletableFuture<String> work = new CompletableFuture<>();
 			CompletableFuture<String> seen = new CompletableFuture<>();
@@ -138,7 +138,7 @@ class ObservedUsingTests {
 	}
 
 	@Test
-	void asynchronousSectionWithoutALockSaysWhy() {
+	void recordsReasonWhenAsyncAcquisitionFails() {
 		run((redlock, locks) -> {
 			locks.hold("a", Duration.ofHours(1));
 			CompletableFuture<String> result = redlock.usingAsync(List.of("a"), PAY.withTtl(TTL),
@@ -152,7 +152,7 @@ class ObservedUsingTests {
 	}
 
 	@Test
-	void callerThatCancelsEndsTheWorkAndTheSection() {
+	void cancellationCancelsWorkAndStopsObservation() {
 		run((redlock, locks) -> {
 			CompletableFuture<String> work = new CompletableFuture<>();
 			CompletableFuture<String> begun = new CompletableFuture<>();
@@ -173,7 +173,7 @@ class ObservedUsingTests {
 	}
 
 	@Test
-	void callThatIsRefusedIsASectionThatFailed() {
+	void recordsErrorForInvalidArguments() {
 		run((redlock, locks) -> {
 			assertThat(org.assertj.core.api.Assertions.catchThrowable(() -> redlock.usingAsync(List.of(" "),
 					PAY.withTtl(TTL), (lock) -> CompletableFuture.completedFuture(1))))
@@ -184,7 +184,7 @@ class ObservedUsingTests {
 	}
 
 	@Test
-	void sectionIsASpanOfTheCallerWithItsAcquisitionAsAnEvent() {
+	void createsChildSpanWithAcquisitionEvent() {
 		SimpleTracer tracer = new SimpleTracer();
 		this.registry.observationConfig().observationHandler(new DefaultTracingObservationHandler(tracer));
 		run((redlock, locks) -> {

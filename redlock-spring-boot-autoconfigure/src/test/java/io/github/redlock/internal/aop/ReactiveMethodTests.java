@@ -46,7 +46,9 @@ class ReactiveMethodTests {
 
 	private static final Duration HOUR = Duration.ofHours(1);
 
-	/** Static, because a bean behind a proxy cannot be asked for its fields. */
+	/**
+	 * Static because the fields of a proxied bean are not accessible through the proxy.
+	 */
 	private static Sinks.One<String> one;
 
 	private static Sinks.Many<String> many;
@@ -97,7 +99,7 @@ class ReactiveMethodTests {
 	}
 
 	private void holdElsewhere() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", HOUR));
+		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", HOUR));
 	}
 
 	static class Service {
@@ -125,7 +127,7 @@ class ReactiveMethodTests {
 
 		@DistributedLock(key = "a")
 		public Mono<String> throwing() {
-			throw called(new IllegalStateException("mine"));
+			throw called(new IllegalStateException("test failure"));
 		}
 
 		@DistributedLock(key = "#id")
@@ -184,7 +186,7 @@ class ReactiveMethodTests {
 		run((bean) -> {
 			Mono<String> mono = bean.mono();
 			settle();
-			assertThat(this.cluster.node(0).log()).as("nothing before somebody subscribes")
+			assertThat(this.cluster.node(0).log()).as("no acquisition before subscription")
 				.doesNotContain("acquire [a]");
 			CompletableFuture<String> result = mono.toFuture();
 			this.cluster.time().advance(TTL.multipliedBy(5));
@@ -215,7 +217,7 @@ class ReactiveMethodTests {
 	}
 
 	@Test
-	void twoSubscriptionsAtOnceExcludeEachOther() {
+	void concurrentSubscriptionsExcludeEachOther() {
 		run((bean) -> {
 			Mono<String> mono = bean.mono();
 			mono.subscribe();
@@ -235,7 +237,7 @@ class ReactiveMethodTests {
 			CompletableFuture<List<String>> result = bean.flux().doOnNext(received::add).collectList().toFuture();
 			settle();
 			many.tryEmitNext("first");
-			assertThat(received).as("elements do not wait for the end").containsExactly("first");
+			assertThat(received).as("elements are emitted before completion").containsExactly("first");
 			this.cluster.time().advance(TTL.multipliedBy(3));
 			assertThat(this.cluster.holding("a")).isEqualTo(3);
 			many.tryEmitNext("second");
@@ -247,7 +249,7 @@ class ReactiveMethodTests {
 	}
 
 	@Test
-	void emptyMonoReleases() {
+	void releasesLockWhenMonoIsEmpty() {
 		run((bean) -> {
 			CompletableFuture<Void> result = bean.empty().toFuture();
 			settle();
@@ -258,27 +260,27 @@ class ReactiveMethodTests {
 	}
 
 	@Test
-	void errorComesOutUnchanged() {
+	void propagatesErrorUnchanged() {
 		run((bean) -> {
 			CompletableFuture<String> result = bean.mono().toFuture();
 			settle();
-			IllegalStateException mine = new IllegalStateException("mine");
-			one.tryEmitError(mine);
+			IllegalStateException failure = new IllegalStateException("test failure");
+			one.tryEmitError(failure);
 			settle();
-			assertThatExceptionOfType(ExecutionException.class).isThrownBy(result::get).havingCause().isSameAs(mine);
+			assertThatExceptionOfType(ExecutionException.class).isThrownBy(result::get).havingCause().isSameAs(failure);
 			assertReleasedOnce();
 			result = bean.throwing().toFuture();
 			settle();
 			settle();
 			assertThatExceptionOfType(ExecutionException.class).isThrownBy(result::get)
 				.havingCause()
-				.withMessage("mine");
+				.withMessage("test failure");
 			assertThat(this.cluster.holding("a")).isZero();
 		});
 	}
 
 	@Test
-	void cancelledSubscriptionReleases() {
+	void releasesLockWhenSubscriptionIsCanceled() {
 		run((bean) -> {
 			Disposable subscription = bean.flux().subscribe();
 			settle();
@@ -290,7 +292,7 @@ class ReactiveMethodTests {
 	}
 
 	@Test
-	void subscriptionThatIsCancelledWhileItWaitsLeavesNothing() {
+	void cancelingWaitingSubscriptionLeavesNoLock() {
 		holdElsewhere();
 		run((bean) -> {
 			Disposable subscription = bean.mono().subscribe();
@@ -303,9 +305,11 @@ class ReactiveMethodTests {
 		});
 	}
 
-	/** At every moment between the request and the work. */
+	/**
+	 * Cancels at each point between the lock request and the start of the work.
+	 */
 	@Test
-	void subscriptionThatIsCancelledWhileTheLockComesLeavesNothing() {
+	void cancelingDuringAcquisitionLeavesNoLock() {
 		for (int micros = 0; micros < 400; micros += 20) {
 			reset();
 			int after = micros;
@@ -331,7 +335,7 @@ class ReactiveMethodTests {
 	}
 
 	@Test
-	void heldLockIsAnErrorNothingOrTheFallback() {
+	void appliesContentionPolicy() {
 		holdElsewhere();
 		run((bean) -> {
 			CompletableFuture<String> failed = bean.mono().toFuture();
@@ -366,21 +370,21 @@ class ReactiveMethodTests {
 	}
 
 	@Test
-	void lossIsAttachedToAnErrorOfTheWork() {
+	void addsLossAsSuppressedToPublisherError() {
 		run((bean) -> {
 			CompletableFuture<String> result = bean.mono().toFuture();
 			lose();
-			one.tryEmitError(new IllegalStateException("mine"));
+			one.tryEmitError(new IllegalStateException("test failure"));
 			settle();
 			assertThatExceptionOfType(ExecutionException.class).isThrownBy(result::get)
 				.havingCause()
-				.withMessage("mine")
+				.withMessage("test failure")
 				.satisfies((ex) -> assertThat(ex.getSuppressed()).hasAtLeastOneElementOfType(LockLostException.class));
 		});
 	}
 
 	@Test
-	void lossCancelsTheWorkWhereThatIsWanted() {
+	void lossCancelsWorkWithInterruptPolicy() {
 		run((bean) -> {
 			CompletableFuture<List<String>> result = bean.cancelledOnLoss().collectList().toFuture();
 			lose();
@@ -392,7 +396,7 @@ class ReactiveMethodTests {
 	}
 
 	@Test
-	void lossThatIsOnlyLoggedLetsTheResultOut() {
+	void emitsResultAfterLossWithLogPolicy() {
 		run((bean) -> {
 			CompletableFuture<String> result = bean.loggedOnLoss().toFuture();
 			lose();
@@ -403,7 +407,7 @@ class ReactiveMethodTests {
 	}
 
 	@Test
-	void releaseWithoutQuorumDoesNotHideTheResult() {
+	void emitsResultWhenReleaseFails() {
 		run((bean) -> {
 			CompletableFuture<String> result = bean.mono().toFuture();
 			settle();
@@ -416,7 +420,7 @@ class ReactiveMethodTests {
 	}
 
 	@Test
-	void otherReactiveTypesHoldTheirLockToo() {
+	void holdsLockForRxJavaAndFlowPublishers() {
 		run((bean) -> {
 			assertHeldUntil(bean.single().toCompletionStage().toCompletableFuture());
 			assertHeldUntil(bean.completable().toCompletionStage("nothing").toCompletableFuture());
@@ -436,7 +440,7 @@ class ReactiveMethodTests {
 		reset();
 	}
 
-	record Left(CompletableFuture<String> future) {
+	record DetachedWork(CompletableFuture<String> future) {
 	}
 
 	static class Outer {
@@ -453,15 +457,15 @@ class ReactiveMethodTests {
 		}
 
 		@DistributedLock(key = "a", ttl = 9_000)
-		public Mono<Left> leaving() {
-			return Mono
-				.deferContextual((context) -> Mono.just(new Left(this.inner.mono().contextWrite(context).toFuture())));
+		public Mono<DetachedWork> startDetachedWork() {
+			return Mono.deferContextual(
+					(context) -> Mono.just(new DetachedWork(this.inner.mono().contextWrite(context).toFuture())));
 		}
 
 	}
 
 	@Test
-	void nestedMethodJoinsTheLockOfItsChain() {
+	void nestedMethodReentersLockFromReactorContext() {
 		this.runner.withBean(Outer.class).run((context) -> {
 			CompletableFuture<String> result = context.getBean(Outer.class).nested().toFuture();
 			settle();
@@ -473,13 +477,10 @@ class ReactiveMethodTests {
 		});
 	}
 
-	/**
-	 * Work that goes on after the lock it joined is not protected any more, and says so.
-	 */
 	@Test
 	void nestedWorkThatOutlivesTheLockOfItsCallerFails() {
 		this.runner.withBean(Outer.class).run((context) -> {
-			CompletableFuture<Left> outer = context.getBean(Outer.class).leaving().toFuture();
+			CompletableFuture<DetachedWork> outer = context.getBean(Outer.class).startDetachedWork().toFuture();
 			settle();
 			CompletableFuture<String> result = outer.join().future();
 			one.tryEmitValue("done");
@@ -490,7 +491,7 @@ class ReactiveMethodTests {
 	}
 
 	@Test
-	void chainWithoutALockSaysSo() {
+	void currentLockFailsOutsideLockedPublisher() {
 		CompletableFuture<LockHandle> result = ReactiveCurrentLock.get().toFuture();
 		assertThatExceptionOfType(ExecutionException.class).isThrownBy(result::get)
 			.havingCause()

@@ -30,7 +30,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/** Tests each way of locking a resource inside each other way. */
+/**
+ * Tests reentrancy for each combination of outer and inner locking style.
+ */
 class ReentrancyTests {
 
 	private static final LockOptions WAIT = LockOptions.builder().waitTime(Duration.ofMinutes(1)).build();

@@ -54,15 +54,15 @@ class TransactionOrderTests {
 	void rollbackComesBeforeTheRelease() {
 		this.runner.run((context) -> {
 			assertThatIllegalStateException().isThrownBy(() -> context.getBean(Service.class).run(() -> {
-				throw new IllegalStateException("mine");
-			})).withMessage("mine");
+				throw new IllegalStateException("test failure");
+			})).withMessage("test failure");
 			this.trace.add("after " + held());
 			assertThat(this.trace).containsExactly("begin held", "rollback held", "after free");
 		});
 	}
 
 	@Test
-	void transactionAdviceAroundTheLockIsRefused() {
+	void rejectsTransactionAdviceOrderedOutsideLock() {
 		new ApplicationContextRunner()
 			.withConfiguration(
 					AutoConfigurations.of(DistributedLockAutoConfiguration.class, AopAutoConfiguration.class))

@@ -83,7 +83,7 @@ class TransactionReleaseTests {
 	void releaseWaitsForTheCommitOfTheCaller() {
 		run((bean, transaction) -> transaction.executeWithoutResult((status) -> {
 			bean.run(() -> this.trace.add("body " + held()));
-			assertThat(CurrentLock.find()).as("the method is over").isEmpty();
+			assertThat(CurrentLock.find()).as("the method has returned").isEmpty();
 			this.trace.add("between " + held());
 		}));
 		assertThat(this.trace).containsExactly("begin free", "body held", "between held", "commit held", "after free");
@@ -93,13 +93,13 @@ class TransactionReleaseTests {
 	void releaseWaitsForTheRollbackOfTheCaller() {
 		run((bean, transaction) -> assertThatIllegalStateException()
 			.isThrownBy(() -> transaction.executeWithoutResult((status) -> bean.run(() -> {
-				throw new IllegalStateException("mine");
+				throw new IllegalStateException("test failure");
 			}))));
 		assertThat(this.trace).containsExactly("begin free", "rollback held", "after free");
 	}
 
 	@Test
-	void lockIsExtendedUntilThen() {
+	void extendsLockUntilTransactionCompletes() {
 		run((bean, transaction) -> transaction.executeWithoutResult((status) -> {
 			bean.run(() -> {
 			});
@@ -112,7 +112,7 @@ class TransactionReleaseTests {
 	}
 
 	@Test
-	void laterCallInTheSameTransactionJoinsTheLock() {
+	void laterCallInSameTransactionReentersLock() {
 		run((bean, transaction) -> transaction.executeWithoutResult((status) -> {
 			bean.run(() -> {
 			});
@@ -165,7 +165,6 @@ class TransactionReleaseTests {
 		assertThat(this.trace).containsExactly("begin held", "commit held", "committed held", "after free");
 	}
 
-	/** The work was not protected to the end: it must not be committed. */
 	@Test
 	void lossBeforeTheCommitRollsBack() {
 		run((bean, transaction) -> assertThatExceptionOfType(LockLostException.class)
@@ -183,7 +182,7 @@ class TransactionReleaseTests {
 	}
 
 	@Test
-	void lossThatIsOnlyLoggedDoesNotStopTheCommit() {
+	void commitsAfterLossWithLogPolicy() {
 		run((bean, transaction) -> transaction.executeWithoutResult((status) -> {
 			bean.runAndLog(() -> {
 			});
@@ -201,7 +200,7 @@ class TransactionReleaseTests {
 	}
 
 	@Test
-	void releaseComesWithTheMethodWhereThatIsWanted() {
+	void releasesOnReturnWhenReleaseAfterTransactionIsFalse() {
 		run((bean, transaction) -> transaction.executeWithoutResult((status) -> {
 			bean.runAndRelease(() -> this.trace.add("body " + held()));
 			this.trace.add("between " + held());
@@ -210,15 +209,15 @@ class TransactionReleaseTests {
 	}
 
 	@Test
-	void methodWithATransactionOfItsOwnReleasesBehindThat() {
+	void requiresNewMethodReleasesAfterItsOwnCommit() {
 		run((bean, transaction) -> transaction
-			.executeWithoutResult((status) -> bean.runInItsOwn(() -> this.trace.add("body " + held()))));
+			.executeWithoutResult((status) -> bean.runInNewTransaction(() -> this.trace.add("body " + held()))));
 		assertThat(this.trace).containsExactly("begin free", "begin held", "body held", "commit held", "commit free",
 				"after free");
 	}
 
 	@Test
-	void withoutATransactionTheReleaseComesAtOnce() {
+	void releasesOnReturnWithoutTransaction() {
 		run((bean, transaction) -> bean.run(() -> this.trace.add("body " + held())));
 		assertThat(this.trace).containsExactly("body held", "after free");
 	}
@@ -253,7 +252,7 @@ class TransactionReleaseTests {
 
 		@DistributedLock(key = "a")
 		@Transactional(propagation = Propagation.REQUIRES_NEW)
-		public void runInItsOwn(Runnable body) {
+		public void runInNewTransaction(Runnable body) {
 			body.run();
 		}
 

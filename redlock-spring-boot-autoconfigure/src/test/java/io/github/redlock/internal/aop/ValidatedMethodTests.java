@@ -25,7 +25,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /**
- * Tests for the order of the lock advice relative to {@code @Validated}.
+ * Tests the order of the lock advice relative to {@code @Validated}.
  */
 class ValidatedMethodTests {
 
@@ -58,11 +58,11 @@ class ValidatedMethodTests {
 	}
 
 	private void hold(String resource) {
-		this.cluster.nodes().forEach((node) -> node.hold(resource, "stranger", Duration.ofHours(1)));
+		this.cluster.nodes().forEach((node) -> node.hold(resource, "other-client", Duration.ofHours(1)));
 	}
 
 	@Test
-	void validationLiesInside() {
+	void validationRunsInsideLockByDefault() {
 		this.runner.withConfiguration(AutoConfigurations.of(ValidationAutoConfiguration.class)).run((context) -> {
 			Service service = context.getBean(Service.class);
 			service.run("valid");
@@ -74,7 +74,7 @@ class ValidatedMethodTests {
 	}
 
 	@Test
-	void validationCanBePutOutside() {
+	void validationCanBeOrderedBeforeLock() {
 		this.runner.withUserConfiguration(ValidationFirst.class).run((context) -> {
 			Service service = context.getBean(Service.class);
 			service.run("valid");

@@ -19,7 +19,9 @@ import kotlinx.coroutines.reactor.awaitSingle
 import kotlinx.coroutines.reactor.awaitSingleOrNull
 import org.springframework.transaction.annotation.Transactional
 
-/** What a Kotlin application annotates. */
+/**
+ * A Kotlin service with locked suspending functions and flows.
+ */
 open class CoroutineService {
 
 	@DistributedLock(key = ["#id"], ttl = 9_000)
@@ -91,7 +93,9 @@ open class CoroutineService {
 
 }
 
-/** A result that Kotlin takes for never null. */
+/**
+ * Declares the SKIP policy for a non-nullable primitive result.
+ */
 open class SkippingNumber {
 
 	@DistributedLock(onContention = LockFailurePolicy.SKIP)
@@ -99,7 +103,9 @@ open class SkippingNumber {
 
 }
 
-/** The same of a class. */
+/**
+ * Declares the SKIP policy for a non-nullable reference result.
+ */
 open class SkippingText {
 
 	@DistributedLock(onContention = LockFailurePolicy.SKIP)
@@ -107,7 +113,9 @@ open class SkippingText {
 
 }
 
-/** What a method waits for, and what it saw of its lock. */
+/**
+ * Controls when a locked function completes and records the locks that it ran with.
+ */
 class Work {
 
 	val go = CompletableDeferred<String>()
@@ -119,7 +127,9 @@ class Work {
 
 }
 
-/** Calls itself through two proxies. */
+/**
+ * Calls another locked bean while holding the same lock.
+ */
 open class OuterCoroutineService(private val inner: CoroutineService) {
 
 	@DistributedLock(key = ["a"], ttl = 9_000)

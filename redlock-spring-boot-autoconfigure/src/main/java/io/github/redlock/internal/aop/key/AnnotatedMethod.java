@@ -17,38 +17,36 @@ import org.springframework.core.ParameterNameDiscoverer;
 import org.springframework.core.annotation.MergedAnnotation;
 
 /**
- * The method that an expression speaks of. Who wrote the expression saw the parameters of
- * the declaration next to it; a class that implements it may give them other names, or
- * the same names in another order.
+ * The method that an expression refers to. Parameter names come from the annotated
+ * declaration, because an implementation may rename or swap them.
  *
- * @param method the method of the target class, which runs
- * @param declaration the method next to the annotation, whose parameter names count
- * @param locked describes the method in error messages
+ * @param method the method of the target class
+ * @param declaration the annotated declaration, which provides the parameter names
+ * @param description describes the method in error messages
  */
-public record AnnotatedMethod(Method method, Method declaration, MethodDescription locked) {
+public record AnnotatedMethod(Method method, Method declaration, MethodDescription description) {
 
 	static final ParameterNameDiscoverer PARAMETER_NAMES = new DefaultParameterNameDiscoverer();
 
 	public static AnnotatedMethod of(MergedAnnotation<DistributedLock> annotation, Method method,
 			Class<?> targetClass) {
-		MethodDescription locked = new MethodDescription(method,
+		MethodDescription description = new MethodDescription(method,
 				annotation.getRoot().getType().equals(ScheduledLock.class));
 		Object source = annotation.getSource();
 		if (source instanceof Method declaration) {
-			return new AnnotatedMethod(method, declaration, locked);
+			return new AnnotatedMethod(method, declaration, description);
 		}
-		// The annotation of a class or an interface speaks of the methods that it
-		// declares.
+		// For a type-level annotation, use the method as that type declares it.
 		Method declaration = (source instanceof Class<?> type) ? Stream.of(type.getDeclaredMethods())
 			.filter((candidate) -> isImplementedBy(candidate, method, targetClass))
 			.findFirst()
 			.orElse(method) : method;
-		return new AnnotatedMethod(method, declaration, locked);
+		return new AnnotatedMethod(method, declaration, description);
 	}
 
 	/**
-	 * Whether a call of one method runs the other one, also where the types of its
-	 * parameters were generic.
+	 * Return whether {@code method} implements {@code declared}, taking generic parameter
+	 * types into account.
 	 */
 	public static boolean isImplementedBy(Method declared, Method method, Class<?> targetClass) {
 		return declared.getName().equals(method.getName()) && declared.getParameterCount() == method.getParameterCount()
@@ -57,7 +55,8 @@ public record AnnotatedMethod(Method method, Method declaration, MethodDescripti
 	}
 
 	/**
-	 * The names of the parameters, empty if the class file does not have them.
+	 * Return the parameter names, or an empty list if the class file does not contain
+	 * them.
 	 */
 	List<String> parameterNames() {
 		@Nullable String[] names = PARAMETER_NAMES.getParameterNames(this.declaration);

@@ -7,7 +7,8 @@ import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 
 /**
- * Keeps what expressions see as {@code #root}.
+ * Registers the reflection hints that expressions need to access {@code #root} in a
+ * native image.
  */
 final class ExpressionHints implements RuntimeHintsRegistrar {
 

@@ -28,13 +28,13 @@ import org.springframework.expression.spel.standard.SpelExpressionParser;
 import org.springframework.expression.spel.support.StandardEvaluationContext;
 
 /**
- * A SpEL expression in an attribute of one locked method, parsed and checked at start-up,
- * evaluated at every call.
+ * A SpEL expression in an annotation attribute. It is parsed and validated at startup and
+ * evaluated for each call.
  *
- * @param attribute where it stands
- * @param text the expression, or a template, placeholders resolved
- * @param method the method that is locked
- * @param node the parsed expression
+ * @param attribute the name of the attribute
+ * @param text the expression or template, with placeholders resolved
+ * @param method the annotated method
+ * @param node the root of the syntax tree
  */
 public record LockExpression(String attribute, String text, AnnotatedMethod method, SpelNode node) {
 
@@ -42,7 +42,8 @@ public record LockExpression(String attribute, String text, AnnotatedMethod meth
 
 	/**
 	 * Parse an expression.
-	 * @throws io.github.redlock.RedlockConfigurationException if it cannot work
+	 * @throws io.github.redlock.RedlockConfigurationException if it is malformed or uses
+	 * an unknown variable
 	 */
 	public static LockExpression parse(String attribute, String text, AnnotatedMethod method) {
 		SpelNode node;
@@ -51,9 +52,9 @@ public record LockExpression(String attribute, String text, AnnotatedMethod meth
 					: node(PARSER.parseExpression(text));
 		}
 		catch (RuntimeException ex) {
-			// Not only the documented exception: the parser throws others for some
-			// malformed texts.
-			throw method.locked()
+			// For some malformed input, the parser throws exceptions other than
+			// ParseException.
+			throw method.description()
 				.invalid(attribute, text, "is not a valid expression: " + ex.getMessage(),
 						"Put literal text in single quotes, as in \"'order#' + #id\", or write a template, as in"
 								+ " \"order-#{#id}\"",
@@ -65,7 +66,7 @@ public record LockExpression(String attribute, String text, AnnotatedMethod meth
 	}
 
 	/**
-	 * The parsed form of an expression. A template is a sum that begins with a text.
+	 * Return the syntax tree of an expression. A template becomes a string concatenation.
 	 */
 	private static SpelNodeImpl node(Expression expression) {
 		if (expression instanceof CompositeStringExpression template) {
@@ -91,15 +92,15 @@ public record LockExpression(String attribute, String text, AnnotatedMethod meth
 			.filter((variable) -> !known.contains(variable))
 			.findFirst()
 			.ifPresent((variable) -> {
-				throw this.method.locked()
+				throw this.method.description()
 					.invalid(this.attribute, this.text, "uses " + variable + ", which is not a parameter",
-							(named ? "Use" : "The names of the parameters are not in the class file: compile with"
-									+ " -parameters, or use") + " one of " + known);
+							(named ? "Use" : "Parameter names are not available. Compile with -parameters, or use")
+									+ " one of " + known);
 			});
 	}
 
 	/**
-	 * A node and all that lie below it.
+	 * Return a node and all of its descendants.
 	 */
 	static Stream<SpelNode> nodes(SpelNode node) {
 		return Stream.concat(Stream.of(node), children(node).flatMap(LockExpression::nodes));
@@ -110,8 +111,9 @@ public record LockExpression(String attribute, String text, AnnotatedMethod meth
 	}
 
 	/**
-	 * The parts of a node that are evaluated one by one, without the condition of
-	 * {@code ?:}; none if SpEL evaluates it as a whole.
+	 * Return the operands that {@link LockKeyExpression} evaluates individually,
+	 * excluding the condition of a ternary operator. The list is empty if SpEL evaluates
+	 * the whole node.
 	 */
 	static List<SpelNode> parts(SpelNode node) {
 		boolean composed = node instanceof OpPlus || node instanceof Ternary || node instanceof Elvis
@@ -120,21 +122,18 @@ public record LockExpression(String attribute, String text, AnnotatedMethod meth
 	}
 
 	/**
-	 * The value for one call.
-	 * @throws IllegalArgumentException if the expression fails
+	 * Evaluate the expression for a call.
+	 * @throws IllegalArgumentException if the evaluation fails
 	 */
 	public @Nullable Object value(MethodInvocation invocation, BeanFactory beanFactory) {
 		try {
 			return this.node.getValue(new ExpressionState(context(invocation, beanFactory)));
 		}
 		catch (RuntimeException ex) {
-			throw unusable("an error: " + ex.getMessage(), ex);
+			throw evaluationFailed(ex);
 		}
 	}
 
-	/**
-	 * What the expression sees of one call.
-	 */
 	StandardEvaluationContext context(MethodInvocation invocation, BeanFactory beanFactory) {
 		MethodBasedEvaluationContext context = new MethodBasedEvaluationContext(
 				new LockKeyRoot(this.method.method(), invocation), this.method.declaration(), invocation.getArguments(),
@@ -143,9 +142,17 @@ public record LockExpression(String attribute, String text, AnnotatedMethod meth
 		return context;
 	}
 
-	public IllegalArgumentException unusable(@Nullable String what, @Nullable Throwable cause) {
+	public IllegalArgumentException invalidResult(@Nullable String result) {
+		return failure("evaluated to " + result, null);
+	}
+
+	IllegalArgumentException evaluationFailed(RuntimeException cause) {
+		return failure("could not be evaluated: " + cause.getMessage(), cause);
+	}
+
+	private IllegalArgumentException failure(String problem, @Nullable Throwable cause) {
 		return new IllegalArgumentException("The " + this.attribute + " \"" + this.text + "\" of "
-				+ this.method.locked().annotation() + " evaluated to " + what + "; the method was not run", cause);
+				+ this.method.description().annotation() + " " + problem + "; the method was not run", cause);
 	}
 
 }

@@ -31,65 +31,64 @@ import org.springframework.util.ObjectUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * One key of one locked method. Each part of a text that it puts together is a name: SpEL
- * itself writes {@code null} for a part that is missing, and the {@code toString()} of
- * any object.
+ * A key expression whose parts are converted to text by {@link ResourceName}. Plain SpEL
+ * would concatenate {@code "null"} or the result of any {@code toString()} method, which
+ * can silently produce the wrong key.
  * <p>
- * The parts of {@code +}, of a list and of {@code ?:} are evaluated one by one. What lies
- * inside of something else, such as an argument of a method, is left to SpEL, with a
- * conversion to text that knows names only.
+ * This class evaluates the operands of {@code +}, {@code ?:} and inline lists
+ * individually. SpEL evaluates all other nodes, such as method arguments, with a type
+ * converter that only accepts supported key types.
  *
  * @param expression the parsed key
- * @param missing what a text looks like to which SpEL itself added a part that was
- * missing; {@code null} if it adds none
+ * @param nullPattern detects a {@code null} that SpEL concatenated, or {@code null} if
+ * SpEL performs no concatenation for this key
  */
-public record LockKeyExpression(LockExpression expression, @Nullable Pattern missing) {
+public record LockKeyExpression(LockExpression expression, @Nullable Pattern nullPattern) {
 
-	/** Text without any of these is taken literally. */
+	/** A key that contains none of these characters is a literal. */
 	private static final String EXPRESSION_CHARACTERS = "#'\"@()[]{}";
 
-	/** Adds what is no text. */
-	private static final Expression SUM = new SpelExpressionParser().parseExpression("#root[0] + #root[1]");
+	/** Delegates the addition of non-string operands to SpEL. */
+	private static final Expression ADDITION = new SpelExpressionParser().parseExpression("#root[0] + #root[1]");
 
 	/**
-	 * Parse a key.
-	 * @param text the key, placeholders resolved
-	 * @param method the method that is locked
-	 * @throws io.github.redlock.RedlockConfigurationException if it cannot work
+	 * Parse a key whose placeholders have been resolved.
+	 * @throws io.github.redlock.RedlockConfigurationException if the key is invalid
 	 */
 	public static LockKeyExpression parse(String text, AnnotatedMethod method) {
 		if (!StringUtils.hasText(text)) {
-			throw method.locked().invalid("key", text, "is blank", "Name what to lock, or leave key out");
+			throw method.description().invalid("key", text, "is blank", "Specify a value or remove the attribute");
 		}
 		boolean literal = text.chars().noneMatch((character) -> EXPRESSION_CHARACTERS.indexOf(character) >= 0);
 		if (literal && method.parameterNames()
 			.stream()
 			.anyMatch((name) -> text.equals(name) || text.startsWith(name + "."))) {
-			throw method.locked()
+			throw method.description()
 				.invalid("key", text,
-						"is literal text, the same for every call, although it starts with the name of a parameter",
-						"Did you mean #" + text + "? If you do mean the text, write '" + text + "' in single quotes");
+						"starts with a parameter name but is literal text, so all calls would share one lock",
+						"Did you mean #" + text + "? To use the literal text, write '" + text + "' in single quotes");
 		}
 		LockExpression expression = LockExpression.parse("key", literal ? "'" + text + "'" : text, method);
-		return new LockKeyExpression(expression, missing(expression.node()));
+		return new LockKeyExpression(expression, nullPattern(expression.node()));
 	}
 
 	/**
-	 * The word null between the literals that the key has beside it, or alone. In the
-	 * middle of other letters it is a part of a word.
+	 * Build a pattern that matches the word "null" when it is delimited by non-letters or
+	 * by the string literals of the key. It does not match inside a word such as
+	 * "annulled".
 	 */
-	private static @Nullable Pattern missing(SpelNode node) {
+	private static @Nullable Pattern nullPattern(SpelNode node) {
 		List<SpelNode> added = evaluatedBySpel(node).flatMap(LockExpression::nodes)
 			.filter(OpPlus.class::isInstance)
 			.flatMap(LockExpression::children)
 			.toList();
-		String edges = "[^\\p{L}]" + added.stream()
+		String delimiters = "[^\\p{L}]" + added.stream()
 			.filter(StringLiteral.class::isInstance)
 			.map((literal) -> String.valueOf(((StringLiteral) literal).getLiteralValue().getValue()))
 			.filter(StringUtils::hasLength)
 			.map((text) -> "|" + Pattern.quote(text))
 			.collect(Collectors.joining());
-		return added.isEmpty() ? null : Pattern.compile("(?<=^|" + edges + ")null(?=$|" + edges + ")",
+		return added.isEmpty() ? null : Pattern.compile("(?<=^|" + delimiters + ")null(?=$|" + delimiters + ")",
 				Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
 	}
 
@@ -99,36 +98,36 @@ public record LockKeyExpression(LockExpression expression, @Nullable Pattern mis
 	}
 
 	/**
-	 * The keys for one call: one, or one per element of a collection or array.
-	 * @throws IllegalArgumentException if a key is no name, null or blank, or the
-	 * expression fails
+	 * Evaluate the key for a call. A collection or array produces one key per element.
+	 * @throws IllegalArgumentException if the evaluation fails, or a key is null, blank
+	 * or of an unsupported type
 	 */
 	public List<String> evaluate(MethodInvocation invocation, BeanFactory beanFactory) {
 		StandardEvaluationContext context = this.expression.context(invocation, beanFactory);
-		context.setTypeConverter(new NamesOnly());
+		context.setTypeConverter(new KeyTypeConverter());
 		try {
 			List<String> keys = new ArrayList<>();
 			for (Object element : elements(value(this.expression.node(), new ExpressionState(context)))) {
 				keys.add(key(element));
 			}
 			if (keys.isEmpty()) {
-				throw new NoName("an empty collection");
+				throw new InvalidKeyException("an empty collection");
 			}
 			return keys;
 		}
-		catch (NoName ex) {
-			throw this.expression.unusable(ex.getMessage(), null);
+		catch (InvalidKeyException ex) {
+			throw this.expression.invalidResult(ex.getMessage());
 		}
 		catch (RuntimeException ex) {
-			throw this.expression.unusable("an error: " + ex.getMessage(), ex);
+			throw this.expression.evaluationFailed(ex);
 		}
 	}
 
 	private static Collection<?> elements(@Nullable Object value) {
-		if (value instanceof Collection<?> several) {
-			return several;
+		if (value instanceof Collection<?> collection) {
+			return collection;
 		}
-		// These are the content of something, and not a list.
+		// Byte and character arrays represent a single value, not a list of keys.
 		boolean content = value instanceof byte[] || value instanceof char[];
 		return (ObjectUtils.isArray(value) && !content) ? Arrays.asList(ObjectUtils.toObjectArray(value))
 				: Collections.singletonList(value);
@@ -137,10 +136,10 @@ public record LockKeyExpression(LockExpression expression, @Nullable Pattern mis
 	private String key(@Nullable Object value) {
 		String key = name(value, "null");
 		if (!StringUtils.hasText(key)) {
-			throw new NoName("a blank key");
+			throw new InvalidKeyException("a blank key");
 		}
-		if (this.missing != null && this.missing.matcher(key).find()) {
-			throw new NoName("\"" + key + "\", which most likely has null as a part of it");
+		if (this.nullPattern != null && this.nullPattern.matcher(key).find()) {
+			throw new InvalidKeyException("\"" + key + "\", which appears to contain a null value");
 		}
 		return key;
 	}
@@ -150,15 +149,14 @@ public record LockKeyExpression(LockExpression expression, @Nullable Pattern mis
 			Object left = value(node.getChild(0), state);
 			Object right = value(node.getChild(1), state);
 			return (left instanceof String || right instanceof String) ? namePart(left) + namePart(right)
-					: SUM.getValue(state.getEvaluationContext(), new Object[] { left, right });
+					: ADDITION.getValue(state.getEvaluationContext(), new Object[] { left, right });
 		}
 		if (node instanceof Ternary) {
 			SpelNode condition = node.getChild(0);
 			Boolean first = ExpressionUtils.convertTypedValue(state.getEvaluationContext(),
 					condition.getTypedValue(state), Boolean.class);
 			if (first == null) {
-				throw new IllegalArgumentException(
-						"the condition " + condition.toStringAST() + " is null, neither true nor false");
+				throw new IllegalArgumentException("the condition " + condition.toStringAST() + " is null");
 			}
 			return value(node.getChild(first ? 1 : 2), state);
 		}
@@ -172,23 +170,23 @@ public record LockKeyExpression(LockExpression expression, @Nullable Pattern mis
 	}
 
 	private static String namePart(@Nullable Object value) {
-		return name(value, "null as a part of a text");
+		return name(value, "a string with a null part");
 	}
 
-	private static String name(@Nullable Object value, String missing) {
+	private static String name(@Nullable Object value, String nullDescription) {
 		String name = ResourceName.of(value);
 		if (name == null) {
-			throw new NoName((value != null)
+			throw new InvalidKeyException((value != null)
 					? "a " + value.getClass().getTypeName() + ", which cannot be used as a key. " + ResourceName.RULE
-					: missing);
+					: nullDescription);
 		}
 		return name;
 	}
 
 	/**
-	 * Converts to text only what is a name.
+	 * Type converter that only converts supported key types to strings.
 	 */
-	private static final class NamesOnly extends StandardTypeConverter {
+	private static final class KeyTypeConverter extends StandardTypeConverter {
 
 		@Override
 		public boolean canConvert(@Nullable TypeDescriptor sourceType, TypeDescriptor targetType) {
@@ -205,14 +203,14 @@ public record LockKeyExpression(LockExpression expression, @Nullable Pattern mis
 	}
 
 	/**
-	 * Says what there is instead of a name.
+	 * Signals an invalid key. The message describes the offending value.
 	 */
-	private static final class NoName extends RuntimeException {
+	private static final class InvalidKeyException extends RuntimeException {
 
 		private static final long serialVersionUID = 1L;
 
-		private NoName(String what) {
-			super(what);
+		private InvalidKeyException(String problem) {
+			super(problem);
 		}
 
 	}

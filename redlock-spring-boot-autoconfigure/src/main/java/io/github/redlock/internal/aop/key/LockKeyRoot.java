@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 
 /**
- * What a key expression sees as {@code #root}.
+ * The root object ({@code #root}) of the expressions in a lock annotation.
  */
 public final class LockKeyRoot {
 
@@ -22,21 +22,21 @@ public final class LockKeyRoot {
 	}
 
 	/**
-	 * The method of the target class.
+	 * Return the invoked method of the target class.
 	 */
 	public Method getMethod() {
 		return this.method;
 	}
 
 	/**
-	 * The bean behind the proxy.
+	 * Return the target object of the proxy.
 	 */
 	public @Nullable Object getTarget() {
 		return this.invocation.getThis();
 	}
 
 	/**
-	 * The class of that bean.
+	 * Return the class of the target object.
 	 */
 	public Class<?> getTargetClass() {
 		Object target = this.invocation.getThis();
@@ -44,7 +44,7 @@ public final class LockKeyRoot {
 	}
 
 	/**
-	 * The arguments of the call.
+	 * Return a copy of the method arguments.
 	 */
 	public @Nullable Object[] getArgs() {
 		return this.invocation.getArguments().clone();

@@ -27,17 +27,17 @@ public record MethodDescription(Method method, boolean scheduled) {
 		this(method, false);
 	}
 
-	public RedlockConfigurationException invalid(String attribute, @Nullable Object value, String why, String remedy) {
-		return invalid(attribute, value, why, remedy, null);
+	public RedlockConfigurationException invalid(String attribute, @Nullable Object value, String why, String action) {
+		return invalid(attribute, value, why, action, null);
 	}
 
-	public RedlockConfigurationException invalid(String attribute, @Nullable Object value, String why, String remedy,
+	public RedlockConfigurationException invalid(String attribute, @Nullable Object value, String why, String action,
 			@Nullable Throwable cause) {
 		// The duration attributes of @ScheduledLock have no "String" suffix.
 		return new RedlockConfigurationException(
 				annotation() + ": " + (this.scheduled ? attribute.replace("String", "") : attribute) + " = \""
 						+ print(value) + "\" " + why + ".",
-				remedy + ".", cause);
+				action + ".", cause);
 	}
 
 	public static String print(@Nullable Object value) {
@@ -50,7 +50,7 @@ public record MethodDescription(Method method, boolean scheduled) {
 	}
 
 	/**
-	 * Apply a rule to the value of an attribute.
+	 * Validate the value of an attribute against a rule.
 	 */
 	public <T> void require(String attribute, T value, Function<T, Optional<Violation>> rule) {
 		rule.apply(value).ifPresent((violation) -> {
@@ -58,19 +58,19 @@ public record MethodDescription(Method method, boolean scheduled) {
 		});
 	}
 
-	public RedlockConfigurationException unsuitable(String why, String remedy) {
-		return new RedlockConfigurationException("Cannot lock " + this + ": " + why + ".", remedy + ".");
+	public RedlockConfigurationException unsupported(String why, String action) {
+		return new RedlockConfigurationException("Cannot lock " + this + ": " + why + ".", action + ".");
 	}
 
 	/**
-	 * The class and the method, without parameters.
+	 * Return the fully qualified class name and the method name.
 	 */
 	public String qualifiedName() {
 		return this.method.getDeclaringClass().getName() + "." + this.method.getName();
 	}
 
 	/**
-	 * What metrics call it: the simple name of the class, and the method.
+	 * Return the simple class name and the method name, for use in metrics.
 	 */
 	public String sectionName() {
 		return this.method.getDeclaringClass().getSimpleName() + "." + this.method.getName();

@@ -25,19 +25,18 @@ public final class ResourceName {
 	static final String RULE = "Use a string, number, boolean, enum, UUID, java.time value, or a record of non-null"
 			+ " values of these types, for example #order.id";
 
-	/** Numbers with a text that is the same in each JVM. */
+	/** The number types whose string form is the same in every JVM. */
 	private static final Set<Class<?>> NUMBERS = Set.of(Long.class, Integer.class, Short.class, Byte.class,
 			BigInteger.class, Double.class, Float.class, BigDecimal.class);
 
-	/** Longer numbers are a mistake: written out, they would fill the memory. */
+	/** Limits the memory that a number with a huge exponent takes in plain notation. */
 	private static final int MAX_DIGITS = 1000;
 
 	private ResourceName() {
 	}
 
 	/**
-	 * The name that a value is.
-	 * @return the name, or {@code null} if the value is none
+	 * Convert a value to a key, or return {@code null} if the value is not supported.
 	 */
 	public static @Nullable String of(@Nullable Object value) {
 		if (value == null) {
@@ -81,8 +80,8 @@ public final class ResourceName {
 	}
 
 	/**
-	 * The digits, without an exponent and without zeros at the end of a fraction: numbers
-	 * that are equal have the same name, whatever their type.
+	 * Format a number without an exponent or trailing fractional zeros, so that equal
+	 * numbers produce the same key regardless of their type.
 	 */
 	private static @Nullable String ofNumber(Number number) {
 		boolean infinite = (number instanceof Double || number instanceof Float)

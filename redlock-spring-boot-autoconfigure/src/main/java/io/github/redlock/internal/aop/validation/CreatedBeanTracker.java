@@ -11,8 +11,9 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.ClassUtils;
 
 /**
- * Remembers which beans with locked methods the container has made. Others were put into
- * it as finished objects, such as the mock of a test, and cannot be proxied.
+ * Tracks the beans that the container has created, to distinguish them from objects that
+ * were registered as existing instances, such as test mocks. Those objects are never
+ * proxied.
  */
 final class CreatedBeanTracker {
 
@@ -21,24 +22,26 @@ final class CreatedBeanTracker {
 	private final Set<String> names = ConcurrentHashMap.newKeySet();
 
 	/**
-	 * Remember the beans that are made from now on.
+	 * Start tracking the beans that the given factory creates.
 	 */
 	static void record(ConfigurableListableBeanFactory beanFactory) {
 		if (!beanFactory.containsSingleton(BEAN_NAME)) {
-			CreatedBeanTracker made = new CreatedBeanTracker();
-			beanFactory.registerSingleton(BEAN_NAME, made);
-			// No bean: Spring would count it twice, and warn of each bean of the
-			// application that one of its processors is missing.
-			beanFactory.addBeanPostProcessor(made.new Recorder());
+			CreatedBeanTracker tracker = new CreatedBeanTracker();
+			beanFactory.registerSingleton(BEAN_NAME, tracker);
+			// The post-processor is not registered as a bean, because Spring would count
+			// it twice and warn that application beans are not eligible for all
+			// post-processors.
+			beanFactory.addBeanPostProcessor(tracker.new Recorder());
 		}
 	}
 
 	/**
-	 * Whether the container has made a bean. Without a record it is taken for granted.
+	 * Return whether the container created a bean. Returns {@code true} if tracking is
+	 * not active.
 	 */
 	static boolean contains(ConfigurableListableBeanFactory beanFactory, String beanName) {
-		return !(beanFactory.getSingleton(BEAN_NAME) instanceof CreatedBeanTracker made)
-				|| made.names.contains(beanName);
+		return !(beanFactory.getSingleton(BEAN_NAME) instanceof CreatedBeanTracker tracker)
+				|| tracker.names.contains(beanName);
 	}
 
 	private final class Recorder implements BeanPostProcessor {

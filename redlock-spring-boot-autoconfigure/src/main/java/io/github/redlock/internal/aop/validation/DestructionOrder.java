@@ -14,26 +14,26 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.scheduling.TaskScheduler;
 
 /**
- * Makes the container destroy whoever still locks before it closes the locks: beans with
- * locked methods, as if they had {@link Redlock} injected, and the executors and
- * schedulers that run their methods and may have to finish what waits in their queues.
+ * Ensures that beans that use locks are destroyed before the {@link Redlock} beans. This
+ * applies to beans with locked methods, and to executors and schedulers, which may still
+ * run queued calls of those methods during shutdown.
  *
- * @param beanFactory has the beans
- * @param partsOfLocks types of beans that a lock uses, which outlive it together with
- * what they use
+ * @param beanFactory the bean factory
+ * @param collaboratorTypes the types of beans that a {@link Redlock} uses, which must
+ * outlive it along with their dependencies
  */
-record DestructionOrder(ConfigurableListableBeanFactory beanFactory, List<Class<?>> partsOfLocks) {
+record DestructionOrder(ConfigurableListableBeanFactory beanFactory, List<Class<?>> collaboratorTypes) {
 
 	/**
-	 * Apply the order to the locks of this container; those of a parent close later
-	 * anyway.
-	 * @param locked the names of beans with locked methods
+	 * Register the dependencies in this bean factory. A parent context needs none,
+	 * because it closes later.
+	 * @param locked the names of the beans with locked methods
 	 */
 	void apply(Collection<String> locked) {
 		Set<String> outliving = new HashSet<>();
 		List<String> locks = names(Redlock.class);
 		locks.forEach((lock) -> addWithDependencies(lock, outliving));
-		this.partsOfLocks.forEach((type) -> names(type).forEach((part) -> addWithDependencies(part, outliving)));
+		this.collaboratorTypes.forEach((type) -> names(type).forEach((part) -> addWithDependencies(part, outliving)));
 		Set<String> users = new LinkedHashSet<>(locked);
 		users.addAll(names(Executor.class));
 		users.addAll(names(TaskScheduler.class));

@@ -33,11 +33,9 @@ import org.springframework.transaction.interceptor.BeanFactoryTransactionAttribu
 import org.springframework.util.ClassUtils;
 
 /**
- * Looks at every bean once all singletons exist, lazy and prototype beans included, and
- * stops the application if an annotation cannot work. An annotation that silently does
- * nothing is the worst kind of lock.
- *
- * @since 0.1.0
+ * Validates the lock annotations of all beans, including lazy and prototype beans, after
+ * the singletons have been created. Startup fails if an annotation is invalid or would
+ * have no effect.
  */
 public final class DistributedLockValidator implements SmartInitializingSingleton {
 
@@ -45,7 +43,7 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 
 	private final DistributedLockAdvisor advisor;
 
-	private final ProxyValidator proxyCheck;
+	private final ProxyValidator proxyValidator;
 
 	private final ConfigurableListableBeanFactory beanFactory;
 
@@ -53,33 +51,31 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 
 	/**
 	 * Create a validator.
-	 * @param advisor whose attributes are checked, and kept for the first call
-	 * @param beanFactory whose beans are looked at
-	 * @param proxyCheck looks whether a proxy can intercept a method
-	 * @param partsOfLocks types of beans that a lock uses, and that are destroyed after
-	 * it
+	 * @param advisor parses and caches the annotations
+	 * @param beanFactory contains the beans to validate
+	 * @param proxyValidator checks that a proxy can intercept each method
+	 * @param collaboratorTypes the types of beans that must outlive the {@code Redlock}
+	 * beans
 	 */
 	public DistributedLockValidator(DistributedLockAdvisor advisor, ConfigurableListableBeanFactory beanFactory,
-			ProxyValidator proxyCheck, Class<?>... partsOfLocks) {
+			ProxyValidator proxyValidator, Class<?>... collaboratorTypes) {
 		this.advisor = advisor;
-		this.proxyCheck = proxyCheck;
+		this.proxyValidator = proxyValidator;
 		this.beanFactory = beanFactory;
-		this.destructionOrder = new DestructionOrder(beanFactory, List.of(partsOfLocks));
+		this.destructionOrder = new DestructionOrder(beanFactory, List.of(collaboratorTypes));
 	}
 
 	/**
-	 * Remember which beans are made from now on. The earlier, the better: one that is not
-	 * seen is taken for an object that was put into the container.
-	 * @param beanFactory makes the beans
+	 * Start tracking bean creation. Call this as early as possible, because a bean that
+	 * was created earlier is assumed to have been registered as an existing instance.
 	 */
-	public static void recordMadeBeans(ConfigurableListableBeanFactory beanFactory) {
+	public static void trackCreatedBeans(ConfigurableListableBeanFactory beanFactory) {
 		CreatedBeanTracker.record(beanFactory);
 	}
 
 	/**
-	 * The beans with locked methods, whether anything locks them or not.
-	 * @param beanFactory makes the beans
-	 * @return their names
+	 * Return the names of the beans that have locked methods, whether or not they are
+	 * proxied.
 	 */
 	public static String[] namesOfLockedBeans(ConfigurableListableBeanFactory beanFactory) {
 		return Stream.of(beanFactory.getBeanDefinitionNames())
@@ -88,8 +84,9 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 	}
 
 	/**
-	 * The class of a bean, if it has locked methods. A proxy that another framework made
-	 * has the methods of its interfaces, since its own are all final.
+	 * Return the class of a bean if it has locked methods. For a JDK proxy from another
+	 * framework, return its interfaces instead, because all methods of a proxy class are
+	 * final.
 	 */
 	private static Stream<Class<?>> lockedTypes(ConfigurableListableBeanFactory beanFactory, String beanName) {
 		Class<?> type = AutoProxyUtils.determineTargetClass(beanFactory, beanName);
@@ -104,20 +101,18 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 	@Override
 	public void afterSingletonsInstantiated() {
 		this.destructionOrder.apply(validate());
-		this.proxyCheck.started();
+		this.proxyValidator.started();
 	}
 
 	/**
-	 * Look at the beans of a child context that has no validator of its own.
-	 * @param child makes those beans
+	 * Validate the beans of a child context that does not have its own validator.
 	 */
 	public void validateChild(ConfigurableListableBeanFactory child) {
-		new DistributedLockValidator(this.advisor, child, this.proxyCheck).validate();
+		new DistributedLockValidator(this.advisor, child, this.proxyValidator).validate();
 	}
 
 	/**
-	 * Look at every bean.
-	 * @return the names of those with locked methods
+	 * Validate all beans and return the names of those with locked methods.
 	 */
 	private Set<String> validate() {
 		Set<String> locked = new LinkedHashSet<>();
@@ -132,8 +127,8 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 
 	private void validate(String beanName, Class<?> type, Set<Method> methods) {
 		for (Method method : methods) {
-			checkCaller(method, type, beanName);
-			this.proxyCheck.check(method, type);
+			checkLifecycleMethod(method, type, beanName);
+			this.proxyValidator.check(method, type);
 			this.advisor.attributes(method, type).forEach(DistributedLockValidator::checkAttributes);
 			checkTransaction(method, type);
 		}
@@ -144,51 +139,51 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 	}
 
 	/**
-	 * What the container calls on the object itself does not pass through the proxy.
+	 * Report lifecycle and injection methods, which the container calls without the
+	 * proxy.
 	 */
-	private void checkCaller(Method method, Class<?> type, String beanName) {
+	private void checkLifecycleMethod(Method method, Class<?> type, String beanName) {
 		BeanDefinition definition = this.beanFactory.containsBeanDefinition(beanName)
 				? this.beanFactory.getMergedBeanDefinition(beanName) : null;
 		LifecycleMethods.reason(method, type, definition)
-			.ifPresent((reason) -> this.proxyCheck.report(new MethodDescription(method).unsuitable(
-					"the container itself calls the method (" + reason
-							+ "), on the object behind the proxy, so it would run without the lock",
-					"Call a locked method of another bean from there (at the start from an ApplicationRunner), or"
-							+ " leave this one without an annotation")));
+			.ifPresent((reason) -> this.proxyValidator.report(new MethodDescription(method).unsupported(
+					"the container calls the method directly (" + reason
+							+ "), so it would bypass the proxy and run without the lock",
+					"Move the locked code to another bean and call it from this method or from an ApplicationRunner,"
+							+ " or remove the annotation")));
 	}
 
 	private static void checkAttributes(DistributedLockAttributes attributes) {
-		MethodDescription locked = attributes.locked();
-		checkHoldAtLeast(attributes, locked);
-		Duration ttl = attributes.actualTtl();
+		MethodDescription description = attributes.description();
+		checkHoldAtLeast(attributes, description);
+		Duration ttl = attributes.effectiveTtl();
 		try {
 			if (attributes.redlock().get() instanceof OptionsValidator validator) {
-				validator.validate(attributes.actualOptions().withTtl(ttl));
+				validator.validate(attributes.effectiveOptions().withTtl(ttl));
 			}
 		}
 		catch (IllegalArgumentException ex) {
-			throw locked.invalid("ttl", ttl, "is incompatible with other settings: " + ex.getMessage(),
+			throw description.invalid("ttl", ttl, "is incompatible with other settings: " + ex.getMessage(),
 					"Change ttl, the conflicting attribute, or the corresponding redlock.* property", ex);
 		}
 	}
 
 	/**
-	 * A caller that skips what another one does must not wait until that is done, get the
-	 * lock and do it again.
+	 * Reject settings under which a caller that should skip the method could wait out
+	 * {@code holdAtLeast}, acquire the lock and repeat the work.
 	 */
-	private static void checkHoldAtLeast(DistributedLockAttributes attributes, MethodDescription locked) {
+	private static void checkHoldAtLeast(DistributedLockAttributes attributes, MethodDescription description) {
 		Duration holdAtLeast = attributes.options().holdAtLeast().orElse(Duration.ZERO);
 		Duration longestWait = attributes.options()
 			.waitTime()
 			.or(() -> attributes.defaults().waitTime())
 			.orElseGet(() -> longestWait(attributes.defaults()));
-		if (attributes.reactions().onContention() == LockFailurePolicy.SKIP && !holdAtLeast.isZero()
+		if (attributes.policies().onContention() == LockFailurePolicy.SKIP && !holdAtLeast.isZero()
 				&& !longestWait.isZero() && holdAtLeast.compareTo(longestWait) <= 0) {
-			throw locked.invalid("holdAtLeast", holdAtLeast,
-					"is not longer than callers wait for the lock, which is up to "
-							+ MethodDescription.print(longestWait)
-							+ ": a waiting caller would get the lock when it ends and run what it should skip",
-					"Make holdAtLeast longer, or waitTime shorter");
+			throw description.invalid("holdAtLeast", holdAtLeast,
+					"does not exceed the maximum wait time (" + MethodDescription.print(longestWait)
+							+ "), so a waiting caller could acquire the lock and repeat work that it should skip",
+					"Increase holdAtLeast or decrease waitTime");
 		}
 	}
 
@@ -199,8 +194,8 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 	}
 
 	/**
-	 * The transaction of a locked method must end before the lock is released, or the
-	 * next holder reads what is not committed yet.
+	 * Check that the transaction commits before the lock is released. Otherwise, the next
+	 * holder could read stale data.
 	 */
 	private void checkTransaction(Method method, Class<?> type) {
 		this.beanFactory.getBeansOfType(BeanFactoryTransactionAttributeSourceAdvisor.class, true, false)
@@ -210,11 +205,10 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 					&& other.getPointcut().getMethodMatcher().matches(method, type))
 			.findFirst()
 			.ifPresent((other) -> {
-				throw new MethodDescription(method).unsuitable(
-						"the method is also transactional, and the transaction advice was given the order "
-								+ other.getOrder()
-								+ ", which puts it around the lock: the release would come before the commit",
-						"Leave the order away in @EnableTransactionManagement, or make it larger than "
+				throw new MethodDescription(method).unsupported(
+						"the transaction advice (order " + other.getOrder()
+								+ ") runs outside the lock advice, so the lock would be released before the commit",
+						"Remove the order from @EnableTransactionManagement, or set it to a value greater than "
 								+ this.advisor.getOrder());
 			});
 	}
@@ -228,40 +222,39 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 		if (!type.isInstance(bean) || isLocked(bean)) {
 			return;
 		}
-		MethodDescription locked = new MethodDescription(methods.iterator().next());
+		MethodDescription description = new MethodDescription(methods.iterator().next());
 		if (!this.beanFactory.containsLocalBean(AopConfigUtils.AUTO_PROXY_CREATOR_BEAN_NAME)) {
-			throw locked.unsuitable("the bean '" + beanName
-					+ "' is in a child context without the auto-configuration of the lock, and would run without it",
+			throw description.unsupported("the bean '" + beanName
+					+ "' is in a child context that lacks the lock auto-configuration, so it would run without the lock",
 					"Add @ImportAutoConfiguration(DistributedLockAutoConfiguration.class) to the configuration of the"
 							+ " child context, or move the bean to its parent");
 		}
 		if (CreatedBeanTracker.contains(this.beanFactory, beanName)) {
-			throw locked.unsuitable(
-					"the bean '" + beanName + "' was created too early for a proxy, and would run without the lock",
-					"Find out which BeanPostProcessor or BeanFactoryPostProcessor asks for it, and let it ask later"
-							+ " (static @Bean method, ObjectProvider, @Lazy)");
+			throw description.unsupported(
+					"the bean '" + beanName + "' was created too early to be proxied, so it would run without the lock",
+					"Find the BeanPostProcessor or BeanFactoryPostProcessor that depends on the bean, and defer the"
+							+ " dependency with a static @Bean method, ObjectProvider or @Lazy");
 		}
-		logger
-			.info("The bean '{}' was put into the context as a finished object, such as the mock of a test: its methods"
-					+ " with @DistributedLock run without the lock.", beanName);
+		logger.info("Bean '{}' was registered as an existing instance (for example, a test mock) and is not proxied."
+				+ " Its @DistributedLock methods run without a lock", beanName);
 	}
 
 	/**
-	 * Through a JDK proxy only the methods of interfaces can be called.
+	 * Check that the method is declared by an interface of the JDK proxy.
 	 */
 	private void checkReachable(Object bean, Method method, Class<?> type) {
 		if (Stream.of(bean.getClass().getInterfaces())
 			.flatMap((each) -> Stream.of(each.getMethods()))
 			.noneMatch((declared) -> AnnotatedMethod.isImplementedBy(declared, method, type))) {
-			this.proxyCheck.report(new MethodDescription(method).unsuitable(
-					"the bean is proxied for its interfaces, and the method is in none of them",
-					"Put it into an interface, or set spring.aop.proxy-target-class=true"));
+			this.proxyValidator.report(new MethodDescription(method).unsupported(
+					"the bean uses a JDK proxy, and none of its interfaces declares the method",
+					"Declare the method in an interface, or set spring.aop.proxy-target-class=true"));
 		}
 	}
 
 	/**
-	 * Whether the proxy has the advice of the lock. A proxy that does not show its advice
-	 * is trusted.
+	 * Return whether the bean is a proxy with the lock advisor. An opaque proxy is
+	 * assumed to have it.
 	 */
 	private static boolean isLocked(Object bean) {
 		if (bean instanceof Advised advised) {

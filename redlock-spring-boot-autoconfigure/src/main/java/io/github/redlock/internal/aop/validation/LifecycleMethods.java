@@ -19,8 +19,8 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ObjectUtils;
 
 /**
- * Knows the methods that the container calls on the object itself, before its proxy is
- * there or past it, so that a lock would not be taken.
+ * Detects lifecycle and injection methods. The container calls them directly on the
+ * target object, so no lock would be acquired.
  */
 final class LifecycleMethods {
 
@@ -34,27 +34,27 @@ final class LifecycleMethods {
 	}
 
 	/**
-	 * Why the container calls a method.
-	 * @param type the class of the bean
-	 * @param definition the merged definition of the bean, {@code null} if there is none
-	 * @return the reason, empty if it does not call the method
+	 * Describe why the container calls a method.
+	 * @param type the bean class
+	 * @param definition the merged bean definition, or {@code null} if there is none
+	 * @return the reason, or empty if the container does not call the method
 	 */
 	static Optional<String> reason(Method method, Class<?> type, @Nullable BeanDefinition definition) {
 		MergedAnnotations annotations = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY);
 		return ANNOTATIONS.stream()
 			.filter(annotations::isPresent)
 			.findFirst()
-			.map((annotation) -> "it has @" + ClassUtils.getShortName(annotation))
-			.or(() -> callback(method, type).map((each) -> "it is one of " + each.getSimpleName()))
+			.map((annotation) -> "it is annotated with @" + ClassUtils.getShortName(annotation))
+			.or(() -> callback(method, type).map((each) -> "it implements " + each.getSimpleName()))
 			.or(() -> (method.getParameterCount() == 0 && definition instanceof AbstractBeanDefinition known)
-					? lifeCycle(method.getName(), type, known) : Optional.empty());
+					? initOrDestroyMethod(method.getName(), type, known) : Optional.empty());
 	}
 
 	/**
-	 * The interface by which the container knows the method.
+	 * Find the callback interface that declares the method.
 	 */
 	private static Optional<Class<?>> callback(Method method, Class<?> type) {
-		// The annotation of a class does not mean the setters for parts of the container.
+		// A class-level annotation is not meant for the setters of Aware interfaces.
 		boolean own = LockAnnotations.findOwn(method).findAny().isPresent();
 		// By default, stop(Runnable) calls stop().
 		Method stop = ClassUtils.getMethodIfAvailable(type, "stop", Runnable.class);
@@ -69,9 +69,9 @@ final class LifecycleMethods {
 	}
 
 	/**
-	 * Whether the definition names the method, or the container finds it by its name.
+	 * Detect init and destroy methods, whether they are declared or inferred.
 	 */
-	private static Optional<String> lifeCycle(String name, Class<?> type, AbstractBeanDefinition definition) {
+	private static Optional<String> initOrDestroyMethod(String name, Class<?> type, AbstractBeanDefinition definition) {
 		if (ObjectUtils.containsElement(definition.getInitMethodNames(), name)) {
 			return Optional.of("it is the init method of the bean");
 		}

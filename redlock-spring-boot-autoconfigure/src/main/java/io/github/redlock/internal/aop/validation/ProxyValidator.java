@@ -21,18 +21,19 @@ import org.springframework.util.ConcurrentReferenceHashMap;
 import org.springframework.util.ConcurrentReferenceHashMap.ReferenceType;
 
 /**
- * Whether a proxy can stand in front of locked methods. A class that no proxy can extend
- * is found before Spring fails to; the methods of all beans are looked at when the
- * application starts ({@link DistributedLockValidator}), and those of objects that Spring
- * makes later, such as the jobs of a scheduler, when the first one is made.
- *
- * @since 0.1.0
+ * Checks that a proxy can intercept locked methods. Final classes are reported before
+ * Spring fails to subclass them. {@link DistributedLockValidator} triggers the method
+ * checks at startup. Objects that Spring creates later, such as scheduler jobs, are
+ * checked when the first instance of their class is created.
  */
 public final class ProxyValidator implements BeanPostProcessor {
 
-	private static final String KOTLIN = " (in Kotlin, add the compiler plugin kotlin-spring, or write open)";
+	private static final String KOTLIN = " (in Kotlin, apply the kotlin-spring compiler plugin or declare it open)";
 
-	/** Where Spring keeps whether proxies extend classes: since version 7, and before. */
+	/**
+	 * The bean definitions that hold {@code proxyTargetClass}, in Spring Framework 7 and
+	 * in earlier versions.
+	 */
 	private static final String[] PROXY_SETTINGS = { "org.springframework.aop.framework.autoproxy.defaultProxyConfig",
 			AopConfigUtils.AUTO_PROXY_CREATOR_BEAN_NAME };
 
@@ -42,17 +43,17 @@ public final class ProxyValidator implements BeanPostProcessor {
 
 	private final boolean fail;
 
-	/** Classes of objects that were made after the start, and are in order; weakly. */
-	private final Set<Class<?>> late = Collections
+	/** The classes that have passed validation after startup. */
+	private final Set<Class<?>> validatedTypes = Collections
 		.newSetFromMap(new ConcurrentReferenceHashMap<>(16, ReferenceType.WEAK));
 
 	private volatile boolean started;
 
 	/**
-	 * Create a check.
-	 * @param beanFactory makes the objects
-	 * @param fail whether an annotation where no proxy can see it is refused, or is only
-	 * warned of
+	 * Create a validator.
+	 * @param beanFactory provides the proxy settings
+	 * @param fail whether to throw an exception, instead of logging a warning, if a
+	 * method cannot be intercepted
 	 */
 	public ProxyValidator(ConfigurableListableBeanFactory beanFactory, boolean fail) {
 		this.beanFactory = beanFactory;
@@ -60,7 +61,7 @@ public final class ProxyValidator implements BeanPostProcessor {
 	}
 
 	/**
-	 * All beans that are made at the start have been looked at.
+	 * Signal that the startup validation is complete.
 	 */
 	void started() {
 		this.started = true;
@@ -69,41 +70,38 @@ public final class ProxyValidator implements BeanPostProcessor {
 	@Override
 	public Object postProcessBeforeInitialization(Object bean, String beanName) {
 		Class<?> type = bean.getClass();
-		// Spring puts proxies of the interfaces before lambdas, and proxies of others.
+		// Spring always uses JDK proxies for lambdas and for existing JDK proxies.
 		boolean isFinal = Modifier.isFinal(type.getModifiers()) && !type.isHidden() && !Proxy.isProxyClass(type);
-		if ((isFinal && isExtendedByProxies(type)) || (this.started && !this.late.contains(type))) {
+		if ((isFinal && usesSubclassProxy(type)) || (this.started && !this.validatedTypes.contains(type))) {
 			Set<Method> methods = LockAnnotations.lockedMethods(type);
-			if (isFinal && isExtendedByProxies(type) && !methods.isEmpty()) {
-				report(new MethodDescription(methods.iterator().next()).unsuitable(
+			if (isFinal && usesSubclassProxy(type) && !methods.isEmpty()) {
+				report(new MethodDescription(methods.iterator().next()).unsupported(
 						"the class is final, so no proxy can extend it and intercept the method",
-						"Take final away" + KOTLIN));
+						"Remove the final modifier" + KOTLIN));
 			}
 			methods.forEach((method) -> check(method, type));
 			if (this.started) {
-				this.late.add(type);
+				this.validatedTypes.add(type);
 			}
 		}
 		return bean;
 	}
 
-	private boolean isExtendedByProxies(Class<?> type) {
+	private boolean usesSubclassProxy(Class<?> type) {
 		return type.getInterfaces().length == 0 || Stream.of(PROXY_SETTINGS)
 			.filter(this.beanFactory::containsBeanDefinition)
 			.map((name) -> this.beanFactory.getBeanDefinition(name).getPropertyValues().get("proxyTargetClass"))
 			.anyMatch(Boolean.TRUE::equals);
 	}
 
-	/**
-	 * Check a locked method.
-	 */
 	void check(Method method, Class<?> type) {
 		for (int modifier : new int[] { Modifier.PRIVATE, Modifier.STATIC, Modifier.FINAL }) {
 			if ((method.getModifiers() & modifier) != 0) {
-				report(new MethodDescription(method).unsuitable(
+				report(new MethodDescription(method).unsupported(
 						"the method is " + Modifier.toString(modifier)
 								+ ", so no proxy can intercept it and it would run without the lock",
-						"Make it an ordinary method" + ((modifier == Modifier.FINAL) ? KOTLIN : "")
-								+ ", or take the annotation away"));
+						"Remove the " + Modifier.toString(modifier) + " modifier"
+								+ ((modifier == Modifier.FINAL) ? KOTLIN : "") + ", or remove the annotation"));
 			}
 		}
 		Class<?> declaring = method.getDeclaringClass();
@@ -111,15 +109,14 @@ public final class ProxyValidator implements BeanPostProcessor {
 				& (Modifier.PUBLIC | Modifier.PROTECTED | Modifier.PRIVATE)) == 0;
 		if (packagePrivate && (!declaring.getPackageName().equals(type.getPackageName())
 				|| !Objects.equals(declaring.getClassLoader(), type.getClassLoader()))) {
-			report(new MethodDescription(method)
-				.unsuitable("the method is visible in its package only, and " + type.getName()
-						+ " lies in another, so no proxy of that can intercept it and it would run without the lock",
-						"Make it protected or public, or take the annotation away"));
+			report(new MethodDescription(method).unsupported("the method is package-private and " + type.getName()
+					+ " is in a different package, so no proxy can intercept it and it would run without the lock",
+					"Make the method protected or public, or remove the annotation"));
 		}
 	}
 
 	/**
-	 * Refuse an annotation that would do nothing, or warn of it.
+	 * Throw or log a problem, depending on the configuration.
 	 */
 	void report(RedlockConfigurationException problem) {
 		if (this.fail) {

@@ -17,8 +17,8 @@ import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
 /**
- * Whatever somebody writes as a key: a name to lock, or an error that names the method,
- * at start-up where that can be known.
+ * Fuzzes key expressions. Each one must produce either a valid key or an error that names
+ * the method.
  */
 class BadKeyExpressionTests {
 
@@ -34,7 +34,7 @@ class BadKeyExpressionTests {
 	}
 
 	@Test
-	void everyExpressionGivesANameOrAnErrorThatNamesTheMethod() {
+	void arbitraryExpressionProducesKeyOrErrorThatNamesMethod() {
 		FuzzInput.forSeeds(5000, (garbage) -> {
 			String text = garbage.text();
 			LockKeyExpression expression;

@@ -39,8 +39,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 /**
- * Which values are names of resources, how each is written, and whose parameters an
- * expression speaks of.
+ * Tests the supported key types, their string form, and the resolution of parameter
+ * supportedValues.
  */
 class LockKeyTests {
 
@@ -68,7 +68,9 @@ class LockKeyTests {
 		return future.getNow(null);
 	}
 
-	/** An order without a text of its own. */
+	/**
+	 * A type that is not supported as a key.
+	 */
 	static class Order {
 
 		private final String id;
@@ -102,12 +104,12 @@ class LockKeyTests {
 	record Pair(Object first, Object second) {
 	}
 
-	enum Colour {
+	enum Color {
 
 		RED {
 			@Override
 			public String toString() {
-				return "red, in the language of the user";
+				return "localized red";
 			}
 		}
 
@@ -157,24 +159,24 @@ class LockKeyTests {
 
 	}
 
-	static Stream<Arguments> names() {
+	static Stream<Arguments> supportedValues() {
 		UUID uuid = UUID.fromString("123e4567-e89b-12d3-a456-426614174000");
 		return Stream.of(arguments("text", "text"), arguments(new StringBuilder("text"), "text"), arguments('c', "c"),
 				arguments(true, "true"), arguments(42, "42"), arguments(42L, "42"), arguments((byte) 7, "7"),
 				arguments(new BigInteger("42"), "42"), arguments(new BigDecimal("1.00"), "1"), arguments(1.0, "1"),
 				arguments(1.5f, "1.5"), arguments(-0.0, "0"), arguments(new BigDecimal("1E+3"), "1000"),
-				arguments(Colour.RED, "RED"), arguments(uuid, uuid.toString()),
+				arguments(Color.RED, "RED"), arguments(uuid, uuid.toString()),
 				arguments(LocalDate.of(2026, 1, 2), "2026-01-02"), arguments(Instant.EPOCH, "1970-01-01T00:00:00Z"),
 				arguments(Duration.ofSeconds(90), "PT1M30S"), arguments(ZoneOffset.UTC, "Z"),
-				arguments(new Id("a,b"), "a,b"), arguments(new Pair(1.0, Colour.RED), "1,RED"),
+				arguments(new Id("a,b"), "a,b"), arguments(new Pair(1.0, Color.RED), "1,RED"),
 				arguments(new Pair("a,b", "c"), "a\\,b,c"), arguments(new Pair("a", "b,c"), "a,b\\,c"),
 				arguments(new Pair("a\\", "b"), "a\\\\,b"),
 				arguments(new Pair(new Pair("a", "b"), new Id(7)), "a\\,b,7"));
 	}
 
 	@ParameterizedTest
-	@MethodSource("names")
-	void nameIsWrittenInOneWayOnly(Object value, String name) {
+	@MethodSource("supportedValues")
+	void convertsValueToSameKeyInEveryExpressionForm(Object value, String name) {
 		with(Keys.class, (bean) -> {
 			assertThat(bean.alone(value)).containsExactly(name);
 			assertThat(bean.inText(value)).containsExactly("a" + name);
@@ -187,7 +189,7 @@ class LockKeyTests {
 		});
 	}
 
-	static Stream<Object> noNames() {
+	static Stream<Object> unsupportedValues() {
 		Supplier<String> lambda = () -> "text";
 		return Stream.of(new Order("1"), new Line(1, new Order("1")), List.of(new Order("1")), List.of(new byte[1]),
 				List.of(List.of("a")), new byte[] { 1, 2 }, "ab".toCharArray(), Map.of("a", "b"), Stream.of("a"),
@@ -197,8 +199,8 @@ class LockKeyTests {
 	}
 
 	@ParameterizedTest
-	@MethodSource("noNames")
-	void anythingElseIsAnErrorThatNamesTheMethodTheExpressionAndTheType(Object value) {
+	@MethodSource("unsupportedValues")
+	void rejectsUnsupportedValue(Object value) {
 		with(Keys.class, (bean) -> {
 			assertThatIllegalArgumentException().isThrownBy(() -> bean.alone(value))
 				.withMessageContainingAll("Keys.alone(Object)", "\"#key\"", "cannot be used as a key",
@@ -221,7 +223,7 @@ class LockKeyTests {
 	}
 
 	@Test
-	void listIsNoPartOfAText() {
+	void rejectsCollectionInConcatenation() {
 		with(Keys.class, (bean) -> {
 			assertThat(bean.alone(List.of("a", 1))).containsExactly("a", "1");
 			assertThat(bean.alone(new int[] { 1, 2 })).containsExactly("1", "2");
@@ -231,19 +233,19 @@ class LockKeyTests {
 	}
 
 	@Test
-	void nullIsNoPartOfAText() {
+	void rejectsNullInConcatenation() {
 		with(Keys.class, (bean) -> {
 			assertThatIllegalArgumentException().isThrownBy(() -> bean.inText(null))
-				.withMessageContaining("null as a part of a text");
+				.withMessageContaining("a string with a null part");
 			assertThatIllegalArgumentException().isThrownBy(() -> bean.inTemplate(null));
 			assertThatIllegalArgumentException().isThrownBy(() -> bean.composed(true, null));
 			assertThat(bean.composed(false, null)).containsExactly("none");
 			assertThatIllegalArgumentException().isThrownBy(() -> bean.inside(null))
-				.withMessageContaining("\"anull\", which most likely has null as a part of it");
+				.withMessageContaining("\"anull\", which appears to contain a null value");
 		});
 	}
 
-	static class AddedInside {
+	static class NestedConcatenation {
 
 		@DistributedLock(key = "('Order-' + #id).toUpperCase()")
 		public List<String> upper(String id) {
@@ -263,10 +265,10 @@ class LockKeyTests {
 	}
 
 	@Test
-	void missingPartIsFoundInAnyCaseAndInLists() {
-		with(AddedInside.class, (bean) -> {
+	void detectsNullInNestedConcatenation() {
+		with(NestedConcatenation.class, (bean) -> {
 			assertThatIllegalArgumentException().isThrownBy(() -> bean.upper(null))
-				.withMessageContaining("\"ORDER-NULL\", which most likely has null as a part of it");
+				.withMessageContaining("\"ORDER-NULL\", which appears to contain a null value");
 			assertThatIllegalArgumentException().isThrownBy(() -> bean.list(null))
 				.withMessageContaining("\"x/null/y\"");
 			assertThat(bean.upper("annulled")).containsExactly("ORDER-ANNULLED");
@@ -276,8 +278,8 @@ class LockKeyTests {
 	}
 
 	@Test
-	void conditionIsTrueOrFalse() {
-		with(AddedInside.class, (bean) -> {
+	void ternaryOperatorRequiresNonNullCondition() {
+		with(NestedConcatenation.class, (bean) -> {
 			assertThat(bean.condition(true)).containsExactly("now");
 			assertThat(bean.condition(false)).containsExactly("later");
 			assertThatIllegalArgumentException().isThrownBy(() -> bean.condition(null))
@@ -297,8 +299,8 @@ class LockKeyTests {
 
 	static class DeclaredNames {
 
-		@DistributedLock(key = { "#id", "#ids", "#line.order.id", "#line.number() + '/' + #colour", "#any", "#number" })
-		public List<String> run(long id, List<? extends CharSequence> ids, Line line, Colour colour, Comparable<?> any,
+		@DistributedLock(key = { "#id", "#ids", "#line.order.id", "#line.number() + '/' + #color", "#any", "#number" })
+		public List<String> run(long id, List<? extends CharSequence> ids, Line line, Color color, Comparable<?> any,
 				Number number) {
 			return CurrentLock.get().resources();
 		}
@@ -308,14 +310,13 @@ class LockKeyTests {
 	@Test
 	void combinesKeysOfDifferentTypes() {
 		with(DeclaredNames.class,
-				(bean) -> assertThat(
-						bean.run(1, List.of("a", "b"), new Line(2, new Order("c")), Colour.RED, "any", 3.0))
+				(bean) -> assertThat(bean.run(1, List.of("a", "b"), new Line(2, new Order("c")), Color.RED, "any", 3.0))
 					.containsExactly("1", "a", "b", "c", "2/RED", "any", "3"));
 	}
 
 	interface Transfers {
 
-		@DistributedLock(key = "#from + '>' + #to", condition = "#from != 'nobody'")
+		@DistributedLock(key = "#from + '>' + #to", condition = "#from != 'system'")
 		List<String> move(String from, String to);
 
 	}
@@ -364,25 +365,25 @@ class LockKeyTests {
 	}
 
 	@Test
-	void expressionSpeaksOfTheMethodNextToIt() {
+	void usesParameterNamesOfAnnotatedDeclaration() {
 		with(SwappedTransfers.class, (bean) -> {
 			assertThat(bean.move("a", "b")).containsExactly("a>b");
-			assertThat(bean.move("nobody", "b")).isEmpty();
-			assertThat(bean.move("a", "nobody")).containsExactly("a>nobody");
+			assertThat(bean.move("system", "b")).isEmpty();
+			assertThat(bean.move("a", "system")).containsExactly("a>system");
 		});
 		with(Accounts.class, (bean) -> assertThat(bean.book("1")).containsExactly("1"));
 		with(LockedImplementation.class, (bean) -> assertThat(bean.close("1")).containsExactly("1"));
 	}
 
 	@Test
-	void expressionSpeaksOfTheMethodNextToItAlsoThroughJdkProxies() {
+	void usesParameterNamesOfAnnotatedDeclarationWithJdkProxy() {
 		this.runner.withPropertyValues("spring.aop.proxy-target-class=false")
 			.withBean(SwappedTransfers.class)
 			.run((context) -> assertThat(context.getBean(Transfers.class).move("a", "b")).containsExactly("a>b"));
 	}
 
 	@Test
-	void expressionSpeaksOfTheMethodNextToItAlsoForLambdas() {
+	void usesParameterNamesOfAnnotatedDeclarationWithLambda() {
 		this.runner
 			.withBean("lambda", Transfers.class,
 					() -> (to, from) -> CurrentLock.find().map((lock) -> lock.resources()).orElse(List.of()))
@@ -409,7 +410,7 @@ class LockKeyTests {
 	}
 
 	@Test
-	void superclassWithoutTheGenericInterfaceProvidesTheLockedMethod() {
+	void locksInheritedImplementationOfGenericInterface() {
 		with(InheritedTransfers.class, (bean) -> {
 			assertThat(bean.take("1")).containsExactly("1");
 			assertThat(((GenericTransfers<String>) bean).take("1")).containsExactly("1");

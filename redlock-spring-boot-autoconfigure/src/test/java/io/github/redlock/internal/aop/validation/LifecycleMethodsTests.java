@@ -27,7 +27,8 @@ import org.springframework.context.annotation.Configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Methods that the container calls on the object behind the proxy.
+ * Tests the validation of lifecycle and injection methods, which the container calls
+ * without the proxy.
  */
 class LifecycleMethodsTests {
 
@@ -168,11 +169,11 @@ class LifecycleMethodsTests {
 	@ValueSource(classes = { AfterConstruction.class, AfterConstructionOfALockedClass.class, BeforeDestruction.class,
 			Setter.class, Initializing.class, Disposable.class, Closeable.class, Lifecycle.class, OwnAware.class,
 			InitMethod.class, InferredDestroyMethod.class })
-	void areRefused(Class<?> type) {
+	void rejectsLockedLifecycleMethodUnlessInWarnMode(Class<?> type) {
 		this.runner.withBean(type).run((context) -> {
 			assertThat(context).hasFailed();
 			assertThat(context.getStartupFailure()).isInstanceOf(RedlockConfigurationException.class)
-				.hasMessageContaining("the container itself calls the method");
+				.hasMessageContaining("the container calls the method directly");
 		});
 		this.runner.withPropertyValues("redlock.annotation.on-unadvisable=warn")
 			.withBean(type)
@@ -215,11 +216,11 @@ class LifecycleMethodsTests {
 	}
 
 	/**
-	 * Not public, a setter that nobody else calls, and a life cycle whose methods are
-	 * called through the proxy.
+	 * A class-level annotation ignores non-public methods and {@code Aware} setters, and
+	 * these {@code SmartLifecycle} methods are called through the proxy.
 	 */
 	@Test
-	void othersAreNotRefused() {
+	void acceptsClassAnnotationWithUnaffectedLifecycleMethods() {
 		this.runner.withBean(Allowed.class)
 			.run((context) -> assertThat(context.getBean(Allowed.class).isLocked()).isTrue());
 	}
