@@ -11,9 +11,7 @@ import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.testing.RedisServers;
 import org.junit.jupiter.api.AfterEach;
 
-/**
- * Clients on real Redis servers, without Spring.
- */
+/** Base class for tests of clients on real Redis servers, without Spring. */
 abstract class AbstractQuorumIT {
 
 	private final List<AutoCloseable> opened = new ArrayList<>();
@@ -39,7 +37,7 @@ abstract class AbstractQuorumIT {
 		return opened(builder.build(), nodes);
 	}
 
-	/** What is to be closed after the test. */
+	/** Register a client and its nodes to be closed after the test. */
 	protected DefaultRedlock opened(DefaultRedlock redlock, RedisLockNodes nodes) {
 		this.opened.add(redlock);
 		this.opened.add(nodes);

@@ -49,9 +49,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/**
- * The whole thing, configured by properties, on real servers.
- */
+/** Tests the auto-configured application against real servers. */
 class ApplicationContextIT {
 
 	private static final Duration TTL = Duration.ofSeconds(30);
@@ -65,7 +63,7 @@ class ApplicationContextIT {
 	private RedisServer own;
 
 	@BeforeEach
-	void startOwn() {
+	void startApplicationRedis() {
 		this.own = new RedisServer();
 	}
 
@@ -75,14 +73,14 @@ class ApplicationContextIT {
 		this.servers.close();
 	}
 
-	/** Nothing said, with both drivers there, Boot takes Lettuce. */
+	/** If no driver is specified and both are present, Spring Boot selects Lettuce. */
 	private static String clientType(String driver) {
 		return driver.isEmpty() ? "unrelated=" : "spring.data.redis.client-type=" + driver;
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "jedis", "lettuce", "" })
-	void applicationsOwnConnectionWorksBesideTheNodes(String driver) {
+	void applicationConnectionIsIndependentOfLockNodes(String driver) {
 		this.own.permit("~*", "+exists");
 		this.runner.withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class))
 			.withPropertyValues(this.servers.properties())
@@ -100,7 +98,7 @@ class ApplicationContextIT {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "jedis", "lettuce", "" })
-	void applicationsOwnConnectionServesAsTheOnlyNode(String driver) {
+	void usesApplicationConnectionWhenNoNodesAreConfigured(String driver) {
 		this.runner.withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class))
 			.withPropertyValues("spring.data.redis.port=" + this.own.port(), clientType(driver))
 			.run((context) -> {
@@ -114,10 +112,6 @@ class ApplicationContextIT {
 			});
 	}
 
-	/**
-	 * [66]: the bare layout on the wire, a plain string with a time to live in
-	 * milliseconds.
-	 */
 	@Test
 	void emptyPrefixSharesKeysWithOtherImplementations() {
 		this.servers.servers().forEach((server) -> server.permit("~*", "&*"));
@@ -145,7 +139,7 @@ class ApplicationContextIT {
 
 	@Tag("long")
 	@Test
-	void nodeThatIsDownAtStartUpNeitherDelaysNorDisablesAnything() {
+	void nodeThatIsDownAtStartupIsUsedAfterItRecovers() {
 		this.servers.server(0).kill();
 		this.runner.withPropertyValues(this.servers.properties()).run((context) -> {
 			Redlock redlock = context.getBean(Redlock.class);
@@ -195,7 +189,7 @@ class ApplicationContextIT {
 	}
 
 	@Test
-	void whatGoesWrongIsPublishedAsApplicationEvents() {
+	void publishesFailuresAsApplicationEvents() {
 		this.runner.withPropertyValues(this.servers.properties()).withBean(Events.class).run((context) -> {
 			Events events = context.getBean(Events.class);
 			Redlock redlock = context.getBean(Redlock.class);
@@ -214,9 +208,11 @@ class ApplicationContextIT {
 		});
 	}
 
-	/** It happens before anybody listens, and is told when they do. */
+	/**
+	 * The event occurs before the subscribers are registered and is published afterward.
+	 */
 	@Test
-	void nodeThatIsDownAtStartUpIsPublishedToo() {
+	void publishesEventForNodeThatIsDownAtStartup() {
 		this.servers.server(0).kill();
 		this.runner.withPropertyValues(this.servers.properties()).withBean(Events.class).run((context) -> {
 			Events events = context.getBean(Events.class);
@@ -254,10 +250,9 @@ class ApplicationContextIT {
 
 	}
 
-	/** [60] and [64] */
 	@Tag("long")
 	@Test
-	void closingTheContextWaitsForWorkUnderALockAndLeavesNoThread() throws Exception {
+	void contextCloseWaitsForLockedMethodAndStopsAllThreads() throws Exception {
 		ConfigurableApplicationContext context = new SpringApplicationBuilder(SlowApplication.class)
 			.web(WebApplicationType.NONE)
 			.properties(this.servers.properties())
@@ -293,7 +288,7 @@ class ApplicationContextIT {
 	}
 
 	@Test
-	void manyCyclesUseAFixedNumberOfThreads() {
+	void threadCountStaysConstantOverManyLocks() {
 		this.runner.withPropertyValues(this.servers.properties()).run((context) -> {
 			Redlock redlock = context.getBean(Redlock.class);
 			for (int i = 0; i < 2000; i++) {

@@ -54,7 +54,7 @@ class ClosedContextIT {
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
 		.withPropertyValues(this.servers.properties())
-		// A driver's first command loads its classes, beside other JVMs that do the same.
+		// The first command loads the driver classes, which is slow on a busy machine.
 		.withPropertyValues("redlock.command-timeout=2s");
 
 	@AfterEach
@@ -71,34 +71,34 @@ class ClosedContextIT {
 			.toList();
 	}
 
-	/** Without the one that asks. */
+	/** Count the connections, excluding the one used for counting. */
 	private static long connections(RedisServer server) {
 		try (Jedis jedis = server.connect()) {
 			return jedis.clientList().lines().count() - 1;
 		}
 	}
 
-	private void assertNothingIsLeft() {
+	private void assertNoThreadsOrConnections() {
 		await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
 			assertThat(threads()).isEmpty();
 			assertThat(this.servers.servers()).allSatisfy((server) -> assertThat(connections(server)).isZero());
 		});
 	}
 
-	private static DefaultLifecycleProcessor impatient() {
+	private static DefaultLifecycleProcessor shortShutdownTimeout() {
 		DefaultLifecycleProcessor processor = new DefaultLifecycleProcessor();
 		processor.setTimeoutPerShutdownPhase(100);
 		return processor;
 	}
 
-	/** Its lock is lost either way, and the log says so. */
+	/** In both cases, the lock is lost and a warning is logged. */
 	@ParameterizedTest
 	@CsvSource({ "false, jedis", "true, jedis", "false, lettuce", "true, lettuce" })
-	void lockOfAJobThatDoesNotEndIsReleasedOnlyIfThatIsWanted(boolean release, String driver) throws Exception {
+	void releasesHeldLockOnCloseOnlyIfConfigured(boolean release, String driver) throws Exception {
 		CountDownLatch aborted = new CountDownLatch(1);
 		List<String> warnings = LogCapture.during(() -> this.runner
 			.withPropertyValues("redlock.client-type=" + driver, "redlock.release-held-on-close=" + release)
-			.withBean("lifecycleProcessor", DefaultLifecycleProcessor.class, ClosedContextIT::impatient)
+			.withBean("lifecycleProcessor", DefaultLifecycleProcessor.class, ClosedContextIT::shortShutdownTimeout)
 			.run((context) -> {
 				LockHandle lock = context.getBean(Redlock.class).acquire("job", EXTENDED.withTtl(TTL));
 				lock.lost().thenRun(aborted::countDown);
@@ -107,13 +107,13 @@ class ClosedContextIT {
 		assertThat(aborted.await(20, TimeUnit.SECONDS)).isTrue();
 		assertThat(warnings).anySatisfy((line) -> assertThat(line).contains("Lost the lock on [job]: the Redlock was",
 				release ? "released, although its holder may still be at work" : "expire by themselves"));
-		assertNothingIsLeft();
+		assertNoThreadsOrConnections();
 		assertThat(this.servers.holding("redlock:job")).isEqualTo(release ? 0 : 3);
 	}
 
 	@Tag("long")
 	@Test
-	void tenThousandCyclesAndACloseLeaveNothing() {
+	void leaksNoResourcesAfterTenThousandLocks() {
 		List<Long> during = new ArrayList<>();
 		this.runner.run((context) -> {
 			Redlock redlock = context.getBean(Redlock.class);
@@ -124,15 +124,15 @@ class ClosedContextIT {
 				}
 			}
 		});
-		assertThat(during.get(1)).as("connections and threads after all of them").isLessThanOrEqualTo(during.get(0));
-		assertNothingIsLeft();
+		assertThat(during.get(1)).as("connections and threads at the end").isLessThanOrEqualTo(during.get(0));
+		assertNoThreadsOrConnections();
 		assertThat(this.servers.holding("redlock:cycle1")).isZero();
 	}
 
 	@Tag("long")
 	@ParameterizedTest
 	@ValueSource(strings = { "jedis", "lettuce" })
-	void nodeThatFlapsGrowsNeitherThreadsNorConnections(String driver) {
+	void flappingNodeLeaksNoThreadsOrConnections(String driver) {
 		this.runner.withPropertyValues("redlock.client-type=" + driver).run((context) -> {
 			DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
 			List<Long> connections = new ArrayList<>();
@@ -146,20 +146,19 @@ class ClosedContextIT {
 				await().atMost(Duration.ofSeconds(20)).until(() -> redlock.nodes().availableNodes() == 3);
 				redlock.acquire("flapping", EXTENDED.withTtl(TTL)).release();
 				connections.add(this.servers.servers().stream().mapToLong(ClosedContextIT::connections).sum());
-				// Those of callbacks come and go with the load.
+				// The number of callback threads varies with the load.
 				threads.add(threads().stream().filter((name) -> !name.startsWith("redlock-callback")).count());
 			}
-			// One that ends may still be there.
+			// Allow for connections and threads that are still closing.
 			assertThat(connections.get(ROUNDS - 1)).as("connections %s", connections)
 				.isLessThanOrEqualTo(connections.get(0) + 3);
 			assertThat(threads.get(ROUNDS - 1)).as("threads %s", threads).isLessThanOrEqualTo(threads.get(0) + 3);
 		});
-		assertNothingIsLeft();
+		assertNoThreadsOrConnections();
 	}
 
-	/** The end of one is not the end of the others. */
 	@Test
-	void severalContextsExcludeEachOtherAndEndByThemselves() {
+	void closingOneContextDoesNotAffectAnother() {
 		Duration ttl = Duration.ofSeconds(2);
 		this.runner.run((first) -> {
 			LockHandle kept = first.getBean(Redlock.class).acquire("a", EXTENDED.withTtl(ttl));
@@ -174,14 +173,14 @@ class ClosedContextIT {
 			await().during(ttl.plusMillis(500)).atMost(ttl.multipliedBy(5)).until(kept::isValid);
 			assertThat(kept.release()).isTrue();
 		});
-		assertNothingIsLeft();
+		assertNoThreadsOrConnections();
 	}
 
-	/** Timers, threads and thread-locals of the thread that lives on included. */
+	/** Covers timers, threads, and the thread locals of the surviving main thread. */
 	@Tag("long")
 	@Test
-	void restartsLeaveNoClassLoaderBehind() throws Exception {
-		// Caches of Spring keep classes softly.
+	void restartsDoNotLeakClassLoaders() throws Exception {
+		// Spring caches hold soft references to classes.
 		List<String> command = Jvm.command(Restarts.class, "-Xmx256m", "-XX:SoftRefLRUPolicyMSPerMB=0");
 		command.addAll(Arrays.asList(this.servers.properties()));
 		Path output = Files.createTempFile("redlock-restarts", ".log");
@@ -198,9 +197,9 @@ class ClosedContextIT {
 	}
 
 	/**
-	 * Starts the application again and again in one JVM: as devtools does, which has the
-	 * classes of the application in a loader that is thrown away and the library in that
-	 * of the JVM; and as a container does, which throws away the library too.
+	 * Restarts the application repeatedly in one JVM. One variant discards only the
+	 * application classes, as DevTools does. The other also discards the library, as a
+	 * servlet container does.
 	 */
 	static final class Restarts {
 
@@ -212,12 +211,12 @@ class ClosedContextIT {
 				loaders.add(restart((name) -> name.startsWith(APPLICATION), properties));
 				loaders.add(restart((name) -> name.startsWith("io.github.redlock."), properties));
 			}
-			// CGLIB keeps the stack of the first one in a static exception, and the JDK
-			// keeps a type of the last one in a method handle.
+			// CGLIB retains the first loader through a static exception, and the JDK
+			// retains the last loader through a method handle.
 			List<WeakReference<ClassLoader>> others = loaders.subList(1, loaders.size() - 1);
 			await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
 				System.gc();
-				// Without a strong reference to it, not even in an error.
+				// Avoid creating a strong reference, even in an assertion error.
 				assertThat(others).allMatch((loader) -> loader.refersTo(null));
 				assertThat(threads()).isEmpty();
 			});
@@ -244,7 +243,7 @@ class ClosedContextIT {
 
 	}
 
-	/** Has classes of its own, where others have them from their parent. */
+	/** Defines selected classes itself instead of delegating to its parent. */
 	private static final class RestartClassLoader extends ClassLoader {
 
 		private final Predicate<String> own;

@@ -35,27 +35,27 @@ class FairWaitingIT extends AbstractQuorumIT {
 
 	private static final Duration TTL = Duration.ofSeconds(30);
 
-	/** Whoever relied on it alone would not be done in time. */
+	/** Polling alone would time out, so these tests pass only with notifications. */
 	private static final LockOptions RARE_POLL = LockOptions.builder()
 		.waitTime(Duration.ofMinutes(10))
 		.retryDelay(Duration.ofMinutes(5))
 		.retryJitter(Duration.ZERO)
 		.build();
 
-	private long listeners(int server) {
+	private long subscribers(int server) {
 		try (Jedis jedis = this.servers.server(server).connect()) {
 			return jedis.pubsubChannels("redlock:waiters:*").size();
 		}
 	}
 
-	private void awaitListeners(int server, long listeners) {
-		Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> listeners(server) == listeners);
+	private void awaitSubscribers(int server, long subscribers) {
+		Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> subscribers(server) == subscribers);
 	}
 
-	/** Who hears of the next release. */
+	/** Start a waiter and wait until it has subscribed. */
 	private CompletableFuture<LockHandle> waitFor(DefaultRedlock redlock) {
 		CompletableFuture<LockHandle> waiting = redlock.acquireAsync(List.of("a"), RARE_POLL.withTtl(TTL));
-		awaitListeners(this.servers.servers().size() - 1, 1);
+		awaitSubscribers(this.servers.servers().size() - 1, 1);
 		return waiting;
 	}
 
@@ -64,7 +64,7 @@ class FairWaitingIT extends AbstractQuorumIT {
 	}
 
 	@Test
-	void waiterOfAnotherClientIsWokenByTheRelease() throws Exception {
+	void releaseWakesWaiterOfAnotherClient() throws Exception {
 		start(3);
 		LockHandle held = client().acquire("a", TTL);
 		CompletableFuture<LockHandle> waiting = waitFor(client());
@@ -88,7 +88,7 @@ class FairWaitingIT extends AbstractQuorumIT {
 	}
 
 	@Test
-	void waiterLearnsHowLongALockStaysThatIsReleasedEarly() throws Exception {
+	void waiterAcquiresLockWhenMinimumHoldTimeEnds() throws Exception {
 		start(3);
 		LockOptions atLeast = LockOptions.builder().holdAtLeast(Duration.ofSeconds(2)).build();
 		LockHandle held = client().acquire("a", atLeast.withTtl(TTL));
@@ -115,7 +115,7 @@ class FairWaitingIT extends AbstractQuorumIT {
 				order.add(client);
 				return lock.releaseAsync();
 			}));
-			awaitListeners(2, i + 1);
+			awaitSubscribers(2, i + 1);
 		}
 		held.release();
 		within(CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new)));
@@ -155,27 +155,27 @@ class FairWaitingIT extends AbstractQuorumIT {
 		assertThat(waiter.tryAcquire("a")).isEmpty();
 		Awaitility.await().until(() -> recorder.events("nodeDown").size() == 2);
 		CompletableFuture<LockHandle> waiting = waiter.acquireAsync(List.of("a"), RARE_POLL.withTtl(TTL));
-		awaitListeners(1, 1);
+		awaitSubscribers(1, 1);
 		held.release();
 		assertThat(within(waiting).isValid()).isTrue();
 	}
 
 	@Test
-	void connectionThatBreaksIsOpenedAgain() throws Exception {
+	void resubscribesAfterConnectionLoss() throws Exception {
 		start(1);
 		LockHandle held = client().acquire("a", TTL);
 		CompletableFuture<LockHandle> waiting = waitFor(client());
 		try (Jedis jedis = this.servers.server(0).connect()) {
 			jedis.clientKill(new redis.clients.jedis.params.ClientKillParams().type(ClientType.PUBSUB));
 		}
-		awaitListeners(0, 0);
-		awaitListeners(0, 1);
+		awaitSubscribers(0, 0);
+		awaitSubscribers(0, 1);
 		held.release();
 		assertThat(within(waiting).isValid()).isTrue();
 	}
 
 	@Test
-	void serverThatLetsNobodyListenIsAskedFromTimeToTime() throws Exception {
+	void pollsWhenPubSubIsDenied() throws Exception {
 		start(1);
 		try (Jedis jedis = this.servers.server(0).connect()) {
 			jedis.aclSetUser("default", "-subscribe", "-publish");
@@ -187,9 +187,8 @@ class FairWaitingIT extends AbstractQuorumIT {
 		assertThat(within(waiting).release()).isTrue();
 	}
 
-	/** One of fifty asks, and the others wait for it. */
 	@Test
-	void manyWaitersAskNoMoreThanOne() throws Exception {
+	void onlyOneOfManyLocalWaitersPolls() throws Exception {
 		start(1);
 		LockHandle held = client().acquire("a", TTL);
 		DefaultRedlock redlock = client();
@@ -203,13 +202,13 @@ class FairWaitingIT extends AbstractQuorumIT {
 		for (int i = 0; i < 50; i++) {
 			all.add(redlock.acquireAsync(List.of("a"), options.withTtl(TTL)).thenCompose(LockHandle::releaseAsync));
 		}
-		awaitListeners(0, 1);
+		awaitSubscribers(0, 1);
 		try (Jedis jedis = this.servers.server(0).connect()) {
 			long before = calls(jedis);
 			long start = System.nanoTime();
 			Awaitility.await().until(() -> calls(jedis) - before >= 8);
-			// A poll follows the previous one after 40 ms or more.
-			assertThat(System.nanoTime() - start).as("eight requests take").isGreaterThan(120_000_000);
+			// Consecutive polls are at least 40ms apart.
+			assertThat(System.nanoTime() - start).as("duration of eight polls").isGreaterThan(120_000_000);
 		}
 		held.release();
 		within(CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new)));
@@ -223,9 +222,8 @@ class FairWaitingIT extends AbstractQuorumIT {
 			.sum();
 	}
 
-	/** Neither of two clients with waiters of its own keeps the other out. */
 	@Test
-	void clientsTakeTurns() throws Exception {
+	void competingClientsBothMakeProgress() throws Exception {
 		start(3);
 		Map<DefaultRedlock, AtomicInteger> turns = new ConcurrentHashMap<>();
 		AtomicInteger total = new AtomicInteger();

@@ -30,14 +30,14 @@ class HighConcurrencyIT extends AbstractQuorumIT {
 	private final Recorder recorder = new Recorder();
 
 	@Test
-	void waitersThatGiveUpTogetherDoNotLoseAnotherLock() {
+	void massTimeoutOfWaitersDoesNotAffectHeldLocks() {
 		start(3);
 		DefaultRedlock redlock = client((builder) -> builder.listener(this.recorder));
 		LockHandle other = redlock.acquire(List.of("other"), EXTENDED.withTtl(TTL));
 		LockHandle wanted = redlock.acquire(List.of("wanted"), EXTENDED.withTtl(TTL));
-		LockOptions patient = LockOptions.builder().waitTime(Duration.ofSeconds(2)).build();
+		LockOptions waiting = LockOptions.builder().waitTime(Duration.ofSeconds(2)).build();
 		List<CompletableFuture<LockHandle>> waiters = IntStream.range(0, MANY)
-			.mapToObj((i) -> redlock.acquireAsync(List.of("wanted"), patient.withTtl(TTL)))
+			.mapToObj((i) -> redlock.acquireAsync(List.of("wanted"), waiting.withTtl(TTL)))
 			.toList();
 		await().atMost(Duration.ofSeconds(60))
 			.until(() -> waiters.stream().allMatch(CompletableFuture::isCompletedExceptionally));

@@ -195,7 +195,7 @@ class InspectionIT {
 				locks.forEach(LockHandle::close);
 			});
 		}
-		// The first master hangs. The resource is on the second master.
+		// The first master hangs, and the resource is on the second master.
 		runner.run((context) -> {
 			DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
 			redlock.acquire("{a}", WAITING).close();

@@ -34,14 +34,13 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Users with exactly the rights that docs/reference/acl.md gives them. All other tests on
- * real servers have those of the lock, too ({@link RedisServer}).
+ * Tests users that have exactly the permissions listed in {@code docs/reference/acl.md}.
  */
 class MinimalPermissionsIT {
 
 	private static final Duration TTL = Duration.ofSeconds(10);
 
-	private static final LockOptions PATIENT = LockOptions.builder()
+	private static final LockOptions WAITING = LockOptions.builder()
 		.autoExtend(true)
 		.waitTime(Duration.ofSeconds(10))
 		.build();
@@ -49,15 +48,15 @@ class MinimalPermissionsIT {
 	@RegisterExtension
 	private final AutoCloseExtension opened = new AutoCloseExtension();
 
-	/** With the password "secret". */
-	private static String[] rights(String user) {
+	/** Return the ACL rules of a user whose password is "secret". */
+	private static String[] aclRules(String user) {
 		return Stream.concat(Stream.of("on", ">secret"), RedisServer.documentedAclRules(user).stream())
 			.toArray(String[]::new);
 	}
 
 	private static void define(Jedis administrator, String user) {
 		try (administrator) {
-			administrator.aclSetUser(user, rights(user));
+			administrator.aclSetUser(user, aclRules(user));
 		}
 	}
 
@@ -68,39 +67,39 @@ class MinimalPermissionsIT {
 			.withPropertyValues(properties);
 	}
 
-	/** Everything that a lock does, and a look at who holds it. */
+	/** Exercise the lock operations and the health probe. */
 	private static void assertLocks(DefaultRedlock redlock) throws Exception {
-		LockHandle lock = redlock.acquire(List.of("{a}1", "{a}2"), PATIENT.withTtl(TTL));
+		LockHandle lock = redlock.acquire(List.of("{a}1", "{a}2"), WAITING.withTtl(TTL));
 		lock = redlock.resume(lock.extend(TTL).detach());
 		assertThat(redlock.tryAcquire(List.of("{a}1"), LockOptions.defaults().withTtl(TTL))).isEmpty();
 		assertThat(lock.release()).isTrue();
 		LockOptions kept = LockOptions.builder().holdAtLeast(Duration.ofMillis(100)).build();
 		assertThat(redlock.acquire("b", kept.withTtl(TTL)).release()).isTrue();
 		for (int i = 0; i < 20; i++) {
-			assertThat(redlock.acquire("in some slot " + i, PATIENT.withTtl(TTL)).release()).isTrue();
+			assertThat(redlock.acquire("in some slot " + i, WAITING.withTtl(TTL)).release()).isTrue();
 		}
 		assertThat(redlock.probe().get().nodes()).allMatch(NodeStatus::available);
 	}
 
-	/** What the table calls needed is. */
 	@Tag("long")
 	@Test
-	void nodeWithoutOneOfTheRightsDoesNotVote() throws Exception {
+	void probeFailsIfRequiredPermissionIsMissing() throws Exception {
 		RedisServer server = this.opened.add(new RedisServer());
-		List<String> all = List.of(rights("locker"));
+		List<String> all = List.of(aclRules("locker"));
 		List<String> needed = List.of("+eval", "+evalsha", "+get", "+set", "+del", "+pttl", "+pexpire", "+zadd",
 				"+zscore");
 		assertThat(all).containsAll(needed);
-		for (String right : needed) {
+		for (String permission : needed) {
 			try (Jedis jedis = server.connect();
 					RedisLockNodes nodes = new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(5),
 							Duration.ofSeconds(5))) {
 				jedis.scriptFlush();
 				jedis.aclDelUser("locker");
-				jedis.aclSetUser("locker", all.stream().filter((each) -> !each.equals(right)).toArray(String[]::new));
+				jedis.aclSetUser("locker",
+						all.stream().filter((each) -> !each.equals(permission)).toArray(String[]::new));
 				nodes.add("node", TestConnections.to(server.port(), "locker", "secret", 0, null));
 				assertThat(nodes.nodes().get(0).ask(LockCommand.PROBE, LockRequest.NOTHING).get())
-					.as("without %s", right)
+					.as("without %s", permission)
 					.isInstanceOf(Vote.Failed.class);
 			}
 		}
@@ -110,7 +109,7 @@ class MinimalPermissionsIT {
 	void exclusiveLocksWorkWithoutTimePermission() throws Exception {
 		RedisServer server = this.opened.add(new RedisServer());
 		try (Jedis jedis = server.connect()) {
-			jedis.aclSetUser("locker", rights("locker"));
+			jedis.aclSetUser("locker", aclRules("locker"));
 			jedis.aclSetUser("locker", "-time");
 			jedis.zadd("redlock:shared by others", 0, "shared");
 			jedis.zadd("redlock:shared by others", Long.MAX_VALUE, "0:value");
@@ -131,7 +130,7 @@ class MinimalPermissionsIT {
 	@Tag("long")
 	@ParameterizedTest
 	@EnumSource
-	void masterOfSentinelIsLockedWithTheDocumentedRights(ClientType client) throws Exception {
+	void documentedPermissionsSufficeForSentinel(ClientType client) throws Exception {
 		RedisSentinel sentinel = this.opened.add(new RedisSentinel());
 		define(sentinel.first().connect(), "locker");
 		define(sentinel.second().connect(), "locker");

@@ -28,10 +28,7 @@ import org.springframework.context.annotation.Configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/**
- * A counter that nothing but the lock guards, counted up by many threads of two
- * applications, on real servers.
- */
+/** Threads of two applications increment a counter that only the lock protects. */
 class MutualExclusionIT {
 
 	private static final int THREADS_PER_APPLICATION = 4;
@@ -40,7 +37,7 @@ class MutualExclusionIT {
 
 	private RedisServers servers;
 
-	/** Neither volatile nor atomic on purpose. */
+	/** Deliberately neither volatile nor atomic. */
 	private static int counter;
 
 	private static long lastToken;
@@ -104,7 +101,7 @@ class MutualExclusionIT {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
-	void unguardedCounterStaysExact(boolean withAFailingNode) throws Exception {
+	void lockPreventsLostUpdates(boolean withAFailingNode) throws Exception {
 		counter = 0;
 		List<Future<?>> futures = new ArrayList<>();
 		ExecutorService threads = Executors.newFixedThreadPool(2 * THREADS_PER_APPLICATION);
@@ -121,9 +118,8 @@ class MutualExclusionIT {
 				}
 			}
 			if (withAFailingNode) {
-				// No node comes back empty here: a node that forgets its votes can break
-				// the
-				// exclusion, which is a limit of the algorithm and not for this test.
+				// No node restarts without its data here, because that would violate an
+				// assumption of the algorithm.
 				this.servers.server(1).freeze();
 				awaitProgress(futures);
 				this.servers.server(1).thaw();

@@ -84,7 +84,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 		return client((builder) -> builder.listener(this.recorder));
 	}
 
-	/** A client whose addresses lead to the servers through proxies. */
+	/** Create a client that connects through proxies. */
 	private DefaultRedlock throughProxies(int size) {
 		RedisLockNodes nodes = new RedisLockNodes("redlock:");
 		for (int i = 0; i < size; i++) {
@@ -104,9 +104,8 @@ class NodeErrorIT extends AbstractQuorumIT {
 			.count();
 	}
 
-	/** What is seen first by everybody who tries what happens. */
 	@Test
-	void nodeThatHangsIsSaidToHangAndNothingElse() {
+	void reportsUnresponsiveNodeAsTimeout() {
 		start(3);
 		DefaultRedlock redlock = listening();
 		acquired(redlock).close();
@@ -124,7 +123,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 	}
 
 	@Test
-	void primaryThatHasMovedIsFoundWithinSeconds() {
+	void reconnectsToNewPrimaryAfterFailover() {
 		start(6);
 		DefaultRedlock redlock = throughProxies(3);
 		redlock.acquire("a", TTL).close();
@@ -144,7 +143,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 			.toList();
 	}
 
-	enum Trouble {
+	enum ServerProblem {
 
 		REPLICA("read-only replica") {
 			@Override
@@ -170,7 +169,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 			}
 		},
 
-		RIGHT_MISSING("grant its user the rights") {
+		PERMISSION_MISSING("grant its user the rights") {
 			@Override
 			void begin(Jedis jedis, int otherPort) {
 				jedis.aclSetUser("default", "-pexpire");
@@ -194,10 +193,10 @@ class NodeErrorIT extends AbstractQuorumIT {
 			}
 		};
 
-		private final String remedy;
+		private final String hint;
 
-		Trouble(String remedy) {
-			this.remedy = remedy;
+		ServerProblem(String hint) {
+			this.hint = hint;
 		}
 
 		abstract void begin(Jedis jedis, int otherPort);
@@ -208,11 +207,11 @@ class NodeErrorIT extends AbstractQuorumIT {
 
 	@ParameterizedTest
 	@EnumSource
-	void nodeThatAnswersButCannotServeIsSaidOnceAndVotesWhenItCan(Trouble trouble) {
+	void unhealthyNodeIsLoggedOnceAndRecovers(ServerProblem problem) {
 		start(3);
 		DefaultRedlock redlock = listening();
 		assertThat(votes(acquired(redlock))).isGreaterThanOrEqualTo(2);
-		on(0, (jedis) -> trouble.begin(jedis, this.servers.server(1).port()));
+		on(0, (jedis) -> problem.begin(jedis, this.servers.server(1).port()));
 		await().untilAsserted(() -> {
 			LockHandle lock = redlock.acquire("a", TTL);
 			lock.extend(TTL.plusSeconds(1));
@@ -224,9 +223,9 @@ class NodeErrorIT extends AbstractQuorumIT {
 		}
 		assertThat(availabilityWarnings()).singleElement()
 			.asString()
-			.contains("node0 does not vote", trouble.remedy, "2 of 3 nodes left, quorum 2");
+			.contains("node0 does not vote", problem.hint, "2 of 3 nodes left, quorum 2");
 		assertThat(this.recorder.events("nodeUp")).isEmpty();
-		on(0, trouble::end);
+		on(0, problem::end);
 		await().untilAsserted(() -> assertThat(this.recorder.events("nodeUp")).containsExactly("nodeUp node0"));
 		assertThat(logged(Level.INFO)).singleElement()
 			.asString()
@@ -244,9 +243,11 @@ class NodeErrorIT extends AbstractQuorumIT {
 		}
 	}
 
-	/** An unknown command repeats its arguments, the value of a lock among them. */
+	/**
+	 * The error for an unknown command echoes its arguments, including the lock value.
+	 */
 	@Test
-	void valueOfALockIsNotShownWhereACommandIsUnknown() {
+	void unknownCommandErrorDoesNotExposeLockValue() {
 		this.servers = new RedisServers(1, "--rename-command", "EVALSHA", "", "--rename-command", "SET", "");
 		DefaultRedlock redlock = listening();
 		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> redlock.acquire("a", TTL))
@@ -257,14 +258,14 @@ class NodeErrorIT extends AbstractQuorumIT {
 
 	@Tag("long")
 	@Test
-	void connectionsThatEndedWhileIdleCostNothing() {
+	void acquiresAfterIdleConnectionsWereKilled() {
 		start(3);
 		DefaultRedlock redlock = listening();
 		redlock.acquire("a", TTL).close();
 		for (int round = 0; round < 10; round++) {
-			// A release that a server has not read yet would be lost with its connection.
+			// An unread release would be lost with its connection.
 			await().until(() -> this.servers.holding("redlock:a") == 0);
-			// One that is still being opened is not idle.
+			// Wait until the connection is established and idle.
 			for (int i = 0; i < 3; i++) {
 				int server = i;
 				await().until(() -> usedConnectionsOf(server) == 1);
@@ -286,7 +287,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 
 	@Tag("long")
 	@Test
-	void serverThatClosesIdleConnectionsCostsNothing() {
+	void acquiresAfterServerIdleTimeout() {
 		start(3);
 		IntStream.range(0, 3).forEach((i) -> on(i, (jedis) -> jedis.configSet("timeout", "1")));
 		DefaultRedlock redlock = listening();
@@ -294,8 +295,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 			Optional<LockHandle> lock = redlock.tryAcquire("a", TTL);
 			assertThat(lock).as("round %d", round).isPresent();
 			assertThat(lock.get().release()).isTrue();
-			// The first is opened again ahead of need, the second is not: it was not
-			// used.
+			// Wait until the server has closed the idle connections.
 			for (int i = 0; i < 3; i++) {
 				int server = i;
 				await().until(() -> connectionsOf(server) == 0);
@@ -320,7 +320,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 	}
 
 	@Test
-	void rollingRestartCostsNothing() {
+	void acquiresDuringRollingRestart() {
 		start(3);
 		DefaultRedlock redlock = listening();
 		redlock.acquire("a", TTL).close();
@@ -333,9 +333,9 @@ class NodeErrorIT extends AbstractQuorumIT {
 		}
 	}
 
-	/** A firewall has forgotten the connections, or a machine is gone. */
+	/** Simulates a firewall that has dropped its connection state. */
 	@Test
-	void connectionsThatSwallowEverythingCostLessThanTheUsualPatience() {
+	void recoversFromSilentConnectionsWithinDefaultRetries() {
 		start(3);
 		DefaultRedlock redlock = throughProxies(3);
 		redlock.acquire("a", TTL).close();
@@ -346,12 +346,12 @@ class NodeErrorIT extends AbstractQuorumIT {
 	}
 
 	@Test
-	void missingRightToListenIsSaidOnce() {
+	void logsMissingSubscribePermissionOnce() {
 		start(1);
 		on(0, (jedis) -> jedis.aclSetUser("default", "-subscribe"));
 		client().acquire("a", TTL);
 		client().acquireAsync(List.of("a"), LockOptions.builder().ttl(TTL).waitTime(Duration.ofMinutes(1)).build());
-		// Refused, and tried again twice.
+		// Wait for the first rejection and two retries.
 		on(0, (jedis) -> await().until(() -> jedis.aclLog()
 			.stream()
 			.filter((entry) -> entry.getObject().equals("subscribe"))
@@ -373,7 +373,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 
 	@Tag("long")
 	@Test
-	void nodeThatWasRestartedDoesNotVoteForAWhile() {
+	void restartedNodeIsQuarantined() {
 		start(3);
 		DefaultRedlock redlock = quarantining(Duration.ofSeconds(2));
 		await().ignoreExceptions().untilAsserted(() -> {
@@ -394,8 +394,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 		assertThat(availabilityWarnings())
 			.anySatisfy((message) -> assertThat(message).contains("was restarted", "redlock.restart-quarantine"));
 		assertThat(held.isValid()).isTrue();
-		// Whether it counts as lost depends on which nodes answer first: two have
-		// forgotten it.
+		// Two nodes have lost the key, so the result depends on the order of responses.
 		held.release();
 		await().atMost(Duration.ofSeconds(20)).ignoreExceptions().untilAsserted(() -> {
 			try (LockHandle lock = redlock.acquire("b", TTL)) {

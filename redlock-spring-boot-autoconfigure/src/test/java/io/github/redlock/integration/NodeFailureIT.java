@@ -66,7 +66,7 @@ class NodeFailureIT extends AbstractQuorumIT {
 
 	@ParameterizedTest
 	@MethodSource("minorities")
-	void minorityThatFailsBeforeTheAcquisitionCostsNothing(int size, Failure failure) {
+	void acquiresOnFirstAttemptWhenMinorityIsDown(int size, Failure failure) {
 		start(size);
 		DefaultRedlock redlock = client();
 		redlock.acquire("warm-up", TTL).release();
@@ -81,7 +81,7 @@ class NodeFailureIT extends AbstractQuorumIT {
 
 	@ParameterizedTest
 	@MethodSource("minorities")
-	void minorityThatFailsWhileALockIsHeldDoesNotLoseIt(int size, Failure failure) {
+	void heldLockSurvivesMinorityFailure(int size, Failure failure) {
 		start(size);
 		Recorder recorder = new Recorder();
 		DefaultRedlock redlock = client((builder) -> builder.listener(recorder));
@@ -98,7 +98,7 @@ class NodeFailureIT extends AbstractQuorumIT {
 	@Tag("long")
 	@ParameterizedTest
 	@MethodSource("minorities")
-	void minorityThatFailsBeforeTheReleaseDoesNotKeepTheResource(int size, Failure failure) {
+	void releaseSucceedsAfterMinorityFailure(int size, Failure failure) {
 		start(size);
 		DefaultRedlock redlock = client();
 		LockHandle lock = redlock.acquire("a", TTL);
@@ -110,7 +110,7 @@ class NodeFailureIT extends AbstractQuorumIT {
 
 	@ParameterizedTest
 	@MethodSource("minorities")
-	void minorityThatFailsWhileACallerWaitsDoesNotKeepItWaiting(int size, Failure failure) {
+	void waiterAcquiresLockAfterMinorityFailure(int size, Failure failure) {
 		start(size);
 		DefaultRedlock redlock = client();
 		LockHandle holder = client().acquire("a", TTL);
@@ -124,7 +124,7 @@ class NodeFailureIT extends AbstractQuorumIT {
 
 	@ParameterizedTest
 	@MethodSource("minorities")
-	void majorityThatFailsIsAnOutageReportedWithinTheWaitTime(int size, Failure failure) {
+	void reportsNoQuorumWithinWaitTimeWhenMajorityIsDown(int size, Failure failure) {
 		start(size);
 		DefaultRedlock redlock = client();
 		redlock.acquire("warm-up", TTL).release();
@@ -135,15 +135,14 @@ class NodeFailureIT extends AbstractQuorumIT {
 		assertThatExceptionOfType(LockNotAcquiredException.class)
 			.isThrownBy(() -> redlock.acquire("a", options.withTtl(TTL)))
 			.satisfies((ex) -> assertThat(ex.getReason()).isEqualTo(Reason.NO_QUORUM));
-		// One command timeout more at the most, and half a second for a machine that
-		// stalls.
+		// Allow for one command timeout and half a second of scheduling delay.
 		assertThat(Duration.ofNanos(System.nanoTime() - start)).isBetween(waitTime, waitTime.plusMillis(700));
 		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> redlock.tryAcquire("a", TTL))
 			.satisfies((ex) -> assertThat(ex.getReason()).isEqualTo(Reason.NO_QUORUM));
 	}
 
 	@Test
-	void majorityThatComesBackGrantsAgain() {
+	void acquiresAfterMajorityRecovers() {
 		start(3);
 		DefaultRedlock redlock = client();
 		redlock.acquire("warm-up", TTL).release();
@@ -157,16 +156,15 @@ class NodeFailureIT extends AbstractQuorumIT {
 	}
 
 	@Test
-	void releaseWithoutAQuorumSaysSo() {
+	void releaseFailsWithoutQuorum() {
 		start(3);
 		LockHandle lock = client().acquire("a", TTL);
 		fail(2, Failure.KILLED);
 		assertThatExceptionOfType(LockReleaseException.class).isThrownBy(lock::release);
 	}
 
-	/** The scripts are gone, and so is the key; both come back. */
 	@Test
-	void restartedEmptyNodeGetsScriptsAndKeyBack() {
+	void restoresKeyOnNodeThatRestartedEmpty() {
 		start(3);
 		DefaultRedlock redlock = client();
 		LockHandle lock = redlock.acquire("a", TTL);
@@ -187,7 +185,7 @@ class NodeFailureIT extends AbstractQuorumIT {
 	}
 
 	@Test
-	void scriptsThatOneNodeHasForgottenAreSentAgainToThatNodeOnly() {
+	void resendsScriptsOnlyToNodeThatFlushedThem() {
 		start(3);
 		DefaultRedlock redlock = client();
 		redlock.acquire("a", TTL).release();
@@ -217,11 +215,11 @@ class NodeFailureIT extends AbstractQuorumIT {
 	}
 
 	/**
-	 * [5]: what a frozen node was asked before it froze is carried out when it goes on;
-	 * the release that follows must be carried out too, long before the ttl is over.
+	 * A frozen node executes the buffered acquisition when it resumes. The release must
+	 * follow, so that the key does not remain for its full TTL.
 	 */
 	@Test
-	void keyLeftOnAFrozenNodeIsRemovedWhenItGoesOn() {
+	void removesLateKeyAfterFrozenNodeResumes() {
 		start(3);
 		DefaultRedlock redlock = client();
 		redlock.acquire("warm-up", TTL).release();
@@ -236,7 +234,7 @@ class NodeFailureIT extends AbstractQuorumIT {
 	}
 
 	@Test
-	void lockHeldOnANodeThatWasCutOffIsReleasedThereAfterTheReconnect() {
+	void retriesReleaseAfterNodeReconnects() {
 		start(3);
 		DefaultRedlock redlock = client();
 		LockHandle lock = redlock.acquire("a", TTL);
@@ -248,9 +246,8 @@ class NodeFailureIT extends AbstractQuorumIT {
 		await().atMost(Duration.ofSeconds(15)).until(() -> this.servers.holding("redlock:a") == 0);
 	}
 
-	/** Locks that are granted while the client closes must not wait for one another. */
 	@Test
-	void closingWhileManyLocksAreGrantedEnds() throws Exception {
+	void closeDoesNotDeadlockWithConcurrentGrants() throws Exception {
 		start(3);
 		for (int round = 0; round < 30; round++) {
 			DefaultRedlock redlock = client();
@@ -268,7 +265,7 @@ class NodeFailureIT extends AbstractQuorumIT {
 
 	@Tag("long")
 	@Test
-	void workOfTenTimesTheTtlKeepsItsLock() {
+	void renewsLockForTenTimesItsTtl() {
 		start(3);
 		DefaultRedlock redlock = client();
 		DefaultRedlock second = client();

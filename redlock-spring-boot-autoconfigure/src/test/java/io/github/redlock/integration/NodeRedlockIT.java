@@ -83,14 +83,14 @@ class NodeRedlockIT {
 	}
 
 	@Test
-	void bothExcludeEachOther() throws IOException {
+	void exclusiveLocksExcludeEachOther() throws IOException {
 		Redlock ours = this.redlock;
 		try (BufferedReader answers = this.process.inputReader(StandardCharsets.UTF_8)) {
 			LockHandle lock = ours.acquire("locks:account:1", TTL);
-			assertThat(theirs(answers, "acquire locks:account:1")).as("they get what we hold").isFalse();
+			assertThat(theirs(answers, "acquire locks:account:1")).as("node-redlock acquires a held lock").isFalse();
 			lock.extend();
 			assertThat(lock.release()).isTrue();
-			assertThat(theirs(answers, "acquire locks:account:1")).as("they get what is free").isTrue();
+			assertThat(theirs(answers, "acquire locks:account:1")).as("node-redlock acquires a free lock").isTrue();
 			assertThat(ours.tryAcquire("locks:account:1", TTL)).isEmpty();
 			assertThat(theirs(answers, "extend")).isTrue();
 			assertThat(ours.tryAcquire("locks:account:1", TTL)).isEmpty();
@@ -100,7 +100,7 @@ class NodeRedlockIT {
 	}
 
 	@Test
-	void theyHaveNothingThatSeveralOfUsHold() throws IOException {
+	void readLocksExcludeNodeRedlock() throws IOException {
 		LockOptions shared = LockOptions.builder().mode(LockMode.READ).build();
 		try (BufferedReader answers = this.process.inputReader(StandardCharsets.UTF_8)) {
 			LockHandle lock = this.redlock.acquire("a", shared.withTtl(TTL));

@@ -33,10 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/**
- * A server, a master that Sentinel manages, and a Redis Cluster as nodes of one lock,
- * with both drivers.
- */
+/** Tests standalone, Sentinel and Cluster nodes with both drivers. */
 class NodeTopologyIT {
 
 	private static final Duration TTL = Duration.ofSeconds(6);
@@ -84,7 +81,7 @@ class NodeTopologyIT {
 	@Tag("long")
 	@ParameterizedTest
 	@EnumSource
-	void nodesOfAllKindsVoteTogetherAndSurviveFailovers(ClientType client) {
+	void mixedTopologiesSurviveFailovers(ClientType client) {
 		RedisServer server = this.opened.add(new RedisServer());
 		RedisSentinel sentinel = this.opened.add(new RedisSentinel());
 		RedisCluster cluster = this.opened.add(new RedisCluster());
@@ -92,7 +89,7 @@ class NodeTopologyIT {
 			.withPropertyValues(cluster(2, cluster))
 			.run((context) -> {
 				DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
-				// In the second half of the slots.
+				// This resource is in the second half of the slots.
 				LockHandle lock = redlock.acquire(List.of("foo"), EXTENDED.withTtl(TTL));
 				await().untilAsserted(() -> {
 					assertThat(has(server, "redlock:foo")).isTrue();
@@ -124,11 +121,11 @@ class NodeTopologyIT {
 			});
 	}
 
-	/** Nobody asks while it is away, and a driver may connect again by itself. */
+	/** The restart must be detected even if the driver reconnects transparently. */
 	@Tag("long")
 	@ParameterizedTest
 	@EnumSource
-	void serverThatWasRestartedVotesAgainWhenItsQuarantineIsOver(ClientType client) {
+	void restartedServerIsAvailableAfterQuarantine(ClientType client) {
 		RedisServer server = this.opened.add(new RedisServer());
 		runner(client, server(0, server)).withPropertyValues("redlock.restart-quarantine=2s", "redlock.ttl=2s")
 			.run((context) -> {
@@ -187,7 +184,7 @@ class NodeTopologyIT {
 
 	@Tag("long")
 	@Test
-	void memberOfAClusterIsNoServerOfItsOwn() {
+	void rejectsClusterMemberConfiguredAsStandalone() {
 		RedisCluster cluster = this.opened.add(new RedisCluster());
 		runner(ClientType.JEDIS, server(0, cluster.server(0))).run((context) -> assertThat(context.getStartupFailure())
 			.hasRootCauseInstanceOf(RedlockConfigurationException.class)
@@ -196,7 +193,7 @@ class NodeTopologyIT {
 	}
 
 	@Test
-	void sentinelIsNoServerOfItsOwn() {
+	void rejectsSentinelConfiguredAsStandalone() {
 		RedisSentinel sentinel = this.opened.add(new RedisSentinel());
 		runner(ClientType.JEDIS, "redlock.nodes[0].host=127.0.0.1", "redlock.nodes[0].port=" + sentinel.port())
 			.run((context) -> assertThat(context.getStartupFailure())
@@ -205,10 +202,9 @@ class NodeTopologyIT {
 				.hasMessageContainingAll("is a Sentinel", "sentinel.master"));
 	}
 
-	/** It is asked for again and again, and the application starts. */
 	@ParameterizedTest
 	@EnumSource
-	void sentinelThatIsDownAtTheStartIsOneNodeLess(ClientType client) {
+	void startsWhileSentinelIsUnreachable(ClientType client) {
 		RedisServer first = this.opened.add(new RedisServer());
 		RedisServer second = this.opened.add(new RedisServer());
 		runner(client, server(0, first)).withPropertyValues(server(1, second))

@@ -34,7 +34,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Uses BlockHound to verify that asynchronous methods do not block an event loop. */
-@EnabledIfSystemProperty(named = "blockhound", matches = "true", disabledReason = "runs in a JVM of its own")
+@EnabledIfSystemProperty(named = "blockhound", matches = "true", disabledReason = "Requires a dedicated JVM")
 class NonBlockingIT {
 
 	private static final Queue<BlockingOperationError> violations = new ConcurrentLinkedQueue<>();
@@ -57,7 +57,8 @@ class NonBlockingIT {
 			.allowBlockingCallsInside(ThreadPoolExecutor.class.getName(), "addWorker")
 			.blockingMethodCallback((method) -> {
 				BlockingOperationError error = new BlockingOperationError(method);
-				// An error in a clean-up would only be logged.
+				// Record the violation, because an error during cleanup would only be
+				// logged.
 				violations.add(error);
 				throw error;
 			}));
@@ -106,32 +107,32 @@ class NonBlockingIT {
 		});
 	}
 
-	/** On a thread that must not be blocked. */
+	/** Run an action on a non-blocking thread. */
 	private static <T> CompletableFuture<T> onEventLoop(Supplier<T> action) {
 		return Mono.fromSupplier(action).subscribeOn(Schedulers.parallel()).toFuture();
 	}
 
-	/** Without this, the other tests show nothing. */
+	/** Verifies that BlockHound is active, which the other tests depend on. */
 	@Test
-	void blockingMethodIsNoticed() {
+	void detectsBlockingMethod() {
 		run((bean) -> assertThatThrownBy(() -> onEventLoop(bean::blocking).get(20, TimeUnit.SECONDS))
 			.hasRootCauseInstanceOf(BlockingOperationError.class));
 	}
 
 	@Test
-	void futureBlocksNobody() {
+	void futureMethodDoesNotBlock() {
 		run((bean) -> assertThat(onEventLoop(bean::future).get(20, TimeUnit.SECONDS).get(20, TimeUnit.SECONDS))
 			.isEqualTo("done"));
 	}
 
 	@Test
-	void publishersBlockNobody() {
+	void reactiveMethodsDoNotBlock() {
 		run((bean) -> {
 			List<Long> tokens = Flux.range(0, 20)
 				.flatMap((i) -> bean.mono().subscribeOn(Schedulers.parallel()))
 				.collectList()
 				.block(Duration.ofSeconds(30));
-			assertThat(tokens).as("20 who wait for one another").hasSize(20).doesNotHaveDuplicates();
+			assertThat(tokens).as("tokens of 20 competing subscribers").hasSize(20).doesNotHaveDuplicates();
 			assertThat(bean.flux().subscribeOn(Schedulers.parallel()).collectList().block(Duration.ofSeconds(20)))
 				.containsExactly("first", "second");
 			await().until(() -> this.servers.holding("redlock:a") == 0);
@@ -140,7 +141,7 @@ class NonBlockingIT {
 	}
 
 	@Test
-	void cancellingOnAnEventLoopBlocksNobody() {
+	void cancellationDoesNotBlock() {
 		run((bean) -> {
 			Mono<String> first = bean.flux().next().subscribeOn(Schedulers.parallel());
 			assertThat(first.publishOn(Schedulers.parallel()).block(Duration.ofSeconds(20))).isEqualTo("first");

@@ -25,12 +25,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A busy process is stopped for longer than two command timeouts, as by a garbage
- * collection. Its nodes are healthy, so its calls succeed when it goes on.
+ * Pauses a busy process for more than two command timeouts, as a long garbage collection
+ * would. Its nodes are healthy, so its calls must succeed when it resumes.
  */
 @Tag("long")
 @Timeout(120)
-@DisabledOnOs(value = OS.WINDOWS, disabledReason = "It has no signal that stops a process")
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Pausing a process requires signals")
 class PausedProcessIT {
 
 	private static final int THREADS = 32;
@@ -39,7 +39,7 @@ class PausedProcessIT {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "jedis", "lettuce" })
-	void pauseIsNotTakenForSilenceOfTheNodes(String driver, @TempDir Path directory) throws Exception {
+	void processPauseDoesNotCauseNodeTimeouts(String driver, @TempDir Path directory) throws Exception {
 		try (RedisServers servers = new RedisServers(3)) {
 			List<String> command = Jvm.command(Client.class);
 			command.add("redlock.client-type=" + driver);
@@ -50,7 +50,8 @@ class PausedProcessIT {
 				.start();
 			try {
 				process.waitFor();
-				// A busy machine may hold up the servers too, but hardly twice.
+				// Tolerate one failure, because a busy machine can also stall the
+				// servers.
 				assertThat(Files.readAllLines(output)).containsAnyOf("pauses with failures: 0",
 						"pauses with failures: 1");
 			}
@@ -60,7 +61,7 @@ class PausedProcessIT {
 		}
 	}
 
-	/** Locks free resources, and has itself stopped now and then. */
+	/** Locks free resources and periodically suspends its own process. */
 	static final class Client {
 
 		private static final AtomicInteger calls = new AtomicInteger();
@@ -72,12 +73,12 @@ class PausedProcessIT {
 				.withPropertyValues(properties)
 				.run((context) -> {
 					for (int i = 0; i < THREADS; i++) {
-						Thread thread = new Thread(() -> lockForEver(context.getBean(Redlock.class)));
+						Thread thread = new Thread(() -> lockForever(context.getBean(Redlock.class)));
 						thread.setDaemon(true);
 						thread.start();
 					}
 					awaitMoreLocks();
-					int spoilt = 0;
+					int pausesWithFailures = 0;
 					for (int i = 0; i < PAUSES; i++) {
 						int before = failures.get();
 						assertThat(new ProcessBuilder("sh", "-c", "kill -STOP $0 && sleep 0.5 && kill -CONT $0",
@@ -85,9 +86,9 @@ class PausedProcessIT {
 							.start()
 							.waitFor()).isZero();
 						awaitMoreLocks();
-						spoilt += (failures.get() > before) ? 1 : 0;
+						pausesWithFailures += (failures.get() > before) ? 1 : 0;
 					}
-					System.out.println("pauses with failures: " + spoilt);
+					System.out.println("pauses with failures: " + pausesWithFailures);
 					System.exit(0);
 				});
 		}
@@ -97,7 +98,7 @@ class PausedProcessIT {
 			await().atMost(Duration.ofSeconds(30)).until(() -> calls.get() - failures.get() > wanted);
 		}
 
-		private static void lockForEver(Redlock redlock) {
+		private static void lockForever(Redlock redlock) {
 			while (true) {
 				try {
 					redlock.tryAcquire("free-" + calls.incrementAndGet(), Duration.ofSeconds(30))

@@ -22,8 +22,8 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Where a reader of a publisher cancels it because it has seen enough, whoever comes next
- * finds the lock released.
+ * Verifies that the lock is already released when a subscriber continues after canceling
+ * a publisher early.
  */
 class ReactiveTerminationIT {
 
@@ -101,35 +101,35 @@ class ReactiveTerminationIT {
 
 	@ParameterizedTest
 	@EnumSource
-	void releaseComesBeforeTheEnd(End end) {
+	void releasesLockBeforeSubscriberContinues(End end) {
 		this.runner.run((context) -> {
 			Service service = context.getBean(Service.class);
-			assertNoneIsRefused(context.getBean(Redlock.class), () -> end.read(service.numbers()),
+			assertLockIsFreeAfterEachRead(context.getBean(Redlock.class), () -> end.read(service.numbers()),
 					() -> end.read(service.numbersOfAnotherThread()));
 		});
 	}
 
 	@ParameterizedTest
 	@EnumSource
-	void releaseComesBeforeTheEndOfAFlow(FlowEnd end) {
+	void releasesLockBeforeFlowCollectorContinues(FlowEnd end) {
 		this.runner.withBean(FlowService.class).run((context) -> {
 			FlowService service = context.getBean(FlowService.class);
-			assertNoneIsRefused(context.getBean(Redlock.class), () -> end.read(service.numbers()),
+			assertLockIsFreeAfterEachRead(context.getBean(Redlock.class), () -> end.read(service.numbers()),
 					() -> end.read(service.numbersOfAnotherThread()));
 		});
 	}
 
-	private static void assertNoneIsRefused(Redlock redlock, Runnable read, Runnable readOfAnotherThread) {
-		// A server that does not know the script of a release yet is asked twice.
+	private static void assertLockIsFreeAfterEachRead(Redlock redlock, Runnable read, Runnable readOfAnotherThread) {
+		// Load the release script first, so that later releases take a single request.
 		redlock.acquire("numbers", TTL).release();
-		int refused = 0;
+		int rejected = 0;
 		for (int i = 0; i < TIMES; i++) {
 			((i % 2 == 0) ? read : readOfAnotherThread).run();
 			Optional<LockHandle> next = redlock.tryAcquire("numbers", TTL);
-			refused += next.isEmpty() ? 1 : 0;
+			rejected += next.isEmpty() ? 1 : 0;
 			next.orElseGet(() -> redlock.acquire("numbers", TTL)).release();
 		}
-		assertThat(refused).as("refused of " + TIMES).isZero();
+		assertThat(rejected).as("rejected acquisitions").isZero();
 	}
 
 }

@@ -25,9 +25,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/**
- * The slot of a lock moves to another server of the cluster that is one of three nodes.
- */
+/** Migrates the slot of a held lock within a cluster that is one of three nodes. */
 @Tag("long")
 class ReshardingIT {
 
@@ -69,7 +67,7 @@ class ReshardingIT {
 
 	@ParameterizedTest
 	@EnumSource
-	void heldLockSurvivesAndTheNodeIsBackWithinSeconds(ClientType client) {
+	void heldLockSurvivesSlotMigration(ClientType client) {
 		String resource = resourceOfTheFirstServer();
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
 			.withPropertyValues(this.servers.properties())
@@ -79,7 +77,8 @@ class ReshardingIT {
 				DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
 				LockHandle lock = redlock.acquire(List.of(resource), EXTENDED.withTtl(TTL));
 				await().until(() -> has(0, resource));
-				// Each step lasts longer than the ttl, so that extensions meet it.
+				// Each step outlasts the TTL, so that at least one extension occurs
+				// during it.
 				this.cluster.migrateSlot(slot(resource), () -> {
 					await().during(TTL.plusMillis(500)).atMost(TTL.multipliedBy(3)).until(lock::isValid);
 					assertThat(redlock.tryAcquire(resource, TTL)).isEmpty();

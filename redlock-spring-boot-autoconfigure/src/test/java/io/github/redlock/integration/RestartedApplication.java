@@ -25,8 +25,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 
 /**
- * An application that uses locks in every way, and ends. {@link ClosedContextIT} loads it
- * with class loaders that are thrown away.
+ * An application that uses every form of locking and then exits. {@link ClosedContextIT}
+ * loads it with disposable class loaders.
  */
 @SpringBootConfiguration(proxyBeanMethods = false)
 @ImportAutoConfiguration({ RedlockAutoConfiguration.class, DistributedLockAutoConfiguration.class,
@@ -50,15 +50,14 @@ public class RestartedApplication implements Consumer<String[]> {
 	void on(LockReleasedEvent event) {
 	}
 
-	/** Run it once, with these properties. */
+	/** Run the application once with the given properties. */
 	@Override
 	public void accept(String[] properties) {
 		try (ConfigurableApplicationContext context = new SpringApplicationBuilder(RestartedApplication.class)
 			.web(WebApplicationType.NONE)
 			.registerShutdownHook(false)
 			.properties("spring.main.banner-mode=off",
-					// Spring Boot's thread for it keeps the class loader of the first
-					// one.
+					// The logging shutdown hook would retain the first class loader.
 					"logging.register-shutdown-hook=false", "spring.docker.compose.enabled=false",
 					"spring.lifecycle.timeout-per-shutdown-phase=100ms", "redlock.retry.count=0",
 					"redlock.lock-events=true")
@@ -79,12 +78,12 @@ public class RestartedApplication implements Consumer<String[]> {
 				throw new IllegalStateException("acquired twice");
 			}
 			catch (LockNotAcquiredException ex) {
-				// As it should be.
+				// Expected.
 			}
 		}
 	}
 
-	/** A type of the application in the key. */
+	/** An application type that is used in a key expression. */
 	record Order(int id) {
 	}
 

@@ -36,8 +36,8 @@ import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A scheduled job of three instances of an application, on real servers. The ticks come
- * from the test, so that all instances have theirs at the same moment.
+ * Tests a scheduled task in three application instances on real servers. The test
+ * triggers the task, so that all instances start it at the same time.
  */
 class ScheduledLockIT {
 
@@ -117,11 +117,10 @@ class ScheduledLockIT {
 	}
 
 	@Test
-	void jobRunsOncePerTickOverAllInstances() throws Exception {
+	void taskRunsOncePerTriggerAcrossInstances() throws Exception {
 		assertOncePerTick();
 	}
 
-	/** The votes split more often then. */
 	@Test
 	void repeatedLocksAndEvaluatedPermitsApplyAcrossInstances() {
 		List<Job> jobs = this.instances.stream().map((instance) -> instance.getBean(Job.class)).toList();
@@ -140,7 +139,7 @@ class ScheduledLockIT {
 
 	@Tag("long")
 	@Test
-	void jobRunsOncePerTickWithAMinorityDown() throws Exception {
+	void taskRunsOncePerTriggerWhenMinorityIsDown() throws Exception {
 		this.servers.server(1).kill();
 		this.up.remove(this.servers.server(1));
 		assertOncePerTick();
@@ -157,7 +156,7 @@ class ScheduledLockIT {
 			for (Future<?> each : ticks) {
 				each.get();
 			}
-			// A machine whose clock is behind: its tick comes now.
+			// Simulate an instance whose clock is behind.
 			jobOf(this.instances.get(2)).run();
 			assertThat(runs).as("tick %d", tick).hasValue(tick);
 			assertThat(holding()).as("kept by a quorum").isGreaterThanOrEqualTo(2);

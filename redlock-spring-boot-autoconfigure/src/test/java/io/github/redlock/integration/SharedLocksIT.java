@@ -28,10 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Two JVMs read and write two numbers in a file, and no more than three of their threads
- * are anywhere at a time.
- */
+/** Tests read/write locks and a semaphore with two JVMs that share a file. */
 @Tag("long")
 @Timeout(120)
 class SharedLocksIT {
@@ -43,7 +40,7 @@ class SharedLocksIT {
 	private static final int PERMITS = 3;
 
 	@Test
-	void nothingIsLostAndNobodyReadsHalfOfIt(@TempDir Path folder) throws Exception {
+	void preventsLostUpdatesTornReadsAndExcessPermits(@TempDir Path folder) throws Exception {
 		Path file = Files.write(folder.resolve("numbers"), new byte[3 * Long.BYTES]);
 		List<Process> processes = new ArrayList<>();
 		List<MatchResult> results = new ArrayList<>();
@@ -59,8 +56,8 @@ class SharedLocksIT {
 		}
 		assertThat(results).hasSize(2).allSatisfy((result) -> {
 			assertThat(number(result, 1)).as("written").isEqualTo(THREADS * ROUNDS / 4);
-			assertThat(number(result, 2)).as("read while somebody wrote").isZero();
-			assertThat(number(result, 3)).as("holders of a permit at a time").isBetween(1, PERMITS);
+			assertThat(number(result, 2)).as("torn reads").isZero();
+			assertThat(number(result, 3)).as("concurrent permit holders").isBetween(1, PERMITS);
 		});
 		assertThat(ByteBuffer.wrap(Files.readAllBytes(file)).getLong()).isEqualTo(2L * THREADS * ROUNDS / 4);
 	}
@@ -69,9 +66,7 @@ class SharedLocksIT {
 		return Integer.parseInt(result.group(group));
 	}
 
-	/**
-	 * What each of the processes does.
-	 */
+	/** The main class of each process. */
 	static final class User {
 
 		private static final Pattern RESULT = Pattern.compile("written (\\d+) torn (\\d+) holders (\\d+)");
@@ -134,7 +129,7 @@ class SharedLocksIT {
 			}
 		}
 
-		/** How many of both processes there are: the third number. */
+		/** Update the shared count of permit holders, which is the third number. */
 		private int count(int change) {
 			return under("third number", 1, () -> {
 				long now = read(2) + change;

@@ -30,9 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/**
- * Two nodes of a lock that are one server under two addresses.
- */
+/** Tests two nodes that are the same server under different addresses. */
 class SharedServerIT {
 
 	private static final Duration TTL = Duration.ofSeconds(20);
@@ -49,7 +47,7 @@ class SharedServerIT {
 		this.servers.close();
 	}
 
-	private TcpProxy anotherNameOf(RedisServer server) {
+	private TcpProxy aliasFor(RedisServer server) {
 		TcpProxy proxy = new TcpProxy(server.port());
 		this.opened.add(proxy);
 		return proxy;
@@ -65,8 +63,8 @@ class SharedServerIT {
 	}
 
 	@Test
-	void applicationDoesNotStart() {
-		TcpProxy twin = anotherNameOf(this.servers.server(0));
+	void startupFailsIfTwoNodesAreSameServer() {
+		TcpProxy twin = aliasFor(this.servers.server(0));
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
 			.withPropertyValues(properties(this.servers.server(0).port(), twin.port(), this.servers.server(1).port()))
 			.run((context) -> {
@@ -79,9 +77,9 @@ class SharedServerIT {
 	}
 
 	@Test
-	void serverHasOneVote() {
-		TcpProxy second = anotherNameOf(this.servers.server(0));
-		TcpProxy third = anotherNameOf(this.servers.server(1));
+	void aliasedServerCountsOnceTowardQuorum() {
+		TcpProxy second = aliasFor(this.servers.server(0));
+		TcpProxy third = aliasFor(this.servers.server(1));
 		List<String> log = LogCapture.during(Level.ERROR, () -> {
 			RedisLockNodes nodes = new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(2),
 					Duration.ofSeconds(2));
@@ -90,8 +88,7 @@ class SharedServerIT {
 			}
 			try (DefaultRedlock redlock = new RedlockAssembler().nodes(nodes.nodes()).build()) {
 				assertThat(nodes.findSharedServer(Duration.ofSeconds(20))).isPresent();
-				// Two of three servers: a quorum as long as the third node is another
-				// one.
+				// Two distinct servers are still a quorum.
 				assertThat(redlock.acquire("a", TTL).release()).isTrue();
 				third.setTarget(this.servers.server(0).port());
 				this.servers.server(1).kill();
@@ -110,7 +107,7 @@ class SharedServerIT {
 	}
 
 	@Test
-	void serverThatDoesNotTellVotes() {
+	void locksWhenServerIdentityIsUnavailable() {
 		for (RedisServer server : this.servers.servers()) {
 			try (Jedis jedis = server.connect()) {
 				jedis.aclSetUser("default", "-info");

@@ -20,15 +20,12 @@ import io.github.redlock.Redlock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Five instances want to run the same job at the same moment: one of them does.
- */
+/** Tests instances that request the same free resource at the same time. */
 class SimultaneousCallersIT extends AbstractQuorumIT {
 
 	@ParameterizedTest
 	@CsvSource({ "5, 1, 500", "3, 3, 200", "10, 3, 50" })
-	void asManyOfThoseWhoAskAtTheSameMomentGetTheLockAsThereArePermits(int clients, int permits, int jobs)
-			throws Exception {
+	void simultaneousCallersAcquireAllPermits(int clients, int permits, int jobs) throws Exception {
 		start(3);
 		LockOptions options = LockOptions.builder().permits(permits).build();
 		CyclicBarrier together = new CyclicBarrier(clients);

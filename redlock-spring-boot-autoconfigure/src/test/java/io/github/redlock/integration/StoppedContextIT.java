@@ -22,9 +22,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/**
- * A context that was stopped, as before a snapshot of its process, and goes on later.
- */
+/** Tests a context that is stopped and restarted, as for a CRaC checkpoint. */
 class StoppedContextIT {
 
 	private static final Duration TTL = Duration.ofSeconds(2);
@@ -39,7 +37,7 @@ class StoppedContextIT {
 		.withPropertyValues(this.servers.properties())
 		.withPropertyValues("redlock.command-timeout=500ms");
 
-	/** Of the lock, not of the test. */
+	/** Count the connections, excluding the one used for counting. */
 	private long connections() {
 		return this.servers.servers().stream().mapToLong((server) -> {
 			try (Jedis jedis = server.connect()) {
@@ -50,7 +48,7 @@ class StoppedContextIT {
 
 	@ParameterizedTest
 	@EnumSource
-	void idleConnectionsAreClosedAndOpenedAgain(ClientType client) {
+	void closesConnectionsOnStopAndReopensThemOnStart(ClientType client) {
 		this.runner.withPropertyValues("redlock.client-type=" + client).run((context) -> {
 			DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
 			redlock.acquire("a", TTL).close();
@@ -67,7 +65,7 @@ class StoppedContextIT {
 	}
 
 	@Test
-	void lockThatIsHeldKeepsWhatItNeeds() {
+	void keepsConnectionsUntilHeldLockIsReleased() {
 		this.runner.run((context) -> {
 			DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
 			LockHandle lock = redlock.acquire(List.of("a"), LockOptions.builder().ttl(TTL).autoExtend(true).build());

@@ -21,10 +21,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * What a test with containers writes: the nodes are the fields with the name
- * {@code redlock}, and the application's own Redis is another one.
+ * Tests service connections. Containers named {@code redlock} become nodes, and the
+ * remaining container serves the application.
  */
-@DirtiesContext // Other tests count the threads.
+@DirtiesContext // Other tests count threads.
 @SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.NONE, properties = "redlock.retry.count=0")
 class TestcontainersIT {
 
@@ -64,22 +64,22 @@ class TestcontainersIT {
 	}
 
 	@Test
-	void containersAreTheNodesAndStayStoppedWhenATestStopsThem() {
+	void usesContainersAsNodesWithoutRestartingThem() {
 		assertThat(this.nodes.getNodes()).extracting(RedlockConnectionDetails.Node::name)
 			.containsExactly("redlock-1", "redlock-2", "redlock-3");
 		assertThat(this.nodes.getNodes()).extracting(RedlockConnectionDetails.Node::port)
 			.containsExactly(first.getMappedPort(6379), second.getMappedPort(6379), third.getMappedPort(6379));
 		assertThat(this.ownRedis.getStandalone().getPort()).isEqualTo(own.getMappedPort(6379));
-		assertVotes(3);
+		assertAvailableNodes(3);
 		second.stop();
-		assertVotes(2);
-		assertThat(second.isRunning()).as("started behind the back of the test").isFalse();
+		assertAvailableNodes(2);
+		assertThat(second.isRunning()).as("container was restarted").isFalse();
 		second.start();
-		assertVotes(3);
+		assertAvailableNodes(3);
 	}
 
-	/** By the port that the container has now. */
-	private void assertVotes(int votes) {
+	/** Assert the number of available nodes. A restarted container has a new port. */
+	private void assertAvailableNodes(int votes) {
 		await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
 			assertThat(this.redlock.acquire("a", Duration.ofSeconds(10)).release()).isTrue();
 			assertThat(this.redlock.status().nodes()).filteredOn((node) -> node.available()).hasSize(votes);

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Two JVMs want the same lock: they never have it together, and both have it often. The
- * rows of holders inside each of them end, and each leaves it to the other.
+ * Verifies mutual exclusion and fairness for two JVMs that compete for one lock. Each JVM
+ * must eventually stop its local handoffs and yield to the other.
  */
 @Tag("long")
 @Timeout(120)
@@ -41,7 +41,7 @@ class TwoProcessesIT {
 	private static final int HOLDS = 300;
 
 	@Test
-	void neverTogetherAndBothOften() throws Exception {
+	void processesExcludeEachOtherAndShareLockFairly() throws Exception {
 		List<Process> processes = new ArrayList<>();
 		try (RedisServers servers = new RedisServers(3)) {
 			startTwo(processes, Competitor.class, servers);
@@ -57,8 +57,8 @@ class TwoProcessesIT {
 	}
 
 	/**
-	 * Start two processes, and let them go when both are ready.
-	 * @param processes where they are added, to be ended whatever happens
+	 * Start two processes, and signal them to begin when both are ready.
+	 * @param processes collects the processes so that the caller can destroy them
 	 */
 	static void startTwo(List<Process> processes, Class<?> main, RedisServers servers, String... arguments)
 			throws IOException {
@@ -72,7 +72,7 @@ class TwoProcessesIT {
 		}
 	}
 
-	/** The main class gets the ports and what else there is. */
+	/** Start a process with the server ports and the given arguments. */
 	private static Process start(Class<?> main, RedisServers servers, String... arguments) throws IOException {
 		String ports = servers.servers()
 			.stream()
@@ -87,7 +87,7 @@ class TwoProcessesIT {
 	private static void awaitReady(BufferedReader output) throws IOException {
 		String line = output.readLine();
 		while (!"ready".equals(line)) {
-			assertThat(line).as("a line of the log, at most").isNotNull();
+			assertThat(line).as("output of the child process").isNotNull();
 			line = output.readLine();
 		}
 	}
@@ -103,24 +103,23 @@ class TwoProcessesIT {
 			.toList();
 		assertThat(inOrder).hasSize(2 * THREADS * HOLDS);
 		for (int i = 1; i < inOrder.size(); i++) {
-			assertThat(inOrder.get(i).granted()).as("granted before the one before was released")
+			assertThat(inOrder.get(i).granted()).as("grant time relative to the previous release")
 				.isGreaterThan(inOrder.get(i - 1).releasing());
 			assertThat(inOrder.get(i).token()).isGreaterThan(inOrder.get(i - 1).token());
 		}
-		// Until the first of them is done, both compete all the time.
+		// Both processes compete continuously until the first one finishes.
 		long end = holds.stream()
 			.mapToLong((own) -> own.stream().mapToLong(Hold::granted).max().orElseThrow())
 			.min()
 			.orElseThrow();
 		long competed = inOrder.stream().filter((hold) -> hold.granted() - end <= 0).count();
 		assertThat(holds).allSatisfy((own) -> assertThat(own.stream().filter((hold) -> hold.granted() - end <= 0))
-			.as("its part of %s", competed)
+			.as("share of %s grants", competed)
 			.hasSizeGreaterThan((int) (competed / 4)));
 	}
 
 	/**
-	 * One hold, by the monotonic clock that the processes of a machine share on Linux and
-	 * macOS.
+	 * One hold, timed with the monotonic clock that processes share on Linux and macOS.
 	 */
 	private record Hold(long token, long granted, long releasing) {
 
@@ -136,7 +135,7 @@ class TwoProcessesIT {
 
 	}
 
-	/** In one of the processes: a client that is ready when the test says so. */
+	/** In a child process, create a client and wait for the start signal. */
 	static DefaultRedlock connect(String ports) throws IOException {
 		RedisLockNodes nodes = new RedisLockNodes("redlock:");
 		for (String port : ports.split(",")) {
@@ -149,9 +148,7 @@ class TwoProcessesIT {
 		return redlock;
 	}
 
-	/**
-	 * What each of the processes does.
-	 */
+	/** The main class of each process. */
 	static final class Competitor {
 
 		private static final LockOptions OPTIONS = LockOptions.builder()
