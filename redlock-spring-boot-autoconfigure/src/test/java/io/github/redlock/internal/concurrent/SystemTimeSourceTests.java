@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
+import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -25,8 +26,7 @@ class SystemTimeSourceTests {
 	void usesJvmClocks() {
 		long before = System.nanoTime();
 		assertThat(this.time.nanoTime() - before).isBetween(0L, Duration.ofMinutes(1).toNanos());
-		assertThat(this.time.wallClockMicros() / 1000).isCloseTo(Instant.now().toEpochMilli(),
-				org.assertj.core.data.Offset.offset(60_000L));
+		assertThat(this.time.wallClockMicros() / 1000).isCloseTo(Instant.now().toEpochMilli(), Offset.offset(60_000L));
 	}
 
 	@Test

@@ -118,7 +118,7 @@ class BadInputTests {
 		FuzzInput.forSeeds(1000, (input) -> {
 			FakeCluster cluster = new FakeCluster(3);
 			DefaultRedlock redlock = cluster.client();
-			cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofSeconds(3)));
+			cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofSeconds(3)));
 			try {
 				LockOptions options = LockOptions.builder()
 					.waitTime(input.duration())

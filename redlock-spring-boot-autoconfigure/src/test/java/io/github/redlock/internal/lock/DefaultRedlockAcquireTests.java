@@ -3,7 +3,10 @@ package io.github.redlock.internal.lock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -20,6 +23,7 @@ import io.github.redlock.internal.options.OptionsValidator;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeCluster.Recorder;
 import io.github.redlock.testing.FakeLockNode;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
@@ -127,7 +132,7 @@ class DefaultRedlockAcquireTests {
 		Redlock redlock = cluster.client();
 		for (int i = 0; i < votes.size(); i++) {
 			if (votes.get(i) instanceof Vote.Held) {
-				cluster.node(i).hold("a", "stranger", HOUR);
+				cluster.node(i).hold("a", "other-client", HOUR);
 			}
 			else if (votes.get(i) instanceof Vote.Stale) {
 				cluster.node(i).fence("a", cluster.time().wallClockMicros() + 1_000_000);
@@ -157,7 +162,7 @@ class DefaultRedlockAcquireTests {
 		cluster.nodes().forEach(FakeLockNode::thaw);
 		cluster.time().advance(ms(1));
 		for (FakeLockNode node : cluster.nodes()) {
-			assertThat(node.valueOf("a")).isIn(null, "stranger");
+			assertThat(node.valueOf("a")).isIn(null, "other-client");
 		}
 	}
 
@@ -165,8 +170,8 @@ class DefaultRedlockAcquireTests {
 	void evenlySplitVoteFailsAfterGracePeriod() {
 		FakeCluster cluster = new FakeCluster(4);
 		Redlock redlock = cluster.client();
-		cluster.node(2).hold("a", "stranger", HOUR);
-		cluster.node(3).hold("a", "stranger", HOUR);
+		cluster.node(2).hold("a", "other-client", HOUR);
+		cluster.node(3).hold("a", "other-client", HOUR);
 		assertThat(redlock.tryAcquire("a", TTL)).isEmpty();
 		assertThat(cluster.time().elapsed()).isEqualTo(Duration.ofNanos(Backoff.MIN_GRACE_NANOS));
 	}
@@ -190,8 +195,8 @@ class DefaultRedlockAcquireTests {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.node(0).freeze();
-		cluster.node(1).hold("a", "stranger", HOUR);
-		cluster.node(2).hold("a", "stranger", HOUR);
+		cluster.node(1).hold("a", "other-client", HOUR);
+		cluster.node(2).hold("a", "other-client", HOUR);
 		assertThat(redlock.tryAcquire("a", TTL)).isEmpty();
 		assertThat(cluster.time().elapsed()).isZero();
 	}
@@ -203,7 +208,7 @@ class DefaultRedlockAcquireTests {
 	void reportsNoQuorumWhenDecidingNodeTimesOut() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
-		cluster.node(0).hold("a", "stranger", HOUR);
+		cluster.node(0).hold("a", "other-client", HOUR);
 		cluster.node(1).failWith(new IllegalStateException("LOADING"));
 		cluster.node(2).freeze();
 		LockNotAcquiredException error = failure(() -> redlock.tryAcquire("a", TTL));
@@ -237,8 +242,8 @@ class DefaultRedlockAcquireTests {
 	void releasesPartialLockBeforeNextAttempt() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
-		cluster.node(1).hold("a", "stranger", HOUR);
-		cluster.node(2).hold("a", "stranger", HOUR);
+		cluster.node(1).hold("a", "other-client", HOUR);
+		cluster.node(2).hold("a", "other-client", HOUR);
 		LockNotAcquiredException error = failure(() -> redlock.acquire("a", TTL));
 		cluster.time().advance(ms(1));
 		assertThat(error.getAttempts()).hasSize(4);
@@ -251,8 +256,8 @@ class DefaultRedlockAcquireTests {
 	void keyFromFailedAttemptDoesNotBlockNextAttempt() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
-		cluster.node(1).hold("a", "stranger", ms(150));
-		cluster.node(2).hold("a", "stranger", ms(150));
+		cluster.node(1).hold("a", "other-client", ms(150));
+		cluster.node(2).hold("a", "other-client", ms(150));
 		LockHandle lock = redlock.acquire("a", TTL);
 		cluster.time().advance(ms(1));
 		assertThat(cluster.holding("a", lock.value())).isEqualTo(3);
@@ -263,8 +268,8 @@ class DefaultRedlockAcquireTests {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.node(0).freeze();
-		cluster.node(1).hold("a", "stranger", HOUR);
-		cluster.node(2).hold("a", "stranger", HOUR);
+		cluster.node(1).hold("a", "other-client", HOUR);
+		cluster.node(2).hold("a", "other-client", HOUR);
 		assertThat(redlock.tryAcquire("a", TTL)).isEmpty();
 		cluster.time().advance(ms(1));
 		cluster.node(0).thaw();
@@ -278,8 +283,8 @@ class DefaultRedlockAcquireTests {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.node(0).loseReplies(true);
-		cluster.node(1).hold("a", "stranger", HOUR);
-		cluster.node(2).hold("a", "stranger", HOUR);
+		cluster.node(1).hold("a", "other-client", HOUR);
+		cluster.node(2).hold("a", "other-client", HOUR);
 		assertThatExceptionOfType(LockNotAcquiredException.class)
 			.isThrownBy(() -> redlock.acquire("a", NO_WAIT.withTtl(TTL)));
 		assertThat(cluster.node(0).valueOf("a")).as("key set despite the lost response").isNotNull();
@@ -292,8 +297,8 @@ class DefaultRedlockAcquireTests {
 	void validityStartsWithSuccessfulAttempt() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
-		cluster.node(0).hold("a", "stranger", ms(250));
-		cluster.node(1).hold("a", "stranger", ms(250));
+		cluster.node(0).hold("a", "other-client", ms(250));
+		cluster.node(1).hold("a", "other-client", ms(250));
 		LockHandle lock = redlock.acquire("a", TTL);
 		assertThat(cluster.time().elapsed()).isGreaterThanOrEqualTo(ms(250));
 		assertThat(lock.remainingValidity()).isEqualTo(ms(10_000 - 100 - 2));
@@ -335,8 +340,8 @@ class DefaultRedlockAcquireTests {
 	void exactlyOneOfTwoContendersAcquiresWithinBoundedTime(int size) {
 		FakeCluster cluster = new FakeCluster(size);
 		LockOptions waitingOptions = LockOptions.builder().waitTime(Duration.ofSeconds(30)).build();
-		Redlock first = cluster.client((builder) -> builder.random(new java.util.Random(1)));
-		Redlock second = cluster.client((builder) -> builder.random(new java.util.Random(2)));
+		Redlock first = cluster.client((builder) -> builder.random(new Random(1)));
+		Redlock second = cluster.client((builder) -> builder.random(new Random(2)));
 		for (int i = 0; i < size; i++) {
 			cluster.node(i).latency(ms(1 + i), ms(1));
 		}
@@ -379,7 +384,7 @@ class DefaultRedlockAcquireTests {
 	void zeroWaitTimeMakesSingleAttempt() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
-		cluster.nodes().forEach((node) -> node.hold("a", "stranger", HOUR));
+		cluster.nodes().forEach((node) -> node.hold("a", "other-client", HOUR));
 		LockNotAcquiredException error = failure(() -> redlock.acquire("a", NO_WAIT.withTtl(TTL)));
 		assertThat(error.getAttempts()).hasSize(1);
 		assertThat(cluster.time().elapsed()).isZero();
@@ -391,7 +396,7 @@ class DefaultRedlockAcquireTests {
 	void waitTimeTakesPrecedenceOverRetryCount() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
-		cluster.nodes().forEach((node) -> node.hold("a", "stranger", HOUR));
+		cluster.nodes().forEach((node) -> node.hold("a", "other-client", HOUR));
 		LockOptions options = LockOptions.builder().waitTime(Duration.ofSeconds(10)).retryCount(1).build();
 		LockNotAcquiredException error = failure(() -> redlock.acquire("a", options.withTtl(TTL)));
 		assertThat(error.getReason()).isEqualTo(Reason.HELD);
@@ -403,7 +408,7 @@ class DefaultRedlockAcquireTests {
 	void maximumWaitTimeAndJitterDoNotOverflow() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
-		cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofMinutes(5)));
+		cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofMinutes(5)));
 		LockOptions options = LockOptions.builder()
 			.waitTime(Duration.ofMillis(Long.MAX_VALUE))
 			.retryJitter(Duration.ofMillis(Long.MAX_VALUE))
@@ -425,7 +430,7 @@ class DefaultRedlockAcquireTests {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster
 			.client((builder) -> builder.defaults(LockOptions.builder().waitTime(Duration.ofSeconds(10)).build()));
-		cluster.nodes().forEach((node) -> node.hold("a", "stranger", HOUR));
+		cluster.nodes().forEach((node) -> node.hold("a", "other-client", HOUR));
 		LockOptions options = LockOptions.builder().retryCount(2).build();
 		failure(() -> redlock.acquire("a", options.withTtl(TTL)));
 		assertThat(acquireRequests(cluster)).isGreaterThan(30);
@@ -436,7 +441,7 @@ class DefaultRedlockAcquireTests {
 	void unlimitedRetriesContinueUntilResourceIsFree() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
-		cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofMinutes(5)));
+		cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofMinutes(5)));
 		LockHandle lock = redlock.acquire("a", LockOptions.builder().ttl(TTL).retryCount(-1).build());
 		assertThat(cluster.time().elapsed()).isBetween(Duration.ofMinutes(5), Duration.ofMinutes(5).plusMillis(300));
 		assertThat(lock.attempts()).as("bounded attempt history").hasSize(Acquisition.MAX_HISTORY);
@@ -466,7 +471,7 @@ class DefaultRedlockAcquireTests {
 	void supportsZeroRetryDelayAndJitter() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
-		cluster.nodes().forEach((node) -> node.hold("a", "stranger", ms(20)));
+		cluster.nodes().forEach((node) -> node.hold("a", "other-client", ms(20)));
 		LockOptions noDelay = LockOptions.builder()
 			.retryCount(100)
 			.retryDelay(Duration.ZERO)
@@ -481,7 +486,7 @@ class DefaultRedlockAcquireTests {
 	void retryDelaysStayWithinJitterRange() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
-		cluster.nodes().forEach((node) -> node.hold("a", "stranger", HOUR));
+		cluster.nodes().forEach((node) -> node.hold("a", "other-client", HOUR));
 		LockOptions options = LockOptions.builder().retryCount(200).build();
 		failure(() -> redlock.acquire("a", options.withTtl(TTL)));
 		assertThat(cluster.time().elapsed()).isBetween(ms(200 * 100), ms(200 * 300));
@@ -493,9 +498,9 @@ class DefaultRedlockAcquireTests {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		// Two nodes form a quorum, so the long TTL on the third node is irrelevant.
-		cluster.node(0).hold("a", "stranger", ms(40));
-		cluster.node(1).hold("a", "stranger", ms(30));
-		cluster.node(2).hold("a", "stranger", HOUR);
+		cluster.node(0).hold("a", "other-client", ms(40));
+		cluster.node(1).hold("a", "other-client", ms(30));
+		cluster.node(2).hold("a", "other-client", HOUR);
 		redlock.acquire("a", TTL);
 		assertThat(cluster.time().elapsed()).isEqualTo(ms(41));
 	}
@@ -528,10 +533,8 @@ class DefaultRedlockAcquireTests {
 			.withMessageContaining("one of the resources = null is null or blank");
 		assertThatIllegalArgumentException().isThrownBy(() -> redlock.tryAcquireAsync((String) null, TTL));
 		assertThatIllegalArgumentException().isThrownBy(() -> redlock.using((String) null, TTL, (lock) -> ""));
-		assertThat(org.assertj.core.api.Assertions.catchThrowable(() -> redlock.acquire("a", (LockOptions) null)))
-			.hasMessageContaining("options");
-		assertThat(org.assertj.core.api.Assertions.catchThrowable(() -> redlock.acquire("a", (Duration) null)))
-			.hasMessageContaining("ttl");
+		assertThat(catchThrowable(() -> redlock.acquire("a", (LockOptions) null))).hasMessageContaining("options");
+		assertThat(catchThrowable(() -> redlock.acquire("a", (Duration) null))).hasMessageContaining("ttl");
 		assertThat(cluster.node(0).log()).containsExactly("probe");
 	}
 
@@ -539,8 +542,8 @@ class DefaultRedlockAcquireTests {
 	void exceptionDistinguishesContentionFromOutageAndListsNodeResults() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
-		cluster.node(0).hold("a", "stranger", ms(4200));
-		cluster.node(1).hold("a", "stranger", ms(4200));
+		cluster.node(0).hold("a", "other-client", ms(4200));
+		cluster.node(1).hold("a", "other-client", ms(4200));
 		cluster.node(2).failWith(new IllegalStateException("LOADING Redis is loading the dataset in memory"));
 		LockNotAcquiredException held = failure(() -> redlock.acquire("a", NO_WAIT.withTtl(TTL)));
 		cluster.time().advance(ms(1));
@@ -548,7 +551,7 @@ class DefaultRedlockAcquireTests {
 		assertThat(held).hasMessageContaining("[a]").hasMessageContaining("node1 HELD (4200ms left)");
 		assertThat(held.getAttempts()).singleElement()
 			.extracting(LockAttempt::results)
-			.asInstanceOf(org.assertj.core.api.InstanceOfAssertFactories.list(NodeResult.class))
+			.asInstanceOf(InstanceOfAssertFactories.list(NodeResult.class))
 			.hasSizeGreaterThanOrEqualTo(2);
 		cluster.node(1).failWith(new IllegalStateException("LOADING Redis is loading the dataset in memory"));
 		LockNotAcquiredException outage = failure(() -> redlock.acquire("a", NO_WAIT.withTtl(TTL)));
@@ -574,8 +577,8 @@ class DefaultRedlockAcquireTests {
 		FakeCluster cluster = new FakeCluster(3);
 		Recorder recorder = new Recorder();
 		Redlock redlock = cluster.client((builder) -> builder.listener(recorder));
-		cluster.node(1).hold("a", "stranger", HOUR);
-		cluster.node(2).hold("a", "stranger", HOUR);
+		cluster.node(1).hold("a", "other-client", HOUR);
+		cluster.node(2).hold("a", "other-client", HOUR);
 		cluster.time().schedule(ms(500).toNanos(), () -> Thread.currentThread().interrupt());
 		LockOptions options = LockOptions.builder().retryCount(-1).autoExtend(true).build();
 		LockNotAcquiredException error = failure(() -> redlock.acquire("a", options.withTtl(TTL)));
@@ -608,7 +611,7 @@ class DefaultRedlockAcquireTests {
 		FakeCluster cluster = new FakeCluster(3);
 		LockOptions waitingOptions = LockOptions.builder().waitTime(Duration.ofSeconds(2)).build();
 		Redlock redlock = cluster.client((builder) -> builder.defaults(waitingOptions));
-		cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofSeconds(3)));
+		cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofSeconds(3)));
 		assertThat(redlock.tryAcquire("a", TTL)).isEmpty();
 		assertThat(cluster.time().elapsed()).isZero();
 		assertThat(redlock.tryAcquire(List.of("a"), waitingOptions.withTtl(TTL))).isEmpty();
@@ -620,7 +623,7 @@ class DefaultRedlockAcquireTests {
 	void uninterruptibleAcquireKeepsWaitingAfterInterrupt() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
-		cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofSeconds(3)));
+		cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofSeconds(3)));
 		cluster.time().schedule(ms(500).toNanos(), () -> Thread.currentThread().interrupt());
 		LockOptions options = LockOptions.builder().waitTime(HOUR).interruptible(false).build();
 		assertThat(redlock.acquire("a", options.withTtl(TTL)).isValid()).isTrue();
@@ -631,12 +634,12 @@ class DefaultRedlockAcquireTests {
 	void singleAttemptWaitsBrieflyOnlyIfTheVoteIsSplit() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
-		cluster.node(0).hold("b", "stranger", HOUR);
-		cluster.node(1).hold("b", "stranger", HOUR);
+		cluster.node(0).hold("b", "other-client", HOUR);
+		cluster.node(1).hold("b", "other-client", HOUR);
 		assertThat(redlock.tryAcquire("b", TTL)).as("the holder has a bare quorum").isEmpty();
 		assertThat(cluster.time().elapsed()).isZero();
-		cluster.node(0).hold("a", "stranger", ms(5));
-		cluster.node(1).hold("a", "another stranger", ms(5));
+		cluster.node(0).hold("a", "other-client", ms(5));
+		cluster.node(1).hold("a", "third-client", ms(5));
 		assertThat(redlock.tryAcquire("a", TTL)).isPresent();
 		assertThat(cluster.node(2).valueOf("b")).isNull();
 	}
@@ -658,7 +661,7 @@ class DefaultRedlockAcquireTests {
 	void usesFullTtlAfterManyFailedAttempts() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
-		cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofSeconds(3)));
+		cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofSeconds(3)));
 		redlock.acquire("a", LockOptions.builder().ttl(TTL).retryCount(-1).build());
 		assertThat(cluster.node(0).ttlOf("a")).isEqualTo(TTL);
 	}
@@ -672,7 +675,7 @@ class DefaultRedlockAcquireTests {
 			values.add(source.get());
 			return values.get(values.size() - 1);
 		}));
-		cluster.nodes().forEach((node) -> node.hold("a", "stranger", HOUR));
+		cluster.nodes().forEach((node) -> node.hold("a", "other-client", HOUR));
 		failure(() -> redlock.acquire("a", TTL));
 		assertThat(values).hasSize(4).doesNotHaveDuplicates();
 	}
@@ -686,8 +689,8 @@ class DefaultRedlockAcquireTests {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.node(0).loseReplies(true);
-		cluster.node(1).hold("a", "stranger", ms(150));
-		cluster.node(2).hold("a", "stranger", ms(150));
+		cluster.node(1).hold("a", "other-client", ms(150));
+		cluster.node(2).hold("a", "other-client", ms(150));
 		cluster.time().schedule(ms(1).toNanos(), () -> cluster.node(0).loseReplies(false));
 		LockHandle lock = redlock.acquire("a", TTL);
 		cluster.time().advance(Duration.ofSeconds(3));
@@ -719,8 +722,8 @@ class DefaultRedlockAcquireTests {
 	void cancellingFutureStopsRetriesAndLeavesNoKeys() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
-		cluster.node(1).hold("a", "stranger", HOUR);
-		cluster.node(2).hold("a", "stranger", HOUR);
+		cluster.node(1).hold("a", "other-client", HOUR);
+		cluster.node(2).hold("a", "other-client", HOUR);
 		CompletableFuture<LockHandle> future = redlock.acquireAsync("a", TTL);
 		cluster.time().advance(ms(250));
 		future.cancel(false);
@@ -752,12 +755,12 @@ class DefaultRedlockAcquireTests {
 		CompletableFuture<LockHandle> won = redlock.acquireAsync("a", TTL);
 		cluster.time().advance(ms(1));
 		assertThat(won).isCompletedWithValueMatching(LockHandle::isValid);
-		CompletableFuture<java.util.Optional<LockHandle>> empty = redlock.tryAcquireAsync("a", TTL);
+		CompletableFuture<Optional<LockHandle>> empty = redlock.tryAcquireAsync("a", TTL);
 		CompletableFuture<LockHandle> lost = redlock.acquireAsync("a", TTL);
 		cluster.time().advance(Duration.ofSeconds(2));
-		assertThat(empty).isCompletedWithValue(java.util.Optional.empty());
+		assertThat(empty).isCompletedWithValue(Optional.empty());
 		assertThat(lost).isCompletedExceptionally();
-		assertThatExceptionOfType(java.util.concurrent.ExecutionException.class).isThrownBy(lost::get)
+		assertThatExceptionOfType(ExecutionException.class).isThrownBy(lost::get)
 			.withCauseInstanceOf(LockNotAcquiredException.class);
 	}
 
@@ -765,7 +768,7 @@ class DefaultRedlockAcquireTests {
 	void exceptionShowsTheCallerInItsStackTrace() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
-		cluster.nodes().forEach((node) -> node.hold("a", "stranger", HOUR));
+		cluster.nodes().forEach((node) -> node.hold("a", "other-client", HOUR));
 		assertThat(failure(() -> redlock.acquire("a", NO_WAIT.withTtl(TTL))).getStackTrace())
 			.anyMatch((frame) -> frame.getMethodName().contains("exceptionShowsTheCallerInItsStackTrace"));
 	}
@@ -774,12 +777,12 @@ class DefaultRedlockAcquireTests {
 	void closeAbortsWaitersAndRejectsNewAcquisitions() {
 		FakeCluster cluster = new FakeCluster(3);
 		DefaultRedlock redlock = cluster.client();
-		cluster.nodes().forEach((node) -> node.hold("a", "stranger", HOUR));
+		cluster.nodes().forEach((node) -> node.hold("a", "other-client", HOUR));
 		CompletableFuture<LockHandle> waiting = redlock.acquireAsync("a", TTL);
 		redlock.close();
 		redlock.close();
 		cluster.time().advance(ms(1));
-		assertThatExceptionOfType(java.util.concurrent.ExecutionException.class).isThrownBy(waiting::get)
+		assertThatExceptionOfType(ExecutionException.class).isThrownBy(waiting::get)
 			.withCauseInstanceOf(LockNotAcquiredException.class)
 			.satisfies((ex) -> assertThat(((LockNotAcquiredException) ex.getCause()).getReason())
 				.isEqualTo(Reason.CLOSED));
@@ -792,7 +795,7 @@ class DefaultRedlockAcquireTests {
 	void historyRetainsFirstAndMostRecentAttempts() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
-		cluster.nodes().forEach((node) -> node.hold("a", "stranger", ms(10_000)));
+		cluster.nodes().forEach((node) -> node.hold("a", "other-client", ms(10_000)));
 		LockOptions options = LockOptions.builder()
 			.retryCount(19)
 			.retryDelay(ms(50))
@@ -808,7 +811,7 @@ class DefaultRedlockAcquireTests {
 	void exceptionReportsAttemptCountAndElapsedTime() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
-		cluster.nodes().forEach((node) -> node.hold("a", "stranger", HOUR));
+		cluster.nodes().forEach((node) -> node.hold("a", "other-client", HOUR));
 		LockOptions options = LockOptions.builder().retryCount(2).retryDelay(ms(50)).retryJitter(Duration.ZERO).build();
 		assertThat(failure(() -> redlock.acquire("a", options.withTtl(TTL))))
 			.hasMessageContaining("(3 attempt(s) in 100 ms");
@@ -818,7 +821,7 @@ class DefaultRedlockAcquireTests {
 	void zeroRetryCountMakesSingleAttempt() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
-		cluster.nodes().forEach((node) -> node.hold("a", "stranger", HOUR));
+		cluster.nodes().forEach((node) -> node.hold("a", "other-client", HOUR));
 		LockOptions options = LockOptions.builder().retryCount(0).build();
 		assertThat(failure(() -> redlock.acquire("a", options.withTtl(TTL))).getAttempts()).hasSize(1);
 	}
@@ -869,7 +872,7 @@ class DefaultRedlockAcquireTests {
 	@Test
 	void acquisitionFailsWhenRandomGeneratorThrows() {
 		FakeCluster cluster = new FakeCluster(3);
-		cluster.nodes().forEach((node) -> node.hold("a", "stranger", HOUR));
+		cluster.nodes().forEach((node) -> node.hold("a", "other-client", HOUR));
 		RandomGenerator random = mock(RandomGenerator.class);
 		given(random.nextLong(anyLong(), anyLong())).willThrow(new IllegalStateException("generator failed"));
 		DefaultRedlock redlock = cluster.client((builder) -> builder.random(random));

@@ -179,7 +179,7 @@ class FairnessTests {
 		use(this.one, WRITE, 100);
 		LockRequest dead = new LockRequest(List.of("a", "b"), "dead", TTL, LockRequest.NO_TOKEN, 1, 1, 0,
 				new Ticket(1, "dead", 1, Duration.ofSeconds(5)));
-		this.cluster.nodes().forEach((node) -> node.hold("b", "stranger", TTL).ask(LockCommand.ACQUIRE, dead));
+		this.cluster.nodes().forEach((node) -> node.hold("b", "other-client", TTL).ask(LockCommand.ACQUIRE, dead));
 		CompletableFuture<Long> next = use(this.two, WRITE, 0);
 		advance(5010);
 		assertThat(next.getNow(-1L)).isBetween(600L, 620L);
@@ -199,7 +199,7 @@ class FairnessTests {
 	void waitingWriterBlocksNewHoldersEvenIfItsClientWaitsForManyResources(int permits) {
 		for (int i = 0; i < 400; i++) {
 			String other = "other" + i;
-			this.cluster.nodes().forEach((node) -> node.hold(other, "stranger", TTL));
+			this.cluster.nodes().forEach((node) -> node.hold(other, "other-client", TTL));
 			use(this.two, WRITE, 0, other);
 		}
 		use(this.one, permits(permits), 3000);

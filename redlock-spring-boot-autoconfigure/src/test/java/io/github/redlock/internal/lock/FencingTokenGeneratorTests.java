@@ -152,8 +152,8 @@ class FencingTokenGeneratorTests {
 	void staleTokenIsNotRetriedRepeatedlyWhileResourceIsHeld() {
 		Redlock redlock = this.cluster.client();
 		this.cluster.node(0).fence("a", this.cluster.time().wallClockMicros() + 1000);
-		this.cluster.node(1).hold("a", "stranger", TTL);
-		this.cluster.node(2).hold("a", "stranger", TTL);
+		this.cluster.node(1).hold("a", "other-client", TTL);
+		this.cluster.node(2).hold("a", "other-client", TTL);
 		assertThat(redlock.tryAcquire("a", TTL)).isEmpty();
 		assertThat(this.cluster.node(0).log()).filteredOn("acquire [a]"::equals).hasSizeLessThanOrEqualTo(2);
 	}

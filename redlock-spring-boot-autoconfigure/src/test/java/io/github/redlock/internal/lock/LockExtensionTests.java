@@ -135,6 +135,21 @@ class LockExtensionTests {
 		assertThat(this.cluster.holding("a")).isZero();
 	}
 
+	/** The process pauses after the votes arrive but before they are counted. */
+	@Test
+	void votesCountedAfterDeadlineDoNotReviveLock() {
+		LockHandle lock = this.redlock.acquire("a", TTL);
+		this.cluster.nodes().forEach(FakeLockNode::bufferReplies);
+		CompletableFuture<LockHandle> extension = lock.extendAsync(TTL.multipliedBy(10));
+		advance(Duration.ZERO);
+		this.cluster.nodes().forEach(FakeLockNode::deliverBufferedReplies);
+		this.cluster.time().pause(TTL);
+		assertThat(lock.isValid()).isFalse();
+		advance(Duration.ZERO);
+		assertThat(lock.isValid()).isFalse();
+		assertThat(extension).isCompletedExceptionally();
+	}
+
 	/** The process pauses between two attempts. */
 	@Test
 	void doesNotRetryExtensionAfterDeadline() {
@@ -182,11 +197,11 @@ class LockExtensionTests {
 	void extensionDoesNotModifyKeyOfAnotherClient() {
 		LockHandle mine = this.redlock.acquire("a", TTL);
 		for (FakeLockNode node : this.cluster.nodes()) {
-			node.hold("a", "stranger", ms(5000));
+			node.hold("a", "other-client", ms(5000));
 		}
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(mine::extend);
 		advance(ms(1));
-		assertThat(this.cluster.holding("a", "stranger")).isEqualTo(3);
+		assertThat(this.cluster.holding("a", "other-client")).isEqualTo(3);
 		assertThat(this.cluster.node(0).ttlOf("a")).isEqualTo(ms(4999));
 	}
 
@@ -489,10 +504,10 @@ class LockExtensionTests {
 	void doesNotRestoreKeyOnNodeHeldByAnotherClient() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		advance(ms(1));
-		this.cluster.node(2).hold("a", "stranger", Duration.ofHours(1));
+		this.cluster.node(2).hold("a", "other-client", Duration.ofHours(1));
 		lock.extend();
 		advance(ms(1));
-		assertThat(this.cluster.node(2).valueOf("a")).isEqualTo("stranger");
+		assertThat(this.cluster.node(2).valueOf("a")).isEqualTo("other-client");
 		assertThat(this.cluster.node(2).log()).doesNotContain("heal [a]");
 	}
 

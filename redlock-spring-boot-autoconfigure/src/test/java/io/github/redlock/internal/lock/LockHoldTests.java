@@ -1,6 +1,7 @@
 package io.github.redlock.internal.lock;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.LockHandle;
@@ -106,8 +107,7 @@ class LockHoldTests {
 
 	@Test
 	void minimumHoldTimeDoesNotApplyToCancelledAcquisition() {
-		CompletableFuture<LockHandle> future = this.redlock.acquireAsync(java.util.List.of("a"),
-				atLeast(MINUTE).withTtl(TTL));
+		CompletableFuture<LockHandle> future = this.redlock.acquireAsync(List.of("a"), atLeast(MINUTE).withTtl(TTL));
 		future.cancel(false);
 		advance(ms(1));
 		assertThat(this.cluster.holding("a")).isZero();

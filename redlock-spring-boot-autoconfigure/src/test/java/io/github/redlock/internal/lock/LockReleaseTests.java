@@ -90,10 +90,10 @@ class LockReleaseTests {
 	@Test
 	void releaseDoesNotDeleteKeyOfAnotherClient() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", TTL));
+		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", TTL));
 		assertThat(lock.release()).as("result of releasing a lost lock").isFalse();
 		advance(ms(1));
-		assertThat(this.cluster.holding("a", "stranger")).isEqualTo(3);
+		assertThat(this.cluster.holding("a", "other-client")).isEqualTo(3);
 		assertThat(this.recorder.events("lost")).as("loss events").containsExactly("lost [a]");
 		assertThat(this.recorder.events("released")).containsExactly("released [a] false");
 	}
@@ -121,11 +121,11 @@ class LockReleaseTests {
 	void releaseDeletesRemainingKeysWhenOneResourceWasLost() {
 		LockHandle lock = this.redlock.acquire(List.of("a", "b"), LockOptions.defaults().withTtl(TTL));
 		advance(ms(1));
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", ms(60_000)));
+		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", ms(60_000)));
 		lock.release();
 		advance(ms(1));
 		assertThat(this.cluster.holding("b")).isZero();
-		assertThat(this.cluster.holding("a", "stranger")).isEqualTo(3);
+		assertThat(this.cluster.holding("a", "other-client")).isEqualTo(3);
 	}
 
 	@Test

@@ -234,7 +234,7 @@ class UserCodeThreadTests {
 	}
 
 	private void holdOnAllNodes() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
+		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofHours(1)));
 	}
 
 	private void advance(Duration duration) {

@@ -51,7 +51,6 @@ class UsingTests {
 	void returnsCallbackResultAndReleasesLock() {
 		String result = this.redlock.using("a", TTL, (lock) -> {
 			assertThat(lock.isValid()).isTrue();
-			assertThat(lock.isValid()).isTrue();
 			assertThat(this.cluster.holding("a", lock.value())).isGreaterThanOrEqualTo(2);
 			return "done";
 		});
@@ -147,7 +146,7 @@ class UsingTests {
 
 	@Test
 	void doesNotRunCallbackWhenLockIsNotAcquired() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
+		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofHours(1)));
 		assertThatExceptionOfType(LockNotAcquiredException.class)
 			.isThrownBy(() -> this.redlock.using("a", TTL, (lock) -> {
 				throw new AssertionError("ran without the lock");
@@ -292,7 +291,7 @@ class UsingTests {
 
 	@Test
 	void usingAsyncFailsWhenLockIsNotAcquired() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
+		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofHours(1)));
 		CompletableFuture<String> result = this.redlock.usingAsync("a", TTL, (lock) -> {
 			throw new AssertionError("ran without the lock");
 		});
@@ -351,7 +350,7 @@ class UsingTests {
 
 	@Test
 	void cancellingUsingAsyncStopsWaitingForLock() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
+		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofHours(1)));
 		LockOptions slowRetries = LockOptions.builder().retryDelay(Duration.ofMinutes(1)).build();
 		CompletableFuture<String> result = this.redlock.usingAsync(List.of("a"), slowRetries.withTtl(TTL),
 				(lock) -> CompletableFuture.completedFuture("ran"));

@@ -66,9 +66,11 @@ class WaitingTests {
 		assertThat(released).isCompletedWithValue(true);
 	}
 
-	/** Release the value "stranger" through the scripts, which notify the next waiter. */
+	/**
+	 * Release the value "other-client" through the scripts, which notify the next waiter.
+	 */
 	private void releaseForeignLock() {
-		LockRequest request = new LockRequest(List.of("a"), "stranger", TTL, LockRequest.NO_TOKEN);
+		LockRequest request = new LockRequest(List.of("a"), "other-client", TTL, LockRequest.NO_TOKEN);
 		this.cluster.nodes().forEach((node) -> node.ask(LockCommand.RELEASE, request));
 	}
 
@@ -83,6 +85,9 @@ class WaitingTests {
 				List.of(acquire(EXTENDED), acquire(EXTENDED), acquire(EXTENDED)))
 			.get(0);
 		assertThat(second.isValid()).isFalse();
+		assertThat(this.recorder.events("acquired")).hasSize(4);
+		assertThat(this.recorder.events("released")).containsOnly("released [a] true").hasSize(4);
+		assertThat(this.recorder.events("lost")).isEmpty();
 	}
 
 	/**
@@ -112,15 +117,6 @@ class WaitingTests {
 		release(holder);
 		assertThat(this.cluster.holding("a")).isZero();
 		return holders;
-	}
-
-	@Test
-	void publishesEventsForEachHolderDuringHandoff() {
-		LockHandle first = acquired(acquire(EXTENDED));
-		assertHandoffsInOrder(first, List.of(acquire(EXTENDED), acquire(EXTENDED), acquire(EXTENDED)));
-		assertThat(this.recorder.events("acquired")).hasSize(4);
-		assertThat(this.recorder.events("released")).containsOnly("released [a] true").hasSize(4);
-		assertThat(this.recorder.events("lost")).isEmpty();
 	}
 
 	@Test
@@ -188,7 +184,7 @@ class WaitingTests {
 
 	@Test
 	void handoffsExceedCountLimitUntilMinimumDurationElapses() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
+		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofHours(1)));
 		List<CompletableFuture<LockHandle>> waiting = new ArrayList<>();
 		for (int i = 0; i < 3 * Handoff.MAX_HOLDERS; i++) {
 			waiting.add(acquire(EXTENDED));
@@ -250,7 +246,7 @@ class WaitingTests {
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1, 2 })
 	void waiterAcquiresFreeLockWhenOneNodeHangs(int hanging) {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofMinutes(5)));
+		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofMinutes(5)));
 		CompletableFuture<LockHandle> waiting = acquire(PLAIN);
 		advance(Duration.ofSeconds(20));
 		this.cluster.node(hanging).freeze();
@@ -263,7 +259,7 @@ class WaitingTests {
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1, 2 })
 	void waiterAcquiresFreeLockWhenOneNodeRetainsStaleKey(int staleNode) {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofMinutes(5)));
+		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofMinutes(5)));
 		CompletableFuture<LockHandle> waiting = acquire(PLAIN);
 		advance(Duration.ofSeconds(20));
 		this.cluster.nodes()
@@ -276,7 +272,7 @@ class WaitingTests {
 
 	@Test
 	void waiterAcquiresAfterRetryDelayWithoutReleaseNotification() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofMinutes(5)));
+		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofMinutes(5)));
 		CompletableFuture<LockHandle> waiting = acquire(PLAIN);
 		advance(Duration.ofSeconds(20));
 		this.cluster.nodes().forEach((node) -> node.delete("a"));
@@ -286,7 +282,7 @@ class WaitingTests {
 
 	@Test
 	void waiterAcquiresWhenTtlOfCrashedHolderExpires() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofSeconds(8)));
+		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofSeconds(8)));
 		CompletableFuture<LockHandle> waiting = acquire(PLAIN);
 		advance(Duration.ofMillis(7990));
 		assertThat(waiting).isNotDone();
@@ -359,7 +355,7 @@ class WaitingTests {
 	@Test
 	void nextWaiterTakesOverWhenFirstWaiterIsCancelled() {
 		// Another client holds the lock, so only the first waiter polls the nodes.
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofSeconds(5)));
+		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofSeconds(5)));
 		CompletableFuture<LockHandle> first = acquire(PLAIN);
 		CompletableFuture<LockHandle> second = acquire(PLAIN);
 		first.cancel(true);
@@ -386,7 +382,7 @@ class WaitingTests {
 
 	@Test
 	void notificationForTimedOutWaiterWakesNextWaiter() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
+		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofHours(1)));
 		LockOptions slowRetries = PLAIN.toBuilder().retryDelay(Duration.ofSeconds(20)).build();
 		CompletableFuture<LockHandle> first = acquire(slowRetries.toBuilder().waitTime(Duration.ofSeconds(1)).build());
 		CompletableFuture<LockHandle> second = acquire(slowRetries);
@@ -402,7 +398,7 @@ class WaitingTests {
 
 	@Test
 	void notificationPassesToNextWaiterWhenNotifiedWaitersAreCancelled() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
+		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofHours(1)));
 		LockOptions slowRetries = PLAIN.toBuilder().retryDelay(Duration.ofSeconds(20)).build();
 		List<CompletableFuture<LockHandle>> waiting = List.of(acquire(slowRetries), acquire(slowRetries),
 				acquire(slowRetries));
@@ -444,7 +440,7 @@ class WaitingTests {
 
 	@Test
 	void errorWhileSendingToOneNodeLosesOnlyThatVote() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
+		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofHours(1)));
 		CompletableFuture<LockHandle> waiting = acquire(PLAIN);
 		this.cluster.node(1).throwOnNextAcquire(new StackOverflowError("simulated failure"));
 		releaseForeignLock();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests several locks that are extended at the same time. */
-class KeepAliveTests {
+class ConcurrentRenewalTests {
 
 	private static final Duration TTL = Duration.ofSeconds(9);
 
@@ -58,15 +58,6 @@ class KeepAliveTests {
 		advance(Duration.ofSeconds(10));
 		assertThat(locks).allMatch(LockHandle::isValid);
 		assertThat(this.recorder.events("lost")).isEmpty();
-	}
-
-	@Test
-	void singleLockIsExtendedExactlyWhenDue() {
-		acquire(1);
-		advance(PERIOD.minusNanos(1));
-		assertThat(extensions(0)).isEmpty();
-		advance(Duration.ofMillis(1));
-		assertThat(extensions(0)).containsExactly("extend [lock0]");
 	}
 
 	@Test

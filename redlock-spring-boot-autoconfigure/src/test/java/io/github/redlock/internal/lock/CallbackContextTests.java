@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests the context class loader and the inheritable thread-local values that application
  * callbacks see.
  */
-class UserCodeTests {
+class CallbackContextTests {
 
 	private static final Duration TTL = Duration.ofSeconds(20);
 

@@ -15,9 +15,9 @@ import org.slf4j.LoggerFactory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests how often a token is rejected because resources share a fencing counter. */
-class SharedFenceTests {
+class SharedFencingCounterTests {
 
-	private static final Logger logger = LoggerFactory.getLogger(SharedFenceTests.class);
+	private static final Logger logger = LoggerFactory.getLogger(SharedFencingCounterTests.class);
 
 	private static final int CLIENTS = 20;
 
