@@ -28,8 +28,6 @@ final class FutureLocking {
 
 	private static final Logger logger = LoggerFactory.getLogger(FutureLocking.class);
 
-	private static final Executor SAME_THREAD = Runnable::run;
-
 	private final LockedCall call;
 
 	private final CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
@@ -49,7 +47,7 @@ final class FutureLocking {
 	static CompletableFuture<@Nullable Object> run(LockedCall call) {
 		FutureLocking locking = new FutureLocking(call);
 		CompletionStage<@Nullable Object> unused = FutureLocking
-			.<@Nullable Object>then(locking.advance(), SAME_THREAD, locking::release)
+			.<@Nullable Object>then(locking.advance(), Runnable::run, locking::release)
 			.whenComplete(locking::complete);
 		locking.whenEnded(locking::cancelWork);
 		return locking.result;
@@ -87,14 +85,9 @@ final class FutureLocking {
 	}
 
 	private CompletionStage<@Nullable Object> release(@Nullable Object value, @Nullable Throwable error) {
-		return FutureLocking.<@Nullable Throwable>then(this.call.releaseAsync(error), SAME_THREAD,
-				(outcome, failure) -> {
-					Throwable thrown = (failure != null) ? failure : outcome;
-					if (thrown != null) {
-						throw thrown;
-					}
-					return CompletableFuture.completedFuture(value);
-				});
+		return this.call.releaseAsync(error)
+			.<@Nullable Object>thenCompose((outcome) -> (outcome != null) ? CompletableFuture.failedFuture(outcome)
+					: CompletableFuture.completedFuture(value));
 	}
 
 	private void complete(@Nullable Object value, @Nullable Throwable error) {

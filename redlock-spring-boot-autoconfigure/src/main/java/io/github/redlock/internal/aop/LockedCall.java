@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
@@ -169,10 +170,7 @@ final class LockedCall {
 			LockClaim claim = this.declared.get(i);
 			for (Hold hold : this.holds) {
 				if (hold.claim().equals(claim)) {
-					for (int j = hold.locks().size() - 1; j >= 0; j--) {
-						top = new HeldLock(claim.redlock(), hold.locks().get(j), claim.onLost() != LockLossPolicy.LOG,
-								top);
-					}
+					top = HeldLock.stack(claim.redlock(), hold.locks(), claim.onLost() != LockLossPolicy.LOG, top);
 				}
 			}
 		}
@@ -264,11 +262,12 @@ final class LockedCall {
 	}
 
 	private @Nullable RedlockException releaseInBackground(LockHandle lock) {
-		if (!this.started && lock instanceof Scopable unused) {
-			unused.discard();
+		if (!this.started && lock instanceof Scopable scopable) {
+			scopable.discard();
 		}
 		else {
-			HeldLock.releaseInBackground(lock);
+			// The handle logs and publishes a failed release.
+			CompletionStage<Boolean> unused = lock.releaseAsync();
 		}
 		return null;
 	}

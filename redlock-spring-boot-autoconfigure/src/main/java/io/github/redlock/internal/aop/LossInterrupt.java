@@ -7,6 +7,7 @@ import java.util.Map;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.redlock.LockHandle;
 import io.github.redlock.annotation.LockLossPolicy;
+import io.github.redlock.internal.aop.LockObservation.Work;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +26,7 @@ final class LossInterrupt {
 	 * The running work, mapped to whether its lock is lost.
 	 */
 	@GuardedBy("this")
-	private final Map<Work, Boolean> running = new HashMap<>();
+	private final Map<Work<?, ?>, Boolean> running = new HashMap<>();
 
 	/** Whether the thread had been interrupted before the first loss. */
 	@GuardedBy("this")
@@ -35,7 +36,7 @@ final class LossInterrupt {
 	 * Run the work on the current thread, and interrupt it if a lock with the
 	 * {@code INTERRUPT} policy is lost.
 	 */
-	static @Nullable Object watch(LockedCall call, Work work) throws Throwable {
+	static @Nullable Object watch(LockedCall call, Work<@Nullable Object, Throwable> work) throws Throwable {
 		List<LockHandle> locks = call.locks(LockLossPolicy.INTERRUPT);
 		if (locks.isEmpty()) {
 			return work.run();
@@ -57,11 +58,11 @@ final class LossInterrupt {
 		}
 	}
 
-	private synchronized void begin(Work work) {
+	private synchronized void begin(Work<?, ?> work) {
 		this.running.put(work, false);
 	}
 
-	private synchronized void interrupt(Work work) {
+	private synchronized void interrupt(Work<?, ?> work) {
 		if (this.running.containsKey(work)) {
 			if (!this.running.containsValue(true)) {
 				this.interruptedBefore = this.holder.isInterrupted();
@@ -76,7 +77,7 @@ final class LossInterrupt {
 	 * stays set if an enclosing method has also lost its lock, or if the thread was
 	 * already interrupted.
 	 */
-	private synchronized void end(Work work) {
+	private synchronized void end(Work<?, ?> work) {
 		boolean lost = Boolean.TRUE.equals(this.running.remove(work));
 		if (lost && this.running.containsValue(true)) {
 			this.holder.interrupt();
@@ -84,13 +85,6 @@ final class LossInterrupt {
 		else if (lost && !this.interruptedBefore) {
 			Thread.interrupted();
 		}
-	}
-
-	@FunctionalInterface
-	interface Work {
-
-		@Nullable Object run() throws Throwable;
-
 	}
 
 }

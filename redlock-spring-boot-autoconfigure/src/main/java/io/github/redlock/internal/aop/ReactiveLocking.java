@@ -11,6 +11,7 @@ import java.util.function.Function;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.annotation.LockLossPolicy;
+import io.github.redlock.internal.aop.LockObservation.Work;
 import io.github.redlock.internal.scope.HeldLock;
 import io.micrometer.observation.ObservationRegistry;
 import org.aopalliance.intercept.MethodInvocation;
@@ -139,7 +140,7 @@ final class ReactiveLocking {
 				.takeUntilOther(Mono.create((lost) -> lost.onDispose(new LossWatch(locks, lost::success)::end)));
 		}
 
-		private Publisher<Object> toPublisher(LossInterrupt.Work work) {
+		private Publisher<Object> toPublisher(Work<@Nullable Object, Throwable> work) {
 			try {
 				return this.adapter.toPublisher(work.run());
 			}

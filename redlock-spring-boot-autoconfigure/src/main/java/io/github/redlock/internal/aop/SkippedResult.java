@@ -29,8 +29,8 @@ import org.springframework.core.ResolvableType;
 record SkippedResult(Class<?> type, boolean future) {
 
 	private static final Map<Class<?>, Object> EMPTY = Map.of(Optional.class, Optional.empty(), OptionalInt.class,
-			OptionalInt.empty(), OptionalLong.class, OptionalLong.empty(), OptionalDouble.class,
-			OptionalDouble.empty());
+			OptionalInt.empty(), OptionalLong.class, OptionalLong.empty(), OptionalDouble.class, OptionalDouble.empty(),
+			Iterable.class, List.of());
 
 	/**
 	 * Determine the empty result for a method.
@@ -88,20 +88,13 @@ record SkippedResult(Class<?> type, boolean future) {
 	}
 
 	private @Nullable Object value() {
-		Object empty = EMPTY.get(this.type);
-		if (empty != null) {
-			return empty;
-		}
 		if (this.type.isArray()) {
 			return Array.newInstance(this.type.getComponentType(), 0);
-		}
-		if (this.type == Iterable.class) {
-			return List.of();
 		}
 		if (Collection.class.isAssignableFrom(this.type)) {
 			return CollectionFactory.createCollection(this.type, 0);
 		}
-		return Map.class.isAssignableFrom(this.type) ? CollectionFactory.createMap(this.type, 0) : null;
+		return Map.class.isAssignableFrom(this.type) ? CollectionFactory.createMap(this.type, 0) : EMPTY.get(this.type);
 	}
 
 }

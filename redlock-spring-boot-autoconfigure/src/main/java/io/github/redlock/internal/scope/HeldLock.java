@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -57,7 +56,7 @@ public final class HeldLock {
 	/**
 	 * Return the first lock of a chain whose scope has not ended.
 	 */
-	public static @Nullable HeldLock innermost(@Nullable HeldLock first) {
+	private static @Nullable HeldLock innermost(@Nullable HeldLock first) {
 		HeldLock held = first;
 		while (held != null && held.ended) {
 			held = held.outer;
@@ -101,10 +100,15 @@ public final class HeldLock {
 	}
 
 	/**
-	 * Release a lock without waiting. Failures are logged and published.
+	 * Stack locks on an outer scope, with the first lock on top.
 	 */
-	public static void releaseInBackground(LockHandle lock) {
-		CompletionStage<Boolean> unused = lock.releaseAsync();
+	public static @Nullable HeldLock stack(@Nullable Redlock redlock, List<LockHandle> locks, boolean guardsCommit,
+			@Nullable HeldLock outer) {
+		HeldLock top = outer;
+		for (int i = locks.size() - 1; i >= 0; i--) {
+			top = new HeldLock(redlock, locks.get(i), guardsCommit, top);
+		}
+		return top;
 	}
 
 	/** Return whether a lock was lost, as opposed to valid or released. */

@@ -159,13 +159,7 @@ public final class ThreadHold {
 	 */
 	public void bind(@Nullable Object tag) {
 		this.tag = tag;
-		this.unbind = HeldLock.pushAll((outer) -> {
-			HeldLock top = outer;
-			for (int i = this.locks.size() - 1; i >= 0; i--) {
-				top = new HeldLock(this.redlock, this.locks.get(i), tag == null, top);
-			}
-			return top;
-		});
+		this.unbind = HeldLock.pushAll((outer) -> HeldLock.stack(this.redlock, this.locks, tag == null, outer));
 	}
 
 	/**

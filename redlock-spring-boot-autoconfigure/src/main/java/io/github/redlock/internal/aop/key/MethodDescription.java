@@ -1,18 +1,15 @@
 package io.github.redlock.internal.aop.key;
 
 import java.lang.reflect.Method;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
 import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.options.LockRules.Violation;
 import org.jspecify.annotations.Nullable;
-
-import org.springframework.format.annotation.DurationFormat.Style;
-import org.springframework.format.datetime.standard.DurationFormatterUtils;
 
 /**
  * Describes a locked method in error messages, in terms of the annotation that the
@@ -27,22 +24,18 @@ public record MethodDescription(Method method, boolean scheduled) {
 		this(method, false);
 	}
 
-	public RedlockConfigurationException invalid(String attribute, @Nullable Object value, String why, String action) {
-		return invalid(attribute, value, why, action, null);
+	public RedlockConfigurationException invalid(String attribute, @Nullable Object value, String problem,
+			String action) {
+		return invalid(attribute, value, problem, action, null);
 	}
 
-	public RedlockConfigurationException invalid(String attribute, @Nullable Object value, String why, String action,
-			@Nullable Throwable cause) {
+	public RedlockConfigurationException invalid(String attribute, @Nullable Object value, String problem,
+			String action, @Nullable Throwable cause) {
 		// The duration attributes of @ScheduledLock have no "String" suffix.
 		return new RedlockConfigurationException(
 				annotation() + ": " + (this.scheduled ? attribute.replace("String", "") : attribute) + " = \""
-						+ print(value) + "\" " + why + ".",
+						+ LockRules.format(value) + "\" " + problem + ".",
 				action + ".", cause);
-	}
-
-	public static String print(@Nullable Object value) {
-		return (value instanceof Duration duration) ? DurationFormatterUtils.print(duration, Style.COMPOSITE)
-				: String.valueOf(value);
 	}
 
 	String annotation() {
@@ -58,8 +51,8 @@ public record MethodDescription(Method method, boolean scheduled) {
 		});
 	}
 
-	public RedlockConfigurationException unsupported(String why, String action) {
-		return new RedlockConfigurationException("Cannot lock " + this + ": " + why + ".", action + ".");
+	public RedlockConfigurationException unsupported(String problem, String action) {
+		return new RedlockConfigurationException("Cannot lock " + this + ": " + problem + ".", action + ".");
 	}
 
 	/**

@@ -17,6 +17,7 @@ import io.github.redlock.internal.aop.DistributedLockAttributes;
 import io.github.redlock.internal.aop.LockAnnotations;
 import io.github.redlock.internal.aop.key.AnnotatedMethod;
 import io.github.redlock.internal.aop.key.MethodDescription;
+import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.options.OptionsValidator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +28,6 @@ import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.transaction.interceptor.BeanFactoryTransactionAttributeSourceAdvisor;
 import org.springframework.util.ClassUtils;
@@ -143,9 +143,7 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 	 * proxy.
 	 */
 	private void checkLifecycleMethod(Method method, Class<?> type, String beanName) {
-		BeanDefinition definition = this.beanFactory.containsBeanDefinition(beanName)
-				? this.beanFactory.getMergedBeanDefinition(beanName) : null;
-		LifecycleMethods.reason(method, type, definition)
+		LifecycleMethods.reason(method, type, this.beanFactory.getMergedBeanDefinition(beanName))
 			.ifPresent((reason) -> this.proxyValidator.report(new MethodDescription(method).unsupported(
 					"the container calls the method directly (" + reason
 							+ "), so it would bypass the proxy and run without the lock",
@@ -181,7 +179,7 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 		if (attributes.policies().onContention() == LockFailurePolicy.SKIP && !holdAtLeast.isZero()
 				&& !longestWait.isZero() && holdAtLeast.compareTo(longestWait) <= 0) {
 			throw description.invalid("holdAtLeast", holdAtLeast,
-					"does not exceed the maximum wait time (" + MethodDescription.print(longestWait)
+					"does not exceed the maximum wait time (" + LockRules.format(longestWait)
 							+ "), so a waiting caller could acquire the lock and repeat work that it should skip",
 					"Increase holdAtLeast or decrease waitTime");
 		}
@@ -198,26 +196,23 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 	 * holder could read stale data.
 	 */
 	private void checkTransaction(Method method, Class<?> type) {
-		this.beanFactory.getBeansOfType(BeanFactoryTransactionAttributeSourceAdvisor.class, true, false)
-			.values()
-			.stream()
-			.filter((other) -> other.getOrder() <= this.advisor.getOrder()
-					&& other.getPointcut().getMethodMatcher().matches(method, type))
-			.findFirst()
-			.ifPresent((other) -> {
+		for (BeanFactoryTransactionAttributeSourceAdvisor other : this.beanFactory
+			.getBeansOfType(BeanFactoryTransactionAttributeSourceAdvisor.class, true, false)
+			.values()) {
+			if (other.getOrder() <= this.advisor.getOrder()
+					&& other.getPointcut().getMethodMatcher().matches(method, type)) {
 				throw new MethodDescription(method).unsupported(
 						"the transaction advice (order " + other.getOrder()
 								+ ") runs outside the lock advice, so the lock would be released before the commit",
 						"Remove the order from @EnableTransactionManagement, or set it to a value greater than "
 								+ this.advisor.getOrder());
-			});
+			}
+		}
 	}
 
 	private void checkProxied(String beanName, Object bean, Class<?> type, Set<Method> methods) {
-		for (Method method : methods) {
-			if (AopUtils.isJdkDynamicProxy(bean)) {
-				checkReachable(bean, method, type);
-			}
+		if (AopUtils.isJdkDynamicProxy(bean)) {
+			methods.forEach((method) -> checkReachable(bean, method, type));
 		}
 		if (!type.isInstance(bean) || isLocked(bean)) {
 			return;

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 
 import io.github.redlock.internal.aop.LockAnnotations;
-import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.Aware;
 import org.springframework.beans.factory.DisposableBean;
@@ -36,10 +35,10 @@ final class LifecycleMethods {
 	/**
 	 * Describe why the container calls a method.
 	 * @param type the bean class
-	 * @param definition the merged bean definition, or {@code null} if there is none
+	 * @param definition the merged bean definition
 	 * @return the reason, or empty if the container does not call the method
 	 */
-	static Optional<String> reason(Method method, Class<?> type, @Nullable BeanDefinition definition) {
+	static Optional<String> reason(Method method, Class<?> type, BeanDefinition definition) {
 		MergedAnnotations annotations = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY);
 		return ANNOTATIONS.stream()
 			.filter(annotations::isPresent)

@@ -71,10 +71,11 @@ public final class ProxyValidator implements BeanPostProcessor {
 	public Object postProcessBeforeInitialization(Object bean, String beanName) {
 		Class<?> type = bean.getClass();
 		// Spring always uses JDK proxies for lambdas and for existing JDK proxies.
-		boolean isFinal = Modifier.isFinal(type.getModifiers()) && !type.isHidden() && !Proxy.isProxyClass(type);
-		if ((isFinal && usesSubclassProxy(type)) || (this.started && !this.validatedTypes.contains(type))) {
+		boolean unproxyable = Modifier.isFinal(type.getModifiers()) && !type.isHidden() && !Proxy.isProxyClass(type)
+				&& usesSubclassProxy(type);
+		if (unproxyable || (this.started && !this.validatedTypes.contains(type))) {
 			Set<Method> methods = LockAnnotations.lockedMethods(type);
-			if (isFinal && usesSubclassProxy(type) && !methods.isEmpty()) {
+			if (unproxyable && !methods.isEmpty()) {
 				report(new MethodDescription(methods.iterator().next()).unsupported(
 						"the class is final, so no proxy can extend it and intercept the method",
 						"Remove the final modifier" + KOTLIN));
