@@ -143,7 +143,7 @@ class ChildContextTests {
 					child.setParent(parent);
 					child.register(BareChild.class);
 					assertThatExceptionOfType(RedlockConfigurationException.class).isThrownBy(child::refresh)
-						.withMessageContainingAll("ChildService", "child context without the auto-configuration")
+						.withMessageContainingAll("ChildService", "is in a child context")
 						.satisfies((ex) -> assertThat(ex.getAction()).contains("@ImportAutoConfiguration"));
 				}
 				assertThat(parent.getBean(ParentService.class).depth()).isEqualTo(1);
