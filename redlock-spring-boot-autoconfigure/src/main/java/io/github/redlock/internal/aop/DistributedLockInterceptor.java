@@ -20,6 +20,7 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.aop.framework.Advised;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.MethodClassKey;
@@ -54,6 +55,10 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 	public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
 		List<DistributedLockAttributes> declared = attributes(invocation);
 		DistributedLockAttributes first = declared.get(0);
+		if (first.kind() == ResultKind.FUTURE && isLockedByInnerProxy(invocation)) {
+			// Futures are not reentrant, so the inner proxy would wait for this one.
+			return invocation.proceed();
+		}
 		try {
 			List<LockClaim> claims = declared.stream()
 				.filter((attributes) -> attributes.appliesTo(invocation, this.beanFactory))
@@ -116,6 +121,11 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 			.findFirst()
 			.orElseThrow(() -> new IllegalStateException(
 					"No @DistributedLock found for " + new MethodDescription(method) + "; the method was not run"));
+	}
+
+	private boolean isLockedByInnerProxy(MethodInvocation invocation) {
+		return invocation.getThis() instanceof Advised inner && inner.indexOf(this) >= 0
+				&& !attributes(invocation.getMethod(), AopUtils.getTargetClass(inner)).isEmpty();
 	}
 
 	private static @Nullable Object runOnThisThread(LockedCall call) throws Throwable {
