@@ -3,9 +3,15 @@ package io.github.redlock.internal.scope;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
@@ -25,10 +31,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ThreadHold {
 
-	/** The holds of each thread, most recent first. Access synchronizes on the deque. */
-	private static final ThreadLocal<Deque<ThreadHold>> HOLDS = ThreadLocal.withInitial(() -> new ArrayDeque<>(2));
+	/**
+	 * The holds of each thread by resource, most recent first. A transaction can keep
+	 * thousands of holds. Access synchronizes on the map.
+	 */
+	private static final ThreadLocal<Map<String, Deque<ThreadHold>>> HOLDS = ThreadLocal.withInitial(HashMap::new);
 
-	private final Deque<ThreadHold> holds = HOLDS.get();
+	private static final AtomicLong SEQUENCE = new AtomicLong();
+
+	private final long sequence = SEQUENCE.incrementAndGet();
+
+	private final Map<String, Deque<ThreadHold>> holds = HOLDS.get();
 
 	private final Redlock redlock;
 
@@ -51,11 +64,18 @@ public final class ThreadHold {
 
 	/** Create the first hold of a lock that the current thread has just acquired. */
 	public static ThreadHold first(Redlock redlock, LockHandle lock) {
-		ThreadHold hold = new ThreadHold(redlock, List.of(lock), lock.mode() == LockMode.READ);
-		synchronized (hold.holds) {
-			hold.holds.addFirst(hold);
+		return new ThreadHold(redlock, List.of(lock), lock.mode() == LockMode.READ).register();
+	}
+
+	private ThreadHold register() {
+		synchronized (this.holds) {
+			for (LockHandle lock : this.locks) {
+				for (String resource : lock.resources()) {
+					this.holds.computeIfAbsent(resource, (key) -> new ArrayDeque<>(2)).addFirst(this);
+				}
+			}
 		}
-		return hold;
+		return this;
 	}
 
 	/**
@@ -66,7 +86,7 @@ public final class ThreadHold {
 	 */
 	public static @Nullable ThreadHold reenter(Redlock redlock, Collection<String> resources, LockOptions options) {
 		boolean read = options.mode().orElse(null) == LockMode.READ;
-		Deque<ThreadHold> holds = HOLDS.get();
+		Map<String, Deque<ThreadHold>> holds = HOLDS.get();
 		synchronized (holds) {
 			List<LockHandle> locks = find(redlock, resources);
 			if (locks.isEmpty()) {
@@ -80,9 +100,7 @@ public final class ThreadHold {
 				}
 			}
 			HeldLock.checkReentry(resources, options, locks);
-			ThreadHold hold = new ThreadHold(redlock, locks, read);
-			holds.addFirst(hold);
-			return hold;
+			return new ThreadHold(redlock, locks, read).register();
 		}
 	}
 
@@ -101,11 +119,10 @@ public final class ThreadHold {
 
 	/** Return the locks of the current thread that cover any of the resources. */
 	public static List<LockHandle> find(Redlock redlock, Collection<String> resources) {
-		Deque<ThreadHold> holds = HOLDS.get();
+		Map<String, Deque<ThreadHold>> holds = HOLDS.get();
 		synchronized (holds) {
 			return holds.isEmpty() ? List.of()
-					: holds.stream()
-						.filter((hold) -> hold.redlock.equals(redlock))
+					: holdsOn(holds, resources.stream()).filter((hold) -> hold.redlock.equals(redlock))
 						.flatMap((hold) -> hold.locks.stream())
 						.filter((lock) -> !Collections.disjoint(resources, lock.resources()))
 						.distinct()
@@ -120,9 +137,9 @@ public final class ThreadHold {
 
 	/** Return the holds of the current thread, most recent first. */
 	public static List<ThreadHold> all() {
-		Deque<ThreadHold> holds = HOLDS.get();
+		Map<String, Deque<ThreadHold>> holds = HOLDS.get();
 		synchronized (holds) {
-			return List.copyOf(holds);
+			return holdsOn(holds, holds.keySet().stream()).toList();
 		}
 	}
 
@@ -131,9 +148,9 @@ public final class ThreadHold {
 	 * relies on, because that scope would continue unprotected.
 	 */
 	public static void checkNoOuterScope(LockHandle lock, boolean downgrade) {
-		Deque<ThreadHold> holds = HOLDS.get();
+		Map<String, Deque<ThreadHold>> holds = HOLDS.get();
 		synchronized (holds) {
-			if (holds.size() > 1 && lock.isValid()
+			if (!holds.isEmpty() && lock.isValid()
 					&& usersOf(holds, lock).stream().skip(1).anyMatch((outer) -> !downgrade || !outer.read)) {
 				throw new IllegalStateException("Cannot " + (downgrade ? "downgrade" : "release") + " the lock on "
 						+ lock.resources() + " because another scope of this thread, or its transaction, still needs"
@@ -142,8 +159,17 @@ public final class ThreadHold {
 		}
 	}
 
-	private static List<ThreadHold> usersOf(Deque<ThreadHold> holds, LockHandle lock) {
-		return holds.isEmpty() ? List.of() : holds.stream().filter((hold) -> hold.locks.contains(lock)).toList();
+	private static List<ThreadHold> usersOf(Map<String, Deque<ThreadHold>> holds, LockHandle lock) {
+		return holds.isEmpty() ? List.of()
+				: holdsOn(holds, lock.resources().stream().limit(1)).filter((hold) -> hold.locks.contains(lock))
+					.toList();
+	}
+
+	private static Stream<ThreadHold> holdsOn(Map<String, Deque<ThreadHold>> holds, Stream<String> resources) {
+		return resources.filter(holds::containsKey)
+			.flatMap((resource) -> Objects.requireNonNull(holds.get(resource)).stream())
+			.distinct()
+			.sorted(Comparator.comparingLong((hold) -> -hold.sequence));
 	}
 
 	public List<LockHandle> locks() {
@@ -187,7 +213,12 @@ public final class ThreadHold {
 		}
 		List<List<ThreadHold>> remaining;
 		synchronized (this.holds) {
-			this.holds.remove(this);
+			for (LockHandle lock : this.locks) {
+				for (String resource : lock.resources()) {
+					this.holds.computeIfPresent(resource,
+							(key, users) -> (users.remove(this) && users.isEmpty()) ? null : users);
+				}
+			}
 			remaining = this.locks.stream().map((lock) -> usersOf(this.holds, lock)).toList();
 		}
 		RedlockException result = null;

@@ -13,6 +13,7 @@ import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.internal.scope.ThreadHold;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeLockNode;
 import org.junit.jupiter.api.AfterEach;
@@ -29,6 +30,10 @@ import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.clearInvocations;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.verifyNoInteractions;
 
 /**
  * Tests reentrancy for each combination of outer and inner locking style.
@@ -56,6 +61,22 @@ class ReentrancyTests {
 		assertThat(CurrentLock.find()).isEmpty();
 		advanceSeconds(1);
 		assertThat(isHeld()).isFalse();
+	}
+
+	@Test
+	void lockingDoesNotScanTheOtherLocksOfTheThread() {
+		// A batch transaction can keep thousands of locks.
+		LockHandle other = mock();
+		given(other.resources()).willReturn(List.of("other"));
+		ThreadHold kept = ThreadHold.first(this.redlock, other);
+		try {
+			clearInvocations(other);
+			this.service.run(() -> assertThat(isHeld()).isTrue());
+			verifyNoInteractions(other);
+		}
+		finally {
+			kept.exit((held) -> null);
+		}
 	}
 
 	private boolean isHeld() {
