@@ -268,7 +268,7 @@ class OperatorViewIT {
 		assertThat(freed.body()).contains("HELD").doesNotContain(lock.value());
 		assertThat(get(keys("a/b"))).contains("FREE").doesNotContain("HELD");
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> lock.extend(TTL))
-			.withMessageContaining("its keys are gone");
+			.withMessageContaining("its keys are missing");
 	}
 
 	@Test

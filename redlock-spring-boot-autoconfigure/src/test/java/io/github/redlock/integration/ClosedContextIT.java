@@ -106,7 +106,7 @@ class ClosedContextIT {
 			}));
 		assertThat(aborted.await(20, TimeUnit.SECONDS)).isTrue();
 		assertThat(warnings).anySatisfy((line) -> assertThat(line).contains("Lost the lock on [job]: the Redlock was",
-				release ? "released, although its holder may still be at work" : "expire by themselves"));
+				release ? "deleted although the holder may still be running" : "remain until they expire"));
 		assertNoThreadsOrConnections();
 		assertThat(this.servers.holding("redlock:job")).isEqualTo(release ? 0 : 3);
 	}

@@ -139,7 +139,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 
 	private List<String> availabilityWarnings() {
 		return logged(Level.WARN).stream()
-			.filter((line) -> !line.contains("may be unsafe") && !line.contains("refuses a request"))
+			.filter((line) -> !line.contains("may be unsafe") && !line.contains("rejected a request"))
 			.toList();
 	}
 
@@ -223,13 +223,13 @@ class NodeErrorIT extends AbstractQuorumIT {
 		}
 		assertThat(availabilityWarnings()).singleElement()
 			.asString()
-			.contains("node0 does not vote", problem.hint, "2 of 3 nodes left, quorum 2");
+			.contains("node0 is unavailable", problem.hint, "2 of 3 nodes available, quorum 2");
 		assertThat(this.recorder.events("nodeUp")).isEmpty();
 		on(0, problem::end);
 		await().untilAsserted(() -> assertThat(this.recorder.events("nodeUp")).containsExactly("nodeUp node0"));
 		assertThat(logged(Level.INFO)).singleElement()
 			.asString()
-			.contains("node0 votes again", "3 of 3 nodes left, quorum 2");
+			.contains("node0 is available again", "3 of 3 nodes available, quorum 2");
 		await().untilAsserted(() -> {
 			try (LockHandle lock = redlock.acquire("a", TTL)) {
 				assertThat(this.servers.holding("redlock:a")).as("nodes that hold %s", lock).isEqualTo(3);

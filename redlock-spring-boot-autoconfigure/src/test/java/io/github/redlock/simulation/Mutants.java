@@ -157,7 +157,7 @@ final class Mutants {
 				.edit(LUA_ACQUIRE, "if locks[i].rejected then", "if status == 'HELD' or locks[i].rejected then"),
 			Mutant.of("the winner of a race is not healed early")
 				.likelyFoundBy(7)
-				.edit(HANDLE, "this.renewal.healing.start(this.votes);", ""),
+				.edit(HANDLE, "this.renewal.repair.start(this.votes);", ""),
 			// Safety
 			Mutant.of("a block of tokens is not reserved")
 				.likelyFoundBy(8)
@@ -184,7 +184,7 @@ final class Mutants {
 			Mutant.of("validity counts from the last request instead of the first")
 				.likelyFoundBy(603)
 				.edit(ROUND, "final long start;", "long start;")
-				.edit(GROUP, "guard.send(round));", "guard.send(round)); round.start = this.time.nanoTime();")
+				.edit(GROUP, "member.send(round));", "member.send(round)); round.start = this.time.nanoTime();")
 				.edit(ACQUISITION, "succeed(round, round.start);",
 						"round.lease.confirmedAt = round.start; succeed(round, round.start);"),
 			Mutant.of("validity counts from the decision")
@@ -253,7 +253,7 @@ final class Mutants {
 			Mutant.of("an interrupt does not end the acquisition")
 				.edit(REDLOCK, "acquisition.cancel(\"the waiting thread was interrupted\");", ""),
 			Mutant.of("an outage is reported as contention")
-				.edit(ACQUISITION, "stepBack(attempt, Reason.NO_QUORUM", "stepBack(attempt, Reason.HELD"),
+				.edit(ACQUISITION, "pauseOrFail(attempt, Reason.NO_QUORUM", "pauseOrFail(attempt, Reason.HELD"),
 			Mutant.of("the successor in a local queue is not woken")
 				.likelyFoundBy(29)
 				.edit(QUEUE, "activated.forEach(Waiter::wake);", ""),
@@ -384,7 +384,7 @@ final class Mutants {
 				.edit(TIMEOUTS, "if (!this.ticking)", "if (false)"),
 			Mutant.of("an unavailable node never recovers")
 				.likelyFoundBy(4)
-				.edit(HEALTH, "if (this.voting.compareAndSet(false, true)) {", "if (false) {"),
+				.edit(HEALTH, "if (this.available.compareAndSet(false, true)) {", "if (false) {"),
 			Mutant.of("releases after a NOSCRIPT reply are not resent")
 				.likelyFoundBy(795)
 				.edit("internal/redis/Batch.java", "this.calls.size());",

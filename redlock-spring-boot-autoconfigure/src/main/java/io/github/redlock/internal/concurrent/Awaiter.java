@@ -5,62 +5,50 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 
 /**
- * How a thread waits for the answers of nodes.
- * <p>
- * Implementations are thread-safe.
- *
- * @since 0.1.0
+ * Strategy for blocking a thread until the nodes have responded. Implementations are
+ * thread-safe.
  */
 public interface Awaiter {
 
 	/**
-	 * Go on with an operation on this thread until it has ended, and wait in between.
-	 * @param operation what to do; whoever makes it ready calls {@link #wake} after that
-	 * @throws InterruptedException if this thread is interrupted while it waits; somebody
-	 * may go on with the operation
+	 * Advance an operation on the calling thread until it ends, blocking whenever it is
+	 * not ready. Code that makes the operation ready must then call {@link #wake}.
+	 * @throws InterruptedException if the thread is interrupted while waiting; the
+	 * operation is not canceled
 	 */
 	void await(Operation operation) throws InterruptedException;
 
 	/**
-	 * Have a thread look whether its operation is ready. Never blocks, and does nothing
-	 * to a thread that does not wait.
-	 * @param thread the thread that waits
+	 * Make a waiting thread check whether its operation is ready. Never blocks, and is
+	 * harmless if the thread is not waiting.
 	 */
 	void wake(Thread thread);
 
 	/**
-	 * Begin something and wait for it.
-	 * @param beginning begins it, and does not block
-	 * @param <T> the result's type
-	 * @return the stage's result
-	 * @throws InterruptedException if the waiting thread is interrupted; the stage goes
-	 * on
-	 * @throws ExecutionException if the stage completed exceptionally
+	 * Start a non-blocking action and wait for its result.
+	 * @throws InterruptedException if the thread is interrupted; the stage is not
+	 * canceled
+	 * @throws ExecutionException if the stage completes exceptionally
 	 */
-	default <T> T await(Supplier<? extends CompletionStage<T>> beginning)
-			throws InterruptedException, ExecutionException {
-		StageOperation<T> operation = new StageOperation<>(this, beginning);
+	default <T> T await(Supplier<? extends CompletionStage<T>> action) throws InterruptedException, ExecutionException {
+		StageOperation<T> operation = new StageOperation<>(this, action);
 		await(operation);
 		return operation.result();
 	}
 
 	/**
-	 * Wait for a stage.
-	 * @param stage what to wait for
-	 * @param <T> the result's type
-	 * @return the stage's result
-	 * @throws InterruptedException if the waiting thread is interrupted; the stage goes
-	 * on
-	 * @throws ExecutionException if the stage completed exceptionally
+	 * Wait for the result of a stage.
+	 * @throws InterruptedException if the thread is interrupted; the stage is not
+	 * canceled
+	 * @throws ExecutionException if the stage completes exceptionally
 	 */
 	default <T> T await(CompletionStage<T> stage) throws InterruptedException, ExecutionException {
 		return await(() -> stage);
 	}
 
 	/**
-	 * Like {@link #await(Operation)}, but an interrupt does not end the waiting. The
-	 * interrupt flag is set again afterwards.
-	 * @param operation what to do
+	 * Run an operation like {@link #await(Operation)}, but uninterruptibly. The interrupt
+	 * flag is preserved.
 	 */
 	default void join(Operation operation) {
 		boolean interrupted = false;
@@ -84,26 +72,25 @@ public interface Awaiter {
 
 	/**
 	 * Wait uninterruptibly until a stage completes. The interrupt flag is preserved.
-	 * @param stage the stage to wait for
 	 */
 	default void join(CompletionStage<?> stage) {
 		join(new StageOperation<>(this, () -> stage));
 	}
 
 	/**
-	 * What a thread does between its waits.
+	 * A non-blocking state machine that a waiting thread advances.
 	 */
 	interface Operation {
 
 		/**
-		 * Go on as far as possible now, without blocking.
-		 * @return whether that was the end
+		 * Make as much progress as possible without blocking, and return whether the
+		 * operation has ended.
 		 */
 		boolean advance();
 
 		/**
-		 * Whether there may be something to go on with. Cheap, because it is asked often.
-		 * @return {@code true} if something has happened since {@link #advance} began
+		 * Return whether progress may have become possible since {@link #advance} last
+		 * started. Must be cheap, because it is called often.
 		 */
 		boolean isReady();
 

@@ -4,9 +4,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * A future whose {@code ...Async} methods use the callback executor.
- *
- * @param <T> what it completes with
+ * A future whose {@code ...Async} methods use the callback executor by default.
+ * 
+ * @param <T> the result type
  */
 public final class CallbackFuture<T> extends CompletableFuture<T> {
 

@@ -5,9 +5,9 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The thread that asked for a lock. Its callbacks run on the callback executor with its
- * context class loader: the threads of the executor have none of their own, and libraries
- * such as XML parsers look for their parts there.
+ * Captures the name and context class loader of the thread that requested a lock.
+ * Callbacks run on the callback executor with that class loader, because libraries such
+ * as XML parsers use it to find their implementations.
  */
 public final class CallerContext implements Executor {
 

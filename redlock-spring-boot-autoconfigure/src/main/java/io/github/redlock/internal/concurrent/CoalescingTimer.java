@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 
 /**
- * A timer for one task that many may ask for: while it is set, setting it again does
- * nothing. If it cannot be set, the next caller tries again. Thread-safe.
+ * Schedules a task at most once at a time. Requests have no effect while the task is
+ * already scheduled. Thread-safe.
  */
 public final class CoalescingTimer {
 
@@ -21,8 +21,8 @@ public final class CoalescingTimer {
 	}
 
 	/**
-	 * Run the task after a delay.
-	 * @return {@code false} if the timer was set already
+	 * Schedule the task after a delay.
+	 * @return {@code false} if the task was already scheduled
 	 */
 	public boolean set(long delayNanos) {
 		if (!this.set.compareAndSet(false, true)) {

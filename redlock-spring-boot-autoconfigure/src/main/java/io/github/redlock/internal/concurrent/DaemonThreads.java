@@ -27,9 +27,6 @@ public final class DaemonThreads {
 
 	/**
 	 * Create a thread without starting it.
-	 * @param name the thread name
-	 * @param task the task to run
-	 * @return the thread
 	 */
 	public static Thread create(String name, Runnable task) {
 		Thread thread = new Thread(GROUP, task, name, 0, false);
@@ -41,8 +38,6 @@ public final class DaemonThreads {
 	/**
 	 * Create a pool that starts a thread whenever none is idle, so that a blocked task
 	 * never delays another task. Idle threads end after ten seconds.
-	 * @param prefix the prefix of the numbered thread names
-	 * @return the pool
 	 */
 	public static ThreadPoolExecutor cachedPool(String prefix) {
 		AtomicInteger number = new AtomicInteger();

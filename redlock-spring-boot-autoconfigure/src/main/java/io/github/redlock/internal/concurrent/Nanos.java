@@ -3,8 +3,8 @@ package io.github.redlock.internal.concurrent;
 import java.time.Duration;
 
 /**
- * Durations in the unit of the monotonic clock. "For ever", written as some enormous
- * number, becomes a time long enough and short enough to be added to a clock reading.
+ * Converts durations to nanoseconds. Very long durations are capped at {@link #FOREVER},
+ * so that adding them to a clock reading cannot overflow.
  */
 public final class Nanos {
 

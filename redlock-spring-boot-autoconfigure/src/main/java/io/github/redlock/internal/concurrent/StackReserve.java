@@ -1,46 +1,50 @@
 package io.github.redlock.internal.concurrent;
 
 /**
- * Makes sure that a caller's stack has room for what follows, before anything is changed.
+ * Checks that the calling thread has enough stack space before an operation starts.
  * <p>
- * A caller's thread changes what it shares with others. If its stack ended in the middle
- * of that, they would pay for it. So the stack is entered up to a reserve and left again
- * at the entrance: a caller that has not that much left gets its
- * {@link StackOverflowError} here, where nothing has begun.
+ * Callers modify state that is shared with other threads, so a stack overflow in the
+ * middle of an operation could break other callers. The check recurses to a fixed depth
+ * first, so that a caller with too little stack space gets its {@link StackOverflowError}
+ * before any state has changed.
  */
 public final class StackReserve {
 
 	/**
-	 * Some 20 KB, compiled or not. The deepest path is the first warning with a stack
-	 * trace, in code that is not compiled yet; StackOverflowIT runs it.
+	 * Uses about 20 KB in both interpreted and compiled code. This covers the deepest
+	 * path, which is the first warning with a stack trace in interpreted code.
 	 */
 	private static final int DEPTH = 80;
 
-	/** How deep the recursion is; the model checker would take it for an endless loop. */
+	/**
+	 * The recursion depth in effect.
+	 */
 	private static int depth = DEPTH;
 
 	private StackReserve() {
 	}
 
 	/**
-	 * Take the reserve away, for a model checker.
+	 * Disable the check for model checking, which would mistake the recursion for an
+	 * endless loop.
 	 */
 	public static void disable() {
 		depth = 0;
 	}
 
 	/**
-	 * Use the reserve once.
-	 * @throws StackOverflowError if it is not there
+	 * Check the available stack space.
+	 * @throws StackOverflowError if too little space remains
 	 */
 	public static void check() {
 		if (use(depth, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12) == 0) {
-			throw new IllegalStateException("the sum is another number");
+			throw new IllegalStateException("Unexpected result of the stack check");
 		}
 	}
 
 	/**
-	 * Each frame has to keep the numbers while the next one is at work.
+	 * Recurse with many live arguments, so that the JIT compiler cannot shrink the
+	 * frames.
 	 */
 	private static long use(int depth, long a, long b, long c, long d, long e, long f, long g, long h, long i, long j,
 			long k, long l) {

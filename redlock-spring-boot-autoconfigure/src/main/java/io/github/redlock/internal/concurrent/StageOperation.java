@@ -8,9 +8,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Begins something, and then waits for it.
- *
- * @param <T> the type of its result
+ * Starts an asynchronous action and ends when its stage completes.
+ * 
+ * @param <T> the result type
  */
 final class StageOperation<T> implements Awaiter.Operation {
 
@@ -18,20 +18,20 @@ final class StageOperation<T> implements Awaiter.Operation {
 
 	private final Thread thread = Thread.currentThread();
 
-	private final Supplier<? extends CompletionStage<T>> beginning;
+	private final Supplier<? extends CompletionStage<T>> action;
 
-	private @Nullable CompletableFuture<T> begun;
+	private @Nullable CompletableFuture<T> future;
 
-	StageOperation(Awaiter awaiter, Supplier<? extends CompletionStage<T>> beginning) {
+	StageOperation(Awaiter awaiter, Supplier<? extends CompletionStage<T>> action) {
 		this.awaiter = awaiter;
-		this.beginning = beginning;
+		this.action = action;
 	}
 
 	@Override
 	public boolean advance() {
-		if (this.begun == null) {
-			this.begun = this.beginning.get().toCompletableFuture();
-			CompletionStage<T> stage = this.begun;
+		if (this.future == null) {
+			this.future = this.action.get().toCompletableFuture();
+			CompletionStage<T> stage = this.future;
 			stage.whenComplete((result, error) -> this.awaiter.wake(this.thread));
 		}
 		return isReady();
@@ -39,14 +39,14 @@ final class StageOperation<T> implements Awaiter.Operation {
 
 	@Override
 	public boolean isReady() {
-		return this.begun != null && this.begun.isDone();
+		return this.future != null && this.future.isDone();
 	}
 
 	T result() throws InterruptedException, ExecutionException {
-		if (this.begun == null) {
-			throw new IllegalStateException("It was not waited for");
+		if (this.future == null) {
+			throw new IllegalStateException("The operation has not been started");
 		}
-		return this.begun.get();
+		return this.future.get();
 	}
 
 }

@@ -11,11 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The default {@link TimeSource}: the clocks of the JVM, one timer thread for held locks
- * and nodes, one for waiting callers, and a thread pool for user code. Thread-safe. A
- * {@code DefaultRedlock} creates its own instance unless it is given a shared one.
- *
- * @since 0.1.0
+ * The default {@link TimeSource}. It uses the JVM clocks, one timer thread for held locks
+ * and nodes, one for waiting callers, and a thread pool for user code. Threads start on
+ * demand. Thread-safe.
  */
 public final class SystemTimeSource implements TimeSource, AutoCloseable {
 
@@ -34,9 +32,6 @@ public final class SystemTimeSource implements TimeSource, AutoCloseable {
 	private final ThreadPoolExecutor overflow = new ThreadPoolExecutor(0, 1, 10, TimeUnit.SECONDS,
 			new LinkedBlockingQueue<>(), (task) -> DaemonThreads.create("redlock-overflow", task));
 
-	/**
-	 * Start no thread yet.
-	 */
 	public SystemTimeSource() {
 	}
 
@@ -58,7 +53,7 @@ public final class SystemTimeSource implements TimeSource, AutoCloseable {
 			task.run();
 		}
 		catch (Throwable ex) {
-			logger.error("A scheduled task failed; the others go on", ex);
+			logger.error("A scheduled task failed; other tasks are not affected", ex);
 		}
 	}
 
@@ -108,13 +103,15 @@ public final class SystemTimeSource implements TimeSource, AutoCloseable {
 	}
 
 	/**
-	 * Drop what is not due yet. What runs goes on.
+	 * Discard the scheduled tasks that are not yet due. Running tasks are not
+	 * interrupted.
 	 */
 	@Override
 	public void close() {
 		this.timer.shutdown();
 		this.waiters.shutdown();
-		// Not shut down: losses and failed acquisitions still have to be reported.
+		// These pools stay open, because losses and failed acquisitions must still be
+		// reported.
 		this.overflow.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
 		this.callbacks.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
 	}

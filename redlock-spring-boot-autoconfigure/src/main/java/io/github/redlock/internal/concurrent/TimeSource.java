@@ -4,47 +4,34 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The only door to time: a monotonic clock, a scheduler and a way to wait. Tests put a
- * virtual clock behind it.
- * <p>
- * Implementations are thread-safe.
- *
- * @since 0.1.0
+ * Provides the clocks, the timers and the default callback executor, so that tests can
+ * substitute virtual time. Implementations are thread-safe.
  */
 public interface TimeSource extends Awaiter, Executor {
 
 	/**
-	 * The monotonic clock. Every deadline is computed from it.
-	 * @return nanoseconds since an arbitrary origin; only differences mean anything
+	 * Return the monotonic time in nanoseconds, from which all deadlines are computed.
 	 * @see System#nanoTime()
 	 */
 	long nanoTime();
 
 	/**
-	 * The wall clock, used for nothing but the floor of fencing tokens.
-	 * @return microseconds since 1970-01-01T00:00Z
+	 * Return the wall clock time in microseconds since the epoch. It is used for fencing
+	 * tokens, tickets and lock references, but never for the TTL of a lock.
 	 */
 	long wallClockMicros();
 
 	/**
-	 * Run a task once, later, on a thread that belongs to this source. The task does not
-	 * block. A task that throws is reported and does not disturb other tasks.
-	 * @param delayNanos how long from now, in nanoseconds; zero or less means as soon as
-	 * possible
-	 * @param task what to run
-	 * @return a handle that cancels the task
+	 * Run a non-blocking task once on a timer thread. An exception from the task is
+	 * logged and does not affect other tasks.
+	 * @param delayNanos the delay; zero or less runs the task as soon as possible
 	 */
 	Cancellable schedule(long delayNanos, Runnable task);
 
 	/**
-	 * Like {@link #schedule}, for the callers that wait for a lock: however many such
-	 * tasks there are, and however long they take, a task of {@link #schedule} does not
-	 * wait for them. The extension of a lock that is held comes before any waiter. By
-	 * default there is no such difference.
-	 * @param delayNanos how long from now, in nanoseconds; zero or less means as soon as
-	 * possible
-	 * @param task what to run
-	 * @return a handle that cancels the task
+	 * Schedule a task for a waiting caller. These tasks never delay those of
+	 * {@link #schedule}, so that waiters cannot starve the renewal of held locks. The
+	 * default implementation does not make this distinction.
 	 */
 	default Cancellable scheduleForWaiter(long delayNanos, Runnable task) {
 		return schedule(delayNanos, task);
@@ -53,7 +40,6 @@ public interface TimeSource extends Awaiter, Executor {
 	/**
 	 * Run user code, which may block. The task is never rejected and never runs on the
 	 * calling thread or on a timer thread.
-	 * @param task the task to run
 	 */
 	@Override
 	void execute(Runnable task);
@@ -76,13 +62,12 @@ public interface TimeSource extends Awaiter, Executor {
 	}
 
 	/**
-	 * Something that will happen unless it is cancelled.
+	 * A handle for canceling a task or subscription.
 	 */
 	interface Cancellable {
 
 		/**
-		 * Prevent the task from running if it has not started. Cancelling twice, or too
-		 * late, is harmless.
+		 * Cancel the task unless it has already started. Repeated calls have no effect.
 		 */
 		void cancel();
 

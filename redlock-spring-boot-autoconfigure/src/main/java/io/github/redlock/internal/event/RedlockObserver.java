@@ -10,8 +10,6 @@ import io.github.redlock.internal.node.Vote;
  * Internal hook for metrics. Unlike a listener, an observer is called synchronously,
  * possibly on an I/O thread or while a monitor is held, so it must be thread-safe and
  * must not block. Exceptions are logged once and ignored.
- *
- * @since 0.1.0
  */
 public interface RedlockObserver {
 

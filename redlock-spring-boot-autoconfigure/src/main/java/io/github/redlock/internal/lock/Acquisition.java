@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One call of {@code acquire}. It joins the local {@link WaitQueue} and makes an
+ * A call to {@code acquire}. It joins the local {@link WaitQueue} and makes an
  * {@link Attempt} when it is active there. If a quorum grants the attempt in time, the
  * caller has the lock. Otherwise, the caller stays in the queues of the nodes with its
  * ticket, and tries again after a notification or a pause, until its {@link Backoff}
@@ -48,8 +48,8 @@ import org.slf4j.LoggerFactory;
 final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQueue.Waiter, ActiveLocks.Waiter {
 
 	/**
-	 * The statistics keep the first attempt and the last five: a caller may wait for
-	 * days.
+	 * The history keeps the first attempt and the last five, because a caller may wait
+	 * for days.
 	 */
 	static final int MAX_HISTORY = 6;
 
@@ -69,15 +69,20 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 
 	private final Backoff backoff;
 
-	/** Told of the end, on the callback executor; {@code null} if the thread waits. */
+	/**
+	 * Called on the callback executor when the acquisition ends, or {@code null} for a
+	 * blocking call.
+	 */
 	private final @Nullable Consumer<Acquisition> callback;
 
 	private final Thread thread = Thread.currentThread();
 
-	/** Something has happened since {@link #advance} began. */
+	/**
+	 * Whether the state may have changed since {@link #advance} last started.
+	 */
 	private volatile boolean ready;
 
-	// The fields below are written in the monitor.
+	// The remaining fields are written while holding the monitor.
 
 	private volatile State state = State.NEW;
 
@@ -120,8 +125,8 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	}
 
 	/**
-	 * Take steps until there is something to wait for. Whatever a step throws ends this
-	 * acquisition, and only this one.
+	 * Advance the state machine until it has to wait. An exception fails only this
+	 * acquisition.
 	 */
 	@Override
 	public boolean advance() {
@@ -177,10 +182,10 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 		long now = this.nodes.time.nanoTime();
 		markContended(now);
 		this.backoff.boundByTime();
-		if (!this.backoff.isOver(now)) {
+		if (!this.backoff.isExhausted(now)) {
 			setTimer(now + this.backoff.remainingNanos(now));
 		}
-		else if (this.nodes.quorum.isVoting()) {
+		else if (this.nodes.quorum.isAvailable()) {
 			fail(Reason.HELD, "other callers in this instance hold it or are ahead in the queue", null);
 		}
 		else {
@@ -262,12 +267,15 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	@Override
 	public void voted(VotingRound round, int node, Vote vote) {
 		this.client.queues().observeTicket(vote.highestTicket());
-		if (round.isAnswered() || round != Objects.requireNonNull(this.attempt).round) {
+		if (round.hasQuorumResponse() || round != Objects.requireNonNull(this.attempt).round) {
 			wake();
 		}
 	}
 
-	/** The lock is won if a quorum has granted it and validity remains. */
+	/**
+	 * Evaluate the votes. The attempt succeeds if a quorum has granted it and validity
+	 * remains.
+	 */
 	private void countVotes(Attempt attempt) {
 		// Read first, so that a vote that arrives in between cannot skip the second
 		// round.
@@ -285,27 +293,32 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 			succeed(round, round.start);
 		}
 		else if (won) {
-			stepBack(attempt, Reason.EXPIRED,
+			pauseOrFail(attempt, Reason.EXPIRED,
 					"a quorum granted it only after its validity had ended; use a longer TTL");
 		}
 		else if (round.isUnreachable()) {
-			stepBack(attempt, Reason.NO_QUORUM, "no quorum of nodes responded");
+			pauseOrFail(attempt, Reason.NO_QUORUM, "no quorum of nodes responded");
 		}
-		else if (round.isAnswered() && ((decided && round.isDecided()) || shouldSkipSlowNodes(attempt, now))) {
+		else if (round.hasQuorumResponse() && ((decided && round.isDecided()) || shouldSkipSlowNodes(attempt, now))) {
 			onRejected(attempt, now);
 		}
 	}
 
-	/** After a split vote, a promising retry is faster than waiting for a slow node. */
+	/**
+	 * Return whether to retry after a split vote without waiting for slow nodes, because
+	 * the retry is likely to succeed.
+	 */
 	private boolean shouldSkipSlowNodes(Attempt attempt, long now) {
-		return !this.backoff.isOver(now) && attempt.highestToken() == 0
+		return !this.backoff.isExhausted(now) && attempt.highestToken() == 0
 				&& (attempt.isNotified() || attempt.isCorrectable());
 	}
 
-	/** A quorum has responded, but has not granted the attempt. */
+	/**
+	 * Handle an attempt to which a quorum has responded without granting it.
+	 */
 	private void onRejected(Attempt attempt, long now) {
 		long graceEnd = this.backoff.graceEnd(now - attempt.round.start, this.nodes.commandTimeout);
-		if (this.backoff.isOver(now) && graceEnd - now > 0 && !attempt.hasOtherWinner()) {
+		if (this.backoff.isExhausted(now) && graceEnd - now > 0 && !attempt.hasOtherWinner()) {
 			// Simultaneous callers can split the vote on a free resource. A caller that
 			// was eligible on any node waits briefly, so that the tickets pick a winner.
 			boolean complete = attempt.round.isComplete();
@@ -325,8 +338,8 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 			rollBack(attempt, now);
 			startAttempt();
 		}
-		else if (this.backoff.isOver(now) || (correctable && attempt.highestToken() > 0)) {
-			stepBack(attempt, Reason.HELD, "another caller holds it or is ahead in the queue");
+		else if (this.backoff.isExhausted(now) || (correctable && attempt.highestToken() > 0)) {
+			pauseOrFail(attempt, Reason.HELD, "another caller holds it or is ahead in the queue");
 		}
 		else if (this.ticket == 0) {
 			rollBack(attempt, now);
@@ -351,10 +364,10 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	 * Give up the ticket, so that a caller that cannot win does not block others. Then
 	 * pause, or fail if the time is up.
 	 */
-	private void stepBack(Attempt attempt, Reason reason, String why) {
+	private void pauseOrFail(Attempt attempt, Reason reason, String detail) {
 		long now = this.nodes.time.nanoTime();
-		if (this.backoff.isOver(now)) {
-			fail(reason, why, attempt.round.lastError());
+		if (this.backoff.isExhausted(now)) {
+			fail(reason, detail, attempt.round.lastError());
 			return;
 		}
 		logger.debug("Attempt {} to lock {} failed: {}", this.attempts, this.resources, attempt.round);
@@ -410,7 +423,7 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	@Override
 	public void retry(boolean onThisThread) {
 		Attempt last = this.attempt;
-		for (int node = 0; last != null && node < this.nodes.guards.size(); node++) {
+		for (int node = 0; last != null && node < this.nodes.members.size(); node++) {
 			last.recordNotification(node, 0);
 		}
 		if (onThisThread) {
@@ -442,66 +455,64 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	 * @param votes the round that won the lease
 	 */
 	private void succeed(VotingRound votes, long heldSince) {
-		// Leave first, so that the successor is at the head before the lock is released.
+		// Leave the queue first, so that the successor is at its head before the lock can
+		// be released.
 		this.client.queues().unregister(this.ticket);
 		if (this.queue != null) {
 			boolean expectHandoff = votes.lease.handoffs == 0 && this.settings.autoExtend()
 					&& (this.contended || this.queue.hasInactiveWaiters());
 			this.queue.leave(this, expectHandoff ? votes.lease : null);
 		}
-		DefaultLockHandle made = new DefaultLockHandle(this.client, votes, this.resources, this.ttl, heldSince,
+		DefaultLockHandle handle = new DefaultLockHandle(this.client, votes, this.resources, this.ttl, heldSince,
 				this.settings, this.history, this.caller);
 		Attempt last = this.attempt;
 		if (last != null) {
 			last.detach();
 		}
-		made.start();
-		this.lock = made;
+		handle.start();
+		this.lock = handle;
 		end();
 		observe();
 	}
 
 	@Override
-	public synchronized void abort(Reason reason, String why) {
-		fail(reason, why, null);
+	public synchronized void abort(Reason reason, String detail) {
+		fail(reason, detail, null);
 	}
 
 	/**
-	 * The caller will not take the lock: abort, or release the lock if it was won
-	 * meanwhile.
+	 * Abort the acquisition because the caller no longer wants the lock, and release the
+	 * lock if it has already been acquired.
 	 */
-	void cancel(String why) {
-		abort(Reason.INTERRUPTED, why);
+	void cancel(String detail) {
+		abort(Reason.INTERRUPTED, detail);
 		if (this.lock != null) {
 			this.lock.discard();
-			this.failure = new Failure(this.resources, Reason.INTERRUPTED, this.history, describe(why), null, null);
+			this.failure = new Failure(this.resources, Reason.INTERRUPTED, this.history, describe(detail), null, null);
 		}
 	}
 
-	/**
-	 * Something threw that should not, such as a source of values of the user's own.
-	 */
 	private void crash(Throwable ex) {
 		try {
-			fail(Reason.NO_QUORUM, "an unexpected error: " + ex, ex);
+			fail(Reason.NO_QUORUM, "an unexpected error occurred: " + ex, ex);
 		}
 		finally {
 			wake();
-			logger.error("Locking {} failed unexpectedly", this.resources, ex);
+			logger.error("Unexpected error while locking {}", this.resources, ex);
 		}
 	}
 
 	/**
-	 * End without the lock, and leave nothing behind on the nodes or in the queue.
+	 * Fail the acquisition, undo its last attempt and leave all queues.
 	 */
-	private void fail(Reason reason, String why, @Nullable Throwable cause) {
+	private void fail(Reason reason, String detail, @Nullable Throwable cause) {
 		if (this.state == State.ENDED) {
 			return;
 		}
 		Attempt last = this.attempt;
 		String owner = (reason == Reason.HELD && last != null) ? last.blockingOwner() : null;
 		Failure failed = new Failure(this.resources, reason, this.history,
-				describe((owner != null) ? "held by " + owner : why), owner, cause);
+				describe((owner != null) ? "held by " + owner : detail), owner, cause);
 		this.failure = failed;
 		try {
 			discardTicket();
@@ -517,19 +528,19 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 		observe();
 	}
 
-	private String describe(String why) {
+	private String describe(String detail) {
 		Attempt last = this.attempt;
-		return "Could not lock " + this.resources + ": " + why + " (" + this.attempts + " attempt(s) in "
-				+ elapsed().toMillis() + " ms" + ((last != null) ? "; last attempt: " + last.round : "") + ")";
+		return "Could not lock " + this.resources + ": " + detail + " (" + this.attempts + " attempt(s) in "
+				+ elapsed().toMillis() + "ms" + ((last != null) ? "; last attempt: " + last.round : "") + ")";
 	}
 
 	private void end() {
 		cancelTimer();
 		this.client.active().ended(this);
 		this.state = State.ENDED;
-		Consumer<Acquisition> told = this.callback;
-		if (told != null) {
-			this.caller.execute(() -> told.accept(this));
+		Consumer<Acquisition> consumer = this.callback;
+		if (consumer != null) {
+			this.caller.execute(() -> consumer.accept(this));
 		}
 		wake();
 	}
@@ -548,8 +559,8 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	}
 
 	/**
-	 * After the end: the lock.
-	 * @throws LockNotAcquiredException if there is none
+	 * Return the lock after the acquisition has ended.
+	 * @throws LockNotAcquiredException if the acquisition failed
 	 */
 	DefaultLockHandle lockOrThrow() {
 		if (this.failure != null) {
@@ -559,8 +570,9 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	}
 
 	/**
-	 * After the end: the lock, or empty if somebody else holds it or competes for it.
-	 * @throws LockNotAcquiredException if there is none for another reason
+	 * Return the lock after the acquisition has ended, or an empty optional if it failed
+	 * because of contention.
+	 * @throws LockNotAcquiredException if it failed for any other reason
 	 */
 	Optional<LockHandle> lockIfFree() {
 		return (this.failure != null && this.failure.reason == Reason.HELD) ? Optional.empty()
@@ -568,8 +580,8 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	}
 
 	/**
-	 * The end counts by itself, because a late timer may reset {@link #ready} before the
-	 * waiting thread has seen it.
+	 * Also checks the state, because a late timer can reset {@link #ready} before the
+	 * waiting thread has read it.
 	 */
 	@Override
 	public boolean isReady() {
@@ -630,7 +642,7 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	}
 
 	/**
-	 * The same in every run of a simulation, unlike that of {@link Object}.
+	 * Return a deterministic hash code, so that simulation runs are reproducible.
 	 */
 	@Override
 	public int hashCode() {
@@ -664,8 +676,8 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	}
 
 	/**
-	 * Why there is no lock. The thread that throws the exception makes it, so that its
-	 * stack trace shows the caller.
+	 * The details of a failed acquisition. The exception is created by the thread that
+	 * throws it, so that the stack trace shows the caller.
 	 */
 	private record Failure(List<String> resources, Reason reason, List<VotingRound> attempts, String message,
 			@Nullable String owner, @Nullable Throwable cause) {

@@ -22,12 +22,13 @@ import io.github.redlock.internal.concurrent.Nanos;
 import io.github.redlock.internal.membership.LocalLocks;
 
 /**
- * The acquisitions that wait and the locks that are held, so that closing leaves no
- * caller hanging.
+ * Tracks pending acquisitions and held locks, so that closing the client can end all of
+ * them. Thread-safe.
  * <p>
- * What begins after the closing ends only itself: to end others from inside its own
- * monitor would be a deadlock with those that do the same. Adding first and then looking
- * at the flag, against setting the flag first and then looking at the sets, misses none.
+ * An acquisition or lock first registers and then reads the {@code closed} flag, while
+ * closing first sets the flag and then reads the sets, so no entry is missed. An entry
+ * that finds the flag set ends only itself. Ending other entries while holding its own
+ * monitor could deadlock.
  */
 final class ActiveLocks implements LocalLocks {
 
@@ -35,9 +36,9 @@ final class ActiveLocks implements LocalLocks {
 
 	private final Set<Holder> held = ConcurrentHashMap.newKeySet();
 
-	private final Watch idle = new Watch(() -> isEmpty(this.waiting) && isEmpty(this.held));
+	private final Watcher idle = new Watcher(() -> isEmpty(this.waiting) && isEmpty(this.held));
 
-	private final Watch released = new Watch(() -> isEmpty(this.held));
+	private final Watcher released = new Watcher(() -> isEmpty(this.held));
 
 	private final Executor executor;
 
@@ -48,11 +49,6 @@ final class ActiveLocks implements LocalLocks {
 	volatile KeyListener keyListener = (remaining, released) -> {
 	};
 
-	/**
-	 * Begin with nothing.
-	 * @param executor tells who waits for the end
-	 * @param releaseOnClose whether nodes are told of locks that are still held then
-	 */
 	ActiveLocks(Executor executor, boolean releaseOnClose) {
 		this.executor = executor;
 		this.releaseOnClose = releaseOnClose;
@@ -64,8 +60,9 @@ final class ActiveLocks implements LocalLocks {
 	}
 
 	/**
-	 * Looks for an element. {@link ConcurrentHashMap#isEmpty} adds up counters, and so
-	 * can miss one that is there all the time while others come and go.
+	 * Check for an element with an iterator. {@link ConcurrentHashMap#isEmpty} sums up
+	 * counters, so it can return {@code true} for a non-empty map during concurrent
+	 * updates.
 	 */
 	private static boolean isEmpty(Set<?> set) {
 		return !set.iterator().hasNext();
@@ -101,9 +98,6 @@ final class ActiveLocks implements LocalLocks {
 		this.released.check();
 	}
 
-	/**
-	 * What is held at this moment.
-	 */
 	@Override
 	public List<LockHandle> held() {
 		return List.copyOf(this.held);
@@ -128,14 +122,14 @@ final class ActiveLocks implements LocalLocks {
 	}
 
 	/**
-	 * Completes when no acquisition waits and no lock is held.
+	 * Return a future that completes when no acquisition is pending and no lock is held.
 	 */
 	CompletableFuture<Void> whenIdle() {
 		return this.idle.add();
 	}
 
 	/**
-	 * Completes when no lock is held.
+	 * Return a future that completes when no lock is held.
 	 */
 	CompletableFuture<Void> whenReleased() {
 		return this.released.add();
@@ -173,7 +167,10 @@ final class ActiveLocks implements LocalLocks {
 		return all;
 	}
 
-	/** See {@code DefaultRedlock.checkpoint()}. */
+	/**
+	 * End the acquisitions and locks that started after a checkpoint. See
+	 * {@link DefaultRedlock#checkpoint()}.
+	 */
 	void revokeSince(Set<Object> checkpoint, Set<String> threads) {
 		for (Waiter waiter : this.waiting) {
 			if (!checkpoint.contains(waiter)
@@ -193,16 +190,16 @@ final class ActiveLocks implements LocalLocks {
 	}
 
 	/**
-	 * Those who want to be told of one thing.
+	 * Completes futures when a condition becomes true.
 	 */
-	private final class Watch {
+	private final class Watcher {
 
-		private final BooleanSupplier isOver;
+		private final BooleanSupplier condition;
 
 		private final Queue<CompletableFuture<Void>> futures = new ConcurrentLinkedQueue<>();
 
-		private Watch(BooleanSupplier isOver) {
-			this.isOver = isOver;
+		private Watcher(BooleanSupplier condition) {
+			this.condition = condition;
 		}
 
 		private CompletableFuture<Void> add() {
@@ -213,8 +210,8 @@ final class ActiveLocks implements LocalLocks {
 		}
 
 		private void check() {
-			if (!this.futures.isEmpty() && this.isOver.getAsBoolean()) {
-				// One by one: another may be added meanwhile.
+			if (!this.futures.isEmpty() && this.condition.getAsBoolean()) {
+				// Poll one at a time, because futures can be added concurrently.
 				for (var next = this.futures.poll(); next != null; next = this.futures.poll()) {
 					CompletableFuture<Void> future = next;
 					ActiveLocks.this.executor.execute(() -> future.complete(null));
@@ -225,7 +222,7 @@ final class ActiveLocks implements LocalLocks {
 	}
 
 	/**
-	 * An acquisition under way.
+	 * A pending acquisition.
 	 */
 	interface Waiter {
 
@@ -234,14 +231,14 @@ final class ActiveLocks implements LocalLocks {
 		boolean isAutoExtended();
 
 		/**
-		 * End without the lock, unless it has ended already.
+		 * Fail the acquisition, unless it has already ended.
 		 */
-		void abort(Reason reason, String why);
+		void abort(Reason reason, String detail);
 
 	}
 
 	/**
-	 * A lock that is held.
+	 * A held lock.
 	 */
 	interface Holder extends LockHandle {
 
@@ -253,9 +250,9 @@ final class ActiveLocks implements LocalLocks {
 		void revoke();
 
 		/**
-		 * The client closes: report the lock as lost.
-		 * @param release whether the nodes are told; else the keys stay for what is left
-		 * of the ttl, which gives the holder time to notice
+		 * Report the lock as lost because the client is closing.
+		 * @param release whether to delete the keys; otherwise they remain until they
+		 * expire, which gives the holder time to detect the loss
 		 */
 		void abandon(boolean release);
 

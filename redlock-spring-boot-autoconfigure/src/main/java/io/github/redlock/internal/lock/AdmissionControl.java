@@ -9,85 +9,86 @@ import io.github.redlock.internal.quorum.ManagedNode;
 import io.github.redlock.internal.quorum.NodeGroup;
 
 /**
- * Keeps attempts to lock from flooding the nodes. Where {@value #MAX_UNANSWERED} requests
- * of this client wait for an answer of so many nodes that the others are no quorum,
- * further attempts wait here, first come, first served. So what holders ask for,
- * extensions and releases, finds a short queue at each node, whatever the number of
- * callers.
+ * Prevents lock attempts from overloading the nodes. A node is busy if
+ * {@value #MAX_PENDING_REQUESTS} requests from this client are waiting for its response.
+ * While too many nodes are busy to form a quorum, new attempts wait here in FIFO order.
+ * Extensions and releases therefore find a short queue on each node, regardless of the
+ * number of callers.
  * <p>
- * It counts the requests that are unanswered, not the attempts that are under way: each
- * of these requests ends, by its answer or its timeout, however its attempt ends.
+ * The limit counts pending requests rather than attempts, because every request ends with
+ * a response or a timeout, whatever happens to its attempt.
  * <p>
  * Thread-safe.
  */
 final class AdmissionControl {
 
-	/** A node answers so many within some ten milliseconds. */
-	static final int MAX_UNANSWERED = 1000;
+	/**
+	 * A node processes this many requests in a few tens of milliseconds.
+	 */
+	static final int MAX_PENDING_REQUESTS = 1000;
 
-	static final long LOOK_NANOS = Duration.ofMillis(1).toNanos();
+	static final long POLL_INTERVAL_NANOS = Duration.ofMillis(1).toNanos();
 
 	private final NodeGroup nodes;
 
 	private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
 
-	/** Lets waiting attempts through. */
 	private final CoalescingTimer timer;
 
 	AdmissionControl(NodeGroup nodes) {
 		this.nodes = nodes;
-		this.timer = new CoalescingTimer(nodes.time::scheduleForWaiter, this::look);
+		this.timer = new CoalescingTimer(nodes.time::scheduleForWaiter, this::admitWaiting);
 	}
 
 	/**
-	 * Whether an attempt may be sent now.
+	 * Return whether an attempt can be sent immediately.
 	 */
 	boolean isOpen() {
 		return this.waiting.isEmpty() && isQuorumReady();
 	}
 
 	/**
-	 * Have an attempt sent as soon as there is room for it.
+	 * Queue an attempt until the nodes have capacity for it.
 	 */
 	void add(Runnable attempt) {
 		this.waiting.add(attempt);
-		this.timer.set(LOOK_NANOS);
+		this.timer.set(POLL_INTERVAL_NANOS);
 	}
 
 	/**
-	 * Whether a quorum has room for another attempt. A minority that hangs keeps nobody
-	 * waiting, and neither does a quorum that does not vote: such an attempt fails soon.
+	 * Return whether a quorum has capacity for another attempt. If no quorum is
+	 * available, the attempt is admitted so that it fails quickly.
 	 */
 	private boolean isQuorumReady() {
-		return hasRoom(this.nodes, MAX_UNANSWERED);
+		return hasCapacity(this.nodes, MAX_PENDING_REQUESTS);
 	}
 
 	/**
-	 * The same for an automatic extension. Its bound is higher, so that attempts cannot
-	 * crowd it out.
+	 * Return whether a quorum has capacity for an automatic extension. The limit is
+	 * higher than for attempts, so that attempts cannot starve extensions.
 	 */
-	static boolean hasRoomForExtension(NodeGroup nodes) {
-		return hasRoom(nodes, 2 * MAX_UNANSWERED);
+	static boolean hasCapacityForExtension(NodeGroup nodes) {
+		return hasCapacity(nodes, 2 * MAX_PENDING_REQUESTS);
 	}
 
-	private static boolean hasRoom(NodeGroup nodes, int bound) {
-		int voting = 0;
+	private static boolean hasCapacity(NodeGroup nodes, int limit) {
+		int available = 0;
 		int ready = 0;
-		for (ManagedNode guard : nodes.guards) {
-			if (guard.health.isVoting()) {
-				voting++;
-				ready += (guard.timeouts.size < bound) ? 1 : 0;
+		for (ManagedNode member : nodes.members) {
+			if (member.health.isAvailable()) {
+				available++;
+				ready += (member.timeouts.size < limit) ? 1 : 0;
 			}
 		}
-		return ready >= nodes.quorum.size || voting < nodes.quorum.size;
+		return ready >= nodes.quorum.size || available < nodes.quorum.size;
 	}
 
 	/**
-	 * Send as many as there is room for. An attempt that throws has told its caller.
+	 * Send as many queued attempts as the nodes have capacity for.
 	 */
-	private void look() {
+	private void admitWaiting() {
 		try {
-			for (int i = 0; i < MAX_UNANSWERED && isQuorumReady(); i++) {
+			for (int i = 0; i < MAX_PENDING_REQUESTS && isQuorumReady(); i++) {
 				Runnable next = this.waiting.poll();
 				if (next == null) {
 					break;
@@ -97,7 +98,7 @@ final class AdmissionControl {
 		}
 		finally {
 			if (!this.waiting.isEmpty()) {
-				this.timer.set(LOOK_NANOS);
+				this.timer.set(POLL_INTERVAL_NANOS);
 			}
 		}
 	}

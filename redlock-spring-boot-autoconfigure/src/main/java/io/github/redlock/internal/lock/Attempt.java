@@ -43,10 +43,12 @@ final class Attempt {
 
 	private boolean released;
 
-	/** Read the clock, but send nothing yet. */
+	/**
+	 * Create an attempt and record its start time, without sending it.
+	 */
 	Attempt(NodeGroup nodes, LockRequest request, VotingRound.Owner owner) {
 		this.nodes = nodes;
-		Lease lease = new Lease(request, nodes.time.nanoTime(), nodes.guards.size());
+		Lease lease = new Lease(request, nodes.time.nanoTime(), nodes.members.size());
 		this.round = new VotingRound(nodes.quorum, LockCommand.ACQUIRE, request, lease, lease.requestedAt, owner);
 		this.firstRound = this.round;
 	}
@@ -57,7 +59,7 @@ final class Attempt {
 	 */
 	void rollBack() {
 		VotingRound rollback = this.nodes.open(LockCommand.ROLLBACK, this.round.request, this.round.lease, null);
-		for (int node = 0; node < this.nodes.guards.size(); node++) {
+		for (int node = 0; node < this.nodes.members.size(); node++) {
 			if (!isRejection(this.firstRound.voteOf(node))) {
 				this.nodes.sendTo(node, rollback);
 			}
@@ -87,10 +89,12 @@ final class Attempt {
 		this.notifiedBy.accumulateAndGet(1L << node, (nodes, added) -> nodes | added);
 	}
 
-	/** Return whether a node that rejected this attempt has since asked for a retry. */
+	/**
+	 * Return whether a node that rejected this attempt has sent a notification since.
+	 */
 	boolean isNotified() {
 		long notified = this.notifiedBy.get();
-		return notified != 0 && IntStream.range(0, this.nodes.guards.size())
+		return notified != 0 && IntStream.range(0, this.nodes.members.size())
 			.anyMatch((node) -> (notified & (1L << node)) != 0 && isRejection(this.firstRound.voteOf(node)));
 	}
 
@@ -111,7 +115,10 @@ final class Attempt {
 			.orElse(null);
 	}
 
-	/** Return the number of nodes on which it was this caller's turn. */
+	/**
+	 * Return the number of nodes on which no holder or earlier waiter blocked this
+	 * caller.
+	 */
 	int countEligible() {
 		return count(Vote.Granted.class) + count(Vote.Stale.class) + count(Vote.Taken.class);
 	}
@@ -133,7 +140,7 @@ final class Attempt {
 
 	/**
 	 * Return the permit index for the next attempt. If no index is free on all nodes that
-	 * reported theirs, the waiter relies on a random one of them.
+	 * sent a bitmap, the bitmap of one random node is used.
 	 */
 	int nextIndex() {
 		int index = this.round.request.index();
@@ -181,7 +188,7 @@ final class Attempt {
 	 * counter was below the new token at that time.
 	 */
 	void continueSecondRound() {
-		for (int node = 0; this.round != this.firstRound && node < this.nodes.guards.size(); node++) {
+		for (int node = 0; this.round != this.firstRound && node < this.nodes.members.size(); node++) {
 			Vote vote = this.firstRound.voteOf(node);
 			if (vote == null || this.followedUp.get(node)) {
 				continue;
@@ -203,9 +210,12 @@ final class Attempt {
 		this.round.detach();
 	}
 
-	/** Return when a quorum will be free if no holder extends or releases the lock. */
+	/**
+	 * Return the time until the resources are free on a quorum, assuming that no holder
+	 * extends or releases the lock.
+	 */
 	long nanosUntilFree() {
-		long[] free = new long[this.nodes.guards.size()];
+		long[] free = new long[this.nodes.members.size()];
 		for (int i = 0; i < free.length; i++) {
 			Vote vote = this.round.voteOf(i);
 			free[i] = (vote == null || vote instanceof Vote.Failed) ? Nanos.FOREVER

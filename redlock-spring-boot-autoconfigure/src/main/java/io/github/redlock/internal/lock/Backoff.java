@@ -21,19 +21,29 @@ final class Backoff {
 	/** Limits consecutive attempts with a higher token or another permit index. */
 	static final int MAX_CORRECTIONS = 5;
 
-	/** How long callers without a wait time can take to resolve a split vote. */
+	/**
+	 * The minimum grace period in which callers without a wait time can resolve a split
+	 * vote.
+	 */
 	static final long MIN_GRACE_NANOS = Duration.ofMillis(50).toNanos();
 
-	/** A split vote, two attempts with a ticket, and one round trip to spare. */
+	/**
+	 * Allows for the split vote, two attempts with a ticket, and one spare round trip.
+	 */
 	private static final int GRACE_ROUND_TRIPS = 4;
 
 	/** Keeps a retry delay of zero from turning into a busy loop. */
 	private static final long MIN_PAUSE_NANOS = Duration.ofMillis(1).toNanos();
 
-	/** A client polls about 1,000 times per second at most, over all of its waiters. */
+	/**
+	 * Limits a client to about 1,000 polls per second across all of its waiters.
+	 */
 	private static final long NANOS_PER_POLL = Duration.ofMillis(1).toNanos();
 
-	/** Stretched pauses end at multiples of this time, so that polls share a batch. */
+	/**
+	 * Pauses that were lengthened by the poll limit end at multiples of this interval, so
+	 * that the polls share a batch.
+	 */
 	private static final long ALIGNMENT_NANOS = Duration.ofMillis(50).toNanos();
 
 	private static final int POLLS_PER_ENTRY_LIFETIME = 3;
@@ -73,7 +83,7 @@ final class Backoff {
 	}
 
 	/** Return whether an attempt that fails now is the last one. */
-	boolean isOver(long now) {
+	boolean isExhausted(long now) {
 		return this.boundedByTime ? remainingNanos(now) <= 0
 				: this.settings.retryCount() >= 0 && this.retries >= this.settings.retryCount();
 	}

@@ -24,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A candidate's thread repeats four steps: acquire the lock, run {@code onElected}, run
- * {@code onRevoked}, and release the lock. An interrupt ends the first two steps.
+ * Default {@link LeaderElection} implementation. A dedicated thread repeats four steps:
+ * acquire the lock, run {@code onElected}, run {@code onRevoked}, and release the lock.
+ * Only the first two steps can be interrupted.
  */
 final class DefaultLeaderElection implements LeaderElection {
 
@@ -232,7 +233,9 @@ final class DefaultLeaderElection implements LeaderElection {
 		}
 	}
 
-	/** Begin to close without waiting. */
+	/**
+	 * Close the election without waiting for its callbacks.
+	 */
 	synchronized void withdraw() {
 		if (!isClosed()) {
 			this.closeDeadline = this.time.nanoTime() + this.ttl.toNanos();

@@ -39,14 +39,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One lock as its holder sees it: held, then either lost or released. {@link Renewal}
- * keeps it alive.
+ * Default {@link LockHandle} implementation. A lock starts as held and ends as either
+ * lost or released. {@link Renewal} manages its validity.
  * <p>
- * The state changes in the monitor. {@link #isValid()} does without it and reads the
- * clock: it must be right even if no other thread ever ran again.
- * <p>
- * The file is long because {@link LockHandle} has many short methods, each in a blocking
- * and an asynchronous form.
+ * State changes are guarded by the monitor. {@link #isValid()} reads the clock without
+ * locking, so that its result is correct even if no background thread is running.
  */
 final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, ActiveLocks.Holder {
 
@@ -108,8 +105,8 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	}
 
 	/**
-	 * Make the lock known. The timer comes last: it could end the lock before it has
-	 * begun.
+	 * Publish the lock and start its timer. The timer starts last, so that a loss cannot
+	 * be reported before the acquisition.
 	 */
 	void start() {
 		this.nodes.events.fire(LockAcquiredEvent.class,
@@ -117,7 +114,7 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 		this.client.active().began(this);
 		synchronized (this) {
 			this.renewal.schedule();
-			this.renewal.healing.start(this.votes);
+			this.renewal.repair.start(this.votes);
 		}
 		logger.debug("Locked {}: {}", this.resources, this.votes);
 	}
@@ -166,13 +163,12 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	@Override
 	public long fencingToken() {
 		if (this.downgraded || this.settings.permits() != 1) {
-			throw new IllegalStateException(
-					"The lock on " + this.resources + " has no fencing token: others hold it at the"
-							+ " same time, and a store that compares tokens would refuse all but the last of them");
+			throw new IllegalStateException("The lock on " + this.resources
+					+ " has no fencing token because it is a read lock or a semaphore permit. Use an exclusive lock instead");
 		}
 		if (!this.votes.request.isFenced()) {
 			throw new IllegalStateException(
-					"There are no fencing tokens: they are switched off (redlock.fencing.enabled=false)");
+					"Fencing tokens are disabled (redlock.fencing.enabled=false). Enable them to call fencingToken()");
 		}
 		return this.token;
 	}
@@ -205,19 +201,20 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	}
 
 	@Override
-	public void lose(String how, @Nullable Throwable cause) {
-		lose(how, cause, true);
+	public void lose(String reason, @Nullable Throwable cause) {
+		lose(reason, cause, true);
 	}
 
-	private synchronized void lose(String how, @Nullable Throwable cause, boolean release) {
+	private synchronized void lose(String reason, @Nullable Throwable cause, boolean release) {
 		if (this.state == State.HELD) {
-			endAsLost(how, cause, release);
+			endAsLost(reason, cause, release);
 		}
 	}
 
-	private synchronized void endAsLost(String how, @Nullable Throwable cause, boolean release) {
-		// Before the state: a thread that sees that the lock is lost must find out how.
-		LockLostException error = recordLoss(how, cause);
+	private synchronized void endAsLost(String reason, @Nullable Throwable cause, boolean release) {
+		// Record the loss before changing the state, so that a thread that sees LOST also
+		// sees the cause.
+		LockLostException error = recordLoss(reason, cause);
 		this.state = State.LOST;
 		try {
 			this.renewal.stop();
@@ -245,19 +242,21 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 
 	@Override
 	public void abandon(boolean release) {
-		lose("the Redlock was closed; " + (release ? "its keys are released, although its holder may still be at work"
-				: "its keys expire by themselves"), null, release);
+		lose("the Redlock was closed; "
+				+ (release ? "the keys are being deleted although the holder may still be running"
+						: "the keys remain until they expire"),
+				null, release);
 	}
 
-	private LockLostException recordLoss(String how, @Nullable Throwable cause) {
+	private LockLostException recordLoss(String reason, @Nullable Throwable cause) {
 		LockLostException error = new LockLostException(this.resources,
-				"Lost the lock on " + this.resources + ": " + how, cause);
+				"Lost the lock on " + this.resources + ": " + reason, cause);
 		this.loss = error;
 		return error;
 	}
 
 	private void reportLoss(LockLostException error) {
-		// First: work under this lock may wait for nothing else.
+		// Notify the holder first, so that logging and listeners cannot delay it.
 		this.caller.execute(() -> this.lost.lose(error));
 		logger.warn("{}", error.getMessage());
 		this.nodes.events.fire(LockLostEvent.class,
@@ -266,7 +265,7 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	}
 
 	/**
-	 * The loss as an exception of the calling thread; its cause shows where it was found.
+	 * Wrap the original loss in a new exception that has the caller's stack trace.
 	 */
 	LockLostException forCaller(LockLostException first) {
 		return new LockLostException(first.getResources(),
@@ -424,7 +423,8 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	}
 
 	/**
-	 * An unconfirmed release is reported to listeners and the log, and not thrown.
+	 * Release the lock. An unconfirmed release is logged and published as an event, but
+	 * not thrown.
 	 */
 	@Override
 	public void close() {
@@ -451,7 +451,7 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 			StackReserve.check();
 		}
 		catch (StackOverflowError ex) {
-			// The lock must not be renewed forever.
+			// Release on another thread. Otherwise, the lock would be renewed forever.
 			this.caller.execute(() -> beginRelease(timeToKeep(keep)));
 			throw ex;
 		}
@@ -464,9 +464,9 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	}
 
 	/**
-	 * Release without waiting.
-	 * @param next gets what {@link #releaseAndWait} would return, on the callback
-	 * executor
+	 * Release the lock without blocking.
+	 * @param next called on the callback executor with the result that
+	 * {@link #releaseAndWait} would return
 	 */
 	<T> CompletableFuture<T> releaseThen(Function<@Nullable RedlockException, T> next) {
 		try {
@@ -495,8 +495,9 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	}
 
 	/**
-	 * How much longer the nodes have to keep the keys: what the holder asks for, or what
-	 * is left of holdAtLeast, plus the drift, in whole milliseconds.
+	 * Return reason long the nodes must keep the keys after the release: the requested
+	 * time or the remainder of {@code holdAtLeast}, whichever is longer, plus the drift
+	 * allowance, in whole milliseconds.
 	 */
 	private Duration timeToKeep(Duration wanted) {
 		long left = Math.max(
@@ -528,11 +529,13 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 			}
 			this.renewal.stop();
 			if (successors == null) {
-				// Inside the monitor, so that a concurrent release finds it sent.
+				// Send while holding the monitor, so that the request has been sent when
+				// a concurrent release returns.
 				sendRelease(keep, queue);
 			}
 		}
-		// Outside the monitor, because these calls enter the monitor of a waiter.
+		// These calls enter the monitor of a waiter, so they must be made outside this
+		// monitor.
 		if (successors != null) {
 			if (successors.handOff(
 					new Handoff(this.votes, ttl(), this.renewal.deadline, this.settings, () -> endRelease(null)))) {
@@ -540,15 +543,17 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 			}
 			sendRelease(keep, queue);
 		}
-		// Even if the keys stay, because the first waiter must learn for how long.
+		// Resume the waiters even if the keys remain, so that the first one learns when
+		// they expire.
 		resumeWaiters();
 	}
 
 	private void sendRelease(Duration keep, @Nullable WaitQueue queue) {
-		// If the successor's attempt shares a batch with the release, it keeps its turn.
+		// Delay the write briefly, so that the successor's attempt shares a batch with
+		// the release and is not overtaken.
 		if (this.settings.asyncRelease() || (queue != null
 				&& ((this.settings.permits() == 1) ? queue.hasWaiters() : queue.hasInactiveWaiters()))) {
-			this.nodes.guards.forEach((guard) -> guard.node.linger());
+			this.nodes.members.forEach((member) -> member.node.linger());
 		}
 		Lease lease = this.votes.lease;
 		this.nodes.sendToAll(this.nodes.open(keep.isZero() ? LockCommand.RELEASE : LockCommand.RELEASE_LATER,
@@ -584,20 +589,21 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 		if (round != null && round.isUnreachable()) {
 			LockReleaseException error = new LockReleaseException(this.resources, round.snapshot(), "The release of "
 					+ this.resources
-					+ " was not confirmed by a quorum; it is sent again to nodes that come back, else the keys expire within "
-					+ ttl() + " (" + round + ")", round.lastError());
+					+ " was not confirmed by a quorum. It is retried when the nodes recover; otherwise the keys expire within "
+					+ LockRules.format(ttl()) + " (" + round + ")", round.lastError());
 			logger.warn("{}", error.getMessage());
 			this.nodes.events.fire(LockReleaseFailedEvent.class,
 					(set) -> new LockReleaseFailedEvent(set, this.id, this.resources, optionalToken(), error));
 			observeEnd(RedlockObserver.End.UNCONFIRMED);
 			return error;
 		}
-		boolean wasValid = round == null || !round.isGone();
+		boolean wasValid = round == null || !round.isDenied();
 		if (wasValid) {
 			observeEnd(RedlockObserver.End.RELEASED);
 		}
 		else {
-			reportLoss(recordLoss("its keys were gone from too many nodes when it was released (" + round + ")", null));
+			reportLoss(
+					recordLoss("its keys were missing from too many nodes when it was released (" + round + ")", null));
 		}
 		logger.debug("Released {}: {}", this.resources, (round != null) ? round : "handed off or detached");
 		this.nodes.events.fire(LockReleasedEvent.class,
@@ -627,7 +633,7 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	}
 
 	/**
-	 * The same in every run of a simulation, unlike that of {@link Object}.
+	 * Return a deterministic hash code, so that simulation runs are reproducible.
 	 */
 	@Override
 	public int hashCode() {

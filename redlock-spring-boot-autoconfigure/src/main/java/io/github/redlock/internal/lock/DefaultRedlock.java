@@ -48,53 +48,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Redlock algorithm over N independent nodes.
- *
- * <h2>How it works</h2>
+ * Default {@link Redlock} implementation, which runs the Redlock algorithm on independent
+ * nodes. The protocol and its assumptions are described in {@code docs/design}.
+ * <ul>
+ * <li>{@link Acquisition} sends a request to all nodes in parallel and succeeds if a
+ * quorum grants it before its {@link Validity} ends. Otherwise, it rolls back and waits
+ * in the {@link WaitQueues}, with a {@link Backoff} between polls.</li>
+ * <li>{@link FencingTokenGenerator} proposes a token that the nodes accept only if it
+ * exceeds their fencing counter.</li>
+ * <li>{@link Renewal} extends a held lock, and reports it as lost when its deadline
+ * passes or its keys are missing from too many nodes.</li>
+ * <li>{@link DefaultLockHandle} invalidates the lock locally before it releases the lock
+ * on the nodes or hands it off to a local waiter.</li>
+ * </ul>
  * <p>
- * <b>Acquire.</b> {@link Acquisition} reads the monotonic clock, sends one request with a
- * fresh random value to all nodes at once, and decides as soon as a quorum has granted it
- * or cannot any more ({@code VotingRound}). It succeeds if a quorum granted and, counted
- * from that clock reading, some of the ttl is left after drift ({@link Validity}).
- * Otherwise, it rolls back its grants and waits. The nodes serve waiters in the order of
- * their tickets and notify the next one ({@link WaitQueues}); waiters also poll
- * ({@link Backoff}).
+ * Blocking and asynchronous calls share one non-blocking state machine, which is advanced
+ * by the waiting thread (see {@link Awaiter}) or by a timer. User code runs only on the
+ * calling thread or the callback executor, never on a timer or I/O thread.
  * <p>
- * <b>Hold.</b> {@link Renewal} watches the deadline with one timer of a shared scheduler.
- * With auto-extension the timer goes off after a third of the ttl, and it asks the nodes
- * to prolong; it has the other two thirds to try again. When a quorum has lost the keys,
- * or the deadline passes, the lock is lost, and says so.
- * <p>
- * <b>Release.</b> The lock turns invalid here first, then every node is told; a node that
- * does not confirm is told again when it comes back ({@code PendingReleases}).
- * <p>
- * <b>Fencing.</b> Every acquisition proposes a number that the nodes accept only if it is
- * larger than any they have accepted ({@link FencingTokenGenerator}): any two quorums
- * share a node, so tokens grow from holder to holder, in the same round trip.
- *
- * <h2>What it assumes</h2>
- * <p>
- * That the clocks of nodes and clients run at speeds that differ by less than the drift
- * factor, that the wall clocks of nodes, by which Redis expires keys, do not step, and
- * that a node keeps its keys for their ttl. Neither messages nor processes are assumed to
- * be fast.
- *
- * <h2>Threads</h2>
- * <p>
- * One algorithm serves both forms. Its operations go on in steps, each of which looks at
- * the votes and the clock. A synchronous call takes the steps on the waiting thread
- * ({@link Awaiter}); else the timer takes them. Node threads and the timer run only code
- * of this package; user code runs on the calling thread or on the callback executor. A
- * caller's stack is checked for room before anything begins ({@link StackReserve}).
- *
- * <h2>Sources</h2>
- * <p>
- * "Distributed Locks with Redis" (redis.io); Gray and Cheriton, "Leases" (1989);
- * Kleppmann, "How to do distributed locking" (2016), for fencing tokens.
- * <p>
- * The file is long because it has this overview, and every form of a call.
- *
- * @since 0.1.0
+ * Thread-safe.
+ * 
+ * @see <a href=
+ * "https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/">Distributed
+ * Locks with Redis</a>
  */
 public final class DefaultRedlock implements Redlock, OptionsValidator {
 
@@ -112,13 +88,16 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 
 	private final Set<DefaultLeaderElection> elections = ConcurrentHashMap.newKeySet();
 
-	/** The settings made last: most calls pass the same options, and share them. */
+	/**
+	 * The most recently resolved settings, cached because most calls use the same
+	 * options.
+	 */
 	private volatile @Nullable Resolved resolved;
 
 	private final AtomicBoolean closed = new AtomicBoolean();
 
 	/**
-	 * Begin to connect to the nodes, in the background.
+	 * Create a client and start connecting to the nodes in the background.
 	 */
 	DefaultRedlock(LockContext client, Membership membership, Config config) {
 		this.client = client;
@@ -132,11 +111,11 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	}
 
 	/**
-	 * Return the underlying nodes, for operations that bypass the quorum.
-	 * @return the nodes in configuration order
+	 * Return the underlying nodes in configuration order, for operations that bypass the
+	 * quorum.
 	 */
 	public List<LockNode> lockNodes() {
-		return this.nodes.guards.stream().map((guard) -> guard.node).toList();
+		return this.nodes.members.stream().map((member) -> member.node).toList();
 	}
 
 	/**
@@ -150,9 +129,9 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	}
 
 	private void onAllNodes(BiConsumer<ManagedNode, Runnable> action, Runnable onEnd) {
-		AtomicInteger left = new AtomicInteger(this.nodes.guards.size());
-		for (ManagedNode guard : this.nodes.guards) {
-			action.accept(guard, () -> {
+		AtomicInteger left = new AtomicInteger(this.nodes.members.size());
+		for (ManagedNode member : this.nodes.members) {
+			action.accept(member, () -> {
 				if (left.decrementAndGet() == 0) {
 					onEnd.run();
 				}
@@ -161,32 +140,32 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	}
 
 	/**
-	 * What the log says when each node has been tried once.
+	 * Return the summary that is logged after the first connection attempt to each node.
 	 */
 	static String describe(RedlockStatus status) {
 		StringJoiner each = new StringJoiner(", ");
 		for (NodeStatus node : status.nodes()) {
-			each.add(node.name() + (node.available() ? node.server().map(" "::concat).orElse("") : " does not vote"));
+			each.add(node.name() + (node.available() ? node.server().map(" "::concat).orElse("") : " unavailable"));
 		}
 		int count = status.nodes().size();
 		return status.name() + ": " + count + ((count == 1) ? " node" : " nodes") + ", quorum " + status.quorum() + ", "
-				+ ((status.availableNodes() == count) ? "all" : status.availableNodes()) + " answer (" + each + ")";
+				+ ((status.availableNodes() == count) ? "all" : status.availableNodes()) + " available (" + each + ")";
 	}
 
 	@Override
 	public RedlockStatus status() {
 		return new RedlockStatus(this.config.name, this.nodes.quorum.size,
-				this.nodes.guards.stream().map(ManagedNode::status).toList(), this.active.locks(),
+				this.nodes.members.stream().map(ManagedNode::status).toList(), this.active.locks(),
 				this.active.waiters(), this.membership.status());
 	}
 
 	/**
-	 * What this client knows of its nodes, without its locks and callers.
-	 * @return a status whose lists of locks and callers are empty
+	 * Return the status of the nodes. Unlike {@link #status()}, the result lists no locks
+	 * or waiters.
 	 */
 	public RedlockStatus nodes() {
 		return new RedlockStatus(this.config.name, this.nodes.quorum.size,
-				this.nodes.guards.stream().map(ManagedNode::status).toList(), List.of(), List.of(),
+				this.nodes.members.stream().map(ManagedNode::status).toList(), List.of(), List.of(),
 				this.membership.status());
 	}
 
@@ -244,25 +223,23 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	}
 
 	/**
-	 * How many locks are held.
-	 * @return as many as {@link #held()} has
+	 * Return the number of locks that this client holds.
 	 */
 	public int countHeld() {
 		return this.active.countHeld();
 	}
 
 	/**
-	 * How many callers have no lock yet.
-	 * @return zero or more
+	 * Return the number of callers that are waiting for a lock.
 	 */
 	public int countWaiting() {
 		return this.active.countWaiting();
 	}
 
 	/**
-	 * Ask each node that votes once whether it can do what a lock needs. Who does not
-	 * answer within the command timeout has failed.
-	 * @return the status after that
+	 * Probe each available node once. A node that does not respond within the command
+	 * timeout fails the probe.
+	 * @return a future that completes with the status after all probes have ended
 	 */
 	public CompletableFuture<RedlockStatus> probe() {
 		CompletableFuture<RedlockStatus> status = new CompletableFuture<>();
@@ -300,7 +277,8 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 
 	@Override
 	public Optional<LockHandle> tryAcquire(Collection<String> resources, LockOptions options) {
-		// A caller that waits only for the nodes has nothing that an interrupt could end.
+		// Without a wait time, the call waits only for the nodes to respond, so it
+		// ignores interrupts.
 		return acquireAndWait(resources, ttl(options), settingsToTry(options),
 				options.waitTime().isPresent() && isInterruptible(options))
 			.lockIfFree();
@@ -327,7 +305,7 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	}
 
 	/**
-	 * Run an acquisition to its end on this thread.
+	 * Run an acquisition on the calling thread until it ends.
 	 */
 	private Acquisition acquireAndWait(Collection<String> resources, Duration ttl, LockSettings settings,
 			boolean interruptible) {
@@ -346,7 +324,7 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 			acquisition.cancel("the waiting thread was interrupted");
 		}
 		catch (RuntimeException | Error ex) {
-			acquisition.cancel("waiting for it failed: " + ex);
+			acquisition.cancel("an error occurred while waiting: " + ex);
 			throw ex;
 		}
 		return acquisition;
@@ -354,19 +332,19 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 
 	@Override
 	public CompletableFuture<LockHandle> acquireAsync(Collection<String> resources, LockOptions options) {
-		return acquireLater(resources, ttl(options), settings(options, false), Acquisition::lockOrThrow);
+		return startAcquisition(resources, ttl(options), settings(options, false), Acquisition::lockOrThrow);
 	}
 
 	@Override
 	public CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Collection<String> resources, LockOptions options) {
-		return acquireLater(resources, ttl(options), settingsToTry(options), Acquisition::lockIfFree);
+		return startAcquisition(resources, ttl(options), settingsToTry(options), Acquisition::lockIfFree);
 	}
 
 	/**
-	 * The future completes on the callback executor. If the caller has completed it
-	 * first, the lock is released.
+	 * Start an acquisition whose future completes on the callback executor. If the caller
+	 * completes or cancels the future first, the lock is released.
 	 */
-	private <T> CompletableFuture<T> acquireLater(Collection<String> resources, Duration ttl, LockSettings settings,
+	private <T> CompletableFuture<T> startAcquisition(Collection<String> resources, Duration ttl, LockSettings settings,
 			Function<Acquisition, T> result) {
 		CompletableFuture<T> future = new CallbackFuture<>(new CallerContext(this.client.callbacks()));
 		begin(prepare(resources, ttl, settings, (ended) -> {
@@ -383,7 +361,7 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	}
 
 	/**
-	 * Begin an acquisition that is given up when the future of its caller is completed.
+	 * Start an acquisition that is aborted when the given future completes.
 	 */
 	private void begin(Acquisition acquisition, CompletionStage<?> future) {
 		try {
@@ -391,7 +369,7 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 			acquisition.advance();
 		}
 		catch (RuntimeException | Error ex) {
-			acquisition.cancel("waiting for it failed: " + ex);
+			acquisition.cancel("an error occurred while waiting: " + ex);
 			throw ex;
 		}
 		future.whenComplete((result, error) -> acquisition.abort(Reason.INTERRUPTED, "its future was completed"));
@@ -413,7 +391,8 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	}
 
 	/**
-	 * {@code tryAcquire} waits only if its own options say so.
+	 * Return the settings for {@code tryAcquire}, which ignores the default wait time and
+	 * retries.
 	 */
 	private LockSettings settingsToTry(LockOptions options) {
 		LockSettings settings = settings(options, false);
@@ -425,7 +404,7 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	}
 
 	/**
-	 * Check the arguments, and ask no node yet.
+	 * Validate the arguments and create an acquisition, without contacting the nodes.
 	 */
 	private Acquisition prepare(Collection<String> resources, Duration ttl, LockSettings settings,
 			@Nullable Consumer<Acquisition> callback) {
@@ -442,13 +421,13 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 
 	private void checkOpen(List<String> resources) {
 		if (this.closed.get()) {
-			throw new IllegalStateException("This Redlock is closed; " + resources + " cannot be locked any more");
+			throw new IllegalStateException("Cannot lock " + resources + ": this Redlock is closed");
 		}
 	}
 
 	private static List<String> checkResources(Collection<String> resources) {
 		if (Objects.requireNonNull(resources, "resources must not be null").isEmpty()) {
-			throw new IllegalArgumentException("resources must not be empty; name at least one");
+			throw new IllegalArgumentException("resources must not be empty");
 		}
 		for (String resource : resources) {
 			Optional<LockRules.Violation> violation = LockRules.resource(resource);
@@ -465,15 +444,15 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 		Objects.requireNonNull(callback, "callback must not be null");
 		UsingInterceptor interceptor = this.config.interceptor;
 		return (interceptor == null) ? runLocked(resources, options, callback)
-				: interceptor.using(options, callback, (routine) -> runLocked(resources, options, routine));
+				: interceptor.using(options, callback, (wrapped) -> runLocked(resources, options, wrapped));
 	}
 
 	private <T extends @Nullable Object, X extends Throwable> T runLocked(Collection<String> resources,
-			LockOptions options, LockCallback<T, X> routine) throws X {
+			LockOptions options, LockCallback<T, X> wrapped) throws X {
 		StackReserve.check();
 		Duration ttl = ttl(options);
 		ThreadHold hold = ThreadHold.reenter(this, checkResources(resources), options);
-		return ScopedCallbacks.run(routine, (hold != null) ? hold : ThreadHold.first(this,
+		return ScopedCallbacks.run(wrapped, (hold != null) ? hold : ThreadHold.first(this,
 				acquireAndWait(resources, ttl, settings(options, true), isInterruptible(options)).lockOrThrow()));
 	}
 
@@ -493,51 +472,48 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 		Objects.requireNonNull(callback, "callback must not be null");
 		UsingInterceptor interceptor = this.config.interceptor;
 		return (interceptor == null) ? start(resources, options, callback)
-				: interceptor.usingAsync(options, callback, (routine) -> start(resources, options, routine));
+				: interceptor.usingAsync(options, callback, (wrapped) -> start(resources, options, wrapped));
 	}
 
 	private <T> CompletableFuture<T> start(Collection<String> resources, LockOptions options,
-			AsyncLockCallback<T> routine) {
+			AsyncLockCallback<T> wrapped) {
 		CompletableFuture<T> future = new CompletableFuture<>();
 		begin(prepare(resources, ttl(options), settings(options, true),
-				(ended) -> ScopedCallbacks.start(this, routine, ended, future)), future);
+				(ended) -> ScopedCallbacks.start(this, wrapped, ended, future)), future);
 		return future;
 	}
 
 	/**
-	 * The locks that this client holds.
-	 * @return a snapshot, in no order
+	 * Return an unordered snapshot of the locks that this client holds.
 	 */
 	public List<LockHandle> held() {
 		return this.active.held();
 	}
 
 	/**
-	 * Wait for the end of everything that waits or is held now; new locks may still be
-	 * taken, so that work under way can finish.
-	 * @return a stage that completes when no lock is held and no caller waits
+	 * Return a stage that completes when no lock is held and no caller is waiting. New
+	 * locks can still be acquired in the meantime, so that running work can finish.
 	 */
 	public CompletionStage<Void> whenIdle() {
 		return this.active.whenIdle();
 	}
 
 	/**
-	 * Wait for the holders only. Callers that wait for a lock do not count: they may have
-	 * to wait for ever.
-	 * @return a stage that completes when no lock is held
+	 * Return a stage that completes when no lock is held. Waiting callers are ignored,
+	 * because they may wait indefinitely.
 	 */
 	public CompletionStage<Void> whenReleased() {
 		return this.active.whenReleased();
 	}
 
 	/**
-	 * Ask no node whether it is back until the next lock is wanted, so that their
+	 * Suspend probes, heartbeats and subscriptions until the next lock call, so that the
 	 * connections can be closed.
 	 */
 	public void pause() {
 		this.membership.pause();
 		this.client.queues().unsubscribe();
-		this.nodes.guards.forEach((guard) -> guard.health.pause());
+		this.nodes.members.forEach((member) -> member.health.pause());
 	}
 
 	@Override
@@ -549,20 +525,20 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 			this.membership.close();
 			this.active.close();
 			this.client.queues().unsubscribe();
-			this.nodes.guards.forEach(ManagedNode::close);
+			this.nodes.members.forEach(ManagedNode::close);
 			this.config.onClose.forEach(Runnable::run);
 		}
 	}
 
 	/**
-	 * What the builder was told.
-	 *
-	 * @param name of the client, for messages
-	 * @param defaultTtl the ttl where a call names none
-	 * @param defaultOptions the options where a call names none
-	 * @param defaults what these options stand for
-	 * @param interceptor goes around blocks, {@code null} for none
-	 * @param onClose closes what the client owns besides its nodes
+	 * The configuration of a client.
+	 * 
+	 * @param name the name of the node set
+	 * @param defaultTtl the TTL for calls that specify none
+	 * @param defaultOptions the default options, as reported to the application
+	 * @param defaults the settings that result from the default options
+	 * @param interceptor wraps {@code using} calls, if present
+	 * @param onClose the actions to run after the nodes have been closed
 	 * @param closeTimeout how long closing waits for held locks
 	 */
 	record Config(String name, Duration defaultTtl, LockOptions defaultOptions, LockSettings defaults,

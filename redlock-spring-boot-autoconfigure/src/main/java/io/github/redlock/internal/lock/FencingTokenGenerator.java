@@ -4,27 +4,26 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Proposes fencing tokens: larger than every token issued or seen by this client, and at
- * least the wall clock in microseconds plus what that is known to be behind.
+ * Proposes fencing tokens from a hybrid logical clock. A token is higher than every token
+ * that this client has issued or seen, and is at least the wall clock time in
+ * microseconds.
  * <p>
- * Why tokens grow from holder to holder: two quorums share a node, and a node accepts a
- * token only above the highest it has stored. The wall clock is a start value. Where
- * fence keys were lost, it still orders tokens as long as clocks differ by less than the
- * time between the two holders.
+ * Tokens increase from holder to holder because any two quorums share a node, and a node
+ * accepts only a token that exceeds its fencing counter. If the counters are lost, the
+ * wall clock still orders the tokens, provided that the clocks differ by less than the
+ * time between two holders.
  * <p>
- * Many resources share a fence, so a client whose clock is behind that of another would
- * be refused for resources that nobody has locked for long. It adds to its clock the most
- * by which a token that it saw was ahead, so that being refused once is enough: a hybrid
- * logical clock.
- *
- * @see <a href="https://cse.buffalo.edu/tech-reports/2014-04.pdf">Kulkarni, Demirbas et
- * al., "Logical Physical Clocks and Consistent Snapshots in Globally Distributed
- * Databases" (2014)</a>
+ * Many resources share a counter, so the tokens of a client with a slow clock would be
+ * rejected repeatedly, even for idle resources. The generator therefore adds the largest
+ * offset that it has observed to its clock.
+ * 
+ * @see <a href="https://cse.buffalo.edu/tech-reports/2014-04.pdf">Logical Physical Clocks
+ * and Consistent Snapshots in Globally Distributed Databases</a>
  */
 final class FencingTokenGenerator {
 
 	/**
-	 * Lua compares numbers as doubles, which are exact up to here: in microseconds, the
+	 * The largest integer that Lua numbers represent exactly. The clock reaches it in the
 	 * year 2255.
 	 */
 	static final long MAX_TOKEN = (1L << 53) - 1;
@@ -35,13 +34,11 @@ final class FencingTokenGenerator {
 
 	private final AtomicLong highest = new AtomicLong();
 
-	/** How far the clock of this client is behind, in microseconds, as far as known. */
+	/**
+	 * How far the local clock is known to be behind other clients, in microseconds.
+	 */
 	private final AtomicLong behind = new AtomicLong();
 
-	/**
-	 * Begin without any knowledge of other clients.
-	 * @param wallClockMicros microseconds since 1970
-	 */
 	FencingTokenGenerator(LongSupplier wallClockMicros) {
 		this.wallClockMicros = wallClockMicros;
 	}
@@ -51,24 +48,24 @@ final class FencingTokenGenerator {
 	}
 
 	/**
-	 * Reserve a block of tokens.
-	 * @return the last one
-	 * @throws IllegalStateException if no node could store it
+	 * Reserve a block of tokens and return the last one.
+	 * @throws IllegalStateException if the token would exceed {@link #MAX_TOKEN}
 	 */
 	long next(int block) {
 		long now = this.wallClockMicros.getAsLong() + this.behind.get();
 		long token = this.highest.updateAndGet((last) -> Math.max(last + 1, now) + block - 1);
 		if (token > MAX_TOKEN) {
-			throw new IllegalStateException("The next fencing token would be " + token + ", above " + MAX_TOKEN
-					+ ", the largest that Redis keeps exactly. Some client had a clock far in the future. Correct it,"
-					+ " delete the fence keys (<prefix>fence:*) on all nodes while no lock is held, and restart the clients.");
+			throw new IllegalStateException("The next fencing token (" + token + ") exceeds the maximum of " + MAX_TOKEN
+					+ ", probably because the clock of a client was far in the future. Correct that clock, delete the fencing"
+					+ " counters (<prefix>fence:*) on all nodes while no lock is held, and restart the clients");
 		}
 		return token;
 	}
 
 	/**
-	 * How many tokens to reserve: only one while tokens are far ahead of the clock, or
-	 * other clients would be refused again and again.
+	 * Return how many tokens to reserve. While the tokens are far ahead of the clock,
+	 * only one is reserved, because further blocks would keep invalidating the proposals
+	 * of other clients.
 	 */
 	int affordable(int wanted) {
 		boolean farAhead = wanted > 1
@@ -77,8 +74,8 @@ final class FencingTokenGenerator {
 	}
 
 	/**
-	 * Never propose the given token or a smaller one. A number out of range cannot have
-	 * come from a lock and is ignored.
+	 * Ensure that later proposals exceed the given token. An out-of-range value cannot
+	 * have been issued by a client and is ignored.
 	 */
 	void learn(long token) {
 		if (token < MAX_TOKEN) {

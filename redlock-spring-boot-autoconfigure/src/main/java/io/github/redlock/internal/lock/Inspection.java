@@ -59,12 +59,12 @@ final class Inspection {
 		this.group = group;
 		this.action = action;
 		this.deadline = group.time.nanoTime() + TIMEOUT.toNanos();
-		for (ManagedNode guard : group.guards) {
-			if (guard.health.isVoting()) {
-				this.nodes.put(guard.node.name(), guard.node.inspector());
+		for (ManagedNode member : group.members) {
+			if (member.health.isAvailable()) {
+				this.nodes.put(member.node.name(), member.node.inspector());
 			}
 			else {
-				this.failures.put(guard.node.name(), ((Vote.Failed) guard.health.notAsked()).error());
+				this.failures.put(member.node.name(), ((Vote.Failed) member.health.unavailableVote()).error());
 			}
 		}
 	}
@@ -83,7 +83,7 @@ final class Inspection {
 		}
 		boolean includeForeign = this.nodes.values().stream().noneMatch(Inspectable::sharesKeyspace);
 		Map<String, LockInfo> found = new TreeMap<>();
-		Map<String, Page> pages = ask((name, node) -> node.scan(prefix));
+		Map<String, Page> pages = query((name, node) -> node.scan(prefix));
 		for (int step = 1; step <= MAX_PAGES; step++) {
 			List<String> names = pages.values()
 				.stream()
@@ -100,7 +100,7 @@ final class Inspection {
 				return found.values().stream().limit(limit).toList();
 			}
 			Map<String, Page> previous = pages;
-			pages = ask((name, node) -> {
+			pages = query((name, node) -> {
 				Supplier<CompletableFuture<Page>> next = Objects.requireNonNull(previous.get(name)).next();
 				return (next != null) ? next.get() : CompletableFuture.completedFuture(new Page(List.of(), null));
 			});
@@ -109,7 +109,7 @@ final class Inspection {
 	}
 
 	private List<LockInfo> read(List<String> resources, boolean includeForeign) {
-		Collection<List<State>> responses = ask((name, node) -> {
+		Collection<List<State>> responses = query((name, node) -> {
 			List<CompletableFuture<State>> states = resources.stream().map(node::inspect).toList();
 			return CompletableFuture.allOf(states.toArray(CompletableFuture<?>[]::new))
 				.thenApply((done) -> states.stream().map(CompletableFuture::join).toList());
@@ -152,7 +152,7 @@ final class Inspection {
 	/**
 	 * Send a request to all remaining nodes and return at least a quorum of responses.
 	 */
-	private <T> Map<String, T> ask(BiFunction<String, Inspectable, CompletableFuture<T>> request) {
+	private <T> Map<String, T> query(BiFunction<String, Inspectable, CompletableFuture<T>> request) {
 		if (this.deadline - this.group.time.nanoTime() <= 0) {
 			throw tooExpensive();
 		}
@@ -174,7 +174,7 @@ final class Inspection {
 		});
 		if (responses.size() < this.group.quorum.size) {
 			throw new RedlockException("Failed to " + this.action + ": " + responses.size() + " of "
-					+ this.group.guards.size() + " nodes responded, but the quorum is " + this.group.quorum.size
+					+ this.group.members.size() + " nodes responded, but the quorum is " + this.group.quorum.size
 					+ ". Errors: " + this.failures, this.failures.values().iterator().next());
 		}
 		return responses;

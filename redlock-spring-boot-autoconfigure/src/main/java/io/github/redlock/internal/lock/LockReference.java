@@ -81,7 +81,8 @@ record LockReference(LockRequest request, long acquiredAtMicros, long expiresAtM
 			}
 		}
 		catch (IllegalArgumentException | ArithmeticException ex) {
-			// Not kept as a cause, because its message can quote the reference.
+			// The exception is not used as a cause, because its message can quote the
+			// reference.
 		}
 		throw new IllegalArgumentException("The lock reference is malformed or has an unsupported version."
 				+ " Pass the string returned by LockHandle.detach() unchanged");

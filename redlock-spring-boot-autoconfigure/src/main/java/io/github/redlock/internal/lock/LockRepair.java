@@ -22,12 +22,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class LockRepair {
 
-	/** Gives the losers of the race time to roll back their grants. */
+	/**
+	 * The initial delay, which gives competing clients time to roll back their grants.
+	 */
 	private static final long FIRST_DELAY_NANOS = Duration.ofMillis(10).toNanos();
 
 	private static final long MAX_DELAY_NANOS = Duration.ofSeconds(5).toNanos();
 
-	/** An extension never shortens a TTL, so this one only checks the keys. */
+	/**
+	 * An extension never shortens a TTL, so extending by this duration only checks the
+	 * keys.
+	 */
 	private static final Duration CHECK_ONLY = Duration.ofMillis(1);
 
 	private final Object monitor;
@@ -50,7 +55,10 @@ final class LockRepair {
 		this.remainingMillis = remainingMillis;
 	}
 
-	/** Start with the round that won the lock. A second round omits slow nodes. */
+	/**
+	 * Start with the round that won the lock. Only an acquire round shows the state of
+	 * every node, so a check is scheduled after any other round.
+	 */
 	void start(VotingRound won) {
 		if (won.command == LockCommand.ACQUIRE) {
 			watch(won);
@@ -60,10 +68,12 @@ final class LockRepair {
 		}
 	}
 
-	/** React to the present and future votes of a round that a quorum has granted. */
+	/**
+	 * Process the received and outstanding votes of a round that a quorum has granted.
+	 */
 	void watch(VotingRound won) {
 		won.attach(this::react);
-		for (int node = 0; node < this.nodes.guards.size(); node++) {
+		for (int node = 0; node < this.nodes.members.size(); node++) {
 			react(won, node, won.voteOf(node));
 		}
 	}

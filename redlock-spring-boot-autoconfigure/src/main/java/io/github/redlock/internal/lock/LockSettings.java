@@ -10,18 +10,19 @@ import io.github.redlock.internal.options.LockRules;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of one lock, complete: per-call options on top of the defaults.
- *
- * @param name what the lock is for, empty for nothing in particular
- * @param waitTime bounds the waiting, {@code null} where the retry count does
- * @param retryCount attempts after the first, -1 for no limit
+ * The effective settings of one lock, which combine the per-call options with the
+ * defaults.
+ * 
+ * @param name the lock name for metrics, or an empty string
+ * @param waitTime the maximum wait, or {@code null} if the retry count applies
+ * @param retryCount the number of retries after the first attempt, or -1 for no limit
  * @param retryDelay the pause between attempts
- * @param retryJitter the most by which it varies
- * @param driftFactor the share of the ttl given up for drift
- * @param autoExtend whether to extend until released
+ * @param retryJitter the maximum random deviation from that pause
+ * @param driftFactor the fraction of the TTL that is reserved for clock drift
+ * @param autoExtend whether the lock is extended until it is released
  * @param holdAtLeast how long the nodes keep the lock even if it is released earlier
- * @param maxHold when the lock ends however often it is extended, {@code null} for never
- * @param permits how many may hold the resource at the same time
+ * @param maxHold the maximum hold time, or {@code null} for no limit
+ * @param permits the maximum number of concurrent holders
  * @param asyncRelease whether a release returns without waiting for the nodes
  */
 record LockSettings(String name, @Nullable Duration waitTime, int retryCount, Duration retryDelay, Duration retryJitter,
@@ -29,8 +30,7 @@ record LockSettings(String name, @Nullable Duration waitTime, int retryCount, Du
 		boolean asyncRelease) {
 
 	/**
-	 * Put per-call options on top of these settings. A wait time, wherever it was set,
-	 * bounds the waiting instead of the retry count.
+	 * Return these settings overridden by the given options.
 	 */
 	LockSettings with(LockOptions options, boolean autoExtendByDefault) {
 		return new LockSettings(options.name().orElse(this.name), options.waitTime().orElse(this.waitTime),
@@ -44,8 +44,7 @@ record LockSettings(String name, @Nullable Duration waitTime, int retryCount, Du
 	}
 
 	/**
-	 * The options that these settings were made from, with nothing left open that has a
-	 * default.
+	 * Return the given options with the defaults filled in from these settings.
 	 */
 	LockOptions over(LockOptions options) {
 		return options.toBuilder()
@@ -59,8 +58,8 @@ record LockSettings(String name, @Nullable Duration waitTime, int retryCount, Du
 	}
 
 	/**
-	 * Refuse a ttl that does not go with these settings.
-	 * @throws IllegalArgumentException with the values and the remedy
+	 * Check that the TTL is compatible with these settings.
+	 * @throws IllegalArgumentException if it is not
 	 */
 	void check(Duration ttl) {
 		Validity.check(ttl, this.driftFactor);
@@ -74,14 +73,14 @@ record LockSettings(String name, @Nullable Duration waitTime, int retryCount, Du
 	}
 
 	/**
-	 * Whether there may be more than one attempt.
+	 * Return whether the caller may make more than one attempt.
 	 */
 	boolean mayWait() {
 		return (this.waitTime != null) ? this.waitTime.compareTo(Duration.ZERO) > 0 : this.retryCount != 0;
 	}
 
 	/**
-	 * How long to wait at most; without a wait time, as long as the retries would take.
+	 * Return the wait time or, if there is none, the maximum total pause of all retries.
 	 */
 	long maxWaitNanos() {
 		if (this.waitTime != null) {
@@ -100,7 +99,7 @@ record LockSettings(String name, @Nullable Duration waitTime, int retryCount, Du
 	}
 
 	/**
-	 * The same settings for a single attempt.
+	 * Return these settings limited to a single attempt.
 	 */
 	LockSettings once() {
 		return new LockSettings(this.name, Duration.ZERO, 0, this.retryDelay, this.retryJitter, this.driftFactor,

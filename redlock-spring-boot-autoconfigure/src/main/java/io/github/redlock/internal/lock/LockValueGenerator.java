@@ -14,55 +14,56 @@ import io.github.redlock.internal.concurrent.DaemonThreads;
 import io.github.redlock.internal.concurrent.TimeSource;
 
 /**
- * Random owner values of 128 bits. A value that could be guessed would let somebody else
- * release the lock; one that repeats would make two holders one.
+ * Generates lock values from an owner prefix and 128 random bits. A guessable value would
+ * let another client release the lock, and a repeated value would allow two holders.
  * <p>
- * Processes that were restored from one snapshot of the memory have the same stock of
- * values and the same generator. What they do not share is the time at which they draw,
- * in nanoseconds. Each value is combined with the times of all draws so far, so that they
- * part for ever with the first draw.
+ * Processes that are restored from the same memory snapshot share the generator state and
+ * the buffered bytes. Each value is therefore mixed with the clock readings of all calls
+ * so far, so that such processes diverge from their first call.
  */
 final class LockValueGenerator implements Supplier<String> {
 
 	private static final int BYTES = 16;
 
-	private static final int MAX_OWNER = 100;
+	private static final int MAX_OWNER_LENGTH = 100;
 
-	private static final int VALUES_AT_ONCE = 64;
+	private static final int BUFFERED_VALUES = 64;
 
 	/**
-	 * Odd, so that a multiplication loses nothing; it spreads a difference (Knuth's
-	 * MMIX).
+	 * The multiplier of Knuth's MMIX generator. It is odd, so the multiplication loses no
+	 * information.
 	 */
 	private static final long MULTIPLIER = 0x5851f42d4c957f2dL;
 
-	/** A generator takes nearly as long for one value as for many. */
-	private final byte[] pool = new byte[VALUES_AT_ONCE * BYTES];
+	/**
+	 * Random bytes are buffered, because generating many costs little more than
+	 * generating a few.
+	 */
+	private final byte[] pool = new byte[BUFFERED_VALUES * BYTES];
 
 	private final ByteBuffer numbers = ByteBuffer.wrap(this.pool);
 
 	private final TimeSource time;
 
-	/** The times of all draws by the monotonic clock, and by the wall clock. */
+	/**
+	 * Running hashes of the monotonic and wall clock readings.
+	 */
 	private long monotonicTimes;
 
 	private long wallClockTimes;
 
-	/** The owner, and then the digits of the value that is being drawn. */
+	/**
+	 * The owner prefix, followed by space for the hexadecimal digits.
+	 */
 	private final byte[] text;
 
 	private int used = this.pool.length;
 
 	/**
-	 * To seed one takes a while, and there is something else to do meanwhile.
+	 * Seeding is slow, so it runs in the background while the client is created.
 	 */
 	private final CompletableFuture<RandomGenerator> random;
 
-	/**
-	 * Values that name an owner.
-	 * @param owner put in front of each value, empty for nothing
-	 * @param time tells draws of different processes apart
-	 */
 	LockValueGenerator(String owner, TimeSource time) {
 		this(owner, time, LockValueGenerator::generator);
 	}
@@ -72,18 +73,19 @@ final class LockValueGenerator implements Supplier<String> {
 		this.random = CompletableFuture.supplyAsync(generator,
 				(task) -> DaemonThreads.create("redlock-random", task).start());
 		String readable = owner.replaceAll("[^!-~]", "-");
-		String prefix = readable.isEmpty() ? "" : readable.substring(0, Math.min(readable.length(), MAX_OWNER)) + ":";
+		String prefix = readable.isEmpty() ? ""
+				: readable.substring(0, Math.min(readable.length(), MAX_OWNER_LENGTH)) + ":";
 		this.text = Arrays.copyOf(prefix.getBytes(StandardCharsets.US_ASCII), prefix.length() + 2 * BYTES);
 	}
 
 	/**
-	 * One that reads from the system once. The usual one of Linux opens a file for every
-	 * value, which an event loop must not wait for.
+	 * Create a generator that reads system entropy only once. The default generator on
+	 * Linux reads a file repeatedly, which must not happen on an event loop.
 	 */
 	private static RandomGenerator generator() {
 		try {
 			SecureRandom random = SecureRandom.getInstance("DRBG");
-			// It reads when it is used for the first time: now.
+			// The first use seeds the generator.
 			random.nextBytes(new byte[BYTES]);
 			return random;
 		}
@@ -93,7 +95,7 @@ final class LockValueGenerator implements Supplier<String> {
 	}
 
 	/**
-	 * Wait for the seed now, so that no caller and no event loop has to later.
+	 * Wait until the generator is seeded, so that no lock call blocks on it later.
 	 */
 	void prepare() {
 		this.random.join();
@@ -109,7 +111,7 @@ final class LockValueGenerator implements Supplier<String> {
 		this.wallClockTimes = (this.wallClockTimes + this.time.wallClockMicros()) * MULTIPLIER;
 		putHex(this.numbers.getLong(this.used) ^ this.monotonicTimes, this.text.length - 2 * BYTES);
 		putHex(this.numbers.getLong(this.used + Long.BYTES) ^ this.wallClockTimes, this.text.length - BYTES);
-		// The stock keeps nothing that was given away.
+		// Do not retain the bytes of a value that has been issued.
 		Arrays.fill(this.pool, this.used, this.used + BYTES, (byte) 0);
 		this.used += BYTES;
 		return new String(this.text, StandardCharsets.ISO_8859_1);

@@ -9,9 +9,9 @@ import io.github.redlock.LockLostException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Completes when a lock is lost, and by nothing else: all who ask for it get this one
- * object, so that to ask again and again leaves nothing behind, and none of them can
- * complete or cancel it for the others.
+ * A future that completes only when a lock is lost. All callers share one instance, so
+ * repeated calls to {@code lost()} do not accumulate dependent stages. Callers therefore
+ * must not be able to complete or cancel it.
  */
 final class LossFuture extends CompletableFuture<LockLostException> {
 
@@ -36,12 +36,12 @@ final class LossFuture extends CompletableFuture<LockLostException> {
 
 	@Override
 	public void obtrudeValue(@Nullable LockLostException value) {
-		throw new UnsupportedOperationException("Only the lock completes this");
+		throw new UnsupportedOperationException("The future returned by lost() cannot be completed by callers");
 	}
 
 	@Override
 	public void obtrudeException(Throwable error) {
-		throw new UnsupportedOperationException("Only the lock completes this");
+		throw new UnsupportedOperationException("The future returned by lost() cannot be completed by callers");
 	}
 
 	@Override

@@ -27,10 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Assembles a {@link DefaultRedlock} from nodes of any kind. Applications use
- * {@link io.github.redlock.Redlock#builder()} instead, which also validates the nodes.
- * Not thread-safe.
- *
- * @since 0.1.0
+ * {@link io.github.redlock.Redlock#builder()} instead, which documents and validates the
+ * settings. Not thread-safe.
  */
 public final class RedlockAssembler {
 
@@ -74,103 +72,58 @@ public final class RedlockAssembler {
 
 	private @Nullable Supplier<String> values;
 
-	/**
-	 * Start with the defaults and no nodes.
-	 */
 	public RedlockAssembler() {
 	}
 
 	/**
-	 * The nodes; closed together with the lock.
-	 * @param nodes at least one; an odd number is best
-	 * @return this
+	 * Set the nodes. They are closed when the client is closed.
 	 */
 	public RedlockAssembler nodes(Collection<? extends LockNode> nodes) {
 		this.nodes = List.copyOf(nodes);
 		return this;
 	}
 
-	/**
-	 * Add a listener.
-	 * @param listener hears every event
-	 * @return this
-	 */
 	public RedlockAssembler listener(RedlockListener listener) {
 		this.listeners.add(Objects.requireNonNull(listener, "listener must not be null"));
 		return this;
 	}
 
-	/**
-	 * Add an observer.
-	 * @param observer measures what happens
-	 * @return this
-	 */
 	public RedlockAssembler observer(RedlockObserver observer) {
 		this.observers.add(Objects.requireNonNull(observer, "observer must not be null"));
 		return this;
 	}
 
 	/**
-	 * What goes around the blocks that run under a lock.
-	 * @param interceptor replaces the one set before
-	 * @return this
+	 * Set the interceptor that wraps {@code using} calls.
 	 */
 	public RedlockAssembler interceptor(UsingInterceptor interceptor) {
 		this.interceptor = Objects.requireNonNull(interceptor, "interceptor must not be null");
 		return this;
 	}
 
-	/**
-	 * What this client is called in logs and status.
-	 * @param name not blank, default {@code redlock}
-	 * @return this
-	 */
 	public RedlockAssembler name(String name) {
 		this.name = Objects.requireNonNull(name, "name must not be null");
 		return this;
 	}
 
 	/**
-	 * Who holds the locks of this client, for people who look at a node: it is put in
-	 * front of the random part of each owner value, with a colon between.
-	 * @param owner up to 100 characters of ASCII, such as a host and a process number;
-	 * others become dashes; empty, the default, for nothing
-	 * @return this
+	 * Set the prefix of the lock values, which identifies the holder to operators.
 	 */
 	public RedlockAssembler owner(String owner) {
 		this.owner = Objects.requireNonNull(owner, "owner must not be null");
 		return this;
 	}
 
-	/**
-	 * The ttl where a call names none.
-	 * @param defaultTtl a positive whole number of milliseconds, default 30 s
-	 * @return this
-	 */
 	public RedlockAssembler defaultTtl(Duration defaultTtl) {
 		this.defaultTtl = Objects.requireNonNull(defaultTtl, "defaultTtl must not be null");
 		return this;
 	}
 
-	/**
-	 * How long to wait for one node's answer. Far below the ttl; the quorum makes a
-	 * generous value harmless, a short one marks healthy nodes down on a machine that
-	 * stalls.
-	 * @param commandTimeout from a millisecond to a day, default 200 ms
-	 * @return this
-	 */
 	public RedlockAssembler commandTimeout(Duration commandTimeout) {
 		this.commandTimeout = LockRules.require("commandTimeout", commandTimeout, LockRules::timeout);
 		return this;
 	}
 
-	/**
-	 * The defaults of the per-call options. Not set means: no wait time, 3 retries after
-	 * 200 ms +- 100 ms, drift factor 0.01, no holdAtLeast, no maxHold. Auto-extension
-	 * that is switched off here is off unless a call switches it on.
-	 * @param options the defaults
-	 * @return this
-	 */
 	public RedlockAssembler defaults(LockOptions options) {
 		Objects.requireNonNull(options, "options must not be null");
 		if (options.mode().isPresent() || options.permits().isPresent()) {
@@ -181,34 +134,16 @@ public final class RedlockAssembler {
 		return this;
 	}
 
-	/**
-	 * When auto-extension begins.
-	 * @param share the share of the ttl that has passed by then: more than 0, at most
-	 * 0.9; default one third
-	 * @return this
-	 */
 	public RedlockAssembler extendAfter(double share) {
 		this.extendAfter = LockRules.require("extendAfter", share, LockRules::extendAfter);
 		return this;
 	}
 
-	/**
-	 * Whether locks carry fencing tokens.
-	 * @param fencing default {@code true}
-	 * @return this
-	 */
 	public RedlockAssembler fencing(boolean fencing) {
 		this.fencing = fencing;
 		return this;
 	}
 
-	/**
-	 * Whether locks that are still held when the lock closes are released on the nodes. A
-	 * holder that goes on working, having not seen that its lock is lost, may then have
-	 * another one beside it at once; without it, not before the ttl is over.
-	 * @param releaseHeldOnClose default {@code false}
-	 * @return this
-	 */
 	public RedlockAssembler releaseHeldOnClose(boolean releaseHeldOnClose) {
 		this.releaseHeldOnClose = releaseHeldOnClose;
 		return this;
@@ -217,29 +152,20 @@ public final class RedlockAssembler {
 	/**
 	 * Set whether an incompatible node list found at startup is reported through
 	 * {@link DefaultRedlock#startupConflict()} instead of as an alarm. If enabled, the
-	 * caller must wait for that result before using the lock.
-	 * @param failOnConflict {@code false} by default; the auto-configuration sets it from
-	 * {@code redlock.on-conflicting-nodes}
-	 * @return this builder
+	 * caller must wait for that result before using the client.
 	 */
 	public RedlockAssembler failOnConflict(boolean failOnConflict) {
 		this.failOnConflict = failOnConflict;
 		return this;
 	}
 
-	/**
-	 * Set how long {@link DefaultRedlock#close()} waits for held locks to be released.
-	 * @param closeTimeout zero or more; zero by default, and up to 5s with the
-	 * auto-configuration
-	 * @return this builder
-	 */
 	public RedlockAssembler closeTimeout(Duration closeTimeout) {
 		this.closeTimeout = LockRules.require("closeTimeout", closeTimeout, LockRules::retryPause);
 		return this;
 	}
 
 	/**
-	 * How often clients tell each other which nodes they use. The same for all clients.
+	 * Set the heartbeat interval, which must be the same for all instances.
 	 */
 	public RedlockAssembler membershipPeriod(Duration period) {
 		this.membershipPeriod = period;
@@ -247,9 +173,7 @@ public final class RedlockAssembler {
 	}
 
 	/**
-	 * The source of time; closed by its owner, not by the lock.
-	 * @param time default: the clocks of the JVM and one daemon thread
-	 * @return this
+	 * Set a shared time source, which is not closed with the client.
 	 */
 	public RedlockAssembler time(TimeSource time) {
 		this.time = Objects.requireNonNull(time, "time must not be null");
@@ -257,11 +181,8 @@ public final class RedlockAssembler {
 	}
 
 	/**
-	 * Where listeners, dependent actions of futures and asynchronous routines run. They
-	 * may block, so it must not be bounded to fewer threads than that takes. A task that
-	 * the executor rejects runs on the default pool.
-	 * @param executor default: a pool of daemon threads that grows as needed
-	 * @return this
+	 * Set the executor for listeners, asynchronous callbacks and dependent stages. A task
+	 * that it rejects runs on the default pool.
 	 */
 	public RedlockAssembler callbackExecutor(Executor executor) {
 		this.callbackExecutor = Objects.requireNonNull(executor, "executor must not be null");
@@ -269,9 +190,7 @@ public final class RedlockAssembler {
 	}
 
 	/**
-	 * The source of jitter, for tests that want to repeat a run.
-	 * @param random default: that of the JVM
-	 * @return this
+	 * Set the source of randomness, so that tests can reproduce a run.
 	 */
 	public RedlockAssembler random(RandomGenerator random) {
 		this.random = Objects.requireNonNull(random, "random must not be null");
@@ -279,10 +198,7 @@ public final class RedlockAssembler {
 	}
 
 	/**
-	 * The source of owner values, for tests that want to repeat a run. Values must be
-	 * unique and impossible to guess.
-	 * @param values default: 128 bits of {@link java.security.SecureRandom}
-	 * @return this
+	 * Set the source of lock values, so that tests can reproduce a run.
 	 */
 	public RedlockAssembler values(Supplier<String> values) {
 		this.values = Objects.requireNonNull(values, "values must not be null");
@@ -296,10 +212,9 @@ public final class RedlockAssembler {
 	}
 
 	/**
-	 * Build the lock and begin to connect to the nodes, in the background.
-	 * @return a new lock
-	 * @throws IllegalArgumentException if there is no node, or the default ttl cannot
-	 * work
+	 * Build the client and start connecting to the nodes in the background.
+	 * @throws IllegalArgumentException if there are no nodes or the default TTL is
+	 * invalid
 	 */
 	public DefaultRedlock build() {
 		return build(() -> {
@@ -307,9 +222,7 @@ public final class RedlockAssembler {
 	}
 
 	/**
-	 * Build the client with resources that must be closed after its nodes.
-	 * @param closeResources called when the client is closed
-	 * @return a new client
+	 * Build the client with an action that runs after its nodes have been closed.
 	 */
 	public DefaultRedlock build(Runnable closeResources) {
 		LockSettings defaults = settings();

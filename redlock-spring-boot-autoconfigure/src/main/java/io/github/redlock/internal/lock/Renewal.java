@@ -8,6 +8,7 @@ import io.github.redlock.internal.concurrent.Nanos;
 import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.quorum.Lease;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.VotingRound;
@@ -16,13 +17,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one lock alive: it owns the deadline, moves it when a quorum confirms an
- * extension, and reports the loss when the deadline passes or the keys are gone. One
- * timer serves whatever comes next: the extension, its retry, or the deadline.
- *
+ * Manages the deadline of one lock. The deadline moves when a quorum confirms an
+ * extension. The lock is reported as lost when the deadline passes or its keys are
+ * missing. A single timer triggers the next extension, its retry or the deadline,
+ * whichever comes first.
  * <p>
- * The monitor of the lock guards it, and it sends in that monitor: each node sees
- * extensions before the release, and nothing after it.
+ * Guarded by the monitor of the lock. Requests are sent while holding that monitor, so no
+ * node receives an extension after the release.
  */
 final class Renewal implements VotingRound.Owner, Runnable {
 
@@ -47,29 +48,44 @@ final class Renewal implements VotingRound.Owner, Runnable {
 
 	final long heldSince;
 
-	final LockRepair healing;
+	final LockRepair repair;
 
-	/** What a quorum has confirmed last. */
+	/**
+	 * The TTL that a quorum last confirmed.
+	 */
 	volatile Duration ttl;
 
-	/** When the lock stops being valid, by the monotonic clock. */
+	/**
+	 * The end of the validity, according to the monotonic clock.
+	 */
 	volatile long deadline;
 
-	/** For the status, which may show an old number. */
+	/**
+	 * The number of confirmed extensions. Read without locking, so the status can be
+	 * slightly stale.
+	 */
 	int extensions;
 
-	/** The latest round of the extension under way, {@code null} if there is none. */
+	/**
+	 * The latest round of the extension in progress, or {@code null} if there is none.
+	 */
 	private volatile @Nullable VotingRound round;
 
-	/** That round has failed, and the timer will repeat it. */
+	/**
+	 * Whether the latest round has failed and the timer will retry it.
+	 */
 	private boolean retrying;
 
-	/** Set if a caller waits for the extension under way. */
+	/**
+	 * The result of the extension in progress, if a caller is waiting for it.
+	 */
 	private @Nullable CompletableFuture<Boolean> outcome;
 
 	private @Nullable Cancellable timer;
 
-	/** From when on the timer may begin the next round. */
+	/**
+	 * The earliest time at which the timer may start the next round.
+	 */
 	private long roundDueAt;
 
 	private boolean stopped;
@@ -85,7 +101,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 		this.ttl = ttl;
 		this.heldSince = heldSince;
 		this.settings = settings;
-		this.healing = new LockRepair(lock, this.nodes, lease, this::remainingTtlMillis);
+		this.repair = new LockRepair(lock, this.nodes, lease, this::remainingTtlMillis);
 		this.deadline = computeDeadline();
 	}
 
@@ -109,8 +125,8 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	}
 
 	/**
-	 * Read the clock, and report the loss if the deadline has passed.
-	 * @return whether the lock is still held
+	 * Return whether the lock is still held, and report the loss if the deadline has
+	 * passed.
 	 */
 	boolean checkHeld() {
 		if (this.stopped || remainingNanos() > 0) {
@@ -118,20 +134,21 @@ final class Renewal implements VotingRound.Owner, Runnable {
 		}
 		VotingRound last = this.round;
 		if (endsByMaxHold()) {
-			this.lock.lose("the " + this.settings.maxHold() + " that it may be held at most were over", null);
+			String maxHold = LockRules.format(Objects.requireNonNull(this.settings.maxHold()));
+			this.lock.lose("the maximum hold time (" + maxHold + ") was exceeded", null);
 		}
 		else if (last != null) {
 			this.lock.lose("its validity ended before an extension was confirmed (" + last + ")", last.lastError());
 		}
 		else {
 			this.lock.lose("its validity ended before it was released"
-					+ (this.settings.autoExtend() ? "" : "; it is not extended by itself"), null);
+					+ (this.settings.autoExtend() ? "" : "; increase the TTL or enable autoExtend"), null);
 		}
 		return false;
 	}
 
 	/**
-	 * Set the timer to what comes next.
+	 * Set the timer for the next extension, retry or deadline.
 	 */
 	void schedule() {
 		if (this.stopped) {
@@ -158,8 +175,8 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	}
 
 	/**
-	 * The time between two extensions: a share of the ttl, or of the validity where a
-	 * large drift factor leaves less than that.
+	 * Return the interval between extensions. It is a fraction of the TTL, or of the
+	 * validity if a large drift factor would end the validity first.
 	 */
 	private long periodNanos() {
 		long period = (long) (this.ttl.toNanos() * this.extendAfter);
@@ -167,9 +184,6 @@ final class Renewal implements VotingRound.Owner, Runnable {
 		return (period < validity) ? period : (long) (validity * this.extendAfter);
 	}
 
-	/**
-	 * The timer has fired.
-	 */
 	@Override
 	public void run() {
 		synchronized (this.lock) {
@@ -178,7 +192,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 				this.lock.lose("thread '" + thread.getName() + "' terminated without calling unlock()", null);
 			}
 			if (checkHeld() && (this.retrying || renewsNext()) && this.nodes.time.nanoTime() - this.roundDueAt >= 0) {
-				if (shouldWaitForRoom()) {
+				if (shouldPostpone()) {
 					this.timer = this.nodes.time.schedule(BUSY_DELAY_NANOS, this);
 					return;
 				}
@@ -190,18 +204,19 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	}
 
 	/**
-	 * Many locks that were taken together are due together, and would make healthy nodes
-	 * miss their timeouts. So an extension waits for busy nodes, as long as a third of
-	 * the ttl is left after that.
+	 * Return whether to postpone the extension. Locks that were acquired together are
+	 * also due together, which could make healthy nodes time out. An extension therefore
+	 * waits for busy nodes while more than a third of the TTL remains.
 	 */
-	private boolean shouldWaitForRoom() {
-		return !AdmissionControl.hasRoomForExtension(this.nodes)
+	private boolean shouldPostpone() {
+		return !AdmissionControl.hasCapacityForExtension(this.nodes)
 				&& remainingNanos() - BUSY_DELAY_NANOS > this.ttl.toNanos() / 3;
 	}
 
 	/**
-	 * Extend for the holder, after an extension that is under way.
-	 * @return completes with {@code false} if the lock is lost or released before
+	 * Extend the lock at the holder's request, after any extension in progress has ended.
+	 * @return a future that completes with {@code false} if the lock is lost or released
+	 * first
 	 */
 	CompletableFuture<Boolean> extend(Duration wanted) {
 		synchronized (this.lock) {
@@ -227,25 +242,26 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	}
 
 	/**
-	 * The timer decides: the reading thread must not wait for the monitor of the lock.
+	 * Evaluate the round on the timer, because the I/O thread must not wait for the
+	 * monitor of the lock.
 	 */
 	@Override
-	public void voted(VotingRound voting, int node, Vote vote) {
-		if (voting == this.round && voting.isDecided()) {
-			this.nodes.time.schedule(0, () -> decide(voting));
+	public void voted(VotingRound votes, int node, Vote vote) {
+		if (votes == this.round && votes.isDecided()) {
+			this.nodes.time.schedule(0, () -> decide(votes));
 		}
 	}
 
-	private void decide(VotingRound voting) {
+	private void decide(VotingRound votes) {
 		synchronized (this.lock) {
-			if (voting != this.round || this.retrying || !checkHeld()) {
+			if (votes != this.round || this.retrying || !checkHeld()) {
 				return;
 			}
-			if (voting.isWon()) {
-				confirm(voting);
+			if (votes.isWon()) {
+				confirm(votes);
 			}
 			else {
-				retryOrLose(voting);
+				retryOrLose(votes);
 			}
 			schedule();
 		}
@@ -258,7 +274,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 		this.extensions++;
 		if (checkHeld()) {
 			this.round = null;
-			this.healing.watch(won);
+			this.repair.watch(won);
 			this.lock.extended();
 			complete(true);
 		}
@@ -266,15 +282,15 @@ final class Renewal implements VotingRound.Owner, Runnable {
 
 	private void retryOrLose(VotingRound failed) {
 		this.nodes.events.observe((observer) -> observer.extensionFailed(this.settings.name()));
-		if (failed.isGone()) {
-			this.lock.lose("its keys are gone from too many nodes (" + failed + ")", failed.lastError());
+		if (failed.isDenied()) {
+			this.lock.lose("its keys are missing from too many nodes (" + failed + ")", failed.lastError());
 			return;
 		}
 		long pause = Math.min(Backoff.jitteredDelayNanos(this.settings, this.nodes.random),
 				remainingNanos() / TRIES_PER_REMAINING_VALIDITY);
 		this.roundDueAt = this.nodes.time.nanoTime() + Math.max(pause, MIN_RETRY_NANOS);
 		this.retrying = true;
-		logger.debug("Extension of {} is tried again: {}", failed.request.resources(), failed);
+		logger.debug("Failed to extend the lock on {}; retrying: {}", failed.request.resources(), failed);
 	}
 
 	private long remainingTtlMillis() {
@@ -283,19 +299,19 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	}
 
 	private void complete(boolean extended) {
-		CompletableFuture<Boolean> waitedFor = this.outcome;
-		if (waitedFor != null) {
+		CompletableFuture<Boolean> awaited = this.outcome;
+		if (awaited != null) {
 			this.outcome = null;
-			waitedFor.complete(extended);
+			awaited.complete(extended);
 		}
 	}
 
 	/**
-	 * The lock is released or lost.
+	 * Stop renewing because the lock has been released or lost.
 	 */
 	void stop() {
 		this.stopped = true;
-		this.healing.stop();
+		this.repair.stop();
 		if (this.timer != null) {
 			this.timer.cancel();
 		}
@@ -303,13 +319,13 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	}
 
 	/**
-	 * The lock that is kept alive; called in its monitor.
+	 * The lock that is being renewed. Its methods are called while holding its monitor.
 	 */
 	interface Lock {
 
 		void extended();
 
-		void lose(String how, @Nullable Throwable cause);
+		void lose(String reason, @Nullable Throwable cause);
 
 	}
 

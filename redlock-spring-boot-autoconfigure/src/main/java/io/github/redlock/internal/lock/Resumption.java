@@ -35,7 +35,7 @@ final class Resumption {
 
 	DefaultLockHandle run(Duration ttl) {
 		LockRequest request = this.reference.request();
-		Lease detached = new Lease(request, this.nodes.time.nanoTime(), this.nodes.guards.size());
+		Lease detached = new Lease(request, this.nodes.time.nanoTime(), this.nodes.members.size());
 		Arrays.fill(detached.keys, Lease.Keys.REQUESTED);
 		long heldMicros = Math.max(this.nodes.time.wallClockMicros() - this.reference.acquiredAtMicros(), 0);
 		VotingRound round = ValueSwap.run(this.nodes, detached, this.client.values().get(), ttl, false);
@@ -56,7 +56,7 @@ final class Resumption {
 	}
 
 	private LockNotAcquiredException explain(VotingRound round) {
-		if (!round.isGone()) {
+		if (!round.isDenied()) {
 			int consumed = round.votesOf(Vote.Granted.class).size() + round.votesOf(Vote.Missing.class).size();
 			return fail(round, Reason.NO_QUORUM,
 					"no quorum of nodes confirmed it. " + ((consumed > this.nodes.quorum.tolerated)
@@ -70,10 +70,10 @@ final class Resumption {
 				+ " these nodes (it was altered, the lock was deleted, or the key prefix or nodes differ)");
 	}
 
-	private LockNotAcquiredException fail(VotingRound round, Reason reason, String why) {
+	private LockNotAcquiredException fail(VotingRound round, Reason reason, String detail) {
 		List<String> resources = round.request.resources();
 		LockNotAcquiredException error = new LockNotAcquiredException(resources, reason, List.of(round.snapshot()),
-				"Could not resume the lock on " + resources + ": " + why + " (" + round + ")", round.lastError());
+				"Could not resume the lock on " + resources + ": " + detail + " (" + round + ")", round.lastError());
 		this.nodes.events.fire(LockNotAcquiredEvent.class, (set) -> new LockNotAcquiredEvent(set, resources, error));
 		this.nodes.events
 			.observe((observer) -> observer.notAcquired(this.settings.name(), reason, elapsed(round), Duration.ZERO));

@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the routines of callers under a lock, and releases it when they end, however they
- * do. What the routine throws comes out; a loss or an unconfirmed release is added to it.
+ * Runs a callback under a lock and releases the lock when the callback ends, whether
+ * normally or not. An exception from the callback is propagated, and a loss or an
+ * unconfirmed release is added to it as a suppressed exception.
  */
 final class ScopedCallbacks {
 
@@ -34,12 +35,12 @@ final class ScopedCallbacks {
 	 * Run a callback on the current thread, and then end its hold.
 	 * @throws LockLostException if the lock was lost in the meantime
 	 */
-	static <T extends @Nullable Object, X extends Throwable> T run(LockCallback<T, X> routine, ThreadHold hold)
+	static <T extends @Nullable Object, X extends Throwable> T run(LockCallback<T, X> callback, ThreadHold hold)
 			throws X {
 		T result;
 		try {
 			hold.bind(null);
-			result = routine.call(Scopable.mark(hold.locks().get(0)));
+			result = callback.call(Scopable.mark(hold.locks().get(0)));
 		}
 		catch (Throwable ex) {
 			attach(hold.exit(HeldLock::release), ex);
@@ -60,11 +61,11 @@ final class ScopedCallbacks {
 	}
 
 	/**
-	 * Start a routine where the lock was acquired.
-	 * @param future told its result, once the lock is released; whoever cancels it
-	 * cancels the routine
+	 * Start an asynchronous callback if the acquisition has succeeded.
+	 * @param future completed with the result after the lock is released; canceling it
+	 * cancels the callback's stage
 	 */
-	static <T> void start(Redlock redlock, AsyncLockCallback<T> routine, Acquisition ended,
+	static <T> void start(Redlock redlock, AsyncLockCallback<T> callback, Acquisition ended,
 			CompletableFuture<T> future) {
 		try {
 			DefaultLockHandle lock = ended.lockOrThrow();
@@ -72,7 +73,7 @@ final class ScopedCallbacks {
 				lock.discard();
 			}
 			else {
-				start(redlock, routine, lock, future);
+				start(redlock, callback, lock, future);
 			}
 		}
 		catch (LockNotAcquiredException ex) {
@@ -80,13 +81,14 @@ final class ScopedCallbacks {
 		}
 	}
 
-	private static <T> void start(Redlock redlock, AsyncLockCallback<T> routine, DefaultLockHandle lock,
+	private static <T> void start(Redlock redlock, AsyncLockCallback<T> callback, DefaultLockHandle lock,
 			CompletableFuture<T> future) {
 		lock.markScoped();
 		CompletionStage<T> stage;
 		Runnable unbind = HeldLock.pushAll((outer) -> new HeldLock(redlock, lock, true, outer));
 		try {
-			stage = Objects.requireNonNull(routine.call(lock), "the routine returned null instead of a stage");
+			stage = Objects.requireNonNull(callback.call(lock),
+					"The callback must return a CompletionStage, but returned null");
 		}
 		catch (Throwable ex) {
 			stage = CompletableFuture.failedFuture(ex);
@@ -97,14 +99,16 @@ final class ScopedCallbacks {
 		cancelWith(future, stage);
 	}
 
-	private static void cancelWith(CompletionStage<?> future, CompletionStage<?> routine) {
+	private static void cancelWith(CompletionStage<?> future, CompletionStage<?> callback) {
 		future.whenComplete((result, error) -> {
 			if (error instanceof CancellationException) {
 				try {
-					routine.toCompletableFuture().cancel(true);
+					callback.toCompletableFuture().cancel(true);
 				}
 				catch (UnsupportedOperationException ex) {
-					logger.debug("The routine cannot be cancelled; its lock is released when it ends", ex);
+					logger.debug(
+							"The stage of the callback cannot be canceled; the lock is released when the stage completes",
+							ex);
 				}
 			}
 		});

@@ -5,13 +5,12 @@ import java.time.Duration;
 import io.github.redlock.internal.options.LockRules;
 
 /**
- * Ttl, drift and deadline; arithmetic only, in nanoseconds.
+ * Computes how long a client can rely on a lock. All results are in nanoseconds.
  * <p>
- * The drift is the part of a ttl that we do not rely on. A share of the ttl (1 % by
- * default) covers clocks that run at different speed; 1 ms covers the precision of expiry
- * on the node and 1 ms our own rounding. Source: "Distributed Locks with Redis", section
- * "The Redlock Algorithm", which speaks of the clock drift and "just a few milliseconds";
- * the 2 ms are those of the reference implementations.
+ * The drift allowance is subtracted from the TTL. It consists of a fraction of the TTL
+ * (1% by default) for clocks that run at different rates, 1ms for the precision of key
+ * expiry, and 1ms for rounding. See "Distributed Locks with Redis", section "The Redlock
+ * Algorithm". The fixed 2ms match the reference implementations.
  */
 final class Validity {
 
@@ -25,7 +24,7 @@ final class Validity {
 	}
 
 	/**
-	 * When a lock stops being valid.
+	 * Return the time at which a lock stops being valid.
 	 * @param start the monotonic time before the first request was sent
 	 */
 	static long deadline(long start, Duration ttl, double driftFactor) {
@@ -33,8 +32,8 @@ final class Validity {
 	}
 
 	/**
-	 * Refuse a ttl that cannot work.
-	 * @throws IllegalArgumentException with the value and the remedy
+	 * Check that a TTL is in range and exceeds the drift allowance.
+	 * @throws IllegalArgumentException if it is not usable
 	 */
 	static void check(Duration ttl, double driftFactor) {
 		LockRules.require("ttl", ttl, LockRules::ttl);

@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class WaitQueue {
 
-	/** A permit is offered to several waiters, because some can be in an attempt. */
+	/**
+	 * A permit is offered to several waiters, because a waiter with an attempt in flight
+	 * cannot accept it.
+	 */
 	private static final int MAX_HANDOFF_CANDIDATES = 8;
 
 	private static final int MAX_FREED_INDEXES = 64;
@@ -47,7 +50,10 @@ final class WaitQueue {
 	@GuardedBy("this")
 	private final Set<Waiter> inactive = new LinkedHashSet<>(2);
 
-	/** The leases that can be handed off, with the timers that end this expectation. */
+	/**
+	 * The leases that are expected to be handed off, each with a timer that limits the
+	 * wait for it.
+	 */
 	@GuardedBy("this")
 	private final Map<Lease, Cancellable> leases = new LinkedHashMap<>(2);
 
@@ -110,9 +116,10 @@ final class WaitQueue {
 	}
 
 	/**
-	 * Continue after a local holder has released or lost a lease. After an exclusive
-	 * lock, the first waiter makes its attempt on this thread, directly behind the
-	 * release. Otherwise, only the nodes know whose turn it is.
+	 * Resume the waiters after a local holder has released or lost a lease. After an
+	 * exclusive lock, the first waiter sends its attempt on this thread, directly after
+	 * the release. For other locks, waiters that were already active wait for a
+	 * notification from the nodes.
 	 */
 	void released(Lease lease) {
 		List<Waiter> next = forget(lease);

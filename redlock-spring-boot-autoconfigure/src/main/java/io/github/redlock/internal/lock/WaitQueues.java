@@ -74,7 +74,8 @@ final class WaitQueues {
 	}
 
 	/**
-	 * Catch up with the highest ticket in a queue, so that a slow clock gains nothing.
+	 * Record the highest ticket in a queue, so that a slow local clock cannot overtake
+	 * other waiters.
 	 */
 	void observeTicket(long number) {
 		if (number > this.lastTicket.get()) {
@@ -103,8 +104,8 @@ final class WaitQueues {
 		this.recentlyUsed = true;
 		if (this.idleCheck == null) {
 			this.idleCheck = this.nodes.time.scheduleForWaiter(IDLE_CHECK_NANOS, this::unsubscribeIfIdle);
-			for (int node = 0; node < this.nodes.guards.size(); node++) {
-				if (this.nodes.guards.get(node).node instanceof NotificationSource notifications) {
+			for (int node = 0; node < this.nodes.members.size(); node++) {
+				if (this.nodes.members.get(node).node instanceof NotificationSource notifications) {
 					this.subscriptions.add(notifications.subscribe(this.clientId, new NodeListener(node)));
 				}
 			}

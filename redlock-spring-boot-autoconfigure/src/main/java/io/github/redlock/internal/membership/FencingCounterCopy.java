@@ -14,48 +14,49 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries the fences over when the nodes have changed: the largest token that a quorum
- * knows of each is written to the nodes that have less. Else the quorum of a later list
- * may know only nodes that have never heard of a token, and tokens would go backwards.
+ * Synchronizes the fencing counters after the node list has changed. For each counter,
+ * the highest value in a quorum is written to the nodes that have a lower value.
+ * Otherwise, a quorum of a later list could consist of nodes that have never stored a
+ * token, and tokens could decrease.
  * <p>
- * Several clients may do it at the same time, and again and again.
- *
- * @param time runs each part, so that other tasks have their turn in between
- * @param nodes a quorum of those in the list
- * @param onEnd told whether all is done, or something has failed
+ * The operation is idempotent, and several clients can run it concurrently.
+ * 
+ * @param time schedules each batch separately, so that other tasks can run in between
+ * @param nodes at least a quorum of the nodes in the list
+ * @param onEnd receives whether all counters were copied
  */
 record FencingCounterCopy(TimeSource time, List<MembershipStore> nodes, Consumer<Boolean> onEnd) {
 
-	private static final int AT_ONCE = 64;
+	private static final int BATCH_SIZE = 64;
 
 	private static final Logger logger = LoggerFactory.getLogger(FencingCounterCopy.class);
 
 	void begin() {
-		carry(0);
+		copyBatch(0);
 	}
 
-	private void carry(int from) {
+	private void copyBatch(int from) {
 		int end = this.nodes.get(0).fences();
-		int to = Math.min(from + AT_ONCE, end);
-		CompletionStage<Void> carried = CompletableFuture
-			.allOf(IntStream.range(from, to).mapToObj(this::carryOne).toArray(CompletableFuture<?>[]::new));
-		carried.whenComplete((nothing, error) -> this.time.schedule(0, () -> carried(to, end, error)));
+		int to = Math.min(from + BATCH_SIZE, end);
+		CompletionStage<Void> batch = CompletableFuture
+			.allOf(IntStream.range(from, to).mapToObj(this::copyCounter).toArray(CompletableFuture<?>[]::new));
+		batch.whenComplete((nothing, error) -> this.time.schedule(0, () -> batchEnded(to, end, error)));
 	}
 
-	private void carried(int to, int end, @Nullable Throwable error) {
+	private void batchEnded(int to, int end, @Nullable Throwable error) {
 		if (error != null) {
-			logger.debug("The fences could not be carried over; it is tried again", error);
+			logger.debug("Failed to copy the fencing counters to the new node list; retrying", error);
 			this.onEnd.accept(false);
 		}
 		else if (to < end) {
-			carry(to);
+			copyBatch(to);
 		}
 		else {
 			this.onEnd.accept(true);
 		}
 	}
 
-	private CompletableFuture<?> carryOne(int number) {
+	private CompletableFuture<?> copyCounter(int number) {
 		return onAll(this.nodes, (node) -> node.raiseFence(number, 0).toCompletableFuture()).thenCompose((tokens) -> {
 			long highest = tokens.stream().mapToLong(Long::longValue).max().orElse(0);
 			List<MembershipStore> behind = IntStream.range(0, tokens.size())
@@ -67,10 +68,10 @@ record FencingCounterCopy(TimeSource time, List<MembershipStore> nodes, Consumer
 	}
 
 	private static CompletableFuture<List<Long>> onAll(List<MembershipStore> nodes,
-			Function<MembershipStore, CompletableFuture<Long>> question) {
-		List<CompletableFuture<Long>> answers = nodes.stream().map(question).toList();
-		return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-			.thenApply((nothing) -> answers.stream().map(CompletableFuture::join).toList());
+			Function<MembershipStore, CompletableFuture<Long>> request) {
+		List<CompletableFuture<Long>> responses = nodes.stream().map(request).toList();
+		return CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new))
+			.thenApply((nothing) -> responses.stream().map(CompletableFuture::join).toList());
 	}
 
 }

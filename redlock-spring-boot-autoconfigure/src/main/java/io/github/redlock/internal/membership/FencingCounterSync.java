@@ -34,7 +34,9 @@ final class FencingCounterSync {
 	/** The markers to write with the next heartbeat. */
 	private final Map<MembershipStore, String> pendingMarkers = new HashMap<>();
 
-	/** Consecutive heartbeats in which a quorum showed no other list. */
+	/**
+	 * The number of consecutive heartbeats in which a quorum reported no other list.
+	 */
 	private int quietHeartbeats;
 
 	/** Identifies the running transfer, unless it was interrupted. */
@@ -84,7 +86,8 @@ final class FencingCounterSync {
 		else if (quiet && responsible && this.transfer == null && this.pendingMarkers.isEmpty()) {
 			copy(List.copyOf(markers.keySet()));
 		}
-		// A return to the previous list must not find its marker intact.
+		// Invalidate old markers, so that returning to a previous list also triggers a
+		// copy.
 		markers.forEach((store, marker) -> {
 			if (!marker.isEmpty() && !marker.equals(INVALID) && !current.test(marker)) {
 				this.pendingMarkers.putIfAbsent(store, INVALID);

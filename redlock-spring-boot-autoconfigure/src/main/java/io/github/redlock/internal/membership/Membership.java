@@ -73,7 +73,7 @@ public final class Membership implements LocalLocks.KeyListener {
 
 	private final long periodNanos;
 
-	private final FencingCounterSync fences;
+	private final FencingCounterSync counterSync;
 
 	/** The sequence number at which each apparently incompatible peer was first seen. */
 	private final Map<String, Long> suspects = new HashMap<>();
@@ -108,22 +108,22 @@ public final class Membership implements LocalLocks.KeyListener {
 		this.nodes = nodes;
 		this.settings = settings;
 		this.active = active;
-		this.stores = nodes.guards.stream()
-			.map((guard) -> guard.node)
+		this.stores = nodes.members.stream()
+			.map((member) -> member.node)
 			.filter(MembershipStore.class::isInstance)
 			.map(MembershipStore.class::cast)
 			.toList();
 		this.addresses = this.stores.stream().map((store) -> store.address().replaceAll("[|,]", "_")).sorted().toList();
 		this.id = isSupported() ? Long.toHexString(nodes.random.nextLong()) : "";
 		this.periodNanos = Nanos.of(settings.period());
-		this.fences = new FencingCounterSync(nodes.time, heartbeat().list(), settings.fenced());
+		this.counterSync = new FencingCounterSync(nodes.time, heartbeat().list(), settings.fenced());
 		this.leftKeysUntil = nodes.time.nanoTime();
 		this.status = new MembershipStatus(Optional.empty(),
 				isSupported() ? Optional.of("no node has responded yet") : Optional.empty());
 	}
 
 	private boolean isSupported() {
-		return this.stores.size() == this.nodes.guards.size();
+		return this.stores.size() == this.nodes.members.size();
 	}
 
 	public MembershipStatus status() {
@@ -186,7 +186,8 @@ public final class Membership implements LocalLocks.KeyListener {
 
 	private void resetRecordExpiry(long minimumNanos) {
 		long now = this.nodes.time.nanoTime();
-		// Lowered first, so that a lock that the scan misses reports itself.
+		// Lower the expiry before the scan, so that a lock that the scan misses raises it
+		// through keysRemain.
 		this.recordUntil = now + minimumNanos;
 		long held = this.active.held().stream().mapToLong((lock) -> lock.remainingValidity().toNanos()).max().orElse(0);
 		this.recordUntil = now + Math.max(Math.max(held, this.leftKeysUntil - now), minimumNanos);
@@ -198,10 +199,13 @@ public final class Membership implements LocalLocks.KeyListener {
 
 	private CompletionStage<List<String>> write(MembershipStore store) {
 		Duration lifetime = Duration.ofNanos(Math.max(this.recordUntil - this.nodes.time.nanoTime(), 0));
-		return store.exchange(this.name, this.id, heartbeat().format(), lifetime, this.fences.takeMarker(store));
+		return store.exchange(this.name, this.id, heartbeat().format(), lifetime, this.counterSync.takeMarker(store));
 	}
 
-	/** Send a heartbeat. It is evaluated without waiting long for a hung minority. */
+	/**
+	 * Send a heartbeat. Once a quorum has responded, the evaluation waits only briefly
+	 * for the other nodes.
+	 */
 	private synchronized void beat() {
 		this.beating = this.state != State.STOPPED
 				&& (!this.paused || this.active.countHeld() + this.active.countWaiting() > 0);
@@ -264,7 +268,10 @@ public final class Membership implements LocalLocks.KeyListener {
 		}
 	}
 
-	/** Allow for one lost heartbeat and a late one. */
+	/**
+	 * Return whether a peer is running, allowing for one lost heartbeat and one late
+	 * heartbeat.
+	 */
 	private boolean isRunning(Peer peer) {
 		return peer.heartbeat().state() == State.RUNNING && Nanos.of(peer.age()) < this.periodNanos * 5 / 2;
 	}
@@ -324,19 +331,20 @@ public final class Membership implements LocalLocks.KeyListener {
 		Optional<Peer> different = peers.stream().filter((peer) -> !peer.uses(this.addresses)).findFirst();
 		if (different.isPresent()) {
 			this.changing = true;
-			this.fences.invalidate(markers.keySet());
+			this.counterSync.invalidate(markers.keySet());
 			return Optional.of("an instance with the nodes " + different.get().heartbeat().addresses()
 					+ " is running, or its locks have not expired");
 		}
 		if (markers.size() < this.nodes.quorum.size) {
-			this.fences.interrupt();
+			this.counterSync.interrupt();
 			return Optional.of("too few nodes respond to heartbeats; check their availability and permissions");
 		}
-		// Of the instances that reach the most nodes, the one with the lowest id copies.
+		// Among the instances that reach the most nodes, the one with the lowest ID
+		// copies the counters.
 		boolean responsible = running.stream()
 			.allMatch((peer) -> (peer.heartbeat().reached() == this.reached) ? peer.id().compareTo(this.id) > 0
 					: peer.heartbeat().reached() < this.reached);
-		return this.fences.advance(markers, peers.stream().map((peer) -> peer.heartbeat().list()).toList(),
+		return this.counterSync.advance(markers, peers.stream().map((peer) -> peer.heartbeat().list()).toList(),
 				responsible);
 	}
 

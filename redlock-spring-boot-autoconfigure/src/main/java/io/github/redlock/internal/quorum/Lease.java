@@ -6,11 +6,11 @@ import io.github.redlock.internal.node.LockRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One value on the nodes, from the attempt that asks for it until every node has
- * confirmed its release. It may serve several holders of this process in a row
- * ({@code Handoff}).
+ * A lock value on the nodes, from the attempt that requests it until every node has
+ * confirmed its release. With handoffs, a lease serves several consecutive holders in
+ * this process.
  * <p>
- * Only the current holder writes the volatile fields.
+ * Only the current holder modifies the volatile fields.
  */
 public final class Lease {
 
@@ -20,7 +20,10 @@ public final class Lease {
 	/** When the attempt began, by the monotonic clock. */
 	public final long requestedAt;
 
-	/** When the last round began that a quorum granted. Validity counts from here. */
+	/**
+	 * The start of the last round that a quorum granted. Validity is measured from this
+	 * time.
+	 */
 	public volatile long confirmedAt;
 
 	/** How often the lease was handed off. */
@@ -30,8 +33,9 @@ public final class Lease {
 	volatile Duration longestTtl;
 
 	/**
-	 * By node: whether it may have keys with this value; {@code null} if it has none. A
-	 * stale entry costs one release too many.
+	 * For each node, why it may have keys with this value, or {@code null} if it has
+	 * none. Access is not synchronized, because a stale entry only causes a redundant
+	 * release.
 	 */
 	public final @Nullable Keys[] keys;
 
@@ -44,23 +48,25 @@ public final class Lease {
 	}
 
 	/**
-	 * The fencing token of the current holder: each takes the next one of the reserved
-	 * block.
+	 * Return the fencing token of the current holder. Each holder takes the next token of
+	 * the reserved block.
 	 */
 	public long token() {
 		return this.request.firstToken() + this.handoffs;
 	}
 
 	/**
-	 * Why a node may have keys.
+	 * The reason why a node may have keys.
 	 */
 	public enum Keys {
 
-		/** The node was asked to set them. They expire with the ttl. */
+		/**
+		 * The node was asked to set the keys, and they expire after the TTL.
+		 */
 		REQUESTED,
 
 		/**
-		 * The node did not answer. It may be frozen, and set them whenever it goes on.
+		 * The node did not respond. It may be paused and set the keys at any later time.
 		 */
 		UNANSWERED
 

@@ -19,20 +19,23 @@ import io.github.redlock.internal.node.Vote;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands between the algorithm and one node, so that a sick node costs nothing and
- * forgets nothing: {@link RequestTimeouts} gives up what is not answered,
- * {@link NodeHealth} decides whether the node is asked at all, and
- * {@link PendingReleases} repeats the releases that it has not confirmed.
+ * Wraps a node so that its failure neither delays callers nor loses releases.
+ * {@link RequestTimeouts} fails overdue requests, {@link NodeHealth} decides whether the
+ * node receives requests, and {@link PendingReleases} resends unconfirmed releases.
  * <p>
- * Thread-safe. Votes are delivered on whatever thread finds them, never inside a monitor
- * of these classes.
+ * Thread-safe. A vote is delivered on the thread that receives the response or detects
+ * the failure, and never while holding a monitor of these classes.
  */
 public final class ManagedNode {
 
-	/** These may leave keys on the node. */
+	/**
+	 * The commands that can create keys on the node.
+	 */
 	private static final Set<LockCommand> SETTING = EnumSet.of(LockCommand.ACQUIRE, LockCommand.HEAL, LockCommand.SWAP);
 
-	/** These end a lease, and have to arrive for certain. */
+	/**
+	 * The commands that end a lease and must be resent until they are confirmed.
+	 */
 	private static final Set<LockCommand> RELEASING = EnumSet.of(LockCommand.RELEASE, LockCommand.RELEASE_LATER,
 			LockCommand.ROLLBACK);
 
@@ -50,7 +53,9 @@ public final class ManagedNode {
 
 	private final TimeSource time;
 
-	/** Of the last {@link #check}. */
+	/**
+	 * The round-trip time of the last successful {@link #check}.
+	 */
 	private volatile @Nullable Duration roundTrip;
 
 	ManagedNode(LockNode node, int index, Quorum quorum, Duration timeout, TimeSource time, EventDispatcher events) {
@@ -60,12 +65,12 @@ public final class ManagedNode {
 		this.time = time;
 		this.timeouts = new RequestTimeouts(node, time, timeout);
 		this.health = new NodeHealth(node.name(), time, events, quorum, this::probe);
-		this.releases = new PendingReleases(node.name(), index, time, this::ask, this.health::isActive);
+		this.releases = new PendingReleases(node.name(), index, time, this::sendDirectly, this.health::isActive);
 	}
 
 	/**
-	 * Ask the node. The round gets a vote in any case: FAILED if the node is down or
-	 * silent.
+	 * Send the request of a round. The round always receives a vote, which is a failure
+	 * if the node is unavailable or times out.
 	 */
 	void send(VotingRound round) {
 		if (round.request.ttl().compareTo(round.lease.longestTtl) > 0) {
@@ -75,7 +80,7 @@ public final class ManagedNode {
 			if (RELEASING.contains(round.command)) {
 				this.releases.add(round);
 			}
-			round.vote(this.index, this.health.notAsked(), this.time.nanoTime());
+			round.vote(this.index, this.health.unavailableVote(), this.time.nanoTime());
 			return;
 		}
 		if (SETTING.contains(round.command) && round.lease.keys[this.index] == null) {
@@ -85,13 +90,12 @@ public final class ManagedNode {
 	}
 
 	/**
-	 * The node is needed, perhaps after a pause.
-	 * @return whether it votes
+	 * Resume background work after a pause, and return whether the node is available.
 	 */
 	private boolean resume() {
 		this.health.resume();
 		this.releases.resendLater();
-		return this.health.isVoting();
+		return this.health.isAvailable();
 	}
 
 	private void dispatch(VotingRound round) {
@@ -105,7 +109,8 @@ public final class ManagedNode {
 			this.node.send(command, request, callback);
 		}
 		catch (RuntimeException | Error ex) {
-			// An Error too: the other nodes must get the request nevertheless.
+			// Errors are caught too, so that the remaining nodes still receive the
+			// request.
 			callback.accept(new Vote.Failed(Vote.Failed.Reason.ERROR_REPLY, ex));
 		}
 	}
@@ -121,13 +126,13 @@ public final class ManagedNode {
 	}
 
 	/**
-	 * Ask this node alone, whether it votes or not.
+	 * Send a request to this node only, even if it is marked as unavailable.
 	 */
-	private CompletableFuture<Vote> ask(LockCommand command, LockRequest request, Lease lease) {
-		CompletableFuture<Vote> answer = new CompletableFuture<>();
+	private CompletableFuture<Vote> sendDirectly(LockCommand command, LockRequest request, Lease lease) {
+		CompletableFuture<Vote> response = new CompletableFuture<>();
 		dispatch(new VotingRound(this.quorum, command, request, lease, this.time.nanoTime(),
-				(round, index, vote) -> answer.complete(vote)));
-		return answer;
+				(round, index, vote) -> response.complete(vote)));
+		return response;
 	}
 
 	private void sendProbe(Consumer<Vote> onVote) {
@@ -137,15 +142,16 @@ public final class ManagedNode {
 	}
 
 	/**
-	 * Find out whether a node that has failed is back.
+	 * Check whether a failed node has recovered.
 	 */
 	private void probe() {
 		sendProbe((vote) -> {
 			if (vote instanceof Vote.Failed) {
 				this.releases.purge();
 			}
-			else if (!this.health.isPaused() && !this.health.isVoting()) {
-				// Before the node votes again, so that new requests come behind these.
+			else if (!this.health.isPaused() && !this.health.isAvailable()) {
+				// Resend before the node becomes available, so that the releases precede
+				// new requests.
 				this.releases.resend();
 			}
 			this.health.probed(vote);
@@ -154,9 +160,9 @@ public final class ManagedNode {
 	}
 
 	/**
-	 * Open the connection ahead of the first lock. There is no timeout here: what is slow
-	 * may be this process, which is starting.
-	 * @param onEnd told when the node has answered, or could not be reached
+	 * Open the connection before the first lock call. The command timeout does not apply,
+	 * because this process may be slow during startup.
+	 * @param onEnd called when the node has responded or the connection has failed
 	 */
 	public void start(Runnable onEnd) {
 		sendToNode(LockCommand.PROBE, LockRequest.NOTHING, (vote) -> {
@@ -168,8 +174,9 @@ public final class ManagedNode {
 	}
 
 	/**
-	 * Probe the node for an operator, unless it is down: then it is probed anyway.
-	 * @param onEnd told when the answer is there, or the timeout is over
+	 * Probe the node for a health check. An unavailable node is skipped, because it is
+	 * already being probed in the background.
+	 * @param onEnd called when the probe has ended or was skipped
 	 */
 	public void check(Runnable onEnd) {
 		if (!resume()) {
@@ -187,15 +194,15 @@ public final class ManagedNode {
 
 	public NodeStatus status() {
 		Optional<Vote.Failed> failure = Optional.ofNullable(this.health.failure());
-		return new NodeStatus(this.node.name(), this.health.isVoting(), this.health.unchangedFor(),
+		return new NodeStatus(this.node.name(), this.health.isAvailable(), this.health.unchangedFor(),
 				failure.map((each) -> each.reason().toFailureReason()),
 				failure.map((each) -> String.valueOf(each.error())), Optional.ofNullable(this.roundTrip),
-				(this.node instanceof ServerInfoProvider described) ? described.server() : Optional.empty(),
-				(this.node instanceof ServerInfoProvider described) ? described.warnings() : List.of());
+				(this.node instanceof ServerInfoProvider provider) ? provider.server() : Optional.empty(),
+				(this.node instanceof ServerInfoProvider provider) ? provider.warnings() : List.of());
 	}
 
 	/**
-	 * Stop probing and close the node, which fails what is unanswered.
+	 * Stop probing and close the node, which fails all pending requests.
 	 */
 	public void close() {
 		this.health.close();
@@ -214,14 +221,15 @@ public final class ManagedNode {
 		}
 
 		/**
-		 * The node has answered. A release counts as confirmed even after its timeout.
+		 * Process the response of the node. A release counts as confirmed even after it
+		 * has timed out.
 		 */
 		@Override
-		public void accept(Vote answer) {
-			if (RELEASING.contains(this.round.command) && !(answer instanceof Vote.Failed)) {
+		public void accept(Vote response) {
+			if (RELEASING.contains(this.round.command) && !(response instanceof Vote.Failed)) {
 				this.round.lease.keys[ManagedNode.this.index] = null;
 			}
-			ManagedNode.this.timeouts.settle(this, answer);
+			ManagedNode.this.timeouts.settle(this, response);
 		}
 
 		@Override
@@ -231,7 +239,7 @@ public final class ManagedNode {
 					failed(this.round, failure);
 				}
 				else if (this.round.command != LockCommand.PROBE) {
-					ManagedNode.this.health.answered();
+					ManagedNode.this.health.recordResponse();
 				}
 			}
 			finally {

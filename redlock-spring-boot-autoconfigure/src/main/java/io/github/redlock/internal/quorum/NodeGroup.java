@@ -13,12 +13,12 @@ import io.github.redlock.internal.node.LockRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The N nodes, each behind its guard, with the clock and the listeners that they share.
+ * The nodes of one client, together with their shared time source and event dispatcher.
  * Thread-safe.
  */
 public final class NodeGroup {
 
-	public final List<ManagedNode> guards;
+	public final List<ManagedNode> members;
 
 	public final Quorum quorum;
 
@@ -26,7 +26,6 @@ public final class NodeGroup {
 
 	public final TimeSource time;
 
-	/** The source of jitter. */
 	public final RandomGenerator random;
 
 	public final EventDispatcher events;
@@ -41,35 +40,35 @@ public final class NodeGroup {
 		this.random = random;
 		this.events = events;
 		this.ttls = new TtlValidator(commandTimeout, nodes);
-		List<ManagedNode> guards = new ArrayList<>();
+		List<ManagedNode> members = new ArrayList<>();
 		for (LockNode node : nodes) {
-			guards.add(new ManagedNode(node, guards.size(), this.quorum, commandTimeout, time, events));
+			members.add(new ManagedNode(node, members.size(), this.quorum, commandTimeout, time, events));
 		}
-		this.guards = List.copyOf(guards);
+		this.members = List.copyOf(members);
 	}
 
 	/**
-	 * Begin a round, and send nothing yet. Validity counts from this moment.
-	 * @param owner told of each vote, {@code null} if the votes do not matter
+	 * Create a round without sending it. Validity is measured from this moment.
+	 * @param owner notified of each vote, or {@code null} to ignore the votes
 	 */
 	public VotingRound open(LockCommand command, LockRequest request, Lease lease, VotingRound.@Nullable Owner owner) {
 		return new VotingRound(this.quorum, command, request, lease, this.time.nanoTime(), owner);
 	}
 
 	/**
-	 * Ask all nodes at once. The owner of the round may be told of votes before this
-	 * returns.
+	 * Send a round to all nodes in parallel. Its owner may receive votes before this
+	 * method returns.
 	 */
 	public void sendToAll(VotingRound round) {
-		this.guards.forEach((guard) -> guard.send(round));
+		this.members.forEach((member) -> member.send(round));
 	}
 
 	public void sendTo(int node, VotingRound round) {
-		this.guards.get(node).send(round);
+		this.members.get(node).send(round);
 	}
 
 	/**
-	 * Release on all nodes without waiting for their votes.
+	 * Release a lease on all nodes without waiting for their votes.
 	 */
 	public void releaseInBackground(Lease lease) {
 		sendToAll(open(LockCommand.RELEASE, lease.request, lease, null));

@@ -19,31 +19,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether one node votes. A node that cannot be reached, that is silent
- * {@value #SILENCES} times running, that says that it cannot serve, or that fails a
- * probe, does not: it is asked nothing until a probe succeeds, and a probe does what a
- * lock does, writing included.
+ * Tracks whether one node is available. A node becomes unavailable if it cannot be
+ * reached, times out {@value #MAX_CONSECUTIVE_TIMEOUTS} times in a row, reports that it
+ * cannot serve requests, or fails a probe. It then receives no lock requests until a
+ * probe succeeds. Like a lock request, a probe writes a key.
  * <p>
- * One probe is on its way at a time, the first one at once and the next ones with a
- * growing delay. Only an answer to a real request resets the delay, so a node that
- * answers probes and nothing else is not asked in a tight loop. After the first silence
- * the node is probed while it still votes: the sooner its connection is known to be dead,
- * the sooner there is another one.
+ * At most one probe is in flight. The first is sent immediately, and later ones with
+ * exponential backoff. Only a response to a lock request resets the backoff, so a node
+ * that passes probes but fails lock requests is not probed in a tight loop. A node is
+ * already probed after its first timeout, so that a dead connection is replaced early.
  * <p>
- * Each reason is said once, until the node has answered a real request again.
+ * Each failure reason is logged once until the node responds to a lock request again.
  * <p>
  * Thread-safe.
  */
 public final class NodeHealth {
 
-	static final int SILENCES = 2;
+	static final int MAX_CONSECUTIVE_TIMEOUTS = 2;
 
 	static final long FIRST_BACKOFF_NANOS = Duration.ofMillis(100).toNanos();
 
 	static final long MAX_BACKOFF_NANOS = Duration.ofSeconds(2).toNanos();
 
-	/** Where the node answers, a probe costs next to nothing. */
-	static final long MAX_BACKOFF_IF_ANSWERING_NANOS = Duration.ofMillis(500).toNanos();
+	/**
+	 * The limit is lower for a node that responds with errors, because probing it is
+	 * cheap.
+	 */
+	static final long MAX_BACKOFF_IF_RESPONDING_NANOS = Duration.ofMillis(500).toNanos();
 
 	private static final int MAX_REASONS = 20;
 
@@ -57,32 +59,45 @@ public final class NodeHealth {
 
 	private final Quorum quorum;
 
-	/** Sends a probe, whose vote comes back by {@link #probed}. */
+	/**
+	 * Sends a probe and reports its vote to {@link #probed}.
+	 */
 	private final Runnable probe;
 
-	private final AtomicBoolean voting = new AtomicBoolean(true);
+	private final AtomicBoolean available = new AtomicBoolean(true);
 
 	private final AtomicBoolean probing = new AtomicBoolean();
 
-	private final AtomicInteger silences = new AtomicInteger();
+	private final AtomicInteger consecutiveTimeouts = new AtomicInteger();
 
-	/** The reasons that were said. */
-	private final Set<String> said = ConcurrentHashMap.newKeySet();
+	/**
+	 * The reasons for unavailability that have been logged.
+	 */
+	private final Set<String> loggedReasons = ConcurrentHashMap.newKeySet();
 
-	/** What it refused while it voted, each said once. */
-	private final Set<String> refusals = ConcurrentHashMap.newKeySet();
+	/**
+	 * The errors that have been logged for requests that the node rejected while it was
+	 * available.
+	 */
+	private final Set<String> loggedRejections = ConcurrentHashMap.newKeySet();
 
-	/** When it began to vote, or stopped. */
+	/**
+	 * When the availability last changed.
+	 */
 	private volatile long changedAt;
 
 	private volatile long backoffNanos;
 
 	private volatile Vote.@Nullable Failed lastFailure;
 
-	/** The last request has failed. */
+	/**
+	 * Whether the most recent request failed.
+	 */
 	private volatile boolean failing;
 
-	/** Nobody needs the node now, so nobody has to know whether it is back. */
+	/**
+	 * Whether background probes are suspended until the next lock call.
+	 */
 	private volatile boolean paused;
 
 	private volatile boolean closed;
@@ -97,19 +112,19 @@ public final class NodeHealth {
 	}
 
 	/**
-	 * For how long it has been voting, or has not.
+	 * Return the time since the availability last changed.
 	 */
 	Duration unchangedFor() {
 		return Duration.ofNanos(this.time.nanoTime() - this.changedAt);
 	}
 
 	/**
-	 * Why it does not vote, or what it refused last while it votes.
-	 * @return {@code null} if nothing is wrong now
+	 * Return why the node is unavailable, or why it rejected the most recent request.
+	 * @return the failure, or {@code null} if the node is healthy
 	 */
 	Vote.@Nullable Failed failure() {
 		Vote.Failed last = this.lastFailure;
-		if (last == null || !this.voting.get()) {
+		if (last == null || !this.available.get()) {
 			return last;
 		}
 		return switch (last.reason()) {
@@ -119,56 +134,53 @@ public final class NodeHealth {
 	}
 
 	/**
-	 * The node is needed: end a pause, and see to it that a node that is down is probed.
+	 * End a pause, and schedule a probe if the node is unavailable.
 	 */
 	void resume() {
 		this.paused = false;
-		if (!this.voting.get()) {
+		if (!this.available.get()) {
 			probeLater();
 		}
 	}
 
-	/**
-	 * Whether the node is asked.
-	 */
-	public boolean isVoting() {
-		return this.voting.get() && !this.closed;
+	public boolean isAvailable() {
+		return this.available.get() && !this.closed;
 	}
 
 	/**
-	 * Whether it votes and is not paused.
+	 * Return whether the node is available and not paused.
 	 */
 	boolean isActive() {
-		return this.voting.get() && !this.closed && !this.paused;
+		return this.available.get() && !this.closed && !this.paused;
 	}
 
 	/**
-	 * The vote of a node that is not asked.
+	 * Return the vote for a request that is not sent because the node is unavailable.
 	 */
-	public Vote notAsked() {
+	public Vote unavailableVote() {
 		Vote.Failed last = this.lastFailure;
 		return new Vote.Failed(Vote.Failed.Reason.DOWN,
-				(last != null) ? last.error() : new IllegalStateException("node " + this.node + " is closed"));
+				(last != null) ? last.error() : new IllegalStateException("Node " + this.node + " is closed"));
 	}
 
 	/**
-	 * A request other than a probe was answered.
+	 * Record a response to a request other than a probe.
 	 */
-	void answered() {
+	void recordResponse() {
 		if (!this.failing) {
 			return;
 		}
-		this.silences.set(0);
+		this.consecutiveTimeouts.set(0);
 		this.backoffNanos = 0;
-		// An answer to what was sent before the node failed says nothing of it now.
-		if (this.voting.get()) {
+		// A late response to a request from before the failure does not prove recovery.
+		if (this.available.get()) {
 			this.failing = false;
-			this.said.clear();
+			this.loggedReasons.clear();
 		}
 	}
 
 	/**
-	 * A request, or a probe, was not answered, or with an error.
+	 * Record that a request or probe timed out or failed with an error.
 	 */
 	void failed(Vote.Failed failure, boolean probe) {
 		this.failing = true;
@@ -179,10 +191,10 @@ public final class NodeHealth {
 		this.events.fire(NodeErrorEvent.class, (set) -> new NodeErrorEvent(set, this.node, failure.error()));
 		this.events.observe((observer) -> observer.nodeFailed(this.node, failure.reason()));
 		switch (failure.reason()) {
-			case UNREACHABLE, UNABLE, QUARANTINED -> stopVoting(failure);
+			case UNREACHABLE, UNABLE, QUARANTINED -> markUnavailable(failure);
 			case TIMEOUT -> {
-				if (this.silences.incrementAndGet() >= SILENCES) {
-					stopVoting(failure);
+				if (this.consecutiveTimeouts.incrementAndGet() >= MAX_CONSECUTIVE_TIMEOUTS) {
+					markUnavailable(failure);
 				}
 				else {
 					probeNow();
@@ -190,93 +202,95 @@ public final class NodeHealth {
 			}
 			case ERROR_REPLY -> {
 				if (probe) {
-					stopVoting(failure);
+					markUnavailable(failure);
 				}
-				else if (isVoting()) {
+				else if (isAvailable()) {
 					// The error may be specific to this request, so a probe decides.
-					sayRefusal(failure);
+					logRejection(failure);
 					probeNow();
 				}
 			}
-			case REFUSED -> sayRefusal(failure);
+			case REFUSED -> logRejection(failure);
 			case DOWN -> {
 			}
 		}
 	}
 
-	private void stopVoting(Vote.Failed failure) {
-		boolean changed = this.voting.compareAndSet(true, false);
+	private void markUnavailable(Vote.Failed failure) {
+		boolean changed = this.available.compareAndSet(true, false);
 		boolean quorumLost = false;
 		if (changed) {
 			this.changedAt = this.time.nanoTime();
-			quorumLost = this.quorum.voting.decrementAndGet() == this.quorum.size - 1;
+			quorumLost = this.quorum.available.decrementAndGet() == this.quorum.size - 1;
 			this.events.fire(NodeDownEvent.class, (set) -> new NodeDownEvent(set, this.node, failure.error()));
 		}
-		say(failure, changed);
+		logUnavailable(failure, changed);
 		if (quorumLost) {
-			logger.error("{}. Nothing can be locked or extended until more nodes vote.", this.quorum);
-			int left = this.quorum.voting.get();
-			this.events.fire(QuorumLostEvent.class, (set) -> new QuorumLostEvent(set, left, this.quorum.size));
+			logger.error("{}. Locks cannot be acquired or extended until more nodes are available.", this.quorum);
+			int available = this.quorum.available.get();
+			this.events.fire(QuorumLostEvent.class, (set) -> new QuorumLostEvent(set, available, this.quorum.size));
 		}
 		probeLater();
 	}
 
-	private void say(Vote.Failed failure, boolean changed) {
+	private void logUnavailable(Vote.Failed failure, boolean changed) {
 		String reason = switch (failure.reason()) {
-			case UNREACHABLE, TIMEOUT -> "it does not answer (" + failure.error() + ")";
+			case UNREACHABLE, TIMEOUT -> "no response (" + failure.error() + ")";
 			default -> String.valueOf(failure.error().getMessage());
 		};
 		Throwable cause = failure.error().getCause();
 		String details = (cause != null) ? " (" + cause.getMessage() + ")" : "";
-		if (this.said.size() < MAX_REASONS && this.said.add(reason)) {
-			logger.warn("Redis node {} does not vote: {}{}. {}.", this.node, reason, details, this.quorum);
+		if (this.loggedReasons.size() < MAX_REASONS && this.loggedReasons.add(reason)) {
+			logger.warn("Redis node {} is unavailable: {}{}. {}.", this.node, reason, details, this.quorum);
 		}
 		else if (changed) {
-			logger.debug("Redis node {} does not vote: {}{}. {}.", this.node, reason, details, this.quorum);
+			logger.debug("Redis node {} is unavailable: {}{}. {}.", this.node, reason, details, this.quorum);
 		}
 	}
 
 	/**
-	 * The node votes, but not on this. A vote that is always missing has to be known,
-	 * because another node may fail.
+	 * Log a request that an available node has rejected. The lock may still succeed, but
+	 * it tolerates one node failure less.
 	 */
-	private void sayRefusal(Vote.Failed failure) {
-		if (this.refusals.size() < MAX_REASONS && this.refusals.add(String.valueOf(failure.error()))) {
-			logger.warn("Redis node {} refuses a request, so one vote is missing", this.node, failure.error());
+	private void logRejection(Vote.Failed failure) {
+		if (this.loggedRejections.size() < MAX_REASONS && this.loggedRejections.add(String.valueOf(failure.error()))) {
+			logger.warn("Redis node {} rejected a request and does not count toward the quorum for it", this.node,
+					failure.error());
 		}
 	}
 
 	/**
-	 * A probe has ended; where it has failed, {@link #failed} was told before.
+	 * Record the end of a probe. If the probe failed, {@link #failed} has already been
+	 * called.
 	 */
 	void probed(Vote vote) {
 		this.probing.set(false);
 		if (!(vote instanceof Vote.Failed)) {
-			this.silences.set(0);
-			voteAgain();
+			this.consecutiveTimeouts.set(0);
+			markAvailable();
 		}
-		if (!this.voting.get()) {
+		if (!this.available.get()) {
 			probeLater();
 		}
 	}
 
-	private void voteAgain() {
-		if (this.voting.compareAndSet(false, true)) {
+	private void markAvailable() {
+		if (this.available.compareAndSet(false, true)) {
 			this.changedAt = this.time.nanoTime();
-			boolean quorumRegained = this.quorum.voting.incrementAndGet() == this.quorum.size;
+			boolean quorumRegained = this.quorum.available.incrementAndGet() == this.quorum.size;
 			this.events.fire(NodeUpEvent.class, (set) -> new NodeUpEvent(set, this.node));
-			logger.info("Redis node {} votes again. {}.", this.node, this.quorum);
+			logger.info("Redis node {} is available again. {}.", this.node, this.quorum);
 			if (quorumRegained) {
 				logger.info("{}. Locks can be acquired again.", this.quorum);
-				int left = this.quorum.voting.get();
+				int available = this.quorum.available.get();
 				this.events.fire(QuorumRegainedEvent.class,
-						(set) -> new QuorumRegainedEvent(set, left, this.quorum.size));
+						(set) -> new QuorumRegainedEvent(set, available, this.quorum.size));
 			}
 		}
 	}
 
 	/**
-	 * Probe no more until the node is asked for again.
+	 * Suspend probing until the node is next needed.
 	 */
 	public void pause() {
 		this.paused = true;
@@ -297,7 +311,7 @@ public final class NodeHealth {
 			long delay = this.backoffNanos;
 			Vote.Failed last = this.lastFailure;
 			this.backoffNanos = nextBackoff(delay,
-					(last == null || last.isUnanswered()) ? MAX_BACKOFF_NANOS : MAX_BACKOFF_IF_ANSWERING_NANOS);
+					(last == null || last.isUnanswered()) ? MAX_BACKOFF_NANOS : MAX_BACKOFF_IF_RESPONDING_NANOS);
 			schedule(delay);
 		}
 	}
@@ -311,7 +325,8 @@ public final class NodeHealth {
 	}
 
 	/**
-	 * Should this fail, the next request asks for another probe.
+	 * Send a probe. If sending throws an exception, the next request schedules another
+	 * probe.
 	 */
 	private void runProbe() {
 		boolean sent = false;
@@ -328,9 +343,6 @@ public final class NodeHealth {
 		}
 	}
 
-	/**
-	 * Probe no more.
-	 */
 	void close() {
 		this.closed = true;
 	}

@@ -19,14 +19,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The releases that one node has not confirmed, although it may have their keys. Each is
- * sent again until the node confirms it or the keys have expired anyway. Without that,
- * one broken connection would leave a key behind for a whole ttl.
+ * The releases that one node has not confirmed, although it may have their keys. Each
+ * release is resent until the node confirms it or the keys have expired. Otherwise, a
+ * broken connection would leave a key behind for a full TTL.
  * <p>
- * They are sent in batches, so that a node that comes back is not flooded. Beyond
- * {@value #MAX_PENDING} the oldest are dropped, and the log says so.
+ * Releases are sent in batches to avoid overloading a recovering node. If more than
+ * {@value #MAX_PENDING} are pending, the oldest are dropped and a warning is logged.
  * <p>
- * Thread-safe. Sends outside its monitor.
+ * Thread-safe. Requests are sent outside the monitor.
  */
 final class PendingReleases {
 
@@ -44,14 +44,16 @@ final class PendingReleases {
 
 	private final Sender sender;
 
-	private final BooleanSupplier voting;
+	private final BooleanSupplier available;
 
 	private final CoalescingTimer timer;
 
 	@GuardedBy("this")
 	private final Map<Lease, Pending> pending = new LinkedHashMap<>();
 
-	/** A batch is on its way. */
+	/**
+	 * Whether a batch is in flight.
+	 */
 	@GuardedBy("this")
 	private boolean sending;
 
@@ -61,21 +63,21 @@ final class PendingReleases {
 	@GuardedBy("this")
 	private long dropped;
 
-	PendingReleases(String name, int node, TimeSource time, Sender sender, BooleanSupplier voting) {
+	PendingReleases(String name, int node, TimeSource time, Sender sender, BooleanSupplier available) {
 		this.name = name;
 		this.node = node;
 		this.time = time;
 		this.sender = sender;
-		this.voting = voting;
+		this.available = available;
 		this.timer = new CoalescingTimer(time::schedule, () -> {
-			if (voting.getAsBoolean()) {
+			if (available.getAsBoolean()) {
 				resend();
 			}
 		});
 	}
 
 	/**
-	 * A release has failed, or was not sent because the node is down.
+	 * Add a release that has failed or was not sent because the node is unavailable.
 	 */
 	synchronized void add(VotingRound release) {
 		Lease lease = release.lease;
@@ -86,15 +88,15 @@ final class PendingReleases {
 		if (this.pending.size() > MAX_PENDING) {
 			this.pending.remove(this.pending.keySet().iterator().next());
 			if (++this.dropped == 1) {
-				logger.warn("Node {} has not confirmed more than {} releases. The oldest are sent no more;"
-						+ " their keys expire by themselves", this.name, MAX_PENDING);
+				logger.warn("Redis node {} has more than {} unconfirmed releases. The oldest are no longer retried,"
+						+ " and their keys remain until they expire", this.name, MAX_PENDING);
 			}
 		}
 		resendLater();
 	}
 
 	/**
-	 * Forget releases that were confirmed, or whose keys have expired.
+	 * Remove the releases that have been confirmed or whose keys have expired.
 	 */
 	synchronized void purge() {
 		long now = this.time.nanoTime();
@@ -105,13 +107,13 @@ final class PendingReleases {
 	 * Send the next batch after a delay that grows as long as batches fail.
 	 */
 	synchronized void resendLater() {
-		if (!this.pending.isEmpty() && this.voting.getAsBoolean() && this.timer.set(this.backoffNanos)) {
+		if (!this.pending.isEmpty() && this.available.getAsBoolean() && this.timer.set(this.backoffNanos)) {
 			this.backoffNanos = NodeHealth.nextBackoff(this.backoffNanos, NodeHealth.MAX_BACKOFF_NANOS);
 		}
 	}
 
 	/**
-	 * Send the next batch now, unless one is on its way.
+	 * Send the next batch immediately, unless a batch is already in flight.
 	 */
 	void resend() {
 		List<Pending> batch = nextBatch();
@@ -137,13 +139,14 @@ final class PendingReleases {
 		purge();
 		List<Pending> batch = this.pending.values().stream().limit(BATCH).toList();
 		for (Pending each : batch) {
-			// To the end of the queue: a release that always fails must not block others.
+			// Move it to the end, so that a release that always fails does not block the
+			// others.
 			this.pending.remove(each.lease);
 			this.pending.put(each.lease, each);
 			each.resent = true;
 		}
 		if (batch.isEmpty() && this.dropped > 0) {
-			logger.info("Node {} has confirmed the pending releases; {} were dropped", this.name, this.dropped);
+			logger.info("Redis node {} has confirmed the pending releases; {} were dropped", this.name, this.dropped);
 			this.dropped = 0;
 		}
 		this.sending = !batch.isEmpty();
@@ -153,14 +156,14 @@ final class PendingReleases {
 	private CompletableFuture<Vote> send(Pending release) {
 		Lease lease = release.lease;
 		long keepMillis = TimeUnit.NANOSECONDS.toMillis(release.keepUntil - this.time.nanoTime());
-		return (keepMillis > 0) ? this.sender.ask(LockCommand.RELEASE_LATER,
+		return (keepMillis > 0) ? this.sender.send(LockCommand.RELEASE_LATER,
 				lease.request.withTtl(Duration.ofMillis(keepMillis)), lease)
-				: this.sender.ask(LockCommand.RELEASE, lease.request, lease);
+				: this.sender.send(LockCommand.RELEASE, lease.request, lease);
 	}
 
 	/**
-	 * All votes on a batch are there.
-	 * @return whether the node has confirmed all of it
+	 * Record the end of a batch, and return whether the node has confirmed all of its
+	 * releases.
 	 */
 	private synchronized boolean endBatch(List<Pending> batch) {
 		this.sending = false;
@@ -170,12 +173,12 @@ final class PendingReleases {
 	}
 
 	/**
-	 * Asks the node, and notes in the lease if it confirms.
+	 * Sends a release to the node and records a confirmation in the lease.
 	 */
 	@FunctionalInterface
 	interface Sender {
 
-		CompletableFuture<Vote> ask(LockCommand command, LockRequest request, Lease lease);
+		CompletableFuture<Vote> send(LockCommand command, LockRequest request, Lease lease);
 
 	}
 
@@ -183,7 +186,9 @@ final class PendingReleases {
 
 		private final Lease lease;
 
-		/** Until when the holder wanted the resource to stay locked. */
+		/**
+		 * The time until which the holder wanted the resource to remain locked.
+		 */
 		private final long keepUntil;
 
 		private final long expiry;
@@ -198,7 +203,8 @@ final class PendingReleases {
 		}
 
 		/**
-		 * A node that may have been frozen gets the release once, however late that is.
+		 * Return whether the release is no longer needed. A node that may have been
+		 * paused receives the release at least once, even after the TTL has elapsed.
 		 */
 		private boolean isObsolete(int node, long now) {
 			Lease.Keys keys = this.lease.keys[node];

@@ -4,22 +4,28 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * How many of the nodes have to agree, and how many vote at the moment. The size depends
- * on the configured nodes, not on the reachable ones: two halves of a split network must
- * never both find a quorum. Thread-safe.
+ * The number of nodes that must agree, and the number that are currently available. The
+ * quorum size depends on the configured nodes rather than the reachable ones, so that
+ * both sides of a network partition cannot each form a quorum. Thread-safe.
  */
 public final class Quorum {
 
-	/** The names of the nodes. A node is known by its index in this list. */
+	/**
+	 * The node names. A node is identified by its index in this list.
+	 */
 	final List<String> nodes;
 
 	public final int size;
 
-	/** How many nodes may be against. For an even N, half of them are too many. */
+	/**
+	 * The number of nodes that can fail or reject a request without preventing a quorum.
+	 */
 	public final int tolerated;
 
-	/** How many nodes are not marked down; {@code NodeHealth} counts them. */
-	final AtomicInteger voting;
+	/**
+	 * The number of available nodes, maintained by {@link NodeHealth}.
+	 */
+	final AtomicInteger available;
 
 	private final String client;
 
@@ -31,26 +37,27 @@ public final class Quorum {
 		this.nodes = nodes;
 		this.size = sizeFor(nodes.size());
 		this.tolerated = nodes.size() - this.size;
-		this.voting = new AtomicInteger(nodes.size());
+		this.available = new AtomicInteger(nodes.size());
 	}
 
 	/**
-	 * The smallest number of nodes of which any two sets overlap.
+	 * Return the smallest size for which any two sets of nodes overlap.
 	 */
 	public static int sizeFor(int nodes) {
 		return nodes / 2 + 1;
 	}
 
 	/**
-	 * Whether a quorum of the nodes votes, as far as is known.
+	 * Return whether a quorum of nodes is currently considered available.
 	 */
-	public boolean isVoting() {
-		return this.voting.get() >= this.size;
+	public boolean isAvailable() {
+		return this.available.get() >= this.size;
 	}
 
 	@Override
 	public String toString() {
-		return this.client + ": " + this.voting + " of " + this.nodes.size() + " nodes left, quorum " + this.size;
+		return this.client + ": " + this.available + " of " + this.nodes.size() + " nodes available, quorum "
+				+ this.size;
 	}
 
 }

@@ -119,8 +119,8 @@ public final class RequestTimeouts {
 			}
 			Request overdue = findOverdue();
 			for (int i = 0; i < MAX_FAILURES_PER_TICK && overdue != null; i++) {
-				settle(overdue, new Vote.Failed(Vote.Failed.Reason.TIMEOUT, new TimeoutException("no answer from node "
-						+ this.node + " within " + Duration.ofNanos(this.timeoutNanos).toMillis() + " ms")));
+				settle(overdue, new Vote.Failed(Vote.Failed.Reason.TIMEOUT, new TimeoutException(
+						"No response from node " + this.node + " within " + this.timeoutNanos / 1_000_000 + "ms")));
 				overdue = findOverdue();
 			}
 		}

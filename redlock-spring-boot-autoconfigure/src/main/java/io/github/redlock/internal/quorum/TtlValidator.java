@@ -16,7 +16,9 @@ public final class TtlValidator {
 
 	private static final int MIN_TIMEOUTS_PER_TTL = 3;
 
-	/** Where the ttl is computed, a warning for each value would be no help. */
+	/**
+	 * Limits the log output if an application computes many different TTLs.
+	 */
 	private static final int MAX_WARNINGS = 20;
 
 	private static final Logger logger = LoggerFactory.getLogger(TtlValidator.class);
@@ -39,10 +41,10 @@ public final class TtlValidator {
 
 	public void warnIfShort(Duration ttl) {
 		if (ttl.compareTo(this.shortTtl) < 0 && this.tooShort.size() < MAX_WARNINGS && this.tooShort.add(ttl)) {
-			logger.warn(
-					"A ttl of {} is less than {} command timeouts ({}): one slow node may cost the lock. "
-							+ "Use a longer ttl or a shorter command timeout. This is said once for each ttl.",
-					ttl, MIN_TIMEOUTS_PER_TTL, this.shortTtl);
+			logger
+				.warn("TTL {}ms is less than {} command timeouts ({}ms), so a slow node can cause the lock to be lost. "
+						+ "Increase the TTL or reduce redlock.command-timeout. This warning is logged once per TTL.",
+						ttl.toMillis(), MIN_TIMEOUTS_PER_TTL, this.shortTtl.toMillis());
 		}
 	}
 

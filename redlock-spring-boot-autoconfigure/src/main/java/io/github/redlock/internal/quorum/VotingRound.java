@@ -13,11 +13,12 @@ import io.github.redlock.internal.node.Vote;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request to the nodes, and their votes on it. The thread that reads an answer writes
- * the vote down here and tells the owner of the round, which decides what the votes mean.
- * Votes that come after the decision complete the statistics.
+ * One request to the nodes, together with their votes. The thread that reads a response
+ * records the vote and notifies the owner of the round, which interprets the votes. Votes
+ * that arrive after the decision are still recorded for diagnostics.
  * <p>
- * Thread-safe. The counts only grow, so what is true of them once stays true.
+ * Thread-safe. The counts only increase, so a condition that has become true remains
+ * true.
  */
 public final class VotingRound {
 
@@ -42,12 +43,16 @@ public final class VotingRound {
 
 	private volatile int granted;
 
-	/** Nodes that answered, but did not grant. */
+	/**
+	 * The number of nodes that responded without granting the request.
+	 */
 	private volatile int denied;
 
 	private volatile int failed;
 
-	/** Nodes that set the keys but need a higher fencing token. */
+	/**
+	 * The number of nodes that set the keys but require a higher fencing token.
+	 */
 	private volatile int stale;
 
 	public VotingRound(Quorum quorum, LockCommand command, LockRequest request, Lease lease, long start,
@@ -63,7 +68,7 @@ public final class VotingRound {
 	}
 
 	/**
-	 * Write a vote down and tell the owner. Only the first vote of a node counts.
+	 * Record a vote and notify the owner. Only the first vote of each node counts.
 	 */
 	public void vote(int node, Vote vote, long now) {
 		synchronized (this) {
@@ -96,54 +101,61 @@ public final class VotingRound {
 	}
 
 	/**
-	 * Tell the owner of no further vote, and do not keep it in memory.
+	 * Stop notifying the owner and allow it to be garbage collected.
 	 */
 	public void detach() {
 		this.owner = null;
 	}
 
 	/**
-	 * Whether a quorum has granted the request.
+	 * Return whether a quorum has granted the request.
 	 */
 	public boolean isWon() {
 		return this.granted >= this.quorum.size;
 	}
 
-	/** Whether a quorum has set the keys, even if it needs a higher fencing token. */
+	/**
+	 * Return whether a quorum has set the keys, even if it requires a higher fencing
+	 * token.
+	 */
 	public boolean isReserved() {
 		return this.granted + this.stale >= this.quorum.size;
 	}
 
-	/** Whether the outstanding votes cannot change the outcome of a release. */
+	/**
+	 * Return whether the outcome of a release or swap is known.
+	 */
 	public synchronized boolean isSettled() {
-		return isWon() || isGone() || isUnreachable() || this.granted + this.denied + this.failed == this.votes.length;
+		return isWon() || isDenied() || isUnreachable()
+				|| this.granted + this.denied + this.failed == this.votes.length;
 	}
 
 	/**
-	 * Whether a quorum has granted the request, or cannot any more.
+	 * Return whether a quorum has set the keys or can no longer do so.
 	 */
 	public boolean isDecided() {
 		return isReserved() || this.denied + this.failed > this.quorum.tolerated;
 	}
 
 	/**
-	 * Whether so many nodes failed that no quorum can answer.
+	 * Return whether so many nodes have failed that a quorum cannot respond.
 	 */
 	public boolean isUnreachable() {
 		return this.failed > this.quorum.tolerated;
 	}
 
 	/**
-	 * Whether a quorum has answered, yes or no, or cannot any more.
+	 * Return whether a quorum has responded, with any vote, or can no longer do so.
 	 */
-	public boolean isAnswered() {
+	public boolean hasQuorumResponse() {
 		return this.granted + this.stale + this.denied >= this.quorum.size || isUnreachable();
 	}
 
 	/**
-	 * Whether so many nodes do not hold the lock (any more) that no quorum can.
+	 * Return whether so many nodes have denied the request that a quorum cannot hold the
+	 * lock.
 	 */
-	public boolean isGone() {
+	public boolean isDenied() {
 		return this.denied > this.quorum.tolerated;
 	}
 
@@ -152,7 +164,7 @@ public final class VotingRound {
 	}
 
 	/**
-	 * The votes of one kind so far, in the order of the nodes.
+	 * Return the votes of the given type received so far, in node order.
 	 */
 	public synchronized <V extends Vote> List<V> votesOf(Class<V> kind) {
 		List<V> found = new ArrayList<>();
@@ -169,7 +181,9 @@ public final class VotingRound {
 		return failures.isEmpty() ? null : failures.get(failures.size() - 1).error();
 	}
 
-	/** Whether every node has voted. */
+	/**
+	 * Return whether every node has voted.
+	 */
 	public synchronized boolean isComplete() {
 		return this.granted + this.stale + this.denied + this.failed == this.votes.length;
 	}
@@ -192,14 +206,14 @@ public final class VotingRound {
 	}
 
 	/**
-	 * The operation that asked, and decides what the votes mean.
+	 * The operation that sent the request and interprets the votes.
 	 */
 	@FunctionalInterface
 	public interface Owner {
 
 		/**
-		 * A vote was written down. Must not block: the calling thread reads answers for
-		 * others too.
+		 * Process a recorded vote. Must not block, because the calling thread also reads
+		 * the responses to other requests.
 		 */
 		void voted(VotingRound round, int node, Vote vote);
 

@@ -21,7 +21,7 @@ class AdmissionControlTests {
 
 	private static final Duration LATENCY = Duration.ofMillis(5);
 
-	private static final int BURST_SIZE = AdmissionControl.MAX_UNANSWERED * 5 / 2;
+	private static final int BURST_SIZE = AdmissionControl.MAX_PENDING_REQUESTS * 5 / 2;
 
 	private final FakeCluster cluster = new FakeCluster(3);
 
@@ -51,7 +51,7 @@ class AdmissionControlTests {
 		CompletableFuture<LockHandle> late = acquire("late");
 		this.cluster.clearLogs();
 		advance(LATENCY);
-		assertThat(this.cluster.node(0).log()).hasSize(AdmissionControl.MAX_UNANSWERED);
+		assertThat(this.cluster.node(0).log()).hasSize(AdmissionControl.MAX_PENDING_REQUESTS);
 		advance(Duration.ofSeconds(1));
 		assertThat(burst).allMatch(CompletableFuture::isDone).allMatch((lock) -> lock.join().isValid());
 		assertThat(late).isDone();
@@ -92,7 +92,7 @@ class AdmissionControlTests {
 			advance(Duration.ofNanos(1));
 		}
 		advance(LATENCY);
-		assertThat(this.cluster.node(2).log()).hasSize(AdmissionControl.MAX_UNANSWERED);
+		assertThat(this.cluster.node(2).log()).hasSize(AdmissionControl.MAX_PENDING_REQUESTS);
 	}
 
 	@Test
@@ -132,7 +132,7 @@ class AdmissionControlTests {
 		this.cluster.nodes().forEach((node) -> node.latency(LATENCY, LATENCY));
 		this.cluster.clearLogs();
 		advance(TTL.dividedBy(3).plus(LATENCY));
-		assertThat(this.cluster.node(0).log()).hasSize(2 * AdmissionControl.MAX_UNANSWERED);
+		assertThat(this.cluster.node(0).log()).hasSize(2 * AdmissionControl.MAX_PENDING_REQUESTS);
 		advance(Duration.ofMillis(200));
 		assertThat(locks).allMatch((lock) -> lock.remainingValidity().compareTo(TTL.minusSeconds(1)) > 0);
 	}

@@ -55,7 +55,7 @@ class BackoffTests {
 		if (boundByTime) {
 			backoff.boundByTime();
 		}
-		assertThat(backoff.isOver(START + ms(elapsed))).isEqualTo(exhausted);
+		assertThat(backoff.isExhausted(START + ms(elapsed))).isEqualTo(exhausted);
 	}
 
 	@ParameterizedTest
@@ -104,8 +104,8 @@ class BackoffTests {
 		Backoff backoff = backoff(null, 3);
 		assertThat(backoff.nextPauseNanos(0, 1, START, NO_JITTER)).isEqualTo(ms(200));
 		assertThat(backoff.nextPauseNanos(0, 10_000, START + ms(300), NO_JITTER)).isEqualTo(ms(300));
-		assertThat(backoff.isOver(START + ms(599))).isFalse();
-		assertThat(backoff.isOver(START + ms(600))).isTrue();
+		assertThat(backoff.isExhausted(START + ms(599))).isFalse();
+		assertThat(backoff.isExhausted(START + ms(600))).isTrue();
 	}
 
 	@Test

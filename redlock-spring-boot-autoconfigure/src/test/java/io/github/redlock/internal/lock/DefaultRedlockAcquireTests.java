@@ -814,7 +814,7 @@ class DefaultRedlockAcquireTests {
 		cluster.nodes().forEach((node) -> node.hold("a", "other-client", HOUR));
 		LockOptions options = LockOptions.builder().retryCount(2).retryDelay(ms(50)).retryJitter(Duration.ZERO).build();
 		assertThat(failure(() -> redlock.acquire("a", options.withTtl(TTL))))
-			.hasMessageContaining("(3 attempt(s) in 100 ms");
+			.hasMessageContaining("(3 attempt(s) in 100ms");
 	}
 
 	@Test

@@ -621,7 +621,7 @@ class LockExtensionTests {
 		LockHandle notExtended = other.client().acquire("b", LockOptions.builder().ttl(TTL).autoExtend(false).build());
 		other.time().advance(TTL);
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> notExtended.ensureValid())
-			.withMessageContaining("not extended by itself");
+			.withMessageContaining("enable autoExtend");
 	}
 
 }

@@ -151,7 +151,7 @@ class LockHoldTests {
 		assertThat(this.recorder.events("lost")).hasSize(1);
 		assertThat(this.cluster.holding("a")).as("keys after the maximum hold time").isZero();
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::ensureValid)
-			.withMessageContaining("PT1M that it may be held at most");
+			.withMessageContaining("maximum hold time");
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::close);
 	}
 

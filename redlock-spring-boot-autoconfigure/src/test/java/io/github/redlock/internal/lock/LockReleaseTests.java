@@ -259,7 +259,7 @@ class LockReleaseTests {
 		List<String> warnings = LogCapture.during(redlock::close);
 		advance(ms(1));
 		assertThat(warnings).singleElement(InstanceOfAssertFactories.STRING)
-			.contains("Lost the lock on [b]", "released, although its holder may still be at work");
+			.contains("Lost the lock on [b]", "deleted although the holder may still be running");
 		assertThat(lock.isValid()).isFalse();
 		assertThat(lock.release()).isFalse();
 		assertThat(this.recorder.events("lost")).hasSize(1);

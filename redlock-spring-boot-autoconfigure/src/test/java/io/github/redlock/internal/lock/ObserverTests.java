@@ -209,11 +209,11 @@ class ObserverTests {
 	@Test
 	void startupSummaryListsNodesAndTheirAvailability() {
 		assertThat(DefaultRedlock.describe(this.redlock.status()))
-			.hasToString("orders: 3 nodes, quorum 2, all answer (node0, node1, node2)");
+			.hasToString("orders: 3 nodes, quorum 2, all available (node0, node1, node2)");
 		this.cluster.node(0).refuse(true);
 		this.redlock.acquire("a", TTL);
 		assertThat(DefaultRedlock.describe(this.redlock.status()))
-			.hasToString("orders: 3 nodes, quorum 2, 2 answer (node0 does not vote, node1, node2)");
+			.hasToString("orders: 3 nodes, quorum 2, 2 available (node0 unavailable, node1, node2)");
 	}
 
 	@Test

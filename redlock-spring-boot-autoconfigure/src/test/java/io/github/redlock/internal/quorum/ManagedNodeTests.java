@@ -77,7 +77,7 @@ class ManagedNodeTests {
 		assertThat(this.votes).isEmpty();
 		this.time.advance(Duration.ofNanos(1));
 		assertThat(failure(0).reason()).isEqualTo(Vote.Failed.Reason.TIMEOUT);
-		assertThat(failure(0).error()).hasMessageContaining("node").hasMessageContaining("200 ms");
+		assertThat(failure(0).error()).hasMessageContaining("node").hasMessageContaining("200ms");
 	}
 
 	@Test

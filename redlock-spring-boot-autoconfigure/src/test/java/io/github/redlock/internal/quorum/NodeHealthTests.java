@@ -43,14 +43,14 @@ class NodeHealthTests {
 			this.health.probed(Vote.Granted.INSTANCE);
 			fail(Reason.UNABLE, "it is full", "OOM");
 			this.health.probed(Vote.Granted.INSTANCE);
-			this.health.answered();
+			this.health.recordResponse();
 			fail(Reason.UNABLE, "it is full", "OOM");
 		});
 		assertThat(warnings).containsExactly(
-				"Redis node n1 does not vote: it is full (OOM). redlock: 2 of 3 nodes left, quorum 2.",
-				"Redis node n1 does not vote: it does not answer (java.lang.IllegalStateException: refused) (gone)."
-						+ " redlock: 2 of 3 nodes left, quorum 2.",
-				"Redis node n1 does not vote: it is full (OOM). redlock: 2 of 3 nodes left, quorum 2.");
+				"Redis node n1 is unavailable: it is full (OOM). redlock: 2 of 3 nodes available, quorum 2.",
+				"Redis node n1 is unavailable: no response (java.lang.IllegalStateException: refused) (gone)."
+						+ " redlock: 2 of 3 nodes available, quorum 2.",
+				"Redis node n1 is unavailable: it is full (OOM). redlock: 2 of 3 nodes available, quorum 2.");
 	}
 
 	@Test
@@ -68,11 +68,11 @@ class NodeHealthTests {
 	void responseBetweenTimeoutsKeepsNodeAvailable() {
 		for (int i = 0; i < 3; i++) {
 			fail(Reason.TIMEOUT, "slow", "slow");
-			this.health.answered();
+			this.health.recordResponse();
 			fail(Reason.TIMEOUT, "slow", "slow");
 			this.health.probed(Vote.Granted.INSTANCE);
 		}
-		assertThat(this.health.isVoting()).isTrue();
+		assertThat(this.health.isAvailable()).isTrue();
 	}
 
 	@Test
