@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -201,7 +200,7 @@ final class DefaultRedlockBuilder implements Redlock.Builder {
 	@Override
 	public Redlock build() {
 		RedlockSet set = start();
-		checkServers(set, this.connectTimeout.multipliedBy(2));
+		set.checkServers(this.connectTimeout.multipliedBy(2));
 		return set.redlock();
 	}
 
@@ -239,18 +238,6 @@ final class DefaultRedlockBuilder implements Redlock.Builder {
 							+ " redlock.on-conflicting-nodes=warn or call failOnConflictingNodes(false) on the builder.");
 		});
 		return new RedlockSet(this.name, redlock, redisNodes);
-	}
-
-	/**
-	 * Close the client and fail if two nodes turn out to be the same server within the
-	 * timeout. A duplicate that is detected later is logged and excluded from the quorum.
-	 */
-	static void checkServers(RedlockSet set, Duration timeout) {
-		Optional.ofNullable(set.nodes()).flatMap((nodes) -> nodes.findSharedServer(timeout)).ifPresent((problem) -> {
-			set.redlock().close();
-			throw new RedlockConfigurationException("The nodes are not independent Redis servers: " + problem + ".",
-					"List each independent Redis server only once.");
-		});
 	}
 
 	private RedisLockNodes createNodes(List<Runnable> resources) {

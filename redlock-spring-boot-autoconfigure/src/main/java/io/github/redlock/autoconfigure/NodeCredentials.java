@@ -42,15 +42,12 @@ final class NodeCredentials {
 			return;
 		}
 		List<String> candidates = nodes.stream().filter((node) -> matches(name, node)).toList();
-		if (candidates.isEmpty()) {
+		if (candidates.size() != 1) {
 			throw new RedlockConfigurationException(
-					"redlock.credentials." + name + " does not match any node. The named nodes are " + nodes + ".",
-					"Correct the name, or assign it to a node, for example with redlock.nodes[0].name=" + name + ".");
-		}
-		if (candidates.size() > 1) {
-			throw new RedlockConfigurationException(
-					"redlock.credentials." + name + " is ambiguous because it matches the nodes " + candidates + ".",
-					"Give these nodes names that differ in more than case, dashes and underscores.");
+					"redlock.credentials." + name + " must match exactly one of the named nodes " + nodes
+							+ ", but it matches " + (candidates.isEmpty() ? "none" : candidates) + ".",
+					"Use the exact name of a node. To name a node, set a property such as redlock.nodes[0].name=" + name
+							+ ".");
 		}
 	}
 

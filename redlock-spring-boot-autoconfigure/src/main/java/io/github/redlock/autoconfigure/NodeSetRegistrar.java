@@ -1,9 +1,6 @@
 package io.github.redlock.autoconfigure;
 
-import java.util.Map;
-
 import io.github.redlock.Redlock;
-import io.github.redlock.autoconfigure.RedlockProperties.NodeSet;
 import io.github.redlock.internal.lock.DefaultRedlock;
 
 import org.springframework.beans.factory.BeanFactory;
@@ -12,7 +9,6 @@ import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.support.AutowireCandidateQualifier;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.RootBeanDefinition;
-import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
 import org.springframework.core.env.Environment;
@@ -34,13 +30,11 @@ final class NodeSetRegistrar implements ImportBeanDefinitionRegistrar {
 
 	@Override
 	public void registerBeanDefinitions(AnnotationMetadata importingClassMetadata, BeanDefinitionRegistry registry) {
-		Map<String, NodeSet> sets = Binder.get(this.environment)
-			.bind("redlock.sets", Bindable.mapOf(String.class, NodeSet.class))
-			.orElseGet(Map::of);
-		sets.keySet()
-			.stream()
-			.filter((name) -> !isInParent(name + BEAN_NAME_SUFFIX, registry))
-			.forEach((name) -> registry.registerBeanDefinition(name + BEAN_NAME_SUFFIX, definition(name)));
+		for (String name : RedlockProperties.currentSets(Binder.get(this.environment)).keySet()) {
+			if (!isInParent(name + BEAN_NAME_SUFFIX, registry)) {
+				registry.registerBeanDefinition(name + BEAN_NAME_SUFFIX, definition(name));
+			}
+		}
 	}
 
 	/**

@@ -6,19 +6,18 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
+import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.autoconfigure.RedlockProperties.Credentials;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.NoSuchSslBundleException;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
-
-import io.github.redlock.RedlockConfigurationException;
-import io.github.redlock.autoconfigure.RedlockProperties.Credentials;
 
 /**
  * {@link RedlockConnectionDetails} backed by configuration properties. The nodes are
@@ -39,13 +38,13 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 
 	private final SslBundles sslBundles;
 
-	PropertiesRedlockConnectionDetails(String property, Environment environment,
-			Function<Binder, List<RedlockProperties.Node>> configured, ObjectProvider<SslBundles> sslBundles) {
+	PropertiesRedlockConnectionDetails(String property, ApplicationContext context,
+			Function<Binder, List<RedlockProperties.Node>> configured) {
 		this.property = property;
-		this.environment = environment;
+		this.environment = context.getEnvironment();
 		this.configured = configured;
-		this.sslBundles = sslBundles.getIfAvailable(DefaultSslBundleRegistry::new);
-		NodeListSources.check(environment, property);
+		this.sslBundles = context.getBeanProvider(SslBundles.class).getIfAvailable(DefaultSslBundleRegistry::new);
+		NodeListSources.check(this.environment, property);
 		getNodes();
 	}
 

@@ -2,28 +2,30 @@ package io.github.redlock.autoconfigure;
 
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockProperties.Mode;
-import io.github.redlock.internal.concurrent.SystemTimeSource;
 import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.internal.memory.InMemoryNodes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import org.springframework.beans.factory.BeanFactory;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.ssl.SslBundles;
-import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 
 /**
@@ -61,23 +63,15 @@ public final class RedlockAutoConfiguration {
 	}
 
 	@Bean
-	RedlockFactory redlockFactory(RedlockProperties properties, ObjectProvider<InMemoryNodes> inMemoryNodes,
-			Environment environment, BeanFactory beanFactory) {
-		RedlockSettingsValidator.checkUnits(environment);
+	RedlockFactory redlockFactory(RedlockProperties properties, ApplicationContext context) {
+		RedlockSettingsValidator.checkUnits(context.getEnvironment());
 		RedlockSettingsValidator.check(properties);
-		return new RedlockFactory(properties, environment, beanFactory, inMemoryNodes.getIfAvailable());
+		return new RedlockFactory(properties, context);
 	}
 
 	@Bean
-	RedlockEventPublisher redlockEventPublisher(ApplicationEventPublisher eventPublisher,
-			RedlockProperties properties) {
-		return new RedlockEventPublisher(eventPublisher, properties.lockEvents());
-	}
-
-	@Bean
-	RedlockLifecycle redlockLifecycle(ConfigurableApplicationContext context,
-			RedlockEventPublisher redlockEventPublisher, RedlockFactory redlockFactory) {
-		return new RedlockLifecycle(context, redlockEventPublisher, redlockFactory);
+	RedlockLifecycle redlockLifecycle(ConfigurableApplicationContext context, RedlockFactory redlockFactory) {
+		return new RedlockLifecycle(context, redlockFactory);
 	}
 
 	/**
@@ -89,10 +83,8 @@ public final class RedlockAutoConfiguration {
 
 		@Bean
 		@ConditionalOnMissingBean(RedlockConnectionDetails.class)
-		PropertiesRedlockConnectionDetails redlockConnectionDetails(ObjectProvider<SslBundles> sslBundles,
-				Environment environment) {
-			return new PropertiesRedlockConnectionDetails("redlock.nodes", environment, RedlockProperties::currentNodes,
-					sslBundles);
+		PropertiesRedlockConnectionDetails redlockConnectionDetails(ApplicationContext context) {
+			return new PropertiesRedlockConnectionDetails("redlock.nodes", context, RedlockProperties::currentNodes);
 		}
 
 		@Bean(destroyMethod = "close")
@@ -106,20 +98,30 @@ public final class RedlockAutoConfiguration {
 	 * Configures in-memory nodes, which are visible only within the application context.
 	 */
 	@Configuration(proxyBeanMethods = false)
-	@ConditionalOnMode(Mode.IN_MEMORY)
+	@Conditional(OnInMemoryModeCondition.class)
 	@ConditionalOnMissingBean(InMemoryNodes.class)
 	static final class InMemoryConfiguration {
 
-		@Bean(destroyMethod = "close")
-		SystemTimeSource redlockTime() {
-			return new SystemTimeSource();
-		}
-
 		@Bean
-		InMemoryNodes inMemoryNodes(SystemTimeSource redlockTime, RedlockProperties properties) {
+		InMemoryNodes inMemoryNodes() {
 			logger.warn("redlock.mode is in-memory, so locks apply only within this application context."
 					+ " Use this mode only for tests.");
-			return new InMemoryNodes(redlockTime::nanoTime);
+			return new InMemoryNodes(System::nanoTime);
+		}
+
+	}
+
+	/**
+	 * Binds {@code redlock.mode}, so that relaxed values such as {@code IN_MEMORY} match.
+	 */
+	static final class OnInMemoryModeCondition extends SpringBootCondition {
+
+		@Override
+		public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
+			Mode mode = Binder.get(context.getEnvironment())
+				.bind("redlock.mode", Mode.class)
+				.orElseGet(() -> Mode.REDIS);
+			return new ConditionOutcome(mode == Mode.IN_MEMORY, "redlock.mode is " + mode);
 		}
 
 	}

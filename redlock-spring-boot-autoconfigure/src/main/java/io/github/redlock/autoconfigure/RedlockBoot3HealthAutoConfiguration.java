@@ -3,7 +3,6 @@ package io.github.redlock.autoconfigure;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -129,14 +128,15 @@ public final class RedlockBoot3HealthAutoConfiguration {
 		private Object health() throws ReflectiveOperationException {
 			// Create all clients, even if lazy initialization is enabled.
 			this.beanFactory.getBeansOfType(Redlock.class);
-			List<RedlockSet> sets = this.beanFactory.getBean(RedlockFactory.class).sets();
 			Map<String, RedlockHealth> all = new LinkedHashMap<>();
-			sets.forEach((set) -> all.put(set.name(), RedlockHealth.of(set.redlock())));
+			this.beanFactory.getBean(RedlockFactory.class)
+				.sets()
+				.forEach((set) -> all.put(set.name(), RedlockHealth.of(set.redlock())));
 			boolean up = all.values().stream().allMatch(RedlockHealth::up);
 			Map<String, ?> details = (all.size() == 1) ? all.values().iterator().next().details() : all;
 			Class<?> builder = ClassUtils.resolveClassName(BUILDER, null);
 			Object instance = builder.getConstructor().newInstance();
-			builder.getMethod("status", String.class).invoke(instance, sets.isEmpty() ? "UNKNOWN" : up ? "UP" : "DOWN");
+			builder.getMethod("status", String.class).invoke(instance, all.isEmpty() ? "UNKNOWN" : up ? "UP" : "DOWN");
 			builder.getMethod("withDetails", Map.class).invoke(instance, details);
 			return builder.getMethod("build").invoke(instance);
 		}

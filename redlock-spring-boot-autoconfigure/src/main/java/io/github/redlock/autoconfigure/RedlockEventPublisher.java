@@ -1,10 +1,9 @@
 package io.github.redlock.autoconfigure;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
-import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 import io.github.redlock.RedlockListener;
 import io.github.redlock.event.LockAcquiredEvent;
@@ -26,12 +25,12 @@ import org.springframework.context.ApplicationEventPublisher;
  * published. A slow {@code @EventListener} therefore delays only later events of the same
  * set.
  * <p>
- * Until the listeners are registered, {@value #MAX_EARLY} events per set are buffered.
+ * Until the listeners are registered, {@value #BUFFER_SIZE} events per set are buffered.
  * Further events are dropped, except for lock losses.
  */
 final class RedlockEventPublisher implements RedlockListener {
 
-	static final int MAX_EARLY = 1000;
+	static final int BUFFER_SIZE = 1000;
 
 	private static final Logger logger = LoggerFactory.getLogger(RedlockEventPublisher.class);
 
@@ -42,54 +41,20 @@ final class RedlockEventPublisher implements RedlockListener {
 
 	private final boolean lockEvents;
 
-	/** The publishers of the individual node sets. Guarded by this object. */
-	private final List<RedlockEventPublisher> others = new ArrayList<>();
+	/** Whether the application listeners are registered. Shared by all node sets. */
+	private final BooleanSupplier started;
 
-	private final Deque<Object> waiting = new ArrayDeque<>();
+	private final Deque<Object> buffer = new ArrayDeque<>();
 
-	private long dropped;
-
-	private boolean started;
+	private boolean overflowLogged;
 
 	/** Whether a thread is currently publishing an event. */
 	private boolean publishing;
 
-	RedlockEventPublisher(ApplicationEventPublisher publisher, boolean lockEvents) {
+	RedlockEventPublisher(ApplicationEventPublisher publisher, boolean lockEvents, BooleanSupplier started) {
 		this.publisher = publisher;
 		this.lockEvents = lockEvents;
-	}
-
-	/**
-	 * Create a publisher for one node set that starts together with this publisher.
-	 */
-	synchronized RedlockEventPublisher forAnotherSet() {
-		RedlockEventPublisher other = new RedlockEventPublisher(this.publisher, this.lockEvents);
-		other.started = this.started;
-		this.others.add(other);
-		return other;
-	}
-
-	/**
-	 * Publish the buffered events and stop buffering. Called once all listeners are
-	 * registered.
-	 */
-	void start() {
-		List<RedlockEventPublisher> all = new ArrayList<>();
-		synchronized (this) {
-			all.add(this);
-			all.addAll(this.others);
-			this.started = true;
-		}
-		// Start all sets first, so that a slow listener does not delay the other sets.
-		all.forEach(RedlockEventPublisher::markStarted);
-		all.forEach(RedlockEventPublisher::publishWaiting);
-	}
-
-	private synchronized void markStarted() {
-		this.started = true;
-		if (this.dropped > 0) {
-			logger.warn("Dropped {} Redlock events because the buffer was full during startup", this.dropped);
-		}
+		this.started = started;
 	}
 
 	@Override
@@ -100,20 +65,22 @@ final class RedlockEventPublisher implements RedlockListener {
 	@Override
 	public void onEvent(RedlockEvent event) {
 		synchronized (this) {
-			if (this.waiting.size() < MAX_EARLY || event instanceof LockLostEvent) {
-				this.waiting.add(event);
+			if (this.buffer.size() < BUFFER_SIZE || event instanceof LockLostEvent) {
+				this.buffer.add(event);
 			}
-			else {
-				this.dropped++;
+			else if (!this.overflowLogged) {
+				this.overflowLogged = true;
+				logger.warn("Dropping Redlock events because {} events are already waiting to be published",
+						BUFFER_SIZE);
 			}
 		}
-		publishWaiting();
+		flush();
 	}
 
 	/**
 	 * Publish the buffered events in order, unless another thread is already doing so.
 	 */
-	private void publishWaiting() {
+	void flush() {
 		for (Object event = take(); event != null; event = take()) {
 			try {
 				this.publisher.publishEvent(event);
@@ -123,22 +90,22 @@ final class RedlockEventPublisher implements RedlockListener {
 						event.getClass().getSimpleName(), ex);
 			}
 			finally {
-				setPublishing(false);
+				finishPublishing();
 			}
 		}
 	}
 
 	private synchronized @Nullable Object take() {
-		if (!this.started || this.publishing) {
+		if (!this.started.getAsBoolean() || this.publishing) {
 			return null;
 		}
-		Object event = this.waiting.poll();
+		Object event = this.buffer.poll();
 		this.publishing = event != null;
 		return event;
 	}
 
-	private synchronized void setPublishing(boolean publishing) {
-		this.publishing = publishing;
+	private synchronized void finishPublishing() {
+		this.publishing = false;
 	}
 
 }

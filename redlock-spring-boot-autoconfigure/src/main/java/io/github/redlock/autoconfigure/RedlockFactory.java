@@ -20,17 +20,14 @@ import io.github.redlock.internal.aop.ObservedUsing;
 import io.github.redlock.internal.event.RedlockObserver;
 import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.internal.memory.InMemoryNodes;
-import io.github.redlock.internal.redis.RedisLockNodes;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.ssl.SslBundles;
-import org.springframework.core.env.Environment;
+import org.springframework.context.ApplicationContext;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -51,20 +48,20 @@ final class RedlockFactory {
 
 	private final List<RedlockSet> sets = new CopyOnWriteArrayList<>();
 
+	private final List<RedlockEventPublisher> publishers = new CopyOnWriteArrayList<>();
+
 	private final RedlockProperties properties;
 
-	private final Environment environment;
-
-	private final BeanFactory beanFactory;
+	private final ApplicationContext context;
 
 	private final @Nullable InMemoryNodes inMemoryNodes;
 
-	RedlockFactory(RedlockProperties properties, Environment environment, BeanFactory beanFactory,
-			@Nullable InMemoryNodes inMemoryNodes) {
+	private volatile boolean started;
+
+	RedlockFactory(RedlockProperties properties, ApplicationContext context) {
 		this.properties = properties;
-		this.environment = environment;
-		this.beanFactory = beanFactory;
-		this.inMemoryNodes = inMemoryNodes;
+		this.context = context;
+		this.inMemoryNodes = context.getBeanProvider(InMemoryNodes.class).getIfAvailable();
 	}
 
 	/** Return the node sets created so far, starting with the primary set. */
@@ -81,51 +78,36 @@ final class RedlockFactory {
 		return clients;
 	}
 
-	/** Close the connections of each node set as soon as it has no holders or waiters. */
-	void disconnectIdle() {
-		for (RedlockSet set : this.sets) {
-			RedisLockNodes nodes = set.nodes();
-			if (nodes != null) {
-				Runnable disconnect = () -> {
-					set.redlock().pause();
-					nodes.disconnect();
-				};
-				if (set.redlock().countHeld() + set.redlock().countWaiting() == 0) {
-					disconnect.run();
-				}
-				else {
-					set.redlock().whenIdle().thenRun(disconnect);
-				}
-			}
-		}
-	}
-
-	/** Fail if two nodes of a set are the same server. */
-	void checkServers() {
-		this.sets.forEach((set) -> DefaultRedlockBuilder.checkServers(set, INITIAL_CONNECT_WAIT));
+	/**
+	 * Fail if two nodes of a set are the same server, and start publishing events. Called
+	 * once all application listeners are registered.
+	 */
+	void start() {
+		this.sets.forEach((set) -> set.checkServers(INITIAL_CONNECT_WAIT));
+		this.started = true;
+		this.publishers.forEach(RedlockEventPublisher::flush);
 	}
 
 	/** Create the client for {@code redlock.nodes}. */
 	DefaultRedlock createPrimary() {
 		DefaultRedlockBuilder builder = builder(PRIMARY, "redlock.nodes", null,
-				() -> ServiceConnectionDetails.join(this.beanFactory.getBeanProvider(RedlockConnectionDetails.class)));
+				() -> ServiceConnectionDetails.join(this.context.getBeanProvider(RedlockConnectionDetails.class)));
 		if (!builder.hasNodes()) {
 			builder.node("spring.data.redis", applicationConnectionFactory());
 		}
-		return start(builder);
+		return create(builder);
 	}
 
 	/** Create the client for an entry of {@code redlock.sets}. */
 	DefaultRedlock createSet(String name) {
 		String property = "redlock.sets." + name + ".nodes";
 		NodeSet empty = new NodeSet(List.of(), null);
-		return start(builder(name, property, this.properties.sets().getOrDefault(name, empty).keyPrefix(),
-				() -> new PropertiesRedlockConnectionDetails(property, this.environment,
-						(binder) -> RedlockProperties.currentSets(binder).getOrDefault(name, empty).nodes(),
-						this.beanFactory.getBeanProvider(SslBundles.class))));
+		return create(builder(name, property, this.properties.sets().getOrDefault(name, empty).keyPrefix(),
+				() -> new PropertiesRedlockConnectionDetails(property, this.context,
+						(binder) -> RedlockProperties.currentSets(binder).getOrDefault(name, empty).nodes())));
 	}
 
-	private DefaultRedlock start(DefaultRedlockBuilder builder) {
+	private DefaultRedlock create(DefaultRedlockBuilder builder) {
 		RedlockSet set = builder.start();
 		if (this.inMemoryNodes != null) {
 			this.inMemoryNodes.register(set.redlock());
@@ -135,8 +117,7 @@ final class RedlockFactory {
 	}
 
 	private RedisConnectionFactory applicationConnectionFactory() {
-		ObjectProvider<RedisConnectionFactory> factories = this.beanFactory
-			.getBeanProvider(RedisConnectionFactory.class);
+		ObjectProvider<RedisConnectionFactory> factories = this.context.getBeanProvider(RedisConnectionFactory.class);
 		RedisConnectionFactory factory = factories.getIfUnique();
 		if (factory == null) {
 			boolean several = factories.stream().findAny().isPresent();
@@ -163,7 +144,7 @@ final class RedlockFactory {
 	private DefaultRedlockBuilder builder(String name, String property, @Nullable String keyPrefix,
 			Supplier<RedlockConnectionDetails> details) {
 		DefaultRedlockBuilder builder = new DefaultRedlockBuilder();
-		builder.beans = this.beanFactory;
+		builder.beans = this.context;
 		builder.clientType = this.properties.clientType();
 		if (this.inMemoryNodes != null) {
 			builder.inMemoryNodes = this.inMemoryNodes.newNodes();
@@ -173,7 +154,7 @@ final class RedlockFactory {
 		}
 		builder.name(name)
 			.keyPrefix((keyPrefix != null) ? keyPrefix : this.properties.keyPrefix())
-			.owner(this.properties.ownerInValues() ? ProcessName.of(this.environment) : "")
+			.owner(this.properties.ownerInValues() ? ProcessName.of(this.context.getEnvironment()) : "")
 			.defaultTtl(this.properties.ttl())
 			.defaultOptions(defaults())
 			.connectTimeout(this.properties.connectTimeout())
@@ -186,7 +167,10 @@ final class RedlockFactory {
 			.failOnConflictingNodes(this.properties.onConflictingNodes() == OnConflictingNodes.FAIL);
 		builder.core.interceptor(new ObservedUsing(SingletonSupplier.of(this::observations)));
 		beans(RedlockObserver.class).forEach(builder.core::observer);
-		beans(RedlockListener.class).map(RedlockFactory::ofOneSet).forEach(builder::listener);
+		beans(RedlockListener.class).forEach(builder::listener);
+		var publisher = new RedlockEventPublisher(this.context, this.properties.lockEvents(), () -> this.started);
+		this.publishers.add(publisher);
+		builder.listener(publisher);
 		beans(RedlockBuilderCustomizer.class).forEach((customizer) -> customizer.customize(builder));
 		if (!builder.name.equals(name)) {
 			throw new RedlockConfigurationException(
@@ -197,7 +181,7 @@ final class RedlockFactory {
 	}
 
 	private <T> Stream<T> beans(Class<T> type) {
-		return this.beanFactory.getBeanProvider(type).orderedStream();
+		return this.context.getBeanProvider(type).orderedStream();
 	}
 
 	/**
@@ -206,7 +190,7 @@ final class RedlockFactory {
 	 * tasks then need additional time to release their locks.
 	 */
 	private Duration closeTimeout() {
-		Duration phase = Binder.get(this.environment)
+		Duration phase = Binder.get(this.context.getEnvironment())
 			.bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
 			.orElseGet(() -> DefaultRedlockBuilder.DEFAULT_CLOSE_TIMEOUT);
 		return Collections.min(List.of(DefaultRedlockBuilder.DEFAULT_CLOSE_TIMEOUT, phase.abs()));
@@ -217,12 +201,7 @@ final class RedlockFactory {
 	 * depend on many other beans.
 	 */
 	private ObservationRegistry observations() {
-		return this.beanFactory.getBeanProvider(ObservationRegistry.class)
-			.getIfAvailable(() -> ObservationRegistry.NOOP);
-	}
-
-	private static RedlockListener ofOneSet(RedlockListener listener) {
-		return (listener instanceof RedlockEventPublisher publisher) ? publisher.forAnotherSet() : listener;
+		return this.context.getBeanProvider(ObservationRegistry.class).getIfAvailable(() -> ObservationRegistry.NOOP);
 	}
 
 	private LockOptions defaults() {

@@ -43,24 +43,19 @@ final class RedlockLifecycle implements SmartLifecycle {
 
 	private final ConfigurableApplicationContext context;
 
-	private final RedlockEventPublisher eventPublisher;
-
 	private final RedlockFactory factory;
 
 	private volatile boolean running;
 
-	RedlockLifecycle(ConfigurableApplicationContext context, RedlockEventPublisher eventPublisher,
-			RedlockFactory factory) {
+	RedlockLifecycle(ConfigurableApplicationContext context, RedlockFactory factory) {
 		this.context = context;
-		this.eventPublisher = eventPublisher;
 		this.factory = factory;
 	}
 
 	@Override
 	public void start() {
-		this.factory.checkServers();
+		this.factory.start();
 		this.running = true;
-		this.eventPublisher.start();
 	}
 
 	/**
@@ -77,7 +72,7 @@ final class RedlockLifecycle implements SmartLifecycle {
 	public void stop(Runnable callback) {
 		stop();
 		if (this.running) {
-			this.factory.disconnectIdle();
+			this.factory.sets().forEach(RedlockSet::disconnectWhenIdle);
 			callback.run();
 			return;
 		}

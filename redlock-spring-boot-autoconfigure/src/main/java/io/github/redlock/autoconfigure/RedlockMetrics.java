@@ -27,34 +27,6 @@ import io.micrometer.core.instrument.Timer;
  */
 final class RedlockMetrics implements RedlockObserver {
 
-	static final String ACQUIRE = "redlock.acquire";
-
-	static final String QUEUE = "redlock.queue";
-
-	static final String HOLD = "redlock.hold";
-
-	static final String LOST = "redlock.lost";
-
-	static final String EXTENSIONS_FAILED = "redlock.extensions.failed";
-
-	static final String RELEASES_UNCONFIRMED = "redlock.releases.unconfirmed";
-
-	static final String NODE_ERRORS = "redlock.node.errors";
-
-	static final String HELD = "redlock.held";
-
-	static final String WAITERS = "redlock.waiters";
-
-	static final String NODE_AVAILABLE = "redlock.node.available";
-
-	static final String NODES_AVAILABLE = "redlock.nodes.available";
-
-	static final String NODES_QUARANTINED = "redlock.nodes.quarantined";
-
-	static final String QUORUM_MARGIN = "redlock.quorum.margin";
-
-	static final String NODES_CONFLICT = "redlock.nodes.conflict";
-
 	private static final String NO_NAME = "none";
 
 	private final MeterRegistry registry;
@@ -85,22 +57,24 @@ final class RedlockMetrics implements RedlockObserver {
 	void bind(RedlockSet set) {
 		Tags tags = Tags.of("set", set.name());
 		DefaultRedlock redlock = set.redlock();
-		gauge(HELD, "Number of locks held by this instance", tags, redlock, DefaultRedlock::countHeld);
-		gauge(WAITERS, "Number of callers waiting for a lock in this instance", tags, redlock,
+		gauge("redlock.held", "Number of locks held by this instance", tags, redlock, DefaultRedlock::countHeld);
+		gauge("redlock.waiters", "Number of callers waiting for a lock in this instance", tags, redlock,
 				DefaultRedlock::countWaiting);
 		for (NodeStatus node : redlock.nodes().nodes()) {
-			gauge(NODE_AVAILABLE, "Whether the node is available (1) or not (0)", tags.and("node", node.name()),
-					redlock,
+			gauge("redlock.node.available", "Whether the node is available (1) or not (0)",
+					tags.and("node", node.name()), redlock,
 					(each) -> count(each, (status) -> status.available() && status.name().equals(node.name())));
 		}
-		gauge(NODES_AVAILABLE, "Number of available nodes", tags, redlock, (each) -> each.nodes().availableNodes());
-		gauge(NODES_QUARANTINED, "Number of nodes in the restart quarantine", tags, redlock,
+		gauge("redlock.nodes.available", "Number of available nodes", tags, redlock,
+				(each) -> each.nodes().availableNodes());
+		gauge("redlock.nodes.quarantined", "Number of nodes in the restart quarantine", tags, redlock,
 				(each) -> count(each, (status) -> !status.available()
 						&& status.reason().filter(FailureReason.QUARANTINED::equals).isPresent()));
-		gauge(QUORUM_MARGIN, "Number of additional node failures that can be tolerated; negative without a quorum",
-				tags, redlock, (each) -> each.nodes().margin());
-		gauge(NODES_CONFLICT, "Whether another instance uses an incompatible node list (1) or not (0)", tags, redlock,
-				(each) -> each.nodes().membership().conflict().isPresent() ? 1 : 0);
+		gauge("redlock.quorum.margin",
+				"Number of additional node failures that can be tolerated; negative without a quorum", tags, redlock,
+				(each) -> each.nodes().margin());
+		gauge("redlock.nodes.conflict", "Whether another instance uses an incompatible node list (1) or not (0)", tags,
+				redlock, (each) -> each.nodes().membership().conflict().isPresent() ? 1 : 0);
 	}
 
 	private void gauge(String meter, String description, Tags tags, DefaultRedlock redlock,
@@ -133,10 +107,10 @@ final class RedlockMetrics implements RedlockObserver {
 	}
 
 	private void acquisition(String name, String outcome, Duration duration, Duration queued) {
-		timer(ACQUIRE, "Duration of lock acquisitions, including waiting", name, Tags.of("outcome", outcome))
+		timer("redlock.acquire", "Duration of lock acquisitions, including waiting", name, Tags.of("outcome", outcome))
 			.record(duration);
 		if (!queued.isZero()) {
-			timer(QUEUE, "Time spent in the wait queue of this instance", name, Tags.empty()).record(queued);
+			timer("redlock.queue", "Time spent in the wait queue of this instance", name, Tags.empty()).record(queued);
 		}
 	}
 
@@ -147,7 +121,7 @@ final class RedlockMetrics implements RedlockObserver {
 
 	@Override
 	public void ended(String name, End end, Duration held) {
-		timer(HOLD, "Time for which locks were held", name, Tags.empty()).record(held);
+		timer("redlock.hold", "Time for which locks were held", name, Tags.empty()).record(held);
 		switch (end) {
 			case LOST -> lost(name).increment();
 			case UNCONFIRMED -> releasesUnconfirmed(name).increment();
@@ -158,21 +132,22 @@ final class RedlockMetrics implements RedlockObserver {
 
 	@Override
 	public void nodeFailed(String node, Vote.Failed.Reason reason) {
-		counter(NODE_ERRORS, "Number of failed requests to a node", Tags.of("set", this.set, "node", node, "reason",
-				reason.toFailureReason().name().toLowerCase(Locale.ROOT)))
+		counter("redlock.node.errors", "Number of failed requests to a node", Tags.of("set", this.set, "node", node,
+				"reason", reason.toFailureReason().name().toLowerCase(Locale.ROOT)))
 			.increment();
 	}
 
 	private Counter lost(String name) {
-		return counter(LOST, "Number of locks lost before their release", tags(name));
+		return counter("redlock.lost", "Number of locks lost before their release", tags(name));
 	}
 
 	private Counter extensionsFailed(String name) {
-		return counter(EXTENSIONS_FAILED, "Number of extension attempts that did not reach a quorum", tags(name));
+		return counter("redlock.extensions.failed", "Number of extension attempts that did not reach a quorum",
+				tags(name));
 	}
 
 	private Counter releasesUnconfirmed(String name) {
-		return counter(RELEASES_UNCONFIRMED, "Number of releases not confirmed by a quorum", tags(name));
+		return counter("redlock.releases.unconfirmed", "Number of releases not confirmed by a quorum", tags(name));
 	}
 
 	private Counter counter(String meter, String description, Tags tags) {

@@ -1,5 +1,9 @@
 package io.github.redlock.autoconfigure;
 
+import java.time.Duration;
+import java.util.Optional;
+
+import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.internal.redis.RedisLockNodes;
 import org.jspecify.annotations.Nullable;
@@ -13,4 +17,33 @@ import org.jspecify.annotations.Nullable;
  * @param nodes the Redis nodes, or {@code null} for in-memory locks
  */
 record RedlockSet(String name, DefaultRedlock redlock, @Nullable RedisLockNodes nodes) {
+	/**
+	 * Close the client and fail if two nodes turn out to be the same server within the
+	 * timeout. A duplicate that is detected later is logged and excluded from the quorum.
+	 */
+	void checkServers(Duration timeout) {
+		Optional.ofNullable(this.nodes).flatMap((nodes) -> nodes.findSharedServer(timeout)).ifPresent((problem) -> {
+			this.redlock.close();
+			throw new RedlockConfigurationException("The nodes are not independent Redis servers: " + problem + ".",
+					"List each independent Redis server only once.");
+		});
+	}
+
+	/** Close the connections as soon as the client has no holders or waiters. */
+	void disconnectWhenIdle() {
+		if (this.redlock.countHeld() + this.redlock.countWaiting() == 0) {
+			disconnect();
+		}
+		else {
+			this.redlock.whenIdle().thenRun(this::disconnect);
+		}
+	}
+
+	private void disconnect() {
+		if (this.nodes != null) {
+			this.redlock.pause();
+			this.nodes.disconnect();
+		}
+	}
+
 }

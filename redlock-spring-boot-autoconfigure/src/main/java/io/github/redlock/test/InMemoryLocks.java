@@ -7,7 +7,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.github.redlock.Redlock;
-import io.github.redlock.internal.concurrent.SystemTimeSource;
 import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.internal.lock.RedlockAssembler;
 import io.github.redlock.internal.memory.InMemoryNodes;
@@ -54,9 +53,8 @@ public final class InMemoryLocks implements AutoCloseable {
 	 * @return a new instance, which the caller must close
 	 */
 	public static InMemoryLocks create() {
-		SystemTimeSource time = new SystemTimeSource();
-		InMemoryNodes nodes = new InMemoryNodes(time::nanoTime);
-		DefaultRedlock redlock = new RedlockAssembler().nodes(nodes.newNodes()).time(time).build(time::close);
+		InMemoryNodes nodes = new InMemoryNodes(System::nanoTime);
+		DefaultRedlock redlock = new RedlockAssembler().nodes(nodes.newNodes()).build();
 		nodes.register(redlock);
 		return new InMemoryLocks(nodes, () -> redlock);
 	}

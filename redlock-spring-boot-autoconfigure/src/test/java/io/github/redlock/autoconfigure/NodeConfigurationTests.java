@@ -153,7 +153,7 @@ class NodeConfigurationTests {
 				.containsExactly(tuple("redis1:6379", "one"), tuple("redis:16379", null)));
 		assertRefused(this.runner.withPropertyValues("redlock.nodes[0].host=a", "redlock.nodes[0].name=node-1",
 				"redlock.nodes[1].host=b", "redlock.nodes[1].name=no-de1", "redlock.credentials.node1.password=x"),
-				"redlock.credentials.node1 is ambiguous because it matches the nodes [node-1, no-de1]");
+				"redlock.credentials.node1", "matches [node-1, no-de1]");
 	}
 
 	@Test
@@ -164,8 +164,8 @@ class NodeConfigurationTests {
 			.run((context) -> assertThat(context.getBean(RedlockConnectionDetails.class).getNodes())
 				.extracting(Node::username, Node::password)
 				.containsExactly(tuple(null, "one"), tuple("locker", "two"), tuple(null, null)));
-		assertRefused(with(THREE, Map.of("REDLOCK_CREDENTIALS_THIRD_PASSWORD", "secret")),
-				"redlock.credentials.third does not match any node", "[first, second-one]");
+		assertRefused(with(THREE, Map.of("REDLOCK_CREDENTIALS_THIRD_PASSWORD", "secret")), "redlock.credentials.third",
+				"matches none", "[first, second-one]");
 	}
 
 	@Test

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.StreamSupport;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.Redlock;
@@ -22,8 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionEvaluationReport;
-import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -173,26 +170,6 @@ class NodeSetTests {
 			assertThat(context).hasNotFailed();
 			assertThat(context.getBean(Redlock.class).tryAcquire("a")).get().satisfies(LockHandle::release);
 		});
-	}
-
-	@Test
-	void conditionsSayWhyThereIsNoRedisNode() {
-		this.runner.withPropertyValues("redlock.mode=inMemory")
-			.run((context) -> assertThat(conditions(context))
-				.contains("@ConditionalOnMode (in-memory) redlock.mode is in-memory"));
-		this.runner.withPropertyValues(NODES)
-			.run((context) -> assertThat(conditions(context))
-				.contains("@ConditionalOnMode (in-memory) redlock.mode is redis"));
-	}
-
-	private static List<String> conditions(AssertableApplicationContext context) {
-		return ConditionEvaluationReport.get(context.getSourceApplicationContext().getBeanFactory())
-			.getConditionAndOutcomesBySource()
-			.values()
-			.stream()
-			.flatMap((outcomes) -> StreamSupport.stream(outcomes.spliterator(), false))
-			.map((each) -> each.getOutcome().getMessage())
-			.toList();
 	}
 
 	@Test

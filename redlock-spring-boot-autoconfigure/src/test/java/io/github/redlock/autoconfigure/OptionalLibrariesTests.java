@@ -55,7 +55,7 @@ class OptionalLibrariesTests {
 			assertThat(composite.stream().map(CompositeHealthContributor.Entry::name))
 				.containsExactlyInAnyOrder("redlock", "other");
 			assertThat(context.getBean(RedlockEndpoint.class).sets()).containsOnlyKeys("redlock", "other");
-			assertThat(context.getBean(MeterRegistry.class).get(RedlockMetrics.NODES_AVAILABLE).gauges()).hasSize(2);
+			assertThat(context.getBean(MeterRegistry.class).get("redlock.nodes.available").gauges()).hasSize(2);
 		});
 	}
 

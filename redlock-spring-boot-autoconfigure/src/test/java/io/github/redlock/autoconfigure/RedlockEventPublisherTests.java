@@ -7,6 +7,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 
 import io.github.redlock.LockLostException;
@@ -46,11 +47,11 @@ class RedlockEventPublisherTests {
 
 	private final CountDownLatch begun = new CountDownLatch(1);
 
-	private final RedlockEventPublisher publisher = new RedlockEventPublisher(this::publish, false);
+	private final AtomicBoolean started = new AtomicBoolean();
 
-	private final RedlockEventPublisher first = this.publisher.forAnotherSet();
+	private final RedlockEventPublisher first = new RedlockEventPublisher(this::publish, false, this.started::get);
 
-	private final RedlockEventPublisher second = this.publisher.forAnotherSet();
+	private final RedlockEventPublisher second = new RedlockEventPublisher(this::publish, false, this.started::get);
 
 	/** A listener that takes its time for whatever is called slow, and fails at times. */
 	private void publish(Object event) {
@@ -69,6 +70,12 @@ class RedlockEventPublisherTests {
 		this.published.add(event);
 	}
 
+	private void startPublishing() {
+		this.started.set(true);
+		this.first.flush();
+		this.second.flush();
+	}
+
 	private static Thread start(Runnable task) {
 		Thread thread = new Thread(task);
 		thread.setDaemon(true);
@@ -83,7 +90,7 @@ class RedlockEventPublisherTests {
 
 	@Test
 	void slowListenerOfOneSetDelaysNoOtherSet() throws Exception {
-		this.publisher.start();
+		startPublishing();
 		start(() -> this.first.onEvent(new NodeUpEvent("set", "slow")));
 		this.begun.await();
 		start(() -> this.second.onEvent(new NodeUpEvent("set", "other")));
@@ -94,7 +101,7 @@ class RedlockEventPublisherTests {
 	void slowListenerAtTheStartDelaysNoOtherSet() throws Exception {
 		this.first.onEvent(new NodeUpEvent("set", "slow"));
 		this.second.onEvent(new NodeDownEvent("set", "early", ERROR));
-		start(this.publisher::start);
+		start(this::startPublishing);
 		this.begun.await();
 		start(() -> this.second.onEvent(new NodeUpEvent("set", "early")));
 		assertThat(this.published.poll(20, TimeUnit.SECONDS)).isEqualTo(new NodeDownEvent("set", "early", ERROR));
@@ -105,7 +112,7 @@ class RedlockEventPublisherTests {
 	void eventsOfASetKeepTheirOrderAtTheStart() throws Exception {
 		this.first.onEvent(new NodeUpEvent("set", "slow"));
 		this.first.onEvent(new NodeUpEvent("set", "second"));
-		Thread start = start(this.publisher::start);
+		Thread start = start(this::startPublishing);
 		this.begun.await();
 		this.first.onEvent(new NodeUpEvent("set", "third"));
 		assertThat(this.published).isEmpty();
@@ -119,45 +126,38 @@ class RedlockEventPublisherTests {
 	void listenerThatFailsCostsNeitherTheStartNorLaterEvents() {
 		this.first.onEvent(new NodeUpEvent("set", "bad"));
 		this.first.onEvent(new NodeUpEvent("set", "early"));
-		this.publisher.start();
+		startPublishing();
 		this.first.onEvent(new NodeUpEvent("set", "bad"));
 		this.first.onEvent(new NodeUpEvent("set", "late"));
 		assertThat(this.published).containsExactly(new NodeUpEvent("set", "early"), new NodeUpEvent("set", "late"));
 	}
 
 	@Test
-	void setThatIsMadeLaterPublishesAtOnce() {
-		this.publisher.start();
-		this.publisher.forAnotherSet().onEvent(new NodeUpEvent("set", "late"));
-		assertThat(this.published).containsExactly(new NodeUpEvent("set", "late"));
-	}
-
-	@Test
 	void earlyEventsAreBoundedExceptForLosses() {
 		this.first.onEvent(new NodeDownEvent("set", "down", ERROR));
-		IntStream.range(0, 3 * RedlockEventPublisher.MAX_EARLY)
+		IntStream.range(0, 3 * RedlockEventPublisher.BUFFER_SIZE)
 			.forEach((i) -> this.first.onEvent(new NodeErrorEvent("set", "node" + i, ERROR)));
 		this.first.onEvent(LOSS);
-		this.publisher.start();
+		startPublishing();
 		List<Object> events = new ArrayList<>(this.published);
-		assertThat(events).hasSize(RedlockEventPublisher.MAX_EARLY + 1)
+		assertThat(events).hasSize(RedlockEventPublisher.BUFFER_SIZE + 1)
 			.startsWith(new NodeDownEvent("set", "down", ERROR))
 			.endsWith(LOSS);
 	}
 
 	@Test
 	void earlyFailureTakesThePlaceOfNothingMoreImportant() {
-		IntStream.range(0, RedlockEventPublisher.MAX_EARLY)
+		IntStream.range(0, RedlockEventPublisher.BUFFER_SIZE)
 			.forEach((i) -> this.first.onEvent(new NodeUpEvent("set", "node" + i)));
 		this.first.onEvent(new NodeErrorEvent("set", "error", ERROR));
-		this.publisher.start();
-		assertThat(this.published).hasSize(RedlockEventPublisher.MAX_EARLY)
+		startPublishing();
+		assertThat(this.published).hasSize(RedlockEventPublisher.BUFFER_SIZE)
 			.doesNotContain(new NodeErrorEvent("set", "error", ERROR));
 	}
 
 	@Test
 	void successfulOperationsAreOnlyPublishedOnRequest() {
-		RedlockListener all = new RedlockEventPublisher(this::publish, true).forAnotherSet();
+		RedlockListener all = new RedlockEventPublisher(this::publish, true, this.started::get);
 		assertThat(List.of(LockAcquiredEvent.class, LockExtendedEvent.class, LockReleasedEvent.class))
 			.noneMatch(this.first::supportsEventType)
 			.allMatch(all::supportsEventType);

@@ -1,12 +1,9 @@
 package io.github.redlock.autoconfigure;
 
 import java.io.IOException;
-import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -45,16 +42,10 @@ class RedlockMetricsTests {
 	private final DefaultRedlock redlock = this.cluster
 		.client((builder) -> builder.name("orders").observer(this.metrics));
 
-	private static List<String> names() throws IllegalAccessException {
-		List<String> names = new ArrayList<>();
-		for (Field field : RedlockMetrics.class.getDeclaredFields()) {
-			if (Modifier.isStatic(field.getModifiers()) && !Modifier.isPrivate(field.getModifiers())
-					&& !field.isSynthetic()) {
-				names.add((String) field.get(null));
-			}
-		}
-		return names;
-	}
+	private static final List<String> METERS = List.of("redlock.acquire", "redlock.queue", "redlock.hold",
+			"redlock.lost", "redlock.extensions.failed", "redlock.releases.unconfirmed", "redlock.node.errors",
+			"redlock.held", "redlock.waiters", "redlock.node.available", "redlock.nodes.available",
+			"redlock.nodes.quarantined", "redlock.quorum.margin", "redlock.nodes.conflict");
 
 	/** Everything happens once. */
 	private void useAll() {
@@ -78,29 +69,28 @@ class RedlockMetricsTests {
 	void everyMeterIsThereUnderItsName() throws Exception {
 		useAll();
 		assertThat(this.registry.getMeters()).extracting((meter) -> meter.getId().getName())
-			.containsOnlyOnce(RedlockMetrics.HELD)
-			.containsAll(names());
+			.containsOnlyOnce("redlock.held")
+			.hasSameElementsAs(METERS);
 		assertThat(this.registry.getMeters()).allSatisfy((meter) -> {
 			assertThat(meter.getId().getTag("set")).isEqualTo("orders");
 			assertThat(meter.getId().getDescription()).isNotBlank();
 			assertThat(meter.getId().getTags()).extracting("key")
 				.isSubsetOf("set", "name", "outcome", "node", "reason");
 		});
-		assertThat(this.registry.get(RedlockMetrics.ACQUIRE).tags("name", "wait", "outcome", "held").timer().count())
+		assertThat(this.registry.get("redlock.acquire").tags("name", "wait", "outcome", "held").timer().count())
 			.isEqualTo(1);
-		assertThat(this.registry.get(RedlockMetrics.QUEUE)
+		assertThat(this.registry.get("redlock.queue")
 			.tags("name", "wait")
 			.timer()
 			.totalTime(java.util.concurrent.TimeUnit.SECONDS)).isEqualTo(1);
-		assertThat(
-				this.registry.get(RedlockMetrics.ACQUIRE).tags("name", "none", "outcome", "no_quorum").timer().count())
+		assertThat(this.registry.get("redlock.acquire").tags("name", "none", "outcome", "no_quorum").timer().count())
 			.isEqualTo(1);
-		assertThat(this.registry.get(RedlockMetrics.LOST).tags("name", "pay").counter().count()).isEqualTo(1);
-		assertThat(this.registry.get(RedlockMetrics.LOST).tags("name", "none").counter().count())
+		assertThat(this.registry.get("redlock.lost").tags("name", "pay").counter().count()).isEqualTo(1);
+		assertThat(this.registry.get("redlock.lost").tags("name", "none").counter().count())
 			.as("there before the first loss")
 			.isZero();
-		assertThat(this.registry.get(RedlockMetrics.QUORUM_MARGIN).gauge().value()).isEqualTo(-1);
-		assertThat(this.registry.get(RedlockMetrics.NODE_ERRORS)
+		assertThat(this.registry.get("redlock.quorum.margin").gauge().value()).isEqualTo(-1);
+		assertThat(this.registry.get("redlock.node.errors")
 			.tags("node", "node0", "reason", "unreachable")
 			.counter()
 			.count()).isPositive();
@@ -130,8 +120,8 @@ class RedlockMetricsTests {
 	}
 
 	@Test
-	void everyNameIsDocumented() throws IOException, IllegalAccessException {
-		assertThat(Files.readString(OPERATIONS.resolve("monitoring.md"))).contains(names());
+	void everyNameIsDocumented() throws IOException {
+		assertThat(Files.readString(OPERATIONS.resolve("monitoring.md"))).contains(METERS);
 	}
 
 }
