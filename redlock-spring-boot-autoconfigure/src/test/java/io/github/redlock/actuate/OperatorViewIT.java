@@ -51,8 +51,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Health, endpoint, meters and events of an application on three real servers, as an
- * operator sees them.
+ * Integration tests for the health indicator, Actuator endpoint, metrics and events
+ * against three Redis servers.
  */
 class OperatorViewIT {
 
@@ -141,8 +141,10 @@ class OperatorViewIT {
 		return send("GET", path).body();
 	}
 
-	/** What the nodes say of a resource. */
-	private static String keys(String resource) {
+	/**
+	 * Return the endpoint path that inspects a resource.
+	 */
+	private static String resourcePath(String resource) {
 		return "/redlock/redlock?resource=" + URLEncoder.encode(resource, StandardCharsets.UTF_8);
 	}
 
@@ -151,7 +153,7 @@ class OperatorViewIT {
 	}
 
 	@Test
-	void healthShowsWhoIsMissing() throws Exception {
+	void healthReflectsNodeFailuresAndRecovery() throws Exception {
 		start();
 		assertThat(get("/health/redlock"))
 			.contains("\"status\":\"UP\"", "\"availableNodes\":3", "\"state\":\"HEALTHY\"", "timeInStateMillis",
@@ -175,7 +177,7 @@ class OperatorViewIT {
 	}
 
 	@Test
-	void readinessHasTheLocksWhereThatIsConfigured() throws Exception {
+	void readinessGroupCanIncludeRedlockHealth() throws Exception {
 		start("management.endpoint.health.group.readiness.include=readinessState,redlock");
 		assertThat(get("/health/readiness")).contains("\"status\":\"UP\"", "\"availableNodes\":3");
 		this.servers.server(0).kill();
@@ -186,7 +188,7 @@ class OperatorViewIT {
 
 	@Tag("long")
 	@Test
-	void nodeInQuarantineIsShown() throws Exception {
+	void healthAndMetricsReportQuarantinedNode() throws Exception {
 		start("redlock.restart-quarantine=4s", "redlock.ttl=4s");
 		await().atMost(Duration.ofSeconds(30))
 			.untilAsserted(() -> assertThat(get("/health/redlock")).contains("\"availableNodes\":3"));
@@ -208,7 +210,7 @@ class OperatorViewIT {
 	}
 
 	@Test
-	void endpointShowsLocksAndWhoHasThem() throws Exception {
+	void endpointShowsLocksOwnersAndWaiters() throws Exception {
 		start();
 		LockHandle lock = redlock().acquire(List.of("order:42"),
 				LockOptions.builder().ttl(TTL).name("pay").autoExtend(true).build());
@@ -225,7 +227,7 @@ class OperatorViewIT {
 					"\"waiting\":\\[\\{\"resources\":\\[\"order:42\"],\"name\":\"refund\",\"waitingForMillis\":\\d+,"
 							+ thread + "}]")
 			.doesNotContain(lock.value());
-		String holder = get(keys("order:42"));
+		String holder = get(resourcePath("order:42"));
 		assertThat(holder)
 			.contains("\"state\":\"HELD\"", "\"owner\":\"shop", ":" + ProcessHandle.current().pid() + "\"")
 			.doesNotContain(lock.value().substring(lock.value().lastIndexOf(':') + 1));
@@ -235,71 +237,71 @@ class OperatorViewIT {
 		assertThat(get("/redlock/redlock/locks?prefix=")).contains(info);
 		assertThat(get("/redlock/redlock/locks?prefix=other")).contains("\"locks\":[]");
 		assertThat(send("GET", "/redlock/redlock/unknown?prefix=a").statusCode()).isEqualTo(404);
-		assertThat(send("GET", keys("fence:{1}")).statusCode()).isEqualTo(400);
-		assertThat(get(keys("order:43"))).contains("FREE").doesNotContain("HELD");
+		assertThat(send("GET", resourcePath("fence:{1}")).statusCode()).isEqualTo(400);
+		assertThat(get(resourcePath("order:43"))).contains("FREE").doesNotContain("HELD");
 		assertThat(send("GET", "/redlock/unknown?resource=a").statusCode()).isEqualTo(404);
 		assertThat(send("GET", "/redlock/redlock").statusCode()).isEqualTo(400);
-		assertThat(send("DELETE", keys("order:42")).statusCode()).isEqualTo(405);
+		assertThat(send("DELETE", resourcePath("order:42")).statusCode()).isEqualTo(405);
 		assertThat(lock.release()).isTrue();
 	}
 
 	@Test
-	void allWhoHoldAResourceAreNamed() throws Exception {
+	void endpointListsAllReadLockOwners() throws Exception {
 		start();
 		LockOptions shared = LockOptions.builder().mode(LockMode.READ).build();
-		LockHandle lock = redlock().acquire(List.of("catalogue"), shared.withTtl(TTL));
-		LockHandle another = redlock().acquire(List.of("catalogue"), shared.withTtl(TTL));
+		LockHandle lock = redlock().acquire(List.of("catalog"), shared.withTtl(TTL));
+		LockHandle another = redlock().acquire(List.of("catalog"), shared.withTtl(TTL));
 		String process = "shop[^\"]*:" + ProcessHandle.current().pid();
-		assertThat(get(keys("catalogue"))).contains("\"state\":\"HELD\"")
+		assertThat(get(resourcePath("catalog"))).contains("\"state\":\"HELD\"")
 			.containsPattern("\"owner\":\"" + process + ", " + process + "\"")
 			.doesNotContain(lock.value().substring(lock.value().lastIndexOf(':') + 1));
 		assertThat(lock.release()).isTrue();
 		assertThat(another.release()).isTrue();
-		assertThat(get(keys("catalogue"))).contains("FREE").doesNotContain("HELD");
+		assertThat(get(resourcePath("catalog"))).contains("FREE").doesNotContain("HELD");
 	}
 
 	@Test
-	void operatorFreesAResourceAndItsHolderLearnsOfThat() throws Exception {
+	void holderDetectsForcedReleaseOnNextExtension() throws Exception {
 		start("management.endpoint.redlock.access=unrestricted", "redlock.owner-in-values=false");
 		LockHandle lock = redlock().acquire(List.of("a/b"), LockOptions.builder().ttl(TTL).autoExtend(true).build());
 		assertThat(lock.value()).matches("[0-9a-f]{32}");
-		HttpResponse<String> freed = send("DELETE", keys("a/b"));
+		HttpResponse<String> freed = send("DELETE", resourcePath("a/b"));
 		assertThat(freed.statusCode()).isEqualTo(200);
 		assertThat(freed.body()).contains("HELD").doesNotContain(lock.value());
-		assertThat(get(keys("a/b"))).contains("FREE").doesNotContain("HELD");
+		assertThat(get(resourcePath("a/b"))).contains("FREE").doesNotContain("HELD");
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> lock.extend(TTL))
 			.withMessageContaining("its keys are missing");
 	}
 
 	@Test
-	void nodeThatIsDownIsSaidToBeUnknown() throws Exception {
+	void endpointReportsUnknownStateForStoppedNode() throws Exception {
 		start();
 		this.servers.server(2).kill();
-		assertThat(get(keys("a"))).contains("UNKNOWN", "FREE");
+		assertThat(get(resourcePath("a"))).contains("UNKNOWN", "FREE");
 		this.servers.server(1).kill();
-		assertThat(get(keys("a"))).contains("1 of 3 nodes responded", "UNKNOWN").doesNotContain("\"locks\":[");
+		assertThat(get(resourcePath("a"))).contains("1 of 3 nodes responded", "UNKNOWN").doesNotContain("\"locks\":[");
 	}
 
 	@Test
-	void nodeThatHangsIsSaidToHang() throws Exception {
+	void endpointReportsTimeoutForUnresponsiveNode() throws Exception {
 		start();
-		assertThat(get(keys("a"))).doesNotContain("UNKNOWN");
+		assertThat(get(resourcePath("a"))).doesNotContain("UNKNOWN");
 		this.servers.server(2).freeze();
-		assertThat(get(keys("a"))).contains("UNKNOWN", "FREE", "TimeoutException");
+		assertThat(get(resourcePath("a"))).contains("UNKNOWN", "FREE", "TimeoutException");
 		this.servers.server(2).thaw();
 	}
 
 	@Tag("long")
 	@ParameterizedTest
 	@EnumSource(names = { "SERVLET", "REACTIVE" })
-	void operatorFreesTheVeryResourceThatIsNamed(WebApplicationType type) throws Exception {
+	void forcedReleaseOverHttpAffectsOnlyExactResource(WebApplicationType type) throws Exception {
 		start("spring.main.web-application-type=" + type, "management.endpoint.redlock.access=unrestricted");
-		assertFreedOneByOne((name) -> get(keys(name)),
-				(name) -> assertThat(send("DELETE", keys(name)).statusCode()).isEqualTo(200));
+		assertFreedOneByOne((name) -> get(resourcePath(name)),
+				(name) -> assertThat(send("DELETE", resourcePath(name)).statusCode()).isEqualTo(200));
 	}
 
 	@Test
-	void operatorFreesTheVeryResourceThatIsNamedByJmx() throws Exception {
+	void forcedReleaseOverJmxAffectsOnlyExactResource() throws Exception {
 		start("spring.jmx.enabled=true", "management.endpoints.jmx.exposure.include=redlock",
 				"management.endpoint.redlock.access=unrestricted");
 		MBeanServer beans = this.context.getBean(MBeanServer.class);
@@ -310,7 +312,9 @@ class OperatorViewIT {
 				(name) -> beans.invoke(endpoint, "free", new Object[] { "redlock", name }, types));
 	}
 
-	/** Names that a path would confuse. */
+	/**
+	 * Release resources whose names would collide if they were normalized as URL paths.
+	 */
 	private void assertFreedOneByOne(ThrowingFunction<String, String> inspect, ThrowingConsumer<String> free) {
 		List<String> names = List.of("/orders/42", "orders/42", "orders/42/", "orders//42", "https://x.example/y",
 				"a/../b", "b", "50%2F", "50/", "a b", "a+b", "a,b", "a;b", "a&resource=b", "ä");
@@ -318,7 +322,7 @@ class OperatorViewIT {
 		for (int i = 0; i < names.size(); i++) {
 			free.accept(names.get(i));
 			for (int j = 0; j < names.size(); j++) {
-				assertThat(inspect.apply(names.get(j))).as("%s, when %s was freed", names.get(j), names.get(i))
+				assertThat(inspect.apply(names.get(j))).as("state of %s after releasing %s", names.get(j), names.get(i))
 					.contains((j <= i) ? "FREE" : "HELD")
 					.doesNotContain((j <= i) ? "HELD" : "FREE");
 			}
@@ -326,7 +330,7 @@ class OperatorViewIT {
 	}
 
 	@Test
-	void sectionsAreTimedOnceAndOtherObservationsAsUsual() {
+	void timesCriticalSectionOnceWithoutAffectingOtherObservations() {
 		start();
 		this.context.getBean(Service.class).bill(1);
 		Observation.createNotStarted("other", this.context.getBean(ObservationRegistry.class)).observe(() -> {
@@ -339,7 +343,7 @@ class OperatorViewIT {
 	}
 
 	@Test
-	void metersHaveTheNamesOfSections() {
+	void metersAreTaggedWithLockNameInsteadOfResource() {
 		start("redlock.lock-events=true");
 		Service service = this.context.getBean(Service.class);
 		service.pay(1);

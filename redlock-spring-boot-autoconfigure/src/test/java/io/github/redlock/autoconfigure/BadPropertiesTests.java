@@ -18,13 +18,13 @@ import org.springframework.core.env.MapPropertySource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Whatever is written into {@code application.yml}: a context that starts, or an error
- * that names the property. No password in it, ever.
+ * Fuzz tests for configuration properties. Any value must either be accepted or cause an
+ * error that names the property and does not reveal a password.
  */
 @Tag("long")
 class BadPropertiesTests {
 
-	private static final String PASSWORD = "Geheim-Nr.1";
+	private static final String PASSWORD = "Secret-No.1";
 
 	private static final List<String> PROPERTIES = List.of("redlock.ttl", "redlock.wait-time",
 			"redlock.command-timeout", "redlock.connect-timeout", "redlock.retry.count", "redlock.retry.delay",
@@ -33,11 +33,11 @@ class BadPropertiesTests {
 			"redlock.nodes[0].url", "redlock.nodes[0].name", "redlock.nodes[0].database");
 
 	@Test
-	void everyUrlIsReadOrRefusedWithoutItsPassword() {
-		FuzzInput.forSeeds(5000, (garbage) -> {
-			String text = garbage.anyOf(List.of("", "redis://", "rediss://", "redis:")) + garbage.text()
-					+ garbage.anyOf(List.of("", "user:", ":")) + PASSWORD
-					+ garbage.anyOf(List.of("@", "@host", "@h:1/")) + garbage.text();
+	void parsesOrRejectsAnyUrlWithoutRevealingPassword() {
+		FuzzInput.forSeeds(5000, (input) -> {
+			String text = input.anyOf(List.of("", "redis://", "rediss://", "redis:")) + input.text()
+					+ input.anyOf(List.of("", "user:", ":")) + PASSWORD + input.anyOf(List.of("@", "@host", "@h:1/"))
+					+ input.text();
 			try {
 				RedisUrl url = RedisUrl.parse("redlock.nodes[0].url", text);
 				assertThat(url.host()).isNotBlank();
@@ -51,20 +51,20 @@ class BadPropertiesTests {
 	}
 
 	@Test
-	void everyPropertyWorksOrIsRefusedByName() {
+	void acceptsAnyValueOrFailsWithPropertyName() {
 		ApplicationContextRunner runner = new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
 			.withPropertyValues("redlock.nodes[0].host=127.0.0.1", "redlock.nodes[0].port=1");
-		FuzzInput.forSeeds(300, (garbage) -> {
-			String property = garbage.anyOf(PROPERTIES);
-			String value = garbage.random().nextBoolean() ? garbage.text().strip() : garbage.duration().toString();
+		FuzzInput.forSeeds(300, (input) -> {
+			String property = input.anyOf(PROPERTIES);
+			String value = input.random().nextBoolean() ? input.text().strip() : input.duration().toString();
 			if (value.contains("${")) {
 				return;
 			}
 			runner
 				.withInitializer((context) -> context.getEnvironment()
 					.getPropertySources()
-					.addFirst(new MapPropertySource("garbage", Map.of(property, value))))
+					.addFirst(new MapPropertySource("input", Map.of(property, value))))
 				.run((context) -> {
 					Throwable failure = context.getStartupFailure();
 					if (failure == null) {

@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Parent and child contexts: one lock, which both use.
+ * Tests for child contexts that share the {@link Redlock} of their parent.
  */
 class ChildContextTests {
 
@@ -63,7 +63,7 @@ class ChildContextTests {
 	static class ParentService {
 
 		@DistributedLock(key = "${app.where}")
-		public int depth() {
+		public int lockedResourceCount() {
 			return CurrentLock.get().resources().size();
 		}
 
@@ -84,7 +84,7 @@ class ChildContextTests {
 		}
 
 		@DistributedLock(name = "b", redlock = "other")
-		public boolean isLockedElsewhere() {
+		public boolean isLockedOnOtherSet() {
 			return CurrentLock.find().isPresent();
 		}
 
@@ -98,18 +98,18 @@ class ChildContextTests {
 
 	}
 
-	private static void checkChild(ConfigurableApplicationContext child) {
+	private static void assertSharesLocksWithParent(ConfigurableApplicationContext child) {
 		ChildService service = child.getBean(ChildService.class);
 		assertThat(service.isLocked()).isTrue();
-		assertThat(service.isLockedElsewhere()).isTrue();
+		assertThat(service.isLockedOnOtherSet()).isTrue();
 		assertThat(service.redlock()).isSameAs(child.getParent().getBean(Redlock.class));
 		assertThat(service.other()).isSameAs(child.getParent().getBean("otherRedlock"));
 		assertThat(child.getBean(InMemoryNodes.class)).isSameAs(child.getParent().getBean(InMemoryNodes.class));
-		assertThat(child.getParent().getBean(ParentService.class).depth()).isEqualTo(1);
+		assertThat(child.getParent().getBean(ParentService.class).lockedResourceCount()).isEqualTo(1);
 	}
 
 	@Test
-	void autoConfiguredChildUsesTheLocksOfItsParent() {
+	void autoConfiguredChildUsesRedlockOfParent() {
 		try (ConfigurableApplicationContext child = new SpringApplicationBuilder(Parent.class)
 			.web(WebApplicationType.NONE)
 			.properties(PROPERTIES)
@@ -117,12 +117,12 @@ class ChildContextTests {
 			.web(WebApplicationType.NONE)
 			.initializers((context) -> context.getBeanFactory().registerSingleton("names", "1"))
 			.run()) {
-			checkChild(child);
+			assertSharesLocksWithParent(child);
 		}
 	}
 
 	@Test
-	void childCanHaveTheAnnotationOnly() {
+	void childWithOnlyAnnotationSupportUsesRedlockOfParent() {
 		try (ConfigurableApplicationContext child = new SpringApplicationBuilder(Parent.class)
 			.web(WebApplicationType.NONE)
 			.properties(PROPERTIES)
@@ -130,12 +130,12 @@ class ChildContextTests {
 			.web(WebApplicationType.NONE)
 			.initializers((context) -> context.getBeanFactory().registerSingleton("names", "1"))
 			.run()) {
-			checkChild(child);
+			assertSharesLocksWithParent(child);
 		}
 	}
 
 	@Test
-	void childWithoutAutoConfigurationIsRefused() {
+	void rejectsAnnotatedBeanInChildWithoutAutoConfiguration() {
 		new ApplicationContextRunner().withConfiguration(UserConfigurations.of(Parent.class))
 			.withPropertyValues(PROPERTIES)
 			.run((parent) -> {
@@ -146,12 +146,12 @@ class ChildContextTests {
 						.withMessageContainingAll("ChildService", "is in a child context")
 						.satisfies((ex) -> assertThat(ex.getAction()).contains("@ImportAutoConfiguration"));
 				}
-				assertThat(parent.getBean(ParentService.class).depth()).isEqualTo(1);
+				assertThat(parent.getBean(ParentService.class).lockedResourceCount()).isEqualTo(1);
 			});
 	}
 
 	@Test
-	void childThatClosesDoesNotCloseTheLockOfItsParent() {
+	void closingChildDoesNotCloseRedlockOfParent() {
 		new ApplicationContextRunner().withConfiguration(UserConfigurations.of(Parent.class))
 			.withPropertyValues(PROPERTIES)
 			.run((parent) -> {
@@ -160,7 +160,7 @@ class ChildContextTests {
 					child.register(Child.class);
 					child.refresh();
 				}
-				assertThat(parent.getBean(ParentService.class).depth()).isEqualTo(1);
+				assertThat(parent.getBean(ParentService.class).lockedResourceCount()).isEqualTo(1);
 			});
 	}
 

@@ -1,6 +1,7 @@
 package io.github.redlock.autoconfigure;
 
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 
@@ -10,7 +11,9 @@ import org.springframework.boot.json.JsonParserFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What an IDE shows for each property. */
+/**
+ * Tests for the generated configuration metadata.
+ */
 class ConfigurationMetadataTests {
 
 	@Test
@@ -20,7 +23,7 @@ class ConfigurationMetadataTests {
 		try (InputStream stream = getClass().getResourceAsStream("/META-INF/spring-configuration-metadata.json")) {
 			assertThat(stream).isNotNull();
 			properties = (List<Map<String, Object>>) JsonParserFactory.getJsonParser()
-				.parseMap(new String(stream.readAllBytes(), java.nio.charset.StandardCharsets.UTF_8))
+				.parseMap(new String(stream.readAllBytes(), StandardCharsets.UTF_8))
 				.get("properties");
 		}
 		assertThat(properties).extracting((property) -> property.get("name"))

@@ -21,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /**
- * What connections are opened with when the connection details change.
+ * Tests for {@link CurrentNodeSettings}.
  */
 class CurrentNodeSettingsTests {
 
@@ -35,32 +35,32 @@ class CurrentNodeSettingsTests {
 		return new Node(name, name + ".invalid", 6379, "user", password, 0, bundle);
 	}
 
-	private void say(Node... nodes) {
+	private void setNodes(Node... nodes) {
 		this.details.set(() -> List.of(nodes));
 	}
 
 	private CurrentNodeSettings settings(Node... nodes) {
-		say(nodes);
+		setNodes(nodes);
 		return new CurrentNodeSettings("redlock.nodes", () -> this.details.get().get(), List.of(nodes));
 	}
 
 	@Test
-	void newDetailsHoldForTheNextConnection() {
+	void appliesChangedDetailsToNextConnection() {
 		CurrentNodeSettings settings = settings(node("a", "one"), node("b", "other"));
 		assertThat(settings.get("a").password()).isEqualTo("one");
-		say(node("b", "other"), new Node("a", "moved.invalid", 7000, "somebody", "two", 0, null));
+		setNodes(node("b", "other"), new Node("a", "moved.invalid", 7000, "admin", "two", 0, null));
 		assertThat(LogCapture.during(() -> {
-			assertThat(settings.get("a")).isEqualTo(new Node("a", "moved.invalid", 7000, "somebody", "two", 0, null));
+			assertThat(settings.get("a")).isEqualTo(new Node("a", "moved.invalid", 7000, "admin", "two", 0, null));
 			assertThat(settings.get("b").password()).isEqualTo("other");
 		})).isEmpty();
 	}
 
 	@Test
-	void nodeThatIsGoneKeepsItsLastSettings() {
+	void removedNodeKeepsLastKnownSettings() {
 		CurrentNodeSettings settings = settings(node("a", "one"), node("b", "one"));
-		say(node("a", "two"), node("b", "two"));
+		setNodes(node("a", "two"), node("b", "two"));
 		settings.get("b");
-		say(node("a", "three"), node("c", "three"));
+		setNodes(node("a", "three"), node("c", "three"));
 		assertThat(LogCapture.during(() -> {
 			assertThat(settings.get("a").password()).isEqualTo("three");
 			assertThat(settings.get("b").password()).isEqualTo("two");
@@ -73,27 +73,27 @@ class CurrentNodeSettingsTests {
 	}
 
 	@Test
-	void eachChangeOfTheNodesIsWarnedOfOnce() {
+	void warnsOncePerNodeListChange() {
 		CurrentNodeSettings settings = settings(node("a", "one"));
 		assertThat(LogCapture.during(() -> {
-			say(node("a", "one"), node("b", "one"));
+			setNodes(node("a", "one"), node("b", "one"));
 			settings.get("a");
 			settings.get("a");
 		})).hasSize(1);
 		assertThat(LogCapture.during(() -> {
-			say(node("a", "one"));
+			setNodes(node("a", "one"));
 			settings.get("a");
 		})).isEmpty();
 		assertThat(LogCapture.during(() -> {
-			say(node("a", "one"), node("b", "one"));
+			setNodes(node("a", "one"), node("b", "one"));
 			settings.get("a");
 		})).hasSize(1);
 	}
 
 	@Test
-	void detailsThatCannotBeAskedLeaveWhatWasKnown() {
+	void usesLastKnownSettingsWhenDetailsThrow() {
 		CurrentNodeSettings settings = settings(node("a", "one"));
-		say(node("a", "two"));
+		setNodes(node("a", "two"));
 		settings.get("a");
 		this.details.set(() -> {
 			throw new IllegalStateException("the vault is sealed");
@@ -102,7 +102,7 @@ class CurrentNodeSettingsTests {
 			.singleElement(as(InstanceOfAssertFactories.STRING))
 			.contains("Failed to read the connection details")
 			.contains("the vault is sealed");
-		say(node("a", "three"));
+		setNodes(node("a", "three"));
 		assertThat(settings.get("a").password()).isEqualTo("three");
 	}
 
@@ -111,7 +111,7 @@ class CurrentNodeSettingsTests {
 		CurrentNodeSettings settings = settings(node("a", "one"));
 		for (Node changed : List.of(node("a", "one", SslBundle.of(SslStoreBundle.NONE)),
 				new Node("a", "a.invalid", 6379, "user", "one", 1, null))) {
-			say(changed);
+			setNodes(changed);
 			assertThatIllegalStateException().isThrownBy(() -> settings.get("a")).withMessageContaining("restart");
 		}
 	}

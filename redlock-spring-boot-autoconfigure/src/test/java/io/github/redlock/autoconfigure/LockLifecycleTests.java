@@ -41,7 +41,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /**
- * What happens to locks when a context is stopped, paused or closed.
+ * Tests for the behavior of locks when a context is stopped, paused or closed.
  */
 class LockLifecycleTests {
 
@@ -54,7 +54,7 @@ class LockLifecycleTests {
 
 	private static final List<String> done = new CopyOnWriteArrayList<>();
 
-	private static Thread closing(ConfigurableApplicationContext context) {
+	private static Thread closeInBackground(ConfigurableApplicationContext context) {
 		Thread closer = new Thread(context::close, "closer");
 		closer.start();
 		return closer;
@@ -77,25 +77,28 @@ class LockLifecycleTests {
 		}
 
 		@DistributedLock(key = "#id", redlock = "other")
-		public void runElsewhere(String id) {
+		public void runOnOtherSet(String id) {
 			done.add(id + " " + CurrentLock.get().isValid());
 		}
 
 	}
 
-	/** Its executor is its own, and unknown to the container. */
-	static class Destroyed implements DisposableBean {
+	/**
+	 * Acquires locks during destruction, including on an executor that Spring does not
+	 * manage.
+	 */
+	static class LocksOnDestroy implements DisposableBean {
 
 		private final Service service;
 
-		Destroyed(Service service) {
+		LocksOnDestroy(Service service) {
 			this.service = service;
 		}
 
 		@PreDestroy
 		void beforeDestruction() {
 			this.service.run("@PreDestroy");
-			this.service.runElsewhere("other @PreDestroy");
+			this.service.runOnOtherSet("other @PreDestroy");
 		}
 
 		@Override
@@ -110,26 +113,28 @@ class LockLifecycleTests {
 	}
 
 	@Test
-	void beansLockUntilTheyAreDestroyed() {
+	void beansCanAcquireLocksDuringDestruction() {
 		done.clear();
-		this.runner.withBean(Destroyed.class).withBean(Service.class).run((context) -> assertThat(done).isEmpty());
+		this.runner.withBean(LocksOnDestroy.class).withBean(Service.class).run((context) -> assertThat(done).isEmpty());
 		assertThat(done).containsExactly("@PreDestroy true", "other @PreDestroy true", "destroy() true",
 				"drained true");
 	}
 
-	/** A listener that throws keeps the event from those behind it. */
+	/**
+	 * A failing listener prevents later listeners from receiving the event.
+	 */
 	@Test
-	void holdersAreWaitedForWhateverListenersDo() {
+	void closeWaitsForHoldersWhenListenerThrows() {
 		this.runner.withInitializer((context) -> context.addApplicationListener((event) -> {
 			if (event instanceof ContextClosedEvent) {
-				throw new IllegalStateException("a listener of the application");
+				throw new IllegalStateException("simulated listener failure");
 			}
-		})).run((context) -> assertHolderIsWaitedFor(context.getSourceApplicationContext()));
+		})).run((context) -> assertCloseWaitsForHolder(context.getSourceApplicationContext()));
 	}
 
-	private static void assertHolderIsWaitedFor(ConfigurableApplicationContext context) throws Exception {
+	private static void assertCloseWaitsForHolder(ConfigurableApplicationContext context) throws Exception {
 		LockHandle lock = context.getBean("redlock", Redlock.class).acquire("a", TTL);
-		Thread closer = closing(context);
+		Thread closer = closeInBackground(context);
 		assertWaits(closer);
 		assertThat(lock.isValid()).isTrue();
 		assertThat(lock.release()).isTrue();
@@ -138,24 +143,24 @@ class LockLifecycleTests {
 
 	static class Jobs {
 
-		private final CountDownLatch begun = new CountDownLatch(1);
+		private final CountDownLatch started = new CountDownLatch(1);
 
-		private final CountDownLatch goOn = new CountDownLatch(1);
+		private final CountDownLatch proceed = new CountDownLatch(1);
 
 		@Async
 		@DistributedLock(key = "#job")
 		public void run(int job) throws InterruptedException {
-			this.begun.countDown();
-			this.goOn.await(20, TimeUnit.SECONDS);
+			this.started.countDown();
+			this.proceed.await(20, TimeUnit.SECONDS);
 			done.add(job + " " + CurrentLock.get().isValid());
 		}
 
-		public CountDownLatch begun() {
-			return this.begun;
+		public CountDownLatch started() {
+			return this.started;
 		}
 
-		public CountDownLatch advance() {
-			return this.goOn;
+		public CountDownLatch proceed() {
+			return this.proceed;
 		}
 
 	}
@@ -183,32 +188,34 @@ class LockLifecycleTests {
 
 	}
 
-	/** Four jobs, of which three wait in the queue when the context begins to close. */
+	/**
+	 * Three of the four jobs are still queued when the context starts to close.
+	 */
 	@Test
-	void jobsInTheQueueOfAnExecutorAreDoneUnderTheirLocks() {
+	void queuedAsyncJobsRunWithLocksDuringShutdown() {
 		done.clear();
 		this.runner.withUserConfiguration(AsyncConfiguration.class).withBean(Jobs.class).run((context) -> {
 			Jobs jobs = context.getBean(Jobs.class);
 			for (int i = 1; i <= 4; i++) {
 				jobs.run(i);
 			}
-			assertThat(jobs.begun().await(20, TimeUnit.SECONDS)).isTrue();
-			Thread closer = closing(context.getSourceApplicationContext());
+			assertThat(jobs.started().await(20, TimeUnit.SECONDS)).isTrue();
+			Thread closer = closeInBackground(context.getSourceApplicationContext());
 			await().until(context.getSourceApplicationContext()::isClosed);
-			jobs.advance().countDown();
+			jobs.proceed().countDown();
 			closer.join(20_000);
 		});
 		assertThat(done).containsExactly("1 true", "2 true", "3 true", "4 true");
 	}
 
 	@Test
-	void holdersAreWaitedForAndNamed() {
+	void closeWaitsForHoldersAndLogsTheirResources() {
 		List<String> log = LogCapture.during(Level.INFO, () -> this.runner.run((context) -> {
 			LockHandle lock = context.getBean(Redlock.class)
 				.acquire(List.of("order:42", "order:43"), LockOptions.defaults().withTtl(TTL));
 			LockHandle other = context.getBean("otherRedlock", Redlock.class).acquire("invoice", TTL);
 			CompletableFuture<Boolean> valid = new CompletableFuture<>();
-			Thread closer = closing(context.getSourceApplicationContext());
+			Thread closer = closeInBackground(context.getSourceApplicationContext());
 			assertWaits(closer);
 			valid.complete(lock.release() && other.release());
 			assertEnds(closer);
@@ -219,8 +226,8 @@ class LockLifecycleTests {
 	}
 
 	@Test
-	void callersThatOnlyWaitAreNotWaitedForButTold() {
-		CompletableFuture<Reason> told = new CompletableFuture<>();
+	void closeFailsWaitingCallersWithoutBlocking() {
+		CompletableFuture<Reason> reason = new CompletableFuture<>();
 		this.runner.run((context) -> {
 			context.getBean(InMemoryNodes.class).hold("busy", Duration.ofHours(1));
 			Redlock redlock = context.getBean(Redlock.class);
@@ -229,21 +236,23 @@ class LockLifecycleTests {
 					redlock.acquire("busy", LockOptions.builder().ttl(TTL).waitTime(Duration.ofHours(1)).build());
 				}
 				catch (LockNotAcquiredException ex) {
-					told.complete(ex.getReason());
+					reason.complete(ex.getReason());
 				}
 			});
 			waiter.start();
 			await().until(
 					() -> waiter.getState() == Thread.State.WAITING || waiter.getState() == Thread.State.TIMED_WAITING);
-			Thread closer = closing(context.getSourceApplicationContext());
+			Thread closer = closeInBackground(context.getSourceApplicationContext());
 			assertEnds(closer);
 		});
-		assertThat(told).succeedsWithin(Duration.ofSeconds(10)).isEqualTo(Reason.CLOSED);
+		assertThat(reason).succeedsWithin(Duration.ofSeconds(10)).isEqualTo(Reason.CLOSED);
 	}
 
-	/** A test framework pauses the contexts that it keeps. */
+	/**
+	 * The TestContext Framework pauses cached contexts.
+	 */
 	@Test
-	void contextThatIsPausedOrStoppedWaitsForNobody() {
+	void pauseAndStopDoNotWaitForHolders() {
 		this.runner.run((context) -> {
 			ConfigurableApplicationContext source = context.getSourceApplicationContext();
 			LockHandle lock = context.getBean(Redlock.class)
@@ -256,19 +265,18 @@ class LockLifecycleTests {
 			});
 			stopper.start();
 			stopper.join(5_000);
-			assertThat(stopper.isAlive()).as("still waits").isFalse();
+			assertThat(stopper.isAlive()).as("lifecycle call is still blocked").isFalse();
 			assertThat(lock.isValid()).isTrue();
 			source.stop();
-			Thread closer = closing(source);
+			Thread closer = closeInBackground(source);
 			assertWaits(closer);
 			assertThat(lock.release()).isTrue();
 			assertEnds(closer);
 		});
 	}
 
-	/** Trap 64 */
 	@Test
-	void restartsLeaveNothingBehind() {
+	void repeatedRestartsDoNotLeakThreads() {
 		Set<Thread> before = Thread.getAllStackTraces().keySet();
 		for (int i = 0; i < 10; i++) {
 			this.runner.withBean(Service.class).run((context) -> {

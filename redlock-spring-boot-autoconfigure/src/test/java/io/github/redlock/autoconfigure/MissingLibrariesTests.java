@@ -13,8 +13,9 @@ import org.springframework.core.OverridingClassLoader;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 /**
- * An application may name the configurations by their classes. Spring then looks at their
- * methods before it looks at any condition.
+ * Tests that the auto-configuration classes can be introspected without optional
+ * libraries. If an application references such a class directly, Spring reads its methods
+ * before evaluating any condition.
  */
 class MissingLibrariesTests {
 
@@ -32,7 +33,7 @@ class MissingLibrariesTests {
 
 	@ParameterizedTest
 	@MethodSource("configurations")
-	void configurationNeedsNoOptionalLibraryToBeLookedAt(String name) {
+	void autoConfigurationCanBeIntrospectedWithoutOptionalLibraries(String name) {
 		assertThatCode(() -> {
 			Class<?> configuration = new WithoutOptionalLibraries().loadClass(name);
 			configuration.getDeclaredMethods();
@@ -40,7 +41,9 @@ class MissingLibrariesTests {
 		}).doesNotThrowAnyException();
 	}
 
-	/** Defines our classes anew, so that they do not find the libraries. */
+	/**
+	 * Reloads the library's classes with the optional libraries hidden.
+	 */
 	private static final class WithoutOptionalLibraries extends OverridingClassLoader {
 
 		private WithoutOptionalLibraries() {

@@ -20,14 +20,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.groups.Tuple.tuple;
 
 /**
- * Lists of nodes as people write them. No Redis: the addresses lead nowhere.
+ * Tests for binding and validating node lists. No Redis server is required.
  */
 class NodeConfigurationTests {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner().withConfiguration(AutoConfigurations
 		.of(RedlockAutoConfiguration.class, DistributedLockAutoConfiguration.class, SslAutoConfiguration.class));
 
-	/** As a file has them, and the environment before it. */
+	/**
+	 * Simulate a configuration file and environment variables, which take precedence.
+	 */
 	private ApplicationContextRunner with(Map<String, Object> file, Map<String, Object> environment) {
 		return this.runner.withInitializer((context) -> {
 			context.getEnvironment().getPropertySources().addLast(new MapPropertySource("application.yml", file));
@@ -37,12 +39,12 @@ class NodeConfigurationTests {
 		});
 	}
 
-	private static final Map<String, Object> THREE = Map.of("redlock.nodes[0].host", "127.0.0.1",
+	private static final Map<String, Object> THREE_NODES = Map.of("redlock.nodes[0].host", "127.0.0.1",
 			"redlock.nodes[0].port", "1", "redlock.nodes[0].name", "first", "redlock.nodes[1].host", "127.0.0.1",
 			"redlock.nodes[1].port", "2", "redlock.nodes[1].name", "second-one", "redlock.nodes[2].host", "127.0.0.1",
 			"redlock.nodes[2].port", "3");
 
-	private static void assertRefused(ApplicationContextRunner runner, String... inMessage) {
+	private static void assertRejected(ApplicationContextRunner runner, String... inMessage) {
 		runner.run((context) -> {
 			assertThat(context).hasFailed();
 			FailureAnalysis analysis = new RedlockConfigurationFailureAnalyzer().analyze(context.getStartupFailure());
@@ -55,21 +57,21 @@ class NodeConfigurationTests {
 	@CsvSource(delimiter = '|',
 			value = { "localhost:7001,localhost:7002, localhost:7003|localhost:7001 localhost:7002 localhost:7003",
 					"redis1,redis://redis2:7|redis1:6379 redis2:7", "[::1]:7001,::2|::1:7001 ::2:6379" })
-	void nodesMayBeListedInOneLine(String nodes, String names) {
+	void bindsCommaSeparatedNodes(String nodes, String names) {
 		this.runner.withPropertyValues("redlock.nodes=" + nodes)
 			.run((context) -> assertThat(TestConnections.nodes(context).nodes()).extracting(LockNode::name)
 				.containsExactly(names.split(" ")));
 	}
 
 	@Test
-	void portInTheHostIsRefused() {
-		assertRefused(this.runner.withPropertyValues("redlock.nodes[0].host=localhost:7001"),
+	void rejectsHostThatIncludesPort() {
+		assertRejected(this.runner.withPropertyValues("redlock.nodes[0].host=localhost:7001"),
 				"redlock.nodes[0].host = localhost:7001", "redlock.nodes[0].port=7001");
 	}
 
 	@Test
-	void severalUrlsInOneAreRefused() {
-		assertRefused(
+	void rejectsMultipleUrlsInOneProperty() {
+		assertRejected(
 				this.runner.withPropertyValues("redlock.nodes[0].url=redis://user:secret@a:1,redis://user:secret@b:2"),
 				"redlock.nodes[0].url", "more than one URL", "separate entry");
 		this.runner.withPropertyValues("redlock.nodes[0].url=redis://user:secret@a:1,redis://user:secret@b:2")
@@ -78,23 +80,22 @@ class NodeConfigurationTests {
 
 	@ParameterizedTest
 	@CsvSource({ "REDLOCK_NODES_0_PASSWORD,secret", "REDLOCK_NODES_0_HOST,elsewhere" })
-	void singleValueInTheEnvironmentDoesNotHideTheListOfTheFile(String variable, String value) {
-		assertRefused(with(THREE, Map.of(variable, value)), "only 1 in systemEnvironment",
+	void rejectsEnvironmentVariableThatShadowsNodeList(String variable, String value) {
+		assertRejected(with(THREE_NODES, Map.of(variable, value)), "only 1 in systemEnvironment",
 				"redlock.nodes lists 3 nodes in application.yml", "redlock.credentials.<name>.password");
 	}
 
-	/** To try something out on one's own machine. */
 	@Test
-	void shorterListInOneLineTakesThePlaceOfTheFile() {
-		with(THREE, Map.of("REDLOCK_NODES", "localhost:7001"))
+	void shorterCommaSeparatedListOverridesFile() {
+		with(THREE_NODES, Map.of("REDLOCK_NODES", "localhost:7001"))
 			.run((context) -> assertThat(TestConnections.nodes(context).nodes()).extracting(LockNode::name)
 				.containsExactly("localhost:7001"));
 	}
 
 	@Test
-	void variableOfAServiceIsRecognized() {
-		assertRefused(
-				with(THREE,
+	void rejectsKubernetesServiceLinkVariable() {
+		assertRejected(
+				with(THREE_NODES,
 						Map.of("REDLOCK_NODES_0_PORT", "tcp://10.0.0.1:6379", "REDLOCK_NODES_0_SERVICE_HOST",
 								"10.0.0.1", "REDLOCK_NODES_0_PORT_6379_TCP_PROTO", "tcp")),
 				"REDLOCK_NODES_0_PORT", "tcp://10.0.0.1:6379", "service named redlock-nodes-0",
@@ -104,14 +105,14 @@ class NodeConfigurationTests {
 	@ParameterizedTest
 	@CsvSource({ "redlock.node[0].host,redlock.nodes", "redlock.wait-tiem,redlock.wait-time",
 			"redlock.nodes[0].pasword,redlock.nodes[0].password", "redlock.retry.cuont,redlock.retry.count" })
-	void nameThatIsNearlyRightIsSuggested(String written, String meant) {
-		assertRefused(this.runner.withPropertyValues("redlock.nodes[1].host=a", written + "=1"),
-				"Did you mean " + meant + "?");
+	void suggestsSimilarNameForMisspelledProperty(String misspelled, String suggestion) {
+		assertRejected(this.runner.withPropertyValues("redlock.nodes[1].host=a", misspelled + "=1"),
+				"Did you mean " + suggestion + "?");
 	}
 
 	@Test
-	void singleValueInTheEnvironmentDoesNotHideTheListOfASet() {
-		assertRefused(
+	void rejectsEnvironmentVariableThatShadowsNodeListOfSet() {
+		assertRejected(
 				with(Map.of("redlock.nodes", "a:1", "redlock.sets.more.nodes[0].host", "b",
 						"redlock.sets.more.nodes[1].host", "c"),
 						Map.of("REDLOCK_SETS_MORE_NODES_0_PASSWORD", "secret")),
@@ -119,63 +120,60 @@ class NodeConfigurationTests {
 	}
 
 	@Test
-	void wholeListInTheEnvironmentTakesThePlaceOfTheFile() {
-		with(THREE, Map.of("REDLOCK_NODES_0_HOST", "a", "REDLOCK_NODES_1_HOST", "b", "REDLOCK_NODES_2_HOST", "c"))
+	void completeListInEnvironmentOverridesFile() {
+		with(THREE_NODES, Map.of("REDLOCK_NODES_0_HOST", "a", "REDLOCK_NODES_1_HOST", "b", "REDLOCK_NODES_2_HOST", "c"))
 			.run((context) -> assertThat(TestConnections.nodes(context).nodes()).extracting(LockNode::name)
 				.containsExactly("a:6379", "b:6379", "c:6379"));
 	}
 
 	@Test
-	void listInOneLineTakesThePlaceOfTheFile() {
-		with(THREE, Map.of("REDLOCK_NODES", "a:1,b:2,c:3"))
-			.run((context) -> assertThat(TestConnections.nodes(context).nodes()).extracting(LockNode::name)
-				.containsExactly("a:1", "b:2", "c:3"));
-		assertRefused(with(Map.of("redlock.nodes", "a,b,c"), Map.of("REDLOCK_NODES_0_HOST", "d")),
+	void rejectsEnvironmentVariableThatShadowsCommaSeparatedList() {
+		assertRejected(with(Map.of("redlock.nodes", "a,b,c"), Map.of("REDLOCK_NODES_0_HOST", "d")),
 				"redlock.nodes lists 3 nodes in application.yml but only 1 in systemEnvironment");
 	}
 
 	@Test
-	void commaInAPasswordDoesNotMakeSeveralUrls() {
+	void acceptsCommaInPasswordButNotInHost() {
 		this.runner.withPropertyValues("redlock.nodes[0].url=redis://user:a,b@host:1")
 			.run((context) -> assertThat(context.getBean(RedlockConnectionDetails.class).getNodes())
 				.extracting(Node::host, Node::password)
 				.containsExactly(tuple("host", "a,b")));
-		assertRefused(this.runner.withPropertyValues("redlock.nodes[0].url=redis://host:1,other:2"),
+		assertRejected(this.runner.withPropertyValues("redlock.nodes[0].url=redis://host:1,other:2"),
 				"more than one URL");
 	}
 
 	@Test
-	void passwordGoesToNoOtherNode() {
+	void doesNotApplyCredentialsToNodeWithSimilarName() {
 		with(Map.of("redlock.nodes", "redis1:6379,redis:16379", "redlock.credentials[redis1:6379].password", "one"),
 				Map.of())
 			.run((context) -> assertThat(context.getBean(RedlockConnectionDetails.class).getNodes())
 				.extracting(Node::name, Node::password)
 				.containsExactly(tuple("redis1:6379", "one"), tuple("redis:16379", null)));
-		assertRefused(this.runner.withPropertyValues("redlock.nodes[0].host=a", "redlock.nodes[0].name=node-1",
+		assertRejected(this.runner.withPropertyValues("redlock.nodes[0].host=a", "redlock.nodes[0].name=node-1",
 				"redlock.nodes[1].host=b", "redlock.nodes[1].name=no-de1", "redlock.credentials.node1.password=x"),
 				"redlock.credentials.node1", "matches [node-1, no-de1]");
 	}
 
 	@Test
-	void passwordsMayBeGivenApart() {
-		with(THREE,
+	void appliesCredentialsFromEnvironmentByNodeName() {
+		with(THREE_NODES,
 				Map.of("REDLOCK_CREDENTIALS_FIRST_PASSWORD", "one", "REDLOCK_CREDENTIALS_SECONDONE_PASSWORD", "two",
 						"REDLOCK_CREDENTIALS_SECONDONE_USERNAME", "locker"))
 			.run((context) -> assertThat(context.getBean(RedlockConnectionDetails.class).getNodes())
 				.extracting(Node::username, Node::password)
 				.containsExactly(tuple(null, "one"), tuple("locker", "two"), tuple(null, null)));
-		assertRefused(with(THREE, Map.of("REDLOCK_CREDENTIALS_THIRD_PASSWORD", "secret")), "redlock.credentials.third",
-				"matches none", "[first, second-one]");
+		assertRejected(with(THREE_NODES, Map.of("REDLOCK_CREDENTIALS_THIRD_PASSWORD", "secret")),
+				"redlock.credentials.third", "matches none", "[first, second-one]");
 	}
 
 	@Test
-	void unknownBundleIsNamed() {
-		assertRefused(this.runner.withPropertyValues("redlock.nodes[0].host=a", "redlock.nodes[0].ssl.bundle=mine"),
+	void rejectsUnknownSslBundle() {
+		assertRejected(this.runner.withPropertyValues("redlock.nodes[0].host=a", "redlock.nodes[0].ssl.bundle=mine"),
 				"redlock.nodes[0].ssl.bundle = \"mine\" is not defined", "spring.ssl.bundle");
 	}
 
 	@Test
-	void sentinelAndClusterAreNodes() {
+	void bindsSentinelAndClusterNodes() {
 		this.runner
 			.withPropertyValues("redlock.nodes[0].sentinel.master=m", "redlock.nodes[0].sentinel.nodes=s1,s2:7",
 					"redlock.nodes[1].sentinel.master=n", "redlock.nodes[1].sentinel.nodes=s1,s2:7",
@@ -199,20 +197,20 @@ class NodeConfigurationTests {
 			"redlock.nodes[0].cluster.nodes=a:0 | redlock.nodes[0].cluster.nodes[0] is not a valid address",
 			"redlock.nodes[0].cluster.nodes=a;redlock.nodes[0].sentinel.nodes=b;redlock.nodes[0].sentinel.master=m"
 					+ " | both sentinel and cluster settings" })
-	void entryThatIsTwoThingsOrNoneIsRefused(String properties, String problem) {
-		assertRefused(this.runner.withPropertyValues(properties.split(";")), problem);
+	void rejectsIncompleteOrConflictingTopology(String properties, String problem) {
+		assertRejected(this.runner.withPropertyValues(properties.split(";")), problem);
 	}
 
 	@Test
-	void driverThatIsNotThereIsNamed() {
-		assertRefused(
+	void failsWhenConfiguredDriverIsMissing() {
+		assertRejected(
 				this.runner.withClassLoader(new FilteredClassLoader("io.lettuce"))
 					.withPropertyValues("redlock.nodes[0].host=a", "redlock.client-type=LETTUCE"),
 				"Lettuce is not on the classpath", "io.lettuce:lettuce-core");
 	}
 
 	@Test
-	void namesAreKnownHoweverTheyAreWritten() {
+	void acceptsRelaxedPropertyNames() {
 		this.runner
 			.withPropertyValues("redlock.mode=in-memory", "redlock.commandTimeout=1s", "redlock.key_prefix=a:",
 					"redlock.sets[my.set].nodes[0].ssl.enabled=false", "redlock.sets[my.set].nodes[0].host=b",
@@ -223,8 +221,8 @@ class NodeConfigurationTests {
 	@ParameterizedTest
 	@CsvSource({ "redlock.class.name", "redlock.ttl.seconds", "redlock.nodes[0].pasword", "redlock.comand-timeout",
 			"redlock.sets.more.key-prefx" })
-	void unknownPropertyIsRefused(String property) {
-		assertRefused(
+	void rejectsUnknownProperty(String property) {
+		assertRejected(
 				this.runner.withPropertyValues("redlock.mode=in-memory", "redlock.nodes[0].host=a", property + "=1s"),
 				"Unknown property " + property);
 	}

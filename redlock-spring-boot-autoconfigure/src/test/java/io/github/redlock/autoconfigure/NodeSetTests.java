@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -27,7 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /**
- * Further sets of nodes, and further {@link Redlock} beans.
+ * Tests for additional node sets and {@link Redlock} beans.
  */
 class NodeSetTests {
 
@@ -52,7 +53,7 @@ class NodeSetTests {
 	}
 
 	@Test
-	void eachSetOfNodesIsALockWithItsNameAsQualifier() {
+	void registersQualifiedBeanForEachNodeSet() {
 		this.runner.withPropertyValues(NODES).withBean(Client.class).run((context) -> {
 			assertThat(context).hasNotFailed();
 			Client client = context.getBean(Client.class);
@@ -62,7 +63,7 @@ class NodeSetTests {
 	}
 
 	@Test
-	void lockOfASetIsClosedWithTheContext() {
+	void closesNodeSetBeanWithContext() {
 		DefaultRedlock[] billing = new DefaultRedlock[1];
 		this.runner.withPropertyValues(NODES)
 			.run((context) -> billing[0] = context.getBean("billingRedlock", DefaultRedlock.class));
@@ -70,7 +71,7 @@ class NodeSetTests {
 	}
 
 	@Test
-	void badNodesAreRefusedByTheirProperty() {
+	void invalidNodeErrorNamesPropertyOfSet() {
 		this.runner.withPropertyValues(NODES)
 			.withPropertyValues("redlock.sets.billing.nodes[1].url=redis://127.0.0.1:2")
 			.run((context) -> assertThat(context).getFailure()
@@ -116,11 +117,10 @@ class NodeSetTests {
 	}
 
 	@Test
-	void annotationPicksALockByQualifierOrBeanName() {
+	void annotationSelectsRedlockByQualifierOrBeanName() {
 		this.runner.withPropertyValues("redlock.mode=in-memory", "redlock.sets.billing.key-prefix=x")
 			.withBean("otherLock", Redlock.class, () -> new FakeCluster(3).client(),
-					(definition) -> ((org.springframework.beans.factory.support.AbstractBeanDefinition) definition)
-						.setDefaultCandidate(false))
+					(definition) -> ((AbstractBeanDefinition) definition).setDefaultCandidate(false))
 			.withBean(Service.class)
 			.run((context) -> {
 				assertThat(context).hasNotFailed();
@@ -152,9 +152,11 @@ class NodeSetTests {
 
 	}
 
-	/** A lock on the same resource on other nodes is another lock. */
+	/**
+	 * Locks on the same resource in different node sets are independent.
+	 */
 	@Test
-	void nestedMethodOnAnotherSetOfNodesTakesItsOwnLock() {
+	void nestedMethodOnDifferentSetAcquiresSeparateLock() {
 		this.runner.withPropertyValues("redlock.mode=in-memory", "redlock.sets.billing.key-prefix=x", "which=redlock")
 			.withBean(Service.class)
 			.withBean(Outer.class)
@@ -165,7 +167,7 @@ class NodeSetTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "in-memory", "IN_MEMORY", "in_memory", "inMemory" })
-	void modeMayBeWrittenInEveryForm(String mode) {
+	void acceptsRelaxedModeValues(String mode) {
 		this.runner.withPropertyValues("redlock.mode=" + mode).run((context) -> {
 			assertThat(context).hasNotFailed();
 			assertThat(context.getBean(Redlock.class).tryAcquire("a")).get().satisfies(LockHandle::release);
@@ -173,13 +175,13 @@ class NodeSetTests {
 	}
 
 	@Test
-	void unknownModeIsRefused() {
+	void rejectsUnknownMode() {
 		this.runner.withPropertyValues("redlock.mode=memory")
 			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("redlock.mode"));
 	}
 
 	@Test
-	void longestHoldOfAllIsAProperty() {
+	void appliesAndValidatesMaxHoldProperty() {
 		this.runner.withPropertyValues("redlock.mode=in-memory", "redlock.max-hold=2s").run((context) -> {
 			Redlock redlock = context.getBean(Redlock.class);
 			assertThat(redlock.defaultOptions().maxHold()).contains(Duration.ofSeconds(2));
@@ -193,17 +195,17 @@ class NodeSetTests {
 		}
 	}
 
-	/** Also of a set of nodes, and of a bean of the application's own. */
 	@Test
-	void closingTheContextWaitsForEveryLock() {
-		DefaultRedlock[] own = new DefaultRedlock[1];
+	void closeWaitsForLocksOfNodeSetsAndCustomBeans() {
+		DefaultRedlock[] custom = new DefaultRedlock[1];
 		LockHandle[] held = new LockHandle[2];
 		CompletableFuture<Boolean> released = new CompletableFuture<>();
 		this.runner.withPropertyValues("redlock.mode=in-memory", "redlock.sets.billing.key-prefix=x")
-			.withBean("own", DefaultRedlock.class,
-					() -> own[0] = new RedlockAssembler().nodes(new InMemoryNodes(System::nanoTime).newNodes()).build())
+			.withBean("custom", DefaultRedlock.class,
+					() -> custom[0] = new RedlockAssembler().nodes(new InMemoryNodes(System::nanoTime).newNodes())
+						.build())
 			.run((context) -> {
-				held[0] = own[0].acquire("a", Duration.ofSeconds(20));
+				held[0] = custom[0].acquire("a", Duration.ofSeconds(20));
 				held[1] = context.getBean("billingRedlock", Redlock.class).acquire("a", Duration.ofSeconds(20));
 				CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS).execute(() -> {
 					boolean valid = held[0].isValid() && held[1].isValid();

@@ -21,7 +21,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What operators see is there where its library is, and can be switched off.
+ * Tests for the conditions of the health, endpoint and metrics auto-configurations.
  */
 class OptionalLibrariesTests {
 
@@ -35,7 +35,7 @@ class OptionalLibrariesTests {
 		.withPropertyValues("redlock.mode=in-memory", "management.endpoints.web.exposure.include=*");
 
 	@Test
-	void isThereWhereItsLibraryIs() {
+	void configuresMonitoringBeansWhenLibrariesArePresent() {
 		this.runner.run((context) -> {
 			assertThat(context).hasSingleBean(RedlockMetrics.class).hasSingleBean(RedlockEndpoint.class);
 			assertThat(context.getBean("redlockHealthContributor")).isInstanceOf(RedlockHealthIndicator.class);
@@ -48,7 +48,7 @@ class OptionalLibrariesTests {
 	}
 
 	@Test
-	void everySetHasAHealthOfItsOwn() {
+	void monitorsEachNodeSetSeparately() {
 		this.runner.withPropertyValues("redlock.sets.other.key-prefix=x").run((context) -> {
 			CompositeHealthContributor composite = context.getBean("redlockHealthContributor",
 					CompositeHealthContributor.class);
@@ -60,7 +60,7 @@ class OptionalLibrariesTests {
 	}
 
 	@Test
-	void isNotThereWhereItsLibraryIsNot() {
+	void backsOffWhenLibrariesAreMissing() {
 		new ApplicationContextRunner().withConfiguration(CONFIGURATIONS)
 			.withPropertyValues("redlock.mode=in-memory")
 			.withClassLoader(new FilteredClassLoader(HealthIndicator.class, MeterRegistry.class,
@@ -73,7 +73,7 @@ class OptionalLibrariesTests {
 	}
 
 	@Test
-	void canBeSwitchedOff() {
+	void backsOffWhenDisabledByProperties() {
 		this.runner
 			.withPropertyValues("management.health.redlock.enabled=false", "redlock.metrics.enabled=false",
 					"management.endpoint.redlock.access=NONE")
@@ -88,7 +88,7 @@ class OptionalLibrariesTests {
 	}
 
 	@Test
-	void lockOfTheApplicationIsUnknown() {
+	void healthIsUnknownForCustomRedlockBean() {
 		this.runner.withBean(Redlock.class, () -> new FakeCluster(3).client())
 			.run((context) -> assertThat(
 					context.getBean("redlockHealthContributor", HealthIndicator.class).health().getStatus())

@@ -12,17 +12,19 @@ class ProcessNameTests {
 
 	private static final String PROCESS = ":" + ProcessHandle.current().pid();
 
-	/** Each of them is process number 1. */
+	/**
+	 * Containerized processes usually all have process ID 1.
+	 */
 	@ParameterizedTest
 	@CsvSource({ "shop, shop-7d9f8-x2x4z, shop-7d9f8-x2x4z", "shop, db41c2, shop@db41c2", "'', db41c2, db41c2",
 			"shop, '', shop" })
-	void ownerTellsPodsApart(String application, String host, String name) {
+	void combinesApplicationAndHostName(String application, String host, String name) {
 		assertThat(ProcessName.of(new MockEnvironment().withProperty("spring.application.name", application)
 			.withProperty("HOSTNAME", host))).isEqualTo(name + PROCESS);
 	}
 
 	@Test
-	void processWithoutANameHasThatOfItsHost() {
+	void fallsBackToLocalHostName() {
 		assertThat(ProcessName.of(new MockEnvironment())).endsWith(PROCESS).doesNotStartWith(":");
 	}
 

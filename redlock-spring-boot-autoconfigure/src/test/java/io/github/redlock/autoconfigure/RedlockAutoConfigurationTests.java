@@ -1,7 +1,10 @@
 package io.github.redlock.autoconfigure;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 import ch.qos.logback.classic.Level;
@@ -9,37 +12,46 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.internal.aop.DistributedLockAdvisor;
 import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.LogCapture;
+import org.apache.commons.logging.LogFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.mockito.Mockito;
 
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
 import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.boot.diagnostics.FailureAnalyzer;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.io.support.SpringFactoriesLoader;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 /**
- * Every branch of the configuration. No Redis: the addresses lead nowhere.
+ * Tests for {@link RedlockAutoConfiguration}. No Redis server is required.
  */
 class RedlockAutoConfigurationTests {
 
-	private static final String[] THREE = { "redlock.nodes[0].host=127.0.0.1", "redlock.nodes[0].port=1",
+	private static final String[] THREE_NODES = { "redlock.nodes[0].host=127.0.0.1", "redlock.nodes[0].port=1",
 			"redlock.nodes[1].host=127.0.0.1", "redlock.nodes[1].port=2", "redlock.nodes[2].host=127.0.0.1",
 			"redlock.nodes[2].port=3" };
 
@@ -54,8 +66,8 @@ class RedlockAutoConfigurationTests {
 		return analysis;
 	}
 
-	private void assertRefused(String property, String... inMessage) {
-		this.runner.withPropertyValues(THREE).withPropertyValues(property).run((context) -> {
+	private void assertRejected(String property, String... inMessage) {
+		this.runner.withPropertyValues(THREE_NODES).withPropertyValues(property).run((context) -> {
 			FailureAnalysis analysis = analysis(context);
 			assertThat(analysis.getDescription()).contains(inMessage);
 			assertThat(analysis.getAction()).isNotBlank();
@@ -63,8 +75,8 @@ class RedlockAutoConfigurationTests {
 	}
 
 	@Test
-	void listedNodesMakeARedlock() {
-		this.runner.withPropertyValues(THREE).run((context) -> {
+	void createsRedlockFromConfiguredNodes() {
+		this.runner.withPropertyValues(THREE_NODES).run((context) -> {
 			assertThat(context).hasSingleBean(Redlock.class);
 			assertThat(TestConnections.nodes(context).nodes()).extracting(LockNode::name)
 				.containsExactly("127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3");
@@ -73,26 +85,29 @@ class RedlockAutoConfigurationTests {
 		});
 	}
 
-	/** Spring warns of each bean that not every post-processor may have seen. */
+	/**
+	 * Spring logs a warning for each bean that is created before all post-processors are
+	 * registered.
+	 */
 	@Test
-	void beansOfTheApplicationAreProcessedByAllPostProcessors() {
+	void doesNotInitializeBeansBeforePostProcessors() {
 		assertThat(LogCapture.during("org.springframework", Level.WARN,
-				() -> this.runner.withPropertyValues(THREE)
+				() -> this.runner.withPropertyValues(THREE_NODES)
 					.withBean("bean", Object.class)
 					.run((context) -> assertThat(context).hasNotFailed())))
 			.isEmpty();
 	}
 
 	@Test
-	void connectionFactoriesOfTheNodesAreNoBeans() {
-		this.runner.withPropertyValues(THREE)
+	void doesNotExposeNodeConnectionFactoriesAsBeans() {
+		this.runner.withPropertyValues(THREE_NODES)
 			.run((context) -> assertThat(context).doesNotHaveBean(RedisConnectionFactory.class));
 	}
 
 	@Test
-	void applicationKeepsItsOwnConnectionBesideTheNodes() {
+	void doesNotReplaceApplicationConnectionFactory() {
 		this.runner.withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class))
-			.withPropertyValues(THREE)
+			.withPropertyValues(THREE_NODES)
 			.withPropertyValues("spring.data.redis.port=7777", "spring.data.redis.client-type=jedis")
 			.run((context) -> {
 				assertThat(context).hasSingleBean(RedisConnectionFactory.class).hasSingleBean(Redlock.class);
@@ -102,7 +117,7 @@ class RedlockAutoConfigurationTests {
 	}
 
 	@Test
-	void applicationsOwnConnectionIsTheOnlyNodeWhereNoneIsListed() {
+	void usesApplicationConnectionWhenNoNodesAreConfigured() {
 		this.runner.withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class))
 			.withPropertyValues("spring.data.redis.client-type=jedis")
 			.run((context) -> assertThat(TestConnections.nodes(context).nodes()).singleElement()
@@ -117,7 +132,7 @@ class RedlockAutoConfigurationTests {
 	}
 
 	@Test
-	void failureAnalysisShowsWhatToWriteWhereThereIsNoRedisAtAll() {
+	void failureAnalysisShowsExampleWhenNoRedisIsConfigured() {
 		this.runner.run((context) -> {
 			FailureAnalysis analysis = analysis(context);
 			assertThat(analysis.getDescription()).contains("redlock.nodes is empty").contains("no Redis connection");
@@ -129,61 +144,60 @@ class RedlockAutoConfigurationTests {
 	}
 
 	@Test
-	void severalConnectionsWithoutAPrimaryOneAreNotGuessedAt() {
-		this.runner.withUserConfiguration(TwoConnections.class)
+	void failsWithMultipleConnectionFactoriesAndNoPrimary() {
+		this.runner.withUserConfiguration(TwoConnectionFactoriesConfiguration.class)
 			.run((context) -> assertThat(analysis(context).getDescription()).contains("several Redis connections"));
 	}
 
 	@Test
 	void failureAnalyzerIsRegistered() {
-		assertThat(org.springframework.core.io.support.SpringFactoriesLoader.forDefaultResourceLocation()
-			.load(org.springframework.boot.diagnostics.FailureAnalyzer.class,
-					org.springframework.core.io.support.SpringFactoriesLoader.FailureHandler
-						.logging(org.apache.commons.logging.LogFactory.getLog(getClass()))))
+		assertThat(SpringFactoriesLoader.forDefaultResourceLocation()
+			.load(FailureAnalyzer.class, SpringFactoriesLoader.FailureHandler.logging(LogFactory.getLog(getClass()))))
 			.hasAtLeastOneElementOfType(RedlockConfigurationFailureAnalyzer.class);
 	}
 
 	@Test
-	void switchedOffThereIsNothing() {
+	void backsOffWhenDisabled() {
 		this.runner.withPropertyValues("redlock.enabled=false")
 			.run((context) -> assertThat(context).doesNotHaveBean(Redlock.class)
-				.doesNotHaveBean(io.github.redlock.internal.aop.DistributedLockAdvisor.class));
+				.doesNotHaveBean(DistributedLockAdvisor.class));
 	}
 
 	@Test
-	void ownRedlockBeanComesFirst() {
-		this.runner.withUserConfiguration(OwnRedlock.class).run((context) -> {
+	void backsOffWhenRedlockBeanIsDefined() {
+		this.runner.withUserConfiguration(CustomRedlockConfiguration.class).run((context) -> {
 			assertThat(context).hasSingleBean(Redlock.class);
-			assertThat(context).hasSingleBean(io.github.redlock.internal.aop.DistributedLockAdvisor.class);
+			assertThat(context).hasSingleBean(DistributedLockAdvisor.class);
 		});
 	}
 
 	@Test
 	void connectionDetailsReplaceTheProperties() {
-		this.runner.withUserConfiguration(OwnConnectionDetails.class)
-			.withPropertyValues(THREE)
+		this.runner.withUserConfiguration(CustomConnectionDetailsConfiguration.class)
+			.withPropertyValues(THREE_NODES)
 			.run((context) -> assertThat(TestConnections.nodes(context).nodes()).singleElement()
 				.extracting(LockNode::name)
 				.isEqualTo("container"));
 	}
 
-	/** What a test of an application does with {@code @MockitoBean}. */
+	/**
+	 * Simulates {@code @MockitoBean}.
+	 */
 	@Test
-	void redlockMayBeReplacedByAMock() {
-		this.runner.withPropertyValues(THREE)
+	void startsWhenRedlockIsReplacedByMock() {
+		this.runner.withPropertyValues(THREE_NODES)
 			.withInitializer((context) -> context.addBeanFactoryPostProcessor((beanFactory) -> {
-				org.springframework.beans.factory.support.BeanDefinitionRegistry registry = (org.springframework.beans.factory.support.BeanDefinitionRegistry) beanFactory;
+				BeanDefinitionRegistry registry = (BeanDefinitionRegistry) beanFactory;
 				registry.removeBeanDefinition("redlock");
 				registry.registerBeanDefinition("redlock",
-						new org.springframework.beans.factory.support.RootBeanDefinition(Redlock.class,
-								() -> org.mockito.Mockito.mock(Redlock.class)));
+						new RootBeanDefinition(Redlock.class, () -> Mockito.mock(Redlock.class)));
 			}))
 			.run((context) -> assertThat(context).hasNotFailed());
 	}
 
 	@Test
 	void customizersAreAppliedLast() {
-		this.runner.withPropertyValues(THREE)
+		this.runner.withPropertyValues(THREE_NODES)
 			.withPropertyValues("redlock.ttl=10s")
 			.withBean(RedlockBuilderCustomizer.class, () -> (builder) -> builder.defaultTtl(Duration.ofSeconds(5)))
 			.run((context) -> assertThat(context.getBean(Redlock.class).defaultOptions().ttl().orElseThrow())
@@ -191,22 +205,22 @@ class RedlockAutoConfigurationTests {
 	}
 
 	@Test
-	void withoutSpringDataRedisThereIsNothing() {
-		this.runner.withPropertyValues(THREE)
+	void backsOffWithoutSpringDataRedis() {
+		this.runner.withPropertyValues(THREE_NODES)
 			.withClassLoader(new FilteredClassLoader(RedisConnectionFactory.class))
 			.run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(Redlock.class));
 	}
 
 	@Test
-	void withoutJedisTheNodesAreReachedByLettuce() {
-		this.runner.withPropertyValues(THREE)
+	void fallsBackToLettuceWithoutJedis() {
+		this.runner.withPropertyValues(THREE_NODES)
 			.withClassLoader(new FilteredClassLoader("redis.clients.jedis"))
 			.run((context) -> assertThat(context).hasNotFailed().hasSingleBean(Redlock.class));
 	}
 
 	@Test
-	void withoutADriverListedNodesAreRefused() {
-		this.runner.withPropertyValues(THREE)
+	void failsWhenNoDriverIsOnClasspath() {
+		this.runner.withPropertyValues(THREE_NODES)
 			.withClassLoader(new FilteredClassLoader("redis.clients.jedis", "io.lettuce"))
 			.run((context) -> {
 				assertThat(context).hasFailed();
@@ -215,9 +229,11 @@ class RedlockAutoConfigurationTests {
 			});
 	}
 
-	/** Fake nodes in virtual time behind everything that the properties set. */
+	/**
+	 * Apply the properties to fake nodes that run in virtual time.
+	 */
 	private ApplicationContextRunner onFakeNodes(FakeCluster cluster) {
-		return this.runner.withPropertyValues(THREE).withBean(RedlockBuilderCustomizer.class, () -> (builder) -> {
+		return this.runner.withPropertyValues(THREE_NODES).withBean(RedlockBuilderCustomizer.class, () -> (builder) -> {
 			DefaultRedlockBuilder internal = (DefaultRedlockBuilder) builder;
 			internal.inMemoryNodes = cluster.nodes();
 			internal.core.time(cluster.time()).callbackExecutor(Runnable::run);
@@ -225,7 +241,7 @@ class RedlockAutoConfigurationTests {
 	}
 
 	@Test
-	void everyPropertyTakesEffect() {
+	void appliesLockProperties() {
 		FakeCluster cluster = new FakeCluster(3);
 		onFakeNodes(cluster)
 			.withPropertyValues("redlock.ttl=10s", "redlock.drift-factor=0.1", "redlock.retry.count=1",
@@ -235,10 +251,10 @@ class RedlockAutoConfigurationTests {
 				Redlock redlock = context.getBean(Redlock.class);
 				LockHandle lock = redlock.acquire("a");
 				assertThat(lock.remainingValidity()).isEqualTo(Duration.ofMillis(10_000 - 1000 - 2));
-				assertThat(org.assertj.core.api.Assertions.catchThrowable(lock::fencingToken)).isNotNull();
+				assertThat(catchThrowable(lock::fencingToken)).isNotNull();
 				Duration start = cluster.time().elapsed();
-				LockNotAcquiredException held = org.assertj.core.api.Assertions
-					.catchThrowableOfType(LockNotAcquiredException.class, () -> redlock.acquire("a"));
+				LockNotAcquiredException held = catchThrowableOfType(LockNotAcquiredException.class,
+						() -> redlock.acquire("a"));
 				assertThat(held.getAttempts()).hasSize(2);
 				assertThat(cluster.time().elapsed().minus(start)).isEqualTo(Duration.ofMillis(50));
 				lock.release();
@@ -253,20 +269,20 @@ class RedlockAutoConfigurationTests {
 				cluster.node(0).freeze();
 				cluster.node(1).freeze();
 				start = cluster.time().elapsed();
-				assertThat(org.assertj.core.api.Assertions.catchThrowable(() -> redlock.tryAcquire("c"))).isNotNull();
+				assertThat(catchThrowable(() -> redlock.tryAcquire("c"))).isNotNull();
 				assertThat(cluster.time().elapsed().minus(start)).isEqualTo(Duration.ofMillis(70));
 			});
 	}
 
 	@Test
-	void waitTimeAndAutoExtensionOffTakeEffect() {
+	void appliesWaitTimeAndDisabledAutoExtension() {
 		FakeCluster cluster = new FakeCluster(3);
 		onFakeNodes(cluster).withPropertyValues("redlock.wait-time=3s", "redlock.auto-extend.enabled=false")
 			.run((context) -> {
 				Redlock redlock = context.getBean(Redlock.class);
-				cluster.nodes().forEach((node) -> node.hold("a", "stranger", Duration.ofHours(1)));
+				cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofHours(1)));
 				Duration start = cluster.time().elapsed();
-				assertThat(org.assertj.core.api.Assertions.catchThrowable(() -> redlock.acquire("a"))).isNotNull();
+				assertThat(catchThrowable(() -> redlock.acquire("a"))).isNotNull();
 				assertThat(cluster.time().elapsed().minus(start)).isEqualTo(Duration.ofSeconds(3));
 				cluster.clearLogs();
 				redlock.using("b", Duration.ofSeconds(10), (lock) -> {
@@ -278,8 +294,8 @@ class RedlockAutoConfigurationTests {
 	}
 
 	@Test
-	void smallestAndUnusualValuesAreAccepted() {
-		this.runner.withPropertyValues(THREE)
+	void acceptsBoundaryValues() {
+		this.runner.withPropertyValues(THREE_NODES)
 			.withPropertyValues("redlock.ttl=10s", "redlock.retry.count=-1", "redlock.retry.delay=0ms",
 					"redlock.retry.jitter=0ms", "redlock.drift-factor=0", "redlock.wait-time=0s",
 					"redlock.connect-timeout=100ms", "redlock.command-timeout=50ms",
@@ -304,44 +320,42 @@ class RedlockAutoConfigurationTests {
 			"redlock.key-prefix=a{b|redlock.key-prefix = a{b contains a { that does not start a valid hash tag",
 			"redlock.sets.x.key-prefix={}|redlock.sets.x.key-prefix = {} contains a { that does not start a valid hash tag",
 			"redlock.command-timeout=2d|longer than 1d" })
-	void valueThatCannotWorkIsRefusedByName(String property, String inMessage) {
-		assertRefused(property, inMessage);
+	void rejectsInvalidPropertyValue(String property, String inMessage) {
+		assertRejected(property, inMessage);
 	}
 
 	@Test
-	void shortTtlIsWarnedAbout() {
-		List<String> warnings = LogCapture.during(() -> this.runner.withPropertyValues(THREE)
+	void warnsAboutShortTtl() {
+		List<String> warnings = LogCapture.during(() -> this.runner.withPropertyValues(THREE_NODES)
 			.withPropertyValues("redlock.ttl=500ms")
 			.run((context) -> assertThat(context).hasNotFailed()));
 		assertThat(warnings).anyMatch((warning) -> warning.contains("less than 3 command timeouts"));
 	}
 
 	@Test
-	void evenNumberOfNodesIsWarnedAbout() {
-		List<String> warnings = LogCapture
-			.during(() -> this.runner.withPropertyValues(java.util.Arrays.copyOf(THREE, 4))
-				.run((context) -> assertThat(context).hasSingleBean(Redlock.class)));
+	void warnsAboutEvenNumberOfNodes() {
+		List<String> warnings = LogCapture.during(() -> this.runner.withPropertyValues(Arrays.copyOf(THREE_NODES, 4))
+			.run((context) -> assertThat(context).hasSingleBean(Redlock.class)));
 		assertThat(warnings).anyMatch((warning) -> warning.contains("even number"));
 	}
 
 	@Test
 	void singleNodeIsAllowedWithWarning() {
-		List<String> warnings = LogCapture
-			.during(() -> this.runner.withPropertyValues(java.util.Arrays.copyOf(THREE, 2))
-				.run((context) -> assertThat(context).hasSingleBean(Redlock.class)));
+		List<String> warnings = LogCapture.during(() -> this.runner.withPropertyValues(Arrays.copyOf(THREE_NODES, 2))
+			.run((context) -> assertThat(context).hasSingleBean(Redlock.class)));
 		assertThat(warnings).anyMatch((warning) -> warning.contains("only one Redis node"));
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "127.0.0.1", "localhost", "LOCALHOST", "::1" })
-	void sameAddressTwiceIsRefused(String host) {
-		this.runner.withPropertyValues(THREE)
+	void rejectsDuplicateAddress(String host) {
+		this.runner.withPropertyValues(THREE_NODES)
 			.withPropertyValues("redlock.nodes[2].host=" + host, "redlock.nodes[2].port=1")
 			.run((context) -> assertThat(analysis(context).getDescription()).contains(host + ":1 twice"));
 	}
 
 	@Test
-	void sameAddressInAUrlIsRefusedToo() {
+	void rejectsDuplicateAddressInUrl() {
 		this.runner
 			.withPropertyValues("redlock.nodes[0].host=redis.example.com",
 					"redlock.nodes[1].url=redis://REDIS.example.com:6379/3")
@@ -349,8 +363,8 @@ class RedlockAutoConfigurationTests {
 	}
 
 	@Test
-	void sameNameTwiceIsRefused() {
-		this.runner.withPropertyValues(THREE)
+	void rejectsDuplicateNodeName() {
+		this.runner.withPropertyValues(THREE_NODES)
 			.withPropertyValues("redlock.nodes[0].name=one", "redlock.nodes[1].name=one")
 			.run((context) -> assertThat(analysis(context).getDescription()).contains("name one twice"));
 	}
@@ -363,7 +377,7 @@ class RedlockAutoConfigurationTests {
 	}
 
 	@Test
-	void portIsTheOneOfRedisUnlessSet() {
+	void usesDefaultPortAndNodeName() {
 		assertThat(nodes("redlock.nodes[0].host=a.invalid")).singleElement()
 			.satisfies((node) -> assertThat(node.port()).isEqualTo(6379))
 			.satisfies((node) -> assertThat(node.name()).isEqualTo("a.invalid:6379"))
@@ -371,7 +385,7 @@ class RedlockAutoConfigurationTests {
 	}
 
 	@Test
-	void everyPartOfAUrlIsUsed() {
+	void parsesAllUrlComponents() {
 		assertThat(nodes("redlock.nodes[0].url=rediss://us%40er:p%3Ass@a.invalid:7000/5")).singleElement()
 			.satisfies((node) -> {
 				assertThat(node.host()).isEqualTo("a.invalid");
@@ -387,7 +401,7 @@ class RedlockAutoConfigurationTests {
 	@ParameterizedTest
 	@CsvSource({ "redis://a.invalid, , ", "redis://:secret@a.invalid, , secret", "redis://secret@a.invalid, , secret",
 			"redis://user:secret@a.invalid/, user, secret", "redis://user:a+b@a.invalid, user, a+b" })
-	void userInfoOfAUrlMayBeShort(String url, String username, String password) {
+	void parsesUrlWithPartialUserInfo(String url, String username, String password) {
 		assertThat(nodes("redlock.nodes[0].url=" + url)).singleElement().satisfies((node) -> {
 			assertThat(node.username()).isEqualTo(username);
 			assertThat(node.password()).isEqualTo(password);
@@ -396,13 +410,13 @@ class RedlockAutoConfigurationTests {
 	}
 
 	@Test
-	void addressOfVersionSixIsUnderstood() {
+	void parsesUrlWithIpv6Address() {
 		assertThat(nodes("redlock.nodes[0].url=redis://[::1]:7000")).singleElement()
 			.satisfies((node) -> assertThat(node.host()).isEqualTo("::1"));
 	}
 
 	@Test
-	void everyPropertyOfANodeIsUsed() {
+	void bindsAllNodeProperties() {
 		assertThat(nodes("redlock.nodes[0].host=a.invalid", "redlock.nodes[0].port=7000",
 				"redlock.nodes[0].username=user", "redlock.nodes[0].password=secret", "redlock.nodes[0].database=4",
 				"redlock.nodes[0].ssl.enabled=true", "redlock.nodes[0].name=first"))
@@ -418,7 +432,7 @@ class RedlockAutoConfigurationTests {
 	}
 
 	@Test
-	void propertiesOfANodeCompleteItsUrl() {
+	void combinesUrlWithPasswordProperty() {
 		assertThat(nodes("redlock.nodes[0].url=redis://a.invalid", "redlock.nodes[0].password=secret")).singleElement()
 			.satisfies((node) -> assertThat(node.password()).isEqualTo("secret"));
 	}
@@ -430,13 +444,13 @@ class RedlockAutoConfigurationTests {
 					"redis://a.invalid/three|not a database index", "redis://a.invalid?x=1|query",
 					"redis://user:s3cr3t @a.invalid|not a valid URL",
 					"redis://user:s3cr3t@a.invalid/x|not a database" })
-	void urlThatCannotBeReadIsRefusedWithoutItsPassword(String url, String inMessage) {
+	void rejectsInvalidUrlWithoutRevealingPassword(String url, String inMessage) {
 		this.runner.withPropertyValues("redlock.nodes[0].url=" + url).run((context) -> {
 			FailureAnalysis analysis = analysis(context);
 			assertThat(analysis.getDescription()).contains("redlock.nodes[0].url").contains(inMessage);
 			assertThat(context.getStartupFailure()).satisfies((failure) -> {
-				java.io.StringWriter trace = new java.io.StringWriter();
-				failure.printStackTrace(new java.io.PrintWriter(trace));
+				StringWriter trace = new StringWriter();
+				failure.printStackTrace(new PrintWriter(trace));
 				assertThat(trace.toString()).doesNotContain("s3cr3t");
 			});
 		});
@@ -453,14 +467,14 @@ class RedlockAutoConfigurationTests {
 			"redlock.nodes[0].url=rediss://a;redlock.nodes[0].ssl.enabled=false|begins with rediss",
 			"redlock.nodes[0].host=a;redlock.nodes[0].ssl.bundle=b;redlock.nodes[0].ssl.enabled=false|ssl.bundle is set",
 			"redlock.nodes[0].host=a;redlock.nodes[0].ssl.bundle=none|\"none\" is not defined" })
-	void nodeThatContradictsItselfIsRefused(String properties, String inMessage) {
+	void rejectsInvalidOrConflictingNodeProperties(String properties, String inMessage) {
 		this.runner.withPropertyValues(properties.split(";"))
 			.run((context) -> assertThat(analysis(context).getDescription()).contains("redlock.nodes[0]")
 				.contains(inMessage));
 	}
 
 	@Configuration(proxyBeanMethods = false)
-	static class TwoConnections {
+	static class TwoConnectionFactoriesConfiguration {
 
 		@Bean
 		JedisConnectionFactory first() {
@@ -475,27 +489,27 @@ class RedlockAutoConfigurationTests {
 	}
 
 	@Configuration(proxyBeanMethods = false)
-	static class OwnRedlock {
+	static class CustomRedlockConfiguration {
 
 		@Bean
-		DefaultRedlock own() {
+		DefaultRedlock custom() {
 			return new FakeCluster(3).client();
 		}
 
 	}
 
 	@Configuration(proxyBeanMethods = false)
-	static class OwnConnectionDetails {
+	static class CustomConnectionDetailsConfiguration {
 
 		@Bean
-		RedlockConnectionDetails own() {
+		RedlockConnectionDetails custom() {
 			return () -> List.of(new RedlockConnectionDetails.Node("container", "127.0.0.1", 1, null, null, 0, null));
 		}
 
 	}
 
 	@Configuration(proxyBeanMethods = false)
-	static class Client {
+	static class ConnectionFactoryConfiguration {
 
 		@Bean
 		RedisConnectionFactory client() {
@@ -505,7 +519,7 @@ class RedlockAutoConfigurationTests {
 	}
 
 	@AutoConfiguration(after = RedlockAutoConfiguration.class)
-	static class LateClient {
+	static class LateConnectionFactoryAutoConfiguration {
 
 		@Bean
 		RedisConnectionFactory lateClient() {
@@ -515,9 +529,10 @@ class RedlockAutoConfigurationTests {
 	}
 
 	@Test
-	void clientOfTheApplicationIsFoundWhereverItIsDeclared() {
-		for (ApplicationContextRunner each : List.of(this.runner.withUserConfiguration(Client.class),
-				this.runner.withConfiguration(AutoConfigurations.of(LateClient.class)))) {
+	void findsConnectionFactoryInUserConfigurationOrLaterAutoConfiguration() {
+		for (ApplicationContextRunner each : List.of(
+				this.runner.withUserConfiguration(ConnectionFactoryConfiguration.class),
+				this.runner.withConfiguration(AutoConfigurations.of(LateConnectionFactoryAutoConfiguration.class)))) {
 			each.run((context) -> assertThat(TestConnections.nodes(context).nodes()).extracting(LockNode::name)
 				.containsExactly("spring.data.redis"));
 		}

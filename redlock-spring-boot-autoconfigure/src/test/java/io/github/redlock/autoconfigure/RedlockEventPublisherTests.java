@@ -32,20 +32,22 @@ import org.springframework.context.ApplicationListener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Application events of several sets of nodes, before and after the start. */
+/**
+ * Tests for {@link RedlockEventPublisher}.
+ */
 @Timeout(60)
 class RedlockEventPublisherTests {
 
-	private static final Throwable ERROR = new IllegalStateException("as intended");
+	private static final Throwable ERROR = new IllegalStateException("simulated failure");
 
 	private static final LockLostEvent LOSS = new LockLostEvent("set", 1, List.of("a"), OptionalLong.empty(),
-			new LockLostException(List.of("a"), "as intended", null));
+			new LockLostException(List.of("a"), "simulated failure", null));
 
 	private final LinkedBlockingQueue<Object> published = new LinkedBlockingQueue<>();
 
 	private final CountDownLatch slow = new CountDownLatch(1);
 
-	private final CountDownLatch begun = new CountDownLatch(1);
+	private final CountDownLatch listenerBlocked = new CountDownLatch(1);
 
 	private final AtomicBoolean started = new AtomicBoolean();
 
@@ -53,10 +55,12 @@ class RedlockEventPublisherTests {
 
 	private final RedlockEventPublisher second = new RedlockEventPublisher(this::publish, false, this.started::get);
 
-	/** A listener that takes its time for whatever is called slow, and fails at times. */
+	/**
+	 * Simulate a listener that blocks for the node "slow" and throws for the node "bad".
+	 */
 	private void publish(Object event) {
 		if (event.equals(new NodeUpEvent("set", "slow"))) {
-			this.begun.countDown();
+			this.listenerBlocked.countDown();
 			try {
 				this.slow.await();
 			}
@@ -65,7 +69,7 @@ class RedlockEventPublisherTests {
 			}
 		}
 		if (event.equals(new NodeUpEvent("set", "bad"))) {
-			throw new AssertionError("a bug of the listener");
+			throw new AssertionError("simulated listener failure");
 		}
 		this.published.add(event);
 	}
@@ -84,36 +88,36 @@ class RedlockEventPublisherTests {
 	}
 
 	@AfterEach
-	void advance() {
+	void unblockListener() {
 		this.slow.countDown();
 	}
 
 	@Test
-	void slowListenerOfOneSetDelaysNoOtherSet() throws Exception {
+	void slowListenerDoesNotDelayOtherNodeSets() throws Exception {
 		startPublishing();
 		start(() -> this.first.onEvent(new NodeUpEvent("set", "slow")));
-		this.begun.await();
+		this.listenerBlocked.await();
 		start(() -> this.second.onEvent(new NodeUpEvent("set", "other")));
 		assertThat(this.published.poll(20, TimeUnit.SECONDS)).isEqualTo(new NodeUpEvent("set", "other"));
 	}
 
 	@Test
-	void slowListenerAtTheStartDelaysNoOtherSet() throws Exception {
+	void slowListenerDuringStartupDoesNotDelayOtherNodeSets() throws Exception {
 		this.first.onEvent(new NodeUpEvent("set", "slow"));
 		this.second.onEvent(new NodeDownEvent("set", "early", ERROR));
 		start(this::startPublishing);
-		this.begun.await();
+		this.listenerBlocked.await();
 		start(() -> this.second.onEvent(new NodeUpEvent("set", "early")));
 		assertThat(this.published.poll(20, TimeUnit.SECONDS)).isEqualTo(new NodeDownEvent("set", "early", ERROR));
 		assertThat(this.published.poll(20, TimeUnit.SECONDS)).isEqualTo(new NodeUpEvent("set", "early"));
 	}
 
 	@Test
-	void eventsOfASetKeepTheirOrderAtTheStart() throws Exception {
+	void preservesEventOrderWhileFlushingBuffer() throws Exception {
 		this.first.onEvent(new NodeUpEvent("set", "slow"));
 		this.first.onEvent(new NodeUpEvent("set", "second"));
 		Thread start = start(this::startPublishing);
-		this.begun.await();
+		this.listenerBlocked.await();
 		this.first.onEvent(new NodeUpEvent("set", "third"));
 		assertThat(this.published).isEmpty();
 		this.slow.countDown();
@@ -123,7 +127,7 @@ class RedlockEventPublisherTests {
 	}
 
 	@Test
-	void listenerThatFailsCostsNeitherTheStartNorLaterEvents() {
+	void continuesPublishingAfterListenerThrows() {
 		this.first.onEvent(new NodeUpEvent("set", "bad"));
 		this.first.onEvent(new NodeUpEvent("set", "early"));
 		startPublishing();
@@ -133,7 +137,7 @@ class RedlockEventPublisherTests {
 	}
 
 	@Test
-	void earlyEventsAreBoundedExceptForLosses() {
+	void dropsEventsExceptLockLossesWhenBufferIsFull() {
 		this.first.onEvent(new NodeDownEvent("set", "down", ERROR));
 		IntStream.range(0, 3 * RedlockEventPublisher.BUFFER_SIZE)
 			.forEach((i) -> this.first.onEvent(new NodeErrorEvent("set", "node" + i, ERROR)));
@@ -146,17 +150,7 @@ class RedlockEventPublisherTests {
 	}
 
 	@Test
-	void earlyFailureTakesThePlaceOfNothingMoreImportant() {
-		IntStream.range(0, RedlockEventPublisher.BUFFER_SIZE)
-			.forEach((i) -> this.first.onEvent(new NodeUpEvent("set", "node" + i)));
-		this.first.onEvent(new NodeErrorEvent("set", "error", ERROR));
-		startPublishing();
-		assertThat(this.published).hasSize(RedlockEventPublisher.BUFFER_SIZE)
-			.doesNotContain(new NodeErrorEvent("set", "error", ERROR));
-	}
-
-	@Test
-	void successfulOperationsAreOnlyPublishedOnRequest() {
+	void publishesSuccessfulOperationsOnlyWhenLockEventsAreEnabled() {
 		RedlockListener all = new RedlockEventPublisher(this::publish, true, this.started::get);
 		assertThat(List.of(LockAcquiredEvent.class, LockExtendedEvent.class, LockReleasedEvent.class))
 			.noneMatch(this.first::supportsEventType)

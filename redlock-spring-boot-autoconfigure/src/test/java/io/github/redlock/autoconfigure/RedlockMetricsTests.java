@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -25,7 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Names and tags of the meters, and what is said of them elsewhere.
+ * Tests for {@link RedlockMetrics} and for the meter names in the documentation.
  */
 class RedlockMetricsTests {
 
@@ -47,8 +48,10 @@ class RedlockMetricsTests {
 			"redlock.held", "redlock.waiters", "redlock.node.available", "redlock.nodes.available",
 			"redlock.nodes.quarantined", "redlock.quorum.margin", "redlock.nodes.conflict");
 
-	/** Everything happens once. */
-	private void useAll() {
+	/**
+	 * Trigger each meter at least once.
+	 */
+	private void triggerAllMeters() {
 		this.metrics.bind(new RedlockSet("orders", this.redlock, null));
 		LockOptions extended = LockOptions.builder().name("pay").autoExtend(true).build();
 		LockHandle lost = this.redlock.acquire(List.of("a"), extended.withTtl(TTL));
@@ -66,8 +69,8 @@ class RedlockMetricsTests {
 	}
 
 	@Test
-	void everyMeterIsThereUnderItsName() throws Exception {
-		useAll();
+	void recordsAllMetersWithExpectedTags() throws Exception {
+		triggerAllMeters();
 		assertThat(this.registry.getMeters()).extracting((meter) -> meter.getId().getName())
 			.containsOnlyOnce("redlock.held")
 			.hasSameElementsAs(METERS);
@@ -79,15 +82,13 @@ class RedlockMetricsTests {
 		});
 		assertThat(this.registry.get("redlock.acquire").tags("name", "wait", "outcome", "held").timer().count())
 			.isEqualTo(1);
-		assertThat(this.registry.get("redlock.queue")
-			.tags("name", "wait")
-			.timer()
-			.totalTime(java.util.concurrent.TimeUnit.SECONDS)).isEqualTo(1);
+		assertThat(this.registry.get("redlock.queue").tags("name", "wait").timer().totalTime(TimeUnit.SECONDS))
+			.isEqualTo(1);
 		assertThat(this.registry.get("redlock.acquire").tags("name", "none", "outcome", "no_quorum").timer().count())
 			.isEqualTo(1);
 		assertThat(this.registry.get("redlock.lost").tags("name", "pay").counter().count()).isEqualTo(1);
 		assertThat(this.registry.get("redlock.lost").tags("name", "none").counter().count())
-			.as("there before the first loss")
+			.as("counter is registered before the first loss")
 			.isZero();
 		assertThat(this.registry.get("redlock.quorum.margin").gauge().value()).isEqualTo(-1);
 		assertThat(this.registry.get("redlock.node.errors")
@@ -96,11 +97,13 @@ class RedlockMetricsTests {
 			.count()).isPositive();
 	}
 
-	/** As Prometheus writes them: dots become underscores, and a suffix follows. */
+	/**
+	 * Prometheus replaces dots with underscores and appends a suffix for the meter type.
+	 */
 	@ParameterizedTest
 	@ValueSource(strings = { "grafana-dashboard.json", "prometheus-alerts.yml" })
-	void dashboardAndAlertsUseRealNames(String file) throws Exception {
-		useAll();
+	void dashboardAndAlertsReferenceExistingMeters(String file) throws Exception {
+		triggerAllMeters();
 		Set<String> known = new TreeSet<>();
 		for (Meter meter : this.registry.getMeters()) {
 			String name = meter.getId().getName().replace('.', '_');
@@ -120,7 +123,7 @@ class RedlockMetricsTests {
 	}
 
 	@Test
-	void everyNameIsDocumented() throws IOException {
+	void allMetersAreDocumented() throws IOException {
 		assertThat(Files.readString(OPERATIONS.resolve("monitoring.md"))).contains(METERS);
 	}
 

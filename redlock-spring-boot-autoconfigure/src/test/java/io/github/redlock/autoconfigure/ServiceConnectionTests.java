@@ -35,8 +35,8 @@ import org.springframework.context.annotation.Configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Nodes from services that were started for the application, without an engine that could
- * start them.
+ * Tests for Testcontainers and Docker Compose service connections. The services are
+ * simulated, so Docker is not required.
  */
 class ServiceConnectionTests {
 
@@ -67,7 +67,7 @@ class ServiceConnectionTests {
 	}
 
 	@Test
-	void containersThatAreBeansAreTheNodes() {
+	void usesContainerBeansAsNodes() {
 		this.runner.withUserConfiguration(Containers.class)
 			.withPropertyValues("redlock.nodes=elsewhere:1")
 			.run((context) -> {
@@ -84,7 +84,7 @@ class ServiceConnectionTests {
 	}
 
 	@Test
-	void servicesWithTheLabelAreTheNodes() {
+	void usesLabeledComposeServicesAsNodes() {
 		this.runner
 			.withInitializer((context) -> start(context, service("shop-redlock-3-1", 7003, "redlock"),
 					service("shop-redlock-1-1", 7001, "redlock"), service("shop-redlock-2-1", 7002, "redlock"),
@@ -104,7 +104,7 @@ class ServiceConnectionTests {
 
 	@Test
 	@SuppressWarnings("unchecked")
-	void servicesOfTheDocumentedFileAreThreeNodes() throws IOException {
+	void documentedComposeFileDefinesThreeNodes() throws IOException {
 		Map<String, Object> file = new Yaml().load(Files.readString(Path.of("../docs/guide/compose.yaml")));
 		List<RunningService> services = new ArrayList<>();
 		((Map<String, Map<String, Object>>) file.get("services")).forEach((name, service) -> {
@@ -120,7 +120,7 @@ class ServiceConnectionTests {
 	}
 
 	@Test
-	void certificatesInLabelsAreUsed() {
+	void loadsSslBundleFromServiceLabels() {
 		Map<String, String> labels = Map.of("org.springframework.boot.service-connection", "redlock",
 				"org.springframework.boot.sslbundle.pem.truststore.certificate", "classpath:missing.pem");
 		this.runner.withInitializer((context) -> start(context, new Service("node", 7001, labels)))
@@ -128,22 +128,23 @@ class ServiceConnectionTests {
 	}
 
 	@Test
-	void servicesBesideDetailsOfTheApplicationAreRefused() {
-		RedlockConnectionDetails own = () -> List.of(new Node("own", "localhost", 1, null, null, 0, null));
+	void rejectsServicesCombinedWithCustomDetailsUnlessOneIsPrimary() {
+		RedlockConnectionDetails custom = () -> List.of(new Node("custom", "localhost", 1, null, null, 0, null));
 		ApplicationContextRunner both = this.runner
 			.withInitializer((context) -> start(context, service("shop-redlock-1-1", 7001, "redlock")));
-		both.withBean("own", RedlockConnectionDetails.class, () -> own)
+		both.withBean("custom", RedlockConnectionDetails.class, () -> custom)
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
 				.isInstanceOf(RedlockConfigurationException.class)
 				.hasMessageContaining("2 beans of type RedlockConnectionDetails"));
-		both.withBean("own", RedlockConnectionDetails.class, () -> own, (definition) -> definition.setPrimary(true))
+		both.withBean("custom", RedlockConnectionDetails.class, () -> custom,
+				(definition) -> definition.setPrimary(true))
 			.run((context) -> assertThat(TestConnections.nodes(context).nodes()).extracting((node) -> node.name())
-				.containsExactly("own"));
+				.containsExactly("custom"));
 	}
 
 	@Test
-	void nothingOfItIsNeeded() {
+	void startsWithoutTestcontainersAndDockerCompose() {
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
 			.withClassLoader(new FilteredClassLoader("org.testcontainers", "org.springframework.boot.testcontainers",
 					"org.springframework.boot.docker"))
@@ -156,7 +157,9 @@ class ServiceConnectionTests {
 				(connection != null) ? Map.of("org.springframework.boot.service-connection", connection) : Map.of());
 	}
 
-	/** What Spring Boot does when the services are up. */
+	/**
+	 * Notify Spring Boot's listener that the Docker Compose services are ready.
+	 */
 	@SuppressWarnings("unchecked")
 	static void start(ApplicationContext context, RunningService... services) {
 		try {
@@ -172,7 +175,9 @@ class ServiceConnectionTests {
 		}
 	}
 
-	/** A service of Docker Compose that is not there. */
+	/**
+	 * A simulated Docker Compose service.
+	 */
 	record Service(String name, int port, Map<String, String> labels) implements RunningService {
 
 		@Override

@@ -1,5 +1,6 @@
 package io.github.redlock.test;
 
+import java.time.Duration;
 import java.util.List;
 
 import io.github.redlock.CurrentLock;
@@ -34,7 +35,7 @@ import static org.springframework.test.web.servlet.request.MockMvcRequestBuilder
 import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.content;
 
 /**
- * Locked methods in slices of an application.
+ * Tests for {@link AutoConfigureRedlock} in test slices and full application contexts.
  */
 class AutoConfigureRedlockTests {
 
@@ -59,9 +60,9 @@ class AutoConfigureRedlockTests {
 			return "done";
 		}
 
-		@GetMapping("/needed")
+		@GetMapping("/requireLock")
 		@DistributedLock(key = "a")
-		public String needed() {
+		public String requireLock() {
 			CurrentLock.assertLocked("a");
 			return "done";
 		}
@@ -71,7 +72,7 @@ class AutoConfigureRedlockTests {
 	@Nested
 	@WebMvcTest(Controller.class)
 	@AutoConfigureRedlock
-	class SliceOfTheWeb {
+	class WebMvcSlice {
 
 		@Autowired
 		private MockMvc mvc;
@@ -80,20 +81,22 @@ class AutoConfigureRedlockTests {
 		private InMemoryLocks locks;
 
 		@Test
-		void isLocked() throws Exception {
+		void annotatedMethodRunsWithLock() throws Exception {
 			this.mvc.perform(get("/locked")).andExpect(content().string("true"));
-			this.locks.hold("busy", java.time.Duration.ofHours(1));
+			this.locks.hold("busy", Duration.ofHours(1));
 			assertThatException().isThrownBy(() -> this.mvc.perform(get("/busy")))
 				.withCauseInstanceOf(LockNotAcquiredException.class);
 		}
 
 	}
 
-	/** A slice that has neither a web nor the proxies of Spring AOP. */
+	/**
+	 * A slice without web support or the AOP auto-configuration.
+	 */
 	@Nested
 	@JsonTest
 	@AutoConfigureRedlock
-	class SmallestSlice {
+	class JsonSlice {
 
 		@Autowired
 		private Controller controller;
@@ -102,9 +105,9 @@ class AutoConfigureRedlockTests {
 		private InMemoryLocks locks;
 
 		@Test
-		void isLocked() {
+		void annotatedMethodRunsWithLock() {
 			assertThat(this.controller.isLocked()).isEqualTo("true");
-			this.locks.hold("busy", java.time.Duration.ofHours(1));
+			this.locks.hold("busy", Duration.ofHours(1));
 			assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(this.controller::busy);
 		}
 
@@ -113,20 +116,20 @@ class AutoConfigureRedlockTests {
 	@Nested
 	@SpringBootTest(classes = Application.class, webEnvironment = SpringBootTest.WebEnvironment.NONE)
 	@AutoConfigureRedlock
-	class WholeApplication {
+	class FullApplication {
 
 		@Autowired
 		private Controller controller;
 
 		@Test
-		void isLocked() {
+		void annotatedMethodRunsWithLock() {
 			assertThat(this.controller.isLocked()).isEqualTo("true");
 		}
 
 	}
 
 	@SpringJUnitConfig(Slice.class)
-	static class WithoutTheLock {
+	static class TestWithoutRedlock {
 
 		@Autowired
 		private Controller controller;
@@ -135,7 +138,7 @@ class AutoConfigureRedlockTests {
 
 	@JsonTest(properties = "logging.level.io.github.redlock=warn")
 	@ContextConfiguration(classes = Application.class)
-	static class SliceWithoutTheLock extends WithoutTheLock {
+	static class JsonTestWithoutRedlock extends TestWithoutRedlock {
 
 	}
 
@@ -146,11 +149,11 @@ class AutoConfigureRedlockTests {
 	}
 
 	@Test
-	void sliceWithoutTheLockIsWarnedOf() {
-		WithoutTheLock test = new WithoutTheLock();
+	void warnsWhenPlainContextLacksAnnotation() {
+		TestWithoutRedlock test = new TestWithoutRedlock();
 		List<String> log = LogCapture.during(() -> {
 			try {
-				new TestContextManager(WithoutTheLock.class).prepareTestInstance(test);
+				new TestContextManager(TestWithoutRedlock.class).prepareTestInstance(test);
 			}
 			catch (Exception ex) {
 				throw new IllegalStateException(ex);
@@ -160,18 +163,20 @@ class AutoConfigureRedlockTests {
 			.asString()
 			.contains("run without a lock in this test", "Controller", "Add @AutoConfigureRedlock");
 		assertThat(test.controller.isLocked()).isEqualTo("false");
-		assertThatIllegalStateException().isThrownBy(test.controller::needed)
+		assertThatIllegalStateException().isThrownBy(test.controller::requireLock)
 			.withMessageContaining("slice lacks @AutoConfigureRedlock");
 	}
 
-	/** Spring Boot sets logging up again, so that this one is read from the output. */
+	/**
+	 * Uses the captured output, because Spring Boot reinitializes the logging system.
+	 */
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void smallestSliceWithoutTheLockIsWarnedOf(CapturedOutput output) throws Exception {
-		SliceWithoutTheLock test = new SliceWithoutTheLock();
-		new TestContextManager(SliceWithoutTheLock.class).prepareTestInstance(test);
+	void warnsWhenSliceLacksAnnotation(CapturedOutput output) throws Exception {
+		JsonTestWithoutRedlock test = new JsonTestWithoutRedlock();
+		new TestContextManager(JsonTestWithoutRedlock.class).prepareTestInstance(test);
 		assertThat(output).containsOnlyOnce("run without a lock in this test").contains("Add @AutoConfigureRedlock");
-		assertThat(((WithoutTheLock) test).controller.isLocked()).isEqualTo("false");
+		assertThat(((TestWithoutRedlock) test).controller.isLocked()).isEqualTo("false");
 	}
 
 }

@@ -59,7 +59,7 @@ class InMemoryResetTests {
 	}
 
 	@RepeatedTest(2)
-	void locksOfApplicationSurvive() {
+	void startupLockAndLeadershipSurviveReset() {
 		// The election starts during the first repetition, like that of a lazy bean.
 		this.election.start();
 		await().until(() -> this.election.isLeader() && this.terms.get() > 0);
