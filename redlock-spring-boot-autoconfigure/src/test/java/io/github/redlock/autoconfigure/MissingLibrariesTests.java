@@ -21,7 +21,7 @@ class MissingLibrariesTests {
 
 	private static final List<String> OPTIONAL = List.of("io.lettuce.", "io.micrometer.", "kotlin.", "reactor.",
 			"org.springframework.boot.actuate.", "org.springframework.boot.health.",
-			"org.springframework.boot.micrometer.", "org.springframework.transaction.", "org.springframework.web.");
+			"org.springframework.boot.micrometer.", "org.springframework.web.");
 
 	static List<String> configurations() {
 		return ImportCandidates.load(AutoConfiguration.class, MissingLibrariesTests.class.getClassLoader())
