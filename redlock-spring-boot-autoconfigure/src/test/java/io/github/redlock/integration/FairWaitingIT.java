@@ -82,7 +82,7 @@ class FairWaitingIT extends AbstractQuorumIT {
 		CompletableFuture<LockHandle> waiting = waitFor(client());
 		try (RedisLockNodes nodes = new RedisLockNodes("redlock:")) {
 			nodes.add("node", TestConnections.to(this.servers.server(0).port()));
-			nodes.free("a");
+			RedisLockNodes.inspect(nodes.nodes(), "a", true);
 		}
 		assertThat(within(waiting).isValid()).isTrue();
 	}

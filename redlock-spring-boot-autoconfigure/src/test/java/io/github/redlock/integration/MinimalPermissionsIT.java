@@ -121,7 +121,7 @@ class MinimalPermissionsIT {
 				LockOptions five = LockOptions.builder().permits(5).waitTime(Duration.ZERO).build();
 				assertThatExceptionOfType(LockNotAcquiredException.class)
 					.isThrownBy(() -> redlock.acquire("a", five.withTtl(TTL)))
-					.withStackTraceContaining("refuses a right that the lock needs");
+					.withMessageContaining("+time");
 				assertThat(redlock.tryAcquire("shared by others", TTL)).isEmpty();
 				assertLocks(redlock);
 			});

@@ -169,7 +169,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 			}
 		},
 
-		PERMISSION_MISSING("grant its user the rights") {
+		PERMISSION_MISSING("grant the permissions") {
 			@Override
 			void begin(Jedis jedis, int otherPort) {
 				jedis.aclSetUser("default", "-pexpire");
@@ -252,7 +252,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 		DefaultRedlock redlock = listening();
 		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> redlock.acquire("a", TTL))
 			.satisfies((ex) -> assertThat(ex.toString() + ex.getAttempts()).doesNotContainPattern("[0-9a-f]{32}"));
-		assertThat(availabilityWarnings()).singleElement().asString().contains("does not know a command");
+		assertThat(availabilityWarnings()).singleElement().asString().contains("does not support a required command");
 		assertThat(logged(Level.WARN).toString()).doesNotContainPattern("[0-9a-f]{32}");
 	}
 

@@ -189,7 +189,7 @@ class NodeTopologyIT {
 		runner(ClientType.JEDIS, server(0, cluster.server(0))).run((context) -> assertThat(context.getStartupFailure())
 			.hasRootCauseInstanceOf(RedlockConfigurationException.class)
 			.rootCause()
-			.hasMessageContainingAll("is a part of a Redis Cluster", "cluster.nodes"));
+			.hasMessageContainingAll("is part of a Redis Cluster", "cluster.nodes"));
 	}
 
 	@Test

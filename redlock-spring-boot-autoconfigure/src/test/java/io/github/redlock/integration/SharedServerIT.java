@@ -71,7 +71,7 @@ class SharedServerIT {
 				assertThat(context).hasFailed();
 				assertThat(context.getStartupFailure()).hasRootCauseInstanceOf(RedlockConfigurationException.class)
 					.rootCause()
-					.hasMessageContainingAll("are not independent Redis servers", "leads to the same server",
+					.hasMessageContainingAll("are not independent Redis servers", "points to the same server",
 							String.valueOf(twin.port()), String.valueOf(this.servers.server(0).port()));
 			});
 	}
@@ -97,13 +97,13 @@ class SharedServerIT {
 					.isThrownBy(() -> redlock.acquire("b", once.withTtl(TTL)).release())
 					.satisfies((ex) -> assertThat(ex.getReason()).isEqualTo(Reason.NO_QUORUM)
 						.as("votes %s", ex.getAttempts()))
-					.withMessageContaining("it is the same server as node"));
+					.withMessageContaining("points to the same server as node"));
 			}
 			nodes.close();
 		});
 		assertThat(log).hasSizeGreaterThanOrEqualTo(1)
-			.anySatisfy((line) -> assertThat(line).contains("leads to the same server as node",
-					"List each independent Redis server once"));
+			.anySatisfy(
+					(line) -> assertThat(line).contains("points to the same server as node", "list each server once"));
 	}
 
 	@Test

@@ -13,7 +13,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
-import io.github.redlock.internal.node.ConnectionAware;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.node.LockRequest;
@@ -26,7 +25,7 @@ import io.github.redlock.internal.redis.ScriptedRedis;
  * A node that runs the real Lua scripts in virtual time and supports fault injection.
  * {@link FakeLockNodeTests} verifies that it behaves like a Redis node.
  */
-public class FakeLockNode implements LockNode, ConnectionAware, NotificationSource {
+public class FakeLockNode implements LockNode, NotificationSource {
 
 	private static final long WALL_CLOCK_MILLIS = 1_700_000_000_000L;
 

@@ -34,9 +34,9 @@ import org.jspecify.annotations.Nullable;
 final class InMemoryLockNode implements LockNode, NotificationSource, Inspectable {
 
 	/** The number of requests between two sweeps for unused resources. */
-	private static final int SWEEP_EVERY = 1000;
+	private static final int SWEEP_INTERVAL = 1000;
 
-	private static final int FENCES = 1 << 14;
+	private static final int FENCING_COUNTERS = 1 << 14;
 
 	private static final Comparator<Ticket> TICKET_ORDER = Comparator.comparingLong(Ticket::number)
 		.thenComparing(Ticket::client);
@@ -51,7 +51,7 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 	private final Map<String, Resource> resources = new HashMap<>();
 
 	/** As on a Redis node, resources share fencing counters. */
-	private final Map<Integer, Long> fences = new HashMap<>();
+	private final Map<Integer, Long> fencingCounters = new HashMap<>();
 
 	private final Map<String, Listener> listeners = new HashMap<>();
 
@@ -76,10 +76,11 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 
 	private synchronized Vote execute(LockCommand command, LockRequest request) {
 		if (this.down) {
-			// This reason keeps the node in use, so that it recovers without a delay.
-			return new Vote.Failed(Vote.Failed.Reason.REFUSED, new IllegalStateException("simulated outage"));
+			// This reason does not mark the node as down, so recovery takes effect
+			// immediately.
+			return new Vote.Failed(Vote.Failed.Reason.REJECTED, new IllegalStateException("simulated outage"));
 		}
-		if (++this.requests % SWEEP_EVERY == 0) {
+		if (++this.requests % SWEEP_INTERVAL == 0) {
 			this.resources.values().removeIf((each) -> each.purge().holders.isEmpty() && each.waiters.isEmpty());
 		}
 		List<Resource> all = request.resources().stream().map(this::resource).toList();
@@ -159,7 +160,8 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 					added) -> (known.expiry - added.expiry > 0) ? new Entry(request, known.expiry, false) : added);
 			each.setWaiting(request, false);
 		}
-		request.resources().forEach((resource) -> this.fences.merge(slot(resource), request.token(), Math::max));
+		request.resources()
+			.forEach((resource) -> this.fencingCounters.merge(slot(resource), request.token(), Math::max));
 	}
 
 	private Vote release(LockCommand command, LockRequest request, List<Resource> all) {
@@ -181,7 +183,7 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 		this.listeners.put(client, listener);
 		listener.onSubscribed();
 		return () -> {
-			// The listener is kept, because it costs nothing.
+			// Unsubscribing is unnecessary, because an idle listener uses no resources.
 		};
 	}
 
@@ -244,11 +246,11 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 	}
 
 	synchronized long fencingCounterOf(String resource) {
-		return this.fences.getOrDefault(slot(resource), 0L);
+		return this.fencingCounters.getOrDefault(slot(resource), 0L);
 	}
 
 	synchronized void deleteFencingCounter(String resource) {
-		this.fences.remove(slot(resource));
+		this.fencingCounters.remove(slot(resource));
 	}
 
 	/** Return the values of all holders by resource. */
@@ -264,7 +266,7 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 	}
 
 	private static int slot(String resource) {
-		return Math.floorMod(resource.hashCode(), FENCES);
+		return Math.floorMod(resource.hashCode(), FENCING_COUNTERS);
 	}
 
 	private Resource resource(String resource) {

@@ -1,7 +1,6 @@
 package io.github.redlock.internal.memory;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -18,10 +17,8 @@ import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.internal.node.LockNode;
 
 /**
- * The in-memory nodes of an application context, with the operations behind the public
- * test support. Thread-safe.
- *
- * @since 0.1.0
+ * The in-memory nodes of an application context, with the operations that the public test
+ * support delegates to. Thread-safe.
  */
 public final class InMemoryNodes {
 
@@ -35,69 +32,49 @@ public final class InMemoryNodes {
 
 	private final List<DefaultRedlock> redlocks = new CopyOnWriteArrayList<>();
 
-	/**
-	 * Create an instance without nodes.
-	 * @param nanoTime the monotonic clock of the nodes
-	 */
 	public InMemoryNodes(LongSupplier nanoTime) {
 		this.nanoTime = nanoTime;
 	}
 
-	/**
-	 * Create the nodes of one client.
-	 * @return three new nodes
-	 */
+	/** Create the three nodes of one client. */
 	public List<LockNode> newNodes() {
-		List<InMemoryLockNode> made = IntStream.rangeClosed(1, NODES)
+		List<InMemoryLockNode> created = IntStream.rangeClosed(1, NODES)
 			.mapToObj((number) -> new InMemoryLockNode("memory-" + number, this.nanoTime))
 			.toList();
-		this.nodes.addAll(made);
-		return new ArrayList<>(made);
+		this.nodes.addAll(created);
+		return List.copyOf(created);
 	}
 
-	/**
-	 * Register a client that uses these nodes.
-	 * @param redlock the client
-	 */
+	/** Register a client that uses these nodes. */
 	public void register(DefaultRedlock redlock) {
 		this.redlocks.add(redlock);
 	}
 
-	/**
-	 * Simulate another client that holds a resource.
-	 * @param resource the resource name
-	 * @param ttl how long the resource is held
-	 */
+	/** Simulate another client that holds a resource. */
 	public void hold(String resource, Duration ttl) {
-		each((node) -> node.hold(resource, OTHER_CLIENT, ttl));
+		forEachNode((node) -> node.hold(resource, OTHER_CLIENT, ttl));
 	}
 
-	/**
-	 * Delete the lock of a resource.
-	 * @param resource the resource name
-	 */
+	/** Delete the lock of a resource. */
 	public void free(String resource) {
-		each((node) -> node.delete(resource));
+		forEachNode((node) -> node.delete(resource));
 	}
 
 	/**
 	 * Make all requests fail until {@link #recover()} is called.
 	 */
 	public void fail() {
-		each((node) -> node.setDown(true));
+		forEachNode((node) -> node.setDown(true));
 	}
 
 	/**
 	 * End a simulated outage.
 	 */
 	public void recover() {
-		each((node) -> node.setDown(false));
+		forEachNode((node) -> node.setDown(false));
 	}
 
-	/**
-	 * Make the local holders of a resource lose their locks.
-	 * @param resource the resource name
-	 */
+	/** Make the local holders of a resource lose their locks. */
 	public void lose(String resource) {
 		List<LockHandle> held = this.redlocks.stream()
 			.flatMap((redlock) -> redlock.held().stream())
@@ -116,22 +93,19 @@ public final class InMemoryNodes {
 				// Expected, because the keys have been deleted.
 			}
 			catch (IllegalStateException ex) {
-				throw new IllegalStateException("'" + resource + "' was released before it could be lost", ex);
+				throw new IllegalStateException(
+						"Lock '" + resource + "' was released before its loss could be simulated", ex);
 			}
 		}
 	}
 
-	/**
-	 * Determine whether a resource is locked on a quorum of nodes.
-	 * @param resource the resource name
-	 * @return whether it is locked
-	 */
+	/** Return whether a resource is locked on a quorum of nodes. */
 	public boolean isHeld(String resource) {
 		return this.nodes.stream().filter((node) -> node.valueOf(resource) != null).count() > NODES / 2;
 	}
 
 	/**
-	 * Remember the current locks and acquisitions.
+	 * Record the current locks and acquisitions.
 	 * @return an action that cleans up after a test, given the names of the test threads
 	 */
 	public Consumer<Set<String>> checkpoint() {
@@ -140,7 +114,7 @@ public final class InMemoryNodes {
 		return (threads) -> {
 			recover();
 			checkpoints.values().forEach((checkpoint) -> checkpoint.accept(threads));
-			each(this::deleteOrphans);
+			forEachNode(this::deleteOrphans);
 		};
 	}
 
@@ -162,7 +136,7 @@ public final class InMemoryNodes {
 			.forEach((value) -> node.delete(resource, value)));
 	}
 
-	private void each(Consumer<InMemoryLockNode> action) {
+	private void forEachNode(Consumer<InMemoryLockNode> action) {
 		this.nodes.forEach(action);
 	}
 

@@ -2,8 +2,6 @@ package io.github.redlock.internal.node;
 
 /**
  * The operations of a {@link LockNode}. Any of them can result in {@link Vote.Failed}.
- *
- * @since 0.1.0
  */
 public enum LockCommand {
 

@@ -1,40 +1,34 @@
 package io.github.redlock.internal.node;
 
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * One independent Redis taking part in the vote: a server, a Sentinel-managed master, or
- * a whole Redis Cluster.
+ * One independent voter in the quorum: a Redis server, a Sentinel-managed master or an
+ * entire Redis Cluster.
  * <p>
- * Implementations are thread-safe and need no timeout of their own; the lock gives up on
- * an answer after its command timeout. A node that can do more says so by implementing
- * {@link NotificationSource}, {@link ConnectionAware}, {@link ServerInfoProvider} or
- * {@link MembershipStore}.
- * <p>
- * Every implementation is tested with {@code LockNodeContract}.
- *
- * @since 0.1.0
+ * Implementations are thread-safe and never block, except in {@link #close()}. They need
+ * no timeout of their own, because the caller applies the command timeout. A node can
+ * also implement {@link NotificationSource} and {@link MembershipStore}.
  */
 public interface LockNode extends AutoCloseable {
 
 	/**
-	 * The name used in statistics, events and logs; unique among the nodes of one client.
-	 * @return the name, for instance {@code redis1.example.com:6379}
+	 * Return the name used in metrics, events and logs, which is unique within a client.
 	 */
 	String name();
 
 	/**
-	 * Ask the node, without waiting for the answer. What it says, or fails to say, is a
-	 * {@link Vote}; nothing is thrown for a refusal.
+	 * Send a request without waiting for the response. Rejections and failures are
+	 * reported as a {@link Vote} and are never thrown.
 	 * <p>
-	 * Requests are carried out in the order in which they were handed over, so that a
-	 * release never overtakes the acquisition it undoes. Each of them is atomic on the
-	 * node: all resources or none.
-	 * @param command what to ask
-	 * @param request what to ask for
-	 * @param callback to be called exactly once with the vote, on any thread, even before
-	 * this method returns; catch what it throws, so that other requests go on
+	 * Requests run atomically and in the order in which they were sent, so a release
+	 * never overtakes the acquisition that it undoes.
+	 * @param callback called exactly once on any thread, possibly before this method
+	 * returns; an exception from it must not affect other requests
 	 */
 	void send(LockCommand command, LockRequest request, Consumer<Vote> callback);
 
@@ -46,32 +40,53 @@ public interface LockNode extends AutoCloseable {
 	default void linger() {
 	}
 
-	/**
-	 * Return read access to the locks on this node.
-	 * @return the inspector
-	 * @throws UnsupportedOperationException if the node cannot be inspected
-	 */
+	/** Return read access to the locks on this node. */
 	default Inspectable inspector() {
 		throw new UnsupportedOperationException("Node " + name() + " cannot be inspected");
 	}
 
-	/**
-	 * Ask the node, for those who want to wait for the answer.
-	 * @param command what to ask
-	 * @param request what to ask for
-	 * @return completes with the vote
-	 */
+	/** Send a request and return its vote as a future. */
 	default CompletableFuture<Vote> ask(LockCommand command, LockRequest request) {
 		CompletableFuture<Vote> vote = new CompletableFuture<>();
 		send(command, request, vote::complete);
 		return vote;
 	}
 
-	/**
-	 * Fail what is still unanswered and give back connections and threads. Closing twice
-	 * is harmless.
-	 */
+	/** Fail the pending requests and release connections and threads. Idempotent. */
 	@Override
 	void close();
+
+	/** Return whether requests are waiting for a connection to be opened. */
+	default boolean isConnecting() {
+		return false;
+	}
+
+	/** Return how long a request can wait for a connection before its timeout starts. */
+	default Duration connectTime() {
+		return Duration.ZERO;
+	}
+
+	/**
+	 * Register a listener that is called whenever the node starts to send queued
+	 * requests. Their command timeout starts then.
+	 * @param listener called on any thread; must not block or throw
+	 */
+	default void onProgress(Runnable listener) {
+	}
+
+	/** Return the product name and version, such as {@code Redis 7.0.15}, if known. */
+	default Optional<String> server() {
+		return Optional.empty();
+	}
+
+	/** Describe each unsafe server setting and its fix. */
+	default List<String> warnings() {
+		return List.of();
+	}
+
+	/** Return the minimum uptime of the server before it is used, or zero. */
+	default Duration restartQuarantine() {
+		return Duration.ZERO;
+	}
 
 }

@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * last and does not wait
  * @param previousValue the value that {@link LockCommand#SWAP} replaces, or an empty
  * string
- * @since 0.1.0
  */
 public record LockRequest(List<String> resources, String value, Duration ttl, long token, int block, int permits,
 		int index, @Nullable Ticket ticket, String previousValue) {
@@ -38,115 +37,58 @@ public record LockRequest(List<String> resources, String value, Duration ttl, lo
 	/** The request for a {@link LockCommand#PROBE}. */
 	public static final LockRequest NOTHING = new LockRequest(List.of(), "", Duration.ZERO, NO_TOKEN);
 
-	/**
-	 * Create a request with an immutable copy of the resources.
-	 * @param resources the resources
-	 * @param value the owner's random value
-	 * @param ttl the TTL of the lock keys
-	 * @param token the last reserved fencing token or {@link #NO_TOKEN}
-	 * @param block the number of reserved tokens
-	 * @param permits the maximum number of concurrent holders
-	 * @param index the permit index
-	 * @param ticket the position in the queue, if any
-	 * @param previousValue the value to replace
-	 */
 	public LockRequest {
 		resources = List.copyOf(resources);
 	}
 
-	/**
-	 * Create a request without a previous value.
-	 * @param resources the resources
-	 * @param value the owner's random value
-	 * @param ttl the TTL of the lock keys
-	 * @param token the last reserved fencing token or {@link #NO_TOKEN}
-	 * @param block the number of reserved tokens
-	 * @param permits the maximum number of concurrent holders
-	 * @param index the permit index
-	 * @param ticket the position in the queue, if any
-	 */
+	/** Create a request without a previous value. */
 	public LockRequest(List<String> resources, String value, Duration ttl, long token, int block, int permits,
 			int index, @Nullable Ticket ticket) {
 		this(resources, value, ttl, token, block, permits, index, ticket, "");
 	}
 
-	/**
-	 * Create a request for an exclusive lock with a single token and no ticket.
-	 * @param resources the resources
-	 * @param value the owner's random value
-	 * @param ttl the TTL of the lock keys
-	 * @param token the fencing token or {@link #NO_TOKEN}
-	 */
+	/** Create a request for an exclusive lock with a single token and no ticket. */
 	public LockRequest(List<String> resources, String value, Duration ttl, long token) {
 		this(resources, value, ttl, token, 1, 1, 0, null);
 	}
 
-	/**
-	 * Return a copy with another TTL.
-	 * @param ttl the TTL of the lock keys
-	 * @return the copy
-	 */
 	public LockRequest withTtl(Duration ttl) {
 		return new LockRequest(this.resources, this.value, ttl, this.token, this.block, this.permits, this.index,
 				this.ticket);
 	}
 
-	/**
-	 * Return a copy with other fencing tokens.
-	 * @param token the last reserved token
-	 * @param block the number of reserved tokens
-	 * @return the copy
-	 */
 	public LockRequest withTokens(long token, int block) {
 		return new LockRequest(this.resources, this.value, this.ttl, token, block, this.permits, this.index,
 				this.ticket);
 	}
 
 	/**
-	 * Return the {@link LockCommand#SWAP} request that replaces the value of this
-	 * request.
-	 * @param next the new value
-	 * @param ttl the new TTL of the lock keys
-	 * @return the request
+	 * Return the {@link LockCommand#SWAP} request that replaces this request's value.
 	 */
 	public LockRequest swappedFor(String next, Duration ttl) {
 		return new LockRequest(this.resources, next, ttl, this.token, this.block, this.permits, this.index, null,
 				this.value);
 	}
 
-	/**
-	 * Return a request for a read lock with the same value.
-	 * @return the copy
-	 */
+	/** Return a request for a read lock with the same value. */
 	public LockRequest downgraded() {
 		return new LockRequest(this.resources, this.value, this.ttl, NO_TOKEN, 1, SHARED, 0, this.ticket);
 	}
 
-	/**
-	 * Return whether this is a request for an exclusive lock.
-	 * @return {@code true} if there is one permit
-	 */
 	public boolean isExclusive() {
 		return this.permits == 1;
 	}
 
-	/**
-	 * Return the first reserved token, which must exceed the fencing counters.
-	 * @return the first token of the block
-	 */
+	/** Return the first reserved token, which must exceed the fencing counters. */
 	public long firstToken() {
 		return this.token - this.block + 1;
 	}
 
-	/**
-	 * Return whether this request carries a fencing token.
-	 * @return {@code false} if the token is {@link #NO_TOKEN}
-	 */
 	public boolean isFenced() {
 		return this.token != NO_TOKEN;
 	}
 
-	/** Omits the value, which is a secret. */
+	/** Omit the value, because it is a secret. */
 	@Override
 	public String toString() {
 		return "LockRequest[resources=" + this.resources + ", ttl=" + this.ttl + ", token=" + this.token + "]";

@@ -5,18 +5,15 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A {@link LockNode} may implement this if its clients can tell each other on it which
- * nodes they use. The nodes of a lock can then be changed while it is in use.
- * <p>
- * Implementations are thread-safe and do not block.
- *
- * @since 0.1.0
+ * A {@link LockNode} on which instances publish their node lists, so that nodes can be
+ * added and removed while locks are in use. Implementations are thread-safe and do not
+ * block.
  */
 public interface MembershipStore {
 
 	/**
-	 * Return the configured address. Equal addresses are assumed to be the same server.
-	 * @return the address, without credentials
+	 * Return the configured address without credentials. Equal addresses are assumed to
+	 * refer to the same server.
 	 */
 	String address();
 
@@ -33,17 +30,14 @@ public interface MembershipStore {
 	CompletionStage<List<String>> exchange(String group, String instance, String record, Duration lifetime,
 			String marker);
 
-	/**
-	 * How many fences the node may have.
-	 * @return the number, the same for all nodes
-	 */
+	/** Return the number of fencing counters, which is the same on all nodes. */
 	int fences();
 
 	/**
-	 * Raise a fence to at least a token.
-	 * @param number of the fence, from 0 to {@link #fences()}, exclusive
-	 * @param token the token, 0 to read only
-	 * @return the highest token that is stored after that, 0 for none
+	 * Raise a fencing counter to at least the given token.
+	 * @param number the index of the counter, from 0 to {@link #fences()} (exclusive)
+	 * @param token the token, or 0 to only read the counter
+	 * @return the resulting value of the counter, or 0 if it does not exist
 	 */
 	CompletionStage<Long> raiseFence(int number, long token);
 

@@ -3,10 +3,8 @@ package io.github.redlock.internal.node;
 import io.github.redlock.internal.concurrent.TimeSource;
 
 /**
- * Implemented by a {@link LockNode} that can notify waiters when it is their turn.
- * NotificationSource are best effort, because waiters also poll.
- *
- * @since 0.1.0
+ * A {@link LockNode} that can notify waiters when it is their turn. Notifications are
+ * best effort, because waiters also poll.
  */
 public interface NotificationSource {
 

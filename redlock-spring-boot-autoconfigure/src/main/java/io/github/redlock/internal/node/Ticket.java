@@ -11,7 +11,6 @@ import java.time.Duration;
  * @param client the client id, which breaks ties and selects the notification channel
  * @param permits the permits that the waiter requested, which a downgrade does not change
  * @param lifetime how long a node keeps the waiter in the queue without another attempt
- * @since 0.1.0
  */
 public record Ticket(long number, String client, int permits, Duration lifetime) {
 

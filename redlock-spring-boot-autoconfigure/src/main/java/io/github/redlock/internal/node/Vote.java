@@ -8,29 +8,20 @@ import io.github.redlock.NodeResult.Status;
 import io.github.redlock.RedlockStatus.FailureReason;
 
 /**
- * One node's answer to one request. "Somebody else has it" and "the node is broken" are
- * different votes and are never mixed up.
- * <p>
- * All implementations are immutable.
- *
- * @since 0.1.0
+ * The immutable response of one node to one request. Contention ({@link Held}) and node
+ * failure ({@link Failed}) are separate votes, because callers handle them differently.
  */
 public sealed interface Vote {
 
 	/**
-	 * Return the highest ticket number in the queues of the requested resources.
-	 * @return the number, or 0 if there is no waiter or the node did not report it
+	 * Return the highest ticket number in the queues of the requested resources, or 0 if
+	 * there is no waiter or the node did not report it.
 	 */
 	default long highestTicket() {
 		return 0;
 	}
 
-	/**
-	 * Convert this vote to its public form.
-	 * @param node the name of the node
-	 * @param latency the response time
-	 * @return the result
-	 */
+	/** Convert this vote to its public form. */
 	default NodeResult toResult(String node, Duration latency) {
 		if (this instanceof Held held) {
 			return new NodeResult(node, Status.HELD, (held.remaining().compareTo(Held.WITHOUT_EXPIRY) < 0)
@@ -78,12 +69,12 @@ public sealed interface Vote {
 	}
 
 	/**
-	 * The keys were free, but the fencing counter is not below the token. The node should
-	 * set the keys anyway, so that the client can store a higher token with
-	 * {@link LockCommand#EXTEND}. Otherwise, the client has to start a new attempt. Only
-	 * an acquisition can get this answer.
+	 * The resources were free, but the token does not exceed the fencing counter. The
+	 * node sets the keys anyway, so that the client can store a higher token with
+	 * {@link LockCommand#EXTEND} instead of starting a new attempt. Only an acquisition
+	 * can result in this vote.
 	 *
-	 * @param highest the highest fencing token the node has stored
+	 * @param highest the highest fencing token that the node has stored
 	 */
 	record Stale(long highest) implements Vote {
 	}
@@ -98,67 +89,59 @@ public sealed interface Vote {
 	}
 
 	/**
-	 * At least one key is absent or, for a release, holds a foreign value. Nothing was
-	 * changed, except by a release, which deletes those keys that are ours.
+	 * The caller does not hold at least one of the resources. A release still deletes the
+	 * keys that the caller holds; other commands change nothing.
 	 */
 	record Missing() implements Vote {
 
-		/** The only value worth having: a missing vote carries no data. */
 		public static final Missing INSTANCE = new Missing();
 
 	}
 
 	/**
-	 * The node did not answer, or not with anything that could be counted. Whether it
-	 * carried out the request is unknown, unless the reason is {@link Reason#DOWN}.
+	 * The node did not respond or returned an error. The request may have been executed,
+	 * unless the reason is {@link Reason#DOWN}.
 	 *
-	 * @param reason what kind of failure it was
-	 * @param error the failure itself
+	 * @param reason the category of the failure
+	 * @param error the cause
 	 */
 	record Failed(Reason reason, Throwable error) implements Vote {
 
 		/**
-		 * Whether the node has said nothing at all, and may have done what was asked, or
-		 * do it yet.
-		 * @return {@code true} for {@link Reason#UNREACHABLE} and {@link Reason#TIMEOUT}
+		 * Return whether no response arrived, so the node may still execute the request.
 		 */
 		public boolean isUnanswered() {
 			return this.reason == Reason.UNREACHABLE || this.reason == Reason.TIMEOUT;
 		}
 
-		/**
-		 * Why a node's answer does not count.
-		 */
+		/** The category of a failure. */
 		public enum Reason {
 
-			/** The connection could not be opened or broke before the answer came. */
+			/** The connection could not be opened or was lost before the response. */
 			UNREACHABLE,
 
-			/** No answer within the command timeout. */
+			/** The node did not respond within the command timeout. */
 			TIMEOUT,
 
-			/**
-			 * The node answered with an error that nothing is known about, or with
-			 * something unintelligible.
-			 */
+			/** The node returned an unknown error or a malformed reply. */
 			ERROR_REPLY,
 
 			/**
-			 * The node refuses this request and may serve others: its keys lie in
-			 * different slots, or hold what no lock has written.
+			 * The node rejected this request but can serve others. For example, the keys
+			 * are in different hash slots or contain unexpected data.
 			 */
-			REFUSED,
+			REJECTED,
 
 			/**
-			 * The node answers, but cannot serve now: a read-only replica, full, loading,
-			 * busy, without a right or a login. It is asked again when a probe that
-			 * writes succeeds.
+			 * The node responds but cannot serve locks. For example, it is read-only, is
+			 * out of memory or requires authentication. It is used again after a
+			 * successful probe.
 			 */
-			UNABLE,
+			UNHEALTHY,
 
 			/**
-			 * The server was restarted too recently ({@code redlock.restart-quarantine}),
-			 * and may have forgotten who holds its locks.
+			 * The server restarted within {@code redlock.restart-quarantine} and may have
+			 * lost its locks.
 			 */
 			QUARANTINED,
 
@@ -166,15 +149,10 @@ public sealed interface Vote {
 			DOWN;
 
 			/**
-			 * Convert this reason for the status and the metrics.
-			 * @return the public equivalent
+			 * Return the public equivalent, which is used in the status and the metrics.
 			 */
 			public FailureReason toFailureReason() {
-				return switch (this) {
-					case REFUSED -> FailureReason.REJECTED;
-					case UNABLE -> FailureReason.UNHEALTHY;
-					default -> FailureReason.valueOf(name());
-				};
+				return FailureReason.valueOf(name());
 			}
 
 		}

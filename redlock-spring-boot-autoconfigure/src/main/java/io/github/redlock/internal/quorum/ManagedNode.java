@@ -2,7 +2,6 @@ package io.github.redlock.internal.quorum;
 
 import java.time.Duration;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -14,7 +13,6 @@ import io.github.redlock.internal.event.EventDispatcher;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.node.LockRequest;
-import io.github.redlock.internal.node.ServerInfoProvider;
 import io.github.redlock.internal.node.Vote;
 import org.jspecify.annotations.Nullable;
 
@@ -197,8 +195,7 @@ public final class ManagedNode {
 		return new NodeStatus(this.node.name(), this.health.isAvailable(), this.health.unchangedFor(),
 				failure.map((each) -> each.reason().toFailureReason()),
 				failure.map((each) -> String.valueOf(each.error())), Optional.ofNullable(this.roundTrip),
-				(this.node instanceof ServerInfoProvider provider) ? provider.server() : Optional.empty(),
-				(this.node instanceof ServerInfoProvider provider) ? provider.warnings() : List.of());
+				this.node.server(), this.node.warnings());
 	}
 
 	/**

@@ -128,7 +128,7 @@ public final class NodeHealth {
 			return last;
 		}
 		return switch (last.reason()) {
-			case REFUSED, ERROR_REPLY -> this.failing ? last : null;
+			case REJECTED, ERROR_REPLY -> this.failing ? last : null;
 			default -> null;
 		};
 	}
@@ -191,7 +191,7 @@ public final class NodeHealth {
 		this.events.fire(NodeErrorEvent.class, (set) -> new NodeErrorEvent(set, this.node, failure.error()));
 		this.events.observe((observer) -> observer.nodeFailed(this.node, failure.reason()));
 		switch (failure.reason()) {
-			case UNREACHABLE, UNABLE, QUARANTINED -> markUnavailable(failure);
+			case UNREACHABLE, UNHEALTHY, QUARANTINED -> markUnavailable(failure);
 			case TIMEOUT -> {
 				if (this.consecutiveTimeouts.incrementAndGet() >= MAX_CONSECUTIVE_TIMEOUTS) {
 					markUnavailable(failure);
@@ -210,7 +210,7 @@ public final class NodeHealth {
 					probeNow();
 				}
 			}
-			case REFUSED -> logRejection(failure);
+			case REJECTED -> logRejection(failure);
 			case DOWN -> {
 			}
 		}

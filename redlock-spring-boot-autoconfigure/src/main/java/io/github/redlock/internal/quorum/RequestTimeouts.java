@@ -7,7 +7,6 @@ import java.util.concurrent.TimeoutException;
 
 import io.github.redlock.internal.concurrent.Nanos;
 import io.github.redlock.internal.concurrent.TimeSource;
-import io.github.redlock.internal.node.ConnectionAware;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.node.Vote;
 import org.jspecify.annotations.Nullable;
@@ -31,13 +30,11 @@ public final class RequestTimeouts {
 	 */
 	private static final int MAX_FAILURES_PER_TICK = 100;
 
-	private final String node;
-
 	private final TimeSource time;
 
 	private final long timeoutNanos;
 
-	private final @Nullable ConnectionAware connecting;
+	private final LockNode node;
 
 	private final long maxQueuedNanos;
 
@@ -56,15 +53,12 @@ public final class RequestTimeouts {
 	private long progressAt;
 
 	RequestTimeouts(LockNode node, TimeSource time, Duration timeout) {
-		this.node = node.name();
 		this.time = time;
 		this.timeoutNanos = Nanos.of(timeout);
-		this.connecting = (node instanceof ConnectionAware own) ? own : null;
-		this.maxQueuedNanos = (this.connecting != null) ? Nanos.of(this.connecting.connectTime()) : 0;
+		this.node = node;
+		this.maxQueuedNanos = Nanos.of(node.connectTime());
 		this.progressAt = time.nanoTime();
-		if (this.connecting != null) {
-			this.connecting.onProgress(this::recordProgress);
-		}
+		node.onProgress(this::recordProgress);
 	}
 
 	/** Return the monotonic time, excluding pauses of this process. */
@@ -114,13 +108,14 @@ public final class RequestTimeouts {
 
 	private void tick() {
 		try {
-			if (this.connecting != null && this.connecting.isConnecting()) {
+			if (this.node.isConnecting()) {
 				recordProgress();
 			}
 			Request overdue = findOverdue();
 			for (int i = 0; i < MAX_FAILURES_PER_TICK && overdue != null; i++) {
-				settle(overdue, new Vote.Failed(Vote.Failed.Reason.TIMEOUT, new TimeoutException(
-						"No response from node " + this.node + " within " + this.timeoutNanos / 1_000_000 + "ms")));
+				settle(overdue,
+						new Vote.Failed(Vote.Failed.Reason.TIMEOUT, new TimeoutException("No response from node "
+								+ this.node.name() + " within " + this.timeoutNanos / 1_000_000 + "ms")));
 				overdue = findOverdue();
 			}
 		}

@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.github.redlock.internal.node.LockNode;
-import io.github.redlock.internal.node.ServerInfoProvider;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +32,7 @@ public final class TtlValidator {
 
 	TtlValidator(Duration commandTimeout, List<? extends LockNode> nodes) {
 		this.quarantine = nodes.stream()
-			.map((node) -> (node instanceof ServerInfoProvider server) ? server.restartQuarantine() : Duration.ZERO)
+			.map(LockNode::restartQuarantine)
 			.max(Comparator.naturalOrder())
 			.orElse(Duration.ZERO);
 		this.shortTtl = commandTimeout.multipliedBy(MIN_TIMEOUTS_PER_TTL);

@@ -11,14 +11,13 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.NestedExceptionUtils;
 
 /**
- * What one node says of a resource.
+ * The state of a resource on one node.
  *
- * @param node the name of the node
- * @param state whether it is locked there
- * @param owner the readable part of its value, if it has one
- * @param remaining how much longer it is locked there, if that ends by itself
- * @param error why the node said nothing, if it did not
- * @since 0.1.0
+ * @param node the node name
+ * @param state whether the resource is locked
+ * @param owner the owner labels of the holders, if any
+ * @param remaining the remaining TTL, if the lock expires
+ * @param error the reason why the state is unknown
  */
 public record LockKeyReport(String node, State state, Optional<String> owner, Optional<Duration> remaining,
 		Optional<String> error) {
@@ -38,18 +37,16 @@ public record LockKeyReport(String node, State state, Optional<String> owner, Op
 				Optional.ofNullable(error).map((ex) -> NestedExceptionUtils.getMostSpecificCause(ex).toString()));
 	}
 
-	/**
-	 * What is known of the resource.
-	 */
+	/** Whether a resource is locked. */
 	public enum State {
 
-		/** Nothing is there. */
+		/** The resource is not locked. */
 		FREE,
 
-		/** Somebody has it. */
+		/** The resource is locked. */
 		HELD,
 
-		/** The node did not say. */
+		/** The node failed or did not respond. */
 		UNKNOWN
 
 	}

@@ -131,7 +131,8 @@ final class NodeDispatcher {
 			batch.complete(this.rejection);
 			return;
 		}
-		// The queued calls have waited just as long, and must not be sent late.
+		// Fail the queued calls too, because they would otherwise be sent after their
+		// timeout.
 		List<ScriptCall> queued = new ArrayList<>();
 		this.queue.drainTo(queued);
 		Vote.Failed failure = NodeErrors.unreachable(error);
@@ -169,7 +170,7 @@ final class NodeDispatcher {
 	 * server without notice, the restart quarantine is checked in the same pipeline.
 	 */
 	private List<?> roundTrip(DriverConnection open, List<ScriptCall> calls) {
-		if (this.cluster || !this.check.quarantine().isEnabled() || !open.reconnectsSilently()) {
+		if (this.cluster || this.check.quarantine().isZero() || !open.reconnectsSilently()) {
 			return open.execute(calls);
 		}
 		List<?> replies = open.execute(Stream.concat(calls.stream(), Stream.of(infoCall("server"))).toList());
@@ -209,7 +210,7 @@ final class NodeDispatcher {
 		}
 		finally {
 			this.connecting = false;
-			this.check.identities().tried(this.node);
+			this.check.identities().recordAttempt(this.node);
 		}
 	}
 

@@ -101,9 +101,9 @@ final class NodeInspector implements Inspectable {
 
 	private CompletableFuture<List<String>> query(Consumer<ScriptCall> transport, QueryCall call) {
 		transport.accept(call);
-		Vote silent = NodeErrors
+		Vote timedOut = NodeErrors
 			.unreachable(new TimeoutException("No response within " + this.timeout.toMillis() + "ms"));
-		return call.answer.completeOnTimeout(silent, this.timeout.toMillis(), TimeUnit.MILLISECONDS)
+		return call.result.completeOnTimeout(timedOut, this.timeout.toMillis(), TimeUnit.MILLISECONDS)
 			.thenApply((reply) -> {
 				if (reply instanceof Vote.Failed failed) {
 					throw new CompletionException(NestedExceptionUtils.getMostSpecificCause(failed.error()));

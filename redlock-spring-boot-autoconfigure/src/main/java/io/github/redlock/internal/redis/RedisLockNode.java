@@ -10,7 +10,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
-import io.github.redlock.internal.node.ConnectionAware;
 import io.github.redlock.internal.node.Inspectable;
 import io.github.redlock.internal.node.Inspectable.Holder;
 import io.github.redlock.internal.node.Inspectable.State;
@@ -18,15 +17,13 @@ import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.MembershipStore;
 import io.github.redlock.internal.node.NotificationSource;
-import io.github.redlock.internal.node.ServerInfoProvider;
 import io.github.redlock.internal.redis.driver.NodeConnector;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.internal.redis.script.ScriptCall;
 import org.jspecify.annotations.Nullable;
 
 /** A node backed by a Redis server, a Sentinel-managed master or a Redis Cluster. */
-final class RedisLockNode extends ScriptLockNode
-		implements ConnectionAware, ServerInfoProvider, MembershipStore, NotificationSource {
+final class RedisLockNode extends ScriptLockNode implements MembershipStore, NotificationSource {
 
 	private final NodeConnector connector;
 
@@ -38,11 +35,9 @@ final class RedisLockNode extends ScriptLockNode
 
 	private final NodeInspector inspector;
 
-	private final ServerIdentities identities;
+	private final ServerCheck check;
 
 	private final Duration connectTime;
-
-	private final Duration quarantine;
 
 	private final String address;
 
@@ -53,9 +48,8 @@ final class RedisLockNode extends ScriptLockNode
 				connector::openForScripts, check);
 		this.dispatcher = dispatchers.get();
 		this.inspector = new NodeInspector(keys, dispatchers, connectTime.plus(connector.readTimeout()));
-		this.identities = check.identities();
+		this.check = check;
 		this.connectTime = connectTime;
-		this.quarantine = check.quarantine().duration;
 		this.address = address;
 	}
 
@@ -89,7 +83,7 @@ final class RedisLockNode extends ScriptLockNode
 
 	@Override
 	public Optional<String> server() {
-		return this.identities.server(name());
+		return this.check.identities().server(name());
 	}
 
 	@Override
@@ -99,12 +93,12 @@ final class RedisLockNode extends ScriptLockNode
 
 	@Override
 	public List<String> warnings() {
-		return this.identities.warnings(name());
+		return this.check.identities().warnings(name());
 	}
 
 	@Override
 	public Duration restartQuarantine() {
-		return this.quarantine;
+		return this.check.quarantine();
 	}
 
 	@Override
@@ -136,7 +130,9 @@ final class RedisLockNode extends ScriptLockNode
 		});
 	}
 
-	/** Every release advances the queue, even if its value holds nothing. */
+	/**
+	 * Send a release with an unused value, which frees nothing but advances the queue.
+	 */
 	private void notifyNextWaiter(String resource) {
 		send(LockCommand.RELEASE,
 				new LockRequest(List.of(resource), UUID.randomUUID().toString(), Duration.ZERO, LockRequest.NO_TOKEN),

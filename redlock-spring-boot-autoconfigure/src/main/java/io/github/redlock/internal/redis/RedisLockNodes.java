@@ -18,16 +18,14 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 /**
- * The nodes of one client. Their connections are deliberately not made by beans: Spring
- * Boot configures an application's own Redis connection only as long as there is no other
- * bean of type {@link RedisConnectionFactory}.
- *
- * @since 0.1.0
+ * The Redis nodes of one client. Their connection factories are deliberately not beans,
+ * because Spring Boot configures the application's own Redis connection only if there is
+ * no {@link RedisConnectionFactory} bean.
  */
 public final class RedisLockNodes implements AutoCloseable {
 
-	/** Connecting, and the handshake with the login, each with that timeout. */
-	private static final int STEPS_OF_A_CONNECT = 2;
+	/** The connect timeout applies once to the socket and once to the handshake. */
+	private static final int CONNECT_PHASES = 2;
 
 	private final LockKeys keys;
 
@@ -46,7 +44,6 @@ public final class RedisLockNodes implements AutoCloseable {
 	/**
 	 * Create an empty set of nodes with no restart quarantine, a connect timeout of 1s
 	 * and a command timeout of 200ms.
-	 * @param keyPrefix the prefix of all keys
 	 */
 	public RedisLockNodes(String keyPrefix) {
 		this(keyPrefix, Duration.ZERO, Duration.ofSeconds(1), Duration.ofMillis(200));
@@ -67,15 +64,11 @@ public final class RedisLockNodes implements AutoCloseable {
 		this.readTimeout = LockRules.require("commandTimeout", commandTimeout, LockRules::timeout).multipliedBy(2);
 		// Compute the hash tags in the background rather than during the first lock call.
 		DaemonThreads.create("redlock-keys", () -> this.keys.fenceKey(0)).start();
-		RestartQuarantine quarantine = new RestartQuarantine(restartQuarantine);
-		this.check = new ServerCheck(quarantine, this.identities, false);
-		this.standaloneCheck = new ServerCheck(quarantine, this.identities, true);
+		this.check = new ServerCheck(restartQuarantine, this.identities, false);
+		this.standaloneCheck = new ServerCheck(restartQuarantine, this.identities, true);
 	}
 
-	/**
-	 * The nodes.
-	 * @return the nodes in the order in which they were added
-	 */
+	/** Return the nodes in the order in which they were added. */
 	public List<LockNode> nodes() {
 		return List.copyOf(this.nodes);
 	}
@@ -123,46 +116,22 @@ public final class RedisLockNodes implements AutoCloseable {
 	private void add(NodeConnector connector, String address, ServerCheck check) {
 		this.identities.expect(connector.node());
 		this.nodes.add(new RedisLockNode(connector, address, this.keys, check,
-				this.connectTimeout.multipliedBy(STEPS_OF_A_CONNECT)));
+				this.connectTimeout.multipliedBy(CONNECT_PHASES)));
 	}
 
 	/**
-	 * Two nodes that are one server, or a server that cannot be a node. What is known of
-	 * that grows with the connections.
-	 * @param patience how long to wait until each node has been tried once
-	 * @return what is wrong, in words, if anything is
+	 * Describe a duplicate or unsupported server, if one has been detected.
+	 * @param timeout how long to wait for the first connection attempt of each node
 	 */
-	public Optional<String> findSharedServer(Duration patience) {
-		return this.identities.problem(patience.toMillis());
+	public Optional<String> findSharedServer(Duration timeout) {
+		return this.identities.problem(timeout.toMillis());
 	}
 
 	/**
-	 * Ask all nodes who has a resource. Blocks for a round trip, or for the connect
-	 * timeouts of a node that is down; an interrupt does not end that.
-	 * @param resource the name of the resource
-	 * @return what each node says, in their order
-	 */
-	public List<LockKeyReport> inspect(String resource) {
-		return inspect(this.nodes, resource, false);
-	}
-
-	/**
-	 * Delete the lock of a resource on all nodes, whoever has it, by order of an
-	 * operator. Its holder is not asked: it learns of that when it extends or releases
-	 * the lock, and may work on until then beside the next holder. Blocks as
-	 * {@link #inspect} does.
-	 * @param resource the name of the resource
-	 * @return what was on each node before
-	 */
-	public List<LockKeyReport> free(String resource) {
-		return inspect(this.nodes, resource, true);
-	}
-
-	/**
-	 * Read the lock of a resource on each Redis node, and optionally delete it. Blocks as
-	 * {@link #inspect(String)} does.
+	 * Read the lock of a resource on each Redis node, and optionally delete it. Blocks
+	 * uninterruptibly until each node has responded or timed out. The holder of a deleted
+	 * lock detects the loss only when it next extends or releases the lock.
 	 * @param nodes the nodes; other kinds of nodes are ignored
-	 * @param resource the resource name
 	 * @param free whether to delete the lock
 	 * @return the state of each Redis node before the call
 	 */
@@ -175,16 +144,16 @@ public final class RedisLockNodes implements AutoCloseable {
 	}
 
 	/**
-	 * Close the connections, and wait a short time for that: for a process of which a
-	 * snapshot is taken, for instance. The next request to a node opens another one.
+	 * Close each connection as soon as it is idle, for example before a JVM checkpoint.
+	 * The next request opens a new connection.
 	 */
 	public void disconnect() {
 		this.nodes.forEach(RedisLockNode::closeConnection);
 	}
 
 	/**
-	 * Close the nodes. A connection factory that was handed in stays open. Closing twice
-	 * is harmless.
+	 * Close the nodes, but not the connection factories that the caller supplied.
+	 * Idempotent.
 	 */
 	@Override
 	public void close() {

@@ -2,7 +2,6 @@ package io.github.redlock.internal.redis;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -22,9 +21,7 @@ import io.github.redlock.internal.redis.script.VoteCall;
 
 import org.springframework.data.redis.connection.ClusterSlotHashUtil;
 
-/**
- * A node that is asked by scripts. How a call gets there is left to the transport.
- */
+/** A node that runs the Lua scripts. Subclasses provide the transport. */
 public abstract class ScriptLockNode implements LockNode {
 
 	private static final Pattern NOTIFICATION = Pattern.compile("(\\d{1,18}) (\\d{1,9})");
@@ -62,7 +59,7 @@ public abstract class ScriptLockNode implements LockNode {
 	/** See {@link io.github.redlock.internal.node.MembershipStore#exchange}. */
 	public CompletionStage<List<String>> exchange(String group, String instance, String record, Duration lifetime,
 			String marker) {
-		return queryOrFail(new QueryCall(LockScript.ANNOUNCE, this.keys.membershipKeys(group), instance, record,
+		return query(new QueryCall(LockScript.ANNOUNCE, this.keys.membershipKeys(group), instance, record,
 				Long.toString(lifetime.toMillis()), marker))
 			.thenApply(QueryCall::texts);
 	}
@@ -78,22 +75,18 @@ public abstract class ScriptLockNode implements LockNode {
 	 * See {@link io.github.redlock.internal.node.MembershipStore#raiseFence}.
 	 */
 	public CompletionStage<Long> raiseFence(int number, long token) {
-		return queryOrFail(new QueryCall(LockScript.FENCE, List.of(this.keys.fenceKey(number)), Long.toString(token)))
+		return query(new QueryCall(LockScript.FENCE, List.of(this.keys.fenceKey(number)), Long.toString(token)))
 			.thenApply(Long.class::cast);
 	}
 
-	private CompletionStage<Object> queryOrFail(QueryCall call) {
-		return query(call).thenApply((reply) -> {
+	private CompletionStage<Object> query(QueryCall call) {
+		send(call);
+		return call.result.thenApply((reply) -> {
 			if (reply instanceof Vote.Failed failed) {
 				throw new CompletionException(failed.error());
 			}
 			return reply;
 		});
-	}
-
-	CompletableFuture<Object> query(QueryCall call) {
-		send(call);
-		return call.answer;
 	}
 
 }

@@ -1,18 +1,26 @@
 package io.github.redlock.internal.redis;
 
+import java.time.Duration;
+
 import io.github.redlock.internal.node.Vote;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the server behind a new connection may vote: it is none that votes already
- * under another name, and has been running for long enough.
+ * Decides whether the server behind a new connection can vote. The server must be
+ * supported, must not belong to another node, and must be past the restart quarantine.
+ * <p>
+ * The quarantine keeps a server that lost its data in a restart from granting a lock that
+ * another client still holds. Once the longest TTL has elapsed, all such locks have
+ * expired.
  *
- * @param quarantine how long it must have been running
- * @param identities the servers of the other nodes
- * @param standalone whether it has to be a server of its own, neither Sentinel nor a part
- * of a cluster
+ * @param quarantine the minimum uptime, or zero; rounded up to whole seconds
+ * @param identities the servers of all nodes
+ * @param standalone whether to reject a Sentinel or a single member of a cluster
+ * @see <a href=
+ * "https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/">"Distributed Locks with Redis",
+ * section "Performance, Crash Recovery and fsync"</a>
  */
-record ServerCheck(RestartQuarantine quarantine, ServerIdentities identities, boolean standalone) {
+record ServerCheck(Duration quarantine, ServerIdentities identities, boolean standalone) {
 
 	/**
 	 * Check a new connection, and record the product and its unsafe settings.
@@ -21,12 +29,12 @@ record ServerCheck(RestartQuarantine quarantine, ServerIdentities identities, bo
 	 * vote
 	 */
 	Vote.@Nullable Failed check(String node, ServerInfo info, boolean cluster) {
-		this.identities.describe(node, info.product(), info.warnings(this.quarantine.isEnabled() && !cluster));
-		String misfit = info.get("kvrocks_version").isPresent()
+		this.identities.describe(node, info.product(), info.warnings(!this.quarantine.isZero() && !cluster));
+		String problem = info.get("kvrocks_version").isPresent()
 				? "runs Kvrocks, which can grant a write lock alongside a read lock; use Redis or Valkey"
-				: (this.standalone && !cluster) ? misfit(info) : null;
-		if (misfit != null) {
-			return new Vote.Failed(Vote.Failed.Reason.UNABLE, this.identities.misfit(node, misfit));
+				: (this.standalone && !cluster) ? checkMode(info) : null;
+		if (problem != null) {
+			return new Vote.Failed(Vote.Failed.Reason.UNHEALTHY, this.identities.report(node, problem));
 		}
 		return cluster ? null : checkIdentity(node, info);
 	}
@@ -35,23 +43,36 @@ record ServerCheck(RestartQuarantine quarantine, ServerIdentities identities, bo
 	Vote.@Nullable Failed checkIdentity(String node, ServerInfo info) {
 		Throwable duplicate = info.get("run_id").map((runId) -> this.identities.check(node, runId)).orElse(null);
 		if (duplicate != null) {
-			return new Vote.Failed(Vote.Failed.Reason.UNABLE, duplicate);
+			return new Vote.Failed(Vote.Failed.Reason.UNHEALTHY, duplicate);
 		}
-		Throwable restarted = this.quarantine.check(info);
+		Throwable restarted = this.quarantine.isZero() ? null : checkUptime(info);
 		return (restarted != null) ? new Vote.Failed(Vote.Failed.Reason.QUARANTINED, restarted) : null;
 	}
 
-	/**
-	 * What the server is that a lock cannot use by itself.
-	 */
-	private static @Nullable String misfit(ServerInfo info) {
+	private @Nullable Throwable checkUptime(ServerInfo info) {
+		String uptime = info.get("uptime_in_seconds").orElse(null);
+		if (uptime == null) {
+			return new IllegalStateException("the server does not report its uptime; grant the INFO permission,"
+					+ " or set redlock.restart-quarantine to 0");
+		}
+		long seconds = this.quarantine.plusSeconds(1).minusNanos(1).toSeconds();
+		// The reported uptime can be up to one second too high, because Redis subtracts
+		// two truncated timestamps.
+		if (Long.parseLong(uptime) > seconds) {
+			return null;
+		}
+		// The uptime is in the cause, so that the message stays the same between probes.
+		return new IllegalStateException(
+				"the server restarted recently and may have lost locks; it is used again after " + seconds
+						+ "s (redlock.restart-quarantine)",
+				new IllegalStateException("uptime is " + uptime + "s"));
+	}
+
+	/** Return the problem and its fix if the server is not a standalone server. */
+	private static @Nullable String checkMode(ServerInfo info) {
 		return switch (info.get("redis_mode").or(() -> info.get("server_mode")).orElse("")) {
-			case "cluster" ->
-				"is a part of a Redis Cluster; make the whole cluster one node, by cluster.nodes of its entry"
-						+ " instead of host and port, or use a server of its own";
-			case "sentinel" ->
-				"is a Sentinel; name the master that it manages, by sentinel.master and sentinel.nodes of its"
-						+ " entry instead of host and port";
+			case "cluster" -> "is part of a Redis Cluster; set cluster.nodes instead of host and port";
+			case "sentinel" -> "is a Sentinel; set sentinel.master and sentinel.nodes instead of host and port";
 			default -> null;
 		};
 	}

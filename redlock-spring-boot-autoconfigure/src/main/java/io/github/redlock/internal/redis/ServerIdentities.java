@@ -15,10 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which server is behind each node of one client. Two names may lead to the same server,
- * which would have two votes then, and be a quorum alone. A server has a random
- * {@code run_id} from its start to its end; each new connection tells it.
- * <p>
+ * Tracks which server is behind each node of one client. If two addresses led to the same
+ * server, that server would have two votes and could form a quorum alone. Servers are
+ * identified by their {@code run_id}, which is random and changes on restart.
  * Thread-safe.
  *
  * @see <a href="https://redis.io/docs/latest/commands/info/">INFO, section "server"</a>
@@ -27,31 +26,27 @@ final class ServerIdentities {
 
 	private static final Logger logger = LoggerFactory.getLogger(ServerIdentities.class);
 
-	/** The run_id of the server behind each node, by the name of the node. */
-	private final Map<String, Optional<String>> serverOf = new ConcurrentHashMap<>();
+	/** The {@code run_id} of each server, by node name. */
+	private final Map<String, String> runIds = new ConcurrentHashMap<>();
 
-	/** Name and version of the server behind each node, by the name of the node. */
-	private final Map<String, String> described = new ConcurrentHashMap<>();
+	/** The product name and version of each server, by node name. */
+	private final Map<String, String> products = new ConcurrentHashMap<>();
 
 	private final Map<String, List<String>> warnings = new ConcurrentHashMap<>();
 
-	private final Set<String> said = ConcurrentHashMap.newKeySet();
+	private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
 	private final Map<String, CompletableFuture<?>> firstAttempts = new ConcurrentHashMap<>();
 
 	private volatile @Nullable String problem;
 
-	/**
-	 * A node is going to be connected to.
-	 */
+	/** Register a node whose first connection attempt is pending. */
 	void expect(String node) {
 		this.firstAttempts.put(node, new CompletableFuture<>());
 	}
 
-	/**
-	 * The first attempt to connect to a node has ended in some way.
-	 */
-	void tried(String node) {
+	/** Record that a connection attempt has succeeded or failed. */
+	void recordAttempt(String node) {
 		CompletableFuture<?> first = this.firstAttempts.get(node);
 		if (first != null) {
 			first.complete(null);
@@ -62,7 +57,7 @@ final class ServerIdentities {
 	 * Record the product and warnings of a node, and log the warnings if they changed.
 	 */
 	void describe(String node, Optional<String> product, List<String> found) {
-		product.ifPresent((server) -> this.described.put(node, server));
+		product.ifPresent((server) -> this.products.put(node, server));
 		if (!found.equals(this.warnings.put(node, found)) && !found.isEmpty()) {
 			logger.warn("Redis node {} may be unsafe for locks: {}", node, String.join("; ", found));
 		}
@@ -72,72 +67,50 @@ final class ServerIdentities {
 		return this.warnings.getOrDefault(node, List.of());
 	}
 
-	/**
-	 * The server behind a node, as far as it has told.
-	 */
+	/** Return the product name and version of a node's server, if known. */
 	Optional<String> server(String node) {
-		return Optional.ofNullable(this.described.get(node));
+		return Optional.ofNullable(this.products.get(node));
 	}
 
 	/**
-	 * A connection leads to this server.
-	 * @return why the node does not vote, {@code null} if it does
+	 * Assign a server to a node, unless it already belongs to another node.
+	 * @return the reason why the node cannot vote, or {@code null} if it can
 	 */
-	@Nullable Throwable check(String node, String runId) {
-		String other = claim(node, runId);
-		if (other == null) {
-			return null;
-		}
-		String what = "node " + node + " leads to the same server as node " + other;
-		this.problem = what;
-		if (this.said.add(what)) {
-			logger.error("{}, which has one vote only, that of node {}. List each independent Redis server once.",
-					Character.toUpperCase(what.charAt(0)) + what.substring(1), other);
-		}
-		return new IllegalStateException(
-				"it is the same server as node " + other + ", which votes for it; list each independent server once");
-	}
-
-	/**
-	 * A node leads to a server that a lock cannot use in that way.
-	 * @param what the server is, and the remedy
-	 * @return why the node does not vote
-	 */
-	Throwable misfit(String node, String what) {
-		this.problem = "node " + node + " " + what;
-		if (this.said.add(this.problem)) {
-			logger.error("Node {} {}.", node, what);
-		}
-		return new IllegalStateException("it " + what);
-	}
-
-	/**
-	 * The node that leads to the server, {@code null} if that is this one.
-	 */
-	private synchronized @Nullable String claim(String node, String runId) {
-		for (Map.Entry<String, Optional<String>> entry : this.serverOf.entrySet()) {
-			if (entry.getValue().equals(Optional.of(runId)) && !entry.getKey().equals(node)) {
-				this.serverOf.remove(node);
-				return entry.getKey();
+	synchronized @Nullable Throwable check(String node, String runId) {
+		this.runIds.remove(node);
+		for (Map.Entry<String, String> other : this.runIds.entrySet()) {
+			if (other.getValue().equals(runId)) {
+				return report(node, "points to the same server as node " + other.getKey() + "; list each server once");
 			}
 		}
-		this.serverOf.put(node, Optional.of(runId));
+		this.runIds.put(node, runId);
 		return null;
 	}
 
 	/**
-	 * Wait until each node has been tried once, so that a mistake is found at the start
-	 * where that costs no time.
-	 * @param patience how long to wait at most, in milliseconds
-	 * @return two nodes that are one server, if that is known by then
+	 * Record a configuration problem and log it once.
+	 * @return the reason why the node cannot vote
 	 */
-	Optional<String> problem(long patience) {
+	Throwable report(String node, String description) {
+		String message = "node " + node + " " + description;
+		this.problem = message;
+		if (this.logged.add(message)) {
+			logger.error("Redis {}", message);
+		}
+		return new IllegalStateException(message);
+	}
+
+	/**
+	 * Wait for the first connection attempt of each node, so that a configuration problem
+	 * is detected at startup, and return the problem if there is one.
+	 */
+	Optional<String> problem(long timeoutMillis) {
 		try {
 			CompletableFuture.allOf(this.firstAttempts.values().toArray(CompletableFuture<?>[]::new))
-				.get(patience, TimeUnit.MILLISECONDS);
+				.get(timeoutMillis, TimeUnit.MILLISECONDS);
 		}
 		catch (TimeoutException | ExecutionException ex) {
-			logger.debug("Not every node has been tried yet", ex);
+			logger.debug("Some Redis nodes have not completed their first connection attempt", ex);
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();

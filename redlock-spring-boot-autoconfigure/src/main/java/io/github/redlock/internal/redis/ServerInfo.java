@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * @param fields the values by field name
  */
 record ServerInfo(Map<String, String> fields) {
-	/** Redis 8.6 and later. */
+	/** Matches Redis 8.6 and later. */
 	private static final Pattern REPLIES_BEFORE_FSYNC = Pattern.compile("Redis (8\\.([6-9]|\\d\\d)|9|\\d\\d)\\..*");
 
 	static ServerInfo parse(String text) {

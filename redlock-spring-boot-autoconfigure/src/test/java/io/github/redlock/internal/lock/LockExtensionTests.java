@@ -370,7 +370,7 @@ class LockExtensionTests {
 		this.redlock.acquire("a", AUTO.withTtl(ms(600)));
 		advance(ms(100));
 		this.cluster.nodes()
-			.forEach((node) -> node.failWith(Vote.Failed.Reason.REFUSED, new IllegalStateException("no")));
+			.forEach((node) -> node.failWith(Vote.Failed.Reason.REJECTED, new IllegalStateException("no")));
 		this.cluster.clearLogs();
 		advance(ms(600));
 		assertThat(this.cluster.node(0).log()).filteredOn((entry) -> entry.startsWith("extend"))

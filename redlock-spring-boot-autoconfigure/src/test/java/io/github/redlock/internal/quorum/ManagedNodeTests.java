@@ -214,7 +214,7 @@ class ManagedNodeTests {
 
 	@Test
 	void rejectedRequestsKeepNodeAvailable() {
-		this.node.failWith(Vote.Failed.Reason.REFUSED, new IllegalStateException("CROSSSLOT"));
+		this.node.failWith(Vote.Failed.Reason.REJECTED, new IllegalStateException("CROSSSLOT"));
 		for (int i = 0; i < 10; i++) {
 			send(LockCommand.EXTEND, "v" + i);
 			this.time.advance(ms(1));
@@ -224,10 +224,10 @@ class ManagedNodeTests {
 
 	@Test
 	void readOnlyNodeIsUnavailableUntilProbeSucceeds() {
-		this.node.failWith(Vote.Failed.Reason.UNABLE, new IllegalStateException("it is a read-only replica"));
+		this.node.failWith(Vote.Failed.Reason.UNHEALTHY, new IllegalStateException("it is a read-only replica"));
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(ms(1));
-		assertThat(failure(0).reason()).isEqualTo(Vote.Failed.Reason.UNABLE);
+		assertThat(failure(0).reason()).isEqualTo(Vote.Failed.Reason.UNHEALTHY);
 		send(LockCommand.ACQUIRE, "v2");
 		assertThat(failure(1).reason()).isEqualTo(Vote.Failed.Reason.DOWN);
 		assertThat(failure(1).error()).hasMessageContaining("read-only replica");
@@ -309,7 +309,7 @@ class ManagedNodeTests {
 	}
 
 	@ParameterizedTest
-	@EnumSource(names = { "REFUSED", "ERROR_REPLY" })
+	@EnumSource(names = { "REJECTED", "ERROR_REPLY" })
 	void repeatedRequestErrorIsLoggedOnceAndKeepsNodeAvailable(Vote.Failed.Reason reason) {
 		ManagedNode managedNode = manage(
 				stubbedNode(LockCommand.EXTEND, () -> new Vote.Failed(reason, new IllegalStateException("ERR"))),

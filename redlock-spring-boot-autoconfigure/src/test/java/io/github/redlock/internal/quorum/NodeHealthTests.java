@@ -37,28 +37,28 @@ class NodeHealthTests {
 	@Test
 	void logsEachFailureReasonOnceUntilNodeRespondsAgain() {
 		List<String> warnings = LogCapture.during(() -> {
-			fail(Reason.UNABLE, "it is full", "OOM");
-			fail(Reason.UNABLE, "it is full", "OOM");
+			fail(Reason.UNHEALTHY, "out of memory", "OOM");
+			fail(Reason.UNHEALTHY, "out of memory", "OOM");
 			fail(Reason.UNREACHABLE, "refused", "gone");
 			this.health.probed(Vote.Granted.INSTANCE);
-			fail(Reason.UNABLE, "it is full", "OOM");
+			fail(Reason.UNHEALTHY, "out of memory", "OOM");
 			this.health.probed(Vote.Granted.INSTANCE);
 			this.health.recordResponse();
-			fail(Reason.UNABLE, "it is full", "OOM");
+			fail(Reason.UNHEALTHY, "out of memory", "OOM");
 		});
 		assertThat(warnings).containsExactly(
-				"Redis node n1 is unavailable: it is full (OOM). redlock: 2 of 3 nodes available, quorum 2.",
+				"Redis node n1 is unavailable: out of memory (OOM). redlock: 2 of 3 nodes available, quorum 2.",
 				"Redis node n1 is unavailable: no response (java.lang.IllegalStateException: refused) (gone)."
 						+ " redlock: 2 of 3 nodes available, quorum 2.",
-				"Redis node n1 is unavailable: it is full (OOM). redlock: 2 of 3 nodes available, quorum 2.");
+				"Redis node n1 is unavailable: out of memory (OOM). redlock: 2 of 3 nodes available, quorum 2.");
 	}
 
 	@Test
 	void limitsNumberOfLoggedFailureReasons() {
 		List<String> warnings = LogCapture.during(() -> {
 			for (int i = 0; i < 50; i++) {
-				fail(Reason.UNABLE, "failure " + i, "cause");
-				fail(Reason.REFUSED, "rejection " + i, "cause");
+				fail(Reason.UNHEALTHY, "failure " + i, "cause");
+				fail(Reason.REJECTED, "rejection " + i, "cause");
 			}
 		});
 		assertThat(warnings).hasSize(40);

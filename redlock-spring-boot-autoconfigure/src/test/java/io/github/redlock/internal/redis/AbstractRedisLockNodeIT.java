@@ -118,9 +118,11 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 	@Test
 	void operatorSeesAndFreesAnyValueWithoutLoadingIt() {
 		this.jedis.set("redlock:a", "owner:" + "x".repeat(1 << 20));
-		assertThat(this.nodes.inspect("a").get(0).owner()).isEmpty();
-		assertThat(this.nodes.free("a").get(0).state()).isEqualTo(LockKeyReport.State.HELD);
-		assertThat(this.nodes.inspect("a").get(0).state()).isEqualTo(LockKeyReport.State.FREE);
+		assertThat(RedisLockNodes.inspect(this.nodes.nodes(), "a", false).get(0).owner()).isEmpty();
+		assertThat(RedisLockNodes.inspect(this.nodes.nodes(), "a", true).get(0).state())
+			.isEqualTo(LockKeyReport.State.HELD);
+		assertThat(RedisLockNodes.inspect(this.nodes.nodes(), "a", false).get(0).state())
+			.isEqualTo(LockKeyReport.State.FREE);
 	}
 
 	@Test
@@ -130,7 +132,7 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 		await(node.ask(LockCommand.ACQUIRE, first));
 		// Both scripts are known after this, so that no command is sent twice.
 		await(node.ask(LockCommand.RELEASE, new LockRequest(List.of("b"), "v0", TTL, 1)));
-		this.nodes.inspect("a");
+		RedisLockNodes.inspect(this.nodes.nodes(), "a", false);
 		server.freeze();
 		CompletableFuture<LockKeyReport> freed = node.inspect("a", true);
 		node.ask(LockCommand.RELEASE, first);

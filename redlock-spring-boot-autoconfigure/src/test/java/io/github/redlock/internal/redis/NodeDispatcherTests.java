@@ -51,7 +51,7 @@ class NodeDispatcherTests {
 	private final AtomicInteger closedConnections = new AtomicInteger();
 
 	private final NodeDispatcher dispatcher = new NodeDispatcher("node", "probe", this::open,
-			new ServerCheck(new RestartQuarantine(Duration.ZERO), new ServerIdentities(), false));
+			new ServerCheck(Duration.ZERO, new ServerIdentities(), false));
 
 	/** Keep the dispatcher busy, so that the calls of a test form one batch. */
 	@BeforeEach
@@ -71,7 +71,7 @@ class NodeDispatcherTests {
 		reply(OK);
 		reply(OK, new IllegalStateException("OOM command not allowed"), MISSING);
 		assertThat(votes.get(0).join()).isEqualTo(GRANTED);
-		assertFailed(votes.get(1), Reason.UNABLE);
+		assertFailed(votes.get(1), Reason.UNHEALTHY);
 		assertThat(votes.get(2).join()).isEqualTo(Vote.Missing.INSTANCE);
 	}
 

@@ -91,7 +91,7 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 			.isInstanceOf(Vote.Granted.class);
 		Vote wrong = await(ownNodes.nodes().get(1).ask(LockCommand.PROBE, LockRequest.NOTHING));
 		assertThat(wrong).isInstanceOf(Vote.Failed.class);
-		assertThat(((Vote.Failed) wrong).reason()).isEqualTo(Vote.Failed.Reason.UNABLE);
+		assertThat(((Vote.Failed) wrong).reason()).isEqualTo(Vote.Failed.Reason.UNHEALTHY);
 		assertThat(((Vote.Failed) wrong).error()).hasStackTraceContaining("WRONGPASS");
 		ownNodes.close();
 		own.close();

@@ -50,8 +50,8 @@ class ServerCheckTests {
 	}
 
 	private Vote.Failed check(String info, int quarantineSeconds) {
-		return new ServerCheck(new RestartQuarantine(Duration.ofSeconds(quarantineSeconds)), this.identities, true)
-			.check("node", ServerInfo.parse(info.replace(" ", "\r\n")), false);
+		return new ServerCheck(Duration.ofSeconds(quarantineSeconds), this.identities, true).check("node",
+				ServerInfo.parse(info.replace(" ", "\r\n")), false);
 	}
 
 }

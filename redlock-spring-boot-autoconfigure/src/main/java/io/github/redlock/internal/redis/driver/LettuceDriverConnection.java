@@ -46,7 +46,8 @@ public final class LettuceDriverConnection extends DriverConnection {
 			Runnable onClose) {
 		super(connection, onClose);
 		this.timeout = timeout;
-		// Before connecting, so that no failover is missed in between.
+		// Look up the master before connecting, so that no failover is missed in
+		// between.
 		this.watcher = SentinelWatcher.of(factory);
 		this.commands = connection.getNativeConnection();
 		if (this.watcher != null) {

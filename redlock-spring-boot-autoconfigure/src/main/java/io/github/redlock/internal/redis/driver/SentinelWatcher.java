@@ -35,7 +35,7 @@ final class SentinelWatcher implements Runnable {
 
 	private final SocketAddress address;
 
-	/** Closed together with the client. */
+	/** This connection is closed together with the client. */
 	private StatefulRedisSentinelConnection<String, String> sentinel;
 
 	private volatile boolean changed;
@@ -92,7 +92,7 @@ final class SentinelWatcher implements Runnable {
 		}
 		catch (RuntimeException ex) {
 			// Only a new connection to the node picks up rotated credentials.
-			this.changed = NodeErrors.isMisplaced(ex);
+			this.changed = NodeErrors.requiresReconnect(ex);
 			logger.debug("No Sentinel of master '{}' is reachable; retrying", this.master, ex);
 		}
 	}

@@ -7,13 +7,13 @@ import java.util.List;
 import org.springframework.data.redis.connection.ClusterSlotHashUtil;
 
 /**
- * The names of keys on a node: the wire format shared with every other implementation of
- * Redlock, and the fence keys that are ours.
+ * The names of the Redis keys and channels. Lock keys are compatible with other Redlock
+ * clients; all other names are specific to this library.
  * <p>
- * Lock keys share a fence if they share a hash slot of Redis Cluster, so a node has at
- * most {@value ClusterSlotHashUtil#SLOT_COUNT} of them for a prefix, however many
- * resources there are. Where the prefix has a hash tag, all lock keys lie in one slot;
- * the name of the resource alone then decides.
+ * Resources in the same Redis Cluster hash slot share a fencing counter, so a node has at
+ * most {@value ClusterSlotHashUtil#SLOT_COUNT} counters per prefix. If the prefix
+ * contains a hash tag, all keys are in one slot, and the resource name alone selects the
+ * counter.
  */
 public final class LockKeys {
 
@@ -21,15 +21,13 @@ public final class LockKeys {
 
 	private static final String FENCE = "fence:{";
 
-	/** One slot for all of them. No resource may have such a name, as with fences. */
+	/**
+	 * Membership keys share one slot and use the reserved prefix of fencing counters.
+	 */
 	private static final String NODES = FENCE + "0}:nodes:";
 
 	public final String prefix;
 
-	/**
-	 * Create names.
-	 * @param prefix put in front of every resource; empty to share keys with node-redlock
-	 */
 	public LockKeys(String prefix) {
 		this.prefix = prefix;
 	}
@@ -51,16 +49,16 @@ public final class LockKeys {
 	}
 
 	/**
-	 * The key by which a probe finds out whether the node can be written to. Should
-	 * somebody lock a resource of that name, the probe leaves it alone.
+	 * Return the key that a probe writes to. The probe leaves the key unchanged if a
+	 * client has locked a resource with the same name.
 	 */
 	public String probeKey() {
 		return lockKey(PROBE);
 	}
 
 	/**
-	 * The key of the fence that the resource shares with others. It lies in the same
-	 * Redis Cluster slot as the lock key.
+	 * Return the key of a resource's fencing counter, which is in the hash slot of its
+	 * lock key.
 	 */
 	public String fenceKey(String resource) {
 		return fenceKey(slot(resource));
@@ -70,27 +68,20 @@ public final class LockKeys {
 		return ClusterSlotHashUtil.calculateSlot(bytes((this.prefix.indexOf('{') >= 0) ? resource : lockKey(resource)));
 	}
 
-	/**
-	 * The fences of resources, each of them once.
-	 */
 	List<String> fenceKeys(List<String> resources) {
 		return (resources.size() == 1) ? List.of(fenceKey(resources.get(0)))
 				: resources.stream().map(this::fenceKey).distinct().toList();
 	}
 
-	/**
-	 * The key of a fence by its number, which is that of a slot.
-	 */
+	/** Return the key of the fencing counter for a hash slot. */
 	public String fenceKey(int number) {
 		return this.prefix + FENCE + Tags.BY_SLOT[number] + '}';
 	}
 
-	/**
-	 * The keys by which the clients of a group tell each other which nodes they use.
-	 */
+	/** Return the keys of a group's heartbeat records and synchronization marker. */
 	public List<String> membershipKeys(String group) {
-		String ofGroup = this.prefix + NODES + group + ':';
-		return List.of(ofGroup + "instances", ofGroup + "synchronized");
+		String groupPrefix = this.prefix + NODES + group + ':';
+		return List.of(groupPrefix + "instances", groupPrefix + "synchronized");
 	}
 
 	public static byte[] bytes(String text) {
@@ -104,8 +95,8 @@ public final class LockKeys {
 	}
 
 	/**
-	 * For each slot the smallest number that, as a hash tag, leads to it. To find them
-	 * takes a while.
+	 * The smallest numeric hash tag for each slot. The table is built on first use,
+	 * because computing it is slow.
 	 */
 	private static final class Tags {
 

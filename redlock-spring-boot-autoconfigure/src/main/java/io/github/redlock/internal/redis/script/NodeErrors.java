@@ -2,6 +2,7 @@ package io.github.redlock.internal.redis.script;
 
 import java.io.IOException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 import io.github.redlock.internal.node.Vote;
@@ -13,57 +14,51 @@ import org.springframework.dao.NonTransientDataAccessResourceException;
 import org.springframework.dao.QueryTimeoutException;
 import org.springframework.data.redis.RedisConnectionFailureException;
 
-/**
- * Reads the errors of Redis that need an answer or an explanation.
- */
+/** Classifies the errors of Redis servers and drivers. */
 public final class NodeErrors {
+
+	/** Lettuce has no dedicated exception type for these connection failures. */
+	private static final Pattern LETTUCE_NOT_CONNECTED = Pattern
+		.compile("^(Currently not connected|Connection (is closed|closed|disconnected))");
+
+	private static final Pattern NO_SCRIPT = Pattern.compile("NOSCRIPT");
+
+	private static final Pattern CROSS_SLOT = Pattern.compile("CROSSSLOT|same slot|same hashslot|multiple hash slots");
+
+	private static final Pattern UNEXPECTED_DATA = Pattern.compile("WRONGTYPE|REDLOCK ");
 
 	private NodeErrors() {
 	}
 
-	/** Lettuce has no type of its own for these. */
-	private static final Pattern LETTUCE_NOT_CONNECTED = Pattern
-		.compile("^(Currently not connected|Connection (is closed|closed|disconnected))");
-
 	/**
-	 * Whether the node does not know a script by its digest: it was restarted, failed
-	 * over, or its scripts were flushed.
+	 * Return whether the script is missing from the server's cache, as it is after a
+	 * restart, a failover or SCRIPT FLUSH.
 	 */
-	public static boolean isNoScript(@Nullable Object answer) {
-		return answer instanceof Throwable error && mentions(error, "NOSCRIPT");
+	public static boolean isNoScript(@Nullable Object reply) {
+		return reply instanceof Throwable error && matches(error, NO_SCRIPT);
+	}
+
+	/** Return whether a reply shows that the connection must be replaced. */
+	public static boolean endsConnection(@Nullable Object reply) {
+		return reply instanceof Throwable error && (isConnectionLost(error) || requiresReconnect(error));
 	}
 
 	/**
-	 * Whether the answer shows that the connection is gone, or leads to the wrong server.
+	 * Return whether a reply shows that the address or the credentials may be outdated.
 	 */
-	public static boolean endsConnection(@Nullable Object answer) {
-		return answer instanceof Throwable error && (isConnectionLost(error) || isMisplaced(error));
+	public static boolean requiresReconnect(Object reply) {
+		ServerError known = (reply instanceof Throwable error) ? ServerError.of(error) : null;
+		return known != null && known.requiresReconnect();
 	}
 
 	/**
-	 * Whether the answer shows that the connection leads to the wrong server.
-	 */
-	public static boolean isMisplaced(Object answer) {
-		if (answer instanceof Throwable error) {
-			ServerError trouble = ServerError.of(error);
-			return trouble != null && trouble.isMisplaced();
-		}
-		return false;
-	}
-
-	/**
-	 * Whether the connection failed rather than the command. Some drivers report that
-	 * command by command.
+	 * Return whether the connection failed rather than the command. Some drivers report a
+	 * connection failure as the result of each command.
 	 */
 	static boolean isConnectionLost(Throwable error) {
-		for (Throwable cause = error; cause != null; cause = cause.getCause()) {
-			if (cause instanceof RedisConnectionFailureException || cause instanceof QueryTimeoutException
-					|| cause instanceof IOException || cause instanceof TimeoutException
-					|| (cause.getMessage() != null && LETTUCE_NOT_CONNECTED.matcher(cause.getMessage()).find())) {
-				return true;
-			}
-		}
-		return false;
+		return matches(error, LETTUCE_NOT_CONNECTED) || anyCause(error,
+				(cause) -> cause instanceof IOException || cause instanceof RedisConnectionFailureException
+						|| cause instanceof QueryTimeoutException || cause instanceof TimeoutException);
 	}
 
 	public static boolean isTimeout(Throwable error) {
@@ -75,62 +70,55 @@ public final class NodeErrors {
 	 * Return whether the server reports a known condition other than a denied command.
 	 */
 	public static boolean isTemporary(Throwable error) {
-		ServerError trouble = ServerError.of(error);
-		return trouble != null && trouble != ServerError.NOPERM && trouble != ServerError.UNKNOWN_COMMAND;
+		ServerError known = ServerError.of(error);
+		return known != null && known != ServerError.NOPERM && known != ServerError.UNKNOWN_COMMAND;
 	}
 
 	/**
-	 * The vote that an error stands for, with advice where we have some. Keys in several
-	 * slots are found out by the server (CROSSSLOT), or before by Lettuce ("same slot")
-	 * or Jedis ("same hashslot", since Jedis 8 "multiple hash slots").
+	 * Convert an error to a vote, and add a suggested fix if one is known. Keys in
+	 * different slots are detected by the server (CROSSSLOT), by Lettuce ("same slot") or
+	 * by Jedis ("same hashslot", or "multiple hash slots" since Jedis 8).
 	 */
 	static Vote.Failed toVote(Throwable error) {
-		if (mentions(error, "CROSSSLOT") || mentions(error, "same slot") || mentions(error, "same hashslot")
-				|| mentions(error, "multiple hash slots")) {
-			return new Vote.Failed(Vote.Failed.Reason.REFUSED, new NonTransientDataAccessResourceException(
-					"The resources locked together lie in different slots of a Redis Cluster. Give them a common hash"
-							+ " tag, such as {order:42}:stock and {order:42}:payment, so that one node can lock them"
-							+ " atomically. A name with a closing brace outside a hash tag cannot be used there.",
+		if (matches(error, CROSS_SLOT)) {
+			return new Vote.Failed(Vote.Failed.Reason.REJECTED, new NonTransientDataAccessResourceException(
+					"Resources that are locked together must be in the same Redis Cluster slot. Give them a common"
+							+ " hash tag, such as {order:42}:stock and {order:42}:payment. On a cluster, a resource name"
+							+ " must not contain a closing brace outside a hash tag.",
 					error));
 		}
-		if (mentions(error, "WRONGTYPE") || mentions(error, "REDLOCK ")) {
-			return new Vote.Failed(Vote.Failed.Reason.REFUSED, error);
+		if (matches(error, UNEXPECTED_DATA)) {
+			return new Vote.Failed(Vote.Failed.Reason.REJECTED, error);
 		}
-		ServerError trouble = ServerError.of(error);
-		if (trouble != null) {
-			// A server that does not know a command repeats its arguments, among them the
-			// value of a lock, which must not be shown.
-			return new Vote.Failed(Vote.Failed.Reason.UNABLE,
-					(trouble == ServerError.UNKNOWN_COMMAND) ? new DataAccessResourceFailureException(trouble.explain())
-							: new DataAccessResourceFailureException(trouble.explain(), error));
+		ServerError known = ServerError.of(error);
+		if (known != null) {
+			// Omit the cause of an unknown command error, because it repeats the
+			// arguments, which include the secret lock value.
+			return new Vote.Failed(Vote.Failed.Reason.UNHEALTHY,
+					(known == ServerError.UNKNOWN_COMMAND) ? new DataAccessResourceFailureException(known.description())
+							: new DataAccessResourceFailureException(known.description(), error));
 		}
 		return new Vote.Failed(
 				isConnectionLost(error) ? Vote.Failed.Reason.UNREACHABLE : Vote.Failed.Reason.ERROR_REPLY, error);
 	}
 
-	/**
-	 * The vote for an error reply, or for an answer that makes no sense.
-	 */
-	static Vote.Failed notAVote(@Nullable Object answer) {
-		return toVote((answer instanceof Throwable error) ? error
-				: new IllegalStateException("the node answered with something that is no vote: " + answer));
+	/** Convert an error reply or a malformed reply to a vote. */
+	static Vote.Failed toFailure(@Nullable Object reply) {
+		return toVote((reply instanceof Throwable error) ? error
+				: new IllegalStateException("Unexpected reply from Redis: " + reply));
 	}
 
-	/**
-	 * The vote of a node to which no connection could be opened, or whose connection was
-	 * lost.
-	 */
+	/** Convert a connection failure to a vote. */
 	public static Vote.Failed unreachable(Throwable error) {
 		return (ServerError.of(error) != null) ? toVote(error) : new Vote.Failed(Vote.Failed.Reason.UNREACHABLE, error);
 	}
 
-	private static boolean mentions(Throwable error, String text) {
-		for (Throwable cause = error; cause != null; cause = cause.getCause()) {
-			if (cause.getMessage() != null && cause.getMessage().contains(text)) {
-				return true;
-			}
-		}
-		return false;
+	private static boolean matches(Throwable error, Pattern pattern) {
+		return anyCause(error, (cause) -> pattern.matcher(String.valueOf(cause.getMessage())).find());
+	}
+
+	private static boolean anyCause(@Nullable Throwable error, Predicate<Throwable> condition) {
+		return error != null && (condition.test(error) || anyCause(error.getCause(), condition));
 	}
 
 }

@@ -7,15 +7,11 @@ import java.util.concurrent.CompletableFuture;
 import io.github.redlock.internal.node.Vote;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A call whose answer is no vote, but something to read.
- */
+/** A script call that returns data instead of a vote. */
 public final class QueryCall extends ScriptCall {
 
-	/**
-	 * What the node says, or a {@link Vote.Failed}. Completed by the thread that reads.
-	 */
-	public final CompletableFuture<Object> answer = new CompletableFuture<>();
+	/** The reply or a {@link Vote.Failed}. The dispatcher thread completes it. */
+	public final CompletableFuture<Object> result = new CompletableFuture<>();
 
 	private final List<String> keys;
 
@@ -39,19 +35,17 @@ public final class QueryCall extends ScriptCall {
 
 	@Override
 	public void complete(@Nullable Object reply) {
-		this.answer.complete((reply == null || reply instanceof Throwable) ? NodeErrors.notAVote(reply) : reply);
+		this.result.complete((reply == null || reply instanceof Throwable) ? NodeErrors.toFailure(reply) : reply);
 	}
 
 	@Override
 	public void fail(Vote.Failed failure) {
-		this.answer.complete(failure);
+		this.result.complete(failure);
 	}
 
-	/**
-	 * The elements of an answer that is a list; none if it is something else.
-	 */
-	public static List<String> texts(@Nullable Object answer) {
-		return (answer instanceof List<?> list) ? list.stream().map(QueryCall::text).toList() : List.of();
+	/** Return the elements of a list reply, or an empty list for any other reply. */
+	public static List<String> texts(@Nullable Object reply) {
+		return (reply instanceof List<?> list) ? list.stream().map(QueryCall::text).toList() : List.of();
 	}
 
 	public static String text(@Nullable Object element) {

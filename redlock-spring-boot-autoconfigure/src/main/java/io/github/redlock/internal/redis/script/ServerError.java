@@ -5,102 +5,86 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server that answers can say to mean that it cannot serve as a node now. Its
- * error replies begin with a code; a driver or an older server may put text in front.
+ * The error replies that indicate that a server cannot serve locks. A reply starts with
+ * an error code, but a driver or an older server may put other text before it.
  *
  * @see <a href="https://redis.io/docs/latest/develop/reference/protocol-spec/">Redis
  * serialization protocol specification, section "Simple errors"</a>
  */
 public enum ServerError {
 
-	READONLY("READONLY", true, "is a read-only replica",
-			"let its entry name the primary, by a name that follows a failover"),
+	READONLY("READONLY", true, "the server is a read-only replica; use an address that always points to the master"),
 
-	MASTERDOWN("MASTERDOWN", true, "is a replica that has lost its primary",
-			"let its entry name the primary, by a name that follows a failover"),
+	MASTERDOWN("MASTERDOWN", true, "the server is a disconnected replica; use the address of the master"),
 
-	UNBLOCKED("UNBLOCKED", true, "has just changed its role",
-			"let its entry name the primary, by a name that follows a failover"),
+	UNBLOCKED("UNBLOCKED", true, "the server changed its role; use an address that always points to the master"),
 
-	NOAUTH("NOAUTH", true, "wants a login", "set username and password of its entry"),
+	NOAUTH("NOAUTH", true, "authentication is required; set the node's username and password"),
 
-	WRONGPASS("WRONGPASS", true, "does not accept the login", "check username and password of its entry"),
+	WRONGPASS("WRONGPASS", true, "authentication failed; check the node's username and password"),
 
-	LOADING("LOADING", false, "is loading its data", "wait until it has done so"),
+	LOADING("LOADING", false, "the server is loading its data; wait until it has finished"),
 
-	BUSY("BUSY", false, "is busy with a script that does not end", "end that script with SCRIPT KILL"),
+	BUSY("BUSY", false, "the server is blocked by a long-running script; stop the script with SCRIPT KILL"),
 
-	OOM("OOM", false, "is full", "free memory or raise its maxmemory"),
+	OOM("OOM", false, "the server is out of memory; free memory or increase maxmemory"),
 
-	MISCONF("MISCONF", false, "accepts no writes because it cannot save its data", "look at its disk and its log"),
+	MISCONF("MISCONF", false, "the server rejects writes because it cannot persist data; check its disk and log"),
 
-	NOREPLICAS("NOREPLICAS", false, "accepts no writes because it has too few replicas (min-replicas-to-write)",
-			"bring its replicas back"),
+	NOREPLICAS("NOREPLICAS", false, "the server has fewer replicas than min-replicas-to-write; restore its replicas"),
 
-	/** Inside of a script, servers say it without the code. */
-	NOPERM("NOPERM|ACL failure|can't run this command", false, "refuses a right that the lock needs",
-			"grant its user the rights that docs/reference/acl.md lists"),
+	/** Inside a script, some servers report this error without its code. */
+	NOPERM("NOPERM|ACL failure|can't run this command", false,
+			"the Redis user lacks a required permission; grant the permissions listed in docs/reference/acl.md"),
 
-	DENIED("DENIED|protected mode", false, "is in protected mode and serves its own machine only",
-			"give it a password, or an address to bind to, and restart it"),
+	DENIED("DENIED|protected mode", false, "the server is in protected mode; configure authentication on the server"),
 
-	MAX_CLIENTS("max number of clients reached", false, "has as many connections as it allows (maxclients)",
-			"raise that limit, or find out who leaves connections open"),
+	MAX_CLIENTS("max number of clients reached", false,
+			"the server has reached its connection limit; increase maxclients or look for a connection leak"),
 
-	CLUSTERDOWN("CLUSTERDOWN", false, "belongs to a Redis Cluster that is down", "repair that cluster"),
+	CLUSTERDOWN("CLUSTERDOWN", false, "the Redis Cluster is down; check the state of its shards"),
 
-	MOVED("MOVED", false, "is one part of a Redis Cluster",
-			"use an independent server, or the whole cluster as one node through a connection factory"),
+	MOVED("MOVED", false, "the server belongs to a Redis Cluster; configure the node with cluster.nodes"),
 
-	UNKNOWN_COMMAND("unknown command|Unknown Redis command", false, "does not know a command that the lock needs",
-			"let its entry name a Redis server, not a Sentinel or a proxy, and rename none of its commands");
+	UNKNOWN_COMMAND("unknown command|Unknown Redis command", false,
+			"the server does not support a required command; check for a Sentinel, a proxy or a renamed command");
 
 	private final Pattern pattern;
 
-	private final boolean misplaced;
+	private final boolean requiresReconnect;
 
-	private final String what;
+	private final String description;
 
-	private final String remedy;
-
-	ServerError(String words, boolean misplaced, String what, String remedy) {
-		this.pattern = Pattern.compile("(?<![A-Za-z])(?:" + words + ")(?![A-Za-z])");
-		this.misplaced = misplaced;
-		this.what = what;
-		this.remedy = remedy;
+	ServerError(String regex, boolean requiresReconnect, String description) {
+		this.pattern = Pattern.compile("(?<![A-Za-z])(?:" + regex + ")(?![A-Za-z])");
+		this.requiresReconnect = requiresReconnect;
+		this.description = description;
 	}
 
 	/**
-	 * Find out what a reply means.
-	 * @return {@code null} if it is another error
+	 * Classify an exception, or return {@code null} if it is not a known server error.
 	 */
 	public static @Nullable ServerError of(Throwable error) {
-		for (Throwable cause = error; cause != null; cause = cause.getCause()) {
-			String message = cause.getMessage();
-			if (message != null) {
-				for (ServerError trouble : values()) {
-					if (trouble.pattern.matcher(message).find()) {
-						return trouble;
-					}
-				}
+		for (ServerError known : values()) {
+			if (known.pattern.matcher(String.valueOf(error.getMessage())).find()) {
+				return known;
 			}
 		}
-		return null;
+		Throwable cause = error.getCause();
+		return (cause != null) ? of(cause) : null;
 	}
 
 	/**
-	 * Whether another server may be meant by now: the connection is opened again, with
-	 * the address looked up and the login asked for anew.
+	 * Return whether a new connection may fix the error, because it resolves the address
+	 * and reads the credentials again.
 	 */
-	boolean isMisplaced() {
-		return this.misplaced;
+	boolean requiresReconnect() {
+		return this.requiresReconnect;
 	}
 
-	/**
-	 * What is wrong, and what to do.
-	 */
-	String explain() {
-		return "it " + this.what + "; " + this.remedy;
+	/** Return a description of the problem and its fix. */
+	String description() {
+		return this.description;
 	}
 
 }

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.dao.DataAccessResourceFailureException;
+
 /**
  * Converts a lock request into a script call, and the reply into a vote. The keys,
  * arguments and replies are documented in {@code request.lua}.
@@ -65,7 +67,7 @@ public final class VoteCall extends ScriptCall {
 		List<String> keys = new ArrayList<>();
 		this.request.resources().forEach((resource) -> keys.add(this.keys.lockKey(resource)));
 		this.request.resources().forEach((resource) -> keys.add(this.keys.queueKey(resource)));
-		if (usesFences()) {
+		if (usesFencingCounters()) {
 			keys.addAll(this.keys.fenceKeys(this.request.resources()));
 		}
 		return keys;
@@ -88,7 +90,7 @@ public final class VoteCall extends ScriptCall {
 		arguments.add(Integer.toString(request.index()));
 		arguments.add((ticket != null) ? waiterName(ticket) : "");
 		arguments.add((ticket != null && waits) ? Long.toString(ticket.lifetime().toMillis()) : "0");
-		if (usesFences()) {
+		if (usesFencingCounters()) {
 			arguments.add(Long.toString(request.firstToken()));
 			arguments.add(Long.toString(request.token()));
 		}
@@ -104,7 +106,7 @@ public final class VoteCall extends ScriptCall {
 				+ this.keys.channel(ticket.client());
 	}
 
-	private boolean usesFences() {
+	private boolean usesFencingCounters() {
 		return this.request.isFenced() && this.script != LockScript.RELEASE && this.script != LockScript.SWAP;
 	}
 
@@ -154,8 +156,8 @@ public final class VoteCall extends ScriptCall {
 			case "MISSING" -> (locks || this.script == LockScript.PROBE) ? null : Vote.Missing.INSTANCE;
 			case "HELD" -> (number >= 0 && (locks || this.script == LockScript.EXTEND))
 					? new Vote.Held(Duration.ofMillis(number), ticket, holder, owner) : null;
-			case "STALE" ->
-				(number >= 0 && this.script == LockScript.ACQUIRE && usesFences()) ? new Vote.Stale(number) : null;
+			case "STALE" -> (number >= 0 && this.script == LockScript.ACQUIRE && usesFencingCounters())
+					? new Vote.Stale(number) : null;
 			case "TAKEN" -> (locks && this.request.index() > 0 && detail instanceof byte[] bitmap)
 					? new Vote.Taken(new BigInteger(1, bitmap), ticket) : null;
 			default -> null;
@@ -163,13 +165,25 @@ public final class VoteCall extends ScriptCall {
 	}
 
 	/**
-	 * An error that may concern only this request's keys or commands is left to a probe.
+	 * Convert an error to a vote. An error that may be specific to this request's keys or
+	 * commands does not mark the node as unhealthy; a probe decides that.
 	 */
 	private Vote failure(@Nullable Object reply) {
-		Vote.Failed failed = NodeErrors.notAVote(reply);
+		Vote.Failed failed = NodeErrors.toFailure(reply);
 		boolean specific = this.script != LockScript.PROBE && reply instanceof Throwable error
 				&& !NodeErrors.endsConnection(error) && REQUEST_SPECIFIC.contains(ServerError.of(error));
-		return specific ? new Vote.Failed(Vote.Failed.Reason.ERROR_REPLY, failed.error()) : failed;
+		if (!specific) {
+			return failed;
+		}
+		Throwable cause = failed.error();
+		if (!this.request.isExclusive() && ServerError.of(cause) == ServerError.NOPERM) {
+			// Redis does not always name the denied command, and the probe does not use
+			// TIME.
+			cause = new DataAccessResourceFailureException(
+					cause.getMessage() + ". Read locks and permits also require the TIME command (ACL rule +time)",
+					cause.getCause());
+		}
+		return new Vote.Failed(Vote.Failed.Reason.ERROR_REPLY, cause);
 	}
 
 }

@@ -1,10 +1,10 @@
--- Raise a fence to at least a token, or read it.
--- KEYS: the fence key
--- ARGV: the token, 0 to read only
--- Answers the highest token that is stored, 0 for none.
+-- Raise a fencing counter to at least the given token.
+-- KEYS: the key of the counter
+-- ARGV: the token, or 0 to only read the counter
+-- Reply: the resulting value of the counter, or 0 if it does not exist
 local stored = redis.pcall('ZSCORE', KEYS[1], 't')
 if type(stored) == 'table' then
-	-- Somebody's key of another type: acquisitions do without this fence, too.
+	-- A key of another type holds no token. Acquisitions that need this counter fail, so it can be skipped.
 	return string.find(stored.err, 'WRONGTYPE', 1, true) and 0 or stored
 end
 local number = tonumber(stored or 0)

@@ -14,7 +14,7 @@ local DEADLINE = 'd'
 local EXPIRY = 'expiry time of this key, on the same clock as the deadlines of its waiters'
 
 local NO_TICKET = '~' -- sorts after all tickets
-local ELIGIBLE_LIFETIME = 500 -- how long a dead waiter can keep a free lock idle, in ms
+local ELIGIBLE_LIFETIME = 500 -- how long a crashed waiter can keep a free lock idle, in ms
 local MAX_NOTIFICATIONS = 100 -- per script; the scripts of the notified waiters continue with the rest
 
 local function permitsOf(name)

@@ -22,7 +22,7 @@ class NodeErrorsTests {
 	void keysInSeveralSlotsAreToldToUseAHashTag(String message) {
 		Vote.Failed vote = NodeErrors
 			.toVote(new InvalidDataAccessApiUsageException("driver", new IllegalStateException(message)));
-		assertThat(vote.reason()).isEqualTo(Vote.Failed.Reason.REFUSED);
+		assertThat(vote.reason()).isEqualTo(Vote.Failed.Reason.REJECTED);
 		assertThat(vote.error()).hasMessageContaining("common hash tag");
 	}
 
