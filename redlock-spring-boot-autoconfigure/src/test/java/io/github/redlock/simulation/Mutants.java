@@ -186,13 +186,12 @@ final class Mutants {
 				.edit(ROUND, "final long start;", "long start;")
 				.edit(GROUP, "member.send(round));", "member.send(round)); round.start = this.time.nanoTime();")
 				.edit(ACQUISITION, "succeed(round, round.start);",
-						"round.lease.confirmedAt = round.start; succeed(round, round.start);"),
+						"round.lease.confirm(round.start); succeed(round, round.start);"),
 			Mutant.of("validity counts from the decision")
 				.likelyFoundBy(5)
-				.edit(ACQUISITION, "succeed(round, round.start);",
-						"round.lease.confirmedAt = now; succeed(round, now);"),
+				.edit(ACQUISITION, "succeed(round, round.start);", "round.lease.confirm(now); succeed(round, now);"),
 			Mutant.of("an extension counts from its decision")
-				.edit(RENEWAL, "= won.start;", "= this.nodes.time.nanoTime();"),
+				.edit(RENEWAL, "confirm(won.start);", "confirm(this.nodes.time.nanoTime());"),
 			Mutant.of("a lock is granted without remaining validity")
 				.likelyFoundBy(41)
 				.edit(ACQUISITION, "driftFactor()) - now > 0", "driftFactor()) - now != 0"),
@@ -276,10 +275,10 @@ final class Mutants {
 						": null; this.state = (successors != null) ? State.HELD : State.RELEASING;"),
 			Mutant.of("a handoff restarts the validity")
 				.likelyFoundBy(3)
-				.edit(ACQUISITION, "succeed(votes, now);", "votes.lease.confirmedAt = now; succeed(votes, now);"),
+				.edit(ACQUISITION, "succeed(votes, now);", "votes.lease.confirm(now); succeed(votes, now);"),
 			Mutant.of("a handoff reuses the fencing token")
 				.likelyFoundBy(4)
-				.edit(ACQUISITION, "votes.lease.handoffs++;", ""),
+				.edit(ACQUISITION, "votes.lease.recordHandoff();", ""),
 			Mutant.of("more tokens are issued than were reserved")
 				.likelyFoundBy(451)
 				.edit(HANDOFF, "lease.token() < request.token()", "true"),
@@ -395,8 +394,8 @@ final class Mutants {
 						"Collections.reverse(pending()); Collections.reverse(this.replies.subList(this.firstPending, this.replies.size())); Set<LockScript> loaded"),
 			// Annotation
 			Mutant.of("reentry is shared across threads")
-				.edit("internal/scope/ThreadHold.java", "ThreadLocal.withInitial(() -> new ArrayDeque<>(2));",
-						"ThreadLocal.withInitial(java.util.Optional.of(new ArrayDeque<ThreadHold>())::get);"),
+				.edit("internal/scope/ThreadHold.java", "ThreadLocal.withInitial(HashMap::new);",
+						"ThreadLocal.withInitial(java.util.Optional.of(new HashMap<String, Deque<ThreadHold>>())::get);"),
 			Mutant.of("a nested call waits for its own lock")
 				.edit("internal/aop/LockedCall.java", "Hold hold = reenter(claim);", "Hold hold = null;"));
 

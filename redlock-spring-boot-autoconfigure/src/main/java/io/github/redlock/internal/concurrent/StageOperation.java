@@ -1,5 +1,6 @@
 package io.github.redlock.internal.concurrent;
 
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -43,10 +44,7 @@ final class StageOperation<T> implements Awaiter.Operation {
 	}
 
 	T result() throws InterruptedException, ExecutionException {
-		if (this.future == null) {
-			throw new IllegalStateException("The operation has not been started");
-		}
-		return this.future.get();
+		return Objects.requireNonNull(this.future).get();
 	}
 
 }

@@ -32,9 +32,6 @@ public final class SystemTimeSource implements TimeSource, AutoCloseable {
 	private final ThreadPoolExecutor overflow = new ThreadPoolExecutor(0, 1, 10, TimeUnit.SECONDS,
 			new LinkedBlockingQueue<>(), (task) -> DaemonThreads.create("redlock-overflow", task));
 
-	public SystemTimeSource() {
-	}
-
 	private static ScheduledThreadPoolExecutor thread(String name) {
 		ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1,
 				(task) -> DaemonThreads.create(name, task), new ThreadPoolExecutor.DiscardPolicy());

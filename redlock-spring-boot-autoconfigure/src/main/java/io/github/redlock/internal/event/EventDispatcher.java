@@ -10,6 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 import io.github.redlock.RedlockListener;
 import io.github.redlock.event.LockAcquiredEvent;
@@ -79,7 +80,7 @@ public final class EventDispatcher {
 	public <E extends RedlockEvent> void fire(Class<E> type, Function<String, E> factory) {
 		List<Recipient> interested = this.recipients.get(type);
 		if (interested != null) {
-			LazyEvent event = new LazyEvent(this.nodeSet, factory);
+			LazyEvent event = new LazyEvent(() -> factory.apply(this.nodeSet));
 			interested.forEach((recipient) -> recipient.submit(event, type != LockLostEvent.class));
 		}
 	}
@@ -109,20 +110,17 @@ public final class EventDispatcher {
 	/** Defers the cost of an event, such as a stack trace, until its first delivery. */
 	private static final class LazyEvent {
 
-		private final String nodeSet;
-
-		private final Function<String, ? extends RedlockEvent> factory;
+		private final Supplier<RedlockEvent> factory;
 
 		private @Nullable RedlockEvent event;
 
-		private LazyEvent(String nodeSet, Function<String, ? extends RedlockEvent> factory) {
-			this.nodeSet = nodeSet;
+		private LazyEvent(Supplier<RedlockEvent> factory) {
 			this.factory = factory;
 		}
 
 		private synchronized RedlockEvent get() {
 			if (this.event == null) {
-				this.event = this.factory.apply(this.nodeSet);
+				this.event = this.factory.get();
 			}
 			return this.event;
 		}

@@ -444,7 +444,7 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 		discardTicket();
 		VotingRound votes = handoff.votes();
 		handoff.onTaken().run();
-		votes.lease.handoffs++;
+		votes.lease.recordHandoff();
 		remember(votes);
 		succeed(votes, now);
 		return true;
@@ -459,7 +459,7 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 		// be released.
 		this.client.queues().unregister(this.ticket);
 		if (this.queue != null) {
-			boolean expectHandoff = votes.lease.handoffs == 0 && this.settings.autoExtend()
+			boolean expectHandoff = votes.lease.handoffs() == 0 && this.settings.autoExtend()
 					&& (this.contended || this.queue.hasInactiveWaiters());
 			this.queue.leave(this, expectHandoff ? votes.lease : null);
 		}

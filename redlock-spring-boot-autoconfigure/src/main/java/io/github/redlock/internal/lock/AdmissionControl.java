@@ -77,7 +77,7 @@ final class AdmissionControl {
 		for (ManagedNode member : nodes.members) {
 			if (member.health.isAvailable()) {
 				available++;
-				ready += (member.timeouts.size < limit) ? 1 : 0;
+				ready += (member.timeouts.size() < limit) ? 1 : 0;
 			}
 		}
 		return ready >= nodes.quorum.size || available < nodes.quorum.size;

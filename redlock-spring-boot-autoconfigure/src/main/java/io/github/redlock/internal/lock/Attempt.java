@@ -178,8 +178,8 @@ final class Attempt {
 		LockRequest request = this.round.request;
 		Lease lease = this.round.lease;
 		tokens.learn(highestToken());
-		lease.request = request.withTokens(tokens.next(request.block()), request.block());
-		this.round = new VotingRound(this.nodes.quorum, LockCommand.EXTEND, lease.request, lease, this.round.start,
+		lease.replaceRequest(request.withTokens(tokens.next(request.block()), request.block()));
+		this.round = new VotingRound(this.nodes.quorum, LockCommand.EXTEND, lease.request(), lease, this.round.start,
 				owner);
 	}
 

@@ -201,13 +201,9 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	}
 
 	@Override
-	public void lose(String reason, @Nullable Throwable cause) {
-		lose(reason, cause, true);
-	}
-
-	private synchronized void lose(String reason, @Nullable Throwable cause, boolean release) {
+	public synchronized void lose(String reason, @Nullable Throwable cause) {
 		if (this.state == State.HELD) {
-			endAsLost(reason, cause, release);
+			endAsLost(reason, cause, true);
 		}
 	}
 
@@ -237,15 +233,17 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 
 	@Override
 	public void revoke() {
-		lose("it was still held when the test ended", null, true);
+		lose("it was still held when the test ended", null);
 	}
 
 	@Override
-	public void abandon(boolean release) {
-		lose("the Redlock was closed; "
-				+ (release ? "the keys are being deleted although the holder may still be running"
-						: "the keys remain until they expire"),
-				null, release);
+	public synchronized void abandon(boolean release) {
+		if (this.state == State.HELD) {
+			endAsLost("the Redlock was closed; "
+					+ (release ? "the keys are being deleted although the holder may still be running"
+							: "the keys remain until they expire"),
+					null, release);
+		}
 	}
 
 	private LockLostException recordLoss(String reason, @Nullable Throwable cause) {
@@ -331,7 +329,7 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 		synchronized (this) {
 			ensureValid();
 			this.downgraded = true;
-			this.votes.lease.request = this.votes.lease.request.downgraded();
+			this.votes.lease.replaceRequest(this.votes.lease.request().downgraded());
 			confirmed = this.renewal.extend(ttl());
 		}
 		resumeWaiters();
@@ -394,7 +392,7 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	}
 
 	private LockReference describe(Duration keep) {
-		LockRequest request = this.votes.lease.request.withTtl(ttl());
+		LockRequest request = this.votes.lease.request().withTtl(ttl());
 		long now = this.nodes.time.wallClockMicros();
 		return new LockReference(request.isFenced() ? request.withTokens(this.token, 1) : request,
 				Math.max(now - heldFor().toNanos() / 1000, 0), now + keep.toMillis() * 1000,
@@ -557,7 +555,7 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 		}
 		Lease lease = this.votes.lease;
 		this.nodes.sendToAll(this.nodes.open(keep.isZero() ? LockCommand.RELEASE : LockCommand.RELEASE_LATER,
-				keep.isZero() ? lease.request : lease.request.withTtl(keep), lease, (round, node, vote) -> {
+				keep.isZero() ? lease.request() : lease.request().withTtl(keep), lease, (round, node, vote) -> {
 					if (round.isSettled()) {
 						endRelease(round);
 					}

@@ -43,10 +43,6 @@ final class FencingTokenGenerator {
 		this.wallClockMicros = wallClockMicros;
 	}
 
-	long next() {
-		return next(1);
-	}
-
 	/**
 	 * Reserve a block of tokens and return the last one.
 	 * @throws IllegalStateException if the token would exceed {@link #MAX_TOKEN}

@@ -34,9 +34,9 @@ record Handoff(VotingRound votes, Duration ttl, long deadline, LockSettings sett
 
 	/** Return whether a lease can have another holder. */
 	static boolean isAllowed(Lease lease, long now) {
-		LockRequest request = lease.request;
+		LockRequest request = lease.request();
 		boolean tokenLeft = !request.isFenced() || lease.token() < request.token();
-		long maxAge = (lease.handoffs + 1 < MAX_HOLDERS) ? MAX_NANOS : MIN_NANOS;
+		long maxAge = (lease.handoffs() + 1 < MAX_HOLDERS) ? MAX_NANOS : MIN_NANOS;
 		return request.permits() != LockRequest.SHARED && tokenLeft && now - lease.requestedAt < maxAge;
 	}
 
@@ -48,7 +48,7 @@ record Handoff(VotingRound votes, Duration ttl, long deadline, LockSettings sett
 		boolean alike = next.permits() == this.settings.permits() && this.settings.autoExtend() && next.autoExtend()
 				&& this.ttl.equals(wantedTtl) && this.settings.driftFactor() == next.driftFactor();
 		long validity = Validity.deadline(0, wantedTtl, next.driftFactor());
-		return alike && this.deadline - now > 0 && now - this.votes.lease.confirmedAt < validity / 3;
+		return alike && this.deadline - now > 0 && now - this.votes.lease.confirmedAt() < validity / 3;
 	}
 
 }

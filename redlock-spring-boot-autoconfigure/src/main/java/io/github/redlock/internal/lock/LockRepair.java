@@ -97,7 +97,7 @@ final class LockRepair {
 
 	private void check() {
 		this.timer = null;
-		this.nodes.sendToAll(this.nodes.open(LockCommand.EXTEND, this.lease.request.withTtl(CHECK_ONLY), this.lease,
+		this.nodes.sendToAll(this.nodes.open(LockCommand.EXTEND, this.lease.request().withTtl(CHECK_ONLY), this.lease,
 				(round, node, vote) -> {
 					if (round.isWon()) {
 						watch(round);
@@ -108,7 +108,7 @@ final class LockRepair {
 	private void heal(int node) {
 		Duration ttl = Duration.ofMillis(Math.max(this.remainingMillis.getAsLong(), 1));
 		this.nodes.sendTo(node,
-				this.nodes.open(LockCommand.HEAL, this.lease.request.withTtl(ttl), this.lease, this::react));
+				this.nodes.open(LockCommand.HEAL, this.lease.request().withTtl(ttl), this.lease, this::react));
 	}
 
 	private Cancellable later(long delay, Runnable task) {

@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RedlockAssembler {
 
-	static final double DRIFT_FACTOR = 0.01;
+	private static final LockSettings DEFAULTS = new LockSettings("", null, 3, Duration.ofMillis(200),
+			Duration.ofMillis(100), 0.01, true, Duration.ZERO, null, 1, false);
 
 	private List<LockNode> nodes = List.of();
 
@@ -54,7 +55,7 @@ public final class RedlockAssembler {
 
 	private boolean fencing = true;
 
-	private boolean releaseHeldOnClose = false;
+	private boolean releaseHeldOnClose;
 
 	private boolean failOnConflict;
 
@@ -72,9 +73,6 @@ public final class RedlockAssembler {
 
 	private @Nullable Supplier<String> values;
 
-	public RedlockAssembler() {
-	}
-
 	/**
 	 * Set the nodes. They are closed when the client is closed.
 	 */
@@ -89,7 +87,7 @@ public final class RedlockAssembler {
 	}
 
 	public RedlockAssembler observer(RedlockObserver observer) {
-		this.observers.add(Objects.requireNonNull(observer, "observer must not be null"));
+		this.observers.add(observer);
 		return this;
 	}
 
@@ -97,12 +95,12 @@ public final class RedlockAssembler {
 	 * Set the interceptor that wraps {@code using} calls.
 	 */
 	public RedlockAssembler interceptor(UsingInterceptor interceptor) {
-		this.interceptor = Objects.requireNonNull(interceptor, "interceptor must not be null");
+		this.interceptor = interceptor;
 		return this;
 	}
 
 	public RedlockAssembler name(String name) {
-		this.name = Objects.requireNonNull(name, "name must not be null");
+		this.name = name;
 		return this;
 	}
 
@@ -110,12 +108,12 @@ public final class RedlockAssembler {
 	 * Set the prefix of the lock values, which identifies the holder to operators.
 	 */
 	public RedlockAssembler owner(String owner) {
-		this.owner = Objects.requireNonNull(owner, "owner must not be null");
+		this.owner = owner;
 		return this;
 	}
 
 	public RedlockAssembler defaultTtl(Duration defaultTtl) {
-		this.defaultTtl = Objects.requireNonNull(defaultTtl, "defaultTtl must not be null");
+		this.defaultTtl = defaultTtl;
 		return this;
 	}
 
@@ -176,7 +174,7 @@ public final class RedlockAssembler {
 	 * Set a shared time source, which is not closed with the client.
 	 */
 	public RedlockAssembler time(TimeSource time) {
-		this.time = Objects.requireNonNull(time, "time must not be null");
+		this.time = time;
 		return this;
 	}
 
@@ -193,7 +191,7 @@ public final class RedlockAssembler {
 	 * Set the source of randomness, so that tests can reproduce a run.
 	 */
 	public RedlockAssembler random(RandomGenerator random) {
-		this.random = Objects.requireNonNull(random, "random must not be null");
+		this.random = random;
 		return this;
 	}
 
@@ -201,14 +199,8 @@ public final class RedlockAssembler {
 	 * Set the source of lock values, so that tests can reproduce a run.
 	 */
 	public RedlockAssembler values(Supplier<String> values) {
-		this.values = Objects.requireNonNull(values, "values must not be null");
+		this.values = values;
 		return this;
-	}
-
-	private LockSettings settings() {
-		LockSettings defaults = new LockSettings("", null, 3, Duration.ofMillis(200), Duration.ofMillis(100),
-				DRIFT_FACTOR, true, Duration.ZERO, null, 1, false);
-		return defaults.with(this.options, true);
 	}
 
 	/**
@@ -225,7 +217,7 @@ public final class RedlockAssembler {
 	 * Build the client with an action that runs after its nodes have been closed.
 	 */
 	public DefaultRedlock build(Runnable closeResources) {
-		LockSettings defaults = settings();
+		LockSettings defaults = DEFAULTS.with(this.options, true);
 		defaults.check(this.defaultTtl);
 		List<Runnable> onClose = new ArrayList<>(List.of(closeResources));
 		TimeSource time = (this.time != null) ? this.time : ownTime(onClose);

@@ -106,7 +106,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	}
 
 	private long computeDeadline() {
-		long end = Validity.deadline(this.lease.confirmedAt, this.ttl, this.settings.driftFactor());
+		long end = Validity.deadline(this.lease.confirmedAt(), this.ttl, this.settings.driftFactor());
 		Duration maxHold = this.settings.maxHold();
 		return (maxHold != null) ? this.heldSince + Math.min(end - this.heldSince, Nanos.of(maxHold)) : end;
 	}
@@ -160,7 +160,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 			delay = Math.min(delay, this.roundDueAt - now);
 		}
 		else if (renewsNext()) {
-			this.roundDueAt = this.lease.confirmedAt + periodNanos();
+			this.roundDueAt = this.lease.confirmedAt() + periodNanos();
 			delay = this.roundDueAt - now;
 		}
 		Cancellable previous = this.timer;
@@ -180,7 +180,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	 */
 	private long periodNanos() {
 		long period = (long) (this.ttl.toNanos() * this.extendAfter);
-		long validity = this.deadline - this.lease.confirmedAt;
+		long validity = this.deadline - this.lease.confirmedAt();
 		return (period < validity) ? period : (long) (validity * this.extendAfter);
 	}
 
@@ -235,7 +235,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	}
 
 	private void sendRound(Duration wanted) {
-		VotingRound next = this.nodes.open(LockCommand.EXTEND, this.lease.request.withTtl(wanted), this.lease, this);
+		VotingRound next = this.nodes.open(LockCommand.EXTEND, this.lease.request().withTtl(wanted), this.lease, this);
 		this.round = next;
 		this.nodes.sendToAll(next);
 		this.retrying = false;
@@ -268,7 +268,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	}
 
 	private void confirm(VotingRound won) {
-		this.lease.confirmedAt = won.start;
+		this.lease.confirm(won.start);
 		this.ttl = won.request.ttl();
 		this.deadline = computeDeadline();
 		this.extensions++;
@@ -295,7 +295,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 
 	private long remainingTtlMillis() {
 		return (this.stopped || remainingNanos() <= 0) ? 0
-				: this.ttl.minusNanos(this.nodes.time.nanoTime() - this.lease.confirmedAt).toMillis();
+				: this.ttl.minusNanos(this.nodes.time.nanoTime() - this.lease.confirmedAt()).toMillis();
 	}
 
 	private void complete(boolean extended) {

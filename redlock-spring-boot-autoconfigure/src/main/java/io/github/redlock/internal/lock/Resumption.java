@@ -1,7 +1,6 @@
 package io.github.redlock.internal.lock;
 
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -35,8 +34,7 @@ final class Resumption {
 
 	DefaultLockHandle run(Duration ttl) {
 		LockRequest request = this.reference.request();
-		Lease detached = new Lease(request, this.nodes.time.nanoTime(), this.nodes.members.size());
-		Arrays.fill(detached.keys, Lease.Keys.REQUESTED);
+		Lease detached = Lease.existing(request, this.nodes.time.nanoTime(), this.nodes.members.size());
 		long heldMicros = Math.max(this.nodes.time.wallClockMicros() - this.reference.acquiredAtMicros(), 0);
 		VotingRound round = ValueSwap.run(this.nodes, detached, this.client.values().get(), ttl, false);
 		if (!round.isWon()) {

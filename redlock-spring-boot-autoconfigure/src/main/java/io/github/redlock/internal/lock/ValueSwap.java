@@ -46,7 +46,7 @@ final class ValueSwap implements VotingRound.Owner {
 	 */
 	static VotingRound run(NodeGroup nodes, Lease previous, String value, Duration ttl, boolean awaitAll) {
 		ValueSwap swap = new ValueSwap(nodes, previous, awaitAll);
-		LockRequest request = previous.request.swappedFor(value, ttl);
+		LockRequest request = previous.request().swappedFor(value, ttl);
 		Lease lease = new Lease(request, nodes.time.nanoTime(), nodes.members.size());
 		nodes.sendToAll(nodes.open(LockCommand.SWAP, request, lease, swap));
 		nodes.time.join(swap.settled);

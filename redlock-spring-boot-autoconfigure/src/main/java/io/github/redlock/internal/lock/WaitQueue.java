@@ -124,10 +124,10 @@ final class WaitQueue {
 	void released(Lease lease) {
 		List<Waiter> next = forget(lease);
 		synchronized (this) {
-			if (lease.request.index() > 0 && this.freedIndexes.size() < MAX_FREED_INDEXES) {
-				this.freedIndexes.push(lease.request.index());
+			if (lease.request().index() > 0 && this.freedIndexes.size() < MAX_FREED_INDEXES) {
+				this.freedIndexes.push(lease.request().index());
 			}
-			next = lease.request.isExclusive() ? List.copyOf(this.active) : next;
+			next = lease.request().isExclusive() ? List.copyOf(this.active) : next;
 		}
 		for (int i = 0; i < next.size(); i++) {
 			next.get(i).retry(i == 0);
@@ -162,7 +162,7 @@ final class WaitQueue {
 	private boolean canActivate(Waiter waiter) {
 		int permits = waiter.permits();
 		boolean awaitsHandoff = !this.leases.isEmpty()
-				&& this.leases.keySet().iterator().next().request.permits() == permits;
+				&& this.leases.keySet().iterator().next().request().permits() == permits;
 		return this.active.size() + (awaitsHandoff ? this.leases.size() : 0) < permits
 				&& (this.active.isEmpty() || this.active.iterator().next().permits() == permits);
 	}

@@ -1,6 +1,8 @@
 package io.github.redlock.internal.quorum;
 
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.github.redlock.internal.node.LockRequest;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Lease {
 
-	/** The request of the attempt. Its token can be raised before the lock is granted. */
-	public volatile LockRequest request;
+	/** The request of the attempt. Replaced by a higher token or a downgrade. */
+	private volatile LockRequest request;
 
 	/** When the attempt began, by the monotonic clock. */
 	public final long requestedAt;
@@ -24,10 +26,10 @@ public final class Lease {
 	 * The start of the last round that a quorum granted. Validity is measured from this
 	 * time.
 	 */
-	public volatile long confirmedAt;
+	private volatile long confirmedAt;
 
 	/** How often the lease was handed off. */
-	public volatile int handoffs;
+	private final AtomicInteger handoffs = new AtomicInteger();
 
 	/** The longest time for which a node may have been asked to keep the keys. */
 	volatile Duration longestTtl;
@@ -37,7 +39,7 @@ public final class Lease {
 	 * none. Access is not synchronized, because a stale entry only causes a redundant
 	 * release.
 	 */
-	public final @Nullable Keys[] keys;
+	final @Nullable Keys[] keys;
 
 	public Lease(LockRequest request, long requestedAt, int nodes) {
 		this.request = request;
@@ -47,18 +49,49 @@ public final class Lease {
 		this.keys = new Keys[nodes];
 	}
 
+	/** Create a lease for keys that another client has set on any of the nodes. */
+	public static Lease existing(LockRequest request, long now, int nodes) {
+		Lease lease = new Lease(request, now, nodes);
+		Arrays.fill(lease.keys, Keys.REQUESTED);
+		return lease;
+	}
+
+	public LockRequest request() {
+		return this.request;
+	}
+
+	public void replaceRequest(LockRequest request) {
+		this.request = request;
+	}
+
+	public long confirmedAt() {
+		return this.confirmedAt;
+	}
+
+	public void confirm(long roundStart) {
+		this.confirmedAt = roundStart;
+	}
+
+	public int handoffs() {
+		return this.handoffs.get();
+	}
+
+	public void recordHandoff() {
+		this.handoffs.incrementAndGet();
+	}
+
 	/**
 	 * Return the fencing token of the current holder. Each holder takes the next token of
 	 * the reserved block.
 	 */
 	public long token() {
-		return this.request.firstToken() + this.handoffs;
+		return this.request.firstToken() + handoffs();
 	}
 
 	/**
 	 * The reason why a node may have keys.
 	 */
-	public enum Keys {
+	enum Keys {
 
 		/**
 		 * The node was asked to set the keys, and they expire after the TTL.

@@ -135,7 +135,7 @@ public final class ManagedNode {
 
 	private void sendProbe(Consumer<Vote> onVote) {
 		Lease none = new Lease(LockRequest.NOTHING, 0, 0);
-		dispatch(new VotingRound(this.quorum, LockCommand.PROBE, none.request, none, 0,
+		dispatch(new VotingRound(this.quorum, LockCommand.PROBE, none.request(), none, 0,
 				(round, index, vote) -> onVote.accept(vote)));
 	}
 

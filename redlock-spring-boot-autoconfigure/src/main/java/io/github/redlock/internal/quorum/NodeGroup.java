@@ -71,7 +71,7 @@ public final class NodeGroup {
 	 * Release a lease on all nodes without waiting for their votes.
 	 */
 	public void releaseInBackground(Lease lease) {
-		sendToAll(open(LockCommand.RELEASE, lease.request, lease, null));
+		sendToAll(open(LockCommand.RELEASE, lease.request(), lease, null));
 	}
 
 }

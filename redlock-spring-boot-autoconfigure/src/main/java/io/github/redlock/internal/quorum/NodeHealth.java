@@ -151,7 +151,7 @@ public final class NodeHealth {
 	 * Return whether the node is available and not paused.
 	 */
 	boolean isActive() {
-		return this.available.get() && !this.closed && !this.paused;
+		return isAvailable() && !this.paused;
 	}
 
 	/**
@@ -302,7 +302,7 @@ public final class NodeHealth {
 
 	private void probeNow() {
 		if (!this.closed && this.probing.compareAndSet(false, true)) {
-			schedule(0);
+			this.time.schedule(0, this::runProbe);
 		}
 	}
 
@@ -312,12 +312,8 @@ public final class NodeHealth {
 			Vote.Failed last = this.lastFailure;
 			this.backoffNanos = nextBackoff(delay,
 					(last == null || last.isUnanswered()) ? MAX_BACKOFF_NANOS : MAX_BACKOFF_IF_RESPONDING_NANOS);
-			schedule(delay);
+			this.time.schedule(delay, this::runProbe);
 		}
-	}
-
-	private void schedule(long delayNanos) {
-		this.time.schedule(delayNanos, this::runProbe);
 	}
 
 	static long nextBackoff(long nanos, long maxNanos) {

@@ -157,8 +157,8 @@ final class PendingReleases {
 		Lease lease = release.lease;
 		long keepMillis = TimeUnit.NANOSECONDS.toMillis(release.keepUntil - this.time.nanoTime());
 		return (keepMillis > 0) ? this.sender.send(LockCommand.RELEASE_LATER,
-				lease.request.withTtl(Duration.ofMillis(keepMillis)), lease)
-				: this.sender.send(LockCommand.RELEASE, lease.request, lease);
+				lease.request().withTtl(Duration.ofMillis(keepMillis)), lease)
+				: this.sender.send(LockCommand.RELEASE, lease.request(), lease);
 	}
 
 	/**

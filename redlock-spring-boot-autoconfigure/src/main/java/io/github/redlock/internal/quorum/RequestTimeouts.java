@@ -41,7 +41,7 @@ public final class RequestTimeouts {
 	private final Deque<Request> unanswered = new ArrayDeque<>();
 
 	/** The number of unanswered requests. */
-	public volatile int size;
+	private volatile int size;
 
 	private boolean ticking;
 
@@ -69,6 +69,10 @@ public final class RequestTimeouts {
 
 	private synchronized void recordProgress() {
 		this.progressAt = clock();
+	}
+
+	public int size() {
+		return this.size;
 	}
 
 	synchronized void add(Request request) {

@@ -28,19 +28,19 @@ class FencingTokenGeneratorTests {
 	void tokensAreAtLeastTheWallClockInMicroseconds() {
 		VirtualTime time = new VirtualTime();
 		FencingTokenGenerator tokens = new FencingTokenGenerator(time::wallClockMicros);
-		assertThat(tokens.next()).isEqualTo(time.wallClockMicros());
+		assertThat(tokens.next(1)).isEqualTo(time.wallClockMicros());
 		time.advance(Duration.ofSeconds(1));
-		assertThat(tokens.next()).isEqualTo(time.wallClockMicros());
+		assertThat(tokens.next(1)).isEqualTo(time.wallClockMicros());
 	}
 
 	@Test
 	void tokensIncreaseWhenWallClockStopsOrMovesBack() {
 		VirtualTime time = new VirtualTime();
 		FencingTokenGenerator tokens = new FencingTokenGenerator(time::wallClockMicros);
-		long first = tokens.next();
-		assertThat(tokens.next()).isEqualTo(first + 1);
+		long first = tokens.next(1);
+		assertThat(tokens.next(1)).isEqualTo(first + 1);
 		time.moveWallClock(Duration.ofHours(-1));
-		assertThat(tokens.next()).isEqualTo(first + 2);
+		assertThat(tokens.next(1)).isEqualTo(first + 2);
 	}
 
 	@Test
@@ -62,11 +62,11 @@ class FencingTokenGeneratorTests {
 	@Test
 	void nextTokenExceedsHighestObservedToken() {
 		FencingTokenGenerator tokens = new FencingTokenGenerator(new VirtualTime()::wallClockMicros);
-		long seen = tokens.next() + 1_000_000_000_000L;
+		long seen = tokens.next(1) + 1_000_000_000_000L;
 		tokens.learn(seen);
-		assertThat(tokens.next()).isEqualTo(seen + 1);
+		assertThat(tokens.next(1)).isEqualTo(seen + 1);
 		tokens.learn(5);
-		assertThat(tokens.next()).isEqualTo(seen + 2);
+		assertThat(tokens.next(1)).isEqualTo(seen + 2);
 	}
 
 	/**
@@ -81,11 +81,11 @@ class FencingTokenGeneratorTests {
 		long counter = time.wallClockMicros() + ahead;
 		int rejected = 0;
 		for (int i = 0; i < 100; i++) {
-			long token = behind.next();
+			long token = behind.next(1);
 			if (token <= counter) {
 				rejected++;
 				behind.learn(counter);
-				token = behind.next();
+				token = behind.next(1);
 			}
 			time.advance(Duration.ofSeconds(1));
 			// Another client, whose clock is ahead, has just acquired a lock.
@@ -98,8 +98,8 @@ class FencingTokenGeneratorTests {
 	void failsWhenTokenWouldExceedMaximum() {
 		FencingTokenGenerator tokens = new FencingTokenGenerator(new VirtualTime()::wallClockMicros);
 		tokens.learn(FencingTokenGenerator.MAX_TOKEN - 1);
-		assertThat(tokens.next()).isEqualTo(FencingTokenGenerator.MAX_TOKEN);
-		assertThatIllegalStateException().isThrownBy(tokens::next).withMessageContaining("fence:*");
+		assertThat(tokens.next(1)).isEqualTo(FencingTokenGenerator.MAX_TOKEN);
+		assertThatIllegalStateException().isThrownBy(() -> tokens.next(1)).withMessageContaining("fence:*");
 	}
 
 	@Test
@@ -108,7 +108,7 @@ class FencingTokenGeneratorTests {
 		FencingTokenGenerator tokens = new FencingTokenGenerator(time::wallClockMicros);
 		tokens.learn(FencingTokenGenerator.MAX_TOKEN);
 		tokens.learn(Long.MAX_VALUE);
-		assertThat(tokens.next()).isEqualTo(time.wallClockMicros());
+		assertThat(tokens.next(1)).isEqualTo(time.wallClockMicros());
 	}
 
 	@Test

@@ -223,8 +223,8 @@ class RaceChecks {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			FencingTokenGenerator tokens = new FencingTokenGenerator(new ManualTime()::wallClockMicros);
 			long[] token = new long[2];
-			runConcurrently(() -> token[0] = tokens.next(), () -> token[1] = tokens.next(), () -> tokens.learn(1000));
-			check(token[0] != token[1] && tokens.next() > 1000, List.of(token[0], token[1]));
+			runConcurrently(() -> token[0] = tokens.next(1), () -> token[1] = tokens.next(1), () -> tokens.learn(1000));
+			check(token[0] != token[1] && tokens.next(1) > 1000, List.of(token[0], token[1]));
 		});
 	}
 

@@ -66,7 +66,7 @@ class SharedFencingCounterTests {
 				}
 			}
 			FencingTokenGenerator client = clients.get(random.nextInt(CLIENTS));
-			inFlight.add(new Request(client, client.next(), random.nextInt(slots), now + 100 + random.nextInt(900)));
+			inFlight.add(new Request(client, client.next(1), random.nextInt(slots), now + 100 + random.nextInt(900)));
 		}
 		double rate = 2.0 * rejected / total;
 		logger.warn("{} locks/s on {} slots: {}% of tokens rejected", perSecond, slots, 100 * rate);
