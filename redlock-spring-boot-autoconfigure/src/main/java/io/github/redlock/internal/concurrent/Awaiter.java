@@ -1,8 +1,8 @@
 package io.github.redlock.internal.concurrent;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Supplier;
 
 /**
  * Strategy for blocking a thread until the nodes have responded. Implementations are
@@ -25,25 +25,15 @@ public interface Awaiter {
 	void wake(Thread thread);
 
 	/**
-	 * Start a non-blocking action and wait for its result.
-	 * @throws InterruptedException if the thread is interrupted; the stage is not
-	 * canceled
-	 * @throws ExecutionException if the stage completes exceptionally
-	 */
-	default <T> T await(Supplier<? extends CompletionStage<T>> action) throws InterruptedException, ExecutionException {
-		StageOperation<T> operation = new StageOperation<>(this, action);
-		await(operation);
-		return operation.result();
-	}
-
-	/**
 	 * Wait for the result of a stage.
 	 * @throws InterruptedException if the thread is interrupted; the stage is not
 	 * canceled
 	 * @throws ExecutionException if the stage completes exceptionally
 	 */
 	default <T> T await(CompletionStage<T> stage) throws InterruptedException, ExecutionException {
-		return await(() -> stage);
+		CompletableFuture<T> future = stage.toCompletableFuture();
+		await(completionOf(future));
+		return future.get();
 	}
 
 	/**
@@ -74,7 +64,26 @@ public interface Awaiter {
 	 * Wait uninterruptibly until a stage completes. The interrupt flag is preserved.
 	 */
 	default void join(CompletionStage<?> stage) {
-		join(new StageOperation<>(this, () -> stage));
+		join(completionOf(stage.toCompletableFuture()));
+	}
+
+	private Operation completionOf(CompletionStage<?> stage) {
+		Thread thread = Thread.currentThread();
+		CompletableFuture<?> future = stage.toCompletableFuture();
+		stage.whenComplete((result, error) -> wake(thread));
+		return new Operation() {
+
+			@Override
+			public boolean advance() {
+				return future.isDone();
+			}
+
+			@Override
+			public boolean isReady() {
+				return future.isDone();
+			}
+
+		};
 	}
 
 	/**

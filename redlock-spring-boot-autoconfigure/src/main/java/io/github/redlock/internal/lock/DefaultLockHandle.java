@@ -282,7 +282,7 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	public LockHandle extend(Duration ttl) {
 		checkExtension(ttl);
 		try {
-			return extendedOrThrow(this.nodes.time.await(() -> this.renewal.extend(ttl)));
+			return extendedOrThrow(this.nodes.time.await(this.renewal.extend(ttl)));
 		}
 		catch (ExecutionException ex) {
 			throw new IllegalStateException(ex.getCause());

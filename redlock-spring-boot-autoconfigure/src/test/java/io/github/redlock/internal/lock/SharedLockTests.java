@@ -89,7 +89,7 @@ class SharedLockTests {
 	void permitHasNoFencingToken() {
 		LockHandle lock = tryAcquire(this.cluster.client(), permits(5)).orElseThrow();
 		assertThat(lock.permits()).isEqualTo(5);
-		assertThatIllegalStateException().isThrownBy(lock::fencingToken).withMessageContaining("at the same time");
+		assertThatIllegalStateException().isThrownBy(lock::fencingToken).withMessageContaining("has no fencing token");
 		assertThat(this.cluster.node(0).fencingCounterOf("a")).isZero();
 	}
 

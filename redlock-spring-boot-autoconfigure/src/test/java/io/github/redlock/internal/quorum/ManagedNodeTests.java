@@ -319,7 +319,7 @@ class ManagedNodeTests {
 				send(managedNode, LockCommand.EXTEND, request("a", "v"), this.votes::add);
 				this.time.advance(ms(1));
 			}
-		})).singleElement().asString().contains("one vote is missing");
+		})).singleElement().asString().contains("does not count toward the quorum");
 		assertThat(this.recorder.events("nodeDown")).isEmpty();
 	}
 
