@@ -16,11 +16,6 @@ class FakeLockNodeTests extends LockNodeContract {
 	private final FakeLockNode node = new FakeLockNode("fake", this.time);
 
 	@Override
-	protected boolean canBeShared() {
-		return true;
-	}
-
-	@Override
 	protected LockNode node() {
 		return this.node;
 	}

@@ -9,17 +9,12 @@ import io.github.redlock.internal.node.LockNodeContract;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.testing.VirtualTime;
 
-/** The node in memory keeps the contract. */
+/** Runs the {@link LockNodeContract} against {@link InMemoryLockNode}. */
 class InMemoryLockNodeTests extends LockNodeContract {
 
 	private final VirtualTime time = new VirtualTime();
 
 	private final InMemoryLockNode node = new InMemoryLockNode("memory", this.time::nanoTime);
-
-	@Override
-	protected boolean canBeShared() {
-		return true;
-	}
 
 	@Override
 	protected LockNode node() {

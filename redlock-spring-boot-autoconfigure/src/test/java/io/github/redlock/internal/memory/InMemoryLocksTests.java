@@ -27,9 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/**
- * What users of the lock test their applications with. Real time, no Redis.
- */
+/** Tests for an application context with {@code redlock.mode=in-memory}. */
 class InMemoryLocksTests {
 
 	private static final Duration TTL = Duration.ofSeconds(20);
@@ -62,7 +60,7 @@ class InMemoryLocksTests {
 		}
 
 		@DistributedLock(key = "#id", onLost = LockLossPolicy.INTERRUPT)
-		public void stuck(String id, CountDownLatch started) throws InterruptedException {
+		public void blockUntilInterrupted(String id, CountDownLatch started) throws InterruptedException {
 			started.countDown();
 			new CountDownLatch(1).await();
 		}
@@ -70,7 +68,7 @@ class InMemoryLocksTests {
 	}
 
 	@Test
-	void noRedisIsNeeded() {
+	void runsLockedMethodWithoutRedis() {
 		this.runner.run((context) -> {
 			assertThat(context).doesNotHaveBean(RedisConnectionFactory.class);
 			assertThat(context.getBean(Service.class).run("a")).isEqualTo("ran under [a]");
@@ -78,7 +76,7 @@ class InMemoryLocksTests {
 	}
 
 	@Test
-	void locksExcludeEachOtherAndTokensGrow() {
+	void locksAreExclusiveAndTokensIncrease() {
 		run((redlock, locks, service) -> {
 			LockHandle first = redlock.acquire("a", TTL);
 			assertThat(redlock.tryAcquire("a", TTL)).isEmpty();
@@ -92,7 +90,7 @@ class InMemoryLocksTests {
 	}
 
 	@Test
-	void lockEndsWithItsTtlAndWaitersGetIt() {
+	void waiterAcquiresLockAfterTtlExpires() {
 		run((redlock, locks, service) -> {
 			LockHandle first = redlock.acquire("a", Duration.ofMillis(300));
 			LockHandle second = redlock.acquire("a",
@@ -103,7 +101,7 @@ class InMemoryLocksTests {
 	}
 
 	@Test
-	void resourceCanBeHeldBySomebodyElse() {
+	void simulatesLockHeldByAnotherClient() {
 		run((redlock, locks, service) -> {
 			locks.hold("a", TTL);
 			assertThat(service.run("a")).isNull();
@@ -114,7 +112,7 @@ class InMemoryLocksTests {
 	}
 
 	@Test
-	void nodesCanFailAndRecover() {
+	void simulatesOutageAndRecovery() {
 		run((redlock, locks, service) -> {
 			locks.fail();
 			assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> service.run("a"))
@@ -125,7 +123,7 @@ class InMemoryLocksTests {
 	}
 
 	@Test
-	void lockCanBeLostNow() {
+	void simulatesLockLoss() {
 		run((redlock, locks, service) -> {
 			LockHandle lock = redlock.acquire("a", TTL);
 			locks.lose("a");
@@ -138,7 +136,7 @@ class InMemoryLocksTests {
 	}
 
 	@Test
-	void reactionToALossCanBeTested() {
+	void simulatedLossInterruptsLockedMethod() {
 		run((redlock, locks, service) -> {
 			CountDownLatch started = new CountDownLatch(1);
 			Thread test = new Thread(() -> {
@@ -151,13 +149,14 @@ class InMemoryLocksTests {
 				}
 			});
 			test.start();
-			assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> service.stuck("a", started));
+			assertThatExceptionOfType(LockLostException.class)
+				.isThrownBy(() -> service.blockUntilInterrupted("a", started));
 			test.join();
 		});
 	}
 
 	@Test
-	void everySetOfNodesIsInMemory() {
+	void eachNodeSetHasIndependentInMemoryLocks() {
 		this.runner.run((context) -> {
 			Redlock other = context.getBean("otherRedlock", Redlock.class);
 			try (LockHandle first = other.acquire("a", TTL);

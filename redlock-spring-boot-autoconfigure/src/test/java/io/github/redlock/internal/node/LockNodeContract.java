@@ -3,6 +3,7 @@ package io.github.redlock.internal.node;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
 import io.github.redlock.LockOptions;
@@ -10,48 +11,37 @@ import io.github.redlock.testing.FuzzInput;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * What every node does, whatever is behind it. The fake node passes exactly the cases
- * that a real Redis passes, so the tests that use it do not rest on a lie.
+ * Tests that every {@link LockNode} must pass. The fake node and real Redis servers run
+ * the same tests, which shows that the fake is accurate.
  */
 public abstract class LockNodeContract {
 
 	protected static final Duration TTL = Duration.ofSeconds(60);
 
-	private static final Duration CLOSE = Duration.ofSeconds(2);
+	private static final Duration TOLERANCE = Duration.ofSeconds(2);
 
-	/** A node without keys. */
+	/** Return the node under test, which is initially empty. */
 	protected abstract LockNode node();
 
-	/** Wait for an answer. */
-	protected abstract Vote await(java.util.concurrent.CompletionStage<Vote> vote);
+	protected abstract Vote await(CompletionStage<Vote> vote);
 
-	/** Set a lock key behind the lock's back. */
+	/** Set a lock key directly, as another client would. */
 	protected abstract void hold(String resource, String value, Duration ttl);
 
-	/** Delete a lock key behind the lock's back. */
+	/** Delete a lock key directly. */
 	protected abstract void delete(String resource);
 
-	/** The value of a lock key or {@code null}. */
+	/** Return the value of a lock key, or {@code null} if it does not exist. */
 	protected abstract String valueOf(String resource);
 
 	protected abstract Duration ttlOf(String resource);
 
-	/** The stored fence or zero. */
+	/** Return the fencing counter of a resource, or 0 if it does not exist. */
 	protected abstract long fencingCounterOf(String resource);
 
-	/** Forget a fence. */
 	protected abstract void deleteFencingCounter(String resource);
-
-	/**
-	 * Whether several can hold a resource together. A node that does not know of that
-	 * gives it to one at a time, which is safe.
-	 */
-	protected boolean canBeShared() {
-		return false;
-	}
 
 	private static LockRequest request(String value, long token, String... resources) {
 		return new LockRequest(List.of(resources), value, TTL, token);
@@ -75,39 +65,39 @@ public abstract class LockNodeContract {
 
 	private static void assertHeld(Vote vote, Duration remaining) {
 		assertThat(vote).isInstanceOf(Vote.Held.class);
-		assertThat(((Vote.Held) vote).remaining()).isBetween(remaining.minus(CLOSE), remaining);
+		assertThat(((Vote.Held) vote).remaining()).isBetween(remaining.minus(TOLERANCE), remaining);
 	}
 
 	@Test
-	void pingIsAnswered() {
+	void grantsProbe() {
 		assertThat(await(node().ask(LockCommand.PROBE, LockRequest.NOTHING))).isInstanceOf(Vote.Granted.class);
 	}
 
 	@Test
-	void freeResourceIsGranted() {
+	void grantsFreeResource() {
 		assertThat(acquire(request("v1", 100, "a"))).isInstanceOf(Vote.Granted.class);
 		assertThat(valueOf("a")).isEqualTo("v1");
-		assertThat(ttlOf("a")).isBetween(TTL.minus(CLOSE), TTL);
+		assertThat(ttlOf("a")).isBetween(TTL.minus(TOLERANCE), TTL);
 		assertThat(fencingCounterOf("a")).isEqualTo(100);
 	}
 
 	@Test
-	void heldResourceIsRefusedWithTheRemainingTime() {
-		hold("a", "stranger", Duration.ofSeconds(30));
+	void rejectsHeldResourceAndReportsRemainingTtl() {
+		hold("a", "other-client", Duration.ofSeconds(30));
 		assertHeld(acquire(request("v1", 100, "a")), Duration.ofSeconds(30));
-		assertThat(valueOf("a")).isEqualTo("stranger");
+		assertThat(valueOf("a")).isEqualTo("other-client");
 		assertThat(fencingCounterOf("a")).isZero();
 	}
 
 	@Test
-	void largestRemainingTimeCounts() {
-		hold("a", "stranger", Duration.ofSeconds(10));
-		hold("b", "stranger", Duration.ofSeconds(40));
+	void reportsLongestRemainingTtlOfHeldResources() {
+		hold("a", "other-client", Duration.ofSeconds(10));
+		hold("b", "other-client", Duration.ofSeconds(40));
 		assertHeld(acquire(request("v1", 100, "a", "b", "c")), Duration.ofSeconds(40));
 	}
 
 	@Test
-	void severalResourcesAreGrantedTogetherOrNotAtAll() {
+	void locksMultipleResourcesAtomically() {
 		assertThat(acquire(request("v1", 100, "a", "b"))).isInstanceOf(Vote.Granted.class);
 		assertThat(valueOf("a")).isEqualTo("v1");
 		assertThat(valueOf("b")).isEqualTo("v1");
@@ -126,7 +116,7 @@ public abstract class LockNodeContract {
 	}
 
 	@Test
-	void tokenThatIsNotLargerIsStale() {
+	void tokenIsStaleUnlessAboveFencingCounter() {
 		acquire(request("v1", 100, "a"));
 		release(request("v1", 100, "a"));
 		assertThat(acquire(request("v2", 100, "a"))).isEqualTo(new Vote.Stale(100));
@@ -137,7 +127,7 @@ public abstract class LockNodeContract {
 	}
 
 	@Test
-	void highestFenceOfAllResourcesIsReported() {
+	void staleVoteReportsHighestFencingCounter() {
 		acquire(request("v1", 100, "a"));
 		release(request("v1", 100, "a"));
 		acquire(request("v2", 300, "b"));
@@ -149,9 +139,9 @@ public abstract class LockNodeContract {
 		assertThat(valueOf("c")).isNull();
 	}
 
-	/** Many resources share a fence; those whose names have the same hash tag do. */
+	/** Resources with the same hash tag share a fencing counter. */
 	@Test
-	void resourcesThatShareAFenceAreLockedTogether() {
+	void locksResourcesThatShareFencingCounter() {
 		LockRequest both = request("v1", 100, "{x}a", "{x}b");
 		assertThat(acquire(both)).isInstanceOf(Vote.Granted.class);
 		assertThat(acquire(both)).as("repeated").isInstanceOfAny(Vote.Granted.class, Vote.Stale.class);
@@ -163,7 +153,7 @@ public abstract class LockNodeContract {
 	}
 
 	@Test
-	void heldComesBeforeStale() {
+	void heldVoteTakesPrecedenceOverStaleVote() {
 		acquire(request("v1", 100, "a"));
 		assertHeld(acquire(request("v2", 50, "a")), TTL);
 	}
@@ -178,7 +168,7 @@ public abstract class LockNodeContract {
 	}
 
 	@Test
-	void withoutATokenFencesAreNeitherReadNorWritten() {
+	void requestWithoutTokenIgnoresFencingCounters() {
 		acquire(request("v1", 100, "a"));
 		release(request("v1", 100, "a"));
 		assertThat(acquire(request("v2", LockRequest.NO_TOKEN, "a"))).isInstanceOf(Vote.Granted.class);
@@ -191,19 +181,20 @@ public abstract class LockNodeContract {
 	}
 
 	@Test
-	void ownKeysAreExtended() {
+	void extendsKeysHeldByCaller() {
 		acquire(request("v1", 100, "a", "b").withTtl(Duration.ofSeconds(5)));
 		assertThat(extend(request("v1", 100, "a", "b"))).isInstanceOf(Vote.Granted.class);
-		assertThat(ttlOf("a")).isBetween(TTL.minus(CLOSE), TTL);
-		assertThat(ttlOf("b")).isBetween(TTL.minus(CLOSE), TTL);
+		assertThat(ttlOf("a")).isBetween(TTL.minus(TOLERANCE), TTL);
+		assertThat(ttlOf("b")).isBetween(TTL.minus(TOLERANCE), TTL);
 		assertThat(fencingCounterOf("a")).isEqualTo(100);
 	}
 
 	@Test
-	void anyNameCanBeLocked() {
-		FuzzInput.forSeeds(200, (garbage) -> {
-			// Two names at once would have to share a slot in a cluster, one does not.
-			LockRequest request = request("v1", 100, garbage.text() + "x");
+	void locksArbitraryResourceNames() {
+		FuzzInput.forSeeds(200, (input) -> {
+			// Use a single resource, because a cluster requires multiple resources to
+			// share a slot.
+			LockRequest request = request("v1", 100, input.text() + "x");
 			assertThat(acquire(request)).isInstanceOf(Vote.Granted.class);
 			assertThat(acquire(new LockRequest(request.resources(), "v2", TTL, 200))).isInstanceOf(Vote.Held.class);
 			assertThat(extend(request)).isInstanceOf(Vote.Granted.class);
@@ -214,7 +205,7 @@ public abstract class LockNodeContract {
 	}
 
 	@Test
-	void nameOfAMegabyteCanBeLocked() {
+	void locksOneMegabyteResourceName() {
 		LockRequest request = request("v1", 100, "x".repeat(1 << 20));
 		assertThat(acquire(request)).isInstanceOf(Vote.Granted.class);
 		assertThat(release(request)).isInstanceOf(Vote.Granted.class);
@@ -228,36 +219,36 @@ public abstract class LockNodeContract {
 		assertThat(extend(shorter)).isInstanceOf(Vote.Granted.class);
 		assertThat(acquire(shorter)).isInstanceOfAny(Vote.Granted.class, Vote.Stale.class);
 		assertThat(heal(shorter)).isInstanceOf(Vote.Granted.class);
-		assertThat(ttlOf("a")).isBetween(TTL.minus(CLOSE), TTL);
+		assertThat(ttlOf("a")).isBetween(TTL.minus(TOLERANCE), TTL);
 	}
 
 	@Test
-	void missingKeyIsNotSetByAnExtension() {
+	void extensionDoesNotRecreateMissingKey() {
 		acquire(request("v1", 100, "a", "b").withTtl(Duration.ofSeconds(20)));
 		delete("b");
 		assertThat(extend(request("v1", 100, "a", "b"))).isInstanceOf(Vote.Missing.class);
 		assertThat(valueOf("b")).isNull();
-		assertThat(ttlOf("a")).as("nothing is set").isLessThanOrEqualTo(Duration.ofSeconds(20));
+		assertThat(ttlOf("a")).as("TTL is unchanged").isLessThanOrEqualTo(Duration.ofSeconds(20));
 	}
 
 	@Test
-	void foreignKeyIsNotExtended() {
+	void doesNotExtendKeyOfAnotherClient() {
 		acquire(request("v1", 100, "a", "b").withTtl(Duration.ofSeconds(20)));
-		hold("b", "stranger", Duration.ofSeconds(30));
+		hold("b", "other-client", Duration.ofSeconds(30));
 		assertHeld(extend(request("v1", 100, "a", "b")), Duration.ofSeconds(30));
-		assertThat(valueOf("b")).isEqualTo("stranger");
+		assertThat(valueOf("b")).isEqualTo("other-client");
 		assertThat(ttlOf("b")).isLessThanOrEqualTo(Duration.ofSeconds(30));
 		assertThat(ttlOf("a")).isLessThanOrEqualTo(Duration.ofSeconds(20));
 	}
 
 	@Test
-	void foreignCountsMoreThanMissing() {
-		hold("b", "stranger", Duration.ofSeconds(30));
+	void heldVoteTakesPrecedenceOverMissingVote() {
+		hold("b", "other-client", Duration.ofSeconds(30));
 		assertThat(extend(request("v1", 100, "a", "b"))).isInstanceOf(Vote.Held.class);
 	}
 
 	@Test
-	void fenceThatWasLostAloneComesBackWithAnExtension() {
+	void extensionRestoresDeletedFencingCounter() {
 		acquire(request("v1", 100, "a"));
 		deleteFencingCounter("a");
 		assertThat(extend(request("v1", 100, "a"))).isInstanceOf(Vote.Granted.class);
@@ -265,41 +256,41 @@ public abstract class LockNodeContract {
 	}
 
 	@Test
-	void extensionKeepsAHigherFence() {
+	void extensionDoesNotLowerFencingCounter() {
 		acquire(request("v1", 200, "a"));
 		assertThat(extend(request("v1", 100, "a"))).isInstanceOf(Vote.Granted.class);
 		assertThat(fencingCounterOf("a")).isEqualTo(200);
 	}
 
 	@Test
-	void absentKeysAreHealed() {
+	void healingCreatesMissingKeys() {
 		acquire(request("v1", 100, "a"));
 		assertThat(heal(request("v1", 100, "a", "b"))).isInstanceOf(Vote.Granted.class);
 		assertThat(valueOf("a")).isEqualTo("v1");
 		assertThat(valueOf("b")).isEqualTo("v1");
-		assertThat(ttlOf("b")).isBetween(TTL.minus(CLOSE), TTL);
+		assertThat(ttlOf("b")).isBetween(TTL.minus(TOLERANCE), TTL);
 		assertThat(fencingCounterOf("b")).isEqualTo(100);
 	}
 
-	/** It may have been extended for longer since the healing was decided. */
+	/** The lock may have been extended after the heal request was created. */
 	@Test
-	void keyThatIsThereIsNotShortenedByHealing() {
+	void healingDoesNotShortenTtlOfExistingKey() {
 		acquire(request("v1", 100, "a"));
 		assertThat(heal(request("v1", 100, "a", "b").withTtl(Duration.ofSeconds(1)))).isInstanceOf(Vote.Granted.class);
-		assertThat(ttlOf("a")).isBetween(TTL.minus(CLOSE), TTL);
+		assertThat(ttlOf("a")).isBetween(TTL.minus(TOLERANCE), TTL);
 		assertThat(ttlOf("b")).isLessThanOrEqualTo(Duration.ofSeconds(1));
 	}
 
 	@Test
-	void foreignKeyIsNotHealed() {
-		hold("b", "stranger", Duration.ofSeconds(30));
+	void healingDoesNotOverwriteKeyOfAnotherClient() {
+		hold("b", "other-client", Duration.ofSeconds(30));
 		assertThat(heal(request("v1", 100, "a", "b"))).isInstanceOf(Vote.Held.class);
 		assertThat(valueOf("a")).isNull();
-		assertThat(valueOf("b")).isEqualTo("stranger");
+		assertThat(valueOf("b")).isEqualTo("other-client");
 	}
 
 	@Test
-	void higherFenceDoesNotForbidHealingAndStays() {
+	void healingSucceedsAndKeepsHigherFencingCounter() {
 		acquire(request("v0", 500, "a"));
 		release(request("v0", 500, "a"));
 		assertThat(heal(request("v1", 100, "a"))).isInstanceOf(Vote.Granted.class);
@@ -308,7 +299,7 @@ public abstract class LockNodeContract {
 	}
 
 	@Test
-	void lowerFenceIsRaisedByHealing() {
+	void healingRaisesLowerFencingCounter() {
 		acquire(request("v0", 50, "a"));
 		release(request("v0", 50, "a"));
 		heal(request("v1", 100, "a"));
@@ -316,7 +307,7 @@ public abstract class LockNodeContract {
 	}
 
 	@Test
-	void releaseDeletesOwnKeysAndKeepsTheFence() {
+	void releaseDeletesKeysAndKeepsFencingCounter() {
 		acquire(request("v1", 100, "a", "b"));
 		assertThat(release(request("v1", 100, "a", "b"))).isInstanceOf(Vote.Granted.class);
 		assertThat(valueOf("a")).isNull();
@@ -325,7 +316,7 @@ public abstract class LockNodeContract {
 	}
 
 	@Test
-	void releaseLaterLeavesExactlyTheTimeAskedFor() {
+	void delayedReleaseSetsRequestedTtl() {
 		LockRequest request = request("v1", 100, "a", "b");
 		acquire(request);
 		assertThat(await(node().ask(LockCommand.RELEASE_LATER, request.withTtl(Duration.ofSeconds(5)))))
@@ -339,10 +330,10 @@ public abstract class LockNodeContract {
 	}
 
 	@Test
-	void releaseLaterTouchesOwnKeysOnly() {
+	void delayedReleaseChangesOnlyKeysHeldByCaller() {
 		acquire(request("v1", 100, "a", "b"));
 		delete("a");
-		hold("a", "stranger", Duration.ofSeconds(30));
+		hold("a", "other-client", Duration.ofSeconds(30));
 		assertThat(await(
 				node().ask(LockCommand.RELEASE_LATER, request("v1", 100, "a", "b").withTtl(Duration.ofSeconds(5)))))
 			.isInstanceOf(Vote.Missing.class);
@@ -355,22 +346,22 @@ public abstract class LockNodeContract {
 	}
 
 	@Test
-	void releaseDeletesWhatIsOursEvenIfTheRestIsGone() {
+	void releaseDeletesRemainingKeysOfPartiallyLostLock() {
 		acquire(request("v1", 100, "a", "b", "c"));
 		delete("a");
-		hold("b", "stranger", TTL);
+		hold("b", "other-client", TTL);
 		assertThat(release(request("v1", 100, "a", "b", "c"))).isInstanceOf(Vote.Missing.class);
-		assertThat(valueOf("b")).isEqualTo("stranger");
+		assertThat(valueOf("b")).isEqualTo("other-client");
 		assertThat(valueOf("c")).isNull();
 	}
 
 	@Test
-	void releaseOfWhatIsNotThereIsNoError() {
+	void releaseOfFreeResourceReportsMissing() {
 		assertThat(release(request("v1", 100, "a"))).isInstanceOf(Vote.Missing.class);
 	}
 
 	@Test
-	void blockOfTokensHasToBeginAboveTheFenceAndLeavesItsEnd() {
+	void tokenBlockMustStartAboveCounterAndStoresLastToken() {
 		LockRequest block = request("v1", 116, "a").withTokens(116, 16);
 		assertThat(block.firstToken()).isEqualTo(101);
 		assertThat(acquire(block)).isInstanceOf(Vote.Granted.class);
@@ -389,24 +380,23 @@ public abstract class LockNodeContract {
 		assertThat(valueOf("a")).isNull();
 	}
 
-	/** What a callback throws concerns nobody else. */
 	@Test
-	void requestsGoOnAfterACallbackThatThrows() {
+	void continuesAfterCallbackThrows() {
 		LockRequest request = request("v1", 100, "a");
 		try {
 			node().send(LockCommand.ACQUIRE, request, (vote) -> {
-				throw new IllegalStateException("as intended");
+				throw new IllegalStateException("simulated");
 			});
 		}
 		catch (IllegalStateException ex) {
-			// Of a node that answers at once, the caller may get it.
+			// A synchronous node may propagate the exception to the caller.
 		}
 		assertThat(release(request)).isInstanceOf(Vote.Granted.class);
 	}
 
 	@Test
-	void requestsAreCarriedOutInOrder() {
-		java.util.concurrent.CompletionStage<Vote> last = null;
+	void executesRequestsInOrder() {
+		CompletionStage<Vote> last = null;
 		for (int i = 0; i < 500; i++) {
 			LockRequest request = request("v" + i, 1000 + i, "a");
 			node().ask(LockCommand.ACQUIRE, request);
@@ -428,13 +418,12 @@ public abstract class LockNodeContract {
 
 	@Test
 	void eachPermitHasOneHolder() {
-		assumeTrue(canBeShared());
 		assertThat(acquire(permit("v1", 1, 2))).isInstanceOf(Vote.Granted.class);
 		assertThat(acquire(permit("v1", 1, 2))).as("repeated").isInstanceOfAny(Vote.Granted.class, Vote.Stale.class);
 		assertThat(acquire(permit("v2", 1, 2))).isEqualTo(taken(1));
 		assertThat(acquire(permit("v2", 2, 2))).isInstanceOf(Vote.Granted.class);
 		assertHeld(acquire(permit("v3", 1, 2)), TTL);
-		assertThat(acquire(permit("v3", 1, 3))).as("somebody who allows for more").isEqualTo(taken(1, 2));
+		assertThat(acquire(permit("v3", 1, 3))).as("caller with a higher permit limit").isEqualTo(taken(1, 2));
 		assertThat(release(permit("v1", 1, 2))).isInstanceOf(Vote.Granted.class);
 		assertThat(release(permit("v1", 1, 2))).isInstanceOf(Vote.Missing.class);
 		assertThat(extend(permit("v1", 1, 2))).isInstanceOf(Vote.Missing.class);
@@ -446,28 +435,26 @@ public abstract class LockNodeContract {
 
 	@Test
 	void readersAndWritersExcludeEachOther() {
-		assumeTrue(canBeShared());
 		for (int i = 1; i <= 5; i++) {
 			assertThat(acquire(permit("v" + i, 0, LockRequest.SHARED))).isInstanceOf(Vote.Granted.class);
 		}
-		assertHeld(acquire(request("alone", 100, "a")), TTL.plusMillis(100));
-		assertThat(extend(request("alone", 100, "a"))).isInstanceOf(Vote.Held.class);
-		assertThat(heal(request("alone", 100, "a"))).isInstanceOf(Vote.Held.class);
-		assertThat(release(request("alone", 100, "a"))).isInstanceOf(Vote.Missing.class);
+		assertHeld(acquire(request("writer", 100, "a")), TTL.plusMillis(100));
+		assertThat(extend(request("writer", 100, "a"))).isInstanceOf(Vote.Held.class);
+		assertThat(heal(request("writer", 100, "a"))).isInstanceOf(Vote.Held.class);
+		assertThat(release(request("writer", 100, "a"))).isInstanceOf(Vote.Missing.class);
 		for (int i = 1; i <= 5; i++) {
 			assertThat(release(permit("v" + i, 0, LockRequest.SHARED))).isInstanceOf(Vote.Granted.class);
 		}
-		assertThat(acquire(request("alone", 101, "a"))).isInstanceOf(Vote.Granted.class);
+		assertThat(acquire(request("writer", 101, "a"))).isInstanceOf(Vote.Granted.class);
 		assertThat(acquire(permit("v1", 0, LockRequest.SHARED))).isInstanceOf(Vote.Held.class);
 		assertThat(acquire(permit("v1", 1, 2))).isInstanceOf(Vote.Held.class);
 		assertThat(extend(permit("v1", 1, 2))).isInstanceOf(Vote.Held.class);
 		assertThat(release(permit("v1", 1, 2))).isInstanceOf(Vote.Missing.class);
-		assertThat(valueOf("a")).isEqualTo("alone");
+		assertThat(valueOf("a")).isEqualTo("writer");
 	}
 
 	@Test
-	void permitCanStayTakenAfterItsRelease() {
-		assumeTrue(canBeShared());
+	void delayedReleaseKeepsPermitTaken() {
 		acquire(permit("v1", 1, 2));
 		acquire(permit("v2", 2, 2));
 		assertThat(await(node().ask(LockCommand.RELEASE_LATER, permit("v1", 1, 2).withTtl(Duration.ofSeconds(20)))))
@@ -484,7 +471,6 @@ public abstract class LockNodeContract {
 
 	@Test
 	void permitBitmapCoversAllIndexes() {
-		assumeTrue(canBeShared());
 		int permits = LockOptions.MAX_PERMITS;
 		int[] indexes = { 7, permits, 8, 1, 2, 3, 4, 5, 6, 4711 };
 		IntStream.of(indexes).forEach((index) -> acquire(permit("v" + index, index, permits)));
@@ -508,8 +494,7 @@ public abstract class LockNodeContract {
 
 	/** Queue the waiters behind a holder, then remove the holder. */
 	private void enqueue(LockRequest... waiters) {
-		assumeTrue(canBeShared());
-		hold("a", "stranger", TTL);
+		hold("a", "other-client", TTL);
 		for (LockRequest waiter : waiters) {
 			assertThat(acquire(waiter)).isInstanceOf(Vote.Held.class);
 		}
@@ -527,7 +512,7 @@ public abstract class LockNodeContract {
 	}
 
 	@Test
-	void readersPassEachOtherButNotAWriter() {
+	void readerCanOvertakeWaitingReadersButNotWaitingWriter() {
 		enqueue(reader(1), reader(2), writer(3), reader(4));
 		assertThat(acquire(reader(2))).isInstanceOf(Vote.Granted.class);
 		assertThat(acquire(reader(4))).isInstanceOf(Vote.Held.class);
@@ -557,7 +542,7 @@ public abstract class LockNodeContract {
 	}
 
 	@Test
-	void waiterForSeveralResourcesReservesOnlyThoseThatRejectedIt() {
+	void multiResourceWaiterQueuesOnlyForUnavailableResources() {
 		enqueue(waiter(1, 1, 0, "a", "b"));
 		assertThat(acquire(writer(2))).isInstanceOf(Vote.Held.class);
 		assertThat(acquire(waiter(3, 1, 0, "b"))).isInstanceOf(Vote.Granted.class);
@@ -566,7 +551,7 @@ public abstract class LockNodeContract {
 	}
 
 	@Test
-	void healingIgnoresTheQueueAndLeavesIt() {
+	void healingIgnoresQueueOrderAndDequeuesCaller() {
 		enqueue(writer(1), writer(2));
 		assertThat(heal(writer(2))).isInstanceOf(Vote.Granted.class);
 		release(writer(1));
@@ -576,7 +561,6 @@ public abstract class LockNodeContract {
 
 	@Test
 	void extensionAsReaderDowngradesAndKeepsTheLongerTtl() {
-		assumeTrue(canBeShared());
 		LockRequest writer = request("v1", 100, "a");
 		acquire(writer);
 		assertThat(extend(request("v2", 200, "a").downgraded())).isInstanceOf(Vote.Held.class);
@@ -591,7 +575,6 @@ public abstract class LockNodeContract {
 
 	@Test
 	void lateExclusiveRequestsDoNotAffectADowngradedLock() {
-		assumeTrue(canBeShared());
 		LockRequest writer = request("v1", 100, "a");
 		acquire(writer);
 		extend(writer.downgraded());
@@ -603,7 +586,6 @@ public abstract class LockNodeContract {
 
 	@Test
 	void readerReleasesAKeyThatMissedTheDowngrade() {
-		assumeTrue(canBeShared());
 		acquire(request("v1", 100, "a"));
 		assertThat(release(request("v2", 100, "a").downgraded())).isInstanceOf(Vote.Missing.class);
 		assertThat(release(request("v1", 100, "a").downgraded())).isInstanceOf(Vote.Granted.class);
@@ -616,7 +598,6 @@ public abstract class LockNodeContract {
 
 	@Test
 	void swapReplacesTheValueOnceAndRestartsTheTtl() {
-		assumeTrue(canBeShared());
 		LockRequest first = request("v1", 100, "a", "b");
 		acquire(first);
 		LockRequest second = first.swappedFor("v2", Duration.ofSeconds(20));
@@ -633,7 +614,6 @@ public abstract class LockNodeContract {
 
 	@Test
 	void swapChangesNothingIfOneResourceIsMissing() {
-		assumeTrue(canBeShared());
 		acquire(request("v1", 100, "a"));
 		assertThat(swap(request("v1", 100, "a", "b").swappedFor("v2", TTL))).isInstanceOf(Vote.Missing.class);
 		assertThat(valueOf("a")).isEqualTo("v1");
@@ -642,7 +622,6 @@ public abstract class LockNodeContract {
 
 	@Test
 	void swapKeepsThePermitIndexAndTheOtherHolders() {
-		assumeTrue(canBeShared());
 		acquire(permit("v1", 1, 3));
 		acquire(permit("v2", 2, 3));
 		acquire(reader(1));

@@ -24,9 +24,7 @@ import redis.clients.jedis.params.ClientKillParams;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * A node with a real Redis behind it.
- */
+/** Base class for running the {@link LockNodeContract} against a real Redis server. */
 abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 
 	protected static RedisServer server;
@@ -35,10 +33,10 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 
 	protected Jedis jedis;
 
-	/** Add the node. */
+	/** Add the node under test. */
 	protected abstract void connect(RedisLockNodes nodes, int port);
 
-	/** Close what was made for it. */
+	/** Release the resources that {@link #connect} created. */
 	protected void disconnect() {
 	}
 
@@ -68,11 +66,6 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 	}
 
 	@Override
-	protected boolean canBeShared() {
-		return true;
-	}
-
-	@Override
 	protected LockNode node() {
 		return this.nodes.nodes().get(0);
 	}
@@ -84,7 +77,7 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 
 	@Override
 	protected void hold(String resource, String value, Duration ttl) {
-		// Two commands: the class of the options of one is another in Jedis 6.
+		// Use two commands, because the parameter type of SET differs in Jedis 6.
 		this.jedis.set("redlock:" + resource, value);
 		this.jedis.pexpire("redlock:" + resource, ttl.toMillis());
 	}
@@ -116,7 +109,7 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 	}
 
 	@Test
-	void operatorSeesAndFreesAnyValueWithoutLoadingIt() {
+	void inspectsAndForceReleasesKeyWithLargeForeignValue() {
 		this.jedis.set("redlock:a", "owner:" + "x".repeat(1 << 20));
 		assertThat(RedisLockNodes.inspect(this.nodes.nodes(), "a", false).get(0).owner()).isEmpty();
 		assertThat(RedisLockNodes.inspect(this.nodes.nodes(), "a", true).get(0).state())
@@ -126,11 +119,11 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 	}
 
 	@Test
-	void orderToFreeThatArrivesLateSparesTheNextHolder() {
+	void lateForcedReleaseDoesNotAffectNextHolder() {
 		RedisLockNode node = (RedisLockNode) node();
 		LockRequest first = new LockRequest(List.of("a"), "v1", TTL, 1);
 		await(node.ask(LockCommand.ACQUIRE, first));
-		// Both scripts are known after this, so that no command is sent twice.
+		// Load both scripts first, so that no command has to be resent.
 		await(node.ask(LockCommand.RELEASE, new LockRequest(List.of("b"), "v0", TTL, 1)));
 		RedisLockNodes.inspect(this.nodes.nodes(), "a", false);
 		server.freeze();

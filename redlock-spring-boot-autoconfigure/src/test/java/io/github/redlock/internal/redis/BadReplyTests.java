@@ -38,8 +38,9 @@ import org.springframework.data.redis.connection.ReturnType;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Servers that answer with whatever comes into their heads, on real sockets with the real
- * driver: never a hang, never a grant that no quorum gave, never a key that stays.
+ * Fuzz tests that run the real driver against servers that send errors and malformed
+ * replies. The client must not hang, acquire a lock without a quorum or leave a key
+ * behind.
  */
 @Tag("long")
 class BadReplyTests {
@@ -62,33 +63,33 @@ class BadReplyTests {
 
 	@Test
 	@Timeout(value = 5, unit = TimeUnit.MINUTES)
-	void neverAHangAFalseGrantOrALeakedKey() {
+	void badRepliesCauseNoHangFalseGrantOrLeakedKey() {
 		AtomicInteger granted = new AtomicInteger();
-		AtomicInteger refused = new AtomicInteger();
-		FuzzInput.forSeeds(Integer.getInteger("bad.replies", 15), (garbage) -> {
-			try (Server first = new Server(garbage.random().nextLong(), 0);
-					Server second = new Server(garbage.random().nextLong(), garbage.anyOf(List.of(0.0, 0.5, 1.0)));
-					Server third = new Server(garbage.random().nextLong(), garbage.anyOf(List.of(0.5, 1.0)));
+		AtomicInteger rejected = new AtomicInteger();
+		FuzzInput.forSeeds(Integer.getInteger("bad.replies", 15), (input) -> {
+			try (Server first = new Server(input.random().nextLong(), 0);
+					Server second = new Server(input.random().nextLong(), input.anyOf(List.of(0.0, 0.5, 1.0)));
+					Server third = new Server(input.random().nextLong(), input.anyOf(List.of(0.5, 1.0)));
 					RedisLockNodes nodes = new RedisLockNodes("", Duration.ZERO, Duration.ofMillis(500),
 							Duration.ofMillis(80))) {
 				List<Server> servers = List.of(first, second, third);
 				servers.forEach((server) -> nodes.add("node" + server.port(), TestConnections.to(server.port())));
-				run(nodes, servers, granted, refused);
+				run(nodes, servers, granted, rejected);
 			}
 		});
 		assertThat(granted).as("locks granted").hasPositiveValue();
-		assertThat(refused).as("locks refused").hasPositiveValue();
+		assertThat(rejected).as("locks rejected").hasPositiveValue();
 	}
 
-	private static void run(RedisLockNodes nodes, List<Server> servers, AtomicInteger granted, AtomicInteger refused) {
+	private static void run(RedisLockNodes nodes, List<Server> servers, AtomicInteger granted, AtomicInteger rejected) {
 		LockOptions options = LockOptions.builder().waitTime(Duration.ofMillis(300)).build();
 		try (DefaultRedlock redlock = new RedlockAssembler().nodes(nodes.nodes())
 			.commandTimeout(Duration.ofMillis(80))
 			.build()) {
 			for (int i = 0; i < 5; i++) {
-				attempt(redlock, options, servers, granted, refused);
+				attempt(redlock, options, servers, granted, rejected);
 			}
-			servers.forEach((server) -> server.madness = 0);
+			servers.forEach((server) -> server.faultRate = 0);
 			Awaitility.await()
 				.atMost(Duration.ofSeconds(20))
 				.untilAsserted(() -> assertThat(servers).allMatch((server) -> server.valueOf("a") == null));
@@ -96,12 +97,12 @@ class BadReplyTests {
 	}
 
 	private static void attempt(DefaultRedlock redlock, LockOptions options, List<Server> servers,
-			AtomicInteger granted, AtomicInteger refused) {
+			AtomicInteger granted, AtomicInteger rejected) {
 		try {
 			LockHandle lock = redlock.acquire("a", options.withTtl(Duration.ofSeconds(30)));
 			granted.incrementAndGet();
 			assertThat(servers.stream().filter((server) -> lock.value().equals(server.valueOf("a"))).count())
-				.as("nodes behind a granted lock")
+				.as("nodes that hold the acquired lock")
 				.isGreaterThanOrEqualTo(2);
 			try {
 				lock.extend(Duration.ofSeconds(40));
@@ -112,13 +113,11 @@ class BadReplyTests {
 			lock.release();
 		}
 		catch (LockNotAcquiredException | LockReleaseException ex) {
-			refused.incrementAndGet();
+			rejected.incrementAndGet();
 		}
 	}
 
-	/**
-	 * A server that understands the scripts, and sometimes does not want to.
-	 */
+	/** A server that runs the scripts but replaces some replies with faulty ones. */
 	private static final class Server implements AutoCloseable {
 
 		private final ServerSocket listener;
@@ -129,11 +128,11 @@ class BadReplyTests {
 
 		private final List<Socket> sockets = new ArrayList<>();
 
-		private volatile double madness;
+		private volatile double faultRate;
 
-		private Server(long seed, double madness) {
+		private Server(long seed, double faultRate) {
 			this.random = new Random(seed);
-			this.madness = madness;
+			this.faultRate = faultRate;
 			try {
 				this.listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
 			}
@@ -168,7 +167,7 @@ class BadReplyTests {
 				}
 			}
 			catch (IOException ex) {
-				// Closed.
+				// The server was closed.
 			}
 		}
 
@@ -192,7 +191,7 @@ class BadReplyTests {
 				}
 			}
 			catch (IOException | NumberFormatException ex) {
-				// The client has had enough.
+				// The client disconnected.
 			}
 		}
 
@@ -204,16 +203,16 @@ class BadReplyTests {
 			if (!name.startsWith("EVAL")) {
 				return "+OK\r\n";
 			}
-			boolean mad = this.random.nextDouble() < this.madness;
-			boolean done = !mad || this.random.nextBoolean();
-			String answer = done ? execute(name, command) : "";
-			if (!mad) {
-				return answer;
+			boolean faulty = this.random.nextDouble() < this.faultRate;
+			boolean executed = !faulty || this.random.nextBoolean();
+			String result = executed ? execute(name, command) : "";
+			if (!faulty) {
+				return result;
 			}
 			int kind = this.random.nextInt(REPLIES.size() + 3);
 			return (kind < REPLIES.size()) ? REPLIES.get(kind)
 					: (kind == REPLIES.size()) ? SILENCE : (kind == REPLIES.size() + 1) ? CLOSE
-							// Cut at any byte.
+							// Truncate the reply at a random position.
 							: ":17\r\n".substring(0, this.random.nextInt(4)) + CLOSE;
 		}
 

@@ -108,7 +108,7 @@ public abstract class BatchingLockNode extends ScriptLockNode {
 		}
 
 		public List<Object> executeOn(ScriptedRedis server) {
-			return this.calls.stream().map((call) -> ImmediateLockNode.answer(call, server)).toList();
+			return this.calls.stream().map((call) -> ImmediateLockNode.execute(call, server)).toList();
 		}
 
 	}

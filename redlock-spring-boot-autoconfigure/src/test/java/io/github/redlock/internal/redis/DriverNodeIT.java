@@ -43,13 +43,10 @@ import org.springframework.data.redis.core.StringRedisTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/**
- * What gathers while a driver waits for answers is sent together, and releases are heard
- * of.
- */
+/** Tests for pipelining, notifications and membership records with each driver. */
 class DriverNodeIT {
 
-	private static final int CROWD = 300;
+	private static final int REQUESTS = 300;
 
 	private static final AtomicLong token = new AtomicLong();
 
@@ -87,7 +84,7 @@ class DriverNodeIT {
 		return List.of(server, cluster.server(0), cluster.server(1), cluster.server(2));
 	}
 
-	private static void forgetScripts() {
+	private static void flushScripts() {
 		for (RedisServer each : servers()) {
 			try (Jedis jedis = each.connect()) {
 				jedis.scriptFlush();
@@ -100,39 +97,38 @@ class DriverNodeIT {
 				token.incrementAndGet());
 	}
 
-	private static List<Vote> votes(List<CompletionStage<Vote>> asked) {
-		return asked.stream().map((vote) -> vote.toCompletableFuture().join()).toList();
+	private static List<Vote> votes(List<CompletionStage<Vote>> pending) {
+		return pending.stream().map((vote) -> vote.toCompletableFuture().join()).toList();
 	}
 
-	/** Scripts are sent by their digest first, also where the server has none. */
 	@ParameterizedTest
 	@EnumSource
-	void everybodyHasAnAnswerWhateverTheOthersHave(Driver driver) throws Exception {
+	void eachPipelinedRequestGetsItsVoteAfterScriptFlush(Driver driver) throws Exception {
 		LockNode node = node(driver);
-		forgetScripts();
+		flushScripts();
 		List<CompletionStage<Vote>> acquired = new ArrayList<>();
-		for (int i = 0; i < CROWD; i++) {
+		for (int i = 0; i < REQUESTS; i++) {
 			acquired.add(node.ask(LockCommand.ACQUIRE, request("a" + i)));
 		}
 		assertThat(votes(acquired)).allMatch(Vote.Granted.class::isInstance);
-		forgetScripts();
+		flushScripts();
 		List<CompletionStage<Vote>> released = new ArrayList<>();
-		List<CompletionStage<Vote>> refused = new ArrayList<>();
-		for (int i = 0; i < CROWD; i++) {
-			refused.add(node.ask(LockCommand.EXTEND, request("missing" + i)));
+		List<CompletionStage<Vote>> extended = new ArrayList<>();
+		for (int i = 0; i < REQUESTS; i++) {
+			extended.add(node.ask(LockCommand.EXTEND, request("missing" + i)));
 			released.add(node.ask(LockCommand.RELEASE, request("a" + i)));
 		}
 		assertThat(votes(released)).allMatch(Vote.Granted.class::isInstance);
-		assertThat(votes(refused)).containsOnly(Vote.Missing.INSTANCE);
+		assertThat(votes(extended)).containsOnly(Vote.Missing.INSTANCE);
 	}
 
 	@ParameterizedTest
 	@EnumSource
 	void requestsForOneLockKeepTheirOrder(Driver driver) throws Exception {
 		LockNode node = node(driver);
-		forgetScripts();
+		flushScripts();
 		List<CompletionStage<Vote>> all = new ArrayList<>();
-		for (int i = 0; i < CROWD; i++) {
+		for (int i = 0; i < REQUESTS; i++) {
 			all.add(node.ask(LockCommand.ACQUIRE, request("b" + i)));
 			all.add(node.ask(LockCommand.RELEASE, request("b" + i)));
 		}
@@ -157,7 +153,7 @@ class DriverNodeIT {
 			waiting.ask(LockCommand.RELEASE, waiter).join();
 		}
 		subscription.cancel();
-		await().until(() -> listeners() == 0);
+		await().until(() -> subscriberCount() == 0);
 	}
 
 	@ParameterizedTest
@@ -179,9 +175,9 @@ class DriverNodeIT {
 	@EnumSource(names = { "JEDIS", "LETTUCE" })
 	void unsubscribesAfterLongWait(Driver driver) throws Exception {
 		Cancellable subscription = ((NotificationSource) node(driver)).subscribe("client", new RecordingListener());
-		await().during(Duration.ofSeconds(7)).atMost(Duration.ofSeconds(20)).until(() -> listeners() == 1);
+		await().during(Duration.ofSeconds(7)).atMost(Duration.ofSeconds(20)).until(() -> subscriberCount() == 1);
 		subscription.cancel();
-		await().until(() -> listeners() == 0);
+		await().until(() -> subscriberCount() == 0);
 	}
 
 	@Tag("long")
@@ -210,21 +206,22 @@ class DriverNodeIT {
 	void storesHeartbeatsAndFencingCounters(Driver driver) throws Exception {
 		MembershipStore one = (MembershipStore) node(driver);
 		MembershipStore other = (MembershipStore) node(driver);
-		Duration life = Duration.ofSeconds(10);
+		Duration lifetime = Duration.ofSeconds(10);
 		String group = driver.name();
-		assertThat(one.exchange(group, "one", "a,b", life, "marker").toCompletableFuture().join())
+		assertThat(one.exchange(group, "one", "a,b", lifetime, "marker").toCompletableFuture().join())
 			.containsExactly("marker");
-		assertThat(other.exchange(group, "two", "a,c", life, "").toCompletableFuture().join()).hasSize(2)
+		assertThat(other.exchange(group, "two", "a,c", lifetime, "").toCompletableFuture().join()).hasSize(2)
 			.last()
 			.asString()
 			.matches("\\d+\\|one\\|a,b");
 		int last = one.fences() - 1;
 		long before = one.raiseFence(last, 0).toCompletableFuture().join();
-		assertThat(one.raiseFence(last, before + 7).toCompletableFuture()).succeedsWithin(life).isEqualTo(before + 7);
-		assertThat(other.raiseFence(last, before).toCompletableFuture()).succeedsWithin(life).isEqualTo(before + 7);
+		assertThat(one.raiseFence(last, before + 7).toCompletableFuture()).succeedsWithin(lifetime)
+			.isEqualTo(before + 7);
+		assertThat(other.raiseFence(last, before).toCompletableFuture()).succeedsWithin(lifetime).isEqualTo(before + 7);
 	}
 
-	private static long listeners() {
+	private static long subscriberCount() {
 		long sum = 0;
 		for (RedisServer each : servers()) {
 			try (Jedis jedis = each.connect()) {

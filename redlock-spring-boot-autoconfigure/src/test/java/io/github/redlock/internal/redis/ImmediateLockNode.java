@@ -4,9 +4,7 @@ import io.github.redlock.internal.node.NotificationSource;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.internal.redis.script.ScriptCall;
 
-/**
- * A {@link ScriptedRedis} whose answers are there at once.
- */
+/** A node that runs scripts synchronously on a {@link ScriptedRedis}. */
 public class ImmediateLockNode extends ScriptLockNode {
 
 	private final ScriptedRedis server;
@@ -16,8 +14,8 @@ public class ImmediateLockNode extends ScriptLockNode {
 		this.server = server;
 	}
 
-	/** The answer of a server, an error included. */
-	static Object answer(ScriptCall call, ScriptedRedis server) {
+	/** Run a call and return its reply, or the exception if it fails. */
+	static Object execute(ScriptCall call, ScriptedRedis server) {
 		try {
 			return call.execute(server);
 		}
@@ -46,7 +44,7 @@ public class ImmediateLockNode extends ScriptLockNode {
 	@Override
 	void send(ScriptCall call) {
 		call.withSource = true;
-		call.complete(answer(call, this.server));
+		call.complete(execute(call, this.server));
 	}
 
 	@Override

@@ -3,10 +3,7 @@ package io.github.redlock.internal.redis;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 
-/**
- * The same contract where the driver does the input and output: for an application's own
- * connection factory.
- */
+/** Runs the node tests with an application's own Jedis connection factory. */
 class JedisFactoryLockNodeIT extends AbstractRedisLockNodeIT {
 
 	private JedisConnectionFactory factory;

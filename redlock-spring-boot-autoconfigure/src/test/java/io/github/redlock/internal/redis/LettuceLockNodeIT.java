@@ -2,9 +2,7 @@ package io.github.redlock.internal.redis;
 
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
-/**
- * An application's own connection may be one of Lettuce; the node keeps the contract.
- */
+/** Runs the node tests with an application's own Lettuce connection factory. */
 class LettuceLockNodeIT extends AbstractRedisLockNodeIT {
 
 	private LettuceConnectionFactory factory;

@@ -18,8 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A real Redis, reached through Jedis, keeps the contract, and what only a real one can
- * do.
+ * Runs the node tests with a dedicated Jedis connection, and tests behavior that requires
+ * a real server.
  */
 class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 
@@ -33,7 +33,7 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 	}
 
 	@Test
-	void flushedScriptsAreSentAgainWithinTheSameRequest() {
+	void resendsScriptAfterScriptFlush() {
 		assertThat(await(node().ask(LockCommand.ACQUIRE, request("v1", "a")))).isInstanceOf(Vote.Granted.class);
 		this.jedis.scriptFlush();
 		assertThat(await(node().ask(LockCommand.EXTEND, request("v1", "a")))).isInstanceOf(Vote.Granted.class);
@@ -43,11 +43,11 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 	}
 
 	/**
-	 * The acquisition's script is unknown, the release's is not: sent again alone, the
-	 * acquisition would come after its release.
+	 * Only the release script is cached. If the acquisition were resent on its own, it
+	 * would run after its release.
 	 */
 	@Test
-	void acquisitionThatHasToBeSentAgainDoesNotOvertakeItsRelease() {
+	void resentAcquisitionRunsBeforeItsRelease() {
 		await(node().ask(LockCommand.RELEASE, request("v0", "warm-up")));
 		this.jedis.scriptFlush();
 		await(node().ask(LockCommand.RELEASE, request("v0", "warm-up")));
@@ -63,7 +63,7 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 	}
 
 	@Test
-	void restartedServerIsReconnectedTo() {
+	void reconnectsAfterServerRestart() {
 		RedisServer own = new RedisServer();
 		RedisLockNodes ownNodes = new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(1),
 				Duration.ofSeconds(5));
@@ -81,7 +81,7 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 	}
 
 	@Test
-	void wrongPasswordIsReportedWithItsReasonAndTheRemedy() {
+	void reportsWrongPasswordAsUnhealthy() {
 		RedisServer own = new RedisServer().permit("resetpass", ">secret");
 		RedisLockNodes ownNodes = new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(1),
 				Duration.ofSeconds(5));
@@ -97,9 +97,8 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 		own.close();
 	}
 
-	/** It is somebody's, like one that holds another value, and forbids nothing else. */
 	@Test
-	void keyOfAnotherTypeIsHeldBySomebodyElse() {
+	void treatsKeyOfAnotherTypeAsHeldByAnotherClient() {
 		LockRequest both = new LockRequest(List.of("a", "b"), "v1", TTL, 100);
 		assertThat(await(node().ask(LockCommand.ACQUIRE, both))).isInstanceOf(Vote.Granted.class);
 		this.jedis.del("redlock:a");
@@ -119,7 +118,7 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "garbage", "-5", "9007199254740992", "1e300" })
-	void fenceThatIsNoTokenIsAnErrorNotAGrant(String fence) {
+	void failsAcquisitionIfFencingCounterIsInvalid(String fence) {
 		String key = new LockKeys("redlock:").fenceKey("a");
 		if (fence.equals("garbage")) {
 			this.jedis.set(key, fence);
@@ -134,8 +133,8 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 	}
 
 	@Test
-	void keyWithoutTimeToLiveIsHeldForLong() {
-		this.jedis.set("redlock:a", "stranger");
+	void treatsKeyWithoutTtlAsHeldIndefinitely() {
+		this.jedis.set("redlock:a", "other-client");
 		Vote vote = await(node().ask(LockCommand.ACQUIRE, request("v1", "a")));
 		assertThat(vote).isInstanceOf(Vote.Held.class);
 		assertThat(((Vote.Held) vote).remaining()).isEqualTo(Vote.Held.WITHOUT_EXPIRY);
@@ -143,7 +142,7 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 	}
 
 	@Test
-	void closingSendsWhatItWasGiven() {
+	void closeSendsQueuedRequests() {
 		assertThat(await(node().ask(LockCommand.ACQUIRE, request("v1", "a")))).isInstanceOf(Vote.Granted.class);
 		CompletionStage<Vote> release = node().ask(LockCommand.RELEASE, request("v1", "a"));
 		node().close();
@@ -152,14 +151,14 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 	}
 
 	@Test
-	void closedNodeFailsWhatItIsAsked() {
+	void failsRequestsAfterClose() {
 		node().close();
 		Vote vote = await(node().ask(LockCommand.ACQUIRE, request("v1", "a")));
 		assertThat(vote).isInstanceOf(Vote.Failed.class);
 	}
 
 	@Test
-	void unusualNamesAreOrdinaryKeys() {
+	void storesUnusualResourceNamesUnchanged() {
 		for (String resource : List.of("ключ", "a b\tc\n", "\u0000", "💰", "x".repeat(100_000), "a}b", "a{b")) {
 			assertThat(await(node().ask(LockCommand.ACQUIRE, request("v1", resource)))).as(resource)
 				.isInstanceOf(Vote.Granted.class);

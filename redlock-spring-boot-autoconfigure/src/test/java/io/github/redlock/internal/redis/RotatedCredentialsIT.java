@@ -53,16 +53,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Passwords, certificates and addresses that change while an application runs, on real
- * servers. The details say what holds now; nothing is restarted.
+ * Tests for passwords, certificates and addresses that change while the application is
+ * running.
  */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class RotatedCredentialsIT {
 
 	private static final Duration TTL = Duration.ofSeconds(30);
 
-	/** Long enough for a node that was marked down to be found again. */
-	private static final LockOptions PATIENT = LockOptions.builder().waitTime(Duration.ofSeconds(20)).build();
+	/** Waits long enough for an unavailable node to be detected as available again. */
+	private static final LockOptions LONG_WAIT = LockOptions.builder().waitTime(Duration.ofSeconds(20)).build();
 
 	@RegisterExtension
 	private final AutoCloseExtension opened = new AutoCloseExtension();
@@ -81,7 +81,7 @@ class RotatedCredentialsIT {
 		return new TlsServers(this.directory);
 	}
 
-	private void detailsSay(RedisServer server, String user, String password, SslBundle bundle) {
+	private void setConnectionDetails(RedisServer server, String user, String password, SslBundle bundle) {
 		this.current.set(new Node("rotating", "127.0.0.1", server.port(), user, password, 0, bundle));
 	}
 
@@ -89,35 +89,35 @@ class RotatedCredentialsIT {
 		return TlsServers.connect(server.port(), (bundle != null) ? bundle.createSslContext() : null);
 	}
 
-	private static void cutConnections(Jedis administrator) {
+	private static void killConnections(Jedis administrator) {
 		for (ClientType type : List.of(ClientType.NORMAL, ClientType.PUBSUB)) {
 			administrator.clientKill(new ClientKillParams().type(type).skipMe(ClientKillParams.SkipMe.YES));
 		}
 	}
 
-	private static void assertLocks(Redlock redlock) {
-		LockHandle lock = redlock.acquire("a", PATIENT.withTtl(TTL));
+	private static void assertCanLock(Redlock redlock) {
+		LockHandle lock = redlock.acquire("a", LONG_WAIT.withTtl(TTL));
 		assertThat(lock.release()).isTrue();
 	}
 
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
-	void passwordOfAUserMayChange(boolean encrypted) throws Exception {
+	void usesRotatedAclUserPassword(boolean encrypted) throws Exception {
 		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
 		RedisServer server = this.opened.add(encrypted ? tls().start(keyStore) : new RedisServer());
 		SslBundle bundle = encrypted ? trustBundle(keyStore) : null;
 		Jedis administrator = this.opened.add(administrator(server, bundle));
 		administrator.aclSetUser("app", "on", ">one", "~*", "&*", "+@all");
-		detailsSay(server, "app", "one", bundle);
+		setConnectionDetails(server, "app", "one", bundle);
 		this.runner.run((context) -> {
 			Redlock redlock = context.getBean(Redlock.class);
-			assertLocks(redlock);
+			assertCanLock(redlock);
 			administrator.aclSetUser("app", "resetpass", ">two");
-			detailsSay(server, "app", "two", bundle);
-			assertLocks(redlock);
-			cutConnections(administrator);
-			assertLocks(redlock);
-			assertHearsOfReleases(redlock, administrator, "app");
+			setConnectionDetails(server, "app", "two", bundle);
+			assertCanLock(redlock);
+			killConnections(administrator);
+			assertCanLock(redlock);
+			assertSubscribesAs(redlock, administrator, "app");
 		});
 	}
 
@@ -139,7 +139,7 @@ class RotatedCredentialsIT {
 		};
 		rotate.accept("one");
 		this.runner.withPropertyValues("redlock.client-type=" + driver).run((context) -> {
-			LockHandle lock = context.getBean(Redlock.class).acquire("a", PATIENT.withTtl(TTL));
+			LockHandle lock = context.getBean(Redlock.class).acquire("a", LONG_WAIT.withTtl(TTL));
 			rotate.accept("two");
 			assertThat(lock.extend().release()).isTrue();
 		});
@@ -160,10 +160,10 @@ class RotatedCredentialsIT {
 		return new Server();
 	}
 
-	/** The connection for notices uses what holds now, too. */
-	private static void assertHearsOfReleases(Redlock redlock, Jedis administrator, String user) throws Exception {
-		administrator.set("redlock:b", "stranger", SetParams.setParams().px(TTL.toMillis()));
-		CompletableFuture<LockHandle> waiting = redlock.acquireAsync(List.of("b"), PATIENT.withTtl(TTL));
+	/** Assert that the pub/sub connection also uses the current credentials. */
+	private static void assertSubscribesAs(Redlock redlock, Jedis administrator, String user) throws Exception {
+		administrator.set("redlock:b", "other-client", SetParams.setParams().px(TTL.toMillis()));
+		CompletableFuture<LockHandle> waiting = redlock.acquireAsync(List.of("b"), LONG_WAIT.withTtl(TTL));
 		Awaitility.await()
 			.atMost(Duration.ofSeconds(20))
 			.until(() -> administrator.clientList(ClientType.PUBSUB).contains("user=" + user));
@@ -173,51 +173,50 @@ class RotatedCredentialsIT {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
-	void passwordOfTheServerMayChange(boolean encrypted) throws Exception {
+	void usesRotatedServerPassword(boolean encrypted) throws Exception {
 		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
 		RedisServer server = this.opened.add(encrypted ? tls().start(keyStore) : new RedisServer());
 		SslBundle bundle = encrypted ? trustBundle(keyStore) : null;
 		Jedis administrator = this.opened.add(administrator(server, bundle));
 		administrator.configSet("requirepass", "one");
-		detailsSay(server, null, "one", bundle);
+		setConnectionDetails(server, null, "one", bundle);
 		this.runner.run((context) -> {
 			Redlock redlock = context.getBean(Redlock.class);
-			assertLocks(redlock);
+			assertCanLock(redlock);
 			administrator.configSet("requirepass", "two");
-			detailsSay(server, null, "two", bundle);
-			cutConnections(administrator);
-			assertLocks(redlock);
+			setConnectionDetails(server, null, "two", bundle);
+			killConnections(administrator);
+			assertCanLock(redlock);
 		});
 	}
 
-	/** Another certificate, another port: what an operator does who moves a node. */
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
-	void addressAndCertificateMayChange(boolean encrypted) throws Exception {
+	void usesChangedAddressAndServerCertificate(boolean encrypted) throws Exception {
 		KeyStore before = tls().certificateFor("ip:127.0.0.1");
 		KeyStore after = tls().newCertificateFor("ip:127.0.0.1");
 		RedisServer first = this.opened.add(encrypted ? tls().start(before) : new RedisServer());
 		RedisServer second = this.opened.add(encrypted ? tls().start(after) : new RedisServer());
-		detailsSay(first, null, null, encrypted ? trustBundle(before) : null);
+		setConnectionDetails(first, null, null, encrypted ? trustBundle(before) : null);
 		this.runner.run((context) -> {
 			Redlock redlock = context.getBean(Redlock.class);
-			assertLocks(redlock);
-			detailsSay(second, null, null, encrypted ? trustBundle(after) : null);
+			assertCanLock(redlock);
+			setConnectionDetails(second, null, null, encrypted ? trustBundle(after) : null);
 			first.kill();
-			assertLocks(redlock);
+			assertCanLock(redlock);
 		});
 	}
 
-	/** Whoever renews it replaces the file. Spring Boot loads the bundle again. */
+	/** Spring Boot reloads the SSL bundle when the certificate file is replaced. */
 	@Tag("long")
 	@Test
-	void certificateOfTheClientMayChange() throws Exception {
-		KeyStore ofServer = tls().certificateFor("ip:127.0.0.1");
+	void usesRotatedClientCertificate() throws Exception {
+		KeyStore serverKeyStore = tls().certificateFor("ip:127.0.0.1");
 		KeyStore before = tls().certificateFor("dns:client");
 		KeyStore after = tls().newCertificateFor("dns:client");
-		RedisServer server = this.opened.add(tls().start(ofServer, "--tls-auth-clients", "yes", "--tls-ca-cert-file",
-				tls().certificateFile(before).toString()));
-		Jedis administrator = this.opened.add(administrator(server, TlsServers.bundle(ofServer, before)));
+		RedisServer server = this.opened.add(tls().start(serverKeyStore, "--tls-auth-clients", "yes",
+				"--tls-ca-cert-file", tls().certificateFile(before).toString()));
+		Jedis administrator = this.opened.add(administrator(server, TlsServers.bundle(serverKeyStore, before)));
 		Path file = tls().keyFile(before);
 		new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class, SslAutoConfiguration.class))
@@ -225,33 +224,32 @@ class RotatedCredentialsIT {
 					"redlock.nodes[0].ssl.bundle=client", "redlock.connect-timeout=5s", "redlock.command-timeout=2s",
 					"spring.ssl.bundle.pem.client.keystore.certificate=" + file,
 					"spring.ssl.bundle.pem.client.keystore.private-key=" + file,
-					"spring.ssl.bundle.pem.client.truststore.certificate=" + tls().certificateFile(ofServer),
+					"spring.ssl.bundle.pem.client.truststore.certificate=" + tls().certificateFile(serverKeyStore),
 					"spring.ssl.bundle.pem.client.reload-on-update=true",
 					"spring.ssl.bundle.watch.file.quiet-period=100ms")
 			.run((context) -> {
 				Redlock redlock = context.getBean(Redlock.class);
-				assertLocks(redlock);
+				assertCanLock(redlock);
 				administrator.configSet("tls-ca-cert-file", tls().certificateFile(after).toString());
-				cutConnections(administrator);
+				killConnections(administrator);
 				assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> redlock.acquire("a", TTL))
 					.withMessageContaining("RedisConnectionFailureException");
 				Files.move(tls().keyFile(after), file, StandardCopyOption.ATOMIC_MOVE);
-				assertLocks(redlock);
-				assertHearsOfReleases(redlock, administrator, "default");
+				assertCanLock(redlock);
+				assertSubscribesAs(redlock, administrator, "default");
 			});
 	}
 
-	/** One for each use, closed when it is done with, and not one for each request. */
 	@Test
-	void encryptedNodeKeepsOneConnection() throws Exception {
+	void reusesOneTlsConnectionAndClosesItOnShutdown() throws Exception {
 		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
 		RedisServer server = this.opened.add(tls().start(keyStore));
 		Jedis administrator = this.opened.add(administrator(server, trustBundle(keyStore)));
-		detailsSay(server, null, null, trustBundle(keyStore));
+		setConnectionDetails(server, null, null, trustBundle(keyStore));
 		this.runner.run((context) -> {
 			Redlock redlock = context.getBean(Redlock.class);
 			for (int i = 0; i < 5; i++) {
-				assertLocks(redlock);
+				assertCanLock(redlock);
 			}
 			assertThat(administrator.clientList(ClientType.NORMAL)).containsOnlyOnce("name=redlock");
 		});

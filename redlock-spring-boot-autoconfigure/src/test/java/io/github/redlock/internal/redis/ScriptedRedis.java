@@ -83,10 +83,7 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 
 	private int longestReply;
 
-	/**
-	 * Start a server.
-	 * @param clock its wall clock, in milliseconds
-	 */
+	/** Create a server with the given wall clock, in milliseconds. */
 	public ScriptedRedis(LongSupplier clock) {
 		this.clock = clock;
 		this.lua.load(new BaseLib());
@@ -128,17 +125,17 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 		this.lua.set("redis", redis);
 	}
 
-	/** Hears about every write to a key that somebody else's value is in. */
+	/** Set the observer of script executions, writes and published messages. */
 	public void setWitness(Witness witness) {
 		this.witness = witness;
 	}
 
-	/** Every command is answered with this error, {@code null} for none. */
+	/** Fail every script with the given error, or stop failing if it is {@code null}. */
 	public void setError(RuntimeException error) {
 		this.error = error;
 	}
 
-	/** All data is lost. */
+	/** Delete all data. */
 	public void wipe() {
 		this.data.clear();
 	}
@@ -169,31 +166,30 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 		return this.longestReply;
 	}
 
-	/** The time to live of a live key in milliseconds, or a negative number. */
+	/** Return the TTL of a key in milliseconds, or -2 if the key does not exist. */
 	public long pttl(String key) {
 		this.now = this.clock.getAsLong();
 		Entry entry = live(key);
-		return (entry == null) ? -2 : entry.when - this.now;
+		return (entry == null) ? -2 : entry.expiresAt - this.now;
 	}
 
-	/** Somebody sets a key. */
+	/** Set a key directly, as another client would. */
 	public void set(String key, String value, long ttlMillis) {
 		this.data.put(key, new Entry(value, this.clock.getAsLong() + ttlMillis));
 	}
 
-	/** Somebody has stored a fence. */
+	/** Set a fencing counter directly. */
 	public void setFence(String key, long token) {
 		Entry counter = new Entry(null, Long.MAX_VALUE);
 		counter.add(COUNTER, token);
 		this.data.put(key, counter);
 	}
 
-	/** Somebody deletes a key. */
 	public void delete(String key) {
 		this.data.remove(key);
 	}
 
-	/** The keys that are live. */
+	/** Return the keys that have not expired. */
 	public List<String> keys() {
 		return List.copyOf(this.data.keySet()).stream().filter((key) -> pttl(key) != -2).sorted().toList();
 	}
@@ -239,7 +235,7 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 			.stream()
 			.filter((known) -> SCRIPTS.get(known).text().equals(new String(script, StandardCharsets.US_ASCII)))
 			.findAny()
-			.orElseThrow(() -> new IllegalArgumentException("not a script of this project"));
+			.orElseThrow(() -> new IllegalArgumentException("Unknown script"));
 		this.loaded.add(sha);
 		return run(sha, numKeys, keysAndArgs);
 	}
@@ -266,19 +262,21 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 		this.lua.set("KEYS", keys);
 		this.lua.set("ARGV", args);
 		this.caller = (args.length() > 1) ? text(args.get(2)) : "";
-		// Time stands still while a script runs.
+		// As in Redis, keys do not expire while a script runs.
 		this.now = this.clock.getAsLong();
 		LuaValue result = this.closures.computeIfAbsent(sha, this::compile).call();
-		Object answer = answer(result);
-		this.witness.ran(SCRIPTS.get(sha).name(), keysAndArgs, answer);
-		if (answer instanceof RuntimeException refused) {
-			throw refused;
+		Object reply = toReply(result);
+		this.witness.ran(SCRIPTS.get(sha).name(), keysAndArgs, reply);
+		if (reply instanceof RuntimeException failure) {
+			throw failure;
 		}
-		return (T) answer;
+		return (T) reply;
 	}
 
-	/** As Redis converts: a number becomes an integer, false and nil become nil. */
-	private static Object answer(LuaValue result) {
+	/**
+	 * Convert a Lua value as Redis does: numbers become integers and false becomes nil.
+	 */
+	private static Object toReply(LuaValue result) {
 		if (!result.istable()) {
 			return (result instanceof LuaString text) ? bytes(text)
 					: result.isnumber() ? (Long) (long) result.todouble() : null;
@@ -288,7 +286,7 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 		}
 		List<Object> list = new ArrayList<>();
 		for (int i = 1; i <= result.length(); i++) {
-			list.add(answer(result.get(i)));
+			list.add(toReply(result.get(i)));
 		}
 		return list;
 	}
@@ -306,7 +304,7 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 
 	private Entry live(String key) {
 		Entry entry = this.data.get(key);
-		if (entry != null && this.now > entry.when) {
+		if (entry != null && this.now > entry.expiresAt) {
 			this.data.remove(key);
 			return null;
 		}
@@ -324,8 +322,8 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 		return switch (command) {
 			case "GET" -> (entry == null) ? LuaValue.FALSE : (entry.value == null) ? wrongType()
 					: LuaString.valueOf(entry.value.getBytes(StandardCharsets.UTF_8));
-			case "PTTL" ->
-				LuaValue.valueOf((entry == null) ? -2 : (entry.when == Long.MAX_VALUE) ? -1 : entry.when - this.now);
+			case "PTTL" -> LuaValue
+				.valueOf((entry == null) ? -2 : (entry.expiresAt == Long.MAX_VALUE) ? -1 : entry.expiresAt - this.now);
 			case "DEL" -> {
 				written(key, entry, 0);
 				yield LuaValue.valueOf((this.data.remove(key) != null) ? 1 : 0);
@@ -340,7 +338,7 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 				if (entry.value != null) {
 					written(key, entry, args.checklong(3));
 				}
-				entry.when = this.now + args.checklong(3);
+				entry.expiresAt = this.now + args.checklong(3);
 				yield LuaValue.ONE;
 			}
 			case "SET" -> set(key, entry, args);
@@ -349,7 +347,7 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 				this.witness.published(key, text(args.arg(3)));
 				yield LuaValue.ZERO;
 			}
-			default -> throw new IllegalArgumentException("not simulated: " + command);
+			default -> throw new IllegalArgumentException("Unsupported command: " + command);
 		};
 	}
 
@@ -396,7 +394,7 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 			}
 			case "ZRANGEBYSCORE" -> set.between(set.members, args.arg(3), args.arg(4));
 			case "ZREVRANGEBYSCORE" -> set.between(set.members.descendingSet(), args.arg(4), args.arg(3));
-			default -> throw new IllegalArgumentException("not simulated: " + command);
+			default -> throw new IllegalArgumentException("Unsupported command: " + command);
 		};
 		boolean withScores = args.optjstring(5, "").equals("WITHSCORES");
 		int limitAt = withScores ? 6 : 5;
@@ -453,7 +451,7 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 						return LuaValue.FALSE;
 					}
 				}
-				default -> throw new IllegalArgumentException("not simulated: SET " + args.arg(i));
+				default -> throw new IllegalArgumentException("Unsupported command: SET " + args.arg(i));
 			}
 		}
 		if (ttl <= 0) {
@@ -468,35 +466,29 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 		this.witness.written(key, (before != null) ? before.value : null, this.caller, ttl);
 	}
 
-	/**
-	 * Sees what scripts do.
-	 */
+	/** Observes the effects of scripts. */
 	public interface Witness {
 
 		/**
-		 * A script has run.
-		 * @param script its name
-		 * @param arguments its KEYS and ARGV
-		 * @param result its result
+		 * Called after a script has run.
+		 * @param script the script name
+		 * @param arguments the KEYS, followed by the ARGV
+		 * @param result the reply
 		 */
 		default void ran(String script, byte[][] arguments, Object result) {
 		}
 
 		/**
-		 * A script writes to a key.
+		 * Called when a script writes to a key.
 		 * @param key the key
-		 * @param before what was in it, {@code null} if nothing
-		 * @param by the owner value of the request
-		 * @param ttlMillis how long it lives from now, zero if it is deleted
+		 * @param before the previous value, or {@code null} if there was none
+		 * @param by the lock value of the request
+		 * @param ttlMillis the new TTL, or 0 if the key is deleted
 		 */
 		default void written(String key, String before, String by, long ttlMillis) {
 		}
 
-		/**
-		 * A script publishes a message.
-		 * @param channel the channel
-		 * @param message the message
-		 */
+		/** Called when a script publishes a message. */
 		default void published(String channel, String message) {
 		}
 
@@ -512,11 +504,11 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 		private final NavigableSet<String> members = new TreeSet<>(
 				Comparator.<String>comparingLong(this.scores::get).thenComparing(Comparator.naturalOrder()));
 
-		private long when;
+		private long expiresAt;
 
-		private Entry(String value, long when) {
+		private Entry(String value, long expiresAt) {
 			this.value = value;
-			this.when = when;
+			this.expiresAt = expiresAt;
 		}
 
 		private void add(String member, long score) {
@@ -542,7 +534,7 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 	}
 
 	/**
-	 * Libraries register themselves here; the scripts see none of it.
+	 * Provides the {@code package} table that LuaJ libraries need to register themselves.
 	 */
 	private static final class PackageTable extends TwoArgFunction {
 

@@ -37,9 +37,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/**
- * TLS and access control on real servers.
- */
+/** Tests for TLS and ACLs on real servers. */
 class SecuredNodeIT {
 
 	private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
@@ -73,12 +71,12 @@ class SecuredNodeIT {
 		return nodes.nodes().get(0);
 	}
 
-	private static Vote ping(LockNode node) {
+	private static Vote probe(LockNode node) {
 		return node.ask(LockCommand.PROBE, LockRequest.NOTHING).join();
 	}
 
 	@Test
-	void lockIsTakenOverTls() throws Exception {
+	void acquiresLockOverTls() throws Exception {
 		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
 		RedisServer server = this.opened.add(tls().start(keyStore));
 		DefaultRedlock redlock = this.opened
@@ -91,7 +89,7 @@ class SecuredNodeIT {
 
 	@Tag("long")
 	@Test
-	void encryptedConnectionThatEndedWhileIdleCostsNothing() throws Exception {
+	void firstAttemptSucceedsAfterIdleTlsConnectionWasClosed() throws Exception {
 		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
 		RedisServer server = this.opened.add(tls().start(keyStore));
 		SslBundle ssl = TestConnections.trustBundle(keyStore);
@@ -108,22 +106,22 @@ class SecuredNodeIT {
 	}
 
 	@Test
-	void restartedServerIsConnectedToAgain() throws Exception {
+	void reconnectsOverTlsAfterServerRestart() throws Exception {
 		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
 		RedisServer server = this.opened.add(tls().start(keyStore));
 		LockNode node = node(server.port(), TestConnections.trustBundle(keyStore));
 		for (int i = 0; i < 3; i++) {
-			assertThat(ping(node)).isInstanceOf(Vote.Granted.class);
+			assertThat(probe(node)).isInstanceOf(Vote.Granted.class);
 			server.kill();
-			assertThat(error(ping(node))).isNotNull();
+			assertThat(error(probe(node))).isNotNull();
 			server.start();
-			await().until(() -> ping(node) instanceof Vote.Granted);
+			await().until(() -> probe(node) instanceof Vote.Granted);
 		}
 	}
 
-	/** Neither end is told that nothing passes any more. */
+	/** The proxy drops all traffic without closing either socket. */
 	@Test
-	void encryptedConnectionThatIsHalfOpenIsReplaced() throws Exception {
+	void replacesHalfOpenTlsConnection() throws Exception {
 		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
 		RedisServer server = this.opened.add(tls().start(keyStore));
 		TcpProxy proxy = this.opened.add(new TcpProxy(server.port()));
@@ -139,50 +137,49 @@ class SecuredNodeIT {
 			.until(() -> redlock.tryAcquire("c", Duration.ofSeconds(30)).map(LockHandle::release).isPresent());
 	}
 
-	/** Jedis by itself accepts any certificate that is valid, whomever it names. */
+	/** By default, Jedis does not verify the hostname in a certificate. */
 	@Test
-	void certificateOfAnotherHostIsRefused() throws Exception {
+	void rejectsCertificateForAnotherHost() throws Exception {
 		KeyStore keyStore = tls().certificateFor("dns:another.example.com");
 		RedisServer server = this.opened.add(tls().start(keyStore));
-		Vote vote = ping(node(server, null, null, TestConnections.trustBundle(keyStore)));
+		Vote vote = probe(node(server, null, null, TestConnections.trustBundle(keyStore)));
 		assertThat(vote).isInstanceOf(Vote.Failed.class);
 		assertThat(((Vote.Failed) vote).error()).hasStackTraceContaining("CertificateException");
 	}
 
 	@Test
-	void certificateThatIsNotTrustedIsRefused() throws Exception {
+	void rejectsUntrustedCertificate() throws Exception {
 		RedisServer server = this.opened.add(tls().start(tls().certificateFor("ip:127.0.0.1")));
-		Vote vote = ping(node(server, null, null, SslBundle.systemDefault()));
+		Vote vote = probe(node(server, null, null, SslBundle.systemDefault()));
 		assertThat(vote).isInstanceOf(Vote.Failed.class);
 	}
 
 	@Test
-	void versionsAndCiphersOfTheBundleHold() throws Exception {
+	void appliesProtocolsAndCiphersOfSslBundle() throws Exception {
 		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
 		SslBundle context = TestConnections.trustBundle(keyStore);
 		RedisServer old = this.opened.add(tls().start(keyStore, "--tls-protocols", "TLSv1.2"));
-		assertThat(ping(node(old.port(), context))).isInstanceOf(Vote.Granted.class);
-		assertThat(error(ping(node(old.port(), restrict(context, Set.of("TLSv1.3"), null)))))
+		assertThat(probe(node(old.port(), context))).isInstanceOf(Vote.Granted.class);
+		assertThat(error(probe(node(old.port(), restrict(context, Set.of("TLSv1.3"), null)))))
 			.hasMessageContaining("protocol_version");
 		assertThat(error(
-				ping(node(old.port(), restrict(context, null, Set.of("TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"))))))
+				probe(node(old.port(), restrict(context, null, Set.of("TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"))))))
 			.isNotNull();
 		SslBundle one = restrict(context, Set.of("TLSv1.2"), Set.of("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"));
-		assertThat(ping(node(old.port(), one))).isInstanceOf(Vote.Granted.class);
+		assertThat(probe(node(old.port(), one))).isInstanceOf(Vote.Granted.class);
 	}
 
 	@Test
-	void serverThatRefusesConnectionsIsQuoted() {
+	void reportsConnectionLimitOfServer() {
 		assumeTrue(ClassUtils.isPresent("redis.clients.jedis.RedisClient", null),
 				"Jedis 6 reports a connection reset instead of the server's error");
 		RedisServer full = this.opened.add(new RedisServer("--maxclients", "1"));
 		try (Jedis jedis = full.connect()) {
 			jedis.ping();
-			assertThat(error(ping(node(full.port(), null)))).hasMessageContaining("maxclients");
+			assertThat(error(probe(node(full.port(), null)))).hasMessageContaining("maxclients");
 		}
 	}
 
-	/** One attempt of a process that has just been started. */
 	@Test
 	void firstAttemptWaitsForTheHandshake() throws Exception {
 		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
@@ -201,9 +198,9 @@ class SecuredNodeIT {
 		}
 	}
 
-	/** Exclusive locks need neither pub/sub nor TIME nor INFO. */
+	/** Exclusive locks do not require pub/sub, TIME or INFO. */
 	@Test
-	void userWithFewRightsIsEnough() {
+	void exclusiveLockWorksWithMinimalPermissions() {
 		RedisServer server = this.opened.add(new RedisServer());
 		try (Jedis jedis = server.connect()) {
 			jedis.aclSetUser("locker", "on", ">secret", "~redlock:*", "+eval", "+evalsha", "+get", "+set", "+del",
@@ -211,7 +208,7 @@ class SecuredNodeIT {
 					"+zrem");
 		}
 		LockNode node = node(server, "locker", "secret", null);
-		assertThat(ping(node)).isInstanceOf(Vote.Granted.class);
+		assertThat(probe(node)).isInstanceOf(Vote.Granted.class);
 		DefaultRedlock redlock = this.opened
 			.add(new RedlockAssembler().nodes(List.of(node)).commandTimeout(Duration.ofSeconds(5)).build());
 		LockHandle lock = redlock.acquire("a", Duration.ofSeconds(30));
@@ -220,7 +217,7 @@ class SecuredNodeIT {
 	}
 
 	@Test
-	void missingRightIsAnErrorOfTheNodeAndNamed() {
+	void reportsMissingKeyPermissionAsErrorReply() {
 		RedisServer server = this.opened.add(new RedisServer());
 		try (Jedis jedis = server.connect()) {
 			jedis.aclSetUser("locker", "on", ">secret", "~other:*", "+@all");

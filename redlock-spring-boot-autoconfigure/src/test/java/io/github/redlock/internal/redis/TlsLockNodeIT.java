@@ -21,38 +21,35 @@ import org.springframework.boot.ssl.SslBundle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * The same contract over an encrypted channel, and what only such a channel can do wrong.
- */
+/** Runs the node tests over TLS, and tests replies that span multiple TLS records. */
 class TlsLockNodeIT extends RedisLockNodeIT {
 
 	private static int tlsPort;
 
-	private static SslBundle trusting;
+	private static SslBundle trustBundle;
 
 	@BeforeAll
 	static void startServerWithTls(@TempDir Path directory) throws Exception {
 		server.close();
 		TlsServers tls = new TlsServers(directory);
 		KeyStore keyStore = tls.certificateFor("ip:127.0.0.1");
-		trusting = TestConnections.trustBundle(keyStore);
+		trustBundle = TestConnections.trustBundle(keyStore);
 		tlsPort = TlsServers.freePort();
 		server = tls.startWithPlaintextPort(tlsPort, keyStore);
 	}
 
 	@Override
 	protected void connect(RedisLockNodes nodes, int port) {
-		nodes.add("encrypted", TestConnections.to(tlsPort, null, null, 0, trusting));
+		nodes.add("encrypted", TestConnections.to(tlsPort, null, null, 0, trustBundle));
 	}
 
 	private static LockRequest request(String resource) {
 		return new LockRequest(List.of(resource), "v1", TTL, LockRequest.NO_TOKEN);
 	}
 
-	/** Answers in many records, which arrive at once. */
 	@Test
 	@Timeout(60)
-	void burstIsAnsweredToTheLast() throws Exception {
+	void completesRequestBurstsOnOneConnection() throws Exception {
 		await(node().ask(LockCommand.PROBE, LockRequest.NOTHING));
 		for (int round = 0; round < 5; round++) {
 			server.freeze();
@@ -68,12 +65,9 @@ class TlsLockNodeIT extends RedisLockNodeIT {
 		assertThat(this.jedis.clientList()).containsOnlyOnce("user=default");
 	}
 
-	/**
-	 * Each takes several records and several reads, and a large command to ask for it.
-	 */
 	@Test
 	@Timeout(60)
-	void manyAnswersAtOnceAreReadWhole() throws Exception {
+	void readsAllRepliesOfLargeBacklog() throws Exception {
 		await(node().ask(LockCommand.PROBE, LockRequest.NOTHING));
 		server.freeze();
 		List<CompletionStage<Vote>> votes = new ArrayList<>();

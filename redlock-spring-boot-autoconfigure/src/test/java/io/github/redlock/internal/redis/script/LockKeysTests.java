@@ -21,7 +21,7 @@ class LockKeysTests {
 
 	@ParameterizedTest
 	@CsvSource({ "order:42", "{order:42}:stock", "a{b", "x{y}z{w}", "{a}" })
-	void fenceKeyLiesInTheSlotOfItsLockKey(String resource) {
+	void fencingCounterIsInTheSlotOfItsLockKey(String resource) {
 		for (String prefix : List.of("redlock:", "", "{tag}:", "a}b:", "x{tag}{:")) {
 			LockKeys keys = new LockKeys(prefix);
 			assertThat(JedisClusterCRC16.getSlot(keys.fenceKey(resource)))
@@ -45,16 +45,16 @@ class LockKeysTests {
 			.isEqualTo(ClusterSlotHashUtil.calculateSlot(keys.lockKey(resource)));
 	}
 
-	/** The wire format: an application of another version must find the same fences. */
+	/** All versions of the library must use the same keys for fencing counters. */
 	@ParameterizedTest
 	@CsvSource({ "order:42, redlock:fence:{49669}", "{order:42}:stock, redlock:fence:{633}",
 			"a, redlock:fence:{49954}" })
-	void namesOfFencesNeverChange(String resource, String fence) {
+	void fencingCounterKeysAreStable(String resource, String fence) {
 		assertThat(new LockKeys("redlock:").fenceKey(resource)).isEqualTo(fence);
 	}
 
 	@Test
-	void tagOfEachFenceIsTheSmallestNumberThatLeadsToItsSlot() {
+	void fencingCounterUsesSmallestHashTagOfItsSlot() {
 		LockKeys keys = new LockKeys("");
 		Set<Integer> seen = new HashSet<>();
 		for (int number = 1; seen.size() < 16_384; number++) {
@@ -66,7 +66,7 @@ class LockKeysTests {
 	}
 
 	@Test
-	void fencesAreBounded() {
+	void numberOfFencingCountersIsLimitedToSlotCount() {
 		for (String prefix : List.of("redlock:", "{tag}:")) {
 			LockKeys keys = new LockKeys(prefix);
 			assertThat(IntStream.range(0, 200_000).mapToObj((i) -> keys.fenceKey("order:" + i)).distinct().count())

@@ -9,28 +9,26 @@ import org.springframework.data.redis.RedisSystemException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * What the errors of servers and drivers mean.
- */
+/** Tests for {@link NodeErrors}. */
 class NodeErrorsTests {
 
-	/** As the server, Lettuce and Jedis say it. */
+	/** The messages come from Redis, Lettuce and Jedis. */
 	@ParameterizedTest
 	@ValueSource(strings = { "CROSSSLOT Keys in request don't hash to the same slot",
 			"Keys must all map to the same slot", "Keys must belong to same hashslot.",
 			"Cannot get connection for command with multiple hash slots" })
-	void keysInSeveralSlotsAreToldToUseAHashTag(String message) {
+	void crossSlotErrorSuggestsHashTag(String message) {
 		Vote.Failed vote = NodeErrors
 			.toVote(new InvalidDataAccessApiUsageException("driver", new IllegalStateException(message)));
 		assertThat(vote.reason()).isEqualTo(Vote.Failed.Reason.REJECTED);
 		assertThat(vote.error()).hasMessageContaining("common hash tag");
 	}
 
-	/** Lettuce says so of a connection that will not come back. */
+	/** Lettuce uses these messages for a closed connection. */
 	@ParameterizedTest
 	@ValueSource(strings = { "Currently not connected. Commands are rejected.", "Connection is closed",
 			"Connection disconnected" })
-	void connectionThatIsGoneIsNoErrorReply(String message) {
+	void closedConnectionIsReportedAsUnreachable(String message) {
 		Vote.Failed vote = NodeErrors.toVote(new RedisSystemException("driver", new IllegalStateException(message)));
 		assertThat(vote.reason()).isEqualTo(Vote.Failed.Reason.UNREACHABLE);
 	}

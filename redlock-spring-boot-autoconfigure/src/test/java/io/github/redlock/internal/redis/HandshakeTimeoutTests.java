@@ -15,14 +15,12 @@ import org.junit.jupiter.api.Timeout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * A node whose host accepts connections and says nothing.
- */
-class SilentLoginTests {
+/** Tests for a server that accepts connections but never responds to the handshake. */
+class HandshakeTimeoutTests {
 
 	@Test
 	@Timeout(60)
-	void silentNodeIsGivenUpAndTriedAgain() throws Exception {
+	void reconnectsAfterHandshakeTimeout() throws Exception {
 		try (ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
 				RedisLockNodes nodes = new RedisLockNodes("", Duration.ZERO, Duration.ofSeconds(1),
 						Duration.ofMillis(50))) {
