@@ -116,7 +116,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 				.hasValueSatisfying((error) -> assertThat(error).contains("Read timed out"));
 		});
 		assertThat(availabilityWarnings()).isNotEmpty()
-			.allSatisfy((line) -> assertThat(line).contains("does not answer").doesNotContainIgnoringCase("tls"));
+			.allSatisfy((line) -> assertThat(line).contains("no response").doesNotContainIgnoringCase("tls"));
 		this.servers.server(0).thaw();
 		await().untilAsserted(() -> assertThat(redlock.status().nodes().get(0).available()).isTrue());
 		assertThat(redlock.status().nodes().get(0).error()).isEmpty();
