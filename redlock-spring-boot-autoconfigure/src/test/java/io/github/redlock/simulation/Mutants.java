@@ -182,7 +182,7 @@ final class Mutants {
 	static final List<Mutant> ALL = List.of(
 			// Validity
 			Mutant.of("validity counts from the last request instead of the first")
-				.likelyFoundBy(603)
+				.likelyFoundBy(154)
 				.edit(ROUND, "final long start;", "long start;")
 				.edit(GROUP, "member.send(round));", "member.send(round)); round.start = this.time.nanoTime();")
 				.edit(ACQUISITION, "succeed(round, round.start);",
