@@ -85,9 +85,14 @@ final class FutureLocking {
 	}
 
 	private CompletionStage<@Nullable Object> release(@Nullable Object value, @Nullable Throwable error) {
-		return this.call.releaseAsync(error)
-			.<@Nullable Object>thenCompose((outcome) -> (outcome != null) ? CompletableFuture.failedFuture(outcome)
-					: CompletableFuture.completedFuture(value));
+		return FutureLocking.<@Nullable Throwable>then(this.call.releaseAsync(error), Runnable::run,
+				(outcome, failure) -> {
+					Throwable thrown = (failure != null) ? failure : outcome;
+					if (thrown != null) {
+						throw thrown;
+					}
+					return CompletableFuture.completedFuture(value);
+				});
 	}
 
 	private void complete(@Nullable Object value, @Nullable Throwable error) {
