@@ -6,19 +6,20 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * A minimal model of fencing tokens on a quorum, with three nodes and three clients. It
- * covers keys that expire at any time, delayed requests, token blocks that are used for
- * handoffs within a client, and data loss on one node.
+ * A minimal model of fencing tokens on a quorum, with three nodes and three clients. The
+ * model covers keys that expire at any time, delayed requests, lock handoffs within a
+ * client, and data loss on one node.
  * <p>
  * A client proposes a token and reserves a block of tokens up to {@code end}. A node
  * grants the request if the key is free and its fencing counter is below the token. The
  * node then sets the counter to {@code end}. A client with two grants holds the lock. The
- * model does not check mutual exclusion, which depends on timing. It checks token
- * ordering, which protects the resource if mutual exclusion fails.
+ * model does not check mutual exclusion, which depends on timing. Instead, the model
+ * checks that fencing tokens increase, because increasing tokens protect the resource if
+ * mutual exclusion fails.
  * <p>
- * Optionally, one client locks another resource that shares the fencing counter. Clients
- * can also set the key and raise the counter with two separate commands instead of one
- * atomic script.
+ * In one variant of the model, one client locks a second resource, and both resources
+ * share one fencing counter. In another variant, clients set the key and raise the
+ * counter with two separate commands instead of one atomic script.
  */
 final class TokenModel {
 
@@ -30,10 +31,13 @@ final class TokenModel {
 
 	private static final int QUORUM = 2;
 
-	/** The maximum clock difference between two clients, in ticks. */
+	/**
+	 * The maximum difference between the clocks of two clients, in ticks of the model
+	 * clock.
+	 */
 	private static final int SKEW = 1;
 
-	/** The number of tokens per tick. Must exceed the number of retries. */
+	/** The number of tokens per clock tick, which must exceed the number of retries. */
 	private static final int TOKENS_PER_TICK = 10;
 
 	private final Rules rules;
@@ -49,7 +53,10 @@ final class TokenModel {
 		return state;
 	}
 
-	/** Pass each possible next state to the consumer, with a description of the step. */
+	/**
+	 * Pass each state that can follow the given state to the consumer, together with a
+	 * description of the step that leads to it.
+	 */
 	void successors(State state, BiConsumer<Supplier<String>, State> next) {
 		for (int i = 0; i < CLIENTS; i++) {
 			int client = i;
@@ -98,7 +105,8 @@ final class TokenModel {
 	}
 
 	/**
-	 * Start a new attempt. Requests from the client's previous attempt may still arrive.
+	 * Start a new attempt to acquire the lock. Requests from the client's previous
+	 * attempt may still reach the nodes later.
 	 */
 	private void startAttempt(State state, int client, BiConsumer<Supplier<String>, State> next) {
 		if (state.attemptsLeft[client] == 0 || state.isPending(client)) {
@@ -154,8 +162,8 @@ final class TokenModel {
 	}
 
 	/**
-	 * Execute the second of two commands, which runs regardless of the first command's
-	 * result.
+	 * Execute the command that raises the fencing counter. This command runs even if the
+	 * preceding command failed to set the key.
 	 */
 	private State raiseCounter(State state, int client, int node) {
 		State result = state.copy();
@@ -231,8 +239,8 @@ final class TokenModel {
 			end = token;
 		}
 		issue(state, client, token);
-		// With clock-based tokens, only grants older than the maximum skew must be
-		// exceeded.
+		// If tokens come from clocks, a new token only has to exceed the tokens that
+		// were granted more than SKEW ticks before the request.
 		int floor = this.rules.clock() ? state.clockFloor[client] : state.floor[client];
 		if (token <= floor) {
 			state.violation = "client " + client + " holds token " + token + ", but tokens up to " + floor
@@ -261,7 +269,8 @@ final class TokenModel {
 	}
 
 	/**
-	 * Hand off the held lock within the client, using the next token of the block.
+	 * Hand off the lock to another caller of the same client, using the next token of the
+	 * block that the client reserved.
 	 */
 	private void handOff(State state, int client, BiConsumer<Supplier<String>, State> next) {
 		int resource = resourceOf(client);
@@ -299,8 +308,8 @@ final class TokenModel {
 	 * @param sharedCounter whether the last client locks another resource that shares the
 	 * fencing counter
 	 * @param twoCommands whether the key and the counter are set by separate commands
-	 * @param requiresRaise whether a vote is rejected if the second command cannot raise
-	 * the counter
+	 * @param requiresRaise whether setting the key counts as a vote only if the separate
+	 * counter command also succeeds
 	 */
 	record Rules(int attempts, int block, int clocksAhead, boolean clock, boolean dataLoss, boolean raisesCounter,
 			boolean storesEnd, boolean countsPerNode, boolean sharedCounter, boolean twoCommands,
@@ -313,15 +322,18 @@ final class TokenModel {
 		}
 
 		/**
-		 * Return a copy in which one client locks another resource that shares the
-		 * counter.
+		 * Return a copy of these rules in which one client locks a second resource. Both
+		 * resources share one fencing counter.
 		 */
 		Rules withSharedCounter() {
 			return new Rules(this.attempts, this.block, this.clocksAhead, this.clock, this.dataLoss, this.raisesCounter,
 					this.storesEnd, this.countsPerNode, true, this.twoCommands, this.requiresRaise);
 		}
 
-		/** Return a copy that uses two commands instead of an atomic script. */
+		/**
+		 * Return a copy of these rules in which the key and the fencing counter are set
+		 * by two separate commands instead of one atomic script.
+		 */
 		Rules withTwoCommands(boolean requiresRaise) {
 			return new Rules(this.attempts, this.block, this.clocksAhead, this.clock, this.dataLoss, this.raisesCounter,
 					this.storesEnd, this.countsPerNode, this.sharedCounter, true, requiresRaise);
@@ -333,12 +345,15 @@ final class TokenModel {
 
 		IDLE, SENT, GRANTED, REJECTED,
 
-		/** The first command set the key, and the second command is in flight. */
+		/**
+		 * The node has set the key, and the command that raises the fencing counter is
+		 * still in flight.
+		 */
 		KEY_SET,
 
 		/**
-		 * The first command found the key already held, and the second command is in
-		 * flight.
+		 * The node found that the key was already held, and the command that raises the
+		 * fencing counter is still in flight.
 		 */
 		KEY_HELD;
 
@@ -462,9 +477,10 @@ final class TokenModel {
 		}
 
 		/**
-		 * Return a canonical key for this state. States that differ only in the order of
-		 * nodes share a key, as do most states that differ only in the order of
-		 * equivalent clients.
+		 * Return a canonical key for this state, so that equivalent states are explored
+		 * only once. States that differ only in the order of the nodes have the same key.
+		 * Most states that differ only in the order of interchangeable clients also have
+		 * the same key.
 		 */
 		Key key(Rules rules) {
 			State state = copy();
@@ -504,8 +520,9 @@ final class TokenModel {
 
 		private Key encode(Rules rules) {
 			Integer[] order = { 0, 1, 2 };
-			// Pin the first client if its clock is ahead, and the last client if it locks
-			// another resource.
+			// Sort the clients into a canonical order. A client whose clock is ahead, or
+			// that locks a different resource, is not interchangeable and keeps its
+			// position.
 			Arrays.sort(order,
 					Comparator.comparingLong((Integer client) -> (client == 0 && rules.clock()) ? Long.MIN_VALUE
 							: (client == CLIENTS - 1 && rules.sharedCounter()) ? Long.MAX_VALUE : signature(client)));

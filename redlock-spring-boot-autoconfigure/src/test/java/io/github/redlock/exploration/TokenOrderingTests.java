@@ -29,9 +29,10 @@ class TokenOrderingTests {
 	private static final Logger logger = LoggerFactory.getLogger(TokenOrderingTests.class);
 
 	/**
-	 * With arbitrary clocks, key expiry and delayed requests, a client that sends its
-	 * request after a grant must receive a token above the granted block. No two holders
-	 * may share a token.
+	 * A client that requests the lock after an earlier grant must receive a token that is
+	 * higher than every token reserved by that grant. Two holders must never receive the
+	 * same token. Both rules must hold despite arbitrary clocks, expiring keys and
+	 * delayed requests.
 	 */
 	@Test
 	void tokensIncreaseWhenNodesKeepTheirData() {
@@ -41,8 +42,9 @@ class TokenOrderingTests {
 	}
 
 	/**
-	 * Holders of another resource also raise the shared counter. This can reject valid
-	 * tokens but must never admit a stale token.
+	 * If two resources share a fencing counter, locking either resource raises the
+	 * counter. A node may then reject a valid token, but it must never accept a stale
+	 * token.
 	 */
 	@Test
 	void tokensIncreaseWhenResourcesShareFencingCounter() {
@@ -51,8 +53,8 @@ class TokenOrderingTests {
 	}
 
 	/**
-	 * Other clients can acquire the key, lose it, raise the counter or retry between the
-	 * two commands. Takes about a minute.
+	 * If a client sets the key and raises the fencing counter with separate commands,
+	 * other clients can act between the two commands. This test takes about a minute.
 	 */
 	@Test
 	@EnabledIfSystemProperty(named = "exploration.large", matches = "true")
@@ -61,7 +63,8 @@ class TokenOrderingTests {
 	}
 
 	/**
-	 * Setting the key counts as a vote only if the same request also raises the counter.
+	 * A node that sets the key must count toward the quorum only if it also raises its
+	 * fencing counter. This test drops that rule and expects a token ordering violation.
 	 */
 	@Test
 	void findsViolationWhenVoteIgnoresCounterUpdate() {
@@ -70,8 +73,9 @@ class TokenOrderingTests {
 	}
 
 	/**
-	 * If one node loses its data, wall clocks still order holders that are further apart
-	 * than the maximum clock skew.
+	 * Tokens are derived from wall clocks, so they still increase after one node loses
+	 * its data. This guarantee requires the time between two holders to exceed the
+	 * maximum clock skew.
 	 */
 	@Test
 	void tokensIncreaseAfterDataLossWhenClockSkewIsBounded() {
@@ -79,7 +83,7 @@ class TokenOrderingTests {
 				new Rules(1, 1, 0, true, true, true, true, false));
 	}
 
-	/** Takes about a minute and needs several gigabytes of memory. */
+	/** This test takes about a minute and needs several gigabytes of memory. */
 	@Test
 	@EnabledIfSystemProperty(named = "exploration.large", matches = "true")
 	void tokensIncreaseWithDelayedRequestsAndTokenBlocks() {
@@ -92,8 +96,9 @@ class TokenOrderingTests {
 	}
 
 	/**
-	 * In this naive scheme, each node counts its grants and the token is the highest
-	 * count in the quorum.
+	 * Show that a naive alternative to the library's token scheme is unsafe. In that
+	 * alternative, each node counts its grants, and the token is the highest count in the
+	 * quorum.
 	 */
 	@Test
 	void findsDuplicateTokenWhenEachNodeCountsItsGrants() {
@@ -118,7 +123,8 @@ class TokenOrderingTests {
 	}
 
 	/**
-	 * Return the shortest path to a violation, or an empty list if no violation exists.
+	 * Return the shortest sequence of steps that violates token ordering, or an empty
+	 * list if no such sequence exists.
 	 */
 	private static List<String> findCounterexample(Rules rules) {
 		TokenModel model = new TokenModel(rules);

@@ -36,7 +36,10 @@ final class FaultClassLoader extends ClassLoader {
 		this.instrumented = instrumented;
 	}
 
-	/** Describe the calling method and the target of a call site. */
+	/**
+	 * Return a description of the given call site that names the calling method and the
+	 * called method.
+	 */
 	String describe(int site) {
 		return this.sites.get(site);
 	}

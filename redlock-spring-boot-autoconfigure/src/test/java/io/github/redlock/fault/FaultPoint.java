@@ -4,8 +4,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A hook that instrumented code invokes before every method call. It either records the
- * call sites or throws an error at one of them.
+ * A hook that instrumented code invokes before every method call. The hook either records
+ * the call sites that a thread reaches or throws an error at one selected call site.
  */
 public final class FaultPoint {
 
@@ -21,7 +21,8 @@ public final class FaultPoint {
 	}
 
 	/**
-	 * Handle a call site. Has no effect unless the current thread is recording or armed.
+	 * Record the given call site, or throw an error if it is the selected call site. Only
+	 * the thread that last called {@link #record()} or {@link #arm(int)} is affected.
 	 */
 	public static void beforeCall(int reached) {
 		if (Thread.currentThread() != targetThread) {

@@ -26,9 +26,10 @@ import org.awaitility.core.ConditionTimeoutException;
 import redis.clients.jedis.Jedis;
 
 /**
- * Runs one caller with an injected transport error alongside an unaffected caller, the
- * bystander. This class is loaded by a {@link FaultClassLoader}, so it accepts and
- * returns only JDK types.
+ * Runs two callers concurrently and injects a transport error into one of them. The other
+ * caller, called the bystander, must still be able to acquire locks. This class is loaded
+ * by an isolated {@link FaultClassLoader}, so it can exchange only JDK types with the
+ * test.
  */
 public final class FaultScenario implements Function<List<Integer>, Object> {
 
@@ -42,8 +43,10 @@ public final class FaultScenario implements Function<List<Integer>, Object> {
 
 	/**
 	 * Run the scenario.
-	 * @param arguments the server ports; then the call site, or -1 to discover the call
-	 * sites; then 1 to start the bystander after the error, or 0 to start it before
+	 * @param arguments the server ports, followed by two values. The first value is the
+	 * call site at which to inject the error, or -1 to discover the call sites. The
+	 * second value is 1 to start the bystander thread after the error, or 0 to start it
+	 * before the error.
 	 * @return the discovered call sites, or a description of the violations (empty if
 	 * there are none)
 	 */
@@ -77,7 +80,8 @@ public final class FaultScenario implements Function<List<Integer>, Object> {
 					granted.incrementAndGet();
 				}
 				catch (RedlockException ex) {
-					// The injected error may cost the bystander a vote.
+					// The error injected into the other thread may fail one of this
+					// thread's requests, so a failed lock operation is tolerated.
 				}
 			}
 		});
@@ -123,13 +127,14 @@ public final class FaultScenario implements Function<List<Integer>, Object> {
 			}
 		}
 		catch (RedlockException | StackOverflowError ex) {
-			// Expected in the thread that receives the injected error.
+			// These failures are expected in the thread that receives the injected
+			// error.
 		}
 	}
 
 	/**
-	 * Verify that other callers make progress and can acquire abandoned locks after they
-	 * expire.
+	 * Verify that other callers can still acquire locks, including any lock that the
+	 * failing caller left behind.
 	 */
 	private void verifyProgress(DefaultRedlock redlock, AtomicLong granted) {
 		long before = granted.get();

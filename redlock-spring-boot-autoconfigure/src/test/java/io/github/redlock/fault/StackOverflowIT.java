@@ -32,13 +32,16 @@ import redis.clients.jedis.Jedis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Verifies that callers with almost no stack space left do not affect other callers when
- * their stack overflows.
+ * Verifies that a stack overflow in a thread that is acquiring or releasing a lock does
+ * not affect other threads.
  */
 @Tag("long")
 class StackOverflowIT {
 
-	/** With automatic renewal, a leaked lock never expires and is therefore detected. */
+	/**
+	 * Options that enable automatic extension, so that a leaked lock never expires and
+	 * the test can detect the leak.
+	 */
 	private static final LockOptions AUTO_EXTEND = LockOptions.builder().autoExtend(true).build();
 
 	private static final int STACK_BYTES = 256 * 1024;
@@ -103,7 +106,8 @@ class StackOverflowIT {
 		int maxDepth = 0;
 		for (int i = 0; i < CALLS; i++) {
 			if (i % CALLS_PER_MEASUREMENT == 0) {
-				// Measure again, because JIT compilation makes stack frames smaller.
+				// Measure the maximum stack depth again, because JIT compilation makes
+				// stack frames smaller over time.
 				maxDepth = maxDepth();
 			}
 			int depth = Math.max(0, maxDepth - random.nextInt(1000));
@@ -118,8 +122,8 @@ class StackOverflowIT {
 				this.overflows.incrementAndGet();
 			}
 			catch (RedlockException ex) {
-				// A lock may still be held briefly after an overflow interrupted its
-				// release.
+				// If a stack overflow interrupted an earlier release, the resource may
+				// still be locked for a short time.
 			}
 		}
 	}

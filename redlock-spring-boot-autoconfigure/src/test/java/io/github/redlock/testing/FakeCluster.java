@@ -53,8 +53,8 @@ public final class FakeCluster {
 	}
 
 	/**
-	 * Create a client that shares the nodes and the clock but tracks node health
-	 * separately.
+	 * Create a client. All clients of this cluster share its nodes and its clock, but
+	 * each client tracks node health separately.
 	 */
 	public DefaultRedlock client() {
 		return client((builder) -> {
@@ -87,7 +87,7 @@ public final class FakeCluster {
 		this.nodes.forEach((node) -> node.log().clear());
 	}
 
-	/** Records each event as a string. */
+	/** A listener that records a short description of each event. */
 	public static class Recorder implements RedlockListener {
 
 		private final List<String> events = new CopyOnWriteArrayList<>();

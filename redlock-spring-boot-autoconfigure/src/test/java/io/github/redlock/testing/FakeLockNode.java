@@ -23,7 +23,7 @@ import io.github.redlock.internal.redis.ScriptedRedis;
 
 /**
  * A node that runs the real Lua scripts in virtual time and supports fault injection.
- * {@link FakeLockNodeTests} verifies that it behaves like a Redis node.
+ * {@link FakeLockNodeTests} verifies that this class behaves like a Redis node.
  */
 public class FakeLockNode implements LockNode, NotificationSource {
 
@@ -117,7 +117,10 @@ public class FakeLockNode implements LockNode, NotificationSource {
 		return this;
 	}
 
-	/** Set whether the connection fails after a request is executed, losing the reply. */
+	/**
+	 * Set whether the connection fails after the node has executed a request, so that the
+	 * reply is lost.
+	 */
 	public FakeLockNode loseReplies(boolean lose) {
 		this.losingReplies = lose;
 		return this;
@@ -154,7 +157,10 @@ public class FakeLockNode implements LockNode, NotificationSource {
 		return this;
 	}
 
-	/** Set whether the node reports that it is connecting. Requests are not affected. */
+	/**
+	 * Set whether the node reports that it is still connecting. This setting does not
+	 * affect how requests are executed.
+	 */
 	public FakeLockNode connecting(boolean connecting) {
 		boolean ends = this.connecting && !connecting;
 		this.connecting = connecting;
@@ -179,7 +185,7 @@ public class FakeLockNode implements LockNode, NotificationSource {
 		return Duration.ofSeconds(1);
 	}
 
-	/** Set the offset of the node's clock from virtual time. */
+	/** Set the offset between the node's clock and the virtual time. */
 	public FakeLockNode setClock(Duration clockOffset) {
 		this.clockOffset = clockOffset;
 		return this;
@@ -212,7 +218,7 @@ public class FakeLockNode implements LockNode, NotificationSource {
 		}
 	}
 
-	/** Return whether the queue key of a resource exists. */
+	/** Return whether the node has a queue of waiters for the given resource. */
 	public boolean hasQueue(String resource) {
 		return this.redis.pttl(ImmediateLockNode.queueKey(resource)) != -2;
 	}
@@ -257,7 +263,10 @@ public class FakeLockNode implements LockNode, NotificationSource {
 		return (fence != null) ? Long.parseLong(fence) : 0;
 	}
 
-	/** Return the executed commands, for example {@code acquire [a]}. */
+	/**
+	 * Return the commands that the node has executed, in a form such as
+	 * {@code acquire [a]}.
+	 */
 	public List<String> log() {
 		return this.log;
 	}
@@ -271,7 +280,7 @@ public class FakeLockNode implements LockNode, NotificationSource {
 		return this.name;
 	}
 
-	/** Throw the given error in the calling thread on the next acquire request. */
+	/** Make the next acquire request throw the given error in the calling thread. */
 	public FakeLockNode throwOnNextAcquire(Error error) {
 		this.acquisitionError = error;
 		return this;
@@ -311,13 +320,17 @@ public class FakeLockNode implements LockNode, NotificationSource {
 		return submit("extend " + request.resources(), LockCommand.EXTEND, request);
 	}
 
-	/** Throw the given error in the calling thread on the next extend request. */
+	/** Make the next extend request throw the given error in the calling thread. */
 	public FakeLockNode throwOnNextExtend(Error error) {
 		this.extensionError = error;
 		return this;
 	}
 
-	/** The subscription is immediate, so it is confirmed only if a message was missed. */
+	/**
+	 * Subscribe the listener immediately. The listener's {@code onSubscribed} method is
+	 * called only if a message was published on the channel while there was no
+	 * subscriber.
+	 */
 	@Override
 	public Cancellable subscribe(String client, Listener listener) {
 		String channel = ImmediateLockNode.channel(client);

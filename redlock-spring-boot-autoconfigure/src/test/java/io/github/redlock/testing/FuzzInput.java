@@ -7,7 +7,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Generates reproducible random input for fuzz tests. Failures report the seed.
+ * Generates reproducible random input for fuzz tests. If a check fails, the error message
+ * includes the random seed.
  */
 public final class FuzzInput {
 
@@ -19,12 +20,15 @@ public final class FuzzInput {
 			"#a0", ".", "..", "!", "==", "&&", "?:", "new", "true", "1", "{1,2}", "matches", "PT10S", "10s", "\uFEFF");
 
 	/**
-	 * By default, every fifth seed is used. Set {@code -Dgarbage.share=1} to use all
-	 * seeds.
+	 * The interval between the seeds that are tested. By default, every fifth seed is
+	 * tested. Set {@code -Dgarbage.share=1} to test all seeds.
 	 */
 	private static final int SEED_STEP = Integer.getInteger("garbage.share", 5);
 
-	/** All seeds are used if the seed count is below this threshold. */
+	/**
+	 * A test that requests fewer seeds than this threshold runs with all of its seeds
+	 * rather than a sample.
+	 */
 	private static final int SAMPLING_THRESHOLD = 500;
 
 	private final Random random;
@@ -34,8 +38,8 @@ public final class FuzzInput {
 	}
 
 	/**
-	 * Run the check for the seeds below {@code count}, or for a sample of them if the
-	 * count is large.
+	 * Run the check once for each seed from zero to {@code count - 1}. If {@code count}
+	 * is large, only a sample of the seeds is used.
 	 */
 	public static void forSeeds(int count, Consumer<FuzzInput> check) {
 		int step = (count < SAMPLING_THRESHOLD) ? 1 : SEED_STEP;
@@ -58,8 +62,8 @@ public final class FuzzInput {
 	}
 
 	/**
-	 * Return a string of edge-case fragments or random code points. A few results are
-	 * very long.
+	 * Return a string that consists of edge-case fragments or random code points.
+	 * Occasionally, the string is very long.
 	 */
 	public String text() {
 		StringBuilder text = new StringBuilder();

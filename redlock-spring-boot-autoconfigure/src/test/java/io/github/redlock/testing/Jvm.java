@@ -12,7 +12,10 @@ public final class Jvm {
 	private Jvm() {
 	}
 
-	/** Return the command that runs a main class, as a mutable list. */
+	/**
+	 * Return a mutable list that contains the command line for running the given main
+	 * class.
+	 */
 	public static List<String> command(Class<?> main, String... jvmOptions) {
 		List<String> command = new ArrayList<>();
 		command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

@@ -22,16 +22,16 @@ public final class LogCapture {
 	}
 
 	/**
-	 * Return the messages that the library logs at or above the level while the action
-	 * runs.
+	 * Return the messages that the library logs at the given level or higher while the
+	 * action runs.
 	 */
 	public static List<String> during(Level level, Runnable action) {
 		return during("io.github.redlock", level, action);
 	}
 
 	/**
-	 * Return the messages that the given package logs at or above the level while the
-	 * action runs.
+	 * Return the messages that the named logger receives at the given level or higher
+	 * while the action runs.
 	 */
 	public static List<String> during(String loggerName, Level level, Runnable action) {
 		Logger logger = (Logger) LoggerFactory.getLogger(loggerName);

@@ -6,8 +6,8 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.internal.node.LockRequest;
 
 /**
- * Converts between the public options and the permit count of the protocol, in which
- * {@link LockRequest#SHARED} represents a read lock.
+ * Converts between the public {@link LockOptions} and the permit count that is sent to
+ * the nodes. A permit count of {@link LockRequest#SHARED} represents a read lock.
  */
 public final class Permits {
 

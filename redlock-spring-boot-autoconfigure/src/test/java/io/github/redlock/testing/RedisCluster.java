@@ -14,8 +14,8 @@ import redis.clients.jedis.params.MigrateParams;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A Redis Cluster with two masters, each owning half of the slots, and one replica of the
- * second master.
+ * A Redis Cluster of three servers: two masters that each own half of the slots, and a
+ * replica of the second master.
  */
 public final class RedisCluster implements AutoCloseable {
 
@@ -71,7 +71,8 @@ public final class RedisCluster implements AutoCloseable {
 	}
 
 	/**
-	 * Return a server: 0 and 1 are the masters, and 2 is the replica of server 1.
+	 * Return the server with the given index. Servers 0 and 1 are the masters, and server
+	 * 2 is the replica of server 1.
 	 */
 	public RedisServer server(int index) {
 		return this.servers.get(index);

@@ -11,8 +11,8 @@ import redis.clients.jedis.Jedis;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A master, a replica and one Sentinel that promotes the replica if the master stops
- * responding.
+ * A Redis Sentinel deployment that consists of a master, a replica and one Sentinel
+ * process. Sentinel promotes the replica if the master stops responding.
  */
 public final class RedisSentinel implements AutoCloseable {
 
@@ -55,8 +55,8 @@ public final class RedisSentinel implements AutoCloseable {
 			throw new UncheckedIOException(ex);
 		}
 		Runtime.getRuntime().addShutdownHook(new Thread(this.process::destroyForcibly));
-		// If the replica is not connected at the first check, Sentinel checks again after
-		// 10s.
+		// Allow a long timeout. If Sentinel does not find a connected replica at its
+		// first check, it waits 10 seconds before checking again.
 		await().atMost(Duration.ofSeconds(30)).ignoreExceptions().until(this::hasDiscoveredReplica);
 	}
 
@@ -96,14 +96,14 @@ public final class RedisSentinel implements AutoCloseable {
 		}
 	}
 
-	/** Start a planned failover, which leaves the first server running. */
+	/** Start a planned failover to the replica. The initial master keeps running. */
 	public void failOver() {
 		try (Jedis jedis = new Jedis("127.0.0.1", this.port)) {
 			jedis.sentinelFailover(MASTER);
 		}
 	}
 
-	/** Wait until Sentinel reports the second server as the master. */
+	/** Wait until Sentinel reports that the initial replica has become the master. */
 	public void awaitPromotion() {
 		try (Jedis jedis = new Jedis("127.0.0.1", this.port)) {
 			await().atMost(Duration.ofSeconds(30))

@@ -30,15 +30,16 @@ import redis.clients.jedis.JedisClientConfig;
  * binary in the {@code embedded-redis} test dependency (a static build for Linux and
  * macOS), and {@code redis-server} on the {@code PATH}.
  * <p>
- * The default user has only the permissions of the documented ACL. {@link #close()} fails
- * if a client needed additional permissions.
+ * The default Redis user has only the ACL permissions that the reference documentation
+ * lists. {@link #close()} fails if a client needed additional permissions.
  */
 public final class RedisServer implements AutoCloseable {
 
 	private static final int FIRST_PORT = 10_000;
 
 	/**
-	 * Start of the ephemeral port range on Linux. Other systems start at a higher port.
+	 * The start of the ephemeral port range on Linux. On other operating systems, the
+	 * range starts at a higher port.
 	 */
 	private static final int FIRST_EPHEMERAL_PORT = 32_768;
 
@@ -67,7 +68,8 @@ public final class RedisServer implements AutoCloseable {
 		this.defaultUser
 			.addAll(documentedAclRules(this.arguments.contains("--cluster-enabled") ? "clusterlocker" : "locker"));
 		if (this.arguments.contains("--appendonly")) {
-			// Redis 7.0 replays the AOF with the permissions of the default user.
+			// Redis 7.0 replays the append-only file with the permissions of the default
+			// user, and that file contains PEXPIREAT commands.
 			this.defaultUser.add("+pexpireat");
 		}
 		start();
@@ -125,7 +127,7 @@ public final class RedisServer implements AutoCloseable {
 		return this;
 	}
 
-	/** Kill the server and start it with other ACL rules for the default user. */
+	/** Kill the server and restart it with the given ACL rules for the default user. */
 	public void restartWithDefaultUser(String... rules) {
 		this.defaultUser = List.of(rules);
 		kill();
@@ -139,7 +141,7 @@ public final class RedisServer implements AutoCloseable {
 		awaitExit();
 	}
 
-	/** Pause the process. Its connections remain open. */
+	/** Pause the server process without closing its connections. */
 	public void freeze() {
 		signal("STOP");
 	}
@@ -174,7 +176,10 @@ public final class RedisServer implements AutoCloseable {
 		}
 	}
 
-	/** Return the documented ACL rules of the given user, excluding the password. */
+	/**
+	 * Return the ACL rules that the reference documentation lists for the given user,
+	 * excluding the password.
+	 */
 	public static List<String> documentedAclRules(String user) {
 		String prefix = "user " + user + " on >secret ";
 		try (Stream<String> lines = Files.lines(Path.of("..", "docs", "reference", "acl.md"))) {
@@ -224,9 +229,9 @@ public final class RedisServer implements AutoCloseable {
 	}
 
 	/**
-	 * Fail if the server denied an undocumented permission. Denials of documented
-	 * permissions are ignored, because they occur only if the test revoked the
-	 * permission.
+	 * Fail if a client needed a permission that the documented ACL does not include. If
+	 * the server denied a documented permission, the test must have revoked it on
+	 * purpose, so that denial is ignored.
 	 */
 	private void assertDocumentedAclWasSufficient() {
 		if (this.arguments.contains("--tls-port")) {
@@ -237,7 +242,8 @@ public final class RedisServer implements AutoCloseable {
 			List<String> denied = jedis.aclLog()
 				.stream()
 				.filter((entry) -> entry.getUsername().equals("default") && !entry.getReason().equals("auth"))
-				// Redis 6.2 denies the optional CLIENT SETNAME and CLIENT SETINFO.
+				// Ignore the optional CLIENT SETNAME and CLIENT SETINFO commands, which
+				// Redis 6.2 denies.
 				.filter((entry) -> !entry.getObject().equals("client"))
 				.filter((entry) -> !documented.contains("+" + entry.getObject()))
 				.map(Object::toString)
@@ -249,8 +255,9 @@ public final class RedisServer implements AutoCloseable {
 	}
 
 	/**
-	 * Find a free port whose cluster bus port is also free. Both are below the ephemeral
-	 * range, so client connections cannot occupy them while the server is down.
+	 * Find a free port whose corresponding cluster bus port is also free. Both ports are
+	 * below the ephemeral port range, so outgoing connections cannot occupy them while
+	 * the server is down.
 	 */
 	static int freePort() {
 		int port;

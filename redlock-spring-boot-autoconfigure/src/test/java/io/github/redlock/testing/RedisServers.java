@@ -7,9 +7,7 @@ import java.util.stream.IntStream;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.params.SetParams;
 
-/**
- * Several independent Redis servers.
- */
+/** A group of independent Redis servers that are started and stopped together. */
 public final class RedisServers implements AutoCloseable {
 
 	private final List<RedisServer> servers;
@@ -39,8 +37,8 @@ public final class RedisServers implements AutoCloseable {
 	}
 
 	/**
-	 * Return the {@code redlock.nodes[i].host} and {@code .port} properties of all
-	 * servers.
+	 * Return the {@code redlock.nodes[i].host} and {@code redlock.nodes[i].port}
+	 * properties for all servers.
 	 */
 	public String[] properties() {
 		return IntStream.range(0, this.servers.size())

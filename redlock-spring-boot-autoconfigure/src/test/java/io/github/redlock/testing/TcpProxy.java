@@ -14,8 +14,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A TCP proxy that injects network faults. It can also simulate a load balancer or DNS
- * failover: changing the target affects only new connections.
+ * A TCP proxy that injects network faults. The proxy can also simulate a failover by a
+ * load balancer or DNS, because changing its target port affects only new connections.
  */
 public final class TcpProxy implements AutoCloseable {
 
@@ -70,8 +70,9 @@ public final class TcpProxy implements AutoCloseable {
 	}
 
 	/**
-	 * Drop all traffic on current and new connections. Affected connections never
-	 * recover.
+	 * Set whether all traffic on current and new connections is dropped. A connection
+	 * that has started dropping traffic continues to do so after this setting is
+	 * disabled.
 	 */
 	public void blackHole(boolean enabled) {
 		this.blackHole = enabled;

@@ -105,8 +105,8 @@ public final class TlsServers {
 	}
 
 	/**
-	 * Connect to a local server as the administrator, using plaintext if the context is
-	 * {@code null}.
+	 * Connect to a local server as the administrator. If the SSL context is {@code null},
+	 * the connection uses plaintext instead of TLS.
 	 */
 	public static Jedis connect(int port, SSLContext context) {
 		SocketFactory sockets = (context != null) ? context.getSocketFactory() : SocketFactory.getDefault();
@@ -121,8 +121,8 @@ public final class TlsServers {
 	}
 
 	/**
-	 * Create a mutual TLS bundle that trusts the server and presents a client
-	 * certificate.
+	 * Create an SSL bundle for mutual TLS that trusts the server's certificate and
+	 * presents a client certificate.
 	 */
 	public static SslBundle bundle(KeyStore serverKeyStore, KeyStore clientKeyStore) throws Exception {
 		return SslBundle.of(SslStoreBundle.of(clientKeyStore, new String(PASSWORD), trustStore(serverKeyStore)));
@@ -136,7 +136,7 @@ public final class TlsServers {
 		return trusted;
 	}
 
-	/** Create a client context that trusts only the given certificate. */
+	/** Create a client-side SSL context that trusts only the given certificate. */
 	public static SSLContext clientContext(KeyStore keyStore) throws Exception {
 		TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
 		factory.init(trustStore(keyStore));

@@ -14,13 +14,14 @@ import io.github.redlock.internal.concurrent.TimeSource;
 public final class VirtualTime implements TimeSource {
 
 	/**
-	 * Starts close to overflow to expose code that compares timestamps with {@code <}.
+	 * The initial value of {@link #nanoTime()}. The value is close to overflowing, which
+	 * exposes code that compares timestamps with {@code <} instead of subtracting them.
 	 */
 	private static final long ORIGIN = Long.MAX_VALUE - Duration.ofSeconds(5).toNanos();
 
 	/**
-	 * Unavailable nodes are probed forever, so a wait that exceeds this limit counts as a
-	 * hang.
+	 * The longest wait that is not treated as a hang. A limit is needed because
+	 * unavailable nodes are probed forever, so the task queue may never become empty.
 	 */
 	private static final long LIMIT = Duration.ofHours(1).toNanos();
 
@@ -85,7 +86,7 @@ public final class VirtualTime implements TimeSource {
 
 	@Override
 	public void wake(Thread thread) {
-		// Not needed: await() checks the operation after each task.
+		// No wake-up is needed, because await() checks the operation after each task.
 	}
 
 	/** Advance time and run all tasks that become due. */
@@ -124,7 +125,10 @@ public final class VirtualTime implements TimeSource {
 		return true;
 	}
 
-	/** Run user code on another executor instead of in virtual time. */
+	/**
+	 * Set the executor that runs application callbacks. By default, callbacks are
+	 * scheduled as tasks in virtual time.
+	 */
 	public void setCallbacks(Executor callbacks) {
 		this.callbacks = callbacks;
 	}

@@ -13,13 +13,16 @@ import org.junit.jupiter.api.Timeout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests that internal threads inherit no state from the thread that starts them. */
+/**
+ * Tests that the library's internal threads inherit no state from the thread that starts
+ * them.
+ */
 @Timeout(60)
 class DaemonThreadsTests {
 
 	private static final InheritableThreadLocal<String> USER = new InheritableThreadLocal<>();
 
-	/** The state of a thread, captured on that thread. */
+	/** A snapshot of the state that a thread could inherit from its parent thread. */
 	private record ThreadState(Thread thread, ClassLoader loader, ThreadGroup group, String user) {
 
 		private static ThreadState current() {
@@ -31,8 +34,8 @@ class DaemonThreadsTests {
 
 	/**
 	 * Run an action on a thread that resembles a request thread of a deployed
-	 * application, with its own class loader, thread group and inheritable thread-local
-	 * value.
+	 * application. The thread has its own class loader, thread group and inheritable
+	 * thread-local value.
 	 */
 	private static ThreadState runOnRequestThread(Consumer<CompletableFuture<ThreadState>> action) throws Exception {
 		CompletableFuture<ThreadState> state = new CompletableFuture<>();

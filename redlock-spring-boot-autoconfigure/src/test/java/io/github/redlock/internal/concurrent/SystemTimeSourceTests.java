@@ -75,7 +75,8 @@ class SystemTimeSourceTests {
 	void cancelledTaskDoesNotRun() throws Exception {
 		CompletableFuture<String> first = new CompletableFuture<>();
 		CompletableFuture<Void> busy = new CompletableFuture<>();
-		// Block the only timer thread until the task has been cancelled.
+		// Block the only timer thread so that the next task cannot run before it is
+		// cancelled.
 		this.time.schedule(0, busy::join);
 		Cancellable cancelled = this.time.schedule(0, () -> first.complete("cancelled"));
 		cancelled.cancel();
@@ -85,7 +86,7 @@ class SystemTimeSourceTests {
 	}
 
 	@Test
-	void blockedCallbacksDoNotDelayOthersEvenAfterClose() {
+	void blockedCallbacksDoNotDelayOtherCallbacksEvenAfterClose() {
 		CompletableFuture<Boolean> last = new CompletableFuture<>();
 		for (int i = 0; i < 100; i++) {
 			this.time.execute(last::join);

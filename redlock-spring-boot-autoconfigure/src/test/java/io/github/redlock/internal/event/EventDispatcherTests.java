@@ -85,7 +85,8 @@ class EventDispatcherTests {
 		EventDispatcher events = dispatcher(this.recorder, other);
 		events.fire(NodeDownEvent.class, (set) -> new NodeDownEvent(set, "node0", loss()));
 		events.fire(NodeUpEvent.class, (set) -> new NodeUpEvent(set, "node0"));
-		// Simulate a blocked first listener by never running its task.
+		// Simulate that the first listener is blocked by discarding the task that
+		// delivers its events.
 		this.tasks.remove();
 		runAll();
 		assertThat(this.recorder.events()).isEmpty();
@@ -112,7 +113,7 @@ class EventDispatcherTests {
 	}
 
 	@Test
-	void logsWarningOnFirstDroppedEventAndCountAfterQueueDrains() {
+	void warnsOnFirstDroppedEventAndLogsNumberOfDroppedEventsAfterQueueDrains() {
 		EventDispatcher events = dispatcher(this.recorder);
 		for (int round = 0; round < 2; round++) {
 			fill(events);
@@ -147,7 +148,7 @@ class EventDispatcherTests {
 	}
 
 	@Test
-	void everyEventTypeIsDispatchedAndNoneExposesHandle() {
+	void everyEventTypeIsDispatchedAndNoneExposesLockHandle() {
 		assertThat(EventDispatcher.EVENT_TYPES).containsExactlyInAnyOrder(RedlockEvent.class.getPermittedSubclasses())
 			.allSatisfy((type) -> assertThat(type.getRecordComponents())
 				.noneMatch((each) -> each.getType() == LockHandle.class));

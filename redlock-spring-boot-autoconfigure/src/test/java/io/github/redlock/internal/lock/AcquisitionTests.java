@@ -25,8 +25,9 @@ class AcquisitionTests {
 	}
 
 	/**
-	 * The timer may process the abort before the notified thread does. The thread must
-	 * still see the completion, or it would block forever.
+	 * When an acquisition is aborted, the timer thread may process the abort before the
+	 * waiting thread wakes up. The waiting thread must still see that the acquisition has
+	 * completed. Otherwise, that thread would block forever.
 	 */
 	@Test
 	void waitingThreadSeesCompletionAlreadyProcessedByTimer() {
@@ -39,8 +40,9 @@ class AcquisitionTests {
 	}
 
 	/**
-	 * A waiter with no time limit has no timer while it is queued behind other waiters,
-	 * and the key expires without a release notification.
+	 * A waiter without a time limit schedules no retries while it is queued behind other
+	 * waiters. Once it reaches the head of the queue, the waiter must start polling,
+	 * because a delayed release lets the key expire without sending a notification.
 	 */
 	@Test
 	void waiterAcquiresAfterDelayedReleaseWithoutNotification() {

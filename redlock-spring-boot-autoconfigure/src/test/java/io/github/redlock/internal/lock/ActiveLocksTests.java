@@ -22,8 +22,8 @@ class ActiveLocksTests {
 	private static final Duration TTL = Duration.ofSeconds(10);
 
 	/**
-	 * The process pauses right after the lock is granted, so the expiry timer fires
-	 * before the handle is fully initialized.
+	 * Simulate a process pause right after the lock is granted. The pause makes the
+	 * expiry timer fire before the {@link LockHandle} is fully initialized.
 	 */
 	@Test
 	void lockLostDuringInitializationIsNoLongerTracked() {
@@ -55,7 +55,9 @@ class ActiveLocksTests {
 	}
 
 	/**
-	 * A time source that pauses for a full TTL and then runs a lock's timer immediately.
+	 * A time source that simulates a process pause whenever a lock schedules its expiry
+	 * timer. The pause lasts a full TTL, and the overdue timer task then runs
+	 * immediately.
 	 */
 	private record OverdueTimers(VirtualTime time) implements TimeSource {
 

@@ -46,7 +46,7 @@ class AdmissionControlTests {
 	}
 
 	@Test
-	void limitsInFlightAcquisitionsAndAdmitsRemainderInOrder() {
+	void limitsInFlightAcquisitionsAndSendsQueuedAcquisitionsInOrder() {
 		List<CompletableFuture<LockHandle>> burst = startBurst();
 		CompletableFuture<LockHandle> late = acquire("late");
 		this.cluster.clearLogs();
@@ -138,7 +138,7 @@ class AdmissionControlTests {
 	}
 
 	@Test
-	void waitTimeBoundsWaitingForAdmission() {
+	void queuedAcquisitionFailsWhenItsWaitTimeElapses() {
 		startBurst();
 		this.cluster.nodes().forEach((node) -> node.connecting(true).freeze());
 		CompletableFuture<?> late = this.redlock.tryAcquireAsync("late", TTL);

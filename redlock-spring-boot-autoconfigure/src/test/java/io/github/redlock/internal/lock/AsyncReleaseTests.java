@@ -43,13 +43,13 @@ class AsyncReleaseTests {
 	}
 
 	@Test
-	void optionOverridesDefault() {
+	void perCallOptionOverridesDefaultOfAsyncRelease() {
 		this.redlock.acquire("a", LockOptions.builder().ttl(TTL).asyncRelease(false).build()).close();
 		assertThat(this.cluster.time().elapsed()).isEqualTo(ROUND_TRIP.multipliedBy(2));
 	}
 
 	@Test
-	void futureCompletesEarlyButShutdownWaitsForNodes() {
+	void releaseFutureCompletesImmediatelyButShutdownWaitsForNodesToRespond() {
 		CompletableFuture<Boolean> released = this.redlock.acquire("a", TTL).releaseAsync();
 		CompletionStage<Void> drained = this.redlock.whenReleased();
 		this.cluster.time().advance(Duration.ZERO);

@@ -89,7 +89,7 @@ class BackoffTests {
 	}
 
 	@Test
-	void longPausesEndOnSharedTimerTicks() {
+	void longPausesAreRoundedToEndAtCommonTimerTicks() {
 		long[] ends = new long[3];
 		for (int i = 0; i < ends.length; i++) {
 			long now = START - ms(2000) + i * ms(6);
@@ -121,7 +121,7 @@ class BackoffTests {
 	}
 
 	@Test
-	void queueEntryOutlastsThreePolls() {
+	void queueEntryLifetimeCoversThreePollingIntervals() {
 		assertThat(backoff(null, 3).entryLifetime(1)).isEqualTo(Duration.ofMillis(600));
 		assertThat(backoff(null, 3).entryLifetime(5000)).isEqualTo(Duration.ofSeconds(15));
 	}

@@ -16,8 +16,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 /**
- * Fuzz tests for arguments. Every call must either succeed or fail with a descriptive
- * error, and must leave no keys behind.
+ * Fuzz tests that pass arbitrary arguments to the lock API. Every call must either
+ * succeed or fail with a descriptive error. No call may leave keys behind on the nodes.
  */
 @Tag("long")
 class BadInputTests {

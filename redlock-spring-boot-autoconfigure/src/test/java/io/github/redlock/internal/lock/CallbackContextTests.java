@@ -121,7 +121,10 @@ class CallbackContextTests {
 		}
 	}
 
-	/** The calls of the first user start all threads of the pool. */
+	/**
+	 * The first caller makes enough calls to start the pool threads. Later callbacks on
+	 * those threads must not see the first caller's thread-local value.
+	 */
 	@Test
 	void poolThreadsInheritNoStateFromCallerThatStartedThem() {
 		USER.set("first");

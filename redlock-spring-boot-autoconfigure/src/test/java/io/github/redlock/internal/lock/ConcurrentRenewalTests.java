@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests several locks that are extended at the same time. */
+/** Tests the automatic extension of several locks that are held at the same time. */
 class ConcurrentRenewalTests {
 
 	private static final Duration TTL = Duration.ofSeconds(9);

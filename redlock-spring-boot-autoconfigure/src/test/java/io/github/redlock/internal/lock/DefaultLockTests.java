@@ -150,7 +150,7 @@ class DefaultLockTests {
 	}
 
 	@Test
-	void appliesOptionsAndRejectsUnsupportedUse() {
+	void appliesLockOptionsAndRejectsBlankResourceAndConditions() {
 		LockOptions options = LockOptions.builder().maxHold(seconds(20)).build();
 		Lock bounded = this.redlock.getLock("a", options.withTtl(seconds(10)));
 		bounded.lock();

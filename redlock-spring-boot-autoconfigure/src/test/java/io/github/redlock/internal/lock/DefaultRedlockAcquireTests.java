@@ -38,7 +38,7 @@ import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
-/** Tests acquisition on fake nodes in virtual time. */
+/** Tests lock acquisition, using fake nodes and virtual time. */
 class DefaultRedlockAcquireTests {
 
 	private static final Duration TTL = Duration.ofSeconds(10);
@@ -85,7 +85,8 @@ class DefaultRedlockAcquireTests {
 		Redlock redlock = cluster.client();
 		cluster.nodes().forEach((node) -> node.latency(ms(30), ms(40)));
 		LockHandle lock = redlock.acquire("a", TTL);
-		// The TTL minus the drift (1% + 2ms) and the 70ms round trip.
+		// The remaining validity is the TTL minus the clock drift allowance (1% + 2ms)
+		// and the 70ms round trip.
 		assertThat(lock.remainingValidity()).isEqualTo(ms(10_000 - 100 - 2 - 70));
 	}
 
@@ -146,8 +147,8 @@ class DefaultRedlockAcquireTests {
 				}
 			}
 		}
-		// A stale token is retried immediately with a higher value, so these nodes
-		// eventually grant the lock.
+		// If a node rejects the fencing token as stale, the client immediately retries
+		// with a higher token. Such a node therefore counts as granting the lock.
 		long granted = votes.stream()
 			.filter((vote) -> vote instanceof Vote.Granted || vote instanceof Vote.Stale)
 			.count();
@@ -202,7 +203,8 @@ class DefaultRedlockAcquireTests {
 	}
 
 	/**
-	 * After one HELD and one FAILED vote, the failure reason depends on the third node.
+	 * One node reports that the lock is held, and a second node fails. The third node
+	 * therefore decides whether the failure is reported as contention or as an outage.
 	 */
 	@Test
 	void reportsNoQuorumWhenDecidingNodeTimesOut() {
@@ -217,10 +219,11 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void quorumReachedAfterValidityEndsFailsAndReleasesAllNodes() {
+	void failsAndDeletesKeysWhenQuorumIsReachedAfterValidityEnds() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client((builder) -> builder.commandTimeout(Duration.ofSeconds(5)));
-		// The round trip uses the entire validity: 1000ms minus 12ms of drift is 988ms.
+		// The 988ms round trip consumes the entire validity, which is the 1000ms TTL
+		// minus 12ms for clock drift.
 		cluster.nodes().forEach((node) -> node.latency(ms(488), ms(500)));
 		LockNotAcquiredException error = failure(() -> redlock.acquire("a", NO_WAIT.withTtl(ms(1000))));
 		assertThat(error.getReason()).isEqualTo(Reason.EXPIRED);
@@ -294,7 +297,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void validityStartsWithSuccessfulAttempt() {
+	void validityIsMeasuredFromStartOfSuccessfulAttempt() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.node(0).hold("a", "other-client", ms(250));
@@ -318,8 +321,8 @@ class DefaultRedlockAcquireTests {
 	}
 
 	/**
-	 * Demonstrates a documented limitation: mutual exclusion fails if the clocks of a
-	 * quorum of nodes jump forward. A jump on a minority of nodes is harmless.
+	 * Demonstrate a documented limitation: mutual exclusion fails if the clocks on a
+	 * quorum of nodes jump forward. A clock jump on a minority of the nodes is harmless.
 	 */
 	@Test
 	void clockJumpOnQuorumAdmitsSecondHolderWithHigherToken() {
@@ -337,7 +340,7 @@ class DefaultRedlockAcquireTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 2, 3, 4, 5 })
-	void exactlyOneOfTwoContendersAcquiresWithinBoundedTime(int size) {
+	void exactlyOneOfTwoCompetingClientsAcquiresLockWithinBoundedTime(int size) {
 		FakeCluster cluster = new FakeCluster(size);
 		LockOptions waitingOptions = LockOptions.builder().waitTime(Duration.ofSeconds(30)).build();
 		Redlock first = cluster.client((builder) -> builder.random(new Random(1)));
@@ -426,7 +429,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void defaultWaitTimeTakesPrecedenceOverRetryCountOfCall() {
+	void defaultWaitTimeTakesPrecedenceOverPerCallRetryCount() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster
 			.client((builder) -> builder.defaults(LockOptions.builder().waitTime(Duration.ofSeconds(10)).build()));
@@ -497,7 +500,8 @@ class DefaultRedlockAcquireTests {
 	void retriesAsSoonAsHolderTtlExpires() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
-		// Two nodes form a quorum, so the long TTL on the third node is irrelevant.
+		// The lock is available once the keys on two of the three nodes expire, so the
+		// long TTL on the third node is irrelevant.
 		cluster.node(0).hold("a", "other-client", ms(40));
 		cluster.node(1).hold("a", "other-client", ms(30));
 		cluster.node(2).hold("a", "other-client", HOUR);
@@ -667,7 +671,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void everyAttemptUsesAFreshValue() {
+	void everyAttemptUsesNewLockValue() {
 		FakeCluster cluster = new FakeCluster(3);
 		List<String> values = new ArrayList<>();
 		LockValueGenerator source = new LockValueGenerator("", cluster.time());
@@ -681,8 +685,8 @@ class DefaultRedlockAcquireTests {
 	}
 
 	/**
-	 * If all attempts shared one value, a resent release of the first attempt would
-	 * delete the key set by the second attempt.
+	 * Each attempt must use its own lock value. Otherwise, resending the release of the
+	 * first attempt would delete the key that the second attempt set.
 	 */
 	@Test
 	void resentReleaseDoesNotAffectLaterAttempt() {
@@ -790,7 +794,10 @@ class DefaultRedlockAcquireTests {
 			.withMessageContaining("closed");
 	}
 
-	/** The history is bounded because many callers may each wait for days. */
+	/**
+	 * The attempt history has a size limit so that callers that wait for days do not
+	 * consume more and more memory.
+	 */
 	@Test
 	void historyRetainsFirstAndMostRecentAttempts() {
 		FakeCluster cluster = new FakeCluster(3);
@@ -826,7 +833,10 @@ class DefaultRedlockAcquireTests {
 		assertThat(failure(() -> redlock.acquire("a", options.withTtl(TTL))).getAttempts()).hasSize(1);
 	}
 
-	/** A higher token cannot help if too few nodes respond. */
+	/**
+	 * If too few nodes respond to form a quorum, retrying with a higher fencing token
+	 * cannot succeed.
+	 */
 	@Test
 	void staleTokenIsNotRetriedDuringOutage() {
 		FakeCluster cluster = new FakeCluster(3);
@@ -849,7 +859,7 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void jitterIsAddedToTheDelay() {
+	void jitterIsAddedToRetryDelay() {
 		LockSettings settings = LockFixtures.retrying(ms(200), ms(100));
 		RandomGenerator random = new RandomGenerator() {
 			@Override
@@ -879,7 +889,10 @@ class DefaultRedlockAcquireTests {
 		assertThat(failure(() -> redlock.acquire("a", TTL))).hasMessageContaining("generator failed");
 	}
 
-	/** An {@link Error} must not leave the caller or {@code whenIdle()} waiting. */
+	/**
+	 * An {@link Error} during an acquisition must not cause the caller or
+	 * {@code whenIdle()} to wait forever.
+	 */
 	@Test
 	void acquisitionFailsWhenValueGeneratorThrowsError() {
 		FakeCluster cluster = new FakeCluster(3);
@@ -908,7 +921,7 @@ class DefaultRedlockAcquireTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1, 2 })
-	void singleAttemptContinuesIfTheLastNodeToRespondGrantsIt(int slow) {
+	void tryAcquireRetriesSplitVoteWhenOnlySlowestNodeGrantsLock(int slow) {
 		FakeCluster cluster = new FakeCluster(3);
 		DefaultRedlock redlock = cluster.client();
 		cluster.node(slow).latency(Duration.ZERO, ms(30));

@@ -75,7 +75,7 @@ class DetachTests {
 	}
 
 	@Test
-	void detachedLockSurvivesCloseAndShutdownAndIsNotLost() {
+	void detachedLockStaysHeldAfterHandleAndClientAreClosed() {
 		LockHandle lock = this.first.acquire(A, RENEWED.withTtl(TTL));
 		String reference = lock.detach();
 		assertThat(lock.isValid()).isFalse();
@@ -153,7 +153,7 @@ class DetachTests {
 	}
 
 	@Test
-	void nodeThatMissedTheResumeIsCleanedUpAndHealed() {
+	void extensionRestoresKeyOnNodeThatMissedResume() {
 		String reference = detached(RENEWED);
 		this.cluster.node(2).refuse(true);
 		LockHandle resumed = this.second.resume(reference, RENEWED);
@@ -166,7 +166,7 @@ class DetachTests {
 	}
 
 	@Test
-	void referenceSurvivesAnOutageDuringResume() {
+	void referenceRemainsUsableAfterResumeFailsDuringOutage() {
 		String reference = detached(RENEWED);
 		this.cluster.node(0).refuse(true);
 		this.cluster.node(1).refuse(true);
@@ -179,7 +179,7 @@ class DetachTests {
 	}
 
 	@Test
-	void resumeWhoseRepliesAreLostLeavesNoKeys() {
+	void resumeLeavesNoKeysWhenItsResponsesAreLost() {
 		String reference = detached(RENEWED);
 		this.cluster.nodes().forEach((node) -> node.loseReplies(true));
 		assertRejected(this.second, reference, Reason.NO_QUORUM, "no quorum");
@@ -197,7 +197,7 @@ class DetachTests {
 	}
 
 	@Test
-	void detachWithoutAQuorumLosesAndReleasesTheLock() {
+	void lockIsLostAndReleasedWhenDetachReachesNoQuorum() {
 		LockHandle lock = this.first.acquire(A, RENEWED.withTtl(TTL));
 		advance(5);
 		this.cluster.node(0).refuse(true);
@@ -268,7 +268,7 @@ class DetachTests {
 	}
 
 	@Test
-	void readLocksAndPermitsKeepTheirMode() {
+	void readLocksAndPermitsKeepTheirModeWhenResumed() {
 		String reader = this.first.acquire(A, RENEWED.withTtl(TTL)).downgrade().detach();
 		assertThatIllegalArgumentException()
 			.isThrownBy(() -> this.second.resume(reader, LockOptions.builder().mode(LockMode.EXCLUSIVE).build()));
@@ -285,7 +285,7 @@ class DetachTests {
 	}
 
 	@Test
-	void scopedLocksCannotBeDetached() {
+	void lockPassedToCallbackCannotBeDetached() {
 		assertThatIllegalStateException().isThrownBy(() -> this.first.using("a", TTL, LockHandle::detach))
 			.withMessageContaining("scope");
 		CompletableFuture<String> async = this.first.usingAsync("a", TTL,

@@ -24,8 +24,9 @@ class DowngradeTests {
 	private static final List<String> A = List.of("a");
 
 	/**
-	 * Options with a retry delay so long that only a notification or a handoff can end
-	 * the wait in time.
+	 * Options for an exclusive lock with a long retry delay. The delay ensures that
+	 * waiters acquire the lock through a release notification or a handoff rather than by
+	 * polling.
 	 */
 	private static final LockOptions WRITE = LockOptions.builder()
 		.waitTime(Duration.ofMinutes(1))
@@ -89,7 +90,7 @@ class DowngradeTests {
 	}
 
 	@Test
-	void nodeThatMissedTheDowngradeIsReleased() {
+	void releaseDeletesKeyOnNodeThatMissedDowngrade() {
 		LockHandle lock = this.redlock.acquire(A, WRITE.withTtl(TTL));
 		advance(5);
 		this.cluster.node(2).refuse(true);
@@ -101,7 +102,7 @@ class DowngradeTests {
 	}
 
 	@Test
-	void downgradedLockLeavesQueueOfNodeThatRejectedIt() {
+	void downgradedLockLeavesNoQueueEntryOnNodeThatRejectedAcquisition() {
 		this.cluster.node(2).hold("a", "previous holder", Duration.ofMillis(5));
 		LockHandle lock = this.redlock.acquire(A, WRITE.withTtl(TTL)).downgrade();
 		advance(100);
@@ -145,7 +146,7 @@ class DowngradeTests {
 	}
 
 	@Test
-	void rejectsPermitsSeveralResourcesAndReleasedLocks() {
+	void rejectsDowngradeOfPermitMultiResourceLockAndReleasedLock() {
 		LockHandle permit = this.redlock.acquire(A, LockOptions.builder().ttl(TTL).permits(2).build());
 		LockHandle several = this.redlock.acquire(List.of("b", "c"), WRITE.withTtl(TTL));
 		for (LockHandle lock : List.of(permit, several)) {

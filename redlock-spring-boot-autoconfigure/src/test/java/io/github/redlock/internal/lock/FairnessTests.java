@@ -26,7 +26,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-/** Tests for the ticket queue, with the production scripts and a round trip of 2ms. */
+/**
+ * Tests the queue that each node keeps to serve waiting callers in order. The tests run
+ * the production Lua scripts with a simulated round trip of 2ms.
+ */
 class FairnessTests {
 
 	private static final Duration TTL = Duration.ofSeconds(30);
@@ -69,7 +72,10 @@ class FairnessTests {
 		this.cluster.time().schedule(Duration.ofMillis(millis).toNanos(), action);
 	}
 
-	/** Acquire and hold a lock. The future completes with the time spent waiting. */
+	/**
+	 * Acquire a lock and release it after the given hold time. The returned future
+	 * completes with the number of milliseconds spent waiting for the lock.
+	 */
 	private CompletableFuture<Long> use(DefaultRedlock client, LockOptions options, long holdMillis,
 			String... resources) {
 		long start = now();
@@ -144,7 +150,7 @@ class FairnessTests {
 	}
 
 	@Test
-	void massExpiryOfPermitsIsProcessedInSmallStepsAndDoesNotBlockAWriter() {
+	void manyExpiredPermitsAreRemovedInSmallBatchesAndDoNotBlockWriter() {
 		for (int index = 1; index <= 250; index++) {
 			LockRequest dead = new LockRequest(List.of("a"), "dead" + index, Duration.ofSeconds(1),
 					LockRequest.NO_TOKEN, 1, 300, index, null);
@@ -175,7 +181,7 @@ class FairnessTests {
 	}
 
 	@Test
-	void deadWaiterDelaysOthersBrieflyAndItsQueueExpires() {
+	void crashedWaiterDelaysOtherWaitersBrieflyAndItsQueueEntriesExpire() {
 		use(this.one, WRITE, 100);
 		LockRequest dead = new LockRequest(List.of("a", "b"), "dead", TTL, LockRequest.NO_TOKEN, 1, 1, 0,
 				new Ticket(1, "dead", 1, Duration.ofSeconds(5)));
@@ -224,7 +230,7 @@ class FairnessTests {
 	}
 
 	@Test
-	void releaseWakesOneOfManyOverlappingSets() {
+	void releaseWakesOnlyOneOfManyWaitersForOverlappingResources() {
 		this.cluster.clearLogs();
 		List<CompletableFuture<Long>> transfers = IntStream.range(0, 100)
 			.mapToObj((i) -> use(this.one, WRITE, 2, "bank", "account" + i))
@@ -280,7 +286,7 @@ class FairnessTests {
 	}
 
 	@Test
-	void subscriptionsEndAfterTheLastWaiter() {
+	void clientUnsubscribesAfterLastWaiterHasFinished() {
 		use(this.one, WRITE, 5000);
 		advance(10);
 		use(this.two, WRITE, 0);

@@ -70,8 +70,9 @@ class FencingTokenGeneratorTests {
 	}
 
 	/**
-	 * Many resources share a fencing counter. Unless a client remembers its clock offset,
-	 * a lagging clock would cause a rejection for every resource.
+	 * Many resources share one fencing counter, so clients with faster clocks keep
+	 * raising that counter. A client with a lagging clock must remember how far behind it
+	 * is. Otherwise, the nodes would reject its first token for every lock.
 	 */
 	@Test
 	void clientWithLaggingClockIsRejectedOnlyOnce() {
@@ -88,7 +89,8 @@ class FencingTokenGeneratorTests {
 				token = behind.next(1);
 			}
 			time.advance(Duration.ofSeconds(1));
-			// Another client, whose clock is ahead, has just acquired a lock.
+			// Simulate that another client, whose clock is ahead, has just acquired a
+			// lock and raised the fencing counter.
 			counter = Math.max(token, time.wallClockMicros() + ahead - 1000);
 		}
 		assertThat(rejected).isOne();
@@ -159,8 +161,9 @@ class FencingTokenGeneratorTests {
 	}
 
 	/**
-	 * Token order is preserved even when mutual exclusion is not. The first holder pauses
-	 * beyond its TTL, but the two quorums share at least one node.
+	 * The first holder pauses until its lock has expired, and a second client then
+	 * acquires the lock. The second client still receives a higher token, because the
+	 * quorums of the two clients share at least one node.
 	 */
 	@Test
 	void expiredHolderHasLowerTokenThanCurrentHolder() {

@@ -88,7 +88,7 @@ class InspectionTests {
 	}
 
 	@Test
-	void limitsResults() {
+	void findLocksReturnsAtMostRequestedNumberOfLocks() {
 		IntStream.range(0, 120).forEach((i) -> this.first.acquire("order:" + i));
 		this.first.acquire("other");
 		assertThat(this.second.findLocks("order:", 7)).hasSize(7);
@@ -96,7 +96,7 @@ class InspectionTests {
 	}
 
 	@Test
-	void failsDuringOutage() {
+	void inspectAndFindLocksFailDuringOutage() {
 		this.memory.fail();
 		assertThatExceptionOfType(RedlockException.class).isThrownBy(() -> this.first.inspect("a"))
 			.withMessageContaining("0 of 3 nodes responded");

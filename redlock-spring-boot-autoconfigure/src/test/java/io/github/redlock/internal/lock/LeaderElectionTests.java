@@ -74,7 +74,7 @@ class LeaderElectionTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
-	void releasesAfterOnRevokedWhenClosed(boolean closeRedlock) throws Exception {
+	void closeReleasesLockAfterOnRevokedCallbackHasRun(boolean closeRedlock) throws Exception {
 		AtomicReference<LockHandle> handle = new AtomicReference<>();
 		LeaderElection first = this.redlock.getLeaderElection("job").onElected(handle::set);
 		first
@@ -104,7 +104,7 @@ class LeaderElectionTests {
 	}
 
 	@Test
-	void lossInterruptsBlockedOnElectedAndNextTermHasHigherToken() throws Exception {
+	void lockLossInterruptsOnElectedCallbackAndNextTermHasHigherToken() throws Exception {
 		List<Long> tokens = new CopyOnWriteArrayList<>();
 		this.redlock.getLeaderElection("job").onElected((lock) -> {
 			tokens.add(lock.fencingToken());
@@ -135,7 +135,7 @@ class LeaderElectionTests {
 	}
 
 	@Test
-	void recoversFromOutage() throws Exception {
+	void candidateIsElectedAgainAfterOutage() throws Exception {
 		LeaderElection election = start(client(new RedlockAssembler().defaultTtl(Duration.ofSeconds(1))), "a");
 		expect("a elected");
 		this.memory.fail();
@@ -147,7 +147,7 @@ class LeaderElectionTests {
 	}
 
 	@Test
-	void ignoresDefaultsThatWouldEndTermOrCandidacy() throws Exception {
+	void ignoresDefaultOptionsThatLimitHoldTimeOrWaitTime() throws Exception {
 		Redlock limited = client(new RedlockAssembler().defaults(LockOptions.builder()
 			.maxHold(Duration.ofMillis(50))
 			.waitTime(Duration.ZERO)
@@ -183,7 +183,7 @@ class LeaderElectionTests {
 	}
 
 	@Test
-	void handleCanBeReleasedButNotDetached() throws Exception {
+	void leaderLockCanBeReleasedButNotDetached() throws Exception {
 		BlockingQueue<LockHandle> handles = new LinkedBlockingQueue<>();
 		this.redlock.getLeaderElection("job")
 			.onElected(handles::add)
@@ -209,7 +209,7 @@ class LeaderElectionTests {
 	}
 
 	@Test
-	void closeGivesUpOnBlockedCallbackButKeepsLock() {
+	void closeStopsWaitingForBlockedCallbackButKeepsLock() {
 		CompletableFuture<Boolean> proceed = new CompletableFuture<>();
 		LeaderElection election = this.redlock
 			.getLeaderElection("job", LockOptions.defaults().withTtl(Duration.ofSeconds(1)))

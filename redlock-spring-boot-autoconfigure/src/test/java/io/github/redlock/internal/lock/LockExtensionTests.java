@@ -29,12 +29,17 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/** Tests manual and automatic extension, and lock loss. */
+/**
+ * Tests manual lock extension, automatic lock extension, and the detection of lost locks.
+ */
 class LockExtensionTests {
 
 	private static final Duration TTL = Duration.ofSeconds(9);
 
-	/** The TTL minus the drift of 1% + 2ms. */
+	/**
+	 * The validity of a new lock, which is its TTL minus the clock drift allowance (1% +
+	 * 2ms).
+	 */
 	private static final Duration VALIDITY = Duration.ofMillis(9000 - 90 - 2);
 
 	private static final LockOptions AUTO = LockOptions.builder().autoExtend(true).build();
@@ -68,7 +73,7 @@ class LockExtensionTests {
 	}
 
 	@Test
-	void extendKeepsValueAndToken() {
+	void extendKeepsLockValueAndFencingToken() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		String value = lock.value();
 		long token = lock.fencingToken();
@@ -97,7 +102,10 @@ class LockExtensionTests {
 		assertThat(this.cluster.holding("a")).as("remaining keys of the lost lock").isZero();
 	}
 
-	/** Every node grants the extension, but only after the validity has ended. */
+	/**
+	 * Every node grants the extension, but the responses arrive only after the lock's
+	 * validity has ended.
+	 */
 	@Test
 	void lockIsLostWhenExtensionIsConfirmedTooLate() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
@@ -118,9 +126,12 @@ class LockExtensionTests {
 		assertThat(this.cluster.node(0).log()).containsExactly("release [a]");
 	}
 
-	/** The process pauses while the responses are in flight. */
+	/**
+	 * Simulate a process pause while the responses to the extension request are in
+	 * flight.
+	 */
 	@Test
-	void extensionDecidedAfterTheOldDeadlineDoesNotReviveTheLock() {
+	void extensionConfirmedAfterValidityEndsDoesNotReviveLock() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		advance(ms(8000));
 		this.cluster.nodes().forEach((node) -> node.latency(ms(10), ms(10)));
@@ -135,7 +146,10 @@ class LockExtensionTests {
 		assertThat(this.cluster.holding("a")).isZero();
 	}
 
-	/** The process pauses after the votes arrive but before they are counted. */
+	/**
+	 * Simulate a process pause after the nodes' responses have arrived but before the
+	 * client has counted them.
+	 */
 	@Test
 	void votesCountedAfterDeadlineDoNotReviveLock() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
@@ -150,7 +164,7 @@ class LockExtensionTests {
 		assertThat(extension).isCompletedExceptionally();
 	}
 
-	/** The process pauses between two attempts. */
+	/** Simulate a process pause between a failed extension attempt and its retry. */
 	@Test
 	void doesNotRetryExtensionAfterDeadline() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
@@ -240,7 +254,8 @@ class LockExtensionTests {
 		advance(ms(3100));
 		this.cluster.nodes().forEach((node) -> node.refuse(true));
 		advance(Duration.ofMinutes(1));
-		// The last extension was at 3s, and its validity ends before its TTL expires.
+		// The last successful extension was sent at 3s. The loss must be reported when
+		// the validity of that extension ends, which is before the keys expire.
 		assertThat(lostAt).containsExactly(ms(3000).plus(VALIDITY));
 		assertThat(this.recorder.events("lost")).containsExactly("lost [a]");
 		assertThat(lock.isValid()).isFalse();
@@ -284,9 +299,9 @@ class LockExtensionTests {
 	}
 
 	/**
-	 * A node must never shorten the TTL of a key. Otherwise, a delayed 300ms extension
-	 * that arrives after a 3s extension would let another client acquire the lock while
-	 * the holder still considers it valid.
+	 * A node must never shorten the TTL of a key. If a delayed 300ms extension could
+	 * override a later 3s extension, the key would expire early. Another client could
+	 * then acquire the lock while the holder still considers it valid.
 	 */
 	@Test
 	void delayedExtensionDoesNotShortenKeyTtl() {
@@ -458,8 +473,9 @@ class LockExtensionTests {
 	}
 
 	/**
-	 * The node rejects the second extension before its response to the first extension
-	 * reports the missing key.
+	 * A slow node reports a missing key in response to the first extension. By the time
+	 * that response arrives, the client has already sent a second, longer extension,
+	 * which fails on the slow node. The restored key must use the longer TTL.
 	 */
 	@Test
 	void restoredKeyUsesTtlOfLatestExtension() {
@@ -477,9 +493,10 @@ class LockExtensionTests {
 	}
 
 	/**
-	 * A heal request triggered by an earlier, shorter extension arrives after a longer
-	 * extension. If it shortened the TTL, the key would expire on a node that the quorum
-	 * depends on, and another client could acquire the lock.
+	 * A heal request restores a missing key on a node. In this test, a heal request with
+	 * a short TTL reaches the node after a longer extension. If the heal request
+	 * shortened the TTL, the key would expire on a node that the holder needs for its
+	 * quorum. Another client could then acquire the lock.
 	 */
 	@Test
 	void delayedHealRequestDoesNotAdmitSecondHolder() {
@@ -511,7 +528,10 @@ class LockExtensionTests {
 		assertThat(this.cluster.node(2).log()).doesNotContain("heal [a]");
 	}
 
-	/** Another client's failed attempt may have raised the fencing counter. */
+	/**
+	 * A failed attempt by another client may have raised the node's fencing counter above
+	 * the holder's token.
+	 */
 	@Test
 	void restoresKeyWithoutLoweringHigherFencingCounter() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
@@ -524,8 +544,9 @@ class LockExtensionTests {
 	}
 
 	/**
-	 * Keys are restored only after a quorum has confirmed the extension, because another
-	 * client may have acquired and released the lock in the meantime.
+	 * The client restores missing keys only after a quorum has confirmed an extension. If
+	 * the keys are missing on a quorum, another client may have acquired and released the
+	 * lock in the meantime, so the lock must be treated as lost.
 	 */
 	@Test
 	void lockMissingOnQuorumIsLostEvenIfResourceIsFree() {

@@ -36,7 +36,7 @@ public final class LockFixtures {
 		return new LockSettings("", null, 0, delay, jitter, 0.01, true, Duration.ZERO, null, 1, false);
 	}
 
-	/** Create a client context that runs callbacks on the calling thread. */
+	/** Create a {@link LockContext} that runs callbacks on the calling thread. */
 	static LockContext client(List<? extends LockNode> nodes, TimeSource time, RedlockListener... listeners) {
 		NodeGroup group = new NodeGroup("redlock", nodes, TIMEOUT, time, () -> 0,
 				new EventDispatcher("redlock", List.of(listeners), Runnable::run, List.of()));

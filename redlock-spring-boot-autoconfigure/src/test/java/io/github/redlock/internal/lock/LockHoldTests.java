@@ -15,7 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-/** Tests the minimum and maximum hold time. */
+/** Tests the minimum and maximum hold time of a lock. */
 class LockHoldTests {
 
 	private static final Duration TTL = Duration.ofSeconds(9);

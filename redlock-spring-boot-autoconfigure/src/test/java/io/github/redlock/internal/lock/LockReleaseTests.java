@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Tests release on fake nodes in virtual time. */
+/** Tests lock release, using fake nodes and virtual time. */
 class LockReleaseTests {
 
 	private static final Duration TTL = Duration.ofSeconds(10);
@@ -99,7 +99,7 @@ class LockReleaseTests {
 	}
 
 	@Test
-	void releaseReturnsTrueWhenKeyIsMissingOnMinority() {
+	void releaseReturnsTrueWhenKeyIsMissingOnMinorityOfNodes() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		advance(ms(1));
 		this.cluster.node(0).wipe();
@@ -280,7 +280,7 @@ class LockReleaseTests {
 	}
 
 	@Test
-	void whenIdleCompletesWithTheLastRelease() {
+	void whenIdleCompletesAfterLastLockIsReleased() {
 		LockHandle first = this.redlock.acquire("a", TTL);
 		LockHandle second = this.redlock.acquire("b", TTL);
 		CompletableFuture<Void> idle = this.redlock.whenIdle().toCompletableFuture();

@@ -21,7 +21,10 @@ class LockSettingsTests {
 				Duration.ofMillis(200), Duration.ofMillis(50), 0.01, true, Duration.ZERO, null, 1, false);
 	}
 
-	/** Times are in milliseconds. A maximum wait of -1 means unlimited. */
+	/**
+	 * Times in the table are in milliseconds. A "max wait" of -1 means that the wait is
+	 * unlimited.
+	 */
 	@ParameterizedTest
 	@CsvSource(textBlock = """
 			# wait time, retry count, may wait, max wait

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for {@link LockValueGenerator}. Two generators with the same seed simulate
- * processes that were restored from the same snapshot.
+ * Tests for {@link LockValueGenerator}. The tests use two generators with the same random
+ * seed to simulate two processes that were restored from the same memory snapshot.
  */
 class LockValueGeneratorTests {
 

@@ -88,7 +88,9 @@ class ObserverTests {
 
 	}
 
-	/** An observer whose failures must not affect locks or other observers. */
+	/**
+	 * An observer that throws exceptions, which must not affect locks or other observers.
+	 */
 	private static final class FailingObserver implements RedlockObserver {
 
 		@Override

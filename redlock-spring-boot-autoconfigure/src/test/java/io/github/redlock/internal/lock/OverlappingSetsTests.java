@@ -86,7 +86,7 @@ class OverlappingSetsTests {
 	}
 
 	@Test
-	void largerSetIsNotStarvedByBusySubset() {
+	void waiterForResourceSetIsNotStarvedByCallersLockingSubset() {
 		List<Caller> busy = callers(4, "a", "b");
 		List<Caller> larger = callers(1, "c", "b", "a");
 		run(Duration.ofSeconds(3));
@@ -98,7 +98,7 @@ class OverlappingSetsTests {
 	}
 
 	@Test
-	void singleResourceIsNotStarvedByBusySet() {
+	void waiterForSingleResourceIsNotStarvedByMultiResourceLocks() {
 		List<Caller> busy = callers(4, "a", "b");
 		List<Caller> single = callers(1, "b");
 		run(Duration.ofSeconds(3));
@@ -108,7 +108,7 @@ class OverlappingSetsTests {
 	}
 
 	@Test
-	void threeOverlappingSetsAllMakeProgress() {
+	void callersOfThreeOverlappingResourceSetsAllAcquireLocks() {
 		List<List<Caller>> sets = List.of(callers(2, "a"), callers(2, "a", "b"), callers(2, "a", "c"));
 		run(Duration.ofSeconds(3));
 		int all = sets.stream().mapToInt(OverlappingSetsTests::locks).sum();
@@ -119,7 +119,7 @@ class OverlappingSetsTests {
 	}
 
 	@Test
-	void anotherClientIsNotStarvedByBusyLocalSets() {
+	void clientIsNotStarvedByAnotherClientLockingOverlappingResourceSets() {
 		DefaultRedlock another = this.cluster.client();
 		List<Caller> busy = new ArrayList<>(callers(2, "a"));
 		busy.addAll(callers(2, "a", "b"));
@@ -131,7 +131,7 @@ class OverlappingSetsTests {
 	}
 
 	@Test
-	void waiterForSetDoesNotBlockItsFreeResources() {
+	void waiterForMultipleResourcesDoesNotBlockResourcesThatAreFree() {
 		LockHandle held = this.redlock.acquire("c", Duration.ofMinutes(1));
 		CompletableFuture<LockHandle> larger = this.redlock.acquireAsync(List.of("a", "c"),
 				WAITING.toBuilder().waitTime(Duration.ofMinutes(1)).build().withTtl(TTL));
@@ -149,7 +149,7 @@ class OverlappingSetsTests {
 	}
 
 	@Test
-	void releasingSetWakesWaiterForOneOfItsResources() {
+	void releasingMultiResourceLockWakesWaiterForOneOfItsResources() {
 		LockHandle both = this.redlock.acquire(List.of("a", "b"), WAITING.withTtl(TTL));
 		CompletableFuture<LockHandle> one = this.redlock.acquireAsync(List.of("a"), WAITING.withTtl(TTL));
 		this.cluster.time().advance(HOLD_TIME);

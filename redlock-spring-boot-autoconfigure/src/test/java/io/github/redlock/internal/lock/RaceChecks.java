@@ -35,8 +35,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Checks the concurrent code with the Lincheck model checker, which runs each race under
- * many thread interleavings. These checks are too slow for the default build. Run them
- * with {@code -Dtest=RaceChecks} and set the number of interleavings with {@code
+ * many thread interleavings. These checks are too slow for the default build. Run the
+ * checks with {@code -Dtest=RaceChecks}, and set the number of interleavings with {@code
  * -Drace.invocations}.
  */
 class RaceChecks {
@@ -157,9 +157,13 @@ class RaceChecks {
 		});
 	}
 
-	/** The new caller receives no other notification that the lock is free. */
+	/**
+	 * A caller that starts waiting while a holder in the same client is releasing the
+	 * lock must not miss that release. No later notification would tell the caller that
+	 * the lock is free.
+	 */
 	@Test
-	void callerArrivingDuringReleaseDoesNotMissIt() {
+	void callerArrivingDuringReleaseDetectsThatLockIsFree() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture();
 			Vote held = new Vote.Held(Duration.ofSeconds(1), 0, "", "");
@@ -336,7 +340,8 @@ class RaceChecks {
 		}
 
 		private void checkEndedOnce() {
-			// If no caller waits for a release, the timer processes its result.
+			// If no caller waits for the result of a release, a timer task processes
+			// that result, so run the tasks that are due.
 			this.time.advance(Duration.ZERO);
 			check(this.listener.lost.get() + this.listener.released.get() == 1, this.listener);
 		}

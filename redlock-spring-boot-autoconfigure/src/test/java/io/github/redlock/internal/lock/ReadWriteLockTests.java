@@ -52,7 +52,7 @@ class ReadWriteLockTests {
 	}
 
 	@Test
-	void releasingWriteLockWhileReadingDowngrades() {
+	void releasingWriteLockWhileHoldingReadLockDowngradesLock() {
 		this.write.lock();
 		this.read.lock();
 		assertThat(otherCanRead()).isFalse();
@@ -106,7 +106,7 @@ class ReadWriteLockTests {
 	}
 
 	@Test
-	void unlockRejectsOtherMode() {
+	void unlockFailsWhenThreadHoldsLockInOtherMode() {
 		this.read.lock();
 		assertThatExceptionOfType(IllegalMonitorStateException.class).isThrownBy(this.write::unlock);
 		assertThat(otherCanWrite()).isFalse();

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests for {@link RedlockAssembler} and the status of the client that it builds. */
+/**
+ * Tests for {@link RedlockAssembler}, including the {@link RedlockStatus} that an
+ * assembled client reports.
+ */
 class RedlockAssemblerTests {
 
 	private static final Duration TTL = Duration.ofSeconds(7);

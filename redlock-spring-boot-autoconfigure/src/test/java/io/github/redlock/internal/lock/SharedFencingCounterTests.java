@@ -14,7 +14,10 @@ import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests how often a token is rejected because resources share a fencing counter. */
+/**
+ * Measures how often nodes reject a fencing token because several resources share one
+ * fencing counter.
+ */
 class SharedFencingCounterTests {
 
 	private static final Logger logger = LoggerFactory.getLogger(SharedFencingCounterTests.class);
@@ -32,7 +35,10 @@ class SharedFencingCounterTests {
 		assertThat(rejectionRate(100_000, SLOTS, 4)).isLessThan(0.005);
 	}
 
-	/** Clients take longer to adapt to clock skew if all resources share a hash tag. */
+	/**
+	 * If all resources have the same hash tag, they share a single fencing counter, and
+	 * clients take longer to adapt to clock skew.
+	 */
 	@Test
 	void rejectionRateStaysBoundedWhenResourcesShareOneSlot() {
 		assertThat(rejectionRate(100, 1, 200)).isLessThan(0.15);
@@ -57,8 +63,8 @@ class SharedFencingCounterTests {
 				Request request = inFlight.remove();
 				if (counters[request.slot] >= request.token) {
 					request.client.learn(counters[request.slot]);
-					// Ignore the first half of the run, during which clients adapt to the
-					// skew.
+					// Ignore rejections in the first half of the run, while the clients
+					// are still adapting to the clock skew.
 					rejected += (i > total / 2) ? 1 : 0;
 				}
 				else {

@@ -162,7 +162,10 @@ class SharedLockTests {
 		assertThat(countHeld()).isEqualTo(20);
 	}
 
-	/** The read locks overlap, so the resource is never free. */
+	/**
+	 * Each reader acquires its lock before the previous reader has released, so the
+	 * resource is never free when the writer arrives.
+	 */
 	@Test
 	void writerIsNotStarvedByContinuousReaders() {
 		List<DefaultRedlock> readers = List.of(this.cluster.client(), this.cluster.client());

@@ -12,7 +12,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests for locks whose nodes disagree or respond at different speeds. */
+/**
+ * Tests locking when the nodes return different results or respond at different speeds.
+ */
 class UnevenNodesTests {
 
 	private static final Duration TTL = Duration.ofSeconds(9);
@@ -23,7 +25,7 @@ class UnevenNodesTests {
 
 	@ParameterizedTest
 	@CsvSource({ "1,2", "1,100", "3,2" })
-	void lockWonOnBareQuorumIsHealedEarlyAndSurvivesNodeFailure(int permits, int loserMillis) {
+	void lockAcquiredOnMinimalQuorumIsCopiedToRemainingNodeAndSurvivesNodeFailure(int permits, int loserMillis) {
 		this.cluster.node(2)
 			.hold("a", "loser", Duration.ofMillis(loserMillis))
 			.latency(Duration.ZERO, Duration.ofMillis(1));
@@ -37,7 +39,7 @@ class UnevenNodesTests {
 	}
 
 	@Test
-	void doesNotHealLockThatQuorumHasLost() {
+	void doesNotRestoreKeyWhenLockIsNoLongerHeldOnQuorum() {
 		this.cluster.node(2).hold("a", "loser", Duration.ofMillis(2));
 		this.redlock.acquire("a", TTL);
 		this.cluster.node(0).wipe();

@@ -52,7 +52,10 @@ class UserCodeThreadTests {
 		this.clients.forEach(DefaultRedlock::close);
 	}
 
-	/** An executor that fails or runs tasks on the calling thread. */
+	/**
+	 * A named executor that misbehaves by throwing an exception or by running tasks on
+	 * the calling thread.
+	 */
 	private record FaultyExecutor(String name, Executor executor) {
 
 		@Override

@@ -27,7 +27,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/** Tests callbacks that run under a lock. */
+/**
+ * Tests {@code using} and {@code usingAsync}, which run a callback while holding a lock.
+ */
 class UsingTests {
 
 	private static final Duration TTL = Duration.ofSeconds(9);
@@ -362,7 +364,7 @@ class UsingTests {
 	}
 
 	@Test
-	void closeClosesNodesOnce() {
+	void closingClientTwiceClosesNodesOnlyOnce() {
 		List<String> closed = new ArrayList<>();
 		DefaultRedlock redlock = new RedlockAssembler().time(this.cluster.time())
 			.nodes(List.of(new FakeLockNode("node", this.cluster.time()) {

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests a deciding vote that arrives while an acquisition is counting earlier votes. */
+/**
+ * Tests that an acquisition does not miss the deciding vote if that vote arrives while
+ * earlier votes are being counted.
+ */
 class VoteDuringCountTests {
 
 	@Test

@@ -21,7 +21,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-/** Tests the local wait queue and lock handoff between callers of the same client. */
+/**
+ * Tests how callers of the same client wait in a local queue and hand off the lock to
+ * each other.
+ */
 class WaitingTests {
 
 	private static final Duration TTL = Duration.ofSeconds(9);
@@ -67,7 +70,8 @@ class WaitingTests {
 	}
 
 	/**
-	 * Release the value "other-client" through the scripts, which notify the next waiter.
+	 * Release the lock on behalf of another client by running the release script, which
+	 * also notifies the next waiter.
 	 */
 	private void releaseForeignLock() {
 		LockRequest request = new LockRequest(List.of("a"), "other-client", TTL, LockRequest.NO_TOKEN);
@@ -91,10 +95,12 @@ class WaitingTests {
 	}
 
 	/**
-	 * Release each holder in turn and verify that only the next waiter acquires the lock.
+	 * Release the lock of each holder in turn, and verify that only the next waiter
+	 * acquires it.
 	 */
 	private List<LockHandle> assertHandoffsInOrder(LockHandle first, List<CompletableFuture<LockHandle>> waiting) {
-		// The first caller that had to wait reserves the block of fencing tokens.
+		// Handoffs start with the second holder, because only a caller that had to wait
+		// reserves the fencing tokens that handoffs need.
 		release(first);
 		List<LockHandle> holders = new ArrayList<>();
 		LockHandle holder = acquired(waiting.get(0));
@@ -151,7 +157,8 @@ class WaitingTests {
 	void nextWaiterAcquiresAfterLostLockIsReleased() {
 		LockHandle first = acquired(acquire(PLAIN));
 		CompletableFuture<LockHandle> second = acquire(PLAIN);
-		// The key is missing on a quorum, so the next waiter must acquire a new lock.
+		// Delete the key on a quorum of nodes. The lock is then lost, and the next
+		// waiter must acquire a new lock.
 		this.cluster.node(0).wipe();
 		this.cluster.node(1).wipe();
 		CompletableFuture<Boolean> released = first.releaseAsync();
@@ -183,7 +190,7 @@ class WaitingTests {
 	}
 
 	@Test
-	void handoffsExceedCountLimitUntilMinimumDurationElapses() {
+	void handoffCountLimitAppliesOnlyAfterMinimumDuration() {
 		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofHours(1)));
 		List<CompletableFuture<LockHandle>> waiting = new ArrayList<>();
 		for (int i = 0; i < 3 * Handoff.MAX_HOLDERS; i++) {
@@ -255,7 +262,10 @@ class WaitingTests {
 		assertThat(waiting).isCompleted();
 	}
 
-	/** The previous holder crashed during its release or could not reach one node. */
+	/**
+	 * A stale key can remain on a node if the previous holder crashed while releasing the
+	 * lock or could not reach that node.
+	 */
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1, 2 })
 	void waiterAcquiresFreeLockWhenOneNodeRetainsStaleKey(int staleNode) {
@@ -332,7 +342,8 @@ class WaitingTests {
 	void retrySettingsLimitQueueTimeWhenWaitTimeIsNotSet() {
 		acquired(acquire(EXTENDED));
 		acquire(PLAIN);
-		// The default is three retries, each after 200ms with up to 100ms of jitter.
+		// The default options allow three retries, each after 200ms plus up to 100ms of
+		// jitter, so the caller waits for at most 900ms.
 		CompletableFuture<LockHandle> third = acquire(LockOptions.defaults());
 		advance(Duration.ofMillis(890));
 		assertThat(third).isNotDone();
@@ -354,7 +365,8 @@ class WaitingTests {
 
 	@Test
 	void nextWaiterTakesOverWhenFirstWaiterIsCancelled() {
-		// Another client holds the lock, so only the first waiter polls the nodes.
+		// While another client holds the lock, only the first waiter in the local queue
+		// polls the nodes.
 		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofSeconds(5)));
 		CompletableFuture<LockHandle> first = acquire(PLAIN);
 		CompletableFuture<LockHandle> second = acquire(PLAIN);
@@ -363,7 +375,7 @@ class WaitingTests {
 		assertThat(acquired(second).isValid()).isTrue();
 	}
 
-	/** Acquire a lock and hold it until it is too old to be handed off. */
+	/** Acquire a lock and hold it beyond the time limit for handoffs. */
 	private LockHandle holdBeyondHandoffLimit() {
 		LockHandle held = acquired(acquire(PLAIN));
 		advance(Duration.ofNanos(Handoff.MAX_NANOS));
@@ -371,7 +383,7 @@ class WaitingTests {
 	}
 
 	@Test
-	void frozenNodeDoesNotDelayTheLocalSuccessor() {
+	void hungNodeDoesNotDelayNextLocalWaiter() {
 		LockHandle held = holdBeyondHandoffLimit();
 		CompletableFuture<LockHandle> waiting = acquire(PLAIN.toBuilder().retryDelay(Duration.ofSeconds(20)).build());
 		this.cluster.node(2).freeze();
@@ -388,8 +400,8 @@ class WaitingTests {
 		CompletableFuture<LockHandle> second = acquire(slowRetries);
 		this.cluster.nodes().forEach((node) -> node.latency(LATENCY, LATENCY));
 		advance(Duration.ofSeconds(1).plus(LATENCY));
-		// The nodes have rejected the first waiter's last attempt, but their responses
-		// are still in flight.
+		// At this point, the nodes have rejected the first waiter's last attempt, but
+		// their responses are still in flight.
 		releaseForeignLock();
 		advance(LATENCY.multipliedBy(8));
 		assertThat(first).isCompletedExceptionally();
@@ -404,8 +416,8 @@ class WaitingTests {
 				acquire(slowRetries));
 		this.cluster.nodes().forEach((node) -> node.latency(LATENCY, LATENCY));
 		releaseForeignLock();
-		// Cancel the first waiter during its attempt, and the second waiter just after it
-		// has been woken.
+		// Cancel the first waiter while its request is in flight. That cancellation
+		// wakes the second waiter, which is then cancelled as well.
 		waiting.get(0).cancel(false);
 		waiting.get(1).cancel(false);
 		advance(LATENCY.multipliedBy(8));
@@ -433,7 +445,8 @@ class WaitingTests {
 		CompletableFuture<LockHandle> waiting = acquire(PLAIN.toBuilder().waitTime(Duration.ofMillis(50)).build());
 		this.cluster.nodes().forEach(FakeLockNode::freeze);
 		held.releaseAsync();
-		// Allow for the wait time plus one attempt.
+		// Advance time by enough to cover the caller's wait time and one attempt that
+		// times out.
 		advance(FakeCluster.COMMAND_TIMEOUT.plusMillis(100));
 		assertThat(waiting).isCompletedExceptionally();
 	}

@@ -132,8 +132,8 @@ class MembershipIT {
 		}
 
 		/**
-		 * Perform a rolling restart by starting the new instance before stopping the old
-		 * one.
+		 * Simulate a rolling restart by starting the new instance before stopping the old
+		 * instance.
 		 */
 		private void restart(Integer... servers) {
 			DefaultRedlock old = this.redlock.getAndSet(client(servers));
@@ -149,7 +149,8 @@ class MembershipIT {
 	}
 
 	/**
-	 * A protected resource that records mutual exclusion and fencing token violations.
+	 * A resource that is protected by the lock. The resource records a violation if two
+	 * holders use it at the same time or if a fencing token does not increase.
 	 */
 	private static final class ProtectedResource {
 
@@ -277,7 +278,8 @@ class MembershipIT {
 	}
 
 	/**
-	 * Scanning thousands of fencing counters is unnecessary if there is no earlier list.
+	 * Fencing counters need to be copied only when the node list changes. The first node
+	 * list of a deployment must therefore not trigger a scan of thousands of counters.
 	 */
 	@Test
 	void doesNotCopyFencingCountersForInitialNodeList() {
@@ -296,8 +298,8 @@ class MembershipIT {
 	}
 
 	/**
-	 * Covers restarted and flushed servers, other key prefixes and databases, and clients
-	 * that shut down.
+	 * A node list conflict must not be reported when a server is restarted or flushed,
+	 * when a client shuts down, or when clients use different key prefixes or databases.
 	 */
 	@Test
 	@Tag("long")

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests for {@link Membership} with the real scripts in virtual time. */
+/** Tests for {@link Membership} that run the production Lua scripts in virtual time. */
 class MembershipTests {
 
 	private final VirtualTime time = new VirtualTime();
@@ -106,7 +106,7 @@ class MembershipTests {
 
 	@ParameterizedTest
 	@CsvSource({ "held,true", "extended,true", "left,true", "released,false" })
-	void crashedInstanceBlocksNextChangeOnlyWhileItsKeysRemain(String lock, boolean blocks) {
+	void crashedInstanceBlocksNodeListChangeOnlyWhileItsKeysRemain(String lock, boolean blocks) {
 		DefaultRedlock old = start("b1 b2 b3");
 		Duration tenMinutes = Duration.ofMinutes(10);
 		switch (lock) {
@@ -130,7 +130,7 @@ class MembershipTests {
 	}
 
 	@Test
-	void nextChangeNeedsTwoConsecutiveHeartbeatsFromQuorum() {
+	void nodeListChangeIsBlockedUntilQuorumConfirmsTwoConsecutiveHeartbeats() {
 		DefaultRedlock redlock = start("a1 a2 a3");
 		this.hungAddresses.addAll(Set.of("a1", "a2"));
 		advanceSeconds(6);
@@ -141,7 +141,10 @@ class MembershipTests {
 		assertThat(redlock.nodes().membership().changeBlockedBy()).isEmpty();
 	}
 
-	/** Start an instance. The digit of an address selects the server. */
+	/**
+	 * Start an instance with the given space-separated node addresses. The digit in an
+	 * address selects the server, so {@code a1} and {@code b1} refer to the same server.
+	 */
 	private DefaultRedlock start(String addresses) {
 		DefaultRedlock redlock = new RedlockAssembler().nodes(Stream.of(addresses.split(" ")).map(Node::new).toList())
 			.time(this.time)

@@ -24,7 +24,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests for {@link ManagedNode}: timeouts, availability, probes and release retries. */
+/**
+ * Tests how {@link ManagedNode} handles timeouts, tracks availability, probes its node
+ * and retries releases.
+ */
 class ManagedNodeTests {
 
 	private static final Duration TIMEOUT = Duration.ofMillis(200);
@@ -271,7 +274,10 @@ class ManagedNodeTests {
 		assertThat(this.node.valueOf("a1000")).isNull();
 	}
 
-	/** Batching avoids overloading a node that has just recovered. */
+	/**
+	 * Pending releases are resent in batches to avoid overloading a node that has just
+	 * recovered.
+	 */
 	@Test
 	void resendsPendingReleasesInBatches() {
 		for (int i = 0; i < 3 * PendingReleases.BATCH; i++) {
@@ -323,7 +329,10 @@ class ManagedNodeTests {
 		assertThat(this.recorder.events("nodeDown")).isEmpty();
 	}
 
-	/** Create a node that returns the given response for one command. */
+	/**
+	 * Create a node that answers the given command with a stubbed response and executes
+	 * all other commands normally.
+	 */
 	private FakeLockNode stubbedNode(LockCommand stubbedCommand, Supplier<Vote> response) {
 		return new FakeLockNode("node", this.time) {
 
@@ -362,7 +371,10 @@ class ManagedNodeTests {
 		assertThat(this.recorder.events("nodeUp")).containsExactly("nodeUp node");
 	}
 
-	/** High CPU load during application startup must not be mistaken for an outage. */
+	/**
+	 * High CPU load during application startup can delay the first probe. That delay must
+	 * not be mistaken for a node outage.
+	 */
 	@Test
 	void slowInitialProbeDoesNotMarkNodeUnavailable() {
 		this.node.freeze();
@@ -395,8 +407,8 @@ class ManagedNodeTests {
 		this.node.refuse(true);
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(Duration.ofSeconds(60));
-		// Errors come from the request and from probes at 0, 0.1, 0.3, 0.7, 1.5 and 3.1
-		// seconds, then every 2 seconds.
+		// The acquire request and each failed probe produce one error event. Probes are
+		// sent at 0, 0.1, 0.3, 0.7, 1.5 and 3.1 seconds, and then every 2 seconds.
 		assertThat(this.recorder.events("nodeError")).hasSizeBetween(30, 36);
 		assertThat(this.time.scheduled()).isEqualTo(1);
 	}
@@ -432,7 +444,10 @@ class ManagedNodeTests {
 		assertThat(this.node.log()).as("requests after the release was confirmed").hasSize(2);
 	}
 
-	/** Resending would reopen the connection, which is closed when the node is paused. */
+	/**
+	 * Pausing a node closes its connection. A release must not be resent during the
+	 * pause, because sending it would reopen the connection.
+	 */
 	@Test
 	void doesNotResendReleaseWhileNodeIsPaused() {
 		send(LockCommand.ACQUIRE, "v1");
@@ -480,7 +495,10 @@ class ManagedNodeTests {
 		assertThat(this.node.log()).containsExactly("probe");
 	}
 
-	/** A stalled node may execute the acquisition long after it was sent. */
+	/**
+	 * A stalled node may execute an acquire request long after it was sent, so the key
+	 * can exist even after the original TTL has elapsed.
+	 */
 	@Test
 	void resendsReleaseOfUnconfirmedAcquisitionEvenAfterTtl() {
 		this.node.loseReplies(true);
@@ -495,9 +513,13 @@ class ManagedNodeTests {
 		assertThat(this.node.valueOf("a")).isNull();
 	}
 
-	/** The node may have applied an extension whose response was lost. */
+	/**
+	 * If the response to an extension was lost, the node may still have extended the key.
+	 * The client must therefore keep retrying the release until the extended TTL has
+	 * elapsed.
+	 */
 	@Test
-	void retainsReleaseForTtlOfUnconfirmedExtension() {
+	void retriesReleaseForTtlOfUnconfirmedExtension() {
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(ms(1));
 		this.node.loseReplies(true);
@@ -513,7 +535,7 @@ class ManagedNodeTests {
 	}
 
 	@Test
-	void retainsReleaseForTtlOfExtensionThatNodeInitiallyMissed() {
+	void retriesReleaseForTtlOfExtensionThatNodeInitiallyMissed() {
 		LockRequest longer = request("a", "v1").withTtl(Duration.ofSeconds(60));
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(ms(1));
@@ -537,10 +559,12 @@ class ManagedNodeTests {
 	}
 
 	/**
-	 * The node missed the acquisition, so it has no key to release until it is healed.
+	 * The node missed the acquire request, so it has no key until a heal request restores
+	 * the key. The client must still keep retrying the release until the extended TTL has
+	 * elapsed.
 	 */
 	@Test
-	void retainsReleaseForTtlOfExtensionSentBeforeHealing() {
+	void retriesReleaseForTtlOfExtensionSentBeforeKeyWasRestored() {
 		LockRequest longer = request("a", "v1").withTtl(Duration.ofSeconds(60));
 		send(this.managedNode, LockCommand.EXTEND, longer, this.votes::add);
 		send(LockCommand.HEAL, "v1");

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for {@link PendingReleases} with manually completed responses. See
- * {@link ManagedNodeTests} for the interaction with a node.
+ * Tests for {@link PendingReleases} in which the test completes each response manually.
+ * {@link ManagedNodeTests} covers how pending releases are sent to a node.
  */
 class PendingReleasesTests {
 
@@ -63,7 +63,10 @@ class PendingReleasesTests {
 		}
 	}
 
-	/** The retry timer of the failed release fires while other releases are in flight. */
+	/**
+	 * One release in a batch fails, and its retry timer fires while the other releases of
+	 * that batch are still in flight.
+	 */
 	@Test
 	void failedReleaseDoesNotBlockRemainingReleases() {
 		this.releases.resend();

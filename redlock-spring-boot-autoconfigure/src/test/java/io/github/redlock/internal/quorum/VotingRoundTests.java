@@ -40,10 +40,12 @@ class VotingRoundTests {
 	}
 
 	/**
-	 * A lock retains its voting round but must not retain the acquisition that owned it.
+	 * A held lock keeps a reference to its voting round. The round must therefore drop
+	 * its reference to its owner, the finished acquisition, so that the acquisition can
+	 * be garbage collected.
 	 */
 	@Test
-	void recordsVotesWithoutNotifyingDetachedOwner() {
+	void recordsVotesWithoutNotifyingOwnerAfterDetach() {
 		this.round.vote(0, Vote.Granted.INSTANCE, 1);
 		this.round.vote(1, Vote.Granted.INSTANCE, 2);
 		this.round.detach();
