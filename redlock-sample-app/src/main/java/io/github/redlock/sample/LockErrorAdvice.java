@@ -9,7 +9,10 @@ import org.springframework.web.ErrorResponse;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.RestControllerAdvice;
 
-/** Maps lock failures to problem details that reveal neither resources nor nodes. */
+/**
+ * Maps lock failures to problem details that do not reveal resource names or Redis node
+ * addresses.
+ */
 @RestControllerAdvice
 class LockErrorAdvice {
 

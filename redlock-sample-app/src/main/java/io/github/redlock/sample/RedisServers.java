@@ -11,7 +11,8 @@ import org.slf4j.LoggerFactory;
 import redis.embedded.RedisExecProvider;
 
 /**
- * The embedded Redis servers started by the first instance.
+ * The embedded Redis servers, which the first instance of the shop starts and all
+ * instances share.
  */
 public final class RedisServers {
 

@@ -13,9 +13,9 @@ import org.springframework.stereotype.Repository;
  * writes.
  * <p>
  * A lock holder {@linkplain #registerToken registers its token} before reading a show,
- * and each update requires that token to still be the registered one. Checking the token
- * only on write is not sufficient: a previous holder could write between the current
- * holder's read and write, which would cause a lost update.
+ * and an update succeeds only if no other token has been registered since then. Checking
+ * the token only on write is not sufficient: a previous holder could write between the
+ * current holder's read and write, which would cause a lost update.
  */
 @Repository
 public class ShowRepository {

@@ -52,8 +52,8 @@ class FencingTests {
 	}
 
 	/**
-	 * Simulate a first holder that loses its lock between its read and its write. The
-	 * second holder reads before the first holder writes.
+	 * Simulate two lock holders, the first of which loses its lock between its read and
+	 * its write. The second holder reads before the first holder writes.
 	 */
 	private List<Holder> loseLockBetweenReadAndWrite(LongFunction<Holder> holderFactory) {
 		Holder first = holderFactory.apply(1);
@@ -202,7 +202,8 @@ class FencingTests {
 	}
 
 	/**
-	 * Checks the token only on write, which allows lost updates.
+	 * A lock holder that checks the fencing token only on write, which allows lost
+	 * updates.
 	 */
 	private final class CheckOnWrite extends Holder {
 
@@ -238,7 +239,8 @@ class FencingTests {
 	}
 
 	/**
-	 * Registers the token before reading, as {@link TicketService} does.
+	 * A lock holder that registers its fencing token before reading, as
+	 * {@link TicketService} does.
 	 */
 	private final class RegisterBeforeRead extends Holder {
 
@@ -284,9 +286,9 @@ class FencingTests {
 	}
 
 	/**
-	 * Writes only if the stored token is unchanged since the read. This strategy supports
-	 * one write per lock, because a second write would not change the token and could not
-	 * be detected by another reader.
+	 * A lock holder that writes only if the stored fencing token has not changed since
+	 * the holder read it. This strategy supports only one write per lock. A second write
+	 * would leave the token unchanged, so other holders could not detect that write.
 	 */
 	private final class CompareAndSet extends Holder {
 

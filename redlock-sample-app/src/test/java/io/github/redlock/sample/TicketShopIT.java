@@ -163,7 +163,10 @@ class TicketShopIT {
 		assertThat(post(first, "/shows/opera/seats?to=musical&count=-1").statusCode()).isEqualTo(400);
 	}
 
-	/** On Linux, a server that listens on all interfaces also accepts 127.0.0.2. */
+	/**
+	 * Relies on the fact that, on Linux, a server that listens on all interfaces also
+	 * accepts connections to 127.0.0.2.
+	 */
 	@Test
 	@EnabledOnOs(OS.LINUX)
 	void listensOnlyOnLoopbackAddress() {

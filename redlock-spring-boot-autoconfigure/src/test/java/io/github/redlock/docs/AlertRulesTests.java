@@ -17,7 +17,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * Tests for the documented Prometheus alert rules. Evaluating the rules requires
- * {@code promtool}. If it is missing, that test is skipped unless {@code CI} is set.
+ * {@code promtool}. If {@code promtool} is not installed, the evaluation is skipped
+ * unless the {@code CI} environment variable is set.
  */
 class AlertRulesTests {
 

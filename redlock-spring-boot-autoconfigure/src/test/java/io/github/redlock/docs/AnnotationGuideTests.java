@@ -83,7 +83,7 @@ class AnnotationGuideTests {
 	}
 
 	@Test
-	void stopsAtNextStepAfterLoss() {
+	void methodStopsAtNextStepAfterLockIsLost() {
 		this.recorder.afterCharge = () -> this.locks.lose("order-import");
 		assertThatExceptionOfType(LockLostException.class)
 			.isThrownBy(() -> this.examples.importOrders(List.of(new Order("1"), new Order("2"))));
@@ -203,7 +203,10 @@ class AnnotationGuideTests {
 
 	}
 
-	/** Stands in for all collaborators and records the resources that are locked. */
+	/**
+	 * Replaces all services that the examples call, and records which resources are
+	 * locked during those calls.
+	 */
 	static class Recorder {
 
 		private final List<String> resources = new ArrayList<>();

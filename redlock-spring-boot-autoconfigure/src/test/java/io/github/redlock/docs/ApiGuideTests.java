@@ -41,7 +41,7 @@ class ApiGuideTests {
 	}
 
 	@Test
-	void handleIsReleasedAfterExtension() {
+	void lockIsReleasedAfterManualExtension() {
 		try (LockHandle lock = redlock.acquire("report", Duration.ofSeconds(10))) {
 			reports.rebuild();
 			lock.extend(Duration.ofSeconds(30));

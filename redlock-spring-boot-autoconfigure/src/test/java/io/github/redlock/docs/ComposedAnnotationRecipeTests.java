@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class ComposedAnnotationRecipeTests {
 
 	@Test
-	void combinesSharedNameWithKey(@Autowired Accounts accounts) {
+	void composedAnnotationCombinesLockNameWithKey(@Autowired Accounts accounts) {
 		assertThat(accounts.resources("alice")).containsExactly("account:alice");
 	}
 

@@ -23,14 +23,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /**
  * Checks the code blocks in README.md and in all pages under {@code docs}. A Java or
- * Kotlin block must appear, apart from whitespace, in a test source file. If a block
- * begins with imports, that file must have the same imports.
+ * Kotlin block must appear in a test source file, although the whitespace may differ. If
+ * a block begins with imports, the test source file must contain the same imports.
  */
 class DocumentSnippetTests {
 
 	private static final Path SAMPLE = Document.ROOT.resolve("redlock-sample-app");
 
-	/** Languages that are not compiled or parsed. */
+	/** The languages of the code blocks that these tests do not compile or parse. */
 	private static final Set<String> UNCHECKED = Set.of("", "text", "sh", "mermaid", "groovy");
 
 	private static final Pattern IMPORT = Pattern.compile("^(package|import) .*$", Pattern.MULTILINE);
@@ -97,7 +97,8 @@ class DocumentSnippetTests {
 	private static Predicate<String> containsSnippet(String snippet) {
 		List<String> imports = IMPORT.matcher(snippet).results().map((match) -> normalize(match.group())).toList();
 		String body = normalize(IMPORT.matcher(snippet).replaceAll(""));
-		// The source may add members at the end of a class.
+		// If the snippet is a class, ignore its closing brace so that the class in the
+		// test source can declare additional members.
 		boolean isClass = body.matches("(@.*)?(public )?class .*\\}");
 		String expected = isClass ? body.substring(0, body.length() - 1) : body;
 		return (source) -> source.contains(expected) && imports.stream().allMatch(source::contains);
@@ -151,7 +152,10 @@ class DocumentSnippetTests {
 		});
 	}
 
-	/** Matches each line of SQL, even if a source splits it into several strings. */
+	/**
+	 * Compares the SQL blocks line by line, even if a source file splits a line into
+	 * several string literals.
+	 */
 	@Test
 	void everySqlBlockAppearsInSources() {
 		String sources = sql(sources(".java", Path.of("src/test/java/io/github/redlock/docs"), SAMPLE.resolve("src"))

@@ -57,7 +57,10 @@ class PropertiesPageTests {
 		});
 	}
 
-	/** The metadata omits list and map entries, so their classes are inspected. */
+	/**
+	 * Uses the classes of list and map entries as the reference, because the
+	 * configuration metadata does not describe the properties of those entries.
+	 */
 	@Test
 	void everyNestedPropertyIsListedWithItsType() {
 		Map<String, String> types = entries();

@@ -45,7 +45,7 @@ final class PropertyNames {
 		}
 	}
 
-	/** Return the metadata of this library, by property name. */
+	/** Return the configuration metadata of this library, keyed by property name. */
 	static Map<String, Map<String, Object>> redlockProperties() {
 		Map<String, Map<String, Object>> properties = read(PropertyNames.class.getResource("/" + METADATA));
 		assertThat(properties).containsKey("redlock.nodes");
@@ -70,7 +70,8 @@ final class PropertyNames {
 	}
 
 	/**
-	 * Bind the {@code redlock.*} properties and check that all other names are known.
+	 * Bind the {@code redlock.*} properties and check that every other property name is
+	 * {@linkplain #isKnown known}.
 	 * @param location the location of the text, for failure messages
 	 * @param text the content in YAML or properties format
 	 * @param suffix the file extension that identifies the format
@@ -81,7 +82,9 @@ final class PropertyNames {
 		for (PropertySource<?> source : load(location, text, suffix)) {
 			environment.getPropertySources().addLast(source);
 			for (String name : ((EnumerablePropertySource<?>) source).getPropertyNames()) {
-				assertThat(isKnown(name)).as("%s has %s, which no metadata describes", location, name).isTrue();
+				assertThat(isKnown(name))
+					.as("%s uses property '%s', which is missing from the metadata", location, name)
+					.isTrue();
 			}
 		}
 		Binder.get(environment)
@@ -102,7 +105,8 @@ final class PropertyNames {
 
 	/**
 	 * Return whether the name is in the metadata, is an entry of a known map or list, or
-	 * is application-specific. Names under {@code redlock} are validated by binding.
+	 * is application-specific. Names under {@code redlock} are always accepted here,
+	 * because binding the properties already validates those names.
 	 */
 	private boolean isKnown(String name) {
 		if (name.startsWith("redlock.") || this.byName.containsKey(name)) {

@@ -82,7 +82,7 @@ class PublicApiIT {
 	}
 
 	@Test
-	void callbacksExcludeOtherInstance() {
+	void otherInstanceCannotAcquireLockWhileCallbackRuns() {
 		LockOptions options = LockOptions.builder().ttl(Duration.ofSeconds(10)).build();
 		try (Redlock redlock = connect(); Redlock other = connect()) {
 			redlock.run("summary", (lock) -> {

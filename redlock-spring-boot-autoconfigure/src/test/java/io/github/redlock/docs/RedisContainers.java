@@ -7,8 +7,8 @@ import org.springframework.boot.testcontainers.service.connection.ServiceConnect
 import org.springframework.context.annotation.Bean;
 
 /**
- * The Testcontainers example of the testing guide. It is only compiled, because the build
- * does not require Docker.
+ * The Testcontainers example from the testing guide. This class is compiled but never
+ * run, so that the build does not require Docker.
  */
 @TestConfiguration(proxyBeanMethods = false)
 class RedisContainers {

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The collaborator in the examples of the programmatic API. */
+/** A stub of the report service that the examples in the programmatic API guide call. */
 class Reports {
 
 	private int rebuilds;

@@ -43,7 +43,7 @@ class ScheduledTaskGuideTests {
 	}
 
 	@Test
-	void throwsDuringOutage(@Autowired InMemoryLocks locks) {
+	void scheduledTaskThrowsDuringRedisOutage(@Autowired InMemoryLocks locks) {
 		locks.fail();
 		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(this.tasks::createReport);
 		then(this.work).shouldHaveNoInteractions();

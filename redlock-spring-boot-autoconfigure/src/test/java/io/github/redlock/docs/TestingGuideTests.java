@@ -13,8 +13,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Runs the examples of the testing guide that need no application. The other examples are
- * in the {@code com.example} package.
+ * Runs the examples of the testing guide that do not need a Spring Boot application. The
+ * other examples are in the {@code com.example} package.
  */
 class TestingGuideTests {
 

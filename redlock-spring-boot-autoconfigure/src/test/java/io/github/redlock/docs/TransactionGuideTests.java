@@ -67,7 +67,7 @@ class TransactionGuideTests {
 	}
 
 	@Test
-	void rollsBackTransactionTemplateAfterLoss() {
+	void rollsBackTransactionTemplateWhenLockIsLost() {
 		this.accounts.afterNextWrite = this::loseLock;
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> this.accountService.deposit("alice", 5));
 		assertThat(this.accounts.getBalance("alice")).isEqualTo(100);

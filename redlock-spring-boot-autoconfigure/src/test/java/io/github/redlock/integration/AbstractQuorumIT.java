@@ -11,7 +11,10 @@ import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.testing.RedisServers;
 import org.junit.jupiter.api.AfterEach;
 
-/** Base class for tests of clients on real Redis servers, without Spring. */
+/**
+ * Base class for tests that run Redlock clients against real Redis servers without a
+ * Spring application context.
+ */
 abstract class AbstractQuorumIT {
 
 	private final List<AutoCloseable> opened = new ArrayList<>();

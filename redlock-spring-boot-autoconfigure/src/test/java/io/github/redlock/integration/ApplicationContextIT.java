@@ -73,7 +73,10 @@ class ApplicationContextIT {
 		this.servers.close();
 	}
 
-	/** If no driver is specified and both are present, Spring Boot selects Lettuce. */
+	/**
+	 * Return the property that selects the application's Redis driver. If no driver is
+	 * specified, Spring Boot selects Lettuce because both drivers are on the classpath.
+	 */
 	private static String clientType(String driver) {
 		return driver.isEmpty() ? "unrelated=" : "spring.data.redis.client-type=" + driver;
 	}
@@ -209,7 +212,8 @@ class ApplicationContextIT {
 	}
 
 	/**
-	 * The event occurs before the subscribers are registered and is published afterward.
+	 * The node failure is detected before the application's event listeners are
+	 * registered, so the event must be published after their registration.
 	 */
 	@Test
 	void publishesEventForNodeThatIsDownAtStartup() {

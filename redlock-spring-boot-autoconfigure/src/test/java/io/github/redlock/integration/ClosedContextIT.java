@@ -39,7 +39,10 @@ import org.springframework.context.support.DefaultLifecycleProcessor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Tests what a closed application context leaves behind on real servers. */
+/**
+ * Tests which threads, connections, keys, and class loaders remain after an application
+ * context is closed.
+ */
 @Timeout(300)
 class ClosedContextIT {
 
@@ -54,7 +57,8 @@ class ClosedContextIT {
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
 		.withPropertyValues(this.servers.properties())
-		// The first command loads the driver classes, which is slow on a busy machine.
+		// Use a long timeout, because the first command loads the driver classes, which
+		// is slow on a busy machine.
 		.withPropertyValues("redlock.command-timeout=2s");
 
 	@AfterEach
@@ -71,7 +75,10 @@ class ClosedContextIT {
 			.toList();
 	}
 
-	/** Count the connections, excluding the one used for counting. */
+	/**
+	 * Count the client connections of the server, excluding the connection that this
+	 * method opens.
+	 */
 	private static long connections(RedisServer server) {
 		try (Jedis jedis = server.connect()) {
 			return jedis.clientList().lines().count() - 1;
@@ -91,7 +98,10 @@ class ClosedContextIT {
 		return processor;
 	}
 
-	/** In both cases, the lock is lost and a warning is logged. */
+	/**
+	 * Whether or not the lock is released on close, the holder loses the lock and a
+	 * warning is logged.
+	 */
 	@ParameterizedTest
 	@CsvSource({ "false, jedis", "true, jedis", "false, lettuce", "true, lettuce" })
 	void releasesHeldLockOnCloseOnlyIfConfigured(boolean release, String driver) throws Exception {
@@ -146,7 +156,8 @@ class ClosedContextIT {
 				await().atMost(Duration.ofSeconds(20)).until(() -> redlock.nodes().availableNodes() == 3);
 				redlock.acquire("flapping", EXTENDED.withTtl(TTL)).release();
 				connections.add(this.servers.servers().stream().mapToLong(ClosedContextIT::connections).sum());
-				// The number of callback threads varies with the load.
+				// Ignore the callback threads, because their number varies with the
+				// load.
 				threads.add(threads().stream().filter((name) -> !name.startsWith("redlock-callback")).count());
 			}
 			// Allow for connections and threads that are still closing.
@@ -176,11 +187,15 @@ class ClosedContextIT {
 		assertNoThreadsOrConnections();
 	}
 
-	/** Covers timers, threads, and the thread locals of the surviving main thread. */
+	/**
+	 * Verifies that no timer, running thread, or thread-local variable of the main thread
+	 * keeps a discarded class loader reachable.
+	 */
 	@Tag("long")
 	@Test
 	void restartsDoNotLeakClassLoaders() throws Exception {
-		// Spring caches hold soft references to classes.
+		// Make the JVM clear soft references promptly, because Spring's caches hold soft
+		// references to classes.
 		List<String> command = Jvm.command(Restarts.class, "-Xmx256m", "-XX:SoftRefLRUPolicyMSPerMB=0");
 		command.addAll(Arrays.asList(this.servers.properties()));
 		Path output = Files.createTempFile("redlock-restarts", ".log");
@@ -197,9 +212,9 @@ class ClosedContextIT {
 	}
 
 	/**
-	 * Restarts the application repeatedly in one JVM. One variant discards only the
-	 * application classes, as DevTools does. The other also discards the library, as a
-	 * servlet container does.
+	 * Restarts the application repeatedly in one JVM. In one variant, each restart
+	 * discards only the application classes, as DevTools does. In the other variant, each
+	 * restart also discards the classes of this library, as a servlet container does.
 	 */
 	static final class Restarts {
 
@@ -211,12 +226,14 @@ class ClosedContextIT {
 				loaders.add(restart((name) -> name.startsWith(APPLICATION), properties));
 				loaders.add(restart((name) -> name.startsWith("io.github.redlock."), properties));
 			}
-			// CGLIB retains the first loader through a static exception, and the JDK
-			// retains the last loader through a method handle.
+			// Ignore the first and last class loaders. CGLIB retains the first through
+			// an exception in a static field, and the JDK retains the last through a
+			// method handle.
 			List<WeakReference<ClassLoader>> others = loaders.subList(1, loaders.size() - 1);
 			await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
 				System.gc();
-				// Avoid creating a strong reference, even in an assertion error.
+				// Use refersTo() instead of get() so that neither the check nor an
+				// assertion error creates a strong reference to a class loader.
 				assertThat(others).allMatch((loader) -> loader.refersTo(null));
 				assertThat(threads()).isEmpty();
 			});

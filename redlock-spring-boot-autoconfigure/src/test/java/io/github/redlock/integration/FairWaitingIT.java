@@ -28,14 +28,17 @@ import redis.clients.jedis.args.ClientType;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for the ticket queue and its notifications on real servers.
+ * Tests the wait queue in Redis and the notification of waiters against real servers.
  */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class FairWaitingIT extends AbstractQuorumIT {
 
 	private static final Duration TTL = Duration.ofSeconds(30);
 
-	/** Polling alone would time out, so these tests pass only with notifications. */
+	/**
+	 * Options with a polling interval so long that a test times out unless the waiter
+	 * receives a notification.
+	 */
 	private static final LockOptions RARE_POLL = LockOptions.builder()
 		.waitTime(Duration.ofMinutes(10))
 		.retryDelay(Duration.ofMinutes(5))
@@ -52,7 +55,10 @@ class FairWaitingIT extends AbstractQuorumIT {
 		Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> subscribers(server) == subscribers);
 	}
 
-	/** Start a waiter and wait until it has subscribed. */
+	/**
+	 * Start waiting for the lock, and return once the client has subscribed to
+	 * notifications.
+	 */
 	private CompletableFuture<LockHandle> waitFor(DefaultRedlock redlock) {
 		CompletableFuture<LockHandle> waiting = redlock.acquireAsync(List.of("a"), RARE_POLL.withTtl(TTL));
 		awaitSubscribers(this.servers.servers().size() - 1, 1);
@@ -207,7 +213,7 @@ class FairWaitingIT extends AbstractQuorumIT {
 			long before = calls(jedis);
 			long start = System.nanoTime();
 			Awaitility.await().until(() -> calls(jedis) - before >= 8);
-			// Consecutive polls are at least 40ms apart.
+			// If only one waiter polls, consecutive polls are at least 40ms apart.
 			assertThat(System.nanoTime() - start).as("duration of eight polls").isGreaterThan(120_000_000);
 		}
 		held.release();

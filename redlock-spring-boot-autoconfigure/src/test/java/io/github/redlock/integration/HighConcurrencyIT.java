@@ -30,7 +30,7 @@ class HighConcurrencyIT extends AbstractQuorumIT {
 	private final Recorder recorder = new Recorder();
 
 	@Test
-	void massTimeoutOfWaitersDoesNotAffectHeldLocks() {
+	void heldLocksStayValidWhenManyWaitersTimeOut() {
 		start(3);
 		DefaultRedlock redlock = client((builder) -> builder.listener(this.recorder));
 		LockHandle other = redlock.acquire(List.of("other"), EXTENDED.withTtl(TTL));

@@ -132,7 +132,7 @@ class InspectionIT {
 	}
 
 	@Test
-	void combinesResponsesByQuorum() {
+	void reportsLockStateBasedOnQuorumOfNodes() {
 		RedisServers servers = this.opened.add(new RedisServers(3));
 		Redlock redlock = client("redlock:", "me", servers);
 		servers.holdAll("redlock:held", "me:" + RANDOM, TTL.toMillis());
@@ -195,7 +195,8 @@ class InspectionIT {
 				locks.forEach(LockHandle::close);
 			});
 		}
-		// The first master hangs, and the resource is on the second master.
+		// Pause the first cluster master so that the search hangs. Locking must still
+		// work for a resource that is stored on the second master.
 		runner.run((context) -> {
 			DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
 			redlock.acquire("{a}", WAITING).close();

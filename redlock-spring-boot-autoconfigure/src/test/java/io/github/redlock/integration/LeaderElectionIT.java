@@ -44,13 +44,14 @@ class LeaderElectionIT {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
-	void candidateSucceedsLeaderOfAnotherProcess(boolean kill) throws Exception {
+	void candidateTakesOverWhenLeaderProcessEnds(boolean kill) throws Exception {
 		String ports = this.servers.servers()
 			.stream()
 			.map((server) -> String.valueOf(server.port()))
 			.collect(Collectors.joining(","));
 		List<String> command = Jvm.command(Leader.class);
-		// After a regular shutdown, succession must not depend on the TTL.
+		// Use a very long TTL for a graceful shutdown, to show that the next leader does
+		// not have to wait for the lock to expire.
 		command.addAll(List.of(ports, kill ? "PT4S" : "PT10M"));
 		Process process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
 		this.opened.<AutoCloseable>add(process::destroyForcibly);
@@ -104,7 +105,7 @@ class LeaderElectionIT {
 		return new RedlockAssembler().nodes(nodes.nodes()).owner(owner).commandTimeout(Duration.ofSeconds(1)).build();
 	}
 
-	/** Leads until its standard input is closed. */
+	/** A process that remains the leader until its standard input is closed. */
 	static final class Leader {
 
 		public static void main(String[] args) throws IOException {

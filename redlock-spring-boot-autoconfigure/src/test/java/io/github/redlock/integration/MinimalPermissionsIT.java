@@ -34,7 +34,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests users that have exactly the permissions listed in {@code docs/reference/acl.md}.
+ * Tests locking with Redis users that have exactly the permissions listed in
+ * {@code docs/reference/acl.md}.
  */
 class MinimalPermissionsIT {
 

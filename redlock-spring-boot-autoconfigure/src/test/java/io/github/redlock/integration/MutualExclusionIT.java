@@ -28,7 +28,10 @@ import org.springframework.context.annotation.Configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Threads of two applications increment a counter that only the lock protects. */
+/**
+ * Tests mutual exclusion by having threads of two applications increment a counter that
+ * is protected only by the lock.
+ */
 class MutualExclusionIT {
 
 	private static final int THREADS_PER_APPLICATION = 4;
@@ -37,7 +40,10 @@ class MutualExclusionIT {
 
 	private RedisServers servers;
 
-	/** Deliberately neither volatile nor atomic. */
+	/**
+	 * This counter is deliberately neither volatile nor atomic, so that overlapping lock
+	 * holders would lose updates.
+	 */
 	private static int counter;
 
 	private static long lastToken;
@@ -118,8 +124,8 @@ class MutualExclusionIT {
 				}
 			}
 			if (withAFailingNode) {
-				// No node restarts without its data here, because that would violate an
-				// assumption of the algorithm.
+				// This test never restarts a node without its data, because the Redlock
+				// algorithm assumes that nodes do not lose keys.
 				this.servers.server(1).freeze();
 				awaitProgress(futures);
 				this.servers.server(1).thaw();

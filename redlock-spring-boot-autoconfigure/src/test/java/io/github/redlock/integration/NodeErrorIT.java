@@ -39,7 +39,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/** Tests real servers that respond with errors or close their connections. */
+/**
+ * Tests how the client handles real servers that respond with errors or close their
+ * connections.
+ */
 class NodeErrorIT extends AbstractQuorumIT {
 
 	private static final Duration TTL = Duration.ofSeconds(30);
@@ -244,7 +247,8 @@ class NodeErrorIT extends AbstractQuorumIT {
 	}
 
 	/**
-	 * The error for an unknown command echoes its arguments, including the lock value.
+	 * When Redis rejects an unknown command, its error message repeats the command's
+	 * arguments, which include the lock value.
 	 */
 	@Test
 	void unknownCommandErrorDoesNotExposeLockValue() {
@@ -263,9 +267,10 @@ class NodeErrorIT extends AbstractQuorumIT {
 		DefaultRedlock redlock = listening();
 		redlock.acquire("a", TTL).close();
 		for (int round = 0; round < 10; round++) {
-			// An unread release would be lost with its connection.
+			// Wait until every server has processed the release. Killing a connection
+			// earlier would discard the release request.
 			await().until(() -> this.servers.holding("redlock:a") == 0);
-			// Wait until the connection is established and idle.
+			// Wait until the client's connection to each server is established and idle.
 			for (int i = 0; i < 3; i++) {
 				int server = i;
 				await().until(() -> usedConnectionsOf(server) == 1);
@@ -333,7 +338,9 @@ class NodeErrorIT extends AbstractQuorumIT {
 		}
 	}
 
-	/** Simulates a firewall that has dropped its connection state. */
+	/**
+	 * Simulates a firewall that silently drops all packets of established connections.
+	 */
 	@Test
 	void recoversFromSilentConnectionsWithinDefaultRetries() {
 		start(3);
@@ -351,7 +358,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 		on(0, (jedis) -> jedis.aclSetUser("default", "-subscribe"));
 		client().acquire("a", TTL);
 		client().acquireAsync(List.of("a"), LockOptions.builder().ttl(TTL).waitTime(Duration.ofMinutes(1)).build());
-		// Wait for the first rejection and two retries.
+		// Wait until Redis has rejected the first subscription attempt and two retries.
 		on(0, (jedis) -> await().until(() -> jedis.aclLog()
 			.stream()
 			.filter((entry) -> entry.getObject().equals("subscribe"))
@@ -394,7 +401,8 @@ class NodeErrorIT extends AbstractQuorumIT {
 		assertThat(availabilityWarnings())
 			.anySatisfy((message) -> assertThat(message).contains("was restarted", "redlock.restart-quarantine"));
 		assertThat(held.isValid()).isTrue();
-		// Two nodes have lost the key, so the result depends on the order of responses.
+		// Do not check the result of the release. Two nodes have lost the key, so the
+		// result depends on the order in which the nodes respond.
 		held.release();
 		await().atMost(Duration.ofSeconds(20)).ignoreExceptions().untilAsserted(() -> {
 			try (LockHandle lock = redlock.acquire("b", TTL)) {

@@ -28,7 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/** Tests real servers that crash, hang and recover. */
+/** Tests locking while real servers crash, hang, and recover. */
 class NodeFailureIT extends AbstractQuorumIT {
 
 	private static final Duration TTL = Duration.ofSeconds(30);
@@ -215,11 +215,12 @@ class NodeFailureIT extends AbstractQuorumIT {
 	}
 
 	/**
-	 * A frozen node executes the buffered acquisition when it resumes. The release must
-	 * follow, so that the key does not remain for its full TTL.
+	 * When a frozen node resumes, it executes the acquire request that was waiting in its
+	 * socket buffer. The node must then also execute the release request, or the key
+	 * would remain for its full TTL.
 	 */
 	@Test
-	void removesLateKeyAfterFrozenNodeResumes() {
+	void removesKeyThatFrozenNodeSetsAfterResuming() {
 		start(3);
 		DefaultRedlock redlock = client();
 		redlock.acquire("warm-up", TTL).release();

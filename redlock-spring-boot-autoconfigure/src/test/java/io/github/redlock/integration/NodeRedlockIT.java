@@ -27,8 +27,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 /**
- * Tests mutual exclusion with node-redlock. Skipped unless its packages are installed as
- * described in CONTRIBUTING.md.
+ * Tests mutual exclusion between this library and node-redlock. These tests are skipped
+ * unless the node-redlock packages are installed as described in CONTRIBUTING.md.
  */
 class NodeRedlockIT {
 

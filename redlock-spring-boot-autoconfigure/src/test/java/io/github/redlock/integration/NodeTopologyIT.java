@@ -33,7 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/** Tests standalone, Sentinel and Cluster nodes with both drivers. */
+/** Tests standalone, Sentinel, and Cluster nodes with both Jedis and Lettuce. */
 class NodeTopologyIT {
 
 	private static final Duration TTL = Duration.ofSeconds(6);
@@ -89,7 +89,8 @@ class NodeTopologyIT {
 			.withPropertyValues(cluster(2, cluster))
 			.run((context) -> {
 				DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
-				// This resource is in the second half of the slots.
+				// The resource "foo" maps to the second half of the cluster's hash
+				// slots.
 				LockHandle lock = redlock.acquire(List.of("foo"), EXTENDED.withTtl(TTL));
 				await().untilAsserted(() -> {
 					assertThat(has(server, "redlock:foo")).isTrue();
@@ -121,7 +122,10 @@ class NodeTopologyIT {
 			});
 	}
 
-	/** The restart must be detected even if the driver reconnects transparently. */
+	/**
+	 * The client must detect a server restart even if the Redis driver reconnects
+	 * transparently.
+	 */
 	@Tag("long")
 	@ParameterizedTest
 	@EnumSource

@@ -48,8 +48,9 @@ class NonBlockingIT {
 		.withBean(Service.class);
 
 	/**
-	 * Submitting a task to a JDK executor briefly takes a lock. BlockHound makes the same
-	 * exception for the Reactor schedulers.
+	 * Install BlockHound, but allow the brief locking that occurs when a task is
+	 * submitted to a JDK executor. BlockHound allows the same locking for the Reactor
+	 * schedulers by default.
 	 */
 	@BeforeAll
 	static void watch() {
@@ -57,8 +58,9 @@ class NonBlockingIT {
 			.allowBlockingCallsInside(ThreadPoolExecutor.class.getName(), "addWorker")
 			.blockingMethodCallback((method) -> {
 				BlockingOperationError error = new BlockingOperationError(method);
-				// Record the violation, because an error during cleanup would only be
-				// logged.
+				// Record the blocking call in addition to throwing the error, because an
+				// error that is thrown during cleanup is only logged and would not fail
+				// the test.
 				violations.add(error);
 				throw error;
 			}));
@@ -112,7 +114,10 @@ class NonBlockingIT {
 		return Mono.fromSupplier(action).subscribeOn(Schedulers.parallel()).toFuture();
 	}
 
-	/** Verifies that BlockHound is active, which the other tests depend on. */
+	/**
+	 * Verifies that BlockHound is active. Without BlockHound, the other tests would pass
+	 * even if a method blocked.
+	 */
 	@Test
 	void detectsBlockingMethod() {
 		run((bean) -> assertThatThrownBy(() -> onEventLoop(bean::blocking).get(20, TimeUnit.SECONDS))

@@ -25,8 +25,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Pauses a busy process for more than two command timeouts, as a long garbage collection
- * would. Its nodes are healthy, so its calls must succeed when it resumes.
+ * Pauses a busy client process for more than twice the command timeout, as a long garbage
+ * collection would. The Redis nodes remain healthy, so the lock calls must succeed when
+ * the process resumes.
  */
 @Tag("long")
 @Timeout(120)
@@ -61,7 +62,10 @@ class PausedProcessIT {
 		}
 	}
 
-	/** Locks free resources and periodically suspends its own process. */
+	/**
+	 * A client that locks uncontended resources and periodically suspends its own
+	 * process.
+	 */
 	static final class Client {
 
 		private static final AtomicInteger calls = new AtomicInteger();

@@ -22,8 +22,8 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Verifies that the lock is already released when a subscriber continues after canceling
- * a publisher early.
+ * Verifies that a subscriber that cancels a locked publisher early continues only after
+ * the lock has been released.
  */
 class ReactiveTerminationIT {
 
@@ -120,7 +120,8 @@ class ReactiveTerminationIT {
 	}
 
 	private static void assertLockIsFreeAfterEachRead(Redlock redlock, Runnable read, Runnable readOfAnotherThread) {
-		// Load the release script first, so that later releases take a single request.
+		// Release a lock once so that the servers cache the release script and each
+		// later release needs only one request.
 		redlock.acquire("numbers", TTL).release();
 		int rejected = 0;
 		for (int i = 0; i < TIMES; i++) {

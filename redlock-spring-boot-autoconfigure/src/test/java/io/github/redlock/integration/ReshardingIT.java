@@ -25,7 +25,10 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Migrates the slot of a held lock within a cluster that is one of three nodes. */
+/**
+ * Tests moving the hash slot of a held lock to another server in a Redis Cluster. The
+ * cluster acts as one of three Redlock nodes.
+ */
 @Tag("long")
 class ReshardingIT {
 
@@ -56,7 +59,10 @@ class ReshardingIT {
 		}
 	}
 
-	/** The first server has the first half of the slots. */
+	/**
+	 * Return a resource that maps to the first half of the hash slots, which the first
+	 * server of the cluster owns.
+	 */
 	private static String resourceOfTheFirstServer() {
 		return IntStream.range(0, 100)
 			.mapToObj((i) -> "job" + i)
@@ -77,8 +83,8 @@ class ReshardingIT {
 				DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
 				LockHandle lock = redlock.acquire(List.of(resource), EXTENDED.withTtl(TTL));
 				await().until(() -> has(0, resource));
-				// Each step outlasts the TTL, so that at least one extension occurs
-				// during it.
+				// Each migration step lasts longer than the TTL, so the lock must be
+				// extended at least once per step.
 				this.cluster.migrateSlot(slot(resource), () -> {
 					await().during(TTL.plusMillis(500)).atMost(TTL.multipliedBy(3)).until(lock::isValid);
 					assertThat(redlock.tryAcquire(resource, TTL)).isEmpty();

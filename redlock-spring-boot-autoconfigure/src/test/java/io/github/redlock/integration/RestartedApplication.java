@@ -57,7 +57,8 @@ public class RestartedApplication implements Consumer<String[]> {
 			.web(WebApplicationType.NONE)
 			.registerShutdownHook(false)
 			.properties("spring.main.banner-mode=off",
-					// The logging shutdown hook would retain the first class loader.
+					// Disable the logging shutdown hook, because the hook would keep the
+					// first class loader reachable.
 					"logging.register-shutdown-hook=false", "spring.docker.compose.enabled=false",
 					"spring.lifecycle.timeout-per-shutdown-phase=100ms", "redlock.retry.count=0",
 					"redlock.lock-events=true")
@@ -78,7 +79,8 @@ public class RestartedApplication implements Consumer<String[]> {
 				throw new IllegalStateException("acquired twice");
 			}
 			catch (LockNotAcquiredException ex) {
-				// Expected.
+				// The second acquisition is expected to fail because the lock is still
+				// held.
 			}
 		}
 	}

@@ -36,8 +36,9 @@ import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests a scheduled task in three application instances on real servers. The test
- * triggers the task, so that all instances start it at the same time.
+ * Tests a scheduled task in three application instances on real servers. The tests
+ * trigger the task directly instead of using a scheduler, so that all instances start the
+ * task at the same time.
  */
 class ScheduledLockIT {
 
@@ -156,7 +157,8 @@ class ScheduledLockIT {
 			for (Future<?> each : ticks) {
 				each.get();
 			}
-			// Simulate an instance whose clock is behind.
+			// Run the task late on one instance, as if the clock of that instance were
+			// behind.
 			jobOf(this.instances.get(2)).run();
 			assertThat(runs).as("tick %d", tick).hasValue(tick);
 			assertThat(holding()).as("kept by a quorum").isGreaterThanOrEqualTo(2);

@@ -66,7 +66,7 @@ class SharedLocksIT {
 		return Integer.parseInt(result.group(group));
 	}
 
-	/** The main class of each process. */
+	/** The main class of each child process. */
 	static final class User {
 
 		private static final Pattern RESULT = Pattern.compile("written (\\d+) torn (\\d+) holders (\\d+)");
@@ -129,7 +129,10 @@ class SharedLocksIT {
 			}
 		}
 
-		/** Update the shared count of permit holders, which is the third number. */
+		/**
+		 * Update the number of permit holders, which is stored as the third number in the
+		 * shared file.
+		 */
 		private int count(int change) {
 			return under("third number", 1, () -> {
 				long now = read(2) + change;

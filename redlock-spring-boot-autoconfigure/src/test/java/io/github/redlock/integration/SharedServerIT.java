@@ -30,7 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/** Tests two nodes that are the same server under different addresses. */
+/** Tests configurations in which two node addresses point to the same Redis server. */
 class SharedServerIT {
 
 	private static final Duration TTL = Duration.ofSeconds(20);
@@ -88,7 +88,8 @@ class SharedServerIT {
 			}
 			try (DefaultRedlock redlock = new RedlockAssembler().nodes(nodes.nodes()).build()) {
 				assertThat(nodes.findSharedServer(Duration.ofSeconds(20))).isPresent();
-				// Two distinct servers are still a quorum.
+				// The three nodes point to two distinct servers, which are enough for a
+				// quorum.
 				assertThat(redlock.acquire("a", TTL).release()).isTrue();
 				third.setTarget(this.servers.server(0).port());
 				this.servers.server(1).kill();
@@ -107,7 +108,7 @@ class SharedServerIT {
 	}
 
 	@Test
-	void locksWhenServerIdentityIsUnavailable() {
+	void acquiresLockWhenServerIdentityIsUnavailable() {
 		for (RedisServer server : this.servers.servers()) {
 			try (Jedis jedis = server.connect()) {
 				jedis.aclSetUser("default", "-info");

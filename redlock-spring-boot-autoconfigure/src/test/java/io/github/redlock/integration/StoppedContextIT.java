@@ -37,7 +37,10 @@ class StoppedContextIT {
 		.withPropertyValues(this.servers.properties())
 		.withPropertyValues("redlock.command-timeout=500ms");
 
-	/** Count the connections, excluding the one used for counting. */
+	/**
+	 * Count the client connections of all servers, excluding the connections that this
+	 * method opens.
+	 */
 	private long connections() {
 		return this.servers.servers().stream().mapToLong((server) -> {
 			try (Jedis jedis = server.connect()) {

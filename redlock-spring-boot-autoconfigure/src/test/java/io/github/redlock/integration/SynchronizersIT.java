@@ -74,7 +74,10 @@ class SynchronizersIT {
 		return client;
 	}
 
-	/** Return whether the other process can acquire a resource in the given way. */
+	/**
+	 * Send a lock or permit request to the other process and return whether the request
+	 * succeeded.
+	 */
 	private static boolean peerAcquires(String request) throws IOException {
 		peer.outputWriter().append(request).append('\n').flush();
 		String line;
@@ -121,7 +124,10 @@ class SynchronizersIT {
 		assertThat(peerAcquires("permit partner")).isTrue();
 	}
 
-	/** Executes one request per input line. Releases locks, but keeps permits. */
+	/**
+	 * A child process that executes one request per input line. The process releases each
+	 * lock that it acquires but keeps the semaphore permits.
+	 */
 	static final class Peer {
 
 		private static final Duration WAIT = Duration.ofMillis(300);

@@ -21,10 +21,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests service connections. Containers named {@code redlock} become nodes, and the
- * remaining container serves the application.
+ * Tests Spring Boot service connections with Testcontainers. Containers whose connection
+ * is named {@code redlock} become lock nodes, and the remaining container provides the
+ * application's own Redis connection.
  */
-@DirtiesContext // Other tests count threads.
+@DirtiesContext // Leftover threads would break tests that count threads.
 @SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.NONE, properties = "redlock.retry.count=0")
 class TestcontainersIT {
 
@@ -78,7 +79,10 @@ class TestcontainersIT {
 		assertAvailableNodes(3);
 	}
 
-	/** Assert the number of available nodes. A restarted container has a new port. */
+	/**
+	 * Wait until the expected number of nodes is available. A node whose container was
+	 * restarted would be unavailable, because a restarted container has a new port.
+	 */
 	private void assertAvailableNodes(int votes) {
 		await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
 			assertThat(this.redlock.acquire("a", Duration.ofSeconds(10)).release()).isTrue();

@@ -100,7 +100,7 @@ class TransferIT {
 			.substring(REPLY.length());
 	}
 
-	/** Runs one command per line of input. */
+	/** A child process that runs one command per line of input. */
 	static final class Instance {
 
 		private static final LockOptions WRITE = LockOptions.builder().waitTime(Duration.ofSeconds(20)).build();

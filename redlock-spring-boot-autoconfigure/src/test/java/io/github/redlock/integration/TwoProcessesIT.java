@@ -30,7 +30,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Verifies mutual exclusion and fairness for two JVMs that compete for one lock. Each JVM
- * must eventually stop its local handoffs and yield to the other.
+ * must eventually stop handing the lock off between its own threads so that the other JVM
+ * can acquire the lock.
  */
 @Tag("long")
 @Timeout(120)
@@ -107,7 +108,8 @@ class TwoProcessesIT {
 				.isGreaterThan(inOrder.get(i - 1).releasing());
 			assertThat(inOrder.get(i).token()).isGreaterThan(inOrder.get(i - 1).token());
 		}
-		// Both processes compete continuously until the first one finishes.
+		// Measure fairness only until the first process finishes, because the processes
+		// stop competing at that point.
 		long end = holds.stream()
 			.mapToLong((own) -> own.stream().mapToLong(Hold::granted).max().orElseThrow())
 			.min()
@@ -119,7 +121,8 @@ class TwoProcessesIT {
 	}
 
 	/**
-	 * One hold, timed with the monotonic clock that processes share on Linux and macOS.
+	 * One period during which a process held the lock. The timestamps come from the
+	 * monotonic clock, which all processes share on Linux and macOS.
 	 */
 	private record Hold(long token, long granted, long releasing) {
 
@@ -148,7 +151,7 @@ class TwoProcessesIT {
 		return redlock;
 	}
 
-	/** The main class of each process. */
+	/** The main class of each child process. */
 	static final class Competitor {
 
 		private static final LockOptions OPTIONS = LockOptions.builder()

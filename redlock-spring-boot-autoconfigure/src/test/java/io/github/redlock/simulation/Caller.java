@@ -9,9 +9,10 @@ import java.util.function.BooleanSupplier;
 import io.github.redlock.internal.concurrent.TimeSource;
 
 /**
- * A thread of a simulated process that calls the blocking API. It is a real thread, so
- * interrupts and thread locals work as usual. It runs only when the {@link World} passes
- * control to it, and returns control whenever it waits.
+ * A thread of a simulated process that calls the blocking lock API. Each caller is backed
+ * by a real thread, so interrupts and thread-local variables work as usual. The thread
+ * runs only when the {@link World} passes control to it, and the thread returns control
+ * whenever it waits.
  */
 final class Caller {
 
@@ -62,7 +63,7 @@ final class Caller {
 				}
 			}
 			catch (Killed ex) {
-				// The simulation has ended.
+				// The simulation has ended, so this thread can exit.
 			}
 			catch (RuntimeException | Error ex) {
 				this.world.fail("unexpected in " + this.name + ": " + ex);
@@ -89,7 +90,10 @@ final class Caller {
 		this.world.setCurrent(previous);
 	}
 
-	/** Report a hang if the caller blocks instead of waiting in virtual time. */
+	/**
+	 * Wait until the caller returns control to the event loop. Report a hang if the
+	 * caller blocks its real thread instead of waiting in virtual time.
+	 */
 	private void waitForReturn() {
 		boolean interrupted = false;
 		try {
@@ -149,8 +153,8 @@ final class Caller {
 
 	private void pauseOnce() throws InterruptedException {
 		if (Thread.interrupted()) {
-			// Delay the reaction, so that the awaited result can race with the
-			// interrupt.
+			// Delay the InterruptedException so that the result that this thread is
+			// waiting for can arrive in the meantime.
 			boolean[] reacted = new boolean[1];
 			this.process.execute(() -> {
 				reacted[0] = true;

@@ -2,7 +2,10 @@ package io.github.redlock.simulation;
 
 import java.util.function.LongFunction;
 
-/** Runs a {@link ChangeSimulation} from outside its class loader. */
+/**
+ * An entry point that lets tests run a {@link ChangeSimulation} in a separate class
+ * loader.
+ */
 public final class ChangeFailure implements LongFunction<String> {
 
 	/**

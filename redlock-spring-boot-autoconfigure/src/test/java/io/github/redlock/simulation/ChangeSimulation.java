@@ -17,9 +17,9 @@ import io.github.redlock.event.NodeListConflictEvent;
 import io.github.redlock.internal.node.MembershipStore;
 
 /**
- * Simulates rolling updates of the node list while processes acquire locks and links
- * fail. Each change starts as soon as the status permits it, even if some processes have
- * not been restarted yet.
+ * Simulates rolling updates of the node list while processes acquire locks and network
+ * links fail. Each update starts as soon as the membership status reports that the
+ * previous update is complete, even if some processes have not been restarted yet.
  */
 final class ChangeSimulation {
 
@@ -44,7 +44,11 @@ final class ChangeSimulation {
 
 	private static final Duration START = Duration.ofSeconds(3);
 
-	/** Allows for the 25s lifetime of a membership record and for detection delays. */
+	/**
+	 * The time limit for one change of the node list. The limit allows for the 25s
+	 * lifetime of a membership record and for the time that processes need to detect
+	 * changes.
+	 */
 	private static final int MAX_SECONDS = 300;
 
 	private static final LockOptions OPTIONS = LockOptions.builder()
@@ -60,7 +64,10 @@ final class ChangeSimulation {
 
 	private final int[][] lists;
 
-	/** Whether instances with an incompatible list try to start. */
+	/**
+	 * Whether the simulation also tries to start instances that have an incompatible node
+	 * list.
+	 */
 	private final boolean startsIncompatibleInstances;
 
 	private final Oracle oracle;
@@ -119,7 +126,8 @@ final class ChangeSimulation {
 			int left = this.random.nextInt(3);
 			restart(0, this.processes.size() - left, this.lists[step]);
 			if (left > 0 && isFinishedWithin(30)) {
-				// The status reports completion, so skip the remaining processes.
+				// The membership status reports that the change is complete, so start
+				// the next change without restarting the remaining processes.
 				continue;
 			}
 			restart(this.processes.size() - left, this.processes.size(), this.lists[step]);
@@ -128,15 +136,16 @@ final class ChangeSimulation {
 						+ this.processes.get(0).redlock().nodes().membership());
 			}
 		}
-		// The quorum may now consist of nodes that the first process never reached.
+		// Lock the rarely used resource again. The quorum may now consist of nodes that
+		// were not involved when the resource was first locked.
 		this.processes.forEach(this::lockOnce);
 		pass(5);
 		return this.world.failure();
 	}
 
 	/**
-	 * While all nodes are reachable, an instance with an incompatible list must not
-	 * start.
+	 * Verify that an instance with an incompatible node list fails to start while all
+	 * nodes are reachable.
 	 */
 	private void startWithIncompatibleList(int[] current) {
 		if (current.length >= 3) {
@@ -180,7 +189,10 @@ final class ChangeSimulation {
 		}
 	}
 
-	/** Poll the status of a restarted process until the change is complete. */
+	/**
+	 * Poll the membership status of a restarted process, and return whether the node list
+	 * change completes within the given time.
+	 */
 	private boolean isFinishedWithin(int seconds) {
 		for (int i = 0; i < seconds && !this.world.failed(); i++) {
 			if (this.processes.get(0).redlock().nodes().membership().changeBlockedBy().isEmpty()) {
@@ -194,8 +206,8 @@ final class ChangeSimulation {
 	private void pass(int seconds) {
 		for (int i = 0; i < seconds * 2; i++) {
 			SimulatedProcess process = this.processes.get(this.random.nextInt(this.processes.size()));
-			// Spare a starting process, because it cannot detect a conflict without a
-			// connection.
+			// Do not break the links of a process that is still starting, because the
+			// process needs its connections to detect an incompatible node list.
 			if (this.random.nextInt(6) == 0 && this.world.now() - this.startedAt.get(process) > START.toNanos()) {
 				interrupt(process);
 			}

@@ -17,9 +17,10 @@ import io.github.redlock.simulation.Oracle.Holder;
 import io.github.redlock.testing.Permits;
 
 /**
- * Checks liveness while processes compete for one resource: later callers overtake a
- * waiter only a bounded number of times, a free lock stays idle only for a bounded time,
- * and each grant costs a bounded number of scripts. {@link Oracle} checks safety.
+ * Checks liveness while processes compete for one resource. The simulation limits how
+ * often later callers may overtake a waiter, how long the lock may stay free while
+ * callers wait, and how many script executions each acquisition may need. {@link Oracle}
+ * checks safety.
  */
 public final class ContentionSimulation implements LongFunction<String> {
 
@@ -53,7 +54,7 @@ public final class ContentionSimulation implements LongFunction<String> {
 
 		private static final long LATENCY = ms(2);
 
-		/** The time until the ticket of a new caller has reached the nodes. */
+		/** The time that the nodes need to add a new caller to their wait queues. */
 		private static final long ENQUEUE_TIME = 10 * LATENCY;
 
 		private static final long WARM_UP = ms(500);
@@ -85,7 +86,8 @@ public final class ContentionSimulation implements LongFunction<String> {
 		private int maxOvertakes;
 
 		/**
-		 * Well below the shortest poll interval, so that a lost notification is detected.
+		 * The longest time that the lock may stay free while a caller waits. The limit is
+		 * well below the shortest poll interval, so a lost notification causes a failure.
 		 */
 		private long maxIdle = ms(50);
 
@@ -142,7 +144,9 @@ public final class ContentionSimulation implements LongFunction<String> {
 				}
 				case PERMITS -> {
 					startWorkers(8, PERMIT);
-					// Another permit can change hands while a waiter looks for its index.
+					// Allow a few callers to overtake a waiter, because they can acquire
+					// other permits while the waiter is still looking for the index of a
+					// free permit.
 					this.maxOvertakes = 3;
 				}
 				case NODE_DOWN -> {
@@ -163,7 +167,8 @@ public final class ContentionSimulation implements LongFunction<String> {
 				}
 				case CLIENT_THAT_CANNOT_WIN -> {
 					startWorkers(3, EXCLUSIVE);
-					// The other processes need every remaining node, including the only
+					// Crash a minority of the nodes so that the other processes need
+					// every remaining node for a quorum. One of those nodes is the only
 					// node that the isolated process can reach.
 					this.servers.stream()
 						.skip(this.servers.size() / 2 + 1)
@@ -177,8 +182,8 @@ public final class ContentionSimulation implements LongFunction<String> {
 					this.maxScriptsPerGrant = 30;
 				}
 				case MANY_THREADS -> {
-					// With a counter far ahead of the clocks, the blocks of tokens are
-					// adjacent.
+					// Set the fencing counter far ahead of the clocks so that the token
+					// ranges that the clients reserve follow each other without gaps.
 					this.servers
 						.forEach((server) -> server.redis().setFence(ImmediateLockNode.fenceKey(RESOURCE), 1L << 52));
 					for (SimulatedProcess process : List.of(start(0), start(0))) {
@@ -186,7 +191,8 @@ public final class ContentionSimulation implements LongFunction<String> {
 							work(process, EXCLUSIVE, 2);
 						}
 					}
-					// Up to 16 holders share a lease, in each of the two processes.
+					// Each of the two processes can hand off one lease to as many as 16
+					// holders, all of which may overtake a waiter.
 					this.maxOvertakes = 32;
 					this.maxScriptsPerGrant = 1;
 				}
@@ -267,7 +273,10 @@ public final class ContentionSimulation implements LongFunction<String> {
 			});
 		}
 
-		/** Try to acquire the resource repeatedly, without expecting success. */
+		/**
+		 * Try to acquire the resource repeatedly in order to disturb the other callers.
+		 * These attempts are allowed to fail.
+		 */
 		private void disturb(SimulatedProcess process, LockOptions options) {
 			repeat(process, (next) -> acquire(process, List.of(RESOURCE), options,
 					(lock) -> hold(process, lock, ms(5), () -> process.schedule(ms(10), next))));
@@ -282,7 +291,10 @@ public final class ContentionSimulation implements LongFunction<String> {
 					}))));
 		}
 
-		/** Have callers without a wait time request a free resource at the same time. */
+		/**
+		 * Make several callers request the same free resource simultaneously, each
+		 * without a wait time.
+		 */
 		private void race(List<SimulatedProcess> callers, int round) {
 			String resource = "race" + round;
 			List<LockHandle> winners = new ArrayList<>();
@@ -306,8 +318,9 @@ public final class ContentionSimulation implements LongFunction<String> {
 			acquire(victim, List.of(RESOURCE), EXCLUSIVE.toBuilder().retryDelay(Duration.ofSeconds(3)).build(),
 					(lock) -> hold(victim, lock, 0, () -> {
 					}));
-			// Pause the process before it can win, because a dead holder would block the
-			// lock for a full TTL.
+			// Pause the waiting process before it can acquire the lock. If the process
+			// were paused while holding the lock, the other callers would be blocked for
+			// a full TTL.
 			this.world.schedule(LATENCY / 2, () -> victim.pauseFor(ms(60_000)));
 		}
 

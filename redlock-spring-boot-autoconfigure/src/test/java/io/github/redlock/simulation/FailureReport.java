@@ -43,8 +43,9 @@ public final class FailureReport implements LongFunction<String> {
 	}
 
 	/**
-	 * Remove as many actions as possible, first in large groups and then individually
-	 * (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", 2002).
+	 * Remove as many actions as possible from a failing run while preserving the failure.
+	 * Actions are removed first in large groups and then individually (Zeller and
+	 * Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", 2002).
 	 */
 	private static Set<Integer> shrink(Scenario scenario, String kind) {
 		Set<Integer> skipped = new HashSet<>();

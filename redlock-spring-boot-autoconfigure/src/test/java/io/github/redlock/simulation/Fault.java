@@ -1,8 +1,9 @@
 package io.github.redlock.simulation;
 
 /**
- * The faults that the simulation can inject. Each run enables a random subset, because
- * runs with few kinds of faults reach states that other runs do not.
+ * The faults that the simulation can inject. Each run enables only a random subset of the
+ * faults, because some states are unlikely to be reached when all kinds of faults occur
+ * together.
  */
 enum Fault {
 
@@ -33,7 +34,7 @@ enum Fault {
 	/** A server temporarily responds with errors. */
 	ERROR_REPLIES,
 
-	/** Clocks drift within the assumed bound. */
+	/** Clocks drift, but stay within the limit that the algorithm assumes. */
 	CLOCK_DRIFT,
 
 	/** The wall clock of a process jumps. */
@@ -60,13 +61,13 @@ enum Fault {
 	/** A client process is killed. */
 	KILL,
 
-	/** A server loses its data, which violates an assumption. */
+	/** A server loses its data, which the algorithm assumes never happens. */
 	DATA_LOSS,
 
-	/** Clocks drift beyond the assumed bound. */
+	/** Clocks drift beyond the limit that the algorithm assumes. */
 	CLOCK_DRIFT_BEYOND_BOUND,
 
-	/** The clock of a server jumps, which violates an assumption. */
+	/** The clock of a server jumps, which the algorithm assumes never happens. */
 	SERVER_CLOCK_JUMP;
 
 	/** Return whether this fault voids the guarantee of mutual exclusion. */

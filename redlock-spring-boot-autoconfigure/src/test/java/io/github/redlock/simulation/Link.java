@@ -104,8 +104,9 @@ class Link extends BatchingLockNode implements NotificationSource {
 	}
 
 	/**
-	 * Subscribe with the usual latency. The subscription ends if the server crashes, and
-	 * notifications are lost while the link is blocked.
+	 * Subscribe to notifications after a simulated network delay. The subscription ends
+	 * if the server crashes. Notifications that are sent while the link is blocked are
+	 * lost.
 	 */
 	@Override
 	public Cancellable subscribe(String client, Listener listener) {
@@ -224,7 +225,10 @@ class Link extends BatchingLockNode implements NotificationSource {
 
 		private long lastReply;
 
-		/** Whether the first request may already have been executed. */
+		/**
+		 * Whether the first request on this connection is a driver retry, in which case
+		 * the server may already have executed the request.
+		 */
 		private boolean repeating = Link.this.repeating;
 
 		private Flight flight;
@@ -251,8 +255,8 @@ class Link extends BatchingLockNode implements NotificationSource {
 				Link.this.server.receive(this, () -> execute(flight, message));
 			}
 			else if (this.lateDeliveryAllowed) {
-				// The request was sent before the connection broke and is still
-				// buffered.
+				// A request that was sent before the connection broke can still be in a
+				// network buffer, so deliver the request late.
 				Link.this.world.schedule(this.lateDeliveryDelay,
 						() -> Link.this.server.receive(this, () -> execute(flight, message)));
 			}

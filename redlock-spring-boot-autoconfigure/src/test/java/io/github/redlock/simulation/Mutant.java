@@ -21,7 +21,8 @@ final class Mutant {
 	}
 
 	/**
-	 * Replace text that must occur exactly once.
+	 * Add a text replacement to this mutant. The original text must occur exactly once in
+	 * the file.
 	 * @param file a source file, relative to the base package
 	 */
 	Mutant edit(String file, String from, String to) {
@@ -29,7 +30,10 @@ final class Mutant {
 		return this;
 	}
 
-	/** Set a seed that is known to detect this mutant, so that it is tried first. */
+	/**
+	 * Set a seed for which the simulation is known to detect this mutant. The tests try
+	 * this seed before any other.
+	 */
 	Mutant likelyFoundBy(long seed) {
 		this.likelySeed = seed;
 		return this;

@@ -70,8 +70,8 @@ class MutantTests {
 	}
 
 	private static Stream<DynamicTest> find(List<Mutant> mutants, String simulation, long firstSeed) {
-		// On machines with few processors, the common pool would start one thread per
-		// task.
+		// Use a fixed thread pool, because CompletableFuture starts a new thread for
+		// each task by default on machines with few processors.
 		ExecutorService executor = Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
 		List<CompletableFuture<String>> found = mutants.stream()
 			.map((mutant) -> CompletableFuture.supplyAsync(() -> firstFailure(mutant, simulation, firstSeed), executor))

@@ -62,10 +62,16 @@ final class Mutants {
 
 	private static final String TOKENS = "internal/lock/FencingTokenGenerator.java";
 
-	/** The adjustment that normally keeps the tokens of one client far apart. */
+	/**
+	 * The production statement that adjusts a client's fencing tokens for a clock that is
+	 * behind. The adjustment normally keeps the tokens of one client far apart.
+	 */
 	private static final String LEARN_CLOCK = "this.behind.accumulateAndGet(token - this.wallClockMicros.getAsLong(), Math::max);";
 
-	/** The condition that normally disables token blocks if the clock is behind. */
+	/**
+	 * The production expression that reserves a single fencing token instead of a range
+	 * when the client's clock is far behind the fencing counter.
+	 */
 	private static final String ALL_WANTED = "farAhead ? 1 : wanted";
 
 	private static final String STALE = "if firstToken and counter >= tonumber(firstToken) then";
@@ -73,7 +79,7 @@ final class Mutants {
 	private Mutants() {
 	}
 
-	/** Mutants of read locks and permits. */
+	/** Bugs that affect read locks and semaphore permits. */
 	static final List<Mutant> SHARING = List.of(
 			Mutant.of("a writer ignores the readers")
 				.edit(LUA_QUEUE, "lock.exclusive or (lock.shared and wanted == 1)", "lock.exclusive"),
@@ -100,7 +106,7 @@ final class Mutants {
 			Mutant.of("a permit is handed off to a writer")
 				.edit(HANDOFF, "next.permits() == this.settings.permits()", "true"));
 
-	/** Mutants of the queue, which need sustained contention to be detected. */
+	/** Bugs in the wait queue, which can be detected only under sustained contention. */
 	static final List<Mutant> CONTENTION = List.of(
 			Mutant.of("a writer ignores the waiters ahead")
 				.edit(LUA_QUEUE, "if ahead >= wanted - lock.taken then",
@@ -399,7 +405,7 @@ final class Mutants {
 			Mutant.of("a nested call waits for its own lock")
 				.edit("internal/aop/LockedCall.java", "Hold hold = reenter(claim);", "Hold hold = null;"));
 
-	/** Mutants of node list changes. */
+	/** Bugs that affect changes to the node list. */
 	static final List<Mutant> CHANGES = List.of(
 			Mutant.of("node lists with disjoint quorums count as compatible")
 				.likelyFoundBy(7)
@@ -429,7 +435,7 @@ final class Mutants {
 				.likelyFoundBy(7)
 				.edit(MEMBERSHIP, "peer.heartbeat().state() == State.RUNNING", "true"));
 
-	/** Mutants of downgrading, detaching and resuming. */
+	/** Bugs that affect downgrading, detaching, and resuming a lock. */
 	static final List<Mutant> TRANSFERS = List.of(
 			Mutant.of("a reader downgrades the key of another holder")
 				.edit(LUA_HOLDERS, "callIfTypeMatches('GET', lock.key) == value", "true"),

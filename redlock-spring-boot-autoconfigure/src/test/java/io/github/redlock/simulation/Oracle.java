@@ -27,7 +27,10 @@ import org.springframework.test.util.ReflectionTestUtils;
 /** Checks the invariants after every step of a simulation. */
 final class Oracle {
 
-	/** The maximum wall clock skew in scenarios that can lose fencing counters. */
+	/**
+	 * The maximum difference between wall clocks in scenarios in which nodes can lose
+	 * their fencing counters.
+	 */
 	static final long MAX_SKEW_NANOS = Duration.ofMillis(100).toNanos();
 
 	/** The time after a fault during which a lock may still be lost. */
@@ -55,17 +58,20 @@ final class Oracle {
 
 	private final Map<String, SimulatedProcess> owners = new HashMap<>();
 
-	/** The holders of each value. A value has several holders after a handoff. */
+	/**
+	 * The lock holders, keyed by lock value. A lock value has several holders if the lock
+	 * was handed off within a process.
+	 */
 	private final Map<String, List<Holder>> byValue = new HashMap<>();
 
 	private final Map<String, Long> longestTtl = new HashMap<>();
 
-	/** The time of the most recent acquire or extend request for each value. */
+	/** The time of the most recent acquire or extend request, keyed by lock value. */
 	private final Map<String, Long> lastRequestedAt = new HashMap<>();
 
 	private final Map<Long, Events> events = new LinkedHashMap<>();
 
-	/** The handles by the ID that events use. */
+	/** The lock handles, keyed by the lock ID that appears in events. */
 	private final Map<Long, LockHandle> handles = new HashMap<>();
 
 	private long faultsUntil;
@@ -82,7 +88,10 @@ final class Oracle {
 		this.faultsUntil = scenario.isFaultFree() ? -RECOVERY_NANOS - 1 : 0;
 	}
 
-	/** Record a new attempt, and detect a retry loop that takes no time. */
+	/**
+	 * Record an acquisition attempt, and fail if a process keeps retrying without any
+	 * delay.
+	 */
 	void attempt(SimulatedProcess process, String value) {
 		this.attemptsNow = (this.attemptedAt == this.world.now()) ? this.attemptsNow + 1 : 1;
 		this.attemptedAt = this.world.now();
@@ -299,9 +308,10 @@ final class Oracle {
 	}
 
 	/**
-	 * Check that an extended lock had no other holder in the meantime, regardless of
-	 * faults. Keys that a reordered request has set again are exempt, because the mutual
-	 * exclusion check covers them.
+	 * Check that no other caller held an extended lock between its acquisition and its
+	 * extension. This rule applies under all faults. Keys that were recreated by an
+	 * out-of-order request are exempt, because the mutual exclusion check covers those
+	 * keys.
 	 */
 	private void checkExtension(Holder holder) {
 		long deadline = holder.deadline();
@@ -324,7 +334,8 @@ final class Oracle {
 			}
 		}
 		holder.lastDeadline = deadline;
-		// Force another check immediately before the deadline.
+		// Schedule an empty event so that the invariants are checked again immediately
+		// before the lock expires.
 		this.world.schedule(deadline - 1000 - this.world.now(), () -> {
 		});
 	}
@@ -353,7 +364,10 @@ final class Oracle {
 		}
 	}
 
-	/** Return an observer that records the handles, which events do not expose. */
+	/**
+	 * Return an observer that records each {@link LockHandle}, because lock events do not
+	 * provide access to the handle.
+	 */
 	RedlockObserver observer() {
 		return new RedlockObserver() {
 
@@ -417,7 +431,10 @@ final class Oracle {
 		return (lock != null) ? lock.value() : "an unknown lock";
 	}
 
-	/** After recovery, check that running processes have released all their keys. */
+	/**
+	 * Check that the running processes have left no keys on the servers once all faults
+	 * have stopped.
+	 */
 	void checkNothingLeft() {
 		for (SimulatedServer server : this.servers) {
 			for (String key : lockKeys(server)) {
@@ -445,7 +462,10 @@ final class Oracle {
 		return server.redis().keys().stream().filter((key) -> !key.startsWith("fence:")).toList();
 	}
 
-	/** Check that exactly one outcome was reported for each acquired lock. */
+	/**
+	 * Check that exactly one outcome, such as a release or a loss, was reported for each
+	 * acquired lock.
+	 */
 	void checkEvents() {
 		this.events.forEach((id, events) -> {
 			LockHandle lock = this.handles.get(id);

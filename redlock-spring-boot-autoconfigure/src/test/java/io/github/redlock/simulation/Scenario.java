@@ -80,7 +80,8 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 			case 1 -> List.of(longTtl);
 			default -> List.of(shortTtl, longTtl, Duration.ofSeconds(1));
 		};
-		// Without faults, ten consecutive messages fit into the command timeout.
+		// Choose the latency so that, without faults, ten consecutive messages take no
+		// longer than the command timeout.
 		int latency = 1 + random.nextInt(20);
 		int commandTimeout = (latency <= 6 && random.nextBoolean()) ? 60 : 200;
 		return new Scenario(seed, NODES[random.nextInt(NODES.length)], 1 + random.nextInt(4),
@@ -91,14 +92,19 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 				SHORT_HOLD, faults.contains(Fault.PAUSE_ANYWHERE) ? 0.02 * Math.pow(random.nextDouble(), 3) : 0);
 	}
 
-	/** Servers lose the keys of renewed locks while other callers wait. */
+	/**
+	 * Create a scenario in which servers lose the keys of automatically renewed locks
+	 * while other callers wait.
+	 */
 	private static Scenario dataLoss(long seed, Random random) {
 		return new Scenario(seed, 3, 3, List.of("a"), List.of(Duration.ofSeconds(1), Duration.ofSeconds(3)), true,
 				EnumSet.of(Fault.DATA_LOSS, Fault.PARTITION), Duration.ofMillis(5), Duration.ofMillis(60),
 				Duration.ofMillis(1), 80, new int[] { 4, 1, 1, 1, 0, 0, 0 }, 0.5, 0.7, SHORT_HOLD, 0);
 	}
 
-	/** Long and short TTLs alternate while connections break. */
+	/**
+	 * Create a scenario in which long and short TTLs alternate while connections break.
+	 */
 	private static Scenario changingTtls(long seed, Random random) {
 		Set<Fault> faults = EnumSet.of(Fault.LATE_DELIVERY,
 				random.nextBoolean() ? Fault.FREEZE : Fault.BROKEN_CONNECTION,
@@ -112,7 +118,10 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 				0);
 	}
 
-	/** Servers clear their script caches while requests queue up on slow links. */
+	/**
+	 * Create a scenario in which servers clear their script caches while requests queue
+	 * up on slow links.
+	 */
 	private static Scenario flushedScripts(long seed, Random random) {
 		return new Scenario(seed, 3, 2, List.of("a"), List.of(Duration.ofSeconds(30)), random.nextBoolean(),
 				EnumSet.of(Fault.SCRIPT_FLUSH, Fault.SLOW_LINK, Fault.CANCEL), Duration.ofMillis(20),
@@ -120,7 +129,7 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 				0);
 	}
 
-	/** Callers cancel their requests at random times. */
+	/** Create a scenario in which callers cancel their requests at random times. */
 	private static Scenario canceledRequests(long seed, Random random) {
 		return new Scenario(seed, 3, 2, List.of("a", "b"), List.of(Duration.ofSeconds(30)), random.nextBoolean(),
 				EnumSet.of(Fault.CANCEL, Fault.INTERRUPT), Duration.ofMillis(20), Duration.ofMillis(200),
@@ -128,7 +137,8 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 	}
 
 	/**
-	 * Many locks are extended concurrently while keys are lost and messages are delayed.
+	 * Create a scenario in which many locks are extended concurrently while keys are lost
+	 * and messages are delayed.
 	 */
 	private static Scenario extendedTogether(long seed, Random random) {
 		return new Scenario(seed, 3, 2, List.of("a", "b", "{x}c", "{x}d", "{x}e", "{x}f"),
@@ -138,7 +148,10 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 				new int[] { 6, 1, 1, 1, 0, 0, 0 }, 0.8, 0.2, SHORT_HOLD, 0);
 	}
 
-	/** Many callers compete for one resource and hold it briefly. */
+	/**
+	 * Create a scenario in which many callers compete for one resource and hold it
+	 * briefly.
+	 */
 	private static Scenario highContention(long seed, Random random) {
 		Set<Fault> faults = switch (random.nextInt(5)) {
 			case 0 -> EnumSet.of(Fault.BROKEN_CONNECTION, Fault.LATE_DELIVERY, Fault.CANCEL);
@@ -175,8 +188,8 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 	}
 
 	/**
-	 * Create a separate generator per purpose, so that skipping one action does not
-	 * affect the others.
+	 * Create a random number generator for a single purpose. With separate generators,
+	 * skipping one action does not change the random choices of the other actions.
 	 */
 	static Random random(long seed, String purpose, int number) {
 		long mixed = (seed * 0x9E3779B97F4A7C15L) ^ (purpose.hashCode() * 0xC2B2AE3D27D4EB4FL)
@@ -189,7 +202,10 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 		return this.faults.contains(fault);
 	}
 
-	/** Return whether the assumptions about clocks and persistence hold. */
+	/**
+	 * Return whether this scenario satisfies the algorithm's assumptions about clocks and
+	 * persistence.
+	 */
 	boolean assumptionsHold() {
 		return this.faults.stream().noneMatch(Fault::violatesAssumptions);
 	}
@@ -199,7 +215,10 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 		return has(Fault.DATA_LOSS) || has(Fault.SERVER_CLOCK_JUMP);
 	}
 
-	/** Return whether no fault can cause a lock operation to fail. */
+	/**
+	 * Return whether this scenario contains only faults that must not cause a lock
+	 * operation to fail.
+	 */
 	boolean isFaultFree() {
 		return this.faults.stream().allMatch(Fault::isHarmless);
 	}

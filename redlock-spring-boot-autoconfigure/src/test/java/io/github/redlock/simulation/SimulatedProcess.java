@@ -17,8 +17,8 @@ import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.internal.lock.RedlockAssembler;
 
 /**
- * A client process with its own clocks and a link to each server. It can pause at any
- * point.
+ * A simulated client process with its own clocks and a network link to each server. The
+ * process can be paused at any point.
  */
 final class SimulatedProcess implements TimeSource {
 
@@ -79,8 +79,8 @@ final class SimulatedProcess implements TimeSource {
 		this.rate = rate;
 		this.wallMicros = wallMicros;
 		this.pauseChance = pauseChance;
-		// An origin near the overflow detects code that compares nanoTime values
-		// directly.
+		// Sometimes start the clock just before it overflows, to expose code that
+		// compares nanoTime values directly instead of subtracting them.
 		this.origin = switch (random.nextInt(3)) {
 			case 0 -> 0;
 			case 1 -> Long.MAX_VALUE - Duration.ofSeconds(random.nextInt(20)).toNanos() - (long) (world.now() * rate);
@@ -122,7 +122,9 @@ final class SimulatedProcess implements TimeSource {
 		return this.links;
 	}
 
-	/** Run a check without injecting a pause. */
+	/**
+	 * Run one of the simulation's own checks, during which this process is never paused.
+	 */
 	void observe(Runnable refresh) {
 		boolean before = this.observed;
 		this.observed = true;
@@ -134,7 +136,10 @@ final class SimulatedProcess implements TimeSource {
 		}
 	}
 
-	/** Pause this process at random while the other processes continue. */
+	/**
+	 * Decide randomly whether to pause this process. The other processes keep running
+	 * during the pause.
+	 */
 	void maybePause() {
 		if (!this.observed && !this.paused && !this.ended && this.pauseChance > 0
 				&& this.random.nextDouble() < this.pauseChance) {
@@ -219,7 +224,7 @@ final class SimulatedProcess implements TimeSource {
 		this.wallMicros += by.toNanos() / 1000;
 	}
 
-	/** Run an action now, or after the current pause. */
+	/** Run an action immediately or, if this process is paused, when the pause ends. */
 	void run(Runnable action) {
 		if (this.ended) {
 			return;
@@ -241,14 +246,14 @@ final class SimulatedProcess implements TimeSource {
 	@Override
 	public long wallClockMicros() {
 		maybePause();
-		// The wall clock is synchronized, so it does not share the drift of the
-		// monotonic clock.
+		// The simulated wall clock behaves as if it were synchronized with a time
+		// server, so it does not drift like the monotonic clock.
 		return this.wallMicros + this.world.now() / 1000;
 	}
 
 	@Override
 	public Cancellable schedule(long delayNanos, Runnable task) {
-		// Timers fire slightly late.
+		// Add a small delay, because real timers fire slightly late.
 		long late = this.random.nextInt(100_000);
 		boolean[] done = new boolean[1];
 		this.scheduled++;

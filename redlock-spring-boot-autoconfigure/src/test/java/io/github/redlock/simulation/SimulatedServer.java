@@ -15,7 +15,9 @@ import java.util.function.Predicate;
 
 import io.github.redlock.internal.redis.ScriptedRedis;
 
-/** A Redis server with its own clock that can freeze, crash and restart. */
+/**
+ * A simulated Redis server that has its own clock and can freeze, crash, and restart.
+ */
 final class SimulatedServer implements ScriptedRedis.Witness {
 
 	private final World world;
@@ -32,7 +34,10 @@ final class SimulatedServer implements ScriptedRedis.Witness {
 
 	private final Set<String> reorderedValues = new HashSet<>();
 
-	/** The pairs of a previous value and the value that may replace it. */
+	/**
+	 * The permitted replacements of lock values, as pairs of the old value and the new
+	 * value.
+	 */
 	private final Set<List<String>> swaps = new HashSet<>();
 
 	private final Map<String, List<Subscriber>> subscribers = new LinkedHashMap<>();
@@ -101,7 +106,9 @@ final class SimulatedServer implements ScriptedRedis.Witness {
 		}
 	}
 
-	/** Return the values whose keys were set by a reordered request. */
+	/**
+	 * Return the lock values whose keys were set by a request that arrived out of order.
+	 */
 	Set<String> reorderedValues() {
 		return this.reorderedValues;
 	}
@@ -113,7 +120,10 @@ final class SimulatedServer implements ScriptedRedis.Witness {
 		}
 	}
 
-	/** Process the backlog, preserving the order only within each connection. */
+	/**
+	 * Unfreeze the server and execute the requests that arrived while it was frozen. The
+	 * order of the requests is preserved only within each connection.
+	 */
 	private void thaw() {
 		this.frozen = false;
 		List<List<Runnable>> arrived = new ArrayList<>(this.backlog.values());
@@ -153,7 +163,10 @@ final class SimulatedServer implements ScriptedRedis.Witness {
 		this.oracle = oracle;
 	}
 
-	/** Add a subscriber until it unsubscribes or the server crashes. */
+	/**
+	 * Register a subscriber, which stays registered until it unsubscribes or the server
+	 * crashes.
+	 */
 	void subscribe(String channel, Subscriber subscriber) {
 		if (!this.down) {
 			this.subscribers.computeIfAbsent(channel, (key) -> new ArrayList<>()).add(subscriber);

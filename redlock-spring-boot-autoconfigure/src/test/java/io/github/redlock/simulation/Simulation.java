@@ -43,7 +43,11 @@ final class Simulation {
 
 	private static final Duration MAX_WAIT = Duration.ofMinutes(5);
 
-	/** Covers immediate retries with a higher token, and a failed handoff. */
+	/**
+	 * The maximum number of round trips to the nodes in one acquisition attempt. The
+	 * limit allows for a failed handoff and for immediate retries with a higher fencing
+	 * token.
+	 */
 	private static final int ROUNDS_PER_ATTEMPT = 7;
 
 	private static final long WALL_CLOCK_MICROS = 1_700_000_000_000_000L;
@@ -140,7 +144,8 @@ final class Simulation {
 
 	private double rate(Random random) {
 		double share = random.nextDouble() - 0.5;
-		// Two clocks differ by at most 0.9 %, less than the drift factor of 1 %.
+		// With CLOCK_DRIFT, the rates of two clocks differ by at most 0.9%, which is
+		// within the drift factor of 1%.
 		return this.scenario.has(Fault.CLOCK_DRIFT_BEYOND_BOUND) ? 1 + 0.1 * share
 				: this.scenario.has(Fault.CLOCK_DRIFT) ? 1 + 0.0089 * share : 1;
 	}
@@ -184,7 +189,8 @@ final class Simulation {
 			this.world.trace(() -> "action " + number + ": " + fault);
 			long nanos = (random.nextInt(3) > 0) ? millis(random, 500) : millis(random, 5000);
 			if (fault == Fault.PAUSE && random.nextInt(4) == 0) {
-				// Exceed the longest TTL.
+				// Occasionally make the pause ten times as long so that it can exceed
+				// the longest TTL.
 				nanos *= 10;
 			}
 			if (!fault.isHarmless()) {
@@ -256,7 +262,8 @@ final class Simulation {
 			else if (waitKind < 4) {
 				int count = random.nextInt(5);
 				options.retryCount(count);
-				// A pause has a minimum of 1 ms.
+				// Add 1ms per attempt, because the client always waits at least 1ms
+				// before a retry.
 				this.bound = round.plus(delay).plus(jitter).plusMillis(1).multipliedBy(count + 1);
 			}
 			else {
@@ -284,7 +291,7 @@ final class Simulation {
 
 	private Call waiting(SimulatedProcess process, String what, Duration bound) {
 		this.statistics.called();
-		// Allow for a slow clock.
+		// Add 10% to the time limit, because the clock of the process may run slow.
 		return this.oracle.waiting(process, what, bound.multipliedBy(11).dividedBy(10));
 	}
 
@@ -625,7 +632,8 @@ final class Simulation {
 		}
 		advance(Duration.ofSeconds(6));
 		this.oracle.checkNothingLeft();
-		// One timer remains until the subscriptions have ended.
+		// Each process may keep one timer until its notification subscriptions have
+		// ended.
 		checkTimers(alive, 1);
 		advance(Scenario.LONGEST_TTL.plusSeconds(10));
 		checkTimers(alive, 0);
@@ -697,8 +705,8 @@ final class Simulation {
 	}
 
 	/**
-	 * Check that free resources can be acquired with a quorum, and that the missing
-	 * quorum is reported otherwise.
+	 * Check that a free resource can be acquired if a quorum of nodes is available. If no
+	 * quorum is available, check that the acquisition fails for that reason.
 	 */
 	private void expect(SimulatedProcess process, LockNotAcquiredException.Reason expected) {
 		if (this.world.failed()) {

@@ -2,7 +2,9 @@ package io.github.redlock.simulation;
 
 import java.util.function.LongFunction;
 
-/** Runs a {@link Simulation} from outside its class loader. */
+/**
+ * An entry point that lets tests run a {@link Simulation} in a separate class loader.
+ */
 public final class SimulationFailure implements LongFunction<String> {
 
 	/**

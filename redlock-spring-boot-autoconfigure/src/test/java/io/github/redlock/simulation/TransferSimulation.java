@@ -15,14 +15,15 @@ import io.github.redlock.RedlockException;
 
 /**
  * Simulates processes that downgrade, detach and resume locks on one resource. Several
- * callers try each reference: concurrently, after it was used, and after it expired.
- * Every third seed runs without faults. The invariants are:
+ * callers try to resume each detached lock, including concurrently, after the lock has
+ * been resumed, and after the lock has expired. Every third seed runs without faults. The
+ * invariants are:
  * <ul>
- * <li>A lock is never valid after a conflicting lock has been valid since its
- * acquisition, even if it was detached in between.</li>
+ * <li>Once a conflicting lock has been granted, an earlier lock is never valid again,
+ * even if the earlier lock was detached in the meantime.</li>
  * <li>A detached lock excludes others until it expires or a caller tries to resume
  * it.</li>
- * <li>A reference is resumed at most once, with the same mode and fencing token.</li>
+ * <li>A detached lock is resumed at most once and keeps its mode and fencing token.</li>
  * <li>Without faults, no lock is lost.</li>
  * <li>All callers finish, and all keys expire.</li>
  * </ul>
@@ -38,7 +39,13 @@ public final class TransferSimulation implements LongFunction<String> {
 		return new Run(seed).run();
 	}
 
-	/** The first violated invariant or {@code null}, and the successful operations. */
+	/**
+	 * The result of a run.
+	 *
+	 * @param failure the first violated invariant, or {@code null} if there is none
+	 * @param downgrades the number of successful downgrades
+	 * @param resumes the number of successfully resumed locks
+	 */
 	record Result(String failure, int downgrades, int resumes) {
 	}
 
@@ -239,7 +246,10 @@ public final class TransferSimulation implements LongFunction<String> {
 
 	}
 
-	/** One acquisition, followed through all of its handles. */
+	/**
+	 * One acquired lock, which is tracked across all downgrade, detach, and resume
+	 * operations.
+	 */
 	private static final class Grant {
 
 		private SimulatedProcess process;

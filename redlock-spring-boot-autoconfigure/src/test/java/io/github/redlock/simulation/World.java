@@ -9,8 +9,8 @@ import java.util.PriorityQueue;
 import java.util.function.Supplier;
 
 /**
- * The event loop of a simulation. Only one thread runs at a time: either the thread of
- * the loop or the {@link Caller} that it has passed control to.
+ * The event loop of a simulation. Only one thread runs at a time: either the event loop
+ * thread or the {@link Caller} to which the event loop has passed control.
  */
 final class World {
 
@@ -61,8 +61,9 @@ final class World {
 	}
 
 	/**
-	 * Process events until the given time. An event may call this method to pause its own
-	 * process while the others continue.
+	 * Process events until the given time. An event handler may call this method
+	 * recursively to pause its own simulated process while the other processes keep
+	 * running.
 	 */
 	void runUntil(long end) {
 		while (this.failure == null) {

@@ -31,9 +31,9 @@ import io.github.redlock.Redlock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Verifies that the library classes and methods that the jar references exist in the
- * tested dependency versions, including references that no test executes. Reflective
- * lookups are not checked.
+ * Verifies that the tested dependency versions contain every class and method that the
+ * Redlock jar references. The check includes references in code that no test executes.
+ * Reflective lookups are not checked.
  */
 class LinkageTests {
 
@@ -45,8 +45,9 @@ class LinkageTests {
 
 	private static boolean isExpected(String className) {
 		return LIBRARIES.stream().anyMatch(className::startsWith)
-				// The health API requires Spring Boot 4, and DistributedLock requires
-				// Spring Integration 7.
+				// Skip the Spring Boot 4 health API and Spring Integration 7's
+				// DistributedLock when running on Spring Boot 3, where those types do
+				// not exist.
 				&& !(SpringBootVersion.getVersion().startsWith("3.")
 						&& (className.startsWith("org/springframework/boot/health/")
 								|| className.endsWith("/support/locks/DistributedLock")));

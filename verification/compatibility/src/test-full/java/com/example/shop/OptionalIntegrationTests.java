@@ -69,7 +69,8 @@ class OptionalIntegrationTests {
 	@BeforeEach
 	void start() {
 		if (!isSpringBoot3()) {
-			// The application's own Redis connection does not point to a running server.
+			// Disable Spring Boot's Redis health indicator, because the application's
+			// own Redis connection does not point to a running server.
 			this.shops.with("management.health.redis.enabled=false");
 		}
 		this.context = this.shops.onServers(Driver.DEFAULT).start(Desk.class);

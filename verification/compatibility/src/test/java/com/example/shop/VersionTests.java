@@ -16,7 +16,8 @@ import io.github.redlock.testing.RedisServer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Records the tested versions for the table that {@code run.sh} prints.
+ * Records the dependency versions under test so that {@code run.sh} can print them in its
+ * summary table.
  */
 class VersionTests {
 

@@ -37,7 +37,7 @@ class BuyerSimulator {
 	}
 
 	/**
-	 * Start one thread for each buyer in the allocation.
+	 * Start one thread for each buyer that is assigned to this instance.
 	 * @param firstNumber the number of the first buyer, chosen so that buyer numbers are
 	 * unique across instances
 	 * @param onCompletion the callback to invoke when all buyers have finished

@@ -9,7 +9,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProp
 
 /**
  * Condition that matches when the demo is enabled. By default, the demo is enabled on the
- * instance that starts the embedded servers and with the {@code join} profile.
+ * instance that starts the embedded servers and on instances that run with the
+ * {@code join} profile.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

@@ -16,8 +16,9 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
 /**
- * Streams the demo state as server-sent events and handles the actions on the page.
- * Actions run asynchronously and report their progress through the stream.
+ * Streams the demo state as server-sent events and handles the actions that users trigger
+ * on the demo page. Actions run asynchronously and report their progress through the
+ * event stream.
  */
 @RestController
 @RequestMapping("/demo")
@@ -89,7 +90,7 @@ class DemoController {
 			}
 		}
 		catch (IOException | IllegalStateException ex) {
-			// The client has disconnected
+			// The client has disconnected, so there is no need to send further events.
 		}
 		catch (InterruptedException ex) {
 			emitter.complete();
@@ -132,7 +133,7 @@ class DemoController {
 			}
 		}
 		catch (NumberFormatException ex) {
-			// Reported below in the same way as an out-of-range value
+			// The exception below covers both non-numeric and out-of-range values.
 		}
 		throw new IllegalArgumentException(
 				"'" + name + "' must be an integer between 1 and " + max + ", but was '" + text + "'");

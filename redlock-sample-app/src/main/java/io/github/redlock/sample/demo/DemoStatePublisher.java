@@ -26,8 +26,9 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.stereotype.Component;
 
 /**
- * Periodically stores the state of this instance in the shared database, combines it with
- * the state of the other instances, and publishes the result to connected pages.
+ * Periodically stores the state of this instance in the shared database, combines that
+ * state with the state of the other instances, and publishes the result to the connected
+ * browsers.
  */
 @Component
 @ConditionalOnDemo
@@ -92,7 +93,8 @@ class DemoStatePublisher {
 
 	@EventListener(ApplicationReadyEvent.class)
 	void start() {
-		// The health check probes each node, which updates its status and round-trip time
+		// Running the health check probes each node and thereby updates the node's
+		// status and round-trip time.
 		this.executor.poll("node-probe", PERIOD_MILLIS, () -> this.health.healthForPath("redlock"));
 		this.executor.poll("lock-query", PERIOD_MILLIS, this.locks::refresh);
 		this.refreshTask = this.executor.scheduler()

@@ -16,8 +16,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Sells tickets with and without a lock, optionally pausing between the read and the
- * write. The buyer number is used as the seat number so that the unique constraint on
- * seats does not mask overselling.
+ * write. The buyer number is used as the seat number. Otherwise, the unique constraint on
+ * seats would reject the duplicate tickets and hide the overselling.
  */
 @Service
 @ConditionalOnDemo

@@ -22,8 +22,8 @@ import org.springframework.core.NestedExceptionUtils;
 import org.springframework.stereotype.Component;
 
 /**
- * Collects lock events and demo messages for the log on the page. Acquire and release
- * events for individual ticket purchases are omitted.
+ * Collects lock events and demo messages for the event log on the demo page. Acquire and
+ * release events for individual ticket purchases are omitted.
  * <p>
  * This class is thread-safe and does not block callers. Entries are buffered until
  * {@link #flush} writes them to the database.

@@ -216,8 +216,8 @@ class FencingScenario {
 	}
 
 	/**
-	 * Update the progress. No synchronization is needed because only the scenario thread
-	 * calls this method.
+	 * Update the progress of the scenario. No synchronization is needed because only the
+	 * thread that runs the scenario calls this method.
 	 */
 	private void update(UnaryOperator<ScenarioProgress> operation) {
 		this.progress = operation.apply(this.progress);

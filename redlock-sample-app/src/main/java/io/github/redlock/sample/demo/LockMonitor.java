@@ -58,7 +58,7 @@ class LockMonitor {
 	}
 
 	/**
-	 * The content of the lock panel.
+	 * The data for the panel of the demo page that lists the held locks.
 	 *
 	 * @param held the locks held by all instances, or {@code null} if the last query
 	 * failed

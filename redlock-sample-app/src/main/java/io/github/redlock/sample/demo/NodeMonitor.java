@@ -15,8 +15,8 @@ import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
 /**
- * Converts the client status into views for the page. An available node is reported as
- * degraded if it is slow or has failed recently.
+ * Converts the node status that the Redlock client reports into views for the demo page.
+ * An available node is reported as degraded if it is slow or has failed recently.
  * <p>
  * This class is thread-safe.
  */

@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
- * Polls the database for sales, starts the buyers assigned to this instance, and tracks
- * the latest sale with and without the lock. This class is not thread-safe.
+ * Polls the database for sales and starts the buyers assigned to this instance. The
+ * monitor also tracks the progress of the latest sale that used the lock and of the
+ * latest sale that did not. This class is not thread-safe.
  */
 @Component
 @ConditionalOnDemo
@@ -71,7 +72,8 @@ class SaleMonitor {
 			this.repository.updateAllocation(sale.id(),
 					counters.toAllocation(this.instance.id(), progress.buyers, progress.finished));
 		}
-		// Read the status first so that the final view includes the last ticket
+		// Check whether the sale is running before counting the tickets, so that the
+		// view of a finished sale always includes the last ticket.
 		boolean running = this.sales.isRunning(sale.id());
 		SaleView view = progress.view(this.shows.find(SaleScenario.SHOW), this.repository.findAllocations(sale.id()),
 				running);

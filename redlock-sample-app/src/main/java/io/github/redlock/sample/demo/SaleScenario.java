@@ -98,7 +98,8 @@ class SaleScenario {
 	}
 
 	/**
-	 * Hold the scenario lock until all buyers have finished, and then log the result.
+	 * Hold the lock that prevents concurrent sales until all buyers have finished, and
+	 * then log the result.
 	 */
 	private void awaitCompletion(long sale, LockHandle lock) {
 		try (lock) {

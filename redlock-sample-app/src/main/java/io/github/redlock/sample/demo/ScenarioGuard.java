@@ -20,8 +20,8 @@ class ScenarioGuard {
 	private static final Duration TTL = Duration.ofSeconds(6);
 
 	/**
-	 * Waits briefly because the page can show a run as finished before its lock is
-	 * released.
+	 * These options include a short wait time, because the demo page can show a scenario
+	 * as finished just before the scenario releases its lock.
 	 */
 	private static final LockOptions OPTIONS = LockOptions.builder()
 		.ttl(TTL)

@@ -29,8 +29,8 @@ import org.springframework.util.FileSystemUtils;
 
 /**
  * Minimal headless browser driver that uses the Chrome DevTools Protocol over a JDK
- * WebSocket. It avoids the large download that a browser automation library would add to
- * the build.
+ * WebSocket. This class is used instead of a browser automation library, which would add
+ * a large download to the build.
  *
  * @see <a href="https://chromedevtools.github.io/devtools-protocol/">Chrome DevTools
  * Protocol</a>
@@ -251,8 +251,9 @@ final class Browser implements AutoCloseable {
 		}
 
 		/**
-		 * Click the center of an element with real mouse events, so that an overlapping
-		 * element receives the click instead.
+		 * Click the center of an element with real mouse events. If another element
+		 * covers the target, the covering element receives the click, as it would for a
+		 * real user.
 		 */
 		void click(String selector) {
 			JsonNode center = evaluate("(() => { const found = document.querySelector(" + quoted(selector) + ");"

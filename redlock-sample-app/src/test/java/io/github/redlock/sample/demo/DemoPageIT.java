@@ -217,7 +217,8 @@ class DemoPageIT {
 				+ containsText("#locks", "1 waiting on this instance"));
 		this.page.click("#fencing-start");
 		waitFor(this.page, containsText("#toast", "Failed to acquire the lock"));
-		// The browser logs failed requests to the console
+		// The browser logs each failed request as a console error, so errors with HTTP
+		// status 503 are expected here.
 		assertThat(this.page.errors()).allMatch((each) -> each.contains("503"));
 		this.page.errors().clear();
 		this.page.click(button(0, "restart"));
@@ -235,7 +236,8 @@ class DemoPageIT {
 		this.page.click("#hold-start");
 		waitFor(this.page, containsText(lock + " .waiting", "1 waiting on this instance"));
 		waitFor(this.page, containsText(lock + " .holder", "Held by ticket-shop"));
-		// The remaining TTL decreases and is reset on renewal
+		// Sample the remaining TTL, which decreases over time and is reset when the lock
+		// is renewed.
 		this.page.evaluate("""
 				window.samples = [];
 				window.sampler = setInterval(() => {
@@ -374,8 +376,9 @@ class DemoPageIT {
 	}
 
 	/**
-	 * Populate every panel: run both sales and the fencing scenario, kill a node, and
-	 * hold locks on both instances.
+	 * Fill every panel of the demo page with data. This method runs a sale with the lock
+	 * and a sale without it, runs the fencing scenario, kills a node, and holds locks on
+	 * both instances.
 	 */
 	private void populatePage() {
 		if (!this.page.isTrue("document.querySelector('.line.unlocked')")) {

@@ -20,14 +20,16 @@ final class ShopInstances implements AutoCloseable {
 	static final String SECOND_NAME = "ticket-shop-8081";
 
 	/**
-	 * Keeps the name of the build machine out of the screenshots.
+	 * An argument that overrides the host name so that the name of the build machine does
+	 * not appear in screenshots.
 	 */
 	private static final String HOST_NAME = "--HOSTNAME=localhost";
 
 	private static final int NODES = 3;
 
 	/**
-	 * Screenshots use the default ports so that they match the documentation.
+	 * Whether the tests take screenshots. If so, the instances use the default ports so
+	 * that the screenshots match the documentation.
 	 */
 	private static final boolean SCREENSHOTS = Boolean.getBoolean("screenshots");
 

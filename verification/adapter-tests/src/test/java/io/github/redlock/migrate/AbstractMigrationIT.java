@@ -34,7 +34,10 @@ abstract class AbstractMigrationIT {
 
 	protected static RedisServers servers;
 
-	/** Deliberately not volatile or atomic, so that overlapping holders lose updates. */
+	/**
+	 * This counter is deliberately neither volatile nor atomic, so that overlapping lock
+	 * holders would lose updates.
+	 */
 	private static int counter;
 
 	@BeforeAll

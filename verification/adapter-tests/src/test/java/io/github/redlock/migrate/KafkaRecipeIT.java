@@ -36,7 +36,10 @@ class KafkaRecipeIT extends AbstractMigrationIT {
 
 	private static final TopicPartition PARTITION = new TopicPartition("payments", 0);
 
-	/** More than the ten deliveries after which the default handler skips a record. */
+	/**
+	 * The number of failed deliveries. The value exceeds the ten deliveries after which
+	 * Spring Kafka's default error handler skips a record.
+	 */
 	private static final int FAILURES = 12;
 
 	private final List<String> steps = new CopyOnWriteArrayList<>();

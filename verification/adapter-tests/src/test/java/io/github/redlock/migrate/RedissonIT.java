@@ -45,8 +45,9 @@ class RedissonIT extends AbstractMigrationIT {
 	}
 
 	/**
-	 * Covers both migration steps: old lock with both locks, then both locks with new
-	 * lock.
+	 * Covers both steps of a rolling migration. First, instances that use the old lock
+	 * run alongside instances that acquire both locks. Then, instances that acquire both
+	 * locks run alongside instances that use only the new lock.
 	 */
 	@Test
 	void preservesMutualExclusionDuringRollingMigration() throws Exception {

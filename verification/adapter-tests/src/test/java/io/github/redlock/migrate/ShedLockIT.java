@@ -110,7 +110,8 @@ class ShedLockIT extends AbstractMigrationIT {
 			}
 		}
 		assertThat(executions).containsExactly("written");
-		// The other instance may have won the race on one node.
+		// Expect the key on only two nodes, because the other instance may have locked
+		// the third node first.
 		assertThat(servers.holding("redlock:send-reports")).as("lockAtLeastFor").isGreaterThanOrEqualTo(2);
 	}
 

@@ -176,8 +176,9 @@ class SpringIntegrationIT extends AbstractMigrationIT {
 	}
 
 	/**
-	 * Covers both migration steps: old registry with both registries, then both
-	 * registries with new registry.
+	 * Covers both steps of a rolling migration. First, instances that use the old
+	 * registry run alongside instances that use both registries. Then, instances that use
+	 * both registries run alongside instances that use only the new registry.
 	 */
 	@Test
 	void preservesMutualExclusionDuringRollingMigration() throws Exception {

@@ -27,8 +27,9 @@ import org.springframework.boot.SpringBootVersion;
 /**
  * Runs the benchmarks and writes the report.
  * <p>
- * Machine load varies over time, so contenders are interleaved. Each contender runs once
- * per round, and ratios are calculated within a round.
+ * Because the machine load varies over time, the lock implementations take turns. Each
+ * implementation runs once per round, and only results from the same round are used to
+ * calculate a ratio.
  */
 final class Benchmarks {
 
@@ -150,7 +151,8 @@ final class Benchmarks {
 	}
 
 	/**
-	 * Write the report so far, so that an interrupted run keeps its completed tables.
+	 * Write the results collected so far, so that the completed tables are not lost if
+	 * the run is interrupted.
 	 */
 	private void write() throws IOException {
 		this.report.write(this.directory);

@@ -29,9 +29,9 @@ interface Contender extends AutoCloseable {
 	void close();
 
 	/**
-	 * Create and connect a contender.
-	 * @param name the name of the contender
-	 * @param ports the server ports; single-node contenders use the first port
+	 * Create a lock implementation and connect it to the servers.
+	 * @param name the name of the implementation
+	 * @param ports the server ports; single-node implementations use the first port
 	 * @param ttl the TTL of automatically renewed locks
 	 */
 	static Contender create(String name, List<Integer> ports, Duration ttl) {

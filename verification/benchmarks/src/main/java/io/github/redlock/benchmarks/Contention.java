@@ -226,12 +226,14 @@ final class Contention {
 
 		private final boolean fair;
 
-		/** The name of the last semaphore that was initialized with permits. */
+		/**
+		 * The name of the semaphore whose permit count was most recently initialized.
+		 */
 		private String initialized = "";
 
 		private RedissonInstance(int port, boolean fair) {
-			// The default thread and connection pools are too large for 32 clients in one
-			// JVM.
+			// Use small thread and connection pools, because Redisson's defaults are too
+			// large for 32 clients in one JVM.
 			Config config = new Config().setNettyThreads(2).setThreads(2);
 			config.useSingleServer().setAddress("redis://" + Nodes.HOST + ":" + port).setConnectionMinimumIdleSize(1);
 			this.client = Redisson.create(config);

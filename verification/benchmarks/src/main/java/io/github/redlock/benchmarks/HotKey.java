@@ -39,7 +39,8 @@ final class HotKey {
 	}
 
 	/**
-	 * Run the contenders in alternation, each on dedicated servers.
+	 * Measure the lock implementations in turn. Each implementation uses its own Redis
+	 * servers.
 	 */
 	void run(Report report, String title, List<String> contenders, int rounds) {
 		Map<String, Deployment> deployments = new LinkedHashMap<>();
@@ -65,7 +66,7 @@ final class HotKey {
 	}
 
 	/**
-	 * The worker processes and servers of one contender.
+	 * The worker processes and servers of one implementation.
 	 */
 	private final class Deployment implements AutoCloseable {
 
@@ -173,8 +174,8 @@ final class HotKey {
 		private void collect(Samples waits, Samples gaps, Samples shares) {
 			List<Hold> all = inOrder();
 			all.forEach((hold) -> waits.add((double) (hold.granted() - hold.requested())));
-			// Ignore gaps after the measurement ends, when the processes stop one at a
-			// time.
+			// Ignore the gaps between lock holders that occur after the measurement
+			// period, because the processes stop one at a time and no longer compete.
 			long end = all.stream().mapToLong(Hold::requested).min().orElse(0) + this.time.toNanos();
 			for (int i = 1; i < all.size(); i++) {
 				long releasing = all.get(i - 1).releasing();

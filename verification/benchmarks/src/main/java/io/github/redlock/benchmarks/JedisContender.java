@@ -11,7 +11,8 @@ import redis.clients.jedis.params.SetParams;
 
 /**
  * A baseline that uses {@code SET NX PX} and a compare-and-delete script on a single
- * server, with one connection per thread. It has no quorum, waiting or renewal.
+ * server, with one connection per thread. This implementation does not use a quorum, wait
+ * for locks, or renew them.
  */
 final class JedisContender implements Contender {
 

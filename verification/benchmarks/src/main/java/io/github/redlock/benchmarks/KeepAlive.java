@@ -26,7 +26,8 @@ final class KeepAlive {
 	}
 
 	/**
-	 * Run the contenders sequentially, because each measurement spans several TTLs.
+	 * Measure one lock implementation after another. The implementations do not take
+	 * turns, because each measurement must span several TTLs.
 	 */
 	void run(Report report, String title, List<String> contenders, int rounds) throws InterruptedException {
 		Report.Table table = report.table(title, "locks sustained per core", "% of a core", "time to acquire all, s",

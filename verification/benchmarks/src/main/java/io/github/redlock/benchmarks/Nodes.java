@@ -105,7 +105,10 @@ final class Nodes implements AutoCloseable {
 		return this.ports;
 	}
 
-	/** Return new proxy ports that add extra delay to each round trip. */
+	/**
+	 * Start a proxy for each server that adds the given delay to every round trip, and
+	 * return the ports of the proxies.
+	 */
 	List<Integer> distantPorts(Duration delay) {
 		List<DelayProxy> added = this.ports.stream().map((port) -> new DelayProxy(port, delay.toNanos())).toList();
 		this.proxies.addAll(added);
@@ -156,8 +159,8 @@ final class Nodes implements AutoCloseable {
 	}
 
 	/**
-	 * Return the number of keys on all servers. Fencing counters are included, but they
-	 * do not expire during a measurement.
+	 * Return the number of keys on all servers. The number includes the fencing counters,
+	 * which do not expire during a measurement.
 	 */
 	long keys() {
 		return sum(Jedis::dbSize);

@@ -42,9 +42,10 @@ import org.springframework.context.annotation.Import;
  * distinct resources.
  * <p>
  * An instrumented application and an uninstrumented application run as separate processes
- * against the same servers. They alternate in short time slices, so that background load
- * affects both equally, and the order is reversed for each pair of slices. Each round
- * starts new processes, because JIT compilation varies between runs.
+ * against the same servers. The two applications take turns in short time slices so that
+ * background load affects both equally. The application that goes first changes after
+ * each pair of slices. Each benchmark round starts new processes, because the results of
+ * JIT compilation vary from one JVM to the next.
  */
 final class ObservedCalls {
 
@@ -53,8 +54,8 @@ final class ObservedCalls {
 	private static final String WITHOUT = "without";
 
 	/**
-	 * The warm-up time by thread count. The higher count runs first because it warms up
-	 * the JVM faster.
+	 * The warm-up time, keyed by thread count. The benchmark runs with the higher thread
+	 * count first, because more threads warm up the JVM faster.
 	 */
 	private static final Map<Integer, Duration> WARM_UP = new LinkedHashMap<>();
 
@@ -122,7 +123,8 @@ final class ObservedCalls {
 	}
 
 	/**
-	 * Paired slices of the instrumented and uninstrumented processes.
+	 * Pairs of time slices, each with one result from the instrumented application and
+	 * one from the uninstrumented application.
 	 */
 	private static final class Pairs {
 
@@ -233,8 +235,8 @@ final class ObservedCalls {
 		}
 
 		/**
-		 * Mirrors Spring Boot Actuator, which passes each observation to the first meter
-		 * handler that supports it.
+		 * Configures observations in the same way as Spring Boot Actuator, which passes
+		 * each observation to the first meter handler that supports the observation.
 		 */
 		@Configuration(proxyBeanMethods = false)
 		@ConditionalOnBooleanProperty("observed")

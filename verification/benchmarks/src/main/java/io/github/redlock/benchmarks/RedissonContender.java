@@ -30,7 +30,7 @@ final class RedissonContender implements Contender {
 		return Redisson.create(config);
 	}
 
-	@SuppressWarnings("deprecation") // RedissonRedLock is the only Redlock in Redisson
+	@SuppressWarnings("deprecation") // Redisson has no other Redlock implementation
 	private RLock getLock(String resource) {
 		RLock[] locks = this.clients.stream().map((client) -> client.getLock(resource)).toArray(RLock[]::new);
 		return (locks.length > 1) ? new RedissonRedLock(locks) : locks[0];

@@ -18,7 +18,8 @@ import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 
 /**
- * This library's lock, with automatic renewal as used by the annotation.
+ * The lock implementation of this library. Locks are renewed automatically, as they are
+ * for annotated methods.
  */
 final class RedlockContender implements Contender {
 
@@ -35,8 +36,8 @@ final class RedlockContender implements Contender {
 	}
 
 	/**
-	 * Create a contender with the given permit count. With more than one permit, all
-	 * callers lock the same resource.
+	 * Create an implementation with the given permit count. With more than one permit,
+	 * all callers lock the same resource.
 	 */
 	RedlockContender(List<Integer> ports, Duration ttl, int permits) {
 		this(nodes(ports, false), ttl, true, permits);

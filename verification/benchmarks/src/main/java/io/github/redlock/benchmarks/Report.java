@@ -35,7 +35,7 @@ final class Report {
 	}
 
 	/**
-	 * Add a table that compares contenders by a rate.
+	 * Add a table that compares lock implementations by a rate, such as locks per second.
 	 * @param rate the heading of the rate column
 	 * @param columns the headings of the additional columns
 	 */
@@ -149,7 +149,8 @@ final class Report {
 	}
 
 	/**
-	 * The results of one workload. The first contender is the baseline.
+	 * The results of one workload. The first implementation that is added is the baseline
+	 * against which the others are compared.
 	 */
 	static final class Table {
 
@@ -172,7 +173,7 @@ final class Report {
 		}
 
 		/**
-		 * Add a contender.
+		 * Add the results of a lock implementation.
 		 * @param rates the rate in each round
 		 * @param others the values of the additional columns
 		 */
@@ -181,7 +182,9 @@ final class Report {
 			this.others.put(name, others);
 		}
 
-		/** Add a contender's wait times, in milliseconds, to the wait time chart. */
+		/**
+		 * Add an implementation's wait times, in milliseconds, to the wait time chart.
+		 */
 		void addWaitTimes(String name, Samples millis) {
 			this.waitTimes.put(name, millis);
 		}
@@ -191,7 +194,7 @@ final class Report {
 		}
 
 		/**
-		 * Return the baseline's rate divided by the given contender's rate for each
+		 * Return the baseline's rate divided by the given implementation's rate for each
 		 * round.
 		 */
 		private List<Double> ratios(String name) {

@@ -23,8 +23,8 @@ final class SpringIntegrationContender implements Contender {
 	SpringIntegrationContender(int port, boolean pubSub, Duration ttl) {
 		this.connections = ShedLockContender.connections(port);
 		this.registry = new RedisLockRegistry(this.connections, "registry", ttl.toMillis());
-		// Each operation uses a new resource, and the registry caches one lock per
-		// resource.
+		// Use a large cache, because each operation uses a new resource and the registry
+		// caches one lock per resource.
 		this.registry.setCacheCapacity(10_000_000);
 		this.registry.setRedisLockType(pubSub ? RedisLockType.PUB_SUB_LOCK : RedisLockType.SPIN_LOCK);
 	}
@@ -40,8 +40,9 @@ final class SpringIntegrationContender implements Contender {
 				if (!(ex.getCause() instanceof IllegalStateException)) {
 					throw ex;
 				}
-				// With many threads, the registry can wrongly report a lock as evicted.
-				// Its error message recommends obtaining the lock again.
+				// Try again. With many threads, the registry can wrongly report that a
+				// lock was evicted from its cache, and its error message recommends
+				// obtaining the lock again.
 			}
 		}
 	}

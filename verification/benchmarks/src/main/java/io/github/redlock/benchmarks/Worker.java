@@ -17,7 +17,8 @@ import java.util.concurrent.Semaphore;
 import com.sun.management.OperatingSystemMXBean;
 
 /**
- * A process that runs one contender and executes commands from standard input. {@code
+ * A process that runs one implementation and executes commands from standard input.
+ * {@code
  * RUN} makes threads compete for a resource, {@code KEEP} acquires and holds many locks,
  * and {@code CPU} prints the CPU time used so far. Each response ends with a {@code DONE}
  * line.
@@ -38,8 +39,8 @@ final class Worker {
 
 	/**
 	 * Run the worker.
-	 * @param args the contender name, the comma-separated server ports and the TTL in
-	 * milliseconds
+	 * @param args the implementation name, the comma-separated server ports and the TTL
+	 * in milliseconds
 	 */
 	public static void main(String[] args) throws Exception {
 		PrintStream out = System.out;

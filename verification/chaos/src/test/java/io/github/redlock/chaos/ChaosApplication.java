@@ -25,9 +25,9 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /**
- * An application that uses locks through the public API and records what it observes. It
- * stops acquiring locks when it reads a byte from standard input and shuts down at the
- * end of the input.
+ * An application that uses locks through the public API and records what it observes. The
+ * application stops acquiring locks when it reads a byte from standard input. It shuts
+ * down when standard input is closed.
  */
 final class ChaosApplication implements RedlockListener {
 
@@ -93,7 +93,8 @@ final class ChaosApplication implements RedlockListener {
 					case 1 ->
 						lock(redlock, call, "catalog", (random.nextInt(5) == 0) ? 1 : LockRequest.SHARED, TTL, random);
 					case 2 -> lock(redlock, call, "pool", 3, TTL, random);
-					// These keys outlive the run unless their release reaches every node.
+					// Use a TTL of one day so that the final check finds a leftover key
+					// if a release does not reach every node.
 					default -> lock(redlock, call, this.name + ":" + call, 1, Duration.ofDays(1), random);
 				}
 			}
@@ -131,8 +132,8 @@ final class ChaosApplication implements RedlockListener {
 		boolean valid = true;
 		for (int step = 0; step < steps && valid; step++) {
 			ChaosRun.sleep(Duration.ofMillis(10));
-			// Read the clock first, so that a pause cannot lengthen the recorded
-			// validity.
+			// Read the clock before checking the lock, so that a process pause cannot
+			// make the lock appear valid for longer than it was.
 			long now = System.nanoTime();
 			valid = lock.isValid();
 			this.history.print(new Event(now, valid ? Type.VALID : Type.INVALID, this.name, call, 0, "") + "\n");

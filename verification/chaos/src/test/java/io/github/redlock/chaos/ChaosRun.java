@@ -63,7 +63,8 @@ final class ChaosRun implements AutoCloseable {
 			start(i);
 		}
 		long end = System.nanoTime() + duration.toNanos();
-		// Every run includes a deployment right after a server restart.
+		// Start every run by restarting a Redis server and then immediately replacing an
+		// application, as a deployment would.
 		inject(NodeFault.RESTART, List.of(0), ApplicationFault.NONE);
 		inject(ApplicationFault.KILL);
 		sleep(HistoryChecker.RECOVERY);

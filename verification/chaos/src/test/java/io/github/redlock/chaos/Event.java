@@ -41,7 +41,9 @@ record Event(long time, Type type, String source, long call, long number, String
 		/** The call failed. {@code text} starts with the reason. */
 		REJECTED,
 
-		/** The lock was still valid after this time. */
+		/**
+		 * The holder found the lock still valid in a check that started at {@code time}.
+		 */
 		VALID,
 
 		/** The holder found the lock invalid. */
@@ -62,10 +64,13 @@ record Event(long time, Type type, String source, long call, long number, String
 		/** The API threw an undocumented exception. */
 		ERROR,
 
-		/** A node was faulty from {@code time} until {@code number}. */
+		/** A node was faulty from {@code time} until the timestamp in {@code number}. */
 		NODE_FAULT,
 
-		/** An application was paused from {@code time} until {@code number}. */
+		/**
+		 * An application was paused from {@code time} until the timestamp in
+		 * {@code number}.
+		 */
 		PAUSED,
 
 		/** An application was killed or stopped. */

@@ -21,27 +21,33 @@ final class HistoryChecker {
 	static final int NODES = 5;
 
 	/**
-	 * Longer than the default, because all processes share the CPUs and disk of one host.
+	 * The command timeout of the applications. The timeout is longer than the default
+	 * because all processes share the CPUs and disk of one host.
 	 */
 	static final Duration COMMAND_TIMEOUT = Duration.ofMillis(500);
 
-	/** The time to detect a recovered node: a pending connect plus the probe backoff. */
+	/**
+	 * The time that a client needs to detect that a node has recovered. This time covers
+	 * a pending connection attempt and the delay before the next health probe.
+	 */
 	static final Duration RECOVERY = Duration.ofSeconds(4);
 
 	/** The maximum duration of an attempt: connecting, the handshake and one command. */
 	private static final long ATTEMPT_NANOS = COMMAND_TIMEOUT.plusSeconds(2).toNanos();
 
-	/** An upper bound on the time that a new caller's ticket takes to reach the nodes. */
+	/** The maximum time that the nodes need to add a new caller to their wait queues. */
 	private static final long ENQUEUE_NANOS = Duration.ofMillis(250).toNanos();
 
 	/**
-	 * The number of holders in another process that one lease can serve through handoffs.
+	 * The number of callers that may overtake a waiter. Another process can hand off one
+	 * lease to this many of its own callers.
 	 */
 	static final int MAX_OVERTAKES = 16;
 
 	/**
-	 * How long a lock may stay free while a caller waits: the sum of the queue entry
-	 * expiry, one poll interval and one command timeout.
+	 * The longest time that a lock may stay free while a caller waits. The limit is the
+	 * sum of the lifetime of a wait queue entry, one poll interval, and one command
+	 * timeout.
 	 */
 	private static final long MAX_IDLE_NANOS = COMMAND_TIMEOUT.plusSeconds(1).toNanos();
 
@@ -73,7 +79,10 @@ final class HistoryChecker {
 		this.calls = calls.values();
 	}
 
-	/** Return the violations. Each starts with its kind, followed by a colon. */
+	/**
+	 * Return the violations found in the history. Each description starts with the kind
+	 * of violation, followed by a colon.
+	 */
 	List<String> check() {
 		Map<String, List<Call>> byResource = this.calls.stream()
 			.filter((call) -> call.has(Type.VALID))
@@ -129,7 +138,10 @@ final class HistoryChecker {
 		}
 	}
 
-	/** Check a wait during which a quorum and all applications were healthy. */
+	/**
+	 * Check that a waiting caller was treated fairly, provided that a quorum of nodes and
+	 * all applications were healthy during the wait.
+	 */
 	private void checkWaiting(Call waiter, List<Call> holders) {
 		long from = waiter.time(Type.CALL);
 		long to = endOf(waiter, Type.GRANTED, Type.REJECTED);
@@ -178,15 +190,17 @@ final class HistoryChecker {
 		if (call.has(Type.LOST)) {
 			long from = call.time(Type.CALL);
 			long to = call.time(Type.LOST);
-			// A lock acquired on a minimal quorum can be lost when a single node fails.
+			// Accept a lost lock if the process was paused or any node was faulty. A
+			// single faulty node is enough, because the lock may have been acquired on
+			// no more than a quorum of nodes.
 			require(runningTime(call.source(), from, to) < to - from || faultyNodes(call.source(), from, to) > 0,
 					"false alarm", call);
 		}
 	}
 
 	/**
-	 * Return the time of the first of these events that occurred, or the end of the
-	 * process.
+	 * Return the time of the call's event for the first of the given types that occurred.
+	 * If the call has no such event, return the time at which its process ended.
 	 */
 	private long endOf(Call call, Type... types) {
 		return Stream

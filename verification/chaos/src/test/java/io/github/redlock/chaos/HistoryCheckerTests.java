@@ -13,7 +13,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Corrupts a valid history in each way that {@link HistoryChecker} must detect. */
 class HistoryCheckerTests {
 
-	/** A valid history. The suffix "s" converts seconds to nanoseconds. */
+	/**
+	 * A valid history. Numbers with the suffix "s" are seconds, which the tests convert
+	 * to nanoseconds.
+	 */
 	private static final String HISTORY = """
 			1s CALL a 1 0 order
 			1s GRANTED a 1 1 -
