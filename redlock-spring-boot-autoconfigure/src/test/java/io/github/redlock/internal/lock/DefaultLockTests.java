@@ -156,7 +156,8 @@ class DefaultLockTests {
 		bounded.lock();
 		assertThat(CurrentLock.get().ttl()).isEqualTo(seconds(10));
 		this.cluster.time().advance(seconds(21));
-		assertThatExceptionOfType(LockLostException.class).isThrownBy(bounded::unlock).withMessageContaining("at most");
+		assertThatExceptionOfType(LockLostException.class).isThrownBy(bounded::unlock)
+			.withMessageContaining("maximum hold time");
 		assertThatIllegalArgumentException()
 			.isThrownBy(() -> this.redlock.getLock(" ", options.withTtl(seconds(10))).lock());
 		assertThatExceptionOfType(UnsupportedOperationException.class).isThrownBy(this.lock::newCondition);
