@@ -16,8 +16,8 @@ public interface AsyncLockCallback<T> {
 	 * or this method throws an exception.
 	 * @param lock the held lock
 	 * @return a stage that completes when the critical section has finished
-	 * @throws Exception if the callback fails; the exception completes the caller's
-	 * future
+	 * @throws Exception if the callback fails; the future that was returned to the caller
+	 * then fails with this exception
 	 */
 	CompletionStage<T> call(LockHandle lock) throws Exception;
 

@@ -17,8 +17,8 @@ import io.github.redlock.internal.scope.HeldLock;
  * <p>
  * The lock is bound to the thread, so pass the {@link LockHandle} explicitly to work that
  * runs on another thread. In a reactive chain or a coroutine, use
- * {@code ReactiveCurrentLock}. Locks from {@link Redlock#acquire(String) acquire} are not
- * visible here.
+ * {@code ReactiveCurrentLock}. This class does not provide access to locks that were
+ * obtained from {@link Redlock#acquire(String) acquire}.
  *
  * @since 0.1.0
  */
@@ -50,8 +50,8 @@ public final class CurrentLock {
 
 	/**
 	 * Assert that the current thread holds valid locks on the given resources. Call this
-	 * at the start of an annotated method to detect self-invocation, which bypasses the
-	 * proxy.
+	 * method at the start of an annotated method to detect self-invocation, which
+	 * bypasses the proxy.
 	 * @param resources the resources, in the form {@code name:key}; if none are given,
 	 * any lock satisfies the assertion
 	 * @throws IllegalStateException if a resource is not locked or its lock was lost

@@ -14,10 +14,11 @@ import io.github.redlock.internal.options.LockRules;
  * }
  * }</pre>
  * <p>
- * Each call acquires its own permit, even on a thread that already holds one. A permit is
- * renewed until its handle is released, which any thread can do, and it expires after its
- * TTL if the process dies. Permits are granted in arrival order, have no fencing token
- * and are not visible through {@link CurrentLock}.
+ * Each acquisition takes a separate permit, even if the calling thread already holds a
+ * permit. A permit is represented by a {@link LockHandle}, which any thread can release.
+ * The permit is renewed until it is released, and it expires after its TTL if the process
+ * dies. Permits are granted in arrival order, have no fencing token and are not visible
+ * through {@link CurrentLock}.
  * <p>
  * Instances are immutable and thread-safe.
  *
@@ -47,8 +48,8 @@ public final class DistributedSemaphore {
 	}
 
 	/**
-	 * Acquire a permit. Waits indefinitely, even during an outage, unless the options of
-	 * this semaphore specify a wait time.
+	 * Acquire a permit. This method waits indefinitely, even during an outage, unless the
+	 * options of this semaphore specify a wait time.
 	 * @return the permit
 	 * @throws LockNotAcquiredException if the wait time elapses, the client is closed, or
 	 * the thread is interrupted, in which case its interrupt flag remains set
@@ -69,7 +70,8 @@ public final class DistributedSemaphore {
 	/**
 	 * Acquire a permit if one is available now.
 	 * @return the permit, or empty if all permits are in use or reserved for waiters
-	 * @throws LockNotAcquiredException for any other reason, such as a missing quorum
+	 * @throws LockNotAcquiredException if the acquisition fails for a reason other than
+	 * contention, such as a missing quorum
 	 */
 	public Optional<LockHandle> tryAcquire() {
 		return this.redlock.tryAcquire(this.name,
@@ -80,8 +82,8 @@ public final class DistributedSemaphore {
 	 * Acquire a permit if one becomes available within the given time.
 	 * @param waitTime the maximum time to wait, zero or more
 	 * @return the permit, or empty if none became available
-	 * @throws LockNotAcquiredException for any other reason, such as a missing quorum or
-	 * an interrupt
+	 * @throws LockNotAcquiredException if the acquisition fails for a reason other than
+	 * contention, such as a missing quorum or an interrupt
 	 */
 	public Optional<LockHandle> tryAcquire(Duration waitTime) {
 		return this.redlock.tryAcquire(this.name, this.options.toBuilder().waitTime(waitTime).build());

@@ -2,9 +2,9 @@ package io.github.redlock;
 
 /**
  * Elects one leader among all candidates that use the same name. The leader holds an
- * exclusive lock on that name, which is renewed automatically. After losing the lock, an
- * instance becomes a candidate again, with a delay that grows from 500ms to 30s while its
- * terms last less than 30s.
+ * automatically renewed exclusive lock on that name. A leader that loses the lock becomes
+ * a candidate again after a delay. The delay starts at 500ms and grows up to 30s if the
+ * candidate repeatedly loses its leadership within 30s of being elected.
  * <p>
  * Instances are thread-safe. The callbacks run one at a time on a dedicated daemon thread
  * and may block. Each call of {@code onElected} is followed by exactly one call of
@@ -18,12 +18,13 @@ public interface LeaderElection extends AutoCloseable {
 	/**
 	 * Set the callback that runs when this candidate becomes the leader. Leadership
 	 * continues after the callback returns. If leadership ends while the callback is
-	 * running, its thread is interrupted. If the callback throws an exception, the
-	 * exception is logged and the leader steps down.
+	 * running, the callback's thread is interrupted. If the callback throws an exception,
+	 * the exception is logged and the leader steps down.
 	 * <p>
-	 * The handle provides the {@linkplain LockHandle#fencingToken() fencing token} of
-	 * this term and cannot be detached. Releasing it ends the term immediately, before
-	 * {@code onRevoked} runs.
+	 * The {@link LockHandle} that is passed to the callback provides the
+	 * {@linkplain LockHandle#fencingToken() fencing token} of this leadership term. The
+	 * handle does not support {@link LockHandle#detach()}. Releasing the handle ends the
+	 * leadership immediately, before {@code onRevoked} runs.
 	 * @param callback receives the leader's lock
 	 * @return this election
 	 * @throws IllegalStateException if the callback is already set, or if the election
@@ -33,9 +34,9 @@ public interface LeaderElection extends AutoCloseable {
 
 	/**
 	 * Set the callback that runs when leadership has ended and {@code onElected} has
-	 * returned. If the leader steps down, the lock is held until this callback returns or
-	 * throws an exception, which is logged. If the lock was lost, another candidate may
-	 * already be the leader.
+	 * returned. If the leader steps down, the lock is held until this callback has
+	 * finished. An exception from the callback is logged. If the lock was lost, another
+	 * candidate may already be the leader.
 	 * @param callback stops the leader's work
 	 * @return this election
 	 * @throws IllegalStateException if the callback is already set, or if the election
@@ -58,13 +59,15 @@ public interface LeaderElection extends AutoCloseable {
 	boolean isLeader();
 
 	/**
-	 * Withdraw permanently. A leader runs {@code onRevoked} and then releases the lock.
-	 * Closing the {@link Redlock} or its application context has the same effect.
+	 * Withdraw from the election permanently. If this candidate is the leader, it runs
+	 * {@code onRevoked} and then releases the lock. Closing the {@link Redlock} or its
+	 * application context has the same effect.
 	 * <p>
-	 * Waits for the release for at most one TTL. If a callback is still running then, a
-	 * warning is logged, and the lock stays held until the callback returns or the
-	 * {@code Redlock} is closed. A call from a callback or from an interrupted thread
-	 * does not wait. Closing twice is harmless.
+	 * This method waits up to one TTL for the lock to be released. If a callback is still
+	 * running after that time, a warning is logged, and the lock stays held until the
+	 * callback returns or the {@code Redlock} is closed. This method does not wait if it
+	 * is called from a callback or from an interrupted thread. Closing an election again
+	 * has no effect.
 	 */
 	@Override
 	void close();

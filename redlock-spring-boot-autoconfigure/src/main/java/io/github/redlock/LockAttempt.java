@@ -4,8 +4,9 @@ import java.io.Serializable;
 import java.util.List;
 
 /**
- * An immutable snapshot of one request to all nodes. The outcome is decided as soon as a
- * quorum is reached or impossible, so the results of slower nodes may be absent.
+ * An immutable snapshot of the responses to one request that was sent to all nodes. The
+ * snapshot may lack the results of slower nodes, because the outcome is decided as soon
+ * as a quorum has been reached or can no longer be reached.
  *
  * @param nodeCount the number of configured nodes, including unavailable ones
  * @param quorum the number of nodes that must agree

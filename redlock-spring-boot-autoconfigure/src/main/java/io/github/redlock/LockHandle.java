@@ -6,10 +6,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A handle to an acquired lock. Unlike a lock in node-redlock, a handle remains the same
- * object when it is extended, so that it can be used in a try-with-resources statement.
+ * A handle to an acquired lock. A handle can be used in a try-with-resources statement,
+ * because extending the lock updates the existing handle (whereas node-redlock returns a
+ * new lock object).
  * <p>
- * Thread-safe. Any thread can extend or release the lock. <pre>{@code
+ * Handles are thread-safe. Any thread can extend or release the lock. <pre>{@code
  * try (LockHandle lock = redlock.acquire("order:42", Duration.ofSeconds(10))) {
  *     orders.pay(42, lock.fencingToken());
  * }
@@ -27,7 +28,7 @@ public interface LockHandle extends AutoCloseable {
 
 	/**
 	 * Return the random value that proves ownership on the nodes. The value is a secret
-	 * and must not be logged. Do not use it as a fencing token, because successive
+	 * and must not be logged. Do not use the value as a fencing token, because successive
 	 * holders in one JVM can have the same value.
 	 * @return 128 random bits in hexadecimal, optionally prefixed with the owner name
 	 */
@@ -40,8 +41,9 @@ public interface LockHandle extends AutoCloseable {
 	Duration ttl();
 
 	/**
-	 * Return how long the lock remains valid without another extension. The validity ends
-	 * one TTL, less the drift allowance, after the last successful request was sent.
+	 * Return how long the lock remains valid without another extension. The validity
+	 * period starts when the last successful acquisition or extension request was sent,
+	 * and it lasts for the TTL minus an allowance for clock drift.
 	 * @return the remaining time, or zero if the lock was lost or released
 	 */
 	Duration remainingValidity();
@@ -61,9 +63,9 @@ public interface LockHandle extends AutoCloseable {
 	 * Store the token with the protected data before you read that data:
 	 * {@code UPDATE ... SET fencing_token = :token WHERE id = :id AND fencing_token <= :token}.
 	 * Abort if no row was updated, and make each write conditional on
-	 * {@code fencing_token = :token}. Checking the token only in the write can lose
-	 * updates, because a stale holder's write would succeed after its successor has read
-	 * the data.
+	 * {@code fencing_token = :token}. If you check the token only when writing, updates
+	 * can be lost, because a previous holder could still write after the new holder has
+	 * read the data.
 	 * @return a positive number below 2^53
 	 * @throws IllegalStateException if fencing is disabled, or if this is a read lock or
 	 * a semaphore permit
@@ -77,7 +79,7 @@ public interface LockHandle extends AutoCloseable {
 	LockMode mode();
 
 	/**
-	 * Return the size of the semaphore that this handle is a permit of.
+	 * Return the total number of permits if this handle represents a semaphore permit.
 	 * @return the number of permits, or 1 for an exclusive lock or a read lock
 	 * @see LockOptions.Builder#permits(int)
 	 */
@@ -85,9 +87,11 @@ public interface LockHandle extends AutoCloseable {
 
 	/**
 	 * Return the attempts that were made to acquire the lock. The last attempt is the
-	 * successful one. If the lock was handed off within this JVM, the last attempt is the
-	 * one that originally acquired it from the nodes.
-	 * @return the attempts in chronological order, limited to the first and the last five
+	 * successful one. If the previous holder in this JVM handed the lock directly to this
+	 * caller, the last attempt is the one that originally acquired the lock from the
+	 * nodes.
+	 * @return the attempts in chronological order, limited to the first attempt and the
+	 * five most recent attempts
 	 */
 	List<LockAttempt> attempts();
 
@@ -121,12 +125,12 @@ public interface LockHandle extends AutoCloseable {
 
 	/**
 	 * Extend the lock so that it expires after the given TTL, measured from now. Later
-	 * extensions, including automatic ones, use the same TTL. A TTL that is less than the
-	 * remaining time shortens the validity of this handle, but not the expiry of the keys
-	 * on the nodes.
+	 * extensions, including automatic ones, use the same TTL. If the new TTL is shorter
+	 * than the remaining validity, this handle becomes invalid sooner, but the keys on
+	 * the nodes keep their later expiry time.
 	 * <p>
-	 * Blocks until a quorum has confirmed the extension. If too few nodes respond, the
-	 * request is retried until the current validity ends.
+	 * This method blocks until a quorum has confirmed the extension. If too few nodes
+	 * respond, the request is retried until the current validity ends.
 	 * @param ttl a positive whole number of milliseconds, at most {@link Redlock#MAX_TTL}
 	 * @return this handle
 	 * @throws IllegalArgumentException if the TTL is out of range or does not exceed the
@@ -149,42 +153,46 @@ public interface LockHandle extends AutoCloseable {
 	/**
 	 * Convert this exclusive lock to a {@link LockMode#READ read lock} without releasing
 	 * it. Each node converts its key atomically, so no writer can acquire the lock in
-	 * between. The downgrade does not wait in the queue. Readers that are not queued
-	 * behind a writer proceed. The TTL restarts, as with {@link #extend()}.
+	 * between. The downgrade does not wait behind callers that are queued for the
+	 * resource. Waiting readers can then acquire the lock, unless a writer is ahead of
+	 * them in the queue. The TTL restarts, as with {@link #extend()}.
 	 * <p>
-	 * This handle is a read lock from the start of the call, whatever the outcome: finish
-	 * all writes first. A read lock has no {@link #fencingToken() fencing token}.
+	 * Finish all writes before you call this method, because this handle becomes a read
+	 * lock as soon as the call starts, even if the nodes do not confirm the downgrade. A
+	 * read lock has no {@link #fencingToken() fencing token}.
 	 * <p>
-	 * Blocks until a quorum has confirmed the downgrade. If too few nodes respond, it is
-	 * retried until the validity ends. If the thread is interrupted, this method returns
-	 * with the interrupt flag set, and the downgrade continues in the background. For a
-	 * lock that is already a read lock, this method only extends it.
+	 * This method blocks until a quorum has confirmed the downgrade. If too few nodes
+	 * respond, the request is retried until the lock expires. If the thread is
+	 * interrupted, this method returns with the interrupt flag set, and the downgrade
+	 * continues in the background. If the lock is already a read lock, this method only
+	 * extends the lock.
 	 * @return this handle
 	 * @throws IllegalStateException if this is a semaphore permit or a lock on several
-	 * resources, if an outer scope of this thread needs the write lock, or if the lock
-	 * was released; the lock is unchanged
+	 * resources, if enclosing code on this thread, such as an outer annotated method,
+	 * still needs the write lock, or if the lock was released; the lock is unchanged
 	 * @throws LockLostException if the lock was lost before or during the downgrade
 	 */
 	LockHandle downgrade();
 
 	/**
 	 * Give up this handle but keep the resources locked, so that another request or
-	 * process can {@link Redlock#resume(String) resume} the lock. The lock expires one
-	 * {@link #ttl() TTL} from now (or at its {@code maxHold}) unless it is resumed. It is
-	 * no longer extended, and it outlives this process.
+	 * process can {@link Redlock#resume(String) resume} the lock. Unless it is resumed,
+	 * the lock expires one {@link #ttl() TTL} from now, or earlier if it reaches its
+	 * {@code maxHold} time. A detached lock is not renewed, and it is not released when
+	 * this process exits.
 	 * <p>
-	 * This handle becomes invalid at the start of the call. That is not a loss:
-	 * afterward, {@link #close()} and {@link #release()} do nothing. Blocks until all
-	 * available nodes have responded, for at most one command timeout, and ignores
-	 * interrupts.
-	 * @return a URL-safe reference of at most 4096 characters. Treat it as a secret,
-	 * because it is sufficient to take over the lock. It contains the resource names,
-	 * encoded but not encrypted
+	 * This handle becomes invalid at the start of the call. The lock is not reported as
+	 * lost, and later calls to {@link #close()} and {@link #release()} have no effect.
+	 * This method blocks until all available nodes have responded or the command timeout
+	 * has elapsed, and it ignores interrupts.
+	 * @return a URL-safe reference of at most 4096 characters. Treat the reference as a
+	 * secret, because anyone who has it can take over the lock. The reference contains
+	 * the resource names, which are encoded but not encrypted
 	 * @throws IllegalStateException if the lock was already released or detached, if it
-	 * belongs to a scope such as a callback or an annotated method, or if the resource
-	 * names do not fit into a reference; the lock is unchanged
-	 * @throws LockLostException if the lock was already lost or no quorum confirmed; the
-	 * lock is then released
+	 * is managed by a callback, an annotated method or a similar construct, or if the
+	 * resource names do not fit into a reference; the lock is unchanged
+	 * @throws LockLostException if the lock was already lost or no quorum confirmed the
+	 * request; the lock is then released
 	 */
 	String detach();
 
@@ -193,19 +201,22 @@ public interface LockHandle extends AutoCloseable {
 	 * {@link LockOptions.Builder#holdAtLeast holdAtLeast} is set, the resource stays
 	 * locked until that time has elapsed.
 	 * <p>
-	 * Blocks for at most one command timeout, until a quorum has confirmed the release or
-	 * all nodes have responded. Returns immediately if the lock is known to be lost. This
-	 * method is not interruptible and preserves the interrupt flag. Calling it again has
-	 * no effect and returns the same result.
+	 * This method blocks until a quorum has confirmed the release, all nodes have
+	 * responded, or the command timeout has elapsed. The call returns immediately if the
+	 * lock is known to be lost. This method is not interruptible and preserves the
+	 * interrupt flag. Calling this method again has no effect and returns the same
+	 * result.
 	 * <p>
 	 * With {@link LockOptions.Builder#asyncRelease asyncRelease}, this method does not
-	 * wait and reports only a loss that is already known.
+	 * wait for the nodes, so it returns {@code false} only if the lock was already known
+	 * to be lost.
 	 * @return {@code true} if the lock was valid until its release, or {@code false} if
 	 * it was lost
 	 * @throws LockReleaseException if no quorum confirmed the release; the handle is
 	 * invalid, and the release is retried in the background
-	 * @throws IllegalStateException if the lock was reentered and an outer scope of this
-	 * thread still needs it; the lock stays held. This applies to every release method
+	 * @throws IllegalStateException if the lock was reentered and enclosing code on this
+	 * thread still needs it; the lock stays held. The other release methods have the same
+	 * restriction
 	 */
 	default boolean release() {
 		return release(Duration.ZERO);
@@ -216,8 +227,8 @@ public interface LockHandle extends AutoCloseable {
 	 * additional time. Use this method to prevent an instance whose clock is behind from
 	 * repeating a short scheduled task.
 	 * @param delay how long the resource stays locked, from zero to
-	 * {@link Redlock#MAX_TTL}; the remainder of {@link LockOptions.Builder#holdAtLeast
-	 * holdAtLeast} applies if it is longer
+	 * {@link Redlock#MAX_TTL}; if more of the {@link LockOptions.Builder#holdAtLeast
+	 * holdAtLeast} time remains, the resource stays locked for that time instead
 	 * @return {@code true} if the lock was valid until its release, or {@code false} if
 	 * it was lost
 	 * @throws IllegalArgumentException if the delay is out of range; the lock is still
@@ -236,9 +247,9 @@ public interface LockHandle extends AutoCloseable {
 
 	/**
 	 * Release the lock at the end of a try-with-resources statement. Unlike
-	 * {@link #release()}, this method throws an exception if the lock was lost. An
-	 * unconfirmed release is only logged and published as an event, because the critical
-	 * section was protected.
+	 * {@link #release()}, this method throws an exception if the lock was lost. If no
+	 * quorum confirms the release, the failure is logged and published as an event but
+	 * not thrown, because the lock was valid throughout the critical section.
 	 * @throws LockLostException if the lock was lost before its release
 	 */
 	@Override

@@ -5,9 +5,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A snapshot of a lock that any instance holds, as reported by a quorum of nodes. Use it
- * for monitoring only: the lock can be released or acquired at any time. Instances are
- * immutable and never contain lock values.
+ * A snapshot of a lock as reported by a quorum of nodes, regardless of which application
+ * instance holds the lock. Use the snapshot only for monitoring, because the lock can be
+ * released or acquired at any time. Snapshots are immutable and never contain the secret
+ * {@linkplain LockHandle#value() lock values}.
  *
  * @param resource the resource name, without the key prefix
  * @param mode {@link LockMode#READ} if all holders are readers, otherwise
@@ -15,12 +16,13 @@ import java.util.Optional;
  * @param permits the number of semaphore permits in use, or 0 for an exclusive lock or a
  * read lock. The nodes do not store the size of a semaphore
  * @param holders the number of holders, from 1 to 1,000; further holders are not reported
- * @param owners the owner of each holder, sorted. An instance appears once for each of
- * its holders. Holders whose value names no owner are omitted
+ * @param owners the owner of each holder, sorted. An application instance with several
+ * holders appears once per holder. A holder is omitted if its lock value does not include
+ * an owner label
  * @param remainingTtl the time until the last holder expires unless it is extended, or
  * empty if another client has set the key without a TTL
- * @param waiters the number of callers in the queue on the nodes. This excludes callers
- * that wait behind another caller in their own instance
+ * @param waiters the number of callers in the queue on the nodes. The number excludes
+ * callers that are queued locally behind another caller in the same application instance
  * @since 0.1.0
  * @see Redlock#inspect(String)
  * @see Redlock#findLocks(String, int)

@@ -9,8 +9,8 @@ public enum LockMode {
 
 	/**
 	 * An exclusive (write) lock, which is the default. With more than one
-	 * {@linkplain LockOptions.Builder#permits permit}, the caller holds one permit of a
-	 * semaphore exclusively.
+	 * {@linkplain LockOptions.Builder#permits permit}, the resource is a semaphore, and
+	 * the caller holds one of its permits.
 	 */
 	EXCLUSIVE,
 

@@ -6,9 +6,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown if a lock could not be acquired. The caller holds no part of the lock. Keys from
- * a partially successful attempt are released, or expire after their TTL if their node is
- * unreachable.
+ * Thrown if a lock could not be acquired. The caller holds none of the requested
+ * resources. If an attempt succeeded on only some nodes, the keys on those nodes are
+ * released. Keys on unreachable nodes expire after their TTL.
  *
  * @since 0.1.0
  */
@@ -73,8 +73,8 @@ public class LockNotAcquiredException extends RedlockException {
 
 	/**
 	 * Return the owner of the exclusive lock that blocked the last attempt. The owner is
-	 * unknown if readers, permits or earlier waiters blocked the caller, or if the
-	 * holder's value names no owner.
+	 * unknown if the caller was blocked by readers, semaphore permit holders or earlier
+	 * waiters, or if the holder's lock value does not include an owner label.
 	 * @return the owner, or empty if it is unknown or the reason is not
 	 * {@link Reason#HELD}
 	 * @see Redlock#inspect(String)
@@ -85,7 +85,8 @@ public class LockNotAcquiredException extends RedlockException {
 
 	/**
 	 * Return the attempts, each with the results of the individual nodes.
-	 * @return the attempts in chronological order, limited to the first and the last five
+	 * @return the attempts in chronological order, limited to the first attempt and the
+	 * five most recent attempts
 	 */
 	public List<LockAttempt> getAttempts() {
 		return List.of(this.attempts);
@@ -111,8 +112,8 @@ public class LockNotAcquiredException extends RedlockException {
 		NO_QUORUM,
 
 		/**
-		 * A quorum granted the lock so late that no validity was left, or a detached lock
-		 * expired before it was {@link Redlock#resume(String) resumed}.
+		 * A quorum granted the lock so late that it had already expired, or a detached
+		 * lock expired before it was {@link Redlock#resume(String) resumed}.
 		 */
 		EXPIRED,
 

@@ -9,8 +9,8 @@ import io.github.redlock.internal.options.LockRules;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of one lock that differ from the defaults of its {@link Redlock}. They
- * apply for the lifetime of the lock. Instances are immutable and can be shared.
+ * The settings of one lock that differ from the defaults of its {@link Redlock}. The
+ * settings apply for the lifetime of the lock. Instances are immutable and can be shared.
  * <pre>{@code
  * LockOptions options = LockOptions.builder().waitTime(Duration.ofSeconds(10)).build();
  * }</pre>
@@ -25,14 +25,14 @@ public final class LockOptions {
 	public static final double MAX_DRIFT_FACTOR = 0.5;
 
 	/**
-	 * The largest number of permits of a semaphore. Each node keeps one bit per permit.
-	 * The number of readers is not limited.
+	 * The largest number of permits of a semaphore. Each node stores one bit per permit.
+	 * This limit does not apply to the number of read lock holders.
 	 */
 	public static final int MAX_PERMITS = 10_000;
 
 	private static final LockOptions DEFAULTS = builder().build();
 
-	/** A private copy that is never modified. */
+	/** A private copy of the builder, which holds the settings and is never modified. */
 	private final Builder settings;
 
 	private LockOptions(Builder builder) {
@@ -40,7 +40,7 @@ public final class LockOptions {
 	}
 
 	/**
-	 * Return options that inherit all settings from the client.
+	 * Return options that inherit all settings from the defaults of the {@link Redlock}.
 	 * @return options without any settings
 	 */
 	public static LockOptions defaults() {
@@ -201,7 +201,8 @@ public final class LockOptions {
 
 	/**
 	 * A builder that validates each setting and throws an
-	 * {@link IllegalArgumentException} for a value that is out of range. Not thread-safe.
+	 * {@link IllegalArgumentException} for a value that is out of range. Builders are not
+	 * thread-safe.
 	 */
 	public static final class Builder {
 
@@ -260,9 +261,9 @@ public final class LockOptions {
 		}
 
 		/**
-		 * Set the name used in metrics and status reports. Because it becomes a metric
-		 * tag, use one name for all resources of a kind: {@code pay}, not
-		 * {@code pay order 42}.
+		 * Set the name used in metrics and status reports. Because the name becomes a
+		 * metric tag, use the same name for all resources of the same kind, for example
+		 * {@code pay} instead of {@code pay order 42}.
 		 * @param name a non-blank name; by default there is none, and annotated methods
 		 * use their class and method name
 		 * @return this builder
@@ -276,8 +277,9 @@ public final class LockOptions {
 		}
 
 		/**
-		 * Set how long the nodes keep the lock unless it is extended. For a renewed lock,
-		 * the TTL is the time until the lock expires if its process dies.
+		 * Set how long the nodes keep the lock unless it is extended. If the lock is
+		 * renewed automatically, the TTL limits how long the resource stays locked after
+		 * the holder's process dies.
 		 * @param ttl a positive whole number of milliseconds, at most
 		 * {@link Redlock#MAX_TTL}; defaults to {@code redlock.ttl}, which is 30 seconds
 		 * @return this builder
@@ -291,7 +293,7 @@ public final class LockOptions {
 		 * Set the maximum time to wait for the lock. A wait time takes precedence over
 		 * the retry count.
 		 * @param waitTime zero (do not wait) or more; defaults to
-		 * {@code redlock.wait-time}, which is not set
+		 * {@code redlock.wait-time}, which is not set by default
 		 * @return this builder
 		 */
 		public Builder waitTime(Duration waitTime) {
@@ -301,8 +303,9 @@ public final class LockOptions {
 
 		/**
 		 * Set the number of retries after a failed attempt. If the nodes send release
-		 * notifications, the caller instead waits for as long as these retries would
-		 * take. Ignored if a wait time is set, here or in the defaults.
+		 * notifications, the number of attempts can differ, and the caller keeps trying
+		 * for as long as the retries would have taken. The retry count is ignored if
+		 * these options or the default options set a wait time.
 		 * @param retryCount zero or more, or -1 for no limit; defaults to
 		 * {@code redlock.retry.count}
 		 * @return this builder
@@ -315,7 +318,8 @@ public final class LockOptions {
 		/**
 		 * Set the delay between attempts to acquire or extend the lock. If the nodes send
 		 * release notifications, a waiting caller doubles the delay after each attempt,
-		 * up to 5 seconds or this delay, whichever is longer.
+		 * up to a limit of 5 seconds. A configured delay of more than 5 seconds is not
+		 * increased.
 		 * @param retryDelay zero or more; defaults to {@code redlock.retry.delay}
 		 * @return this builder
 		 */
@@ -347,9 +351,10 @@ public final class LockOptions {
 		}
 
 		/**
-		 * Set whether an interrupt ends the wait for the lock. If not, the caller keeps
-		 * its position in the queue, and its interrupt flag is restored afterwards. Has
-		 * no effect on asynchronous calls.
+		 * Set whether an interrupt ends the wait for the lock. If the wait is not
+		 * interruptible, an interrupted caller keeps its position in the queue, and its
+		 * interrupt flag is restored when the wait ends. This setting has no effect on
+		 * asynchronous calls.
 		 * @param interruptible whether the wait is interruptible; defaults to
 		 * {@code true}
 		 * @return this builder
@@ -360,12 +365,12 @@ public final class LockOptions {
 		}
 
 		/**
-		 * Set whether the lock is renewed until it is released. A renewed handle that is
-		 * never released remains held for the life of the process, unless {@link #maxHold
-		 * maxHold} is set.
+		 * Set whether the lock is renewed until it is released. An automatically renewed
+		 * lock that is never released remains held for the life of the process, unless
+		 * {@link #maxHold maxHold} is set.
 		 * @param autoExtend whether to renew the lock; by default, the {@code acquire}
-		 * and {@code tryAcquire} methods of {@link Redlock} do not renew it, and all
-		 * other forms do
+		 * and {@code tryAcquire} methods of {@link Redlock} do not renew the lock,
+		 * whereas callbacks, annotated methods, {@code Lock} objects and semaphores do
 		 * @return this builder
 		 */
 		public Builder autoExtend(boolean autoExtend) {
@@ -375,9 +380,10 @@ public final class LockOptions {
 
 		/**
 		 * Set the minimum time, measured from the acquisition, for which the resource
-		 * stays locked. An earlier release returns without waiting, and the keys expire
-		 * when this time has elapsed. The minimum does not apply if the lock is lost or
-		 * its process dies, and it may exceed the TTL only if the lock is renewed.
+		 * stays locked. If the lock is released earlier, the caller is not delayed, and
+		 * the keys remain on the nodes until the minimum time has elapsed. The minimum
+		 * time does not apply if the lock is lost or the holder's process dies. The
+		 * minimum time may exceed the TTL only if the lock is renewed automatically.
 		 * @param holdAtLeast from zero (the default) to {@link Redlock#MAX_TTL}
 		 * @return this builder
 		 */
@@ -390,7 +396,8 @@ public final class LockOptions {
 		 * Set the maximum time, measured from the acquisition, for which the lock can be
 		 * held. After this time, the lock is lost regardless of extensions, and another
 		 * caller can acquire it even if the holder is still running.
-		 * @param maxHold a positive duration, at least holdAtLeast; unlimited by default
+		 * @param maxHold a positive duration, at least {@code holdAtLeast}; unlimited by
+		 * default
 		 * @return this builder
 		 */
 		public Builder maxHold(Duration maxHold) {
@@ -410,9 +417,10 @@ public final class LockOptions {
 
 		/**
 		 * Treat the resource as a semaphore and acquire one of its permits. With 5
-		 * permits, there are at most five holders across all instances. Permit holders
-		 * and an exclusive lock on the same resource exclude each other. If callers use
-		 * different numbers, the largest number is the limit.
+		 * permits, there are at most five holders across all instances. A resource cannot
+		 * have permit holders and an exclusive lock at the same time. If callers specify
+		 * different numbers of permits for the same resource, the largest number limits
+		 * the number of holders.
 		 * <p>
 		 * A permit covers one resource, has no fencing token, and cannot be combined with
 		 * {@link LockMode#READ}.
@@ -427,16 +435,17 @@ public final class LockOptions {
 
 		/**
 		 * Set whether a release returns without waiting for the nodes to acknowledge it,
-		 * which saves one round trip. This applies to every way of releasing the lock,
-		 * including the future of {@link LockHandle#releaseAsync()}. The same
-		 * {@link Redlock} can reacquire the resource immediately, and closing it flushes
-		 * pending releases.
+		 * which saves one round trip. This setting applies to every way of releasing the
+		 * lock, including the future of {@link LockHandle#releaseAsync()}. The same
+		 * {@link Redlock} can reacquire the resource immediately. Closing the
+		 * {@code Redlock} flushes any pending releases.
 		 * <p>
-		 * A loss that is already known is still reported to the caller. A loss that only
-		 * the release reveals, and a release that reaches no quorum, are only logged and
-		 * reported to {@link RedlockListener listeners}. Another instance may briefly
-		 * still see the lock as held.
-		 * @param asyncRelease {@code true} to not wait; defaults to
+		 * If the lock is known to be lost before the release, the loss is still reported
+		 * to the caller. If the release itself reveals that the lock was lost, or if no
+		 * quorum confirms the release, the problem is only logged and reported to
+		 * {@link RedlockListener listeners}. Another instance may briefly still see the
+		 * lock as held.
+		 * @param asyncRelease {@code true} to return without waiting; defaults to
 		 * {@code redlock.async-release}, which is {@code false}
 		 * @return this builder
 		 */
@@ -448,8 +457,8 @@ public final class LockOptions {
 		/**
 		 * Build the options.
 		 * @return immutable options
-		 * @throws IllegalArgumentException if maxHold is less than holdAtLeast, or if a
-		 * read lock has more than one permit
+		 * @throws IllegalArgumentException if {@code maxHold} is less than
+		 * {@code holdAtLeast}, or if a read lock has more than one permit
 		 */
 		public LockOptions build() {
 			Duration minimum = this.holdAtLeast;

@@ -5,9 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown if no quorum confirmed the release of a lock. The handle is invalid, but its
- * keys may remain on some nodes. The release is retried on each node that becomes
- * available again before the keys expire.
+ * Thrown if no quorum confirmed the release of a lock. The {@link LockHandle} is no
+ * longer valid, but the lock's keys may remain on some nodes. The release is retried on
+ * each node that becomes available again before the keys expire.
  *
  * @since 0.1.0
  */

@@ -8,8 +8,8 @@ import java.time.Duration;
  *
  * @param node the name of the node
  * @param status the kind of response
- * @param detail a description for diagnostics, such as the remaining TTL of the holder or
- * the error; may be empty, and the format may change
+ * @param detail a description for diagnostics, such as an error message or the remaining
+ * TTL of the current holder. The description may be empty, and its format may change
  * @param latency the time from the start of the attempt to the response
  * @since 0.1.0
  */
@@ -35,7 +35,10 @@ public record NodeResult(String node, Status status, String detail, Duration lat
 		/** Another client holds the resource or is ahead in its queue. */
 		HELD,
 
-		/** The resource was free, but the node required a higher fencing token. */
+		/**
+		 * The resource was free, but the node rejected the proposed fencing token as too
+		 * low.
+		 */
 		STALE,
 
 		/** The requested semaphore permit was in use, but another one was free. */

@@ -26,7 +26,8 @@ public final class ReactiveCurrentLock {
 	}
 
 	/**
-	 * Return the lock of the innermost annotated method of the subscribing chain.
+	 * Return the lock of the innermost annotated method that encloses the current
+	 * reactive chain.
 	 * @return a {@code Mono} that emits the lock, or fails with an
 	 * {@link IllegalStateException} if the chain holds no lock
 	 */
@@ -35,7 +36,7 @@ public final class ReactiveCurrentLock {
 	}
 
 	/**
-	 * Assert that the subscribing chain holds valid locks on the given resources.
+	 * Assert that the current reactive chain holds valid locks on the given resources.
 	 * @param resources the resources, in the form {@code name:key}; if none are given,
 	 * any lock satisfies the assertion
 	 * @return an empty {@code Mono} that fails with an {@link IllegalStateException} if a

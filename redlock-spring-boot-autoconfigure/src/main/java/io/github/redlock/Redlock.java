@@ -17,29 +17,31 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 
 /**
- * Acquires distributed locks on a quorum of independent Redis nodes. Thread-safe.
- * <pre>{@code
+ * Acquires distributed locks on a quorum of independent Redis nodes. Instances are
+ * thread-safe. <pre>{@code
  * redlock.run("report", (lock) -> reports.rebuild());
  * }</pre>
  * <p>
- * The blocking scoped forms ({@code run}, {@code using}, {@code Lock} and annotated
- * methods) renew the lock, set {@link CurrentLock} and reenter each other on the same
- * thread. {@code usingAsync} renews the lock but never reenters. The {@code acquire}
- * methods are the low-level form: they are not reentrant, and the caller extends and
- * releases the lock.
+ * The {@code run} and {@code using} methods, {@code Lock} objects and blocking annotated
+ * methods renew the lock automatically and expose it through {@link CurrentLock}. Their
+ * locks are reentrant on the same thread, even if these styles are mixed.
+ * {@code usingAsync} also renews the lock but is not reentrant. The low-level
+ * {@code acquire} methods are not reentrant, and the caller is responsible for extending
+ * and releasing the lock.
  * <p>
- * Each operation accepts a resource, a resource and a TTL, a resource and
- * {@link LockOptions}, or several resources and options.
+ * Each locking operation accepts a single resource, optionally with a TTL or
+ * {@link LockOptions}, or a collection of resources with options.
  * <ul>
- * <li>Several resources are locked together or not at all, so their order cannot cause a
- * deadlock. Duplicates are ignored.</li>
+ * <li>If a call requests several resources, they are locked together or not at all, so
+ * their order cannot cause a deadlock. Duplicate resources are ignored.</li>
  * <li>A resource is any non-blank string. A TTL is a positive whole number of
  * milliseconds, at most {@link #MAX_TTL}, and longer than the clock drift allowance.
  * Invalid arguments cause an immediate {@link IllegalArgumentException}, even in the
  * asynchronous methods.</li>
- * <li>The asynchronous methods never block the calling thread. Their futures complete on
- * a thread that may block. Canceling or otherwise completing such a future abandons the
- * acquisition and leaves nothing locked.</li>
+ * <li>The asynchronous methods never block the calling thread. The returned futures
+ * complete on a callback thread, so dependent actions are allowed to block. Canceling or
+ * otherwise completing such a future abandons the acquisition and leaves nothing
+ * locked.</li>
  * </ul>
  *
  * @see <a href=
@@ -98,10 +100,11 @@ public interface Redlock extends AutoCloseable {
 	 * Acquire a lock, waiting if necessary. The lock is not reentrant and, unless
 	 * {@link LockOptions.Builder#autoExtend autoExtend} is set, it is not renewed.
 	 * <p>
-	 * Blocks for at most the wait time plus one attempt. Without a wait time, the retry
-	 * settings limit the wait, by default to less than a second. If the acquisition
-	 * fails, no part of the lock remains held. An interrupt ends the wait with a
-	 * {@link LockNotAcquiredException} and leaves the interrupt flag set.
+	 * This method blocks for at most the wait time plus the duration of one attempt.
+	 * Without a wait time, the retry settings limit the wait, by default to less than a
+	 * second. If the acquisition fails, none of the resources remains locked by the
+	 * caller. An interrupt ends the wait with a {@link LockNotAcquiredException} and
+	 * leaves the interrupt flag set.
 	 * @param resources the resources to lock together, at least one
 	 * @param options the settings that differ from the defaults
 	 * @return the lock
@@ -113,8 +116,8 @@ public interface Redlock extends AutoCloseable {
 	 * Acquire a lock if it is available, with the default options.
 	 * @param resource the resource to lock
 	 * @return the lock, or empty if another caller holds it or is ahead in the queue
-	 * @throws LockNotAcquiredException for any reason other than contention, such as a
-	 * missing quorum
+	 * @throws LockNotAcquiredException if the acquisition fails for a reason other than
+	 * contention, such as a missing quorum
 	 * @see #tryAcquire(Collection, LockOptions)
 	 */
 	default Optional<LockHandle> tryAcquire(String resource) {
@@ -126,8 +129,8 @@ public interface Redlock extends AutoCloseable {
 	 * @param resource the resource to lock
 	 * @param ttl how long the nodes keep the lock unless it is extended
 	 * @return the lock, or empty if another caller holds it or is ahead in the queue
-	 * @throws LockNotAcquiredException for any reason other than contention, such as a
-	 * missing quorum
+	 * @throws LockNotAcquiredException if the acquisition fails for a reason other than
+	 * contention, such as a missing quorum
 	 * @see #tryAcquire(Collection, LockOptions)
 	 */
 	default Optional<LockHandle> tryAcquire(String resource, Duration ttl) {
@@ -139,8 +142,8 @@ public interface Redlock extends AutoCloseable {
 	 * @param resource the resource to lock
 	 * @param options the settings that differ from the defaults
 	 * @return the lock, or empty if another caller holds it or is ahead in the queue
-	 * @throws LockNotAcquiredException for any reason other than contention, such as a
-	 * missing quorum
+	 * @throws LockNotAcquiredException if the acquisition fails for a reason other than
+	 * contention, such as a missing quorum
 	 * @see #tryAcquire(Collection, LockOptions)
 	 */
 	default Optional<LockHandle> tryAcquire(String resource, LockOptions options) {
@@ -148,15 +151,15 @@ public interface Redlock extends AutoCloseable {
 	}
 
 	/**
-	 * Acquire a lock if it is available. Waits only if the given options specify a wait
-	 * time; the default wait time and the retry count do not apply. Without a wait time,
-	 * the call takes a few round trips and is not interruptible. If several callers
-	 * request a free resource simultaneously, one of them gets it.
+	 * Acquire a lock if it is available. This method waits only if the given options
+	 * specify a wait time; the default wait time and the retry count do not apply.
+	 * Without a wait time, the call takes a few round trips and is not interruptible. If
+	 * several callers request a free resource simultaneously, one of them gets it.
 	 * @param resources the resources to lock together, at least one
 	 * @param options the settings that differ from the defaults
 	 * @return the lock, or empty if another caller holds it or is ahead in the queue
-	 * @throws LockNotAcquiredException for any reason other than contention, such as a
-	 * missing quorum
+	 * @throws LockNotAcquiredException if the acquisition fails for a reason other than
+	 * contention, such as a missing quorum
 	 */
 	Optional<LockHandle> tryAcquire(Collection<String> resources, LockOptions options);
 
@@ -294,9 +297,10 @@ public interface Redlock extends AutoCloseable {
 	 * @throws LockNotAcquiredException if the lock was not acquired; the callback did not
 	 * run
 	 * @throws LockLostException if the lock was lost while the callback ran
-	 * @throws IllegalStateException if the thread would wait for itself, because it holds
-	 * a read lock and requests an exclusive lock, holds only some of the resources, or is
-	 * inside an asynchronous scope on one of them
+	 * @throws IllegalStateException if the thread would deadlock with itself. A deadlock
+	 * would occur if the thread holds a read lock and requests an exclusive lock, already
+	 * holds only some of the resources, or is running an asynchronous callback or method
+	 * that has locked one of the resources
 	 */
 	default <X extends Throwable> void run(Collection<String> resources, LockOptions options, LockRunnable<X> callback)
 			throws X {
@@ -357,13 +361,14 @@ public interface Redlock extends AutoCloseable {
 	/**
 	 * Run a callback on the calling thread under a lock. The lock is renewed while the
 	 * callback runs, is available from {@link CurrentLock}, and is released afterwards.
-	 * If the thread already holds the resources, the callback reenters that lock, and the
-	 * TTL and other options of the outer scope remain in effect.
+	 * If the thread already holds the resources, the callback reenters the existing lock,
+	 * and the TTL and other options of that lock remain in effect.
 	 * <p>
 	 * The result or exception of the callback is propagated unchanged. If the lock was
-	 * lost, a {@link LockLostException} replaces the result or is added to the exception
-	 * as suppressed. An unconfirmed release is logged and published, but never hides the
-	 * result.
+	 * lost, a {@link LockLostException} is thrown instead of returning the result. If the
+	 * callback also threw an exception, the {@code LockLostException} is added to it as a
+	 * suppressed exception. If no quorum confirms the release, the failure is logged and
+	 * published as an event, and the result is still returned.
 	 * @param resources the resources to lock together, at least one
 	 * @param options the settings that differ from the defaults
 	 * @param callback the critical section
@@ -374,9 +379,10 @@ public interface Redlock extends AutoCloseable {
 	 * @throws LockNotAcquiredException if the lock was not acquired; the callback did not
 	 * run
 	 * @throws LockLostException if the lock was lost while the callback ran
-	 * @throws IllegalStateException if the thread would wait for itself, because it holds
-	 * a read lock and requests an exclusive lock, holds only some of the resources, or is
-	 * inside an asynchronous scope on one of them
+	 * @throws IllegalStateException if the thread would deadlock with itself. A deadlock
+	 * would occur if the thread holds a read lock and requests an exclusive lock, already
+	 * holds only some of the resources, or is running an asynchronous callback or method
+	 * that has locked one of the resources
 	 */
 	<T extends @Nullable Object, X extends Throwable> T using(Collection<String> resources, LockOptions options,
 			LockCallback<T, X> callback) throws X;
@@ -424,10 +430,11 @@ public interface Redlock extends AutoCloseable {
 
 	/**
 	 * Run an asynchronous callback under a lock, without blocking. The callback starts on
-	 * a thread that may block, and the lock is renewed until the returned stage
-	 * completes. This method never reenters a lock: if the calling thread holds the
-	 * resource, the callback starts after that lock is released. Canceling the future
-	 * cancels the acquisition or the stage.
+	 * a callback thread and is allowed to block. The lock is renewed until the stage that
+	 * the callback returns has completed. This method never reenters a lock: if the
+	 * calling thread holds the resource, the callback starts after that lock is released.
+	 * Canceling the returned future cancels the acquisition or, if the callback has
+	 * already started, the callback's stage.
 	 * @param resources the resources to lock together, at least one
 	 * @param options the settings that differ from the defaults
 	 * @param callback the critical section
@@ -449,19 +456,22 @@ public interface Redlock extends AutoCloseable {
 	}
 
 	/**
-	 * Return a reentrant, thread-safe {@link Lock}. All objects for the same name and
-	 * mode from this client are interchangeable. While locked, the lock is renewed and
-	 * its handle is available from {@link CurrentLock}.
+	 * Return a reentrant, thread-safe {@link Lock}. All {@code Lock} objects that this
+	 * {@code Redlock} returns for the same name and mode are interchangeable. While the
+	 * lock is held, it is renewed automatically and its {@link LockHandle} is available
+	 * from {@link CurrentLock}.
 	 * <ul>
 	 * <li>{@code lock} and {@code lockInterruptibly} wait indefinitely, even during an
-	 * outage. {@code tryLock} returns {@code false} only for contention, and throws a
-	 * {@link LockNotAcquiredException} if too few nodes respond. All of them throw that
-	 * exception if the client is closed while they wait.</li>
-	 * <li>If the lock was lost, reentry and {@code unlock} throw a
-	 * {@link LockLostException}. The unlock still takes effect.</li>
-	 * <li>{@code unlock} throws an {@link IllegalMonitorStateException} if the thread has
-	 * not locked. The resource is released when no other scope of the thread needs
-	 * it.</li>
+	 * outage. {@code tryLock} returns {@code false} only if another caller holds the lock
+	 * or is ahead in the queue. It throws a {@link LockNotAcquiredException} if too few
+	 * nodes respond. All of these methods throw a {@code LockNotAcquiredException} if the
+	 * {@code Redlock} is closed while they are waiting.</li>
+	 * <li>If the lock was lost, both reentering it and calling {@code unlock} throw a
+	 * {@link LockLostException}. The {@code unlock} call takes effect despite the
+	 * exception.</li>
+	 * <li>{@code unlock} throws an {@link IllegalMonitorStateException} if the current
+	 * thread has not acquired the lock. The resource stays locked as long as the thread
+	 * also holds it through another {@code Lock}, a callback or an annotated method.</li>
 	 * <li>If the thread terminates without unlocking, the lock is reported as lost and
 	 * released at its next renewal.</li>
 	 * <li>Conditions are not supported.</li>
@@ -528,25 +538,27 @@ public interface Redlock extends AutoCloseable {
 
 	/**
 	 * Take over a lock that was {@link LockHandle#detach() detached} in this or another
-	 * process with the same nodes and key prefix. A reference works only once, and at
-	 * most one of several concurrent calls succeeds.
+	 * process with the same nodes and key prefix. A reference can be used only once. If
+	 * several calls use the same reference concurrently, at most one of them succeeds.
 	 * <p>
 	 * The lock keeps its resources, mode and fencing token. Its TTL, {@code holdAtLeast}
-	 * and {@code maxHold} also carry over unless the options set them. The TTL restarts,
-	 * whereas the hold times count from the original acquisition, measured with the wall
-	 * clocks of the two processes.
+	 * and {@code maxHold} settings are also retained unless the given options override
+	 * them. The TTL restarts, whereas {@code holdAtLeast} and {@code maxHold} still count
+	 * from the original acquisition. The elapsed time is calculated from the wall clocks
+	 * of the detaching and the resuming process.
 	 * <p>
-	 * Makes a single attempt, which takes at most one command timeout and ignores
-	 * interrupts. The wait time and retry count do not apply.
+	 * This method makes a single attempt, which takes at most one command timeout and
+	 * ignores interrupts. The wait time and retry count do not apply.
 	 * @param reference the string returned by {@link LockHandle#detach()}
-	 * @param options the options of the new handle; auto-extension is off unless set
+	 * @param options the options of the new handle; the lock is not renewed unless
+	 * {@code autoExtend} is enabled
 	 * @return the lock, which the caller must release or detach again
 	 * @throws IllegalArgumentException if the reference is malformed, or if the options
 	 * set another mode or number of permits; the detached lock is unchanged
 	 * @throws LockNotAcquiredException with reason {@code NOT_FOUND} if the reference has
 	 * been used or matches no lock, {@code EXPIRED} if the lock has expired, or
-	 * {@code NO_QUORUM} if too few nodes confirmed. After {@code NO_QUORUM} it is safe to
-	 * retry, but the failed call may have released the lock
+	 * {@code NO_QUORUM} if too few nodes confirmed the request. After {@code NO_QUORUM}
+	 * it is safe to retry, but the failed call may have released the lock
 	 */
 	LockHandle resume(String reference, LockOptions options);
 
@@ -561,12 +573,14 @@ public interface Redlock extends AutoCloseable {
 	}
 
 	/**
-	 * Look up who holds a resource, across all instances. A holder is reported unless the
-	 * responses rule out that a quorum of nodes has it, so leftover keys on a minority do
-	 * not count. A key that another client has set is reported as an exclusive lock.
+	 * Look up who holds a resource, across all instances. A holder is reported if it has,
+	 * or could have, the lock on a quorum of nodes, taking into account the nodes that
+	 * did not respond. Leftover keys that exist on only a minority of nodes are ignored.
+	 * A key that another client has set is reported as an exclusive lock.
 	 * <p>
-	 * Blocks for one round trip, or at most twice the sum of the connect timeout and the
-	 * command timeout if a node does not respond. No lock is changed.
+	 * This method normally blocks for one round trip. If a node does not respond, the
+	 * call takes at most twice the sum of the connect timeout and the command timeout.
+	 * This method does not modify any lock.
 	 * @param resource the resource name, without the key prefix
 	 * @return a snapshot of the lock, or empty if the resource is free
 	 * @throws IllegalArgumentException if the name is blank or reserved
@@ -577,25 +591,25 @@ public interface Redlock extends AutoCloseable {
 	Optional<LockInfo> inspect(String resource);
 
 	/**
-	 * Find the locks that any instance holds on resources with a name prefix. Holders are
-	 * determined as for {@link #inspect(String)}. If the key prefix is empty, keys that
-	 * do not have the format of a lock are ignored.
+	 * Find the locks whose resource names start with the given prefix, across all
+	 * instances. Holders are determined as for {@link #inspect(String)}. If the key
+	 * prefix is empty, keys that do not have the format of a lock are ignored.
 	 * <p>
 	 * A result with fewer than {@code limit} elements is complete, except for locks that
 	 * were acquired or moved to another cluster shard during the call. A result with
 	 * {@code limit} elements may be truncated and is an arbitrary subset of the matches.
 	 * <p>
-	 * Uses {@code SCAN}, so the cost depends on the number of keys in the database. No
-	 * new step starts after 5 seconds or 2,000 {@code SCAN} calls per node, which cover
-	 * about two million keys. No lock is changed.
+	 * This method uses {@code SCAN}, so its cost depends on the number of keys in the
+	 * database. The search is abandoned after 5 seconds or after 2,000 {@code SCAN} calls
+	 * per node, which cover about two million keys. This method does not modify any lock.
 	 * @param prefix the literal beginning of the resource names, or empty for all locks
 	 * @param limit the maximum number of results, from 1 to 10,000
 	 * @return the locks, sorted by resource name
 	 * @throws IllegalArgumentException if the limit is out of range
 	 * @throws IllegalStateException if this instance is closed
 	 * @throws RedlockException if fewer than a quorum of nodes respond, if the search
-	 * exceeds its bounds, or if the thread is interrupted; its interrupt flag is then set
-	 * again
+	 * exceeds its time or {@code SCAN} limit, or if the thread is interrupted; its
+	 * interrupt flag is then restored
 	 */
 	List<LockInfo> findLocks(String prefix, int limit);
 
@@ -614,8 +628,8 @@ public interface Redlock extends AutoCloseable {
 	 * time, retries and hold times do not apply: a candidate waits indefinitely, and a
 	 * leader keeps the lock until it steps down or loses it.
 	 * @param name the name of the election, which is also the locked resource
-	 * @param options the lock options. The TTL bounds the time without a leader after a
-	 * crash. The retry delay defaults to 500ms
+	 * @param options the lock options. The TTL limits how long the election has no leader
+	 * after the leader crashes. The retry delay defaults to 500ms
 	 * @return a new candidate that has not been started
 	 * @throws IllegalArgumentException if the name or the TTL is invalid, or if the
 	 * options set {@code waitTime}, {@code retryCount} or {@code maxHold}, request a read
@@ -624,8 +638,8 @@ public interface Redlock extends AutoCloseable {
 	LeaderElection getLeaderElection(String name, LockOptions options);
 
 	/**
-	 * Return a snapshot of the nodes, locks and waiters of this instance. Does not
-	 * contact Redis and never blocks.
+	 * Return a snapshot of the nodes, locks and waiters of this instance. This method
+	 * does not contact Redis and never blocks.
 	 * @return the current status
 	 */
 	RedlockStatus status();
@@ -633,13 +647,15 @@ public interface Redlock extends AutoCloseable {
 	/**
 	 * Shut down this instance and close its connections. Leader elections are
 	 * {@linkplain LeaderElection#close() closed} first. Waiting callers fail with a
-	 * {@link LockNotAcquiredException}, and later calls with an
-	 * {@link IllegalStateException}. Blocks up to the {@link Builder#closeTimeout close
-	 * timeout} until held locks are released. The remaining locks are reported as lost,
-	 * and by default their keys stay until they expire. Further calls have no effect.
+	 * {@link LockNotAcquiredException}, and later calls fail with an
+	 * {@link IllegalStateException}. This method waits up to the
+	 * {@link Builder#closeTimeout close timeout} for held locks to be released. Locks
+	 * that are still held after the timeout are reported as lost, and by default their
+	 * keys remain on the nodes until they expire. Closing this instance again has no
+	 * effect.
 	 * <p>
-	 * Do not call this method on a Spring bean. The application context closes the bean
-	 * after the beans that use it.
+	 * Do not call this method on a Spring bean. The application context closes the
+	 * {@code Redlock} bean automatically, after destroying the beans that depend on it.
 	 */
 	@Override
 	void close();
@@ -652,7 +668,8 @@ public interface Redlock extends AutoCloseable {
 	 */
 	static Builder builder() {
 		try {
-			// Loaded by name so that the API does not depend on the implementation.
+			// The builder class is loaded by name so that the API package does not
+			// depend on the implementation.
 			Constructor<?> constructor = Class.forName("io.github.redlock.autoconfigure.DefaultRedlockBuilder")
 				.getDeclaredConstructor();
 			constructor.setAccessible(true);
@@ -666,8 +683,8 @@ public interface Redlock extends AutoCloseable {
 	/**
 	 * Builder for a {@link Redlock}. The defaults match those of the {@code redlock.*}
 	 * properties. A value that is out of range causes an
-	 * {@link IllegalArgumentException}. Not thread-safe, and not intended to be
-	 * implemented by applications.
+	 * {@link IllegalArgumentException}. Builders are not thread-safe. This interface is
+	 * not intended to be implemented by applications.
 	 */
 	interface Builder {
 
@@ -693,7 +710,8 @@ public interface Redlock extends AutoCloseable {
 		Builder node(String name, RedisConnectionFactory connectionFactory);
 
 		/**
-		 * Set the name of the node set, which appears in events, logs and the status.
+		 * Set the name of the node set, which appears in events, logs and
+		 * {@linkplain Redlock#status() status reports}.
 		 * @param name the name; {@code redlock} by default
 		 * @return this builder
 		 */
@@ -767,7 +785,8 @@ public interface Redlock extends AutoCloseable {
 
 		/**
 		 * Set whether {@link #build()} fails if a running instance uses an incompatible
-		 * node list. Otherwise, the conflict is only logged and published as an event.
+		 * node list. If this setting is {@code false}, the conflict is only logged and
+		 * published as an event.
 		 * @param fail {@code true} by default
 		 * @return this builder
 		 */
@@ -782,8 +801,8 @@ public interface Redlock extends AutoCloseable {
 
 		/**
 		 * Set whether {@link Redlock#close()} releases the locks that are still held
-		 * after the close timeout. Their holders may still be running when another
-		 * instance acquires them.
+		 * after the close timeout. If these locks are released, another instance can
+		 * acquire one of them while its previous holder is still running.
 		 * @param release {@code false} by default
 		 * @return this builder
 		 */
@@ -791,8 +810,8 @@ public interface Redlock extends AutoCloseable {
 
 		/**
 		 * Set the executor for listeners, asynchronous callbacks and the dependent
-		 * actions of futures. These tasks may block. Rejected tasks run on the default
-		 * pool.
+		 * actions of futures. These tasks may block. Tasks that the executor rejects run
+		 * on the library's default thread pool.
 		 * @param executor the executor; an unbounded pool of daemon threads by default
 		 * @return this builder
 		 */
@@ -806,9 +825,10 @@ public interface Redlock extends AutoCloseable {
 		Builder listener(RedlockListener listener);
 
 		/**
-		 * Create the {@link Redlock}, which the caller must close. Blocks while the nodes
-		 * are checked: typically for a few round trips, and for about 15 seconds at most.
-		 * An unreachable node is not an error and is retried in the background.
+		 * Create the {@link Redlock}, which the caller must close. This method blocks
+		 * while the nodes are checked, which typically takes a few round trips and at
+		 * most about 15 seconds. An unreachable node does not cause an error, and the
+		 * connection to that node is retried in the background.
 		 * @return a new instance
 		 * @throws RedlockConfigurationException if there are no nodes, two nodes refer to
 		 * the same server, no Redis client library is present, the settings contradict

@@ -27,7 +27,7 @@ public class RedlockException extends RuntimeException {
 
 	/**
 	 * Return the object to serialize. A cause or suppressed exception that is not
-	 * serializable is replaced by its text.
+	 * serializable is replaced by an exception with the same text.
 	 */
 	Object writeReplace() {
 		if (SerializableErrors.isInTrial() || SerializableErrors.isSerializable(this)) {

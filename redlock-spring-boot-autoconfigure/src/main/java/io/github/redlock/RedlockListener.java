@@ -8,9 +8,9 @@ import io.github.redlock.event.RedlockEvent;
  * method can receive the same events.
  * <p>
  * A listener receives the events of one {@link Redlock} sequentially and in order, on a
- * callback thread. It may block without delaying locks or other listeners. A listener
- * that is registered with several {@link Redlock} instances must be thread-safe.
- * Exceptions are logged and ignored.
+ * callback thread. A listener may block without delaying locks or other listeners. A
+ * listener that is registered with several {@link Redlock} instances must be thread-safe.
+ * Exceptions thrown by a listener are logged and otherwise ignored.
  * <p>
  * While 10,000 events are queued for a listener, further events are dropped and a warning
  * is logged. A {@link io.github.redlock.event.LockLostEvent} is never dropped.
@@ -27,9 +27,9 @@ public interface RedlockListener {
 	void onEvent(RedlockEvent event);
 
 	/**
-	 * Determine whether this listener receives events of the given type. Called once for
-	 * each type when the {@link Redlock} is built. Events that no listener supports are
-	 * not created.
+	 * Determine whether this listener receives events of the given type. This method is
+	 * called once for each event type when the {@link Redlock} is built. Events that no
+	 * listener supports are not created.
 	 * @param eventType a concrete event type
 	 * @return {@code true} by default
 	 */

@@ -6,15 +6,17 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * An immutable snapshot of the local state of a {@link Redlock}. It never contains lock
- * values. To find the locks of other instances, use {@link Redlock#findLocks}.
+ * An immutable snapshot of the local state of a {@link Redlock}. The snapshot never
+ * contains the secret {@linkplain LockHandle#value() lock values}. To find the locks of
+ * other instances, use {@link Redlock#findLocks}.
  *
  * @param name the name of the node set
  * @param quorum the number of nodes required for a quorum
  * @param nodes the nodes, in configuration order
  * @param held the locks that this instance holds, in no particular order
  * @param waiting the acquisitions in progress, in no particular order
- * @param membership the result of comparing the node list with other instances
+ * @param membership the result of comparing the node list with the node lists of other
+ * running instances
  * @since 0.1.0
  */
 public record RedlockStatus(String name, int quorum, List<NodeStatus> nodes, List<LockStatus> held,
@@ -27,7 +29,8 @@ public record RedlockStatus(String name, int quorum, List<NodeStatus> nodes, Lis
 	 * @param nodes the nodes
 	 * @param held the held locks
 	 * @param waiting the acquisitions in progress
-	 * @param membership the result of comparing the node list with other instances
+	 * @param membership the result of comparing the node list with the node lists of
+	 * other running instances
 	 */
 	public RedlockStatus {
 		nodes = List.copyOf(nodes);
@@ -52,7 +55,8 @@ public record RedlockStatus(String name, int quorum, List<NodeStatus> nodes, Lis
 	}
 
 	/**
-	 * The result of comparing the node list with other instances.
+	 * The result of comparing this instance's node list with the node lists of other
+	 * running instances.
 	 *
 	 * @param conflict describes an incompatible node list of a running instance, if any
 	 * @param changeBlockedBy the reason why the node list must not be changed yet, if any
@@ -68,7 +72,7 @@ public record RedlockStatus(String name, int quorum, List<NodeStatus> nodes, Lis
 	 * @param timeInState the time since the availability last changed
 	 * @param reason the kind of the current or most recent failure, if any
 	 * @param error the description of that failure
-	 * @param roundTrip the duration of the last successful probe, if any
+	 * @param roundTrip the duration of the last successful health probe, if any
 	 * @param server the product name and version of the server, if known
 	 * @param warnings the unsafe server settings found when connecting
 	 */
@@ -116,13 +120,16 @@ public record RedlockStatus(String name, int quorum, List<NodeStatus> nodes, Lis
 		/** The node returned an unknown error or a malformed response. */
 		ERROR_REPLY,
 
-		/** The node rejected this request, for example because of its keys. */
+		/**
+		 * The node rejected this request, for example because of a problem with the keys
+		 * that the request uses.
+		 */
 		REJECTED,
 
 		/**
 		 * The node responds but cannot grant locks, for example because it is a replica,
-		 * is out of memory, is loading its data, or denies authentication or a
-		 * permission.
+		 * is out of memory or is loading its data, or because authentication failed or a
+		 * permission is missing.
 		 */
 		UNHEALTHY,
 

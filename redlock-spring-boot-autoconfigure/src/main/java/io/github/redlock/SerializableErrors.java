@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 final class SerializableErrors {
 
 	/**
-	 * Set during a trial serialization. Nested trials are skipped, because exceptions can
-	 * refer to each other in a cycle.
+	 * Set while the current thread serializes an exception to test whether it is
+	 * serializable. Nested tests are skipped, because they would recurse forever if
+	 * exceptions refer to each other in a cycle.
 	 */
 	private static final ThreadLocal<@Nullable Boolean> IN_TRIAL = new ThreadLocal<>();
 

@@ -114,7 +114,10 @@ class ArchitectureTests {
 			.check(CLASSES);
 	}
 
-	/** A transient field would be null after deserialization. */
+	/**
+	 * Exceptions are serializable, and a transient field would be null after
+	 * deserialization.
+	 */
 	@Test
 	void exceptionsHaveNoTransientFields() {
 		noFields().that()
@@ -153,7 +156,9 @@ class ArchitectureTests {
 	}
 
 	/**
-	 * Other threads would inherit the class loader and thread locals of their creator.
+	 * Threads must be created in one place, because a thread that is created elsewhere
+	 * would inherit the context class loader and inheritable thread locals of its
+	 * creator.
 	 */
 	@Test
 	void threadsAreCreatedInOnePlace() {
@@ -166,7 +171,7 @@ class ArchitectureTests {
 			.check(CLASSES);
 	}
 
-	/** NullAway checks only marked packages. */
+	/** NullAway checks only packages that are annotated with {@code @NullMarked}. */
 	@Test
 	void everyPackageIsNullMarked() {
 		assertThat(CLASSES.stream().map((type) -> type.getPackageName()).distinct()).hasSizeGreaterThan(8)

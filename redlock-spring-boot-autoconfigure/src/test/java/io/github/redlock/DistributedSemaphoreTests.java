@@ -19,7 +19,7 @@ class DistributedSemaphoreTests {
 	private final DistributedSemaphore semaphore = this.redlock.getSemaphore("partner", 2);
 
 	@Test
-	void eachCallTakesOwnPermit() {
+	void eachAcquisitionTakesSeparatePermit() {
 		LockHandle first = this.semaphore.acquire();
 		assertThat(this.semaphore.tryAcquire()).isPresent();
 		assertThat(this.semaphore.tryAcquire()).isEmpty();
@@ -30,7 +30,7 @@ class DistributedSemaphoreTests {
 	}
 
 	@Test
-	void acquireWaitsWhilePermitsAreRenewed() {
+	void acquireKeepsWaitingWhileHoldersRenewAllPermits() {
 		LockHandle first = this.semaphore.acquire();
 		this.semaphore.acquire();
 		CompletableFuture<LockHandle> third = this.cluster.client().getSemaphore("partner", 2).acquireAsync();
@@ -42,7 +42,7 @@ class DistributedSemaphoreTests {
 	}
 
 	@Test
-	void waitTimeOptionLimitsAcquire() {
+	void acquireFailsAfterConfiguredWaitTime() {
 		this.redlock.acquire("partner");
 		LockOptions options = LockOptions.builder().waitTime(Duration.ofSeconds(2)).build();
 		assertThatExceptionOfType(LockNotAcquiredException.class)
@@ -50,7 +50,7 @@ class DistributedSemaphoreTests {
 	}
 
 	@Test
-	void holdAtLeastLimitsRate() {
+	void holdAtLeastLimitsRateOfAcquisitions() {
 		DistributedSemaphore limiter = this.redlock.getSemaphore("search", 2,
 				LockOptions.builder().holdAtLeast(Duration.ofSeconds(1)).build());
 		for (int i = 0; i < 6; i++) {

@@ -53,7 +53,7 @@ class LockOptionsTests {
 	}
 
 	@Test
-	void rejectsNegativeDurationAndNamesSetting() {
+	void rejectsNegativeDurationWithSettingNameInMessage() {
 		LockOptions.Builder builder = LockOptions.builder();
 		Duration negative = Duration.ofMillis(-1);
 		assertThatIllegalArgumentException().isThrownBy(() -> builder.waitTime(negative))

@@ -39,7 +39,7 @@ class RedlockOverloadTests {
 	}
 
 	@Test
-	void ttlComesFromArgumentOptionsOrDefault() {
+	void usesTtlFromArgumentOrOptionsOrFallsBackToDefault() {
 		LockOptions options = LockOptions.builder().ttl(TTL).build();
 		this.redlock.run("report", (lock) -> assertThat(lock.ttl()).hasSeconds(30));
 		this.redlock.run("report", TTL, (lock) -> assertThat(lock.ttl()).isEqualTo(TTL));

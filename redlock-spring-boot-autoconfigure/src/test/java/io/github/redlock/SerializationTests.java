@@ -127,7 +127,7 @@ class SerializationTests {
 			.asString()
 			.endsWith("besides");
 		assertThat(copy.getAttempts().get(0).results()).allSatisfy((vote) -> assertThat(vote.detail()).endsWith(text));
-		assertThat(failure.getCause()).as("the original is left alone").isInstanceOf(Unserializable.class);
+		assertThat(failure.getCause()).as("cause of the original exception").isInstanceOf(Unserializable.class);
 		this.cluster.nodes().forEach((node) -> node.failWith(null));
 		this.cluster.time().advance(Duration.ofMinutes(1));
 		LockReleaseException release = roundTrip(notReleased(() -> new Unserializable("gone")));
@@ -153,7 +153,7 @@ class SerializationTests {
 	}
 
 	@Test
-	void customSubclassRetainsDetails() throws Exception {
+	void customExceptionSubclassRetainsDetailsAfterSerialization() throws Exception {
 		this.cluster.node(0).hold("a", "stranger", TTL);
 		this.cluster.node(1).hold("a", "stranger", TTL);
 		LockNotAcquiredException failure = notAcquired();

@@ -31,11 +31,11 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
 
 /**
  * The {@code redlock} Actuator endpoint, which shows nodes, locks and waiters but never
- * lock values. Forcing a release requires
+ * the secret lock values. Forcing a release requires
  * {@code management.endpoint.redlock.access=unrestricted}.
  * <p>
- * Resource names are query parameters, because servers and frameworks may normalize path
- * segments.
+ * Resource names are passed as query parameters, because servers and frameworks may
+ * normalize path segments and would thereby alter names such as {@code a//b}.
  * 
  * @since 0.1.0
  */
@@ -112,8 +112,8 @@ public final class RedlockEndpoint {
 	}
 
 	/**
-	 * Force the release of a resource. The holder is not stopped and detects the loss
-	 * only at its next extension or release.
+	 * Force the release of a resource. The current holder keeps running and detects the
+	 * loss only when it next extends or releases the lock.
 	 * @param set the name of the node set
 	 * @param resource the exact resource name
 	 * @return the previous state of each node, or {@code null} (not found) if there is no
@@ -135,15 +135,18 @@ public final class RedlockEndpoint {
 		return reports.isEmpty() ? null : reports.stream().map(KeyDescription::of).toList();
 	}
 
-	/**
-	 * Whether a node may be added or removed now.
-	 */
+	/** Whether a node may be added to or removed from the node list now. */
 	public enum NextChange {
 
-		/** All instances use this node list, and the next change may begin. */
+		/**
+		 * All instances use the same node list, so the next change to the list may begin.
+		 */
 		READY,
 
-		/** The previous change has not finished, or too few nodes are available. */
+		/**
+		 * The node list must not be changed yet, because the previous change has not
+		 * finished or too few nodes are available.
+		 */
 		BLOCKED
 
 	}

@@ -24,8 +24,8 @@ import io.github.redlock.internal.lock.DefaultRedlock;
 public record RedlockHealth(boolean up, Map<String, Object> details) {
 
 	/**
-	 * An upper bound that is not normally reached, because an unresponsive node fails
-	 * after the command timeout.
+	 * The maximum time to wait for the nodes to be probed. This limit is not normally
+	 * reached, because the probe of an unresponsive node fails after the command timeout.
 	 */
 	private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
 

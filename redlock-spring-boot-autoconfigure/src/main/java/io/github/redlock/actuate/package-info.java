@@ -1,7 +1,8 @@
 /**
- * Health indicator and Actuator endpoint. These classes require the corresponding
- * optional Spring Boot modules, and they are thread-safe. In their output, states are
- * enum constants and durations are numbers of milliseconds.
+ * Health indicator and Actuator endpoint. The classes in this package are thread-safe and
+ * require the corresponding optional Spring Boot modules. In the health details and
+ * endpoint responses, states are enum constants and durations are numbers of
+ * milliseconds.
  */
 @NullMarked
 package io.github.redlock.actuate;

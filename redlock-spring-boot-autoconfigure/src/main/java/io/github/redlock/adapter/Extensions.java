@@ -7,7 +7,10 @@ import java.util.concurrent.TimeUnit;
 import io.github.redlock.LockHandle;
 import io.github.redlock.RedlockException;
 
-/** Extends locks for callers that cannot wait for the whole TTL during an outage. */
+/**
+ * Extends locks with a timeout. Without a timeout, an extension during an outage would
+ * block the caller until the lock expires.
+ */
 final class Extensions {
 
 	private Extensions() {

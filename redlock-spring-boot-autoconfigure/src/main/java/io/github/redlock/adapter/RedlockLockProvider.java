@@ -21,28 +21,33 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  * A ShedLock {@code LockProvider} that backs {@code @SchedulerLock} with a quorum of
  * Redis nodes. Declare {@code new RedlockLockProvider(redlock)} as a bean to use it.
  * <p>
- * {@code lockAtMostFor} and {@code lockAtLeastFor} have their usual meaning. Locks are
- * not renewed unless you wrap this provider in ShedLock's {@code KeepAliveLockProvider}.
- * A lock that is lost before its task ends is logged and published as an event.
+ * {@code lockAtMostFor} and {@code lockAtLeastFor} have the same meaning as with other
+ * ShedLock providers. Locks are not renewed unless you wrap this provider in ShedLock's
+ * {@code KeepAliveLockProvider}. If a lock is lost before its task ends, the loss is
+ * logged and published as an event.
  * <p>
  * If too few nodes respond, the task fails with a {@link LockNotAcquiredException}
  * instead of being skipped. If no quorum confirms an extension within five seconds, a
  * {@link io.github.redlock.RedlockException} is thrown, and the lock keeps its previous
  * validity.
  * <p>
- * Thread-safe. A lock is bound to the thread that acquired it, but any thread can unlock
- * it. If you acquire a lock programmatically, you must also unlock it.
+ * This class is thread-safe. A lock is bound to the thread that acquired it, but any
+ * thread can unlock it. If you acquire a lock programmatically, you must also unlock it.
  *
  * @since 0.1.0
  */
 public final class RedlockLockProvider implements ExtensibleLockProvider {
 
 	/**
-	 * A lock with a shorter TTL could expire during its acquisition.
+	 * The minimum TTL, because a lock with a shorter TTL could expire while it is being
+	 * acquired.
 	 */
 	private static final Duration MIN_TTL = Duration.ofMillis(50);
 
-	/** Bounded, because ShedLock does not let a job unlock during an extension. */
+	/**
+	 * The maximum time to wait for an extension. The wait must be limited, because
+	 * ShedLock does not let a task release its lock while an extension is in progress.
+	 */
 	private static final Duration EXTENSION_TIMEOUT = Duration.ofSeconds(5);
 
 	private static final LockOptions NOT_EXTENDED = LockOptions.builder()
@@ -78,7 +83,9 @@ public final class RedlockLockProvider implements ExtensibleLockProvider {
 		Object tag = List.of(this.redlock, lock.resources());
 		ThreadHold expired = ThreadHold.find(tag);
 		if (expired != null) {
-			// ShedLock allows a lock to expire without being unlocked.
+			// This thread still has an earlier lock on the same resource, because
+			// ShedLock allows a lock to expire without being unlocked. Unbind the
+			// expired lock.
 			expired.exit((unused) -> null);
 		}
 		ThreadHold hold = ThreadHold.first(this.redlock, Scopable.mark(lock));
@@ -92,7 +99,8 @@ public final class RedlockLockProvider implements ExtensibleLockProvider {
 	}
 
 	/**
-	 * The lock of one task. In ShedLock, each extension replaces it with a new instance.
+	 * The lock of one task. As ShedLock requires, each extension returns a new
+	 * {@code JobLock} that replaces the previous one.
 	 */
 	private static final class JobLock extends AbstractSimpleLock {
 
@@ -118,8 +126,9 @@ public final class RedlockLockProvider implements ExtensibleLockProvider {
 				this.lock.release(remaining);
 			}
 			catch (LockReleaseException ex) {
-				// The task was protected. The failure has been logged, and the release
-				// is retried in the background.
+				// Do not fail the task, because it held the lock while it ran. The
+				// failed release has already been logged and is retried in the
+				// background.
 			}
 		}
 

@@ -18,16 +18,17 @@ import org.springframework.util.ClassUtils;
  * A Spring Integration {@link LockRegistry} for leader election, aggregators and other
  * components: {@code new RedlockLockRegistry(redlock, "orders")}.
  * <p>
- * Its locks behave like those from {@link Redlock#getLock(String)} and are renewed until
- * they are unlocked. With Spring Integration 7, they also implement
- * {@link DistributedLock}; the TTL is then the time until a lock expires if its process
- * dies.
+ * The locks of this registry behave like those from {@link Redlock#getLock(String)} and
+ * are renewed until they are unlocked. With Spring Integration 7, the locks also
+ * implement {@link DistributedLock}. A TTL that is passed to that interface limits how
+ * long a resource stays locked after the holder's process dies.
  * <p>
- * Reentering a lock confirms and extends it on the nodes, because leader election uses
- * reentry as its heartbeat. It throws a {@link io.github.redlock.RedlockException} if the
- * lock was lost or no quorum responds within two seconds.
+ * Spring Integration's leader election reenters its lock periodically as a heartbeat.
+ * Reentering a lock therefore extends the lock on the nodes, which confirms that it is
+ * still held. Reentering throws a {@link io.github.redlock.RedlockException} if the lock
+ * was lost or no quorum responds within two seconds.
  * <p>
- * Thread-safe.
+ * This class is thread-safe.
  *
  * @since 0.1.0
  */
@@ -72,7 +73,10 @@ public final class RedlockLockRegistry implements LockRegistry<Lock> {
 				: new ConfirmingLock(this.redlock, resource, LockOptions.defaults());
 	}
 
-	/** A lock that confirms each reentry on the nodes. */
+	/**
+	 * A lock that extends itself each time it is reentered, to confirm that it is still
+	 * held on the nodes.
+	 */
 	private static class ConfirmingLock implements Lock {
 
 		private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(2);
@@ -127,7 +131,10 @@ public final class RedlockLockRegistry implements LockRegistry<Lock> {
 
 	}
 
-	/** Loaded only if Spring Integration has the {@link DistributedLock} interface. */
+	/**
+	 * A lock that accepts a TTL for each acquisition. This class is loaded only if Spring
+	 * Integration provides the {@link DistributedLock} interface.
+	 */
 	private static final class WithTtl extends ConfirmingLock implements DistributedLock {
 
 		private WithTtl(Redlock redlock, String resource) {

@@ -1,9 +1,11 @@
 /**
  * Adapters for the {@code LockProvider} of ShedLock and the {@code LockRegistry} of
- * Spring Integration. Each adapter requires its library only if it is used.
+ * Spring Integration. ShedLock or Spring Integration must be on the classpath only if you
+ * use the corresponding adapter.
  * <p>
- * While a thread holds one of their locks, {@link io.github.redlock.CurrentLock} returns
- * the handle, and blocking calls on that thread reenter the lock.
+ * While a thread holds a lock from one of these adapters,
+ * {@link io.github.redlock.CurrentLock} returns the handle of that lock, and blocking
+ * calls on that thread reenter the lock.
  */
 @NullMarked
 package io.github.redlock.adapter;

@@ -21,30 +21,31 @@ import org.springframework.core.annotation.AliasFor;
  * </pre>
  * <p>
  * The locked resource is the evaluated {@link #key()}, or {@code name:key} if a
- * {@link #name()} is set. Without a key, the resource is the name or, by default, the
- * fully qualified method name. The method can obtain its lock and fencing token from
- * {@link io.github.redlock.CurrentLock} or {@link io.github.redlock.ReactiveCurrentLock}.
- * All string attributes support <code>${...}</code> placeholders. An invalid declaration
- * fails application startup.
+ * {@link #name()} is set. If no key is set, the name is used as the resource. If neither
+ * is set, the resource is the fully qualified method name. The method can obtain its lock
+ * and fencing token from {@link io.github.redlock.CurrentLock} or
+ * {@link io.github.redlock.ReactiveCurrentLock}. All string attributes support
+ * <code>${...}</code> placeholders. An invalid declaration fails application startup.
  *
  * <h2>Failures</h2>
  * <p>
  * If the lock cannot be acquired, the method does not run and a
  * {@link io.github.redlock.LockNotAcquiredException} is thrown; see
  * {@link #onContention()} and {@link #onNoQuorum()} for alternatives. If the lock is lost
- * while the method runs, a {@link io.github.redlock.LockLostException} replaces the
- * result; see {@link #onLost()}. A release that no quorum confirms is logged, but never
- * replaces a result.
+ * while the method runs, a {@link io.github.redlock.LockLostException} is thrown instead
+ * of returning the result; see {@link #onLost()}. If no quorum confirms the release, the
+ * failure is logged and the method's result is still returned.
  *
  * <h2>Asynchronous methods</h2>
  * <p>
  * If the method returns a {@code CompletableFuture}, {@code CompletionStage} or
  * {@code Future}, the caller is not blocked and the lock is held until the future
- * completes. The method runs on the lock's executor, or on the {@code @Async} executor if
- * it has that annotation. If the method returns a publisher ({@code Mono}, {@code Flux},
- * an RxJava type or a Kotlin {@code Flow}) or is a suspending function, each subscription
- * acquires the lock, invokes the method, and releases the lock on completion, error or
- * cancellation. This requires Reactor.
+ * completes. The method runs on the callback executor of the {@code Redlock}, or on the
+ * {@code @Async} executor if the method is also annotated with {@code @Async}. If the
+ * method returns a publisher ({@code Mono}, {@code Flux}, an RxJava type or a Kotlin
+ * {@code Flow}) or is a suspending function, each subscription acquires the lock, invokes
+ * the method, and releases the lock on completion, error or cancellation. Locking these
+ * reactive methods requires Reactor on the classpath.
  *
  * <h2>Multiple locks</h2>
  * <p>
@@ -52,47 +53,53 @@ import org.springframework.core.annotation.AliasFor;
  * all locks that are declared on it, on the methods it overrides or implements, and on
  * its class, superclasses and interfaces. A type-level annotation applies to the public
  * methods of that type and its subtypes. If two declarations have the same {@code name},
- * {@code key} and {@code redlock}, the more specific one replaces the other: a method
- * overrides a type, and an implementation overrides an interface or superclass. If
- * neither is more specific and their other attributes conflict, startup fails.
+ * {@code key} and {@code redlock}, the more specific one replaces the other: a
+ * method-level declaration overrides a type-level declaration, and a declaration on an
+ * implementation overrides one on an interface or superclass. If neither declaration is
+ * more specific and their other attributes conflict, startup fails.
  * <p>
  * Locks with a wait time of zero, such as {@link ScheduledLock}, are acquired first,
- * followed by the others. Within each group, locks are acquired in the natural order of
- * their resource names, so that {@code transfer(a, b)} and {@code transfer(b, a)} cannot
- * deadlock. Locks are released in reverse order. If one lock cannot be acquired, the
- * earlier locks are released immediately, regardless of {@link #holdAtLeast()}, and the
- * failure policy of that lock applies. {@code CurrentLock.get()} returns the lock of the
- * first, most specific declaration; direct annotations precede composed annotations.
+ * followed by all other locks. Within each of these two groups, locks are acquired in the
+ * natural order of their resource names, so that {@code transfer(a, b)} and
+ * {@code transfer(b, a)} cannot deadlock. Locks are released in reverse order. If one
+ * lock cannot be acquired, the earlier locks are released immediately, regardless of
+ * {@link #holdAtLeast()}, and the failure policy of the lock that could not be acquired
+ * applies. {@code CurrentLock.get()} returns the lock of the most specific declaration,
+ * or of the first one if several are equally specific. Directly declared annotations take
+ * precedence over composed annotations.
  *
  * <h2>Reentrancy</h2>
  * <p>
  * A blocking method reenters a lock that its thread holds through another annotated
  * method, {@code Redlock.run}, {@code Redlock.using} or a {@code Lock}. A reactive method
- * reenters a lock of its Reactor context, which RxJava does not propagate. The existing
- * lock keeps its TTL and other settings. Requesting held resources together with new ones
- * in one annotation, or upgrading a read lock, causes an {@link IllegalStateException}.
+ * reenters a lock that is stored in its Reactor context. RxJava does not propagate that
+ * context. A reentered lock keeps its TTL and other settings. An
+ * {@link IllegalStateException} is thrown if one annotation requests both resources that
+ * the caller already holds and resources that it does not hold. The same exception is
+ * thrown on an attempt to upgrade a read lock to a write lock.
  * <p>
- * Asynchronous scopes never reenter by thread. A method that returns a future or a
- * publisher waits for a lock that the calling thread holds. If the body of such a method
- * directly makes a blocking call that locks the same resource, that call throws an
- * {@code IllegalStateException}.
+ * A method that returns a future or a publisher never reenters a lock that the calling
+ * thread holds. Instead, the method waits until that lock is released. If the body of
+ * such a method directly makes a blocking call that locks the same resource, that call
+ * throws an {@code IllegalStateException}.
  *
  * <h2>Transactions</h2>
  * <p>
  * The lock surrounds the transaction of the same method, so it is released after the
  * commit or rollback. If the lock is known to be lost before a commit, the transaction is
- * rolled back, unless {@link #onLost()} is {@link LockLossPolicy#LOG LOG}. This also
- * applies to transactions that start inside the method, through another
- * {@code @Transactional} method or a {@code TransactionTemplate}, but not through a
- * reactive {@code TransactionalOperator}. If the loss is detected after a commit,
- * {@link io.github.redlock.LockLostException#isCommitted()} returns {@code true}. For a
- * transaction that the caller started, see {@link #releaseAfterTransaction()}.
+ * rolled back, unless {@link #onLost()} is {@link LockLossPolicy#LOG LOG}. A lost lock
+ * also rolls back transactions that are started inside the method by another
+ * {@code @Transactional} method or a {@code TransactionTemplate}. Transactions that are
+ * started by a reactive {@code TransactionalOperator} are not rolled back. If the loss is
+ * detected after a commit, {@link io.github.redlock.LockLostException#isCommitted()}
+ * returns {@code true}. For a transaction that the caller started, see
+ * {@link #releaseAfterTransaction()}.
  *
  * <h2>Proxies</h2>
  * <p>
  * As with {@code @Transactional}, self-invocation bypasses the proxy, so no lock is
- * acquired; {@link io.github.redlock.CurrentLock#assertLocked(String...)} detects this.
- * Annotating a private, static or final method fails startup, unless
+ * acquired; {@link io.github.redlock.CurrentLock#assertLocked(String...)} can detect such
+ * calls. Annotating a private, static or final method fails startup, unless
  * {@code redlock.annotation.on-unadvisable} is {@code warn}. If {@code redlock.enabled}
  * is {@code false}, methods run without locking and {@code CurrentLock} returns a handle
  * that is never lost.
@@ -121,8 +128,9 @@ public @interface DistributedLock {
 	 * following:
 	 * <ul>
 	 * <li>Literal text, if it contains none of <code>#'"@()[]{}</code>, for example
-	 * {@code nightly-report}. A literal that is the name of a parameter, or starts with
-	 * that name and a dot, is rejected because a {@code #} is probably missing.</li>
+	 * {@code nightly-report}. A literal is rejected if it is a parameter name or starts
+	 * with a parameter name and a dot, because it is probably an expression that lacks
+	 * the leading {@code #}.</li>
 	 * <li>A template, if it contains <code>#{</code>, for example
 	 * <code>user-#{#id}</code>.</li>
 	 * <li>A SpEL expression that can refer to parameters by name ({@code #order.id}) or
@@ -135,18 +143,20 @@ public @interface DistributedLock {
 	 * must be a string, character, number, boolean, enum constant, UUID,
 	 * {@code java.time} value, or a record of these types. Equal numbers such as 1 and
 	 * 1.0 produce the same key. A record produces its component values in declaration
-	 * order, separated by commas; if there are several, commas and backslashes in them
-	 * are escaped with a backslash. A collection or array produces one key per element.
-	 * Any other value, {@code null}, a blank string or an empty collection causes an
-	 * {@link IllegalArgumentException}, and the method does not run.
+	 * order, separated by commas. If the record has several components, commas and
+	 * backslashes in their values are escaped with a backslash. A collection or array
+	 * produces one key per element. Any other value, {@code null}, a blank string or an
+	 * empty collection causes an {@link IllegalArgumentException}, and the method does
+	 * not run.
 	 * @return the keys, none by default
 	 */
 	@AliasFor("value")
 	String[] key() default {};
 
 	/**
-	 * The prefix of every key, separated from it by a colon. The name also identifies the
-	 * lock in metrics. It is literal text; an expression is rejected at startup.
+	 * The prefix that is added to every key, with a colon as the separator. The name also
+	 * identifies the lock in metrics. The name must be literal text, and an expression is
+	 * rejected at startup.
 	 * @return the name, empty by default
 	 */
 	String name() default "";
@@ -167,8 +177,8 @@ public @interface DistributedLock {
 
 	/**
 	 * The maximum time to wait for the lock, in {@link #timeUnit()}. If zero, the caller
-	 * does not wait for another holder. Defaults to {@code redlock.wait-time} or, if that
-	 * property is not set, to the retry settings.
+	 * does not wait for another holder. Defaults to {@code redlock.wait-time}. If that
+	 * property is not set either, the {@code redlock.retry.*} properties limit the wait.
 	 * @return the wait time
 	 */
 	long waitTime() default UNSET;
@@ -182,8 +192,9 @@ public @interface DistributedLock {
 
 	/**
 	 * The unit of all durations that are given as plain numbers. To catch a forgotten
-	 * unit, a positive number below 1000 milliseconds (100 for the wait time) is
-	 * rejected; write such a duration as a string, for example {@code "500ms"}.
+	 * unit, a positive plain number is rejected if it amounts to less than 1000
+	 * milliseconds (100 milliseconds for the wait time). Write a shorter duration as a
+	 * string with a unit, for example {@code "500ms"}.
 	 * @return the unit, milliseconds by default
 	 */
 	TimeUnit timeUnit() default TimeUnit.MILLISECONDS;
@@ -199,7 +210,7 @@ public @interface DistributedLock {
 	/**
 	 * The minimum time that the resource stays locked, in {@link #timeUnit()} and
 	 * measured from the acquisition. The caller does not wait for this time to elapse.
-	 * Must not exceed the TTL if renewal is disabled.
+	 * The minimum hold time must not exceed the TTL if renewal is disabled.
 	 * @return the minimum hold time, none by default
 	 */
 	long holdAtLeast() default UNSET;
@@ -238,22 +249,25 @@ public @interface DistributedLock {
 	/**
 	 * The policy to apply if too few Redis nodes respond in time. By default, an
 	 * exception is thrown even if there is a {@link #fallback()} method, because during
-	 * an outage every instance would fall back and none would do the work. An interrupted
-	 * wait and a closed {@code Redlock} always cause an exception.
+	 * an outage every instance would call the fallback method and no instance would do
+	 * the work. Regardless of the policy, an exception is thrown if the wait is
+	 * interrupted or the {@code Redlock} is closed.
 	 * @return the policy
 	 */
 	LockFailurePolicy onNoQuorum() default LockFailurePolicy.DEFAULT;
 
 	/**
-	 * The name of a method of the same bean to call instead if another caller holds the
-	 * lock. To call it during an outage as well, set {@link #onNoQuorum()} to
-	 * {@link LockFailurePolicy#FALLBACK FALLBACK}.
+	 * The name of a method of the same bean that is called instead of the annotated
+	 * method if another caller holds the lock. To call the fallback method during an
+	 * outage as well, set {@link #onNoQuorum()} to {@link LockFailurePolicy#FALLBACK
+	 * FALLBACK}.
 	 * <p>
-	 * The fallback method must have the same parameters, optionally followed by a
-	 * {@link io.github.redlock.LockNotAcquiredException}, a compatible return type, and
-	 * no lock annotation. It is called through the proxy if possible, so that its own
-	 * advice, such as {@code @Transactional}, applies. A private method is called
-	 * directly.
+	 * The fallback method must have the same parameters as the annotated method,
+	 * optionally followed by a {@link io.github.redlock.LockNotAcquiredException}
+	 * parameter. The fallback method must also have a compatible return type and must not
+	 * have a lock annotation. The fallback method is called through the proxy if
+	 * possible, so that its own advice, such as {@code @Transactional}, applies. A
+	 * private fallback method is called directly on the target bean.
 	 * @return the method name, empty by default
 	 */
 	String fallback() default "";
@@ -269,13 +283,13 @@ public @interface DistributedLock {
 	 * so that the next holder sees the committed data. Later calls in the same
 	 * transaction reenter the lock. If the lock is lost before the commit, the
 	 * transaction is rolled back, unless {@link #onLost()} is {@link LockLossPolicy#LOG
-	 * LOG}. Set this attribute to {@code false} on a read method if the same transaction
-	 * later needs the write lock.
+	 * LOG}. Set this attribute to {@code false} on a method that acquires a read lock if
+	 * the same transaction later needs the write lock.
 	 * <p>
-	 * The lock is always released when the method completes if it is a semaphore permit
-	 * ({@link #permits()} above 1, or {@link #permitsString()}), if the method is
-	 * asynchronous or reactive, or if its propagation is {@code REQUIRES_NEW} or
-	 * {@code NOT_SUPPORTED}.
+	 * This attribute has no effect, and the lock is released when the method completes,
+	 * if the lock is a semaphore permit ({@link #permits()} above 1, or
+	 * {@link #permitsString()}), if the method is asynchronous or reactive, or if the
+	 * method's transaction propagation is {@code REQUIRES_NEW} or {@code NOT_SUPPORTED}.
 	 * @return {@code true} by default
 	 */
 	boolean releaseAfterTransaction() default true;
@@ -307,16 +321,17 @@ public @interface DistributedLock {
 	String permitsString() default "";
 
 	/**
-	 * A SpEL expression that decides whether a call acquires this lock. It can use the
-	 * same variables as {@link #key()}. If the result is {@code false}, the method runs
-	 * without this lock.
+	 * A SpEL expression that decides whether a call acquires this lock. The expression
+	 * can use the same variables as {@link #key()}. If the result is {@code false}, the
+	 * method runs without this lock.
 	 * @return the condition, empty by default to always lock
 	 */
 	String condition() default "";
 
 	/**
 	 * The name or qualifier of the {@link io.github.redlock.Redlock} bean to use. For
-	 * nodes that are configured under {@code redlock.sets.<name>}, use that name.
+	 * nodes that are configured under {@code redlock.sets.<name>}, use the name of the
+	 * node set.
 	 * @return the bean name, empty by default for the primary bean
 	 */
 	String redlock() default "";

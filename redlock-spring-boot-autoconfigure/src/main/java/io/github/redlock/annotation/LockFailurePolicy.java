@@ -19,9 +19,9 @@ public enum LockFailurePolicy {
 
 	/**
 	 * Return an empty result: {@code null}, an empty {@code Optional}, collection, map,
-	 * array or publisher, or a future that is completed with an empty result. Rejected at
-	 * startup if the return type has no empty value, such as a primitive, an RxJava
-	 * {@code Single} or a non-nullable Kotlin type.
+	 * array or publisher, or a future that is completed with an empty result. This policy
+	 * is rejected at startup if the return type has no empty value, such as a primitive,
+	 * an RxJava {@code Single} or a non-nullable Kotlin type.
 	 */
 	SKIP,
 

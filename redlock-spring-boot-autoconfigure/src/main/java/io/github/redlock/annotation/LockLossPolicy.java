@@ -11,8 +11,8 @@ public enum LockLossPolicy {
 	/**
 	 * Let the method finish, roll back transactions that have not yet committed, and
 	 * throw a {@link io.github.redlock.LockLostException} instead of returning the
-	 * result. If the method throws an exception, the loss is added to it as a suppressed
-	 * exception.
+	 * result. If the method throws an exception, the {@code LockLostException} is added
+	 * to that exception as a suppressed exception.
 	 */
 	FAIL,
 
@@ -20,7 +20,7 @@ public enum LockLossPolicy {
 	 * Interrupt the method's thread, or cancel its future, subscription or coroutine.
 	 * Then roll back transactions that have not yet committed and throw a
 	 * {@link io.github.redlock.LockLostException}, with any exception from the method
-	 * added as suppressed. The interrupt is cleared when the method ends.
+	 * added as suppressed. The thread's interrupt flag is cleared when the method ends.
 	 */
 	INTERRUPT,
 

@@ -16,12 +16,12 @@ import org.springframework.core.annotation.AliasFor;
  * public void report() { ... }
  * </pre>
  * <p>
- * This is a composed {@link DistributedLock} that does not wait and skips the method on
- * contention. If too few Redis nodes are available, a
- * {@link io.github.redlock.LockNotAcquiredException} is thrown instead. It can be
- * combined with {@code @DistributedLock} on the same method. Durations are strings such
- * as {@code 30s} or {@code PT30S}, and all strings support <code>${...}</code>
- * placeholders.
+ * This annotation is a composed {@link DistributedLock} that skips the method without
+ * waiting if another instance holds the lock. If too few Redis nodes are available, a
+ * {@link io.github.redlock.LockNotAcquiredException} is thrown instead.
+ * {@code @ScheduledLock} can be combined with {@code @DistributedLock} on the same
+ * method. Durations are strings such as {@code 30s} or {@code PT30S}, and all strings
+ * support <code>${...}</code> placeholders.
  *
  * @since 0.1.0
  */
@@ -32,8 +32,8 @@ import org.springframework.core.annotation.AliasFor;
 public @interface ScheduledLock {
 
 	/**
-	 * The name of the task, which must be the same on all instances. It is literal text;
-	 * use {@link #key()} for a part that depends on the arguments.
+	 * The name of the task, which must be the same on all instances. The name is literal
+	 * text. If the lock depends on the method arguments, also set {@link #key()}.
 	 * @return the name
 	 */
 	@AliasFor(annotation = DistributedLock.class)

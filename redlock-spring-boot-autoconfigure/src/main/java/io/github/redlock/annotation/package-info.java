@@ -1,8 +1,8 @@
 /**
  * Annotations that run methods of Spring beans under a distributed lock:
  * {@link io.github.redlock.annotation.DistributedLock} for general use and
- * {@link io.github.redlock.annotation.ScheduledLock} for scheduled tasks. Both are
- * enabled by auto-configuration and validated at startup.
+ * {@link io.github.redlock.annotation.ScheduledLock} for scheduled tasks. Both
+ * annotations are enabled by auto-configuration and validated at startup.
  */
 @NullMarked
 package io.github.redlock.annotation;

@@ -32,8 +32,9 @@ final class ContainerNodesFactory extends ContainerConnectionDetailsFactory<Cont
 	}
 
 	/**
-	 * Accept a source with another name only if it is explicitly restricted to the
-	 * Redlock connection details.
+	 * Accept a container that is not named {@code redlock} only if its
+	 * {@code @ServiceConnection} is explicitly restricted to
+	 * {@link RedlockConnectionDetails}.
 	 */
 	@Override
 	protected boolean sourceAccepts(ContainerConnectionSource<Container<?>> source, Class<?> requiredContainerType,
@@ -57,8 +58,8 @@ final class ContainerNodesFactory extends ContainerConnectionDetailsFactory<Cont
 		private final Map<ContainerConnectionSource<Container<?>>, ContainerNode> containers = new LinkedHashMap<>();
 
 		/**
-		 * Add a container. Known sources are ignored, because they are passed again when
-		 * a context is recreated.
+		 * Add a container unless it has already been added. Spring Boot passes the same
+		 * containers again when a context is recreated.
 		 */
 		private synchronized void add(ContainerConnectionSource<Container<?>> source) {
 			String name = CONNECTION_NAME + "-" + (this.containers.size() + 1);

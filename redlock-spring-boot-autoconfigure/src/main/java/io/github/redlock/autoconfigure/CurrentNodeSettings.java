@@ -33,7 +33,8 @@ final class CurrentNodeSettings {
 	private final Map<String, Node> known = new ConcurrentHashMap<>();
 
 	/**
-	 * The most recently logged problem, which is not logged again for each connection.
+	 * The most recently logged problem, which is remembered so that the same warning is
+	 * not repeated for each new connection.
 	 */
 	private final AtomicReference<@Nullable String> problem = new AtomicReference<>();
 

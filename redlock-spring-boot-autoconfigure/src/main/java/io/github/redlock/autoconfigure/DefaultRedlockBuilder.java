@@ -38,7 +38,7 @@ import org.springframework.util.ClassUtils;
  */
 final class DefaultRedlockBuilder implements Redlock.Builder {
 
-	/** A class that indicates the presence of Jedis. */
+	/** The name of a class whose presence indicates that Jedis is on the classpath. */
 	static final String JEDIS = "redis.clients.jedis.Connection";
 
 	static final Duration DEFAULT_CLOSE_TIMEOUT = Duration.ofSeconds(5);
@@ -51,15 +51,17 @@ final class DefaultRedlockBuilder implements Redlock.Builder {
 
 	String name = RedlockFactory.PRIMARY;
 
-	/** Identifies the node list in messages. */
+	/** The property name by which log and error messages refer to the node list. */
 	String property = "nodes";
 
 	@Nullable ClientType clientType;
 
-	/** Provides the client customizers. */
+	/** The bean factory that provides the Jedis and Lettuce client customizers. */
 	BeanFactory beans = new StaticListableBeanFactory();
 
-	/** Replaces the Redis nodes if set. */
+	/**
+	 * The in-memory nodes to use instead of Redis nodes, or {@code null} to use Redis.
+	 */
 	@Nullable List<? extends LockNode> inMemoryNodes;
 
 	private final List<DedicatedNode> nodes = new ArrayList<>();
@@ -271,8 +273,9 @@ final class DefaultRedlockBuilder implements Redlock.Builder {
 	}
 
 	/**
-	 * Return a function that creates connection factories. The customizers are resolved
-	 * now, because the function runs on I/O threads while the context starts and closes.
+	 * Return a function that creates connection factories. The customizer beans are
+	 * looked up in advance, because the function runs on I/O threads, which cannot safely
+	 * look up beans while the application context is starting or closing.
 	 */
 	private Function<Node, RedisConnectionFactory> driver(List<Runnable> resources) {
 		String set = this.name;

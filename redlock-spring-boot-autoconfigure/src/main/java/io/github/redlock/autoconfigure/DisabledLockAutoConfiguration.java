@@ -14,8 +14,9 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
 
 /**
- * Auto-configuration that gives annotated methods a placeholder handle if
- * {@code redlock.enabled} is {@code false}, so that their code runs unchanged.
+ * Auto-configuration that gives annotated methods a no-op {@code LockHandle} if
+ * {@code redlock.enabled} is {@code false}, so that code that uses {@code CurrentLock}
+ * keeps working.
  */
 @AutoConfiguration(after = DistributedLockAutoConfiguration.class)
 @ConditionalOnBooleanProperty(name = "redlock.enabled", havingValue = false)

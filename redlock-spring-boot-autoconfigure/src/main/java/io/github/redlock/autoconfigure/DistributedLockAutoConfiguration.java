@@ -31,9 +31,9 @@ import org.springframework.core.type.AnnotationMetadata;
 
 /**
  * Auto-configuration for
- * {@link io.github.redlock.annotation.DistributedLock @DistributedLock} support. It
- * applies whenever a {@link Redlock} bean exists, so no {@code @Enable} annotation is
- * required.
+ * {@link io.github.redlock.annotation.DistributedLock @DistributedLock} support. This
+ * auto-configuration applies whenever a {@link Redlock} bean exists, so no
+ * {@code @Enable} annotation is required.
  *
  * @since 0.1.0
  */

@@ -29,30 +29,35 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
  * send them after the caller has stopped waiting. Automatic reconnection is disabled,
  * because a restarted server must be checked before it is used again.
  * <p>
- * Redis Cluster is an exception. Lettuce connects to cluster members on demand and, since
- * version 7.8, would reject the command that triggers the connection. Cluster commands
- * are therefore buffered.
+ * Neither rule applies to Redis Cluster. Lettuce connects to cluster members on demand
+ * and, since version 7.8, would reject the first command for a member because the
+ * connection is not yet open. Cluster commands are therefore buffered while disconnected.
  */
 final class LettuceNodeFactory implements AutoCloseable {
 
 	/**
-	 * The interval between topology refreshes, in addition to those triggered by
-	 * redirects.
+	 * The interval between periodic refreshes of the cluster topology. Redirects trigger
+	 * additional refreshes.
 	 */
 	private static final Duration TOPOLOGY_REFRESH_INTERVAL = Duration.ofSeconds(2);
 
-	/** Shared by all connections. Its I/O threads run only while a factory exists. */
+	/**
+	 * The client resources that all connections share. Their I/O threads run only until
+	 * this factory is closed.
+	 */
 	private final ClientResources resources = ClientResources.create();
 
 	/**
-	 * Create and start a factory. This method may block while it contacts the servers.
+	 * Create and start a connection factory. This method may block while it contacts the
+	 * servers.
 	 */
 	RedisConnectionFactory create(Node node, Duration connectTimeout,
 			Consumer<LettuceClientConfigurationBuilder> customizer) {
 		LettuceClientConfigurationBuilder builder = LettuceClientConfiguration.builder()
 			.clientName("redlock")
 			.clientResources(this.resources)
-			// Applies to the handshake. Lock commands have their own timeout.
+			// This timeout applies to the connection handshake. Lock commands have a
+			// separate timeout.
 			.commandTimeout(connectTimeout)
 			.shutdownQuietPeriod(Duration.ZERO)
 			.clientOptions(options(node, connectTimeout));
@@ -76,7 +81,8 @@ final class LettuceNodeFactory implements AutoCloseable {
 			.disconnectedBehavior(cluster ? DisconnectedBehavior.ACCEPT_COMMANDS : DisconnectedBehavior.REJECT_COMMANDS)
 			.autoReconnect(cluster)
 			.socketOptions(SocketOptions.builder().connectTimeout(connectTimeout).build())
-			// Lettuce's timer would mistake a process pause for an unresponsive server.
+			// Disable Lettuce's command timer, which would mistake a pause of this
+			// process for an unresponsive server.
 			.timeoutOptions(TimeoutOptions.create());
 		SslBundle bundle = node.sslBundle();
 		if (bundle != null) {

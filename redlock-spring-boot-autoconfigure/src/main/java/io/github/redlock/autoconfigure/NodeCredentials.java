@@ -10,9 +10,9 @@ import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.autoconfigure.RedlockProperties.Credentials;
 
 /**
- * Matches the entries of {@code redlock.credentials} to nodes by name. Unless there is an
- * exact match, case, dashes and underscores are ignored, because environment variable
- * names cannot preserve them.
+ * Matches the entries of {@code redlock.credentials} to nodes by name. If no entry
+ * matches exactly, names are compared without regard to case, dashes and underscores,
+ * because environment variable names cannot preserve these differences.
  */
 final class NodeCredentials {
 
@@ -22,8 +22,8 @@ final class NodeCredentials {
 	}
 
 	/**
-	 * Check that each entry matches exactly one node that is named in the properties.
-	 * Entries in {@code host:port} form are not checked.
+	 * Check that each credentials entry matches exactly one node that is named in the
+	 * properties. Entries in {@code host:port} form are not checked.
 	 * @throws RedlockConfigurationException if an entry matches no node or several nodes
 	 */
 	static void check(RedlockProperties properties) {
@@ -62,8 +62,9 @@ final class NodeCredentials {
 	}
 
 	/**
-	 * Determine whether an entry matches a node. A name with a colon is an address, in
-	 * which dashes and underscores are significant.
+	 * Determine whether the name of a credentials entry matches the name of a node. An
+	 * entry name that contains a colon is an address, so its dashes and underscores must
+	 * match exactly.
 	 */
 	private static boolean matches(String name, String node) {
 		return name.contains(":") ? name.equalsIgnoreCase(node) : normalize(name).equals(normalize(node));

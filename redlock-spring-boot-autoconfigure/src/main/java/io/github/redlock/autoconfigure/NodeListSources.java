@@ -23,8 +23,9 @@ import io.github.redlock.RedlockConfigurationException;
 final class NodeListSources {
 
 	/**
-	 * The property sources that typically override individual values. A list in a
-	 * profile-specific file is assumed to be complete.
+	 * The property sources that typically override individual values. Profile-specific
+	 * files are not included, because a node list in such a file is assumed to be
+	 * complete.
 	 */
 	private static final List<String> OVERRIDE_SOURCES = List.of("systemEnvironment", "systemProperties",
 			"commandLineArgs");
@@ -34,7 +35,8 @@ final class NodeListSources {
 
 	/**
 	 * Check the node list with the given property name.
-	 * @throws RedlockConfigurationException if individual values override a longer list
+	 * @throws RedlockConfigurationException if indexed properties in an overriding
+	 * property source replace a longer node list
 	 */
 	static void check(Environment environment, String property) {
 		ConfigurationPropertyName list = ConfigurationPropertyName.adapt(property, '.');

@@ -17,7 +17,8 @@ final class ProcessName {
 
 	static String of(Environment environment) {
 		String application = environment.getProperty("spring.application.name", "");
-		// Prefer the variable that containers set, because a DNS lookup can take seconds.
+		// Prefer the HOSTNAME environment variable, which container runtimes set,
+		// because looking up the host name through DNS can take seconds.
 		String host = environment.getProperty("HOSTNAME", "");
 		String name = host.startsWith(application) ? host : host.isBlank() ? application : application + "@" + host;
 		return (name.isBlank() ? localHostName() : name) + ":" + ProcessHandle.current().pid();

@@ -24,7 +24,8 @@ record RedisUrl(boolean tls, String host, int port, @Nullable String username, @
 	static final int DEFAULT_PORT = 6379;
 
 	/**
-	 * Matches a comma after the user info or a second URL, but not a comma in a password.
+	 * Detects a list of URLs by matching a comma that follows the credentials or precedes
+	 * a second URL. A comma in a password does not match.
 	 */
 	private static final Pattern MULTIPLE_URLS = Pattern.compile(",[^@]*$|,\\s*rediss?://");
 
@@ -44,7 +45,8 @@ record RedisUrl(boolean tls, String host, int port, @Nullable String username, @
 			uri = new URI(text.trim());
 		}
 		catch (URISyntaxException ex) {
-			// Do not keep the cause, because its message contains the password.
+			// Do not attach the original exception as the cause, because its message
+			// contains the URL, including the password.
 			throw invalid(property, "is not a valid URL (syntax error at index " + ex.getIndex() + ")");
 		}
 		boolean tls = "rediss".equalsIgnoreCase(uri.getScheme());

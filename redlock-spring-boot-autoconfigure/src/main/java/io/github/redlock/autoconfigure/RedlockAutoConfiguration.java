@@ -29,8 +29,8 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 
 /**
- * Auto-configuration for the {@link Redlock} beans and their nodes. The primary bean
- * backs off if the application defines its own {@code Redlock}.
+ * Auto-configuration for the {@link Redlock} beans and their nodes. The primary
+ * {@code Redlock} bean is not created if the application defines its own {@code Redlock}.
  *
  * @since 0.1.0
  */
@@ -112,7 +112,9 @@ public final class RedlockAutoConfiguration {
 	}
 
 	/**
-	 * Binds {@code redlock.mode}, so that relaxed values such as {@code IN_MEMORY} match.
+	 * Matches if {@code redlock.mode} is {@code in-memory}. The property is bound instead
+	 * of compared as a string, so that relaxed values such as {@code IN_MEMORY} also
+	 * match.
 	 */
 	static final class OnInMemoryModeCondition extends SpringBootCondition {
 

@@ -32,9 +32,10 @@ import org.springframework.util.ClassUtils;
  * <p>
  * Spring Boot 3.5 configures a connection to {@code localhost:6379} and a health check
  * for it whenever Spring Data Redis is on the classpath. Because this starter adds Spring
- * Data Redis, that check is removed unless the application sets a
- * {@code spring.data.redis.*} property or defines a connection factory or connection
- * details bean.
+ * Data Redis, an application could get a failing health check for a connection that it
+ * never uses. This class therefore removes Spring Boot's Redis health check unless the
+ * application sets a {@code spring.data.redis.*} property or defines a connection factory
+ * or connection details bean.
  *
  * @since 0.1.0
  */
@@ -102,8 +103,9 @@ public final class RedlockBoot3HealthAutoConfiguration {
 	}
 
 	/**
-	 * Creates the indicator as a dynamic proxy, because its interface is not available at
-	 * compile time.
+	 * Creates the health indicator as a dynamic proxy, because the
+	 * {@code HealthIndicator} interface of Spring Boot 3.5 is not available at compile
+	 * time.
 	 */
 	record Indicator(ListableBeanFactory beanFactory) implements FactoryBean<Object> {
 
@@ -126,7 +128,8 @@ public final class RedlockBoot3HealthAutoConfiguration {
 		}
 
 		private Object health() throws ReflectiveOperationException {
-			// Create all clients, even if lazy initialization is enabled.
+			// Force the creation of all Redlock beans, so that every node set is
+			// reported even if lazy initialization is enabled.
 			this.beanFactory.getBeansOfType(Redlock.class);
 			Map<String, RedlockHealth> all = new LinkedHashMap<>();
 			this.beanFactory.getBean(RedlockFactory.class)

@@ -4,8 +4,8 @@ import io.github.redlock.Redlock;
 
 /**
  * Callback for beans that customize the builder of each auto-configured {@link Redlock}.
- * Customizers are called in order, after the properties have been applied. They must not
- * change the name or call {@code build()}.
+ * Customizers are called in order, after the properties have been applied. A customizer
+ * must not change the name of the node set or call {@code build()}.
  *
  * @since 0.1.0
  */

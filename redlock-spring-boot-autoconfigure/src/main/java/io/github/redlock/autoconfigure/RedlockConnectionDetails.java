@@ -8,10 +8,10 @@ import org.springframework.boot.autoconfigure.service.connection.ConnectionDetai
 import org.springframework.boot.ssl.SslBundle;
 
 /**
- * Details required to connect to the Redis nodes. By default, they are read from
- * {@code redlock.nodes}. Define a bean of this type to supply them programmatically, for
- * example to rotate passwords. Testcontainers and Docker Compose service connections
- * provide such beans automatically.
+ * Details required to connect to the Redis nodes. By default, the details are read from
+ * {@code redlock.nodes}. Define a bean of this type to supply the details
+ * programmatically, for example to rotate passwords. Testcontainers and Docker Compose
+ * service connections provide such beans automatically.
  *
  * @since 0.1.0
  */
@@ -20,12 +20,12 @@ public interface RedlockConnectionDetails extends ConnectionDetails {
 	/**
 	 * Return the nodes. This method is called at startup and again before each connection
 	 * is opened, so changes to the username, password, host, port and SSL bundle apply to
-	 * the next connection. Adding, removing or renaming a node, changing its database,
-	 * and enabling or disabling TLS require a restart.
+	 * the next connection. You must restart the application to add, remove or rename a
+	 * node, to change its database, or to enable or disable TLS.
 	 * <p>
-	 * Implementations must be thread-safe. They may block, but the node that is being
-	 * connected is unavailable in the meantime. If a call after startup throws an
-	 * exception, the last known settings are used.
+	 * Implementations must be thread-safe. This method may block, but the node that needs
+	 * the new connection is unavailable until the method returns. If a call after startup
+	 * throws an exception, the last known settings are used.
 	 * @return the nodes, or an empty list to use the application's own Redis connection
 	 * as the only node
 	 */

@@ -11,8 +11,8 @@ import org.springframework.context.annotation.Configuration;
 import io.github.redlock.actuate.RedlockEndpoint;
 
 /**
- * Auto-configuration for the {@link RedlockEndpoint}. It applies if Spring Boot Actuator
- * is on the classpath and the endpoint is exposed.
+ * Auto-configuration for the {@link RedlockEndpoint}. This auto-configuration applies if
+ * Spring Boot Actuator is on the classpath and the endpoint is exposed.
  *
  * @since 0.1.0
  */
@@ -29,8 +29,8 @@ public final class RedlockEndpointAutoConfiguration {
 	}
 
 	/**
-	 * Nested so that the enclosing class can be introspected without Spring Boot
-	 * Actuator.
+	 * Defines the endpoint bean. This configuration is nested so that the enclosing class
+	 * can be introspected without Spring Boot Actuator.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnAvailableEndpoint(RedlockEndpoint.class)

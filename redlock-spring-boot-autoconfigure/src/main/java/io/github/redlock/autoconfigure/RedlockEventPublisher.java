@@ -18,15 +18,17 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationEventPublisher;
 
 /**
- * Republishes events as Spring application events. Events of successful lock operations
- * are frequent, so they are published only if {@code redlock.lock-events} is enabled.
+ * Republishes Redlock events as Spring application events. Events of successful lock
+ * operations are frequent, so they are published only if {@code redlock.lock-events} is
+ * enabled.
  * <p>
  * Each node set has its own publisher, and no monitor is held while an event is
  * published. A slow {@code @EventListener} therefore delays only later events of the same
  * set.
  * <p>
- * Until the listeners are registered, {@value #BUFFER_SIZE} events per set are buffered.
- * Further events are dropped, except for lock losses.
+ * Until the application listeners are registered, up to {@value #BUFFER_SIZE} events are
+ * buffered for each node set. If the buffer is full, further events are dropped, except
+ * for {@link LockLostEvent}.
  */
 final class RedlockEventPublisher implements RedlockListener {
 
@@ -41,7 +43,10 @@ final class RedlockEventPublisher implements RedlockListener {
 
 	private final boolean lockEvents;
 
-	/** Whether the application listeners are registered. Shared by all node sets. */
+	/**
+	 * Whether the application listeners have been registered. The publishers of all node
+	 * sets share this flag.
+	 */
 	private final BooleanSupplier started;
 
 	private final Deque<Object> buffer = new ArrayDeque<>();

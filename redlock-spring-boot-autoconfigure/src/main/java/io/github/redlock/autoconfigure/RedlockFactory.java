@@ -79,8 +79,8 @@ final class RedlockFactory {
 	}
 
 	/**
-	 * Fail if two nodes of a set are the same server, and start publishing events. Called
-	 * once all application listeners are registered.
+	 * Verify that no two nodes of a set are the same server, and then start publishing
+	 * events. This method is called after all application listeners have been registered.
 	 */
 	void start() {
 		this.sets.forEach((set) -> set.checkServers(INITIAL_CONNECT_WAIT));
@@ -185,9 +185,10 @@ final class RedlockFactory {
 	}
 
 	/**
-	 * Return how long closing a client waits for its locks to be released. Executors
-	 * interrupt their tasks only after the shutdown phases have timed out, and those
-	 * tasks then need additional time to release their locks.
+	 * Return how long a client waits for its locks to be released when it is closed. This
+	 * wait is needed in addition to the shutdown phases, because executors interrupt
+	 * their tasks only after those phases have timed out, and the interrupted tasks then
+	 * need time to release their locks.
 	 */
 	private Duration closeTimeout() {
 		Duration phase = Binder.get(this.context.getEnvironment())
@@ -197,8 +198,8 @@ final class RedlockFactory {
 	}
 
 	/**
-	 * Look up the registry. This is deferred until first use, because the registry may
-	 * depend on many other beans.
+	 * Look up the {@link ObservationRegistry}. The lookup is deferred until the registry
+	 * is first used, because the registry may depend on many other beans.
 	 */
 	private ObservationRegistry observations() {
 		return this.context.getBeanProvider(ObservationRegistry.class).getIfAvailable(() -> ObservationRegistry.NOOP);

@@ -39,7 +39,8 @@ public final class RedlockHealthAutoConfiguration {
 	}
 
 	/**
-	 * Nested so that the enclosing class can be introspected without the health module.
+	 * Defines the health contributor bean. This configuration is nested so that the
+	 * enclosing class can be introspected without Spring Boot's health module.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnEnabledHealthIndicator("redlock")
@@ -48,7 +49,8 @@ public final class RedlockHealthAutoConfiguration {
 		@Bean
 		@ConditionalOnMissingBean(name = { "redlockHealthIndicator", "redlockHealthContributor" })
 		HealthContributor redlockHealthContributor(RedlockFactory redlockFactory, ListableBeanFactory beanFactory) {
-			// Create all clients, even if lazy initialization is enabled.
+			// Force the creation of all Redlock beans, so that every node set is
+			// reported even if lazy initialization is enabled.
 			beanFactory.getBeansOfType(Redlock.class);
 			Map<String, Redlock> sets = redlockFactory.clients();
 			if (sets.isEmpty()) {

@@ -3,8 +3,9 @@ package io.github.redlock.autoconfigure;
 import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
 
 /**
- * Customizes the Jedis client of a node after the properties have been applied. It is
- * called on an I/O thread each time a connection is opened, and must be thread-safe.
+ * Customizes the Jedis client of a node after the properties have been applied. The
+ * customizer is called on an I/O thread each time a connection is opened, and must be
+ * thread-safe.
  *
  * @since 0.1.0
  */

@@ -21,14 +21,14 @@ import org.springframework.context.SmartLifecycle;
 
 /**
  * Delays shutdown until all held locks are released, for at most
- * {@code spring.lifecycle.timeout-per-shutdown-phase}. Its phase stops after web servers,
- * schedulers and message listeners, which may call locked methods, and before connection
- * factories (phase 0). Callers that are still waiting for a lock do not delay shutdown;
- * they fail when the client is closed.
+ * {@code spring.lifecycle.timeout-per-shutdown-phase}. This bean is stopped after web
+ * servers, schedulers and message listeners, which may call locked methods, and before
+ * the connection factories, which are in phase 0. Callers that are still waiting for a
+ * lock do not delay shutdown; they fail when the client is closed.
  * <p>
- * A context that is only stopped or paused does not wait, and its locks remain valid. A
- * stopped context closes its connections as soon as they are idle, so that a checkpoint
- * of the process can be taken.
+ * If the context is stopped or paused instead of closed, this bean does not wait, and
+ * held locks remain valid. In a stopped context, the Redis connections are closed as soon
+ * as they are idle, so that a JVM checkpoint (CRaC) can be taken.
  */
 final class RedlockLifecycle implements SmartLifecycle {
 
@@ -59,9 +59,11 @@ final class RedlockLifecycle implements SmartLifecycle {
 	}
 
 	/**
-	 * Remain running unless the context is closing, because a later close would skip a
-	 * stopped bean. The context is queried directly, because a failing listener can
-	 * prevent the delivery of a {@code ContextClosedEvent}.
+	 * Mark this bean as stopped only if the context is closing. If the context is merely
+	 * being stopped, the bean must stay running, because Spring does not stop an already
+	 * stopped bean when the context is closed later. This method asks the context whether
+	 * it is closing, because a failing listener can prevent the delivery of a
+	 * {@code ContextClosedEvent}.
 	 */
 	@Override
 	public void stop() {

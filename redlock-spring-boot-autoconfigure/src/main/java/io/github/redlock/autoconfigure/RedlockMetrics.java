@@ -33,7 +33,10 @@ final class RedlockMetrics implements RedlockObserver {
 
 	private final String set;
 
-	/** Cached because a lookup in the registry is too slow for every lock. */
+	/**
+	 * The timers are cached, because looking them up in the meter registry for every lock
+	 * operation would be too slow.
+	 */
 	private final Map<Key, Timer> timers = new ConcurrentHashMap<>();
 
 	/** The lock names whose counters have been registered. */
@@ -87,9 +90,9 @@ final class RedlockMetrics implements RedlockObserver {
 	}
 
 	/**
-	 * Record an acquisition and register the failure counters of the lock, because
-	 * monitoring systems cannot detect the first increment of a counter that did not
-	 * exist before.
+	 * Record an acquisition and register the failure counters for the lock name. The
+	 * counters are registered before any failure occurs, because monitoring systems
+	 * cannot detect the first increment of a counter that did not previously exist.
 	 */
 	@Override
 	public void acquired(String name, LockHandle lock, Duration duration, Duration queued) {

@@ -12,8 +12,9 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * Auto-configuration for Redlock metrics. Requires a {@link MeterRegistry} bean and can
- * be disabled with {@code redlock.metrics.enabled=false}.
+ * Auto-configuration for Redlock metrics. This auto-configuration requires a
+ * {@link MeterRegistry} bean and can be disabled with
+ * {@code redlock.metrics.enabled=false}.
  *
  * @since 0.1.0
  */
@@ -34,7 +35,8 @@ public final class RedlockMetricsAutoConfiguration {
 	}
 
 	/**
-	 * Nested so that the enclosing class can be introspected without Micrometer.
+	 * Defines the metrics beans. This configuration is nested so that the enclosing class
+	 * can be introspected without Micrometer.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	static final class MetricsConfiguration {
@@ -45,9 +47,7 @@ public final class RedlockMetricsAutoConfiguration {
 			return new RedlockMetrics(meterRegistry);
 		}
 
-		/**
-		 * Register the gauges after all clients have been created.
-		 */
+		/** Register the gauges after all {@code Redlock} beans have been created. */
 		@Bean
 		SmartInitializingSingleton redlockGauges(RedlockMetrics redlockMetrics, RedlockFactory redlockFactory) {
 			return () -> redlockFactory.sets().forEach(redlockMetrics::bind);

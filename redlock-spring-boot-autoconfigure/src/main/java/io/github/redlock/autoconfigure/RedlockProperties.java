@@ -42,13 +42,13 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param lockEvents Whether to publish an application event for each acquisition,
  * extension and release. Failures and node events are always published.
  * @param asyncRelease Whether to release locks without waiting for the nodes to respond,
- * which saves one round trip. A lock loss that is detected during the release is then
- * reported as an event instead of an exception.
+ * which saves one round trip. When enabled, a lost lock that is detected only during the
+ * release is reported as an event instead of an exception.
  * @param releaseHeldOnClose Whether to release locks that are still held when the
- * application context closes. Another instance can then acquire a lock while its previous
- * holder is still running.
- * @param onConflictingNodes Action to take at startup when a running instance has an
- * incompatible node list.
+ * application context closes. When enabled, another instance can acquire a lock while its
+ * previous holder is still running.
+ * @param onConflictingNodes Action to take at startup when another running instance uses
+ * an incompatible node list.
  * @param maxHold Maximum time for which a lock can be held. After this time, the lock is
  * no longer extended and is reported as lost. Unlimited by default.
  * @param sets Additional node sets, by name. Each set creates a Redlock bean that is
@@ -76,8 +76,8 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 		@DefaultValue AutoExtend autoExtend, @DefaultValue Fencing fencing) {
 
 	/**
-	 * Bind the current value of {@code redlock.nodes}. This runs for each new connection,
-	 * so the remaining properties are not bound.
+	 * Bind the current value of {@code redlock.nodes}. This method runs for each new
+	 * connection, so it avoids the cost of binding the other properties.
 	 */
 	static List<Node> currentNodes(Binder binder) {
 		return binder.bind("redlock.nodes", Bindable.listOf(Node.class)).orElseGet(List::of);
@@ -102,8 +102,8 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 		REDIS,
 
 		/**
-		 * Store locks in memory. They apply only within one application context and are
-		 * intended for tests.
+		 * Store locks in memory. In-memory locks apply only within one application
+		 * context and are intended for tests.
 		 */
 		IN_MEMORY
 
@@ -262,10 +262,10 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	 * Properties for retrying a failed acquisition.
 	 *
 	 * @param count Number of retries after the first attempt when no wait time is set. If
-	 * a release notification ends a delay early, the caller keeps trying for as long as
-	 * the retries would have taken. Set to -1 for no limit.
-	 * @param delay Delay between attempts. Increased automatically while the application
-	 * is waiting for hundreds of resources.
+	 * a release notification triggers an early retry, the caller still keeps trying for
+	 * as long as the configured retries would have taken. Set to -1 for no limit.
+	 * @param delay Delay between attempts. The delay is increased automatically while the
+	 * application is waiting for hundreds of resources.
 	 * @param jitter Maximum random time that is added to or subtracted from each delay.
 	 */
 	public record Retry(@DefaultValue("3") int count, @DefaultValue("200ms") Duration delay,
@@ -275,8 +275,9 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	/**
 	 * Properties for the automatic extension of locks.
 	 *
-	 * @param enabled Whether to extend locks automatically while annotated methods and
-	 * callbacks are running.
+	 * @param enabled Whether to renew locks automatically while they are held. When
+	 * disabled, the locks of annotated methods, callbacks, Lock objects and semaphores
+	 * are not renewed and expire after their TTL.
 	 * @param after Fraction of the TTL after which a lock is extended. Must be greater
 	 * than 0 and at most 0.9. The default leaves two thirds of the TTL for retries.
 	 */
@@ -311,8 +312,8 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	}
 
 	/**
-	 * Properties of a master that is managed by Redis Sentinel. They cannot be combined
-	 * with a host, URL or cluster.
+	 * Properties of a master that is managed by Redis Sentinel. These properties cannot
+	 * be combined with a host, URL or cluster.
 	 *
 	 * @param master Name of the master.
 	 * @param nodes List of "host:port" pairs of the Sentinel servers. The port defaults
@@ -334,8 +335,8 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	}
 
 	/**
-	 * Properties of a Redis Cluster, which counts as a single node in the quorum. They
-	 * cannot be combined with a host, URL or Sentinel.
+	 * Properties of a Redis Cluster, which counts as a single node in the quorum. These
+	 * properties cannot be combined with a host, URL or Sentinel.
 	 *
 	 * @param nodes List of "host:port" pairs from which the cluster topology is
 	 * discovered.

@@ -9,7 +9,7 @@ import io.github.redlock.internal.redis.RedisLockNodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node set and its client.
+ * A named set of nodes and the client that acquires locks on those nodes.
  *
  * @param name {@code redlock} for {@code redlock.nodes}, otherwise the name under
  * {@code redlock.sets}
@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 record RedlockSet(String name, DefaultRedlock redlock, @Nullable RedisLockNodes nodes) {
 	/**
-	 * Close the client and fail if two nodes turn out to be the same server within the
-	 * timeout. A duplicate that is detected later is logged and excluded from the quorum.
+	 * Check that all nodes are distinct Redis servers. If a duplicate server is detected
+	 * within the timeout, close the client and throw an exception. A duplicate that is
+	 * detected later is logged and excluded from the quorum.
 	 */
 	void checkServers(Duration timeout) {
 		Optional.ofNullable(this.nodes).flatMap((nodes) -> nodes.findSharedServer(timeout)).ifPresent((problem) -> {
@@ -29,7 +30,7 @@ record RedlockSet(String name, DefaultRedlock redlock, @Nullable RedisLockNodes 
 		});
 	}
 
-	/** Close the connections as soon as the client has no holders or waiters. */
+	/** Close the connections as soon as no caller holds or waits for a lock. */
 	void disconnectWhenIdle() {
 		if (this.redlock.countHeld() + this.redlock.countWaiting() == 0) {
 			disconnect();

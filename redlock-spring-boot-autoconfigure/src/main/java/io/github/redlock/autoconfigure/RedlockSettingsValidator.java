@@ -26,8 +26,8 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.core.env.Environment;
 
 /**
- * Validates the configuration at startup. Each error names the property, its value and
- * the fix.
+ * Validates the configuration at startup. Each error message names the property and its
+ * value, and suggests a fix.
  */
 final class RedlockSettingsValidator {
 
@@ -47,7 +47,7 @@ final class RedlockSettingsValidator {
 
 	/**
 	 * Reject durations without a unit that are probably meant as seconds. Spring Boot
-	 * reads them as milliseconds.
+	 * would read such values as milliseconds.
 	 */
 	static void checkUnits(Environment environment) {
 		MIN_WITHOUT_UNIT.forEach((name, minimum) -> {
@@ -56,7 +56,8 @@ final class RedlockSettingsValidator {
 				.map(Object::toString)
 				.orElseGet(() -> "");
 			long number = text.trim().matches("\\d{1,18}") ? Long.parseLong(text.trim()) : 0;
-			// Values such as 600 or 3600 almost certainly mean seconds.
+			// A multiple of 60, such as 600 or 3600, was almost certainly meant as
+			// seconds.
 			boolean minutes = (name.equals("ttl") || name.equals("wait-time")) && number % 60 == 0 && number % 500 != 0;
 			if (number > 0 && (number < minimum || minutes)) {
 				throw new RedlockConfigurationException(
@@ -139,8 +140,8 @@ final class RedlockSettingsValidator {
 	/**
 	 * Return a normalized address for detecting duplicates. Loopback addresses are
 	 * treated as equal. Other host names are not resolved, so that startup does not
-	 * depend on DNS. The master name is included because a Sentinel can manage several
-	 * masters.
+	 * depend on DNS. The master name is included for a Sentinel node, because the same
+	 * Sentinel address can serve several masters.
 	 */
 	static String address(Node node) {
 		String master = (node.topology() instanceof Sentinel sentinel) ? sentinel.master() + "@" : "";

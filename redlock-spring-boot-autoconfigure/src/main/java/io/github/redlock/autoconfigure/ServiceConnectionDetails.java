@@ -25,8 +25,8 @@ interface ServiceConnectionDetails extends RedlockConnectionDetails {
 	int PORT = 6379;
 
 	/**
-	 * Return the unique or primary bean, or otherwise the nodes of all service
-	 * connections sorted by name.
+	 * Return the unique or primary connection details bean. If there is no such bean,
+	 * return details that combine the nodes of all service connections, sorted by name.
 	 * @throws RedlockConfigurationException if there are several beans and some of them
 	 * are not service connections
 	 */

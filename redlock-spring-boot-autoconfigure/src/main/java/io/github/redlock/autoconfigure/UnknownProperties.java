@@ -36,7 +36,8 @@ final class UnknownProperties {
 	private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("redlock");
 
 	/**
-	 * Property sources that may contain entries intended for other applications.
+	 * The property sources in which unknown properties are tolerated, because they may
+	 * contain entries that are intended for other applications.
 	 */
 	private static final Set<String> UNCHECKED = Set.of("systemEnvironment", "systemProperties");
 

@@ -7,7 +7,8 @@ import java.util.OptionalLong;
 /**
  * Published when a quorum has confirmed a manual or automatic extension.
  * <p>
- * Published as a Spring application event only if {@code redlock.lock-events=true}.
+ * This event is published as a Spring application event only if
+ * {@code redlock.lock-events=true}.
  *
  * @param nodeSet the name of the node set
  * @param lockId correlates the events of one lock; unique within this JVM

@@ -7,7 +7,8 @@ import java.util.OptionalLong;
  * Published when a lock has been released on a quorum of nodes or handed off to a waiter
  * in this JVM.
  * <p>
- * Published as a Spring application event only if {@code redlock.lock-events=true}.
+ * This event is published as a Spring application event only if
+ * {@code redlock.lock-events=true}.
  *
  * @param nodeSet the name of the node set
  * @param lockId correlates the events of one lock; unique within this JVM

@@ -2,7 +2,7 @@ package io.github.redlock.event;
 
 /**
  * Published when a node has become unavailable. The node is excluded from voting until it
- * responds to a probe.
+ * responds to a health probe.
  *
  * @param nodeSet the name of the node set
  * @param node the name of the node

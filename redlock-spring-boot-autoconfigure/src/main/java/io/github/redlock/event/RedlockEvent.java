@@ -5,8 +5,9 @@ package io.github.redlock.event;
  * {@link io.github.redlock.RedlockListener}, and the auto-configuration publishes the
  * same objects to {@code @EventListener} methods.
  * <p>
- * Events are immutable. They contain neither the value of a lock nor its handle, so a
- * listener cannot extend or release a lock that belongs to another caller.
+ * Events are immutable. An event contains neither the secret lock value nor the
+ * {@code LockHandle}, so a listener cannot extend or release a lock that belongs to
+ * another caller.
  *
  * @since 0.1.0
  */

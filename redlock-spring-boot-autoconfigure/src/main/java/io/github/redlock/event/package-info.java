@@ -1,9 +1,10 @@
 /**
- * Events of locks, nodes and the quorum. Receive them with an {@code @EventListener}
- * method or a {@link io.github.redlock.RedlockListener}.
+ * Events that report changes to locks, nodes and the quorum. Receive these events with an
+ * {@code @EventListener} method or a {@link io.github.redlock.RedlockListener}.
  * <p>
  * Events are published asynchronously on a callback thread, in order for each node set. A
- * later release may add event types, and components to the existing records.
+ * later release may add new event types and may add components to the existing event
+ * records.
  */
 @NullMarked
 package io.github.redlock.event;

@@ -21,9 +21,9 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
  * class OrderControllerTests { ... }
  * </pre>
  * <p>
- * With {@code @SpringBootTest}, it is equivalent to {@code redlock.mode=in-memory}.
- * Inject {@link InMemoryLocks} to simulate contention and failures. The locks are reset
- * after each test method.
+ * With {@code @SpringBootTest}, this annotation is equivalent to setting
+ * {@code redlock.mode=in-memory}. Inject {@link InMemoryLocks} to simulate contention and
+ * failures. The locks are reset after each test method.
  *
  * @since 0.1.0
  */

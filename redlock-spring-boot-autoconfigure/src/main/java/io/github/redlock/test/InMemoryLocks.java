@@ -18,16 +18,16 @@ import org.jspecify.annotations.Nullable;
  * only within their application context. This class is thread-safe.
  * <p>
  * With {@link AutoConfigureRedlock @AutoConfigureRedlock} or
- * {@code redlock.mode=in-memory}, inject the bean of this type, which applies to all node
- * sets. In a test without Spring, call {@link #create()}.
+ * {@code redlock.mode=in-memory}, inject the {@code InMemoryLocks} bean, which controls
+ * the locks of all node sets. In a test without Spring, call {@link #create()}.
  * <p>
- * The Spring TestContext Framework resets the bean after each test method. It ends a
- * simulated outage, removes {@link #hold simulated holders} and the keys left by
- * {@code holdAtLeast} or {@code detach}, and revokes the locks that were acquired during
- * the test and are still held. Two kinds of locks survive: locks that were already held
- * before the test, and auto-extended locks of background threads, such as a leader
- * election or a running scheduled task. If tests share a context in parallel, the reset
- * waits until none of them is running.
+ * The Spring TestContext Framework resets the bean after each test method. The reset ends
+ * a simulated outage and removes {@link #hold simulated holders} as well as the keys left
+ * by {@code holdAtLeast} or {@code detach}. The reset also revokes the locks that were
+ * acquired during the test and are still held. Two kinds of locks survive the reset:
+ * locks that were already held before the test, and auto-extended locks of background
+ * threads, such as a leader election or a running scheduled task. If tests share a
+ * context in parallel, the reset is deferred until none of those tests is running.
  *
  * @since 0.1.0
  */
@@ -69,8 +69,8 @@ public final class InMemoryLocks implements AutoCloseable {
 	}
 
 	/**
-	 * Simulate another client that holds an exclusive lock. A local holder loses its lock
-	 * at its next extension or release.
+	 * Simulate another client that holds an exclusive lock. If the application already
+	 * holds the resource, it loses the lock at its next extension or release.
 	 * @param resource the resource name; {@code name:key} for an annotation with both
 	 * attributes
 	 * @param ttl how long the lock is held unless it is {@link #free freed}
@@ -102,8 +102,8 @@ public final class InMemoryLocks implements AutoCloseable {
 	}
 
 	/**
-	 * Make the local holders of a resource lose their locks. The locks are invalid when
-	 * this method returns.
+	 * Make the application lose every lock that it holds on a resource. The locks are
+	 * invalid when this method returns.
 	 * @param resource the resource name
 	 * @throws IllegalStateException if this application does not hold the resource
 	 */

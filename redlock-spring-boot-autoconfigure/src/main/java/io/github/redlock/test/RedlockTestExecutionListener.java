@@ -15,8 +15,8 @@ final class RedlockTestExecutionListener extends AbstractTestExecutionListener {
 	private static final String CLEANUP = RedlockTestExecutionListener.class.getName() + ".cleanup";
 
 	/**
-	 * Return an order that resets the locks after a test-managed transaction (order 4000)
-	 * has ended.
+	 * Return an order value that makes this listener reset the locks after a test-managed
+	 * transaction (order 4000) has ended.
 	 */
 	@Override
 	public int getOrder() {
@@ -31,8 +31,8 @@ final class RedlockTestExecutionListener extends AbstractTestExecutionListener {
 				locks.beforeTest();
 				testContext.setAttribute(CLEANUP, (Runnable) () -> {
 					locks.afterTest();
-					// Otherwise, the next test would reenter a Lock that was not
-					// unlocked.
+					// Unbind the locks that the test left on this thread. Otherwise, the
+					// next test would reenter a Lock that was never unlocked.
 					ThreadHold.all()
 						.stream()
 						.filter((hold) -> !before.contains(hold))

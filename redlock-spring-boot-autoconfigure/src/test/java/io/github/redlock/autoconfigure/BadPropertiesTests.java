@@ -51,7 +51,7 @@ class BadPropertiesTests {
 	}
 
 	@Test
-	void acceptsAnyValueOrFailsWithPropertyName() {
+	void eitherAcceptsValueOrReportsPropertyNameInError() {
 		ApplicationContextRunner runner = new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
 			.withPropertyValues("redlock.nodes[0].host=127.0.0.1", "redlock.nodes[0].port=1");

@@ -91,7 +91,7 @@ class CurrentNodeSettingsTests {
 	}
 
 	@Test
-	void usesLastKnownSettingsWhenDetailsThrow() {
+	void usesLastKnownSettingsWhenConnectionDetailsThrowException() {
 		CurrentNodeSettings settings = settings(node("a", "one"));
 		setNodes(node("a", "two"));
 		settings.get("a");

@@ -44,7 +44,7 @@ class DisabledLockAutoConfigurationTests {
 	}
 
 	@Test
-	void callersDoNotExcludeEachOther() {
+	void callersRunConcurrentlyWhenLockingIsDisabled() {
 		this.runner.run((context) -> {
 			Service service = context.getBean(Service.class);
 			LockHandle other = service.value(1,

@@ -84,8 +84,8 @@ class LockLifecycleTests {
 	}
 
 	/**
-	 * Acquires locks during destruction, including on an executor that Spring does not
-	 * manage.
+	 * A bean that acquires locks while it is being destroyed, including on an executor
+	 * that Spring does not manage.
 	 */
 	static class LocksOnDestroy implements DisposableBean {
 
@@ -121,7 +121,8 @@ class LockLifecycleTests {
 	}
 
 	/**
-	 * A failing listener prevents later listeners from receiving the event.
+	 * A listener that throws an exception prevents later listeners from receiving the
+	 * {@code ContextClosedEvent}.
 	 */
 	@Test
 	void closeWaitsForHoldersWhenListenerThrows() {
@@ -249,7 +250,7 @@ class LockLifecycleTests {
 	}
 
 	/**
-	 * The TestContext Framework pauses cached contexts.
+	 * Pausing must not block, because the TestContext Framework pauses cached contexts.
 	 */
 	@Test
 	void pauseAndStopDoNotWaitForHolders() {

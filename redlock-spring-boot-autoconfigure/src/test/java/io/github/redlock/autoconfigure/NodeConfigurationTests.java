@@ -86,7 +86,7 @@ class NodeConfigurationTests {
 	}
 
 	@Test
-	void shorterCommaSeparatedListOverridesFile() {
+	void shorterCommaSeparatedNodeListOverridesConfigurationFile() {
 		with(THREE_NODES, Map.of("REDLOCK_NODES", "localhost:7001"))
 			.run((context) -> assertThat(TestConnections.nodes(context).nodes()).extracting(LockNode::name)
 				.containsExactly("localhost:7001"));
@@ -120,7 +120,7 @@ class NodeConfigurationTests {
 	}
 
 	@Test
-	void completeListInEnvironmentOverridesFile() {
+	void completeNodeListInEnvironmentOverridesConfigurationFile() {
 		with(THREE_NODES, Map.of("REDLOCK_NODES_0_HOST", "a", "REDLOCK_NODES_1_HOST", "b", "REDLOCK_NODES_2_HOST", "c"))
 			.run((context) -> assertThat(TestConnections.nodes(context).nodes()).extracting(LockNode::name)
 				.containsExactly("a:6379", "b:6379", "c:6379"));

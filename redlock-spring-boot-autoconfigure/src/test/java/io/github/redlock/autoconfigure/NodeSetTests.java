@@ -71,7 +71,7 @@ class NodeSetTests {
 	}
 
 	@Test
-	void invalidNodeErrorNamesPropertyOfSet() {
+	void errorForInvalidNodeIncludesPropertyNameOfNodeSet() {
 		this.runner.withPropertyValues(NODES)
 			.withPropertyValues("redlock.sets.billing.nodes[1].url=redis://127.0.0.1:2")
 			.run((context) -> assertThat(context).getFailure()
@@ -215,7 +215,7 @@ class NodeSetTests {
 					released.complete(valid);
 				});
 			});
-		assertThat(released).as("both were valid until their release")
+		assertThat(released).as("both locks were valid until their release")
 			.succeedsWithin(Duration.ofSeconds(20))
 			.isEqualTo(true);
 	}

@@ -172,7 +172,7 @@ class RedlockAutoConfigurationTests {
 	}
 
 	@Test
-	void connectionDetailsReplaceTheProperties() {
+	void connectionDetailsBeanOverridesNodeProperties() {
 		this.runner.withUserConfiguration(CustomConnectionDetailsConfiguration.class)
 			.withPropertyValues(THREE_NODES)
 			.run((context) -> assertThat(TestConnections.nodes(context).nodes()).singleElement()
@@ -180,9 +180,7 @@ class RedlockAutoConfigurationTests {
 				.isEqualTo("container"));
 	}
 
-	/**
-	 * Simulates {@code @MockitoBean}.
-	 */
+	/** Replaces the bean with a mock, as {@code @MockitoBean} does. */
 	@Test
 	void startsWhenRedlockIsReplacedByMock() {
 		this.runner.withPropertyValues(THREE_NODES)
@@ -196,7 +194,7 @@ class RedlockAutoConfigurationTests {
 	}
 
 	@Test
-	void customizersAreAppliedLast() {
+	void builderCustomizerOverridesProperties() {
 		this.runner.withPropertyValues(THREE_NODES)
 			.withPropertyValues("redlock.ttl=10s")
 			.withBean(RedlockBuilderCustomizer.class, () -> (builder) -> builder.defaultTtl(Duration.ofSeconds(5)))

@@ -56,7 +56,8 @@ class RedlockEventPublisherTests {
 	private final RedlockEventPublisher second = new RedlockEventPublisher(this::publish, false, this.started::get);
 
 	/**
-	 * Simulate a listener that blocks for the node "slow" and throws for the node "bad".
+	 * Simulate a listener that blocks on events of the node named "slow" and throws an
+	 * exception on events of the node named "bad".
 	 */
 	private void publish(Object event) {
 		if (event.equals(new NodeUpEvent("set", "slow"))) {
@@ -137,7 +138,7 @@ class RedlockEventPublisherTests {
 	}
 
 	@Test
-	void dropsEventsExceptLockLossesWhenBufferIsFull() {
+	void dropsAllButLockLostEventsWhenBufferIsFull() {
 		this.first.onEvent(new NodeDownEvent("set", "down", ERROR));
 		IntStream.range(0, 3 * RedlockEventPublisher.BUFFER_SIZE)
 			.forEach((i) -> this.first.onEvent(new NodeErrorEvent("set", "node" + i, ERROR)));
@@ -158,7 +159,7 @@ class RedlockEventPublisherTests {
 	}
 
 	@Test
-	void listenerBeanAndApplicationListenerReceiveSameEventWithNodeSet() {
+	void listenerBeanAndApplicationListenerReceiveSameEventIncludingNodeSetName() {
 		List<RedlockEvent> direct = new CopyOnWriteArrayList<>();
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
 			.withPropertyValues("redlock.mode=in-memory", "redlock.lock-events=true", "redlock.sets.orders.nodes=a:1")

@@ -128,7 +128,7 @@ class ServiceConnectionTests {
 	}
 
 	@Test
-	void rejectsServicesCombinedWithCustomDetailsUnlessOneIsPrimary() {
+	void rejectsServiceConnectionsMixedWithCustomDetailsUnlessOneBeanIsPrimary() {
 		RedlockConnectionDetails custom = () -> List.of(new Node("custom", "localhost", 1, null, null, 0, null));
 		ApplicationContextRunner both = this.runner
 			.withInitializer((context) -> start(context, service("shop-redlock-1-1", 7001, "redlock")));

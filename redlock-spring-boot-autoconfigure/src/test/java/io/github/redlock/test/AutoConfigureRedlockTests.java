@@ -168,7 +168,8 @@ class AutoConfigureRedlockTests {
 	}
 
 	/**
-	 * Uses the captured output, because Spring Boot reinitializes the logging system.
+	 * This test reads the captured console output, because Spring Boot reinitializes the
+	 * logging system when the test context starts.
 	 */
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)

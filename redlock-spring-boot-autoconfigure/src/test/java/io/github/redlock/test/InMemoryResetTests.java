@@ -60,7 +60,8 @@ class InMemoryResetTests {
 
 	@RepeatedTest(2)
 	void startupLockAndLeadershipSurviveReset() {
-		// The election starts during the first repetition, like that of a lazy bean.
+		// Start the election during the first repetition of the test, as a lazily
+		// initialized bean would.
 		this.election.start();
 		await().until(() -> this.election.isLeader() && this.terms.get() > 0);
 		assertThat(this.terms).hasValue(1);
