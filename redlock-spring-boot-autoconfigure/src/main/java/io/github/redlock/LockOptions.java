@@ -302,10 +302,11 @@ public final class LockOptions {
 		}
 
 		/**
-		 * Set the number of retries after a failed attempt. If the nodes send release
-		 * notifications, the number of attempts can differ, and the caller keeps trying
-		 * for as long as the retries would have taken. The retry count is ignored if
-		 * these options or the default options set a wait time.
+		 * Set the number of retries after a failed attempt. If a release notification
+		 * triggers an early retry, or if the caller has to queue behind other callers,
+		 * the attempts are no longer counted. The caller then keeps trying for as long as
+		 * the retries would have taken. The retry count is ignored if these options or
+		 * the default options set a wait time.
 		 * @param retryCount zero or more, or -1 for no limit; defaults to
 		 * {@code redlock.retry.count}
 		 * @return this builder
@@ -316,10 +317,10 @@ public final class LockOptions {
 		}
 
 		/**
-		 * Set the delay between attempts to acquire or extend the lock. If the nodes send
-		 * release notifications, a waiting caller doubles the delay after each attempt,
-		 * up to a limit of 5 seconds. A configured delay of more than 5 seconds is not
-		 * increased.
+		 * Set the delay between attempts to acquire or extend the lock. A waiting caller
+		 * retries sooner if it is notified of a release or if the current holder's lock
+		 * expires. The delay is increased automatically while the application is waiting
+		 * for hundreds of resources.
 		 * @param retryDelay zero or more; defaults to {@code redlock.retry.delay}
 		 * @return this builder
 		 */
