@@ -315,8 +315,8 @@ class RedlockAutoConfigurationTests {
 			"redlock.command-timeout=0s|redlock.command-timeout = 0s",
 			"redlock.auto-extend.after=0|redlock.auto-extend.after = 0.0",
 			"redlock.auto-extend.after=0.95|redlock.auto-extend.after = 0.95",
-			"redlock.key-prefix=a{b|redlock.key-prefix = a{b contains a { that does not start a valid hash tag",
-			"redlock.sets.x.key-prefix={}|redlock.sets.x.key-prefix = {} contains a { that does not start a valid hash tag",
+			"redlock.key-prefix=a{b|redlock.key-prefix = a{b contains a '{' that does not start a valid hash tag",
+			"redlock.sets.x.key-prefix={}|redlock.sets.x.key-prefix = {} contains a '{' that does not start a valid hash tag",
 			"redlock.command-timeout=2d|longer than 1d" })
 	void rejectsInvalidPropertyValue(String property, String inMessage) {
 		assertRejected(property, inMessage);

@@ -46,13 +46,16 @@ import org.springframework.util.function.SingletonSupplier;
 record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method method, Class<?> targetClass,
 		ConfigurableListableBeanFactory beanFactory) {
 
-	/** Matches a template, variable, quoted string, bean reference or type reference. */
+	/**
+	 * Matches text that looks like a SpEL expression because it contains a template or a
+	 * variable, or starts with a quoted string, bean reference or type reference.
+	 */
 	private static final Pattern EXPRESSION = Pattern.compile("#[{\\p{L}_]|^['\"@]|^T\\(");
 
 	private static final Pattern NUMBER = Pattern.compile("[+-]?\\d+");
 
 	/**
-	 * Read all attributes.
+	 * Read and validate all attributes of the annotation.
 	 * @param primary the {@link Redlock} to use if the annotation does not name one
 	 * @throws io.github.redlock.RedlockConfigurationException if an attribute is invalid
 	 */
@@ -129,8 +132,10 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 	}
 
 	/**
-	 * Apply the mode and a constant number of permits to the options.
-	 * @return the expression for the number of permits, or {@code null} if it is constant
+	 * Set the lock mode in the given options, and also set the number of permits if that
+	 * number is a constant.
+	 * @return the expression for the number of permits, or {@code null} if the number is
+	 * a constant
 	 */
 	private @Nullable LockExpression readPermits(LockOptions.Builder options, boolean semaphore) {
 		LockMode mode = this.annotation.getEnum("mode", LockMode.class);
@@ -205,7 +210,10 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 		return text;
 	}
 
-	/** Read a duration from a numeric attribute or its string variant. */
+	/**
+	 * Read a duration from either a numeric attribute, such as {@code ttl}, or its string
+	 * variant, such as {@code ttlString}.
+	 */
 	private Optional<Duration> duration(String name, Function<Duration, Optional<Violation>> rule) {
 		long number = this.annotation.getLong(name);
 		String text = this.annotation.getString(name + "String");
@@ -237,7 +245,8 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 					text.equals(declared) ? problem : "resolves to \"" + text + "\", which " + problem,
 					"Use a value such as 10s, 500ms or PT10S", ex);
 		}
-		// A small number without a unit was probably meant as seconds.
+		// Reject a small number without a unit. It would be read as milliseconds, but
+		// the developer probably meant seconds.
 		long minimumMillis = attribute.startsWith("waitTime") ? 100 : 1000;
 		if (plain && unit == TimeUnit.MILLISECONDS && value.toMillis() > 0 && value.toMillis() < minimumMillis) {
 			throw description().invalid(attribute, text, "means " + text + " milliseconds",

@@ -14,14 +14,16 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 
 /**
- * The handle that annotated methods see if {@code redlock.enabled} is {@code false}. It
- * locks nothing and is never lost.
+ * A placeholder {@link LockHandle} that annotated methods receive when
+ * {@code redlock.enabled} is {@code false}. The placeholder locks nothing and always
+ * reports that it is valid.
  *
  * @param resources the resources that the method would have locked
  * @param mode the requested mode
  * @param permits the requested number of permits
- * @param fencingToken an increasing number that follows the wall clock in microseconds,
- * as real tokens do, so that stored tokens remain comparable if locking is enabled later
+ * @param fencingToken an increasing number based on the current time in microseconds.
+ * Real fencing tokens use the same scale, so tokens that the application has stored
+ * remain comparable if locking is enabled later.
  */
 record DisabledLockHandle(List<String> resources, LockMode mode, int permits, long fencingToken) implements LockHandle {
 

@@ -20,8 +20,8 @@ import org.springframework.core.Ordered;
 public final class DistributedLockAdvisor extends DefaultPointcutAdvisor {
 
 	/**
-	 * The default order, which has higher precedence than the default order of Spring's
-	 * transaction and cache advice.
+	 * The default order of this advisor. With this order, the lock advice runs outside
+	 * Spring's transaction and cache advice, unless their order has been customized.
 	 */
 	public static final int ORDER = Ordered.LOWEST_PRECEDENCE - 100;
 
@@ -38,8 +38,8 @@ public final class DistributedLockAdvisor extends DefaultPointcutAdvisor {
 	}
 
 	/**
-	 * Create an advisor that, if disabled, runs methods with a placeholder handle instead
-	 * of acquiring locks.
+	 * Create an advisor that can be disabled. A disabled advisor acquires no locks and
+	 * runs annotated methods with a placeholder lock handle.
 	 */
 	public DistributedLockAdvisor(Supplier<Redlock> redlock, ConfigurableListableBeanFactory beanFactory,
 			boolean enabled) {

@@ -27,12 +27,15 @@ import org.springframework.beans.factory.BeanFactory;
  * The resolved and validated attributes of one lock annotation.
  *
  * @param description the annotated method
- * @param kind determines when the method's work is complete
+ * @param kind the kind of result that the method returns, which determines when the lock
+ * is released
  * @param keys the key expressions, empty if the name alone identifies the resource
- * @param name the prefix of the keys (may be empty), or the resource if there are no keys
- * @param condition decides whether a call is locked, or {@code null} to lock every call
- * @param permits the expression for the number of permits, or {@code null} if it is
- * constant
+ * @param name the prefix to add to each evaluated key (may be empty), or the complete
+ * resource name if there are no key expressions
+ * @param condition the expression that decides whether a call is locked, or {@code null}
+ * to lock every call
+ * @param permits the expression for the number of permits, or {@code null} if the number
+ * is a constant
  * @param ttl the TTL, or {@code null} to use the default
  * @param options the options that the annotation sets
  * @param policies how to handle a failed acquisition or a lost lock
@@ -58,7 +61,10 @@ public record DistributedLockAttributes(MethodDescription description, ResultKin
 		return disabledGlobally ? this.options.toBuilder().autoExtend(false).build() : this.options;
 	}
 
-	/** Add the number of permits for one call to the given options. */
+	/**
+	 * Evaluate the permits expression for one method call, and return the given options
+	 * with the resulting number of permits.
+	 */
 	LockOptions withPermits(LockOptions options, MethodInvocation invocation, BeanFactory beanFactory) {
 		if (this.permits == null) {
 			return options;
@@ -82,7 +88,9 @@ public record DistributedLockAttributes(MethodDescription description, ResultKin
 	}
 
 	/**
-	 * Return the default options of the {@link Redlock}, tolerating an unstubbed mock.
+	 * Return the default options of the {@link Redlock}. If the {@code Redlock} is an
+	 * unstubbed mock that returns {@code null}, return {@link LockOptions#defaults()}
+	 * instead.
 	 */
 	public LockOptions defaults() {
 		LockOptions defaults = this.redlock.get().defaultOptions();
@@ -122,11 +130,12 @@ public record DistributedLockAttributes(MethodDescription description, ResultKin
 	/**
 	 * The failure policies of an annotation.
 	 *
-	 * @param onContention applies if another client holds the lock
-	 * @param onNoQuorum applies if too few nodes respond in time
-	 * @param skipped the result of a skipped call, or {@code null} if no policy skips
+	 * @param onContention the policy to apply if another client holds the lock
+	 * @param onNoQuorum the policy to apply if too few nodes respond in time
+	 * @param skipped the result of a skipped call, or {@code null} if neither policy is
+	 * {@code SKIP}
 	 * @param fallback the fallback method, or {@code null} if there is none
-	 * @param onLost applies if the lock is lost while the method runs
+	 * @param onLost the policy to apply if the lock is lost while the method runs
 	 */
 	public record Policies(LockFailurePolicy onContention, LockFailurePolicy onNoQuorum,
 			@Nullable SkippedResult skipped, @Nullable FallbackMethod fallback, LockLossPolicy onLost) {

@@ -56,7 +56,9 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 		List<DistributedLockAttributes> declared = attributes(invocation);
 		DistributedLockAttributes first = declared.get(0);
 		if (first.kind() == ResultKind.FUTURE && isLockedByInnerProxy(invocation)) {
-			// Futures are not reentrant, so the inner proxy would wait for this one.
+			// The bean is proxied twice, so leave the locking to the inner proxy.
+			// Methods that return a future are not reentrant, so the inner proxy would
+			// otherwise wait for the lock that this outer proxy holds.
 			return invocation.proceed();
 		}
 		try {
@@ -90,10 +92,12 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 	 * @throws io.github.redlock.RedlockConfigurationException if an annotation is invalid
 	 */
 	List<DistributedLockAttributes> attributes(Method called, Class<?> targetClass) {
-		// Behind another proxy, the called method may be that of an interface.
+		// If the call arrives through another proxy, the called method may be an
+		// interface method, so look up its implementation in the target class.
 		Method method = LockAnnotations.specific(called, targetClass);
 		MethodClassKey key = new MethodClassKey(method, targetClass);
-		// Not computeIfAbsent: reading can create beans that call locked methods.
+		// Avoid computeIfAbsent here. Reading an annotation can create beans that call
+		// locked methods, and those calls would update the map recursively.
 		List<DistributedLockAttributes> attributes = this.attributes.get(key);
 		if (attributes == null) {
 			attributes = LockAnnotations.findEffective(method, targetClass)
@@ -107,8 +111,9 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 	}
 
 	/**
-	 * Return the attributes of the called method. The target may itself be a proxy, with
-	 * the annotation on its own class or on the called interface.
+	 * Return the lock attributes of the called method. The target object may itself be a
+	 * proxy, so this method also looks for annotations on the class of that proxy and on
+	 * the type that declares the called method.
 	 */
 	private List<DistributedLockAttributes> attributes(MethodInvocation invocation) {
 		Method method = invocation.getMethod();
@@ -157,7 +162,10 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 		}
 	}
 
-	/** Wait until the work behind the result has finished, and return the result. */
+	/**
+	 * Return the result of the locked method. If the result is the future of an
+	 * {@code @Async} method, first wait for that future to complete.
+	 */
 	private static @Nullable Object finished(LockedCall call, @Nullable Object result) throws Throwable {
 		if (result != null && call.kind() == ResultKind.ASYNC) {
 			Future<?> work = (result instanceof CompletionStage<?> stage) ? stage.toCompletableFuture()
@@ -167,7 +175,8 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 			}
 			finally {
 				if (!call.locks(LockLossPolicy.INTERRUPT).isEmpty()) {
-					// Has no effect on work that has finished.
+					// Cancel the future in case a lost lock ended the wait early.
+					// Canceling a completed future has no effect.
 					work.cancel(true);
 				}
 			}

@@ -20,8 +20,8 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * The method to call if the lock is not acquired. It is called through the proxy when
- * possible, so that transactions and other advice apply.
+ * The method to call if the lock is not acquired. The fallback method is called through
+ * the bean's proxy when possible, so that transactions and other advice apply.
  *
  * @param method the fallback method
  * @param exceptionIndex the index of the exception parameter, or -1 if there is none
@@ -29,8 +29,9 @@ import org.springframework.util.ReflectionUtils;
 record FallbackMethod(Method method, int exceptionIndex) {
 
 	/**
-	 * Find a method with the given name and a compatible signature, preferring one that
-	 * accepts the exception.
+	 * Find a fallback method that has the given name and whose signature is compatible
+	 * with the locked method. An overload with a {@link LockNotAcquiredException}
+	 * parameter is preferred.
 	 * @throws io.github.redlock.RedlockConfigurationException if no method matches
 	 */
 	static FallbackMethod find(String name, Method locked, Class<?> targetClass) {
@@ -89,7 +90,7 @@ record FallbackMethod(Method method, int exceptionIndex) {
 
 	/**
 	 * Return the method to invoke on the proxy, or {@code null} if the proxy does not
-	 * intercept the fallback method, for example because it is private.
+	 * intercept the fallback method, for example because the method is private.
 	 */
 	@Nullable Method advisedBy(Object proxy) {
 		if (AopUtils.isJdkDynamicProxy(proxy)) {

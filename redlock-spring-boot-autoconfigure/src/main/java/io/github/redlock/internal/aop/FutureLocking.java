@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles one call of a locked method that returns a future. The caller's future
- * completes after the locks are released. Canceling it cancels the acquisition or the
+ * Handles one call of a locked method that returns a future. The caller receives a
+ * separate future, which completes after the locks are released. Canceling the caller's
+ * future cancels the pending lock acquisition or, if the method has already run, the
  * future that the method returned.
  */
 final class FutureLocking {
@@ -42,7 +43,7 @@ final class FutureLocking {
 
 	/**
 	 * Acquire or reenter the locks and then run the method.
-	 * @return the caller's future
+	 * @return the future to return to the caller of the locked method
 	 */
 	static CompletableFuture<@Nullable Object> run(LockedCall call) {
 		FutureLocking locking = new FutureLocking(call);
@@ -64,7 +65,8 @@ final class FutureLocking {
 			CompletableFuture<LockHandle> acquisition = claim.acquireAsync();
 			whenEnded(() -> acquisition.cancel(false));
 			// Never run the method on the caller's thread, even if the lock is granted
-			// immediately: the method may wait for what the caller does next.
+			// immediately. The method could deadlock there by waiting for something that
+			// the caller only does after the call returns.
 			return then(acquisition, acquisition.defaultExecutor(), (lock, error) -> acquired(claim, lock, error));
 		}
 		catch (Throwable ex) {
@@ -121,8 +123,9 @@ final class FutureLocking {
 	}
 
 	/**
-	 * Return a stage that completes with the given future. A plain {@link Future} does
-	 * not support callbacks, so the current thread blocks until it completes.
+	 * Return a stage that completes when the given future completes. A plain
+	 * {@link Future} does not support callbacks, so in that case the current thread
+	 * blocks until the future completes.
 	 */
 	private CompletionStage<@Nullable Object> follow(@Nullable Object returned) throws Throwable {
 		this.work = (returned instanceof Future<?> future) ? future : null;
@@ -137,9 +140,10 @@ final class FutureLocking {
 	}
 
 	/**
-	 * Wait for a future to complete. While the locks are valid, an interrupt does not end
-	 * the wait, because the work is still running and needs them. The interrupt flag is
-	 * restored afterwards.
+	 * Wait for a future to complete. As long as the given locks are valid, the thread
+	 * keeps waiting even if it is interrupted, because the asynchronous work is still
+	 * running and needs the locks. The thread's interrupt flag is restored when the wait
+	 * ends.
 	 * @throws LockLostException if the thread was interrupted and a lock is no longer
 	 * valid
 	 */
@@ -175,8 +179,9 @@ final class FutureLocking {
 	}
 
 	/**
-	 * Cancel the work if the caller has canceled its future or a lock is lost. These
-	 * events race with the start of the work, so all three call this method.
+	 * Cancel the future that the locked method returned if the caller has canceled the
+	 * call or a lock has been lost. The cancellation or loss can happen before the locked
+	 * method returns its future, so this check runs after each of these three events.
 	 */
 	private void cancelWork() {
 		Future<?> work = this.work;
@@ -191,7 +196,8 @@ final class FutureLocking {
 	}
 
 	/**
-	 * Run a step after a stage completes, either normally or exceptionally.
+	 * Run the given step after the given stage completes, either normally or
+	 * exceptionally.
 	 */
 	private static <T extends @Nullable Object> CompletionStage<@Nullable Object> then(CompletionStage<T> stage,
 			Executor executor, Step<T> step) {

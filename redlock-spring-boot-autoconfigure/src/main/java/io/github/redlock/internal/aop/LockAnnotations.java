@@ -44,9 +44,9 @@ public final class LockAnnotations {
 	}
 
 	/**
-	 * Return whether a class can carry the annotation. Framework classes are skipped to
-	 * speed up startup. Their packages are listed individually because applications may
-	 * also use the {@code org.springframework} prefix.
+	 * Return whether a class could have a lock annotation. Spring's own classes are
+	 * skipped to speed up startup. Spring's packages are listed individually, because
+	 * application packages may also start with {@code org.springframework}.
 	 */
 	public static boolean isCandidate(Class<?> type) {
 		return FRAMEWORK.stream().noneMatch(type.getName()::startsWith)
@@ -54,8 +54,9 @@ public final class LockAnnotations {
 	}
 
 	/**
-	 * Return whether the annotation is present anywhere in the type hierarchy. This check
-	 * avoids the much slower search of each method for most classes.
+	 * Return whether a lock annotation is present anywhere in the type hierarchy. Most
+	 * classes have no lock annotations, and this cached check avoids a much slower search
+	 * for each of their methods.
 	 */
 	private static boolean hasAnnotations(Class<?> type) {
 		return ANNOTATED_TYPES.computeIfAbsent(type, LockAnnotations::searchHierarchy);
@@ -93,7 +94,9 @@ public final class LockAnnotations {
 			return List.of();
 		}
 		Method specific = specific(method, targetClass);
-		// The method may come from a superclass that does not implement the interface.
+		// Search the interfaces of the target class explicitly, because the
+		// implementation may be inherited from a superclass that does not implement the
+		// annotated interface.
 		Stream<Method> declared = ClassUtils.getAllInterfacesForClassAsSet(targetClass)
 			.stream()
 			.flatMap((type) -> Stream.of(type.getMethods()))
@@ -105,8 +108,8 @@ public final class LockAnnotations {
 	}
 
 	/**
-	 * Return the annotations that take effect, omitting duplicates and those that a more
-	 * specific declaration of the same lock overrides.
+	 * Return the lock annotations that take effect for a method. Duplicates are omitted.
+	 * An annotation is also omitted if a more specific annotation declares the same lock.
 	 * @throws io.github.redlock.RedlockConfigurationException if declarations conflict
 	 */
 	static List<MergedAnnotation<DistributedLock>> findEffective(Method method, Class<?> targetClass) {
@@ -149,8 +152,9 @@ public final class LockAnnotations {
 	}
 
 	/**
-	 * Find type-level annotations, which apply to the public methods of the annotated
-	 * type and its subtypes, but not to methods that the annotated class inherits.
+	 * Find the type-level annotations that apply to a method. A type-level annotation
+	 * applies to the public methods of the annotated type and its subtypes. It does not
+	 * apply to methods that the annotated class inherits from a superclass.
 	 */
 	private static Stream<MergedAnnotation<DistributedLock>> findOnClass(Method method, Class<?> targetClass) {
 		boolean eligible = Modifier.isPublic(method.getModifiers()) && !Modifier.isStatic(method.getModifiers())
@@ -164,8 +168,9 @@ public final class LockAnnotations {
 	}
 
 	/**
-	 * Return the most specific method. The methods of a JDK proxy class are not used,
-	 * because they lack annotations and parameter names.
+	 * Return the implementation of the given method in the target class. If the target
+	 * class is a JDK proxy class, return the given method unchanged, because proxy
+	 * methods have no annotations or parameter names.
 	 */
 	static Method specific(Method method, Class<?> targetClass) {
 		return Proxy.isProxyClass(targetClass) ? method : AopUtils.getMostSpecificMethod(method, targetClass);

@@ -22,22 +22,25 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 
 /**
- * The lock that one annotation requests for one call.
+ * A request for a lock, created by evaluating one annotation for one method call.
  *
- * @param attributes the annotation
- * @param redlock acquires the lock, {@code null} if locking is disabled
- * @param resources the evaluated resources
- * @param options the options, including the evaluated number of permits
- * @param outer the locks of the reactive chain that cover any of the resources, or a
- * placeholder if locking is disabled
+ * @param attributes the attributes of the annotation
+ * @param redlock the {@link Redlock} that acquires the lock, or {@code null} if locking
+ * is disabled
+ * @param resources the names of the resources to lock
+ * @param options the lock options, including the evaluated number of permits
+ * @param outer the locks that the enclosing reactive pipeline already holds on any of the
+ * resources, or a placeholder handle if locking is disabled
  */
 record LockClaim(DistributedLockAttributes attributes, @Nullable Redlock redlock, List<String> resources,
 		LockOptions options, List<LockHandle> outer) {
 
 	/**
-	 * The acquisition order. Locks that do not wait come first, so that a call that will
-	 * be skipped or rejected does not wait for another lock. For the same resource, the
-	 * most restrictive lock comes first, so that the others can reenter it.
+	 * The order in which the locks of a method are acquired. Locks with a wait time of
+	 * zero come first, so that a call does not wait for one lock only to be skipped or
+	 * rejected because another lock is unavailable. Among locks on the same resource, the
+	 * most restrictive lock comes first, so that the less restrictive requests can
+	 * reenter it.
 	 */
 	static final Comparator<LockClaim> ORDER = Comparator
 		.comparing((LockClaim claim) -> !claim.options.waitTime().equals(Optional.of(Duration.ZERO)))
@@ -45,7 +48,10 @@ record LockClaim(DistributedLockAttributes attributes, @Nullable Redlock redlock
 		.thenComparing((claim) -> claim.options.mode().equals(Optional.of(LockMode.READ)))
 		.thenComparing((claim) -> claim.options.permits().orElse(1));
 
-	/** Evaluate an annotation for a call on the current thread. */
+	/**
+	 * Create a claim by evaluating the expressions of an annotation for the given method
+	 * call.
+	 */
 	static LockClaim of(DistributedLockAttributes attributes, MethodInvocation invocation, BeanFactory beanFactory,
 			boolean enabled) {
 		List<String> resources = attributes.resources(invocation, beanFactory);
@@ -82,8 +88,10 @@ record LockClaim(DistributedLockAttributes attributes, @Nullable Redlock redlock
 	}
 
 	/**
-	 * Reject the {@code null} that an unstubbed mock returns.
-	 * @param call the method that was called, and whether the locked method has run
+	 * Return the given result, or throw a descriptive exception if the result is
+	 * {@code null}, which happens when the {@link Redlock} is an unstubbed mock.
+	 * @param call text for the exception message that names the method that returned
+	 * {@code null} and states whether the locked method has run
 	 */
 	static <T> T stubbed(@Nullable T result, String call) {
 		if (result == null) {
@@ -94,10 +102,13 @@ record LockClaim(DistributedLockAttributes attributes, @Nullable Redlock redlock
 	}
 
 	/**
-	 * Combine the outcome of the method with that of its lock.
+	 * Decide which exception the caller receives, based on how the locked method ended
+	 * and on whether its lock was released successfully.
 	 * @param error the exception that the method threw, if any
-	 * @param problem the loss or unconfirmed release of the lock, if any
-	 * @return the exception for the caller, or {@code null} to return the result
+	 * @param problem the exception that reports a lost lock or an unconfirmed release, if
+	 * any
+	 * @return the exception to throw, or {@code null} if the caller should receive the
+	 * method's result
 	 */
 	@Nullable Throwable outcome(@Nullable Throwable error, @Nullable RedlockException problem) {
 		boolean lost = problem instanceof LockLostException;

@@ -20,12 +20,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Observes one critical section, including the acquisition of its lock. Failed attempts
- * and the outcome of the acquisition are recorded as events. Thread-safe.
+ * A Micrometer observation of one critical section, including the acquisition of its
+ * lock. Failed attempts and the outcome of the acquisition are recorded as events. This
+ * class is thread-safe.
  * <p>
- * Exceptions from observation handlers are caught, because they could otherwise prevent
- * the release of the lock or the termination of a publisher. Only the first one is
- * logged.
+ * Exceptions from observation handlers are caught, because they could otherwise prevent a
+ * lock from being released or a publisher from terminating. Only the first such exception
+ * is logged.
  */
 final class LockObservation {
 
@@ -59,8 +60,9 @@ final class LockObservation {
 
 	/**
 	 * Start an observation.
-	 * @param options provide the value of the {@code name} tag
-	 * @param parent the parent observation, or {@code null} for the current one
+	 * @param options the lock options, which provide the value of the {@code name} tag
+	 * @param parent the parent observation, or {@code null} to use the current
+	 * observation
 	 */
 	static LockObservation start(ObservationRegistry registry, LockOptions options, @Nullable Observation parent) {
 		if (registry.isNoop()) {
@@ -100,9 +102,7 @@ final class LockObservation {
 		return this.observation;
 	}
 
-	/**
-	 * Run the work with this observation as the current observation of the thread.
-	 */
+	/** Run the given work while this observation is the thread's current observation. */
 	<T extends @Nullable Object, X extends Throwable> T inScope(Work<T, X> work) throws X {
 		if (this.observation.equals(this.registry.getCurrentObservation())) {
 			return work.run();
@@ -121,7 +121,8 @@ final class LockObservation {
 		}
 		finally {
 			notifyHandlers(scope::close);
-			// The scope is still open if a handler threw an exception.
+			// Restore the previous scope explicitly, because closing the new scope does
+			// not restore it if an observation handler throws an exception.
 			this.registry.setCurrentObservationScope(before);
 		}
 	}
@@ -143,7 +144,8 @@ final class LockObservation {
 	}
 
 	/**
-	 * Start an asynchronous critical section and stop the observation when it completes.
+	 * Start an asynchronous critical section, and stop the observation when the section's
+	 * future completes.
 	 */
 	<T extends @Nullable Object> CompletableFuture<T> observeFuture(
 			Work<CompletableFuture<T>, RuntimeException> section) {
@@ -195,7 +197,9 @@ final class LockObservation {
 	}
 
 	void failed(Throwable error) {
-		// After the acquisition, this exception comes from a nested lock.
+		// If the outcome of the acquisition has already been recorded, a
+		// LockNotAcquiredException comes from a nested lock and must not replace that
+		// outcome.
 		if (!this.outcomeRecorded && error instanceof LockNotAcquiredException notAcquired) {
 			notAcquired(notAcquired);
 		}

@@ -34,8 +34,9 @@ import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
 
 /**
- * One execution of a locked method, which tracks the locks that it has acquired or
- * reentered. A publisher has one execution per subscription. Thread-safe.
+ * One execution of a locked method. An execution tracks the locks that it has acquired or
+ * reentered. If the method returns a publisher, each subscription is a separate
+ * execution. This class is thread-safe.
  */
 final class LockedCall {
 
@@ -45,10 +46,16 @@ final class LockedCall {
 
 	private final LockObservation observation;
 
-	/** The claims that are not yet satisfied, in acquisition order. */
+	/**
+	 * The {@link LockClaim claims} whose locks have not been acquired or reentered yet,
+	 * in acquisition order.
+	 */
 	private final Deque<LockClaim> pending;
 
-	/** The satisfied claims that are not yet released, most recent first. */
+	/**
+	 * The locks that this call has acquired or reentered and not yet released, most
+	 * recent first.
+	 */
 	private final Deque<Hold> holds = new ConcurrentLinkedDeque<>();
 
 	private volatile boolean started;
@@ -57,8 +64,10 @@ final class LockedCall {
 
 	/**
 	 * Create a call and start observing it.
-	 * @param declared at least one claim, in declaration order
-	 * @param parent the parent observation, or {@code null} for the current one
+	 * @param declared the locks that the method requests (at least one), in declaration
+	 * order
+	 * @param parent the parent observation, or {@code null} to use the current
+	 * observation
 	 */
 	LockedCall(List<LockClaim> declared, MethodInvocation invocation, ObservationRegistry registry,
 			@Nullable Observation parent) {
@@ -81,8 +90,10 @@ final class LockedCall {
 	}
 
 	/**
-	 * Reenter locks that are already held until a claim needs a new lock.
-	 * @return that claim, or {@code null} if all claims are satisfied
+	 * Return the next {@link LockClaim claim} whose lock must be acquired. Earlier claims
+	 * whose locks the caller already holds are satisfied by reentering those locks.
+	 * @return the next claim to acquire a lock for, or {@code null} if all requested
+	 * locks are held
 	 */
 	synchronized @Nullable LockClaim next() {
 		while (!this.pending.isEmpty()) {
@@ -117,15 +128,17 @@ final class LockedCall {
 	}
 
 	/**
-	 * Return the client of a claim if this call blocks and can thus reenter by thread.
+	 * Return the {@link Redlock} of the given claim if this is a blocking call, or
+	 * {@code null} otherwise. Only blocking calls can reenter the locks that the current
+	 * thread holds.
 	 */
 	private @Nullable Redlock threadOwner(LockClaim claim) {
 		return (kind() == ResultKind.VALUE || kind() == ResultKind.ASYNC) ? claim.redlock() : null;
 	}
 
 	/**
-	 * Record the lock that was acquired for the claim from {@link #next()}. Repeated
-	 * calls have no effect.
+	 * Record the lock that was acquired for the claim that {@link #next()} returned.
+	 * Recording the same claim again has no effect.
 	 */
 	synchronized void acquired(LockClaim claim, LockHandle lock) {
 		if (this.pending.remove(claim)) {
@@ -140,9 +153,11 @@ final class LockedCall {
 	}
 
 	/**
-	 * Release the locks acquired so far and apply the failure policy of a claim.
+	 * Handle a failed acquisition by releasing the locks acquired so far and applying the
+	 * failure policy of the given claim.
 	 * @return the result of the fallback, or the empty result of a skipped call
-	 * @throws LockNotAcquiredException if the policy is to throw
+	 * @throws LockNotAcquiredException if the failure policy is {@code THROW} or
+	 * {@code DEFAULT}
 	 */
 	@Nullable Object notAcquired(LockClaim claim, LockNotAcquiredException error) throws Throwable {
 		close();
@@ -163,7 +178,10 @@ final class LockedCall {
 			.toList();
 	}
 
-	/** Stack the held locks on an outer scope, with the first declaration on top. */
+	/**
+	 * Add the locks of this call to the given chain of {@link HeldLock held locks}. The
+	 * lock of the first annotation becomes the innermost lock of the chain.
+	 */
 	@Nullable HeldLock bind(@Nullable HeldLock outer) {
 		HeldLock top = outer;
 		for (int i = this.declared.size() - 1; i >= 0; i--) {
@@ -180,14 +198,16 @@ final class LockedCall {
 	/** Invoke the method with the locks bound to the current thread. */
 	@Nullable Object proceed() throws Throwable {
 		if (this.declared.size() > 1) {
-			// A lock may have been lost while the call waited for a later one.
+			// An earlier lock may have been lost while this call was waiting to acquire
+			// a later lock.
 			locks(LockLossPolicy.FAIL, LockLossPolicy.INTERRUPT).forEach(LockHandle::ensureValid);
 		}
 		this.started = true;
 		MethodInvocation copy = ((ProxyMethodInvocation) this.invocation).invocableClone();
 		Runnable unbind = HeldLock.pushAll(this::bind);
 		try {
-			// Inner aspects look up the invocation that they belong to.
+			// Expose the cloned invocation, because AspectJ advice that runs inside the
+			// lock looks up the current invocation through ExposeInvocationInterceptor.
 			return this.observation
 				.<@Nullable Object, Throwable>inScope(() -> ExposeInvocationInterceptor.INSTANCE.invoke(copy));
 		}
@@ -197,10 +217,11 @@ final class LockedCall {
 	}
 
 	/**
-	 * Release the locks in reverse order, or keep them until the caller's transaction
-	 * ends.
+	 * Release the locks in reverse order of acquisition. A lock that must outlast the
+	 * caller's transaction is kept until that transaction ends.
 	 * @param error the exception that the method threw, if any
-	 * @return the exception for the caller, or {@code null} to return the result
+	 * @return the exception to throw, or {@code null} if the caller should receive the
+	 * method's result
 	 */
 	@Nullable Throwable release(@Nullable Throwable error) {
 		Hold hold = (this.started || error == null) ? this.holds.pollFirst() : null;
@@ -209,7 +230,8 @@ final class LockedCall {
 		}
 		LockClaim claim = hold.claim();
 		ThreadHold thread = hold.thread();
-		// A lost lock is kept as well if it must prevent the commit.
+		// Unless the loss policy is LOG, even a lost lock is passed to the transaction,
+		// so that the loss prevents the commit.
 		boolean stays = thread == null || (claim.attributes().releaseAfterTransaction()
 				&& (hold.locks().get(0).isValid() || claim.onLost() != LockLossPolicy.LOG)
 				&& TransactionBoundLock.keep(thread, claim.onLost()));
@@ -218,20 +240,22 @@ final class LockedCall {
 	}
 
 	/**
-	 * Release the locks in reverse order without blocking.
-	 * @param error the exception that the work failed with, if any
-	 * @return the exception for the caller, or {@code null} to return the result
+	 * Release the locks in reverse order of acquisition, without blocking.
+	 * @param error the exception that the asynchronous work failed with, if any
+	 * @return a future that completes with the exception to report, or with {@code null}
+	 * if the caller should receive the method's result
 	 */
 	synchronized CompletableFuture<@Nullable Throwable> releaseAsync(@Nullable Throwable error) {
-		// Synchronized so that a concurrent close() returns only after this release is
-		// sent.
+		// This method is synchronized so that a concurrent close() cannot return before
+		// the release request has been sent.
 		Hold hold = (this.started || error == null) ? this.holds.pollFirst() : null;
 		if (hold == null) {
 			close();
 			return CompletableFuture.completedFuture(error);
 		}
 		if (hold.reentered()) {
-			// Asynchronous work can outlive the caller whose lock it has reentered.
+			// The outer caller that owns the reentered lock may have released it before
+			// this asynchronous work finished, so treat any invalid lock as lost.
 			return releaseAsync(hold.claim().outcome(error, hold.findLoss((lock) -> !lock.isValid())));
 		}
 		LockHandle lock = hold.locks().get(0);
@@ -246,8 +270,9 @@ final class LockedCall {
 	}
 
 	/**
-	 * Release all remaining locks in the background, including one that is acquired
-	 * later. If the method has not run, {@code holdAtLeast} does not apply.
+	 * Release all remaining locks in the background. If an acquisition is still in
+	 * flight, its lock is released as soon as it is granted. If the locked method has not
+	 * run, {@code holdAtLeast} is ignored.
 	 */
 	synchronized void close() {
 		this.closed = true;
@@ -266,25 +291,30 @@ final class LockedCall {
 			scopable.discard();
 		}
 		else {
-			// The handle logs and publishes a failed release.
+			// The result can be ignored, because the lock handle itself logs a failed
+			// release and publishes an event.
 			CompletionStage<Boolean> unused = lock.releaseAsync();
 		}
 		return null;
 	}
 
-	/** Unwrap the exception of a future. */
+	/**
+	 * Return the cause of a {@link CompletionException} or {@link ExecutionException}, or
+	 * any other exception unchanged.
+	 */
 	static Throwable cause(Throwable error) {
 		boolean wrapped = error instanceof CompletionException || error instanceof ExecutionException;
 		return (wrapped && error.getCause() != null) ? error.getCause() : error;
 	}
 
 	/**
-	 * A satisfied claim.
+	 * A {@link LockClaim} together with the locks that were acquired or reentered for it.
 	 *
-	 * @param claim the claim
+	 * @param claim the request for the lock
 	 * @param locks the acquired lock, or the reentered locks
-	 * @param reentered whether the locks were already held
-	 * @param thread the hold of a blocking call, otherwise {@code null}
+	 * @param reentered whether the caller already held the locks
+	 * @param thread the record of the current thread's use of the locks, or {@code null}
+	 * if the call is not blocking
 	 */
 	private record Hold(LockClaim claim, List<LockHandle> locks, boolean reentered, @Nullable ThreadHold thread) {
 

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Interrupts a thread if its lock is lost while the protected work is running. No
  * interrupt is sent after the work ends, because a pooled thread may already be running
- * another task. Nested locked methods share one instance, because a thread has only one
- * interrupt flag.
+ * another task. Nested locked methods share one {@code LossInterrupt}, because a thread
+ * has only one interrupt flag.
  */
 final class LossInterrupt {
 
@@ -22,19 +22,19 @@ final class LossInterrupt {
 
 	private final Thread holder = Thread.currentThread();
 
-	/**
-	 * The running work, mapped to whether its lock is lost.
-	 */
+	/** Maps the work of each running locked method to whether its lock has been lost. */
 	@GuardedBy("this")
 	private final Map<Work<?, ?>, Boolean> running = new HashMap<>();
 
-	/** Whether the thread had been interrupted before the first loss. */
+	/**
+	 * Whether the thread's interrupt flag was already set when the first lock was lost.
+	 */
 	@GuardedBy("this")
 	private boolean interruptedBefore;
 
 	/**
-	 * Run the work on the current thread, and interrupt it if a lock with the
-	 * {@code INTERRUPT} policy is lost.
+	 * Run the given work on the current thread, and interrupt the thread if a lock with
+	 * the {@code INTERRUPT} policy is lost.
 	 */
 	static @Nullable Object watch(LockedCall call, Work<@Nullable Object, Throwable> work) throws Throwable {
 		List<LockHandle> locks = call.locks(LockLossPolicy.INTERRUPT);
@@ -73,9 +73,10 @@ final class LossInterrupt {
 	}
 
 	/**
-	 * Stop tracking the work and clear the interrupt that its lost lock caused. The flag
-	 * stays set if an enclosing method has also lost its lock, or if the thread was
-	 * already interrupted.
+	 * Stop tracking the given work. If the thread was interrupted because the lock of
+	 * that work was lost, clear the interrupt flag. The flag stays set if an enclosing
+	 * method has also lost its lock, or if the thread was already interrupted before the
+	 * loss.
 	 */
 	private synchronized void end(Work<?, ?> work) {
 		boolean lost = Boolean.TRUE.equals(this.running.remove(work));

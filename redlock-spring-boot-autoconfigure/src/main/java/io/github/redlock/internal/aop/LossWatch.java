@@ -8,9 +8,9 @@ import java.util.stream.Stream;
 import io.github.redlock.LockHandle;
 
 /**
- * Runs an action if a lock is lost before the watch ends. An ended watch leaves no
- * callback on the lock, so a long-lived lock can be reentered many times without leaking
- * memory.
+ * Watches a list of locks and runs an action if one of them is lost before {@link #end()}
+ * is called. Ending the watch removes its callbacks from the locks, so a long-lived lock
+ * can be reentered many times without leaking memory.
  */
 final class LossWatch {
 
@@ -18,11 +18,13 @@ final class LossWatch {
 
 	/**
 	 * Start watching the given locks.
-	 * @param action runs at most once, and immediately if a lock is already lost
+	 * @param action the action to run at most once. If a lock is already lost, the action
+	 * runs immediately.
 	 */
 	LossWatch(List<LockHandle> locks, Runnable action) {
-		// A callback cannot be removed from a future, but anyOf unlinks itself from the
-		// other futures when one of them completes (JDK-8160402).
+		// CompletableFuture has no method to remove a callback. However, anyOf removes
+		// its callbacks from the remaining futures as soon as one future completes
+		// (JDK-8160402), so completing the "ended" future cleans up the locks' futures.
 		CompletionStage<Object> first = CompletableFuture
 			.anyOf(Stream.concat(locks.stream().map((lock) -> lock.lost().toCompletableFuture()), Stream.of(this.ended))
 				.toArray(CompletableFuture<?>[]::new));

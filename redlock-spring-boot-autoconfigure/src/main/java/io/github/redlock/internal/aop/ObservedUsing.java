@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Observes calls of {@link io.github.redlock.Redlock#using} and
- * {@link io.github.redlock.Redlock#usingAsync} in the same way as annotated methods.
- * Thread-safe.
+ * {@link io.github.redlock.Redlock#usingAsync} in the same way as annotated methods. This
+ * class is thread-safe.
  */
 public final class ObservedUsing implements UsingInterceptor {
 

@@ -28,14 +28,18 @@ import org.springframework.core.ReactiveAdapter;
 
 /**
  * Handles locked methods that return a publisher, including suspending functions, which
- * Spring adapts to publishers. This is a separate class because Reactor is optional.
+ * Spring adapts to publishers. This code is in a separate class because Reactor is an
+ * optional dependency.
  */
 final class ReactiveLocking {
 
 	private ReactiveLocking() {
 	}
 
-	/** Return a publisher that locks and runs the method for each subscription. */
+	/**
+	 * Return a publisher that acquires the locks and runs the method for each
+	 * subscription.
+	 */
 	static Object run(List<LockClaim> claims, MethodInvocation invocation, ObservationRegistry registry) {
 		ReactiveAdapter adapter = adapter(claims.get(0).attributes().description().method());
 		Flux<Object> locked = Flux.deferContextual((context) -> {
@@ -48,7 +52,10 @@ final class ReactiveLocking {
 		return adapter.fromPublisher(adapter.isMultiValue() ? locked : locked.singleOrEmpty());
 	}
 
-	/** Find the locks to reenter. Only the context counts, never the current thread. */
+	/**
+	 * Find the locks that the given claim can reenter. A reactive method reenters only
+	 * locks in the Reactor context, never locks that the current thread holds.
+	 */
 	private static List<LockHandle> outer(LockClaim claim, ContextView context) {
 		return (claim.redlock() != null) ? claim.findIn(HeldLock.all(context.getOrDefault(HeldLock.class, null)))
 				: claim.outer();
@@ -80,7 +87,8 @@ final class ReactiveLocking {
 	}
 
 	/**
-	 * One subscription, which acquires its own locks.
+	 * One subscription to the publisher of a locked method. Each subscription acquires
+	 * its own locks.
 	 */
 	private static final class Subscription {
 
@@ -100,8 +108,9 @@ final class ReactiveLocking {
 		}
 
 		/**
-		 * Stop the work and send the release immediately, because the subscriber may go
-		 * on to acquire the lock again before operators propagate its cancellation.
+		 * Cancel the method's publisher and send the release request immediately. Waiting
+		 * for the cancellation to propagate through the operators would be too slow,
+		 * because the subscriber may already be trying to acquire the lock again.
 		 */
 		private void cancel() {
 			this.cancelled.tryEmitEmpty();
@@ -115,8 +124,9 @@ final class ReactiveLocking {
 				return work().onErrorResume(this::release).concatWith(Mono.defer(() -> release(null)));
 			}
 			CompletableFuture<LockHandle> acquisition = claim.acquireAsync();
-			// Reactor drops a lock that arrives after a cancellation, so record it here
-			// too.
+			// Reactor discards a lock that is granted after the subscription is
+			// canceled. Record the lock directly from the future as well, so that it is
+			// still released.
 			CompletionStage<Void> unused = acquisition.thenAccept(
 					(lock) -> Optional.ofNullable(lock).ifPresent((granted) -> this.call.acquired(claim, granted)));
 			return Mono.fromFuture(acquisition)
@@ -134,8 +144,9 @@ final class ReactiveLocking {
 						this.call.bind(context.getOrDefault(HeldLock.class, null))))
 				.takeUntilOther(this.cancelled.asMono());
 			List<LockHandle> locks = this.call.locks(LockLossPolicy.INTERRUPT);
-			// Only completion of the other publisher cancels the work. The release then
-			// reports the loss.
+			// Signal a lost lock by completing the Mono, because takeUntilOther does not
+			// cancel the method's publisher on an error signal. The loss is reported
+			// later, when the lock is released.
 			return locks.isEmpty() ? work : work
 				.takeUntilOther(Mono.create((lost) -> lost.onDispose(new LossWatch(locks, lost::success)::end)));
 		}
@@ -157,7 +168,8 @@ final class ReactiveLocking {
 			return toPublisher(() -> {
 				Object result = this.call.notAcquired(claim, error);
 				boolean suspending = KotlinDetector.isSuspendingFunction(this.call.method().method());
-				// The empty result of a skipped suspending function is a plain value.
+				// A skipped suspending function produces a plain value, such as an empty
+				// list, which must be wrapped in a Mono.
 				return (result == null || result instanceof Publisher<?> || !suspending) ? result : Mono.just(result);
 			});
 		}

@@ -36,12 +36,15 @@ enum ResultKind {
 	FUTURE,
 
 	/**
-	 * Like {@link #FUTURE}, but the method is {@code @Async}, so the executor thread can
-	 * block until the future completes.
+	 * The method is {@code @Async} and returns a future. The executor thread blocks until
+	 * that future completes and then releases the lock.
 	 */
 	ASYNC,
 
-	/** The lock is released when a subscription terminates or is canceled. */
+	/**
+	 * The lock is released when the subscription to the returned publisher terminates or
+	 * is canceled.
+	 */
 	PUBLISHER;
 
 	static final String COROUTINE_FLOW = "kotlinx.coroutines.flow.Flow";
@@ -50,8 +53,8 @@ enum ResultKind {
 			ResultKind.class.getClassLoader());
 
 	/**
-	 * Types whose work can continue after the method returns and whose completion cannot
-	 * be observed.
+	 * Return types that represent work that may continue after the method returns, with
+	 * no way to detect when that work completes.
 	 */
 	private static final List<String> UNFINISHED = List.of(BaseStream.class.getName(), "kotlin.sequences.Sequence",
 			"org.springframework.web.context.request.async.DeferredResult",
@@ -64,7 +67,7 @@ enum ResultKind {
 			"org.reactivestreams.Publisher", COROUTINE_FLOW, "kotlinx.coroutines.Deferred");
 
 	/**
-	 * Determine the kind of a method.
+	 * Determine the kind of result that a method returns.
 	 * @throws io.github.redlock.RedlockConfigurationException if the lock cannot be held
 	 * until the method's work is complete
 	 */
@@ -110,9 +113,9 @@ enum ResultKind {
 	}
 
 	/**
-	 * Reject a result that wraps asynchronous work, such as a list of futures or a
-	 * response with a publisher as its body. The lock would be released before that work
-	 * completes.
+	 * Reject a return type that wraps asynchronous work, such as a list of futures or a
+	 * response with a publisher as its body. With such a return type, the lock would be
+	 * released before the work completes.
 	 */
 	private static void checkNestedTypes(Method method, Class<?> targetClass) {
 		Stream<ResolvableType> nestedTypes = Stream
@@ -139,13 +142,17 @@ enum ResultKind {
 
 	private static boolean mayBeUnfinished(ResolvableType type, Set<Object> visited) {
 		Class<?> resolved = type.toClass();
-		// Bounds can be recursive, as in <S extends Enum<S>>.
+		// Track visited types to avoid endless recursion on bounds such as <S extends
+		// Enum<S>>.
 		return visited.add(List.of(type.getType(), resolved)) && (isFuture(resolved) || adapter(resolved) != null
 				|| isAssignableToAny(PUBLISHERS, resolved) || isAssignableToAny(UNFINISHED, resolved)
 				|| Stream.of(type.getGenerics()).anyMatch((generic) -> mayBeUnfinished(generic, visited)));
 	}
 
-	/** Return whether advice sees a publisher that it can wrap as the method's result. */
+	/**
+	 * Return whether an interceptor receives the method's result as a publisher that it
+	 * can replace with a decorated publisher.
+	 */
 	static boolean isPublisher(Method method) {
 		Class<?> type = method.getReturnType();
 		ReactiveAdapter adapter = (REACTOR && !isFuture(type)) ? adapter(type) : null;

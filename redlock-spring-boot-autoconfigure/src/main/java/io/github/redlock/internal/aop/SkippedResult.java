@@ -21,7 +21,8 @@ import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ResolvableType;
 
 /**
- * The empty result that a skipped method returns.
+ * The empty result that the caller receives when a method is skipped because its lock was
+ * not acquired.
  *
  * @param type the return type, or the value type if the method returns a future
  * @param future whether the method returns a future
@@ -81,7 +82,8 @@ record SkippedResult(Class<?> type, boolean future) {
 	}
 
 	/**
-	 * Create the result. Collections may be mutable, so each call gets a new instance.
+	 * Create the empty result. Each skipped call receives a new collection or map,
+	 * because the caller may modify it.
 	 */
 	@Nullable Object get() {
 		return this.future ? CompletableFuture.completedFuture(value()) : value();

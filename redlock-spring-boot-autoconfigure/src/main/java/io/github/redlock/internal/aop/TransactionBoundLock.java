@@ -12,27 +12,31 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Keeps the lock of a method that has returned until the caller's transaction completes,
- * so that the next holder sees the committed data. Later blocking calls on the thread
- * reenter the lock.
+ * Keeps a lock after the locked method has returned, until the caller's transaction
+ * completes. This ensures that the next lock holder sees the committed data. In the
+ * meantime, blocking calls on the same thread reenter the lock.
  *
- * @param hold the hold to end, or {@code null} if an earlier call keeps the locks
+ * @param hold the {@link ThreadHold} to end when the transaction completes, or
+ * {@code null} if an earlier call has already passed the same locks to a transaction
  * @param required the locks whose loss prevents the commit
  */
 record TransactionBoundLock(@Nullable ThreadHold hold,
 		List<LockHandle> required) implements TransactionSynchronization {
 
 	/**
-	 * Pass a hold to the transaction of the current thread.
-	 * @return {@code false} if there is no transaction or the lock is already kept
+	 * Keep the locks of the given {@link ThreadHold} until the current thread's
+	 * transaction completes.
+	 * @return {@code false} if there is no transaction, or if a transaction already keeps
+	 * the locks
 	 */
 	static boolean keep(ThreadHold hold, LockLossPolicy onLost) {
 		if (!TransactionSynchronizationManager.isActualTransactionActive()
 				|| !TransactionSynchronizationManager.isSynchronizationActive()) {
 			return false;
 		}
-		// The earlier call may have had another transaction or loss policy, so every call
-		// registers a check. Equal synchronizations are stored only once.
+		// Register a synchronization even if an earlier call already keeps the locks,
+		// because that call may have used a different transaction or loss policy. Spring
+		// stores equal synchronizations only once.
 		boolean kept = hold.keep();
 		TransactionSynchronizationManager.registerSynchronization(new TransactionBoundLock(kept ? hold : null,
 				(onLost != LockLossPolicy.LOG) ? hold.locks() : List.of()));
@@ -51,7 +55,8 @@ record TransactionBoundLock(@Nullable ThreadHold hold,
 	@Override
 	public void afterCompletion(int status) {
 		if (this.hold != null) {
-			// The transaction has completed, so a failure is only logged and published.
+			// The transaction has already completed, so a failed release is not thrown.
+			// The lock handle logs the failure and publishes an event.
 			this.hold.exit(HeldLock::release);
 		}
 	}

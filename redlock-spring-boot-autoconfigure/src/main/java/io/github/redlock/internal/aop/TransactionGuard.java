@@ -32,14 +32,17 @@ import org.springframework.transaction.reactive.TransactionSynchronization;
 import org.springframework.transaction.reactive.TransactionSynchronizationManager;
 
 /**
- * Rolls back a transaction if a lock that surrounds it is known to be lost, and records
- * commits so that a later {@link LockLostException} can report them.
+ * Rolls back a transaction that runs inside a lock if that lock is known to be lost. This
+ * class also records commits, so that a later {@link LockLostException} can report that
+ * data was already committed.
  * <p>
- * As a listener of every blocking transaction manager that accepts listeners, it sees
- * declarative and programmatic transactions. As advice directly inside the transaction
- * advice, it covers {@code @Transactional} with any other manager, including reactive
- * managers, whose listeners cannot access the Reactor context. The advice is inserted
- * into existing proxies because no order value sorts after the default transaction order.
+ * The guard registers itself as a listener with every blocking transaction manager that
+ * accepts listeners, which covers both declarative and programmatic transactions. For all
+ * other transaction managers, the guard runs as advice directly inside the transaction
+ * advice, which covers {@code @Transactional} methods. Reactive transaction managers need
+ * this advice because their listeners cannot access the Reactor context. The advice is
+ * inserted directly into existing proxies, because the transaction advice has the lowest
+ * precedence by default and no order value can place other advice inside it.
  */
 public final class TransactionGuard implements SmartInstantiationAwareBeanPostProcessor, TransactionExecutionListener,
 		MethodInterceptor, Serializable {
@@ -48,16 +51,18 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 
 	@Override
 	public Object getEarlyBeanReference(Object bean, String beanName) {
-		// In a circular reference, this is the only callback that receives the proxy.
+		// If a bean is part of a circular reference, its proxy is passed only to this
+		// callback and not to postProcessAfterInitialization.
 		return (bean instanceof Advised) ? postProcessAfterInitialization(bean, beanName) : bean;
 	}
 
 	@Override
 	public Object postProcessAfterInitialization(Object bean, String beanName) {
-		// The target of a scoped proxy is post-processed when its scope creates it.
+		// Skip scoped proxies. The transaction manager behind a scoped proxy is post-
+		// processed separately when its scope creates it.
 		if (bean instanceof PlatformTransactionManager && bean instanceof ConfigurableTransactionManager manager
 				&& !(bean instanceof ScopedObject)) {
-			// The existing collection may be unmodifiable.
+			// Copy the listeners, because the existing collection may be unmodifiable.
 			List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
 			listeners.add(this);
 			manager.setTransactionExecutionListeners(listeners);
@@ -98,7 +103,8 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 			result = invocation.proceed();
 		}
 		finally {
-			// Also after an exception, which the rollback rules may exempt.
+			// Check for a lost lock even if the method threw an exception, because the
+			// rollback rules may allow a commit for that exception.
 			loss = findLoss(HeldLock.current()).filter((found) -> setRollbackOnly());
 		}
 		if (loss.isPresent()) {
@@ -107,7 +113,10 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 		return (result != null && ResultKind.isPublisher(invocation.getMethod())) ? Reactive.guard(result) : result;
 	}
 
-	/** Mark the method's transaction for rollback, and return whether there is one. */
+	/**
+	 * Mark the current transaction as rollback-only, and return whether the method is
+	 * running in a transaction.
+	 */
 	private static boolean setRollbackOnly() {
 		try {
 			TransactionStatus status = TransactionAspectSupport.currentTransactionStatus();
@@ -138,8 +147,9 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 	}
 
 	/**
-	 * Records a commit before the application's after-commit callbacks, which run earlier
-	 * than transaction listeners.
+	 * A synchronization that records a commit before the application's after-commit
+	 * callbacks run. A transaction listener alone is not enough, because Spring notifies
+	 * listeners only after those callbacks.
 	 */
 	private record Commit() implements org.springframework.transaction.support.TransactionSynchronization {
 
@@ -163,10 +173,10 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 	}
 
 	/**
-	 * Guards a reactive transaction. This is a separate class because Reactor is
-	 * optional.
+	 * Prevents a reactive transaction from committing if a surrounding lock is lost. This
+	 * code is in a separate class because Reactor is an optional dependency.
 	 *
-	 * @param held the innermost lock of the chain
+	 * @param held the innermost lock in the Reactor context
 	 * @param readOnly whether the transaction is read-only
 	 */
 	private record Reactive(HeldLock held, boolean readOnly) implements TransactionSynchronization {

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The validation rules for arguments, options, annotation attributes and properties. Each
- * rule returns a violation if the value is invalid; the caller adds the name of the
- * value.
+ * rule returns a violation if the value is invalid. The code that applies the rule adds
+ * the name of the argument, attribute or property to the message.
  */
 public final class LockRules {
 
@@ -28,10 +28,16 @@ public final class LockRules {
 
 	private static final Duration LONGEST_TIMEOUT = Duration.ofDays(1);
 
-	/** The start of the names of fencing counter keys, after the key prefix. */
+	/**
+	 * The text that follows the configured key prefix in the Redis key of a fencing
+	 * counter.
+	 */
 	private static final String FENCE = "fence:{";
 
-	/** The start of the names of queue keys, after the key prefix. */
+	/**
+	 * The text that follows the configured key prefix in the Redis key of a lock's wait
+	 * queue.
+	 */
 	private static final String QUEUE = "lock-queue:{";
 
 	private LockRules() {
@@ -111,13 +117,14 @@ public final class LockRules {
 	}
 
 	/**
-	 * Braces must form a hash tag, so that all keys of a resource share a Cluster slot.
+	 * Validate a key prefix. An opening brace in the prefix must start a valid hash tag,
+	 * so that all Redis keys of a resource map to the same Redis Cluster slot.
 	 */
 	public static Optional<Violation> keyPrefix(String prefix) {
 		int open = prefix.indexOf('{');
 		if (open >= 0 && prefix.indexOf('}', open) <= open + 1) {
-			return violation("contains a { that does not start a valid hash tag",
-					"Close the brace, as in {app}:, or remove it");
+			return violation("contains a '{' that does not start a valid hash tag",
+					"Use a complete hash tag, such as '{app}:', or remove the '{'");
 		}
 		return isText(prefix) ? Optional.empty()
 				: violation("contains an unpaired surrogate and cannot be encoded in UTF-8", "Use plain text");
@@ -128,7 +135,7 @@ public final class LockRules {
 			return violation("is null or blank", "Specify the resource to lock");
 		}
 		if (resource.startsWith(FENCE) || resource.startsWith(QUEUE)) {
-			return violation("begins with " + FENCE + " or " + QUEUE + ", which are reserved for internal keys",
+			return violation("begins with '" + FENCE + "' or '" + QUEUE + "', which are reserved for internal keys",
 					"Use another name");
 		}
 		return isText(resource) ? Optional.empty()
@@ -153,7 +160,7 @@ public final class LockRules {
 	/**
 	 * Apply a rule to an argument.
 	 * @param name the argument's name
-	 * @param value its value
+	 * @param value the argument's value
 	 * @param rule one of the rules of this class
 	 * @param <T> the type of the value
 	 * @return the value
@@ -169,14 +176,18 @@ public final class LockRules {
 		return value;
 	}
 
-	/** Enable renewal unless the options or the defaults of the client disable it. */
+	/**
+	 * Return the given options with automatic extension enabled, unless those options or
+	 * the defaults of the given {@link Redlock} disable it.
+	 */
 	public static LockOptions renewedByDefault(LockOptions options, Redlock redlock) {
 		boolean autoExtend = options.autoExtend().or(() -> redlock.defaultOptions().autoExtend()).orElse(true);
 		return options.toBuilder().autoExtend(autoExtend).build();
 	}
 
 	/**
-	 * Format a value for a message. A duration uses the largest exact unit, as in 90s.
+	 * Format a value for use in a message. A duration is printed in the largest unit that
+	 * represents it exactly, such as {@code 90s} or {@code 2m}.
 	 */
 	public static String format(@Nullable Object value) {
 		if (!(value instanceof Duration duration)) {
@@ -211,9 +222,10 @@ public final class LockRules {
 	}
 
 	/**
-	 * A violated rule.
+	 * Describes why a value violates a rule and how to fix it.
 	 *
-	 * @param problem a phrase that follows name and value, such as "is negative"
+	 * @param problem a phrase that follows the name and the value in the message, such as
+	 * "is negative"
 	 * @param action the fix, as a sentence without a period
 	 */
 	public record Violation(String problem, String action) {
@@ -221,7 +233,7 @@ public final class LockRules {
 		/**
 		 * Create the exception for an invalid argument.
 		 * @param name the argument's name
-		 * @param value its value
+		 * @param value the argument's value
 		 * @return an exception whose message contains the name, the value and the fix
 		 */
 		public IllegalArgumentException exception(String name, @Nullable Object value) {

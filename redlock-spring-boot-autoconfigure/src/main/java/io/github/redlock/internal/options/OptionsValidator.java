@@ -3,15 +3,18 @@ package io.github.redlock.internal.options;
 import io.github.redlock.LockOptions;
 
 /**
- * A client that can validate lock options at startup, without acquiring a lock.
+ * Implemented by a {@code Redlock} that can validate lock options at startup, without
+ * acquiring a lock.
  */
 public interface OptionsValidator {
 
 	/**
-	 * Validate the options in combination with the defaults of this client.
-	 * @param options the options
-	 * @throws IllegalArgumentException if a lock call would reject them, or if the TTL
-	 * exceeds a nonzero restart quarantine, which a lock call only warns about
+	 * Validate the given options in combination with the default options of this
+	 * {@code Redlock}.
+	 * @param options the options to validate
+	 * @throws IllegalArgumentException if acquiring a lock with these options would be
+	 * rejected, or if a restart quarantine is configured and the TTL is longer than the
+	 * quarantine. Acquiring a lock with such a TTL only logs a warning.
 	 */
 	void validate(LockOptions options);
 

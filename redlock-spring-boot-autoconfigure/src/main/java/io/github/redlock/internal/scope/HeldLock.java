@@ -17,15 +17,19 @@ import io.github.redlock.RedlockException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock that is visible to the running code, and the {@link Redlock} that acquired it.
- * The locks of a thread or of a Reactor context form a chain from the innermost scope
- * outwards. Visibility does not imply reentry by thread; see {@link ThreadHold}.
+ * A lock that the running code can access as its current lock, together with the
+ * {@link Redlock} that acquired it. The locks of a thread or of a Reactor context form a
+ * chain that leads from the innermost scope to the outermost. A thread cannot necessarily
+ * reenter every lock in its chain, because {@link ThreadHold} tracks reentrancy
+ * separately.
  */
 public final class HeldLock {
 
 	private static final ThreadLocal<@Nullable HeldLock> HELD = new ThreadLocal<>();
 
-	/** The owner of the lock, {@code null} if locking is disabled. */
+	/**
+	 * The {@link Redlock} that acquired the lock, or {@code null} if locking is disabled.
+	 */
 	private final @Nullable Redlock redlock;
 
 	private final LockHandle lock;
@@ -54,7 +58,7 @@ public final class HeldLock {
 	}
 
 	/**
-	 * Return the first lock of a chain whose scope has not ended.
+	 * Return the innermost lock in the given chain, skipping locks whose scope has ended.
 	 */
 	private static @Nullable HeldLock innermost(@Nullable HeldLock first) {
 		HeldLock held = first;
@@ -76,7 +80,8 @@ public final class HeldLock {
 	}
 
 	/**
-	 * Return the locks of a client that cover any of the resources.
+	 * Return the locks that were acquired by the given {@link Redlock} and cover any of
+	 * the given resources.
 	 */
 	public static List<LockHandle> findAnyOf(Collection<HeldLock> held, Redlock redlock, Collection<String> resources) {
 		return held.stream()
@@ -88,7 +93,8 @@ public final class HeldLock {
 
 	/**
 	 * Release a lock.
-	 * @return the loss or the unconfirmed release, if any
+	 * @return the exception that reports a lost lock or an unconfirmed release, or
+	 * {@code null} if the release succeeded
 	 */
 	public static @Nullable RedlockException release(LockHandle lock) {
 		try {
@@ -100,7 +106,8 @@ public final class HeldLock {
 	}
 
 	/**
-	 * Stack locks on an outer scope, with the first lock on top.
+	 * Add the given locks to the chain of an outer scope. The first lock in the list
+	 * becomes the innermost lock of the chain.
 	 */
 	public static @Nullable HeldLock stack(@Nullable Redlock redlock, List<LockHandle> locks, boolean guardsCommit,
 			@Nullable HeldLock outer) {
@@ -111,12 +118,18 @@ public final class HeldLock {
 		return top;
 	}
 
-	/** Return whether a lock was lost, as opposed to valid or released. */
+	/**
+	 * Return whether a lock was lost. A lock that was released normally does not count as
+	 * lost.
+	 */
 	public static boolean isLost(LockHandle lock) {
 		return findLoss(lock) != null;
 	}
 
-	/** Return the loss of a lock, with the stack trace of the current thread. */
+	/**
+	 * Return an exception that reports the loss of the given lock and has the stack trace
+	 * of the current thread.
+	 */
 	public static LockLostException loss(LockHandle lock) {
 		LockLostException loss = findLoss(lock);
 		return (loss != null) ? loss : new LockLostException(lock.resources(),
@@ -134,10 +147,10 @@ public final class HeldLock {
 	}
 
 	/**
-	 * Check that a request can reenter the given locks.
-	 * @throws IllegalStateException if they cover only some of the resources, or admit
-	 * more concurrent holders than requested
-	 * @throws LockLostException if one of them is no longer valid
+	 * Check that a nested request for the given resources can reenter the given locks.
+	 * @throws IllegalStateException if the locks cover only some of the resources, or
+	 * allow more concurrent holders than the nested request does
+	 * @throws LockLostException if one of the locks is no longer valid
 	 */
 	public static void checkReentry(Collection<String> resources, LockOptions options, List<LockHandle> locks) {
 		List<String> held = locks.stream().flatMap((lock) -> lock.resources().stream()).distinct().toList();
@@ -178,8 +191,10 @@ public final class HeldLock {
 	}
 
 	/**
-	 * Bind locks to the current thread until the returned action runs, on any thread.
-	 * @param stack stacks the new locks on the current innermost lock
+	 * Bind locks to the current thread until the returned action is run. The action may
+	 * be run on any thread.
+	 * @param stack a function that adds the new locks to the thread's current chain of
+	 * locks
 	 */
 	public static Runnable pushAll(UnaryOperator<@Nullable HeldLock> stack) {
 		HeldLock outer = current();
@@ -193,8 +208,8 @@ public final class HeldLock {
 			pushed.forEach((held) -> held.ended = true);
 			HeldLock innermost = current();
 			HELD.set(innermost);
-			// Unlink scopes that ended out of order, so that the chain cannot grow
-			// forever.
+			// Scopes can end in any order. Remove ended scopes from the middle of the
+			// chain as well, so that the chain cannot grow indefinitely.
 			for (HeldLock held = innermost; held != null; held = held.outer) {
 				held.outer = innermost(held.outer);
 			}

@@ -2,21 +2,29 @@ package io.github.redlock.internal.scope;
 
 /**
  * A lock that can belong to a scope, such as a callback or an annotated method. The scope
- * releases the lock when it ends, so the lock cannot be detached.
+ * releases the lock when it ends, so the application cannot take over the lock by calling
+ * {@code LockHandle.detach()}.
  */
 public interface Scopable {
 
-	/** Reject all later attempts to detach this lock. */
+	/**
+	 * Mark this lock as belonging to a scope, so that later calls to {@code detach()} are
+	 * rejected.
+	 */
 	void markScoped();
 
-	/** Release an unused lock without waiting, and ignore {@code holdAtLeast}. */
+	/**
+	 * Release this lock in the background because the work it was acquired for never ran.
+	 * The {@code holdAtLeast} option is ignored.
+	 */
 	void discard();
 
-	/** Record that a transaction has committed under this lock. */
+	/** Record that a transaction committed while this lock was held. */
 	void markCommitted();
 
 	/**
-	 * Mark a lock as scoped. Has no effect on other objects, such as mocks.
+	 * Mark a lock as belonging to a scope. This method has no effect on handles that do
+	 * not implement {@code Scopable}, such as mocks.
 	 * @param lock the lock handle
 	 * @param <T> the type of the handle
 	 * @return the same handle

@@ -22,18 +22,21 @@ import io.github.redlock.RedlockException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One use of a lock by a blocking scope: a callback, an annotated method, a call of
- * {@code Lock.lock()}, or a transaction that keeps a lock. All reentry by thread goes
- * through this class.
+ * Records that a blocking scope is using a lock. Such a record is called a hold. A
+ * blocking scope is a callback, an annotated method, a call to {@code Lock.lock()}, or a
+ * transaction that keeps a lock until it completes. Each time a thread reenters a lock,
+ * this class creates another hold.
  * <p>
  * Holds can end in any order and on any thread. A lock is released when its last hold
- * ends, and downgraded when only read holds remain.
+ * ends. A write lock is downgraded to a read lock when all remaining holds need only read
+ * access.
  */
 public final class ThreadHold {
 
 	/**
-	 * The holds of each thread by resource, most recent first. A transaction can keep
-	 * thousands of holds. Access synchronizes on the map.
+	 * The {@link ThreadHold holds} of each thread, most recent first. They are indexed by
+	 * resource because a single transaction can keep thousands of locks. All access must
+	 * synchronize on the map.
 	 */
 	private static final ThreadLocal<Map<String, Deque<ThreadHold>>> HOLDS = ThreadLocal.withInitial(HashMap::new);
 
@@ -47,7 +50,10 @@ public final class ThreadHold {
 
 	private final List<LockHandle> locks;
 
-	/** Whether the scope requested a read lock, whatever the mode of the handles. */
+	/**
+	 * Whether the scope requested a read lock. The lock that it reentered may still be a
+	 * write lock.
+	 */
 	private final boolean read;
 
 	private volatile boolean kept;
@@ -62,7 +68,10 @@ public final class ThreadHold {
 		this.read = read;
 	}
 
-	/** Create the first hold of a lock that the current thread has just acquired. */
+	/**
+	 * Create the first {@link ThreadHold} for a lock that the current thread has just
+	 * acquired.
+	 */
 	public static ThreadHold first(Redlock redlock, LockHandle lock) {
 		return new ThreadHold(redlock, List.of(lock), lock.mode() == LockMode.READ).register();
 	}
@@ -81,7 +90,8 @@ public final class ThreadHold {
 	/**
 	 * Reenter the locks that the current thread holds on the given resources.
 	 * @return the new hold, or {@code null} if the caller must acquire the lock
-	 * @throws IllegalStateException if the thread would wait for itself
+	 * @throws IllegalStateException if the thread would have to wait for a lock that it
+	 * already holds
 	 * @throws LockLostException if a held lock is no longer valid
 	 */
 	public static @Nullable ThreadHold reenter(Redlock redlock, Collection<String> resources, LockOptions options) {
@@ -105,8 +115,9 @@ public final class ThreadHold {
 	}
 
 	/**
-	 * Reject a blocking call inside an asynchronous scope that holds the same resource.
-	 * Such a lock is bound to the thread but has no hold.
+	 * Reject a blocking call inside an asynchronous scope that has locked the same
+	 * resource. The lock of an asynchronous scope is visible to the thread but has no
+	 * {@link ThreadHold}, so the blocking call cannot reenter it.
 	 */
 	private static void rejectAsyncScope(Redlock redlock, Collection<String> resources) {
 		HeldLock current = HeldLock.current();
@@ -130,7 +141,10 @@ public final class ThreadHold {
 		}
 	}
 
-	/** Return the most recent hold of the current thread with the given tag. */
+	/**
+	 * Return the current thread's most recent hold that was passed the given tag in
+	 * {@link #bind(Object)}, or {@code null} if there is none.
+	 */
 	public static @Nullable ThreadHold find(Object tag) {
 		return all().stream().filter((hold) -> tag.equals(hold.tag)).findFirst().orElse(null);
 	}
@@ -177,11 +191,12 @@ public final class ThreadHold {
 	}
 
 	/**
-	 * Make this hold the current lock of the thread until it ends. A lost lock prevents
-	 * commits only if it belongs to a callback, because an explicit lock that is never
-	 * unlocked would prevent them forever.
-	 * @param tag identifies a hold that is ended by an explicit unlock, or {@code null}
-	 * for a callback
+	 * Make the locks of this hold the thread's current locks until the hold ends. Losing
+	 * a lock prevents transactions from committing only if the hold belongs to a
+	 * callback. Holds created by {@code Lock.lock()} are exempt, because a lost lock that
+	 * is never unlocked would prevent all later commits on the thread.
+	 * @param tag the object by which {@code unlock()} finds this hold, or {@code null} if
+	 * the hold belongs to a callback
 	 */
 	public void bind(@Nullable Object tag) {
 		this.tag = tag;
@@ -189,8 +204,9 @@ public final class ThreadHold {
 	}
 
 	/**
-	 * Pass this hold to a transaction, unless transactions already keep its locks.
-	 * @return whether the transaction must end this hold
+	 * Mark this hold as kept until a transaction completes, unless a transaction already
+	 * keeps the same locks.
+	 * @return whether the transaction is now responsible for ending this hold
 	 */
 	public boolean keep() {
 		synchronized (this.holds) {
@@ -202,9 +218,10 @@ public final class ThreadHold {
 	}
 
 	/**
-	 * End this hold.
-	 * @param release releases a lock that no other hold needs
-	 * @return the first loss, or else an unconfirmed release, or {@code null}
+	 * End this hold, and release each lock that no other hold needs.
+	 * @param release the function that releases a lock
+	 * @return the exception for the first lost lock or, if no lock was lost, the
+	 * exception for an unconfirmed release, or {@code null} if there was no problem
 	 */
 	public @Nullable RedlockException exit(Function<LockHandle, @Nullable RedlockException> release) {
 		Runnable unbind = this.unbind;
@@ -231,8 +248,9 @@ public final class ThreadHold {
 	}
 
 	private @Nullable LockLostException leave(LockHandle lock, List<ThreadHold> remaining) {
-		// A permit or a lock on several resources stays as it is until its last hold
-		// ends.
+		// Downgrade a write lock if only readers remain. Semaphore permits and locks on
+		// several resources cannot be downgraded, so they stay unchanged until they are
+		// released.
 		if (!this.read && remaining.stream().allMatch((user) -> user.read) && lock.permits() == 1
 				&& lock.resources().size() == 1 && lock.isValid()) {
 			try {

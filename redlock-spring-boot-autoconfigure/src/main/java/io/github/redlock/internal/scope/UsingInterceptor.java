@@ -10,20 +10,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Internal hook that wraps {@link Redlock#using} and {@link Redlock#usingAsync} in an
- * observation, so that the core does not depend on Micrometer. Implementations must be
- * thread-safe and must run the block exactly once, on the calling thread.
+ * observation. The hook keeps the core locking code independent of Micrometer.
+ * Implementations must be thread-safe. They must run the given {@link Block} or
+ * {@link AsyncBlock} exactly once, on the calling thread.
  */
 public interface UsingInterceptor {
 
 	/**
-	 * Intercept a blocking call and return the result of the block.
+	 * Intercept a call to {@link Redlock#using} and return the result of the given
+	 * {@link Block}.
 	 */
 	<T extends @Nullable Object, X extends Throwable> T using(LockOptions options, LockCallback<T, X> callback,
 			Block<T, X> block) throws X;
 
 	/**
-	 * Intercept an asynchronous call. Implementations must return the future of the block
-	 * itself, so that the caller can cancel it.
+	 * Intercept a call to {@link Redlock#usingAsync}. Implementations must return the
+	 * same future that the given {@link AsyncBlock} returns, so that the caller can
+	 * cancel that future.
 	 */
 	<T> CompletableFuture<T> usingAsync(LockOptions options, AsyncLockCallback<T> callback, AsyncBlock<T> block);
 

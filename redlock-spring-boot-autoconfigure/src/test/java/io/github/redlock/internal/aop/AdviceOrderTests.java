@@ -60,7 +60,7 @@ class AdviceOrderTests {
 	}
 
 	@Test
-	void lockRunsInsideRetryAndOutsideTransactionAndCache() {
+	void lockAdviceRunsInsideRetryAndOutsideTransactionAndCacheAdvice() {
 		this.runner.run((context) -> {
 			assertThat(context).hasNotFailed();
 			Service bean = context.getBean(Service.class);
@@ -77,7 +77,7 @@ class AdviceOrderTests {
 	}
 
 	@Test
-	void lockIsInsideTheConcurrencyLimit() {
+	void lockAdviceRunsInsideConcurrencyLimitAdvice() {
 		this.runner.run((context) -> {
 			Advised proxy = (Advised) context.getBean(Service.class);
 			List<String> advice = java.util.Arrays.stream(proxy.getAdvisors())
@@ -94,7 +94,7 @@ class AdviceOrderTests {
 	}
 
 	@Test
-	void orderIsConfigurable() {
+	void lockAdviceOrderIsConfigurable() {
 		this.runner.withPropertyValues("redlock.annotation.order=7")
 			.run((context) -> assertThat(context.getBean(DistributedLockAdvisor.class).getOrder()).isEqualTo(7));
 		this.runner.run((context) -> assertThat(context.getBean(DistributedLockAdvisor.class).getOrder())

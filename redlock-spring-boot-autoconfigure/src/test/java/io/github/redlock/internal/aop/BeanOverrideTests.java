@@ -117,7 +117,7 @@ class BeanOverrideTests {
 		private Caller caller;
 
 		@Test
-		void startsAndCallsMock() {
+		void contextStartsAndCallsReachMock() {
 			assertThat(this.caller.call()).isNull();
 		}
 
@@ -134,7 +134,7 @@ class BeanOverrideTests {
 		private Caller caller;
 
 		@Test
-		void locksAndRecordsCall() {
+		void spyAcquiresLockAndRecordsCall() {
 			assertThat(this.caller.call()).isEqualTo("booked 1 true");
 			verify(this.service).book("1");
 		}
@@ -156,7 +156,7 @@ class BeanOverrideTests {
 		}
 
 		@Test
-		void isNotLocked() {
+		void replacementBeanRunsWithoutLock() {
 			assertThat(this.caller.call()).isEqualTo("booked 1 false");
 		}
 
@@ -219,7 +219,7 @@ class BeanOverrideTests {
 	class ManuallyRegisteredSingleton {
 
 		@Test
-		void startsAndIsNotLocked() {
+		void beanRegisteredAsExistingInstanceRunsWithoutLock() {
 			List<String> log = LogCapture.during(Level.INFO, () -> new ApplicationContextRunner()
 				.withConfiguration(
 						AutoConfigurations.of(DistributedLockAutoConfiguration.class, AopAutoConfiguration.class))

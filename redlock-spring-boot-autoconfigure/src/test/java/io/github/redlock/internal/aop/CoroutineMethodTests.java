@@ -76,7 +76,7 @@ class CoroutineMethodTests {
 	}
 
 	@Test
-	void suspendingFunctionHoldsRepeatedLocks() {
+	void suspendingFunctionHoldsLocksOfRepeatedAnnotations() {
 		run((bean) -> {
 			CompletableFuture<String> result = bean.suspending("b", this.work);
 			settle();
@@ -89,7 +89,7 @@ class CoroutineMethodTests {
 	}
 
 	@Test
-	void twoFunctionsHoldTwoPermits() {
+	void twoCallsRunConcurrentlyWhenSemaphoreHasTwoPermits() {
 		run((bean) -> {
 			List<CompletableFuture<String>> results = Stream.generate(() -> bean.together(this.work)).limit(2).toList();
 			settle();
@@ -101,7 +101,7 @@ class CoroutineMethodTests {
 	}
 
 	@Test
-	void unitFunctionHoldsLockUntilItEnds() {
+	void functionReturningUnitHoldsLockUntilItCompletes() {
 		run((bean) -> {
 			CompletableFuture<?> result = bean.nothing(this.work);
 			settle();

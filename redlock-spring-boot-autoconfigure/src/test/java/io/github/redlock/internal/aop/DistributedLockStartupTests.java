@@ -128,7 +128,8 @@ class DistributedLockStartupTests {
 	}
 
 	/**
-	 * Kotlin classes are final unless the kotlin-spring plugin is applied.
+	 * Final classes are common in Kotlin, where every class is final by default unless
+	 * the kotlin-spring plugin opens it.
 	 */
 	@Test
 	void rejectsFinalClass() {
@@ -136,7 +137,8 @@ class DistributedLockStartupTests {
 	}
 
 	/**
-	 * Schedulers such as Quartz create their jobs in this way.
+	 * Schedulers such as Quartz create job objects after startup by calling
+	 * {@code createBean}.
 	 */
 	@Test
 	void validatesObjectsCreatedAfterStartup() {
@@ -757,7 +759,8 @@ class DistributedLockStartupTests {
 	}
 
 	/**
-	 * Initialized before the auto-proxy creator.
+	 * A post-processor that Spring initializes before the auto-proxy creator, so its
+	 * dependencies are not proxied.
 	 */
 	static class EarlyProcessor implements BeanPostProcessor, PriorityOrdered {
 
@@ -813,7 +816,7 @@ class DistributedLockStartupTests {
 	}
 
 	@Test
-	void rejectsLockedFallback() {
+	void rejectsFallbackMethodThatIsItselfLocked() {
 		assertRejected(LockedFallback.class, "fallback", "other", "is itself locked");
 	}
 
@@ -853,7 +856,7 @@ class DistributedLockStartupTests {
 	}
 
 	@Test
-	void rejectsSkipPolicyWhenWaitTimeCoversHoldAtLeast() {
+	void rejectsSkipPolicyWhenHoldAtLeastDoesNotExceedWaitTime() {
 		assertRejected(WaitTimeCoversHoldAtLeast.class, "holdAtLeast", "waitTime",
 				"does not exceed the maximum wait time");
 	}
@@ -938,7 +941,7 @@ class DistributedLockStartupTests {
 	}
 
 	@Test
-	void rejectsSkipPolicyWhenDefaultWaitTimeCoversHoldAtLeast() {
+	void rejectsSkipPolicyWhenHoldAtLeastDoesNotExceedDefaultWaitTime() {
 		new ApplicationContextRunner()
 			.withConfiguration(
 					AutoConfigurations.of(DistributedLockAutoConfiguration.class, AopAutoConfiguration.class))

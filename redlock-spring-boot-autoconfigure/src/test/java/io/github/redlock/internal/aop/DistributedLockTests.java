@@ -39,7 +39,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/** Tests annotated methods on fake nodes. */
+/**
+ * Tests methods annotated with {@code @DistributedLock} against simulated Redis nodes.
+ */
 class DistributedLockTests {
 
 	private final FakeCluster cluster = new FakeCluster(3);
@@ -51,7 +53,7 @@ class DistributedLockTests {
 		.withBean(Redlock.class, () -> this.cluster.client((builder) -> builder.listener(this.recorder)))
 		.withPropertyValues("app.name=prod", "app.ttl=7s", "app.unit=shop");
 
-	/** The locks that the annotated methods ran with. */
+	/** The locks that were held while the annotated methods ran. */
 	private static final List<LockHandle> captured = new ArrayList<>();
 
 	private interface BeanTest<T> {
@@ -177,7 +179,7 @@ class DistributedLockTests {
 	}
 
 	@Test
-	void keysAreEvaluated() {
+	void evaluatesKeyExpressionsToResourceNames() {
 		this.runner.withBean("names", Names.class).withBean(Keys.class).run((context) -> {
 			Keys keys = context.getBean(Keys.class);
 			captured.clear();
@@ -213,7 +215,7 @@ class DistributedLockTests {
 	}
 
 	@Test
-	void keyIsEvaluatedOnceBeforeTheBody() {
+	void evaluatesKeyOnceBeforeMethodRuns() {
 		with(Keys.class, (keys) -> {
 			keys.keyOfAMutatedArgument(new ArrayList<>(List.of("original")));
 			assertThat(capturedResources()).containsExactly("original");
@@ -352,7 +354,7 @@ class DistributedLockTests {
 	}
 
 	@Test
-	void bodyDoesNotRunWithoutTheLock() {
+	void doesNotRunMethodWhenLockIsNotAcquired() {
 		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofHours(1)));
 		with(Worker.class, (worker) -> {
 			worker.doing(() -> {
@@ -420,7 +422,7 @@ class DistributedLockTests {
 	}
 
 	@Test
-	void lossIsThrownAfterANormalReturnAndSuppressedOtherwise() {
+	void throwsLockLostExceptionOrAddsItAsSuppressedWhenMethodThrows() {
 		IllegalStateException failure = new IllegalStateException("test failure");
 		with(Worker.class, (worker) -> {
 			worker.doing(() -> {
@@ -540,7 +542,7 @@ class DistributedLockTests {
 	}
 
 	@Test
-	void nestedCallsWithOtherResourcesAreReleasedInReverseOrder() {
+	void releasesNestedLocksOnDifferentResourcesInReverseOrder() {
 		withOuter((outer) -> {
 			outer.nestedOther();
 			assertThat(capturedResources()).containsExactly("a", "b", "a");
@@ -688,7 +690,7 @@ class DistributedLockTests {
 	}
 
 	@Test
-	void annotationIsFoundOnClassInterfaceSuperclassBridgeAndComposed() {
+	void findsAnnotationOnClassInterfaceSuperclassBridgeMethodOrComposedAnnotation() {
 		with(OnClass.class, (bean) -> {
 			bean.locked();
 			bean.own();
@@ -743,8 +745,8 @@ class DistributedLockTests {
 	}
 
 	/**
-	 * Repositories and HTTP clients are proxies whose target does not implement the
-	 * interface.
+	 * Spring Data repositories and HTTP interface clients are proxies whose target object
+	 * does not implement the annotated interface.
 	 */
 	@Test
 	void findsInterfaceAnnotationThroughThirdPartyProxy() {
@@ -807,7 +809,7 @@ class DistributedLockTests {
 	}
 
 	@Test
-	void returnsNullResult() {
+	void returnsNullWhenLockedMethodReturnsNull() {
 		with(NullResult.class, (bean) -> {
 			assertThat(bean.run()).isNull();
 			assertThat(capturedResources()).containsExactly("a");

@@ -64,7 +64,8 @@ class FutureMethodTests {
 		.withBean(Service.class);
 
 	/**
-	 * Static because the fields of a proxied bean are not accessible through the proxy.
+	 * The test state is static because the instance fields of a bean are not accessible
+	 * through its proxy.
 	 */
 	private static CompletableFuture<String> work;
 
@@ -108,7 +109,8 @@ class FutureMethodTests {
 	}
 
 	/**
-	 * At shutdown, threads are interrupted and locks are released.
+	 * During shutdown, threads are interrupted and locks are released, so a thread that
+	 * is waiting for a future must stop waiting.
 	 */
 	@Test
 	void interruptEndsWaitWhenLockIsNoLongerValid() throws Throwable {
@@ -226,7 +228,7 @@ class FutureMethodTests {
 	}
 
 	@Test
-	void waitsForPlainFuture() {
+	void supportsFutureThatIsNotACompletionStage() {
 		run((bean) -> {
 			Future<String> result = bean.task();
 			task.run();
@@ -261,7 +263,7 @@ class FutureMethodTests {
 	}
 
 	@Test
-	void nullInsteadOfAFutureIsAnError() {
+	void failsWhenMethodReturnsNullInsteadOfFuture() {
 		run((bean) -> {
 			CompletableFuture<String> result = bean.returningNull();
 			settle();
@@ -311,7 +313,7 @@ class FutureMethodTests {
 	}
 
 	@Test
-	void unusableKeyFailsTheFuture() {
+	void failsFutureWhenKeyIsInvalid() {
 		run((bean) -> assertFailed(bean.keyed(" ")).havingCause().withMessageContaining("blank key"));
 	}
 
@@ -343,7 +345,7 @@ class FutureMethodTests {
 	}
 
 	@Test
-	void lossFailsTheFutureWhenTheWorkEnds() {
+	void failsFutureAfterWorkCompletesWhenLockWasLost() {
 		run((bean) -> {
 			CompletableFuture<String> result = bean.future();
 			lose();
@@ -355,7 +357,7 @@ class FutureMethodTests {
 	}
 
 	@Test
-	void lossCancelsWorkWithInterruptPolicy() {
+	void cancelsWorkWhenLockIsLostAndPolicyIsInterrupt() {
 		run((bean) -> {
 			CompletableFuture<String> result = bean.cancelledOnLoss();
 			lose();
@@ -366,7 +368,7 @@ class FutureMethodTests {
 	}
 
 	@Test
-	void returnsResultAfterLossWithLogPolicy() {
+	void returnsResultWhenLockIsLostAndPolicyIsLog() {
 		run((bean) -> {
 			CompletableFuture<String> result = bean.loggedOnLoss();
 			lose();
@@ -456,7 +458,8 @@ class FutureMethodTests {
 	}
 
 	/**
-	 * A minimal stage implements {@code Future}, but its {@code cancel} method throws.
+	 * The stage returned by {@code minimalCompletionStage()} implements {@code Future},
+	 * but its {@code cancel} method throws an exception.
 	 */
 	@Test
 	void holdsLockUntilUncancelableStageCompletes() {
@@ -477,7 +480,7 @@ class FutureMethodTests {
 	}
 
 	@Test
-	void lossWhileTheMethodItselfRunsInterruptsItsThread() {
+	void interruptsMethodWhenLockIsLostBeforeItReturnsFuture() {
 		run((bean) -> {
 			onCall = () -> {
 				this.cluster.nodes().forEach(FakeLockNode::wipe);
@@ -510,7 +513,8 @@ class FutureMethodTests {
 	}
 
 	/**
-	 * The lock can be granted before the call returns, so the test repeats the race.
+	 * The method could only run on the caller's thread if the lock is granted before the
+	 * call returns. That depends on timing, so the test repeats the call many times.
 	 */
 	@Test
 	void methodNeverRunsOnTheThreadOfItsCaller() {
@@ -540,7 +544,8 @@ class FutureMethodTests {
 	}
 
 	/**
-	 * AspectJ advice relies on the exposed invocation.
+	 * AspectJ advice obtains the current invocation from
+	 * {@code ExposeInvocationInterceptor}.
 	 */
 	@Test
 	void exposesInvocationToInnerAdvice() {

@@ -121,7 +121,7 @@ class LockAttributeTests {
 	@ParameterizedTest
 	@ValueSource(classes = { ScheduledTemplateName.class, ScheduledWithoutUnit.class, ScheduledBadTtl.class,
 			ScheduledShortMaxHold.class, ScheduledPrimitive.class })
-	void scheduledLockErrorsNameOnlyItsOwnAttributes(Class<?> type) {
+	void scheduledLockErrorsUseScheduledLockAttributeNames(Class<?> type) {
 		this.runner.withBean(type).run((context) -> {
 			RedlockConfigurationException failure = (RedlockConfigurationException) context.getStartupFailure();
 			assertThat(failure.getMessage() + failure.getAction()).doesNotContain("@DistributedLock", "String =",

@@ -110,7 +110,8 @@ class LockObservationTests {
 	}
 
 	/**
-	 * The observation stops shortly after the future or publisher completes.
+	 * Wait for the observation to stop, which happens shortly after the future or
+	 * publisher completes.
 	 */
 	private void awaitOne(String section, String outcome) {
 		Awaitility.await().untilAsserted(() -> assertOne(section, outcome));
@@ -182,8 +183,8 @@ class LockObservationTests {
 	}
 
 	/**
-	 * Reactor treats a {@code LinkageError} as fatal and would never terminate the
-	 * publisher.
+	 * The failing handler throws a {@code LinkageError}. Reactor treats that error as
+	 * fatal, so the publisher would never terminate if the error were not caught.
 	 */
 	@ParameterizedTest
 	@ValueSource(strings = { "start", "event", "error", "close", "stop" })

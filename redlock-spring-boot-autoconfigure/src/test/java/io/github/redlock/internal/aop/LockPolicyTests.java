@@ -230,7 +230,7 @@ class LockPolicyTests {
 	}
 
 	@Test
-	void outageIsNotSkipped() {
+	void skipPolicyForContentionDoesNotApplyToOutage() {
 		with(Skipping.class, (bean) -> {
 			breakQuorum();
 			assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(bean::text)
@@ -239,7 +239,7 @@ class LockPolicyTests {
 	}
 
 	@Test
-	void interruptedWaitIsNotSkipped() {
+	void skipPolicyDoesNotApplyToInterruptedWait() {
 		with(Skipping.class, (bean) -> {
 			Thread.currentThread().interrupt();
 			assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(bean::text)
@@ -309,7 +309,7 @@ class LockPolicyTests {
 	}
 
 	@Test
-	void defaultThrowsWithoutRunningTheBody() {
+	void throwsOnContentionByDefaultWithoutRunningMethod() {
 		holdElsewhere();
 		with(Losing.class,
 				(bean) -> assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> bean.fail(() -> {
@@ -351,13 +351,13 @@ class LockPolicyTests {
 	}
 
 	@Test
-	void lossFailsTheMethodByDefault() {
+	void throwsByDefaultWhenLockIsLost() {
 		with(Losing.class,
 				(bean) -> assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> bean.fail(this::lose)));
 	}
 
 	@Test
-	void lossIsAttachedToAnExceptionOfTheMethod() {
+	void attachesLockLossToExceptionThrownByMethod() {
 		with(Losing.class, (bean) -> assertThatIllegalStateException().isThrownBy(() -> bean.fail(() -> {
 			lose();
 			throw new IllegalStateException("test failure");
@@ -365,7 +365,7 @@ class LockPolicyTests {
 	}
 
 	@Test
-	void lossThrownByMethodIsNotReportedTwice() {
+	void lockLostExceptionThrownByMethodIsNotReportedTwice() {
 		with(Losing.class,
 				(bean) -> assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> bean.fail(() -> {
 					lose();
@@ -374,7 +374,7 @@ class LockPolicyTests {
 	}
 
 	@Test
-	void returnsResultAfterLossWithLogPolicy() {
+	void returnsResultWhenLockIsLostAndPolicyIsLog() {
 		with(Losing.class, (bean) -> {
 			assertThat(bean.log(this::lose)).isEqualTo("result");
 			assertThatIllegalStateException().isThrownBy(() -> bean.log(() -> {
@@ -385,7 +385,7 @@ class LockPolicyTests {
 	}
 
 	@Test
-	void lossInterruptsTheHolder() {
+	void interruptsThreadWhenLockIsLostAndPolicyIsInterrupt() {
 		with(Losing.class, (bean) -> {
 			assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> bean.interrupt(() -> {
 				lose();
@@ -396,7 +396,8 @@ class LockPolicyTests {
 	}
 
 	/**
-	 * The interrupt must not affect the next task of a pooled thread.
+	 * An interrupt caused by a lost lock must not affect the next task that a pooled
+	 * thread runs.
 	 */
 	@Test
 	void clearsUnhandledInterruptWhenMethodReturns() {
@@ -421,7 +422,8 @@ class LockPolicyTests {
 	}
 
 	/**
-	 * The loss notification is delivered after the method has returned.
+	 * This test delays the notification of the lost lock until the locked method has
+	 * returned.
 	 */
 	@Test
 	void lateLossNotificationDoesNotInterruptNextPoolTask() {

@@ -21,7 +21,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests that reentering a long-lived lock does not accumulate loss callbacks.
+ * Tests that reentering a long-lived lock does not accumulate callbacks on the lock's
+ * {@code lost()} stage.
  */
 class LossWatchTests {
 
@@ -62,7 +63,8 @@ class LossWatchTests {
 			Job job = context.getBean(Job.class);
 			Items items = context.getBean(Items.class);
 			job.run(items::blocking);
-			// A publisher reenters only through the Reactor context.
+			// A publisher can only reenter locks that are in its Reactor context, so put
+			// the current lock there.
 			job.run(() -> items.publisher().contextWrite(Context.of(HeldLock.class, HeldLock.current())).block());
 		});
 	}

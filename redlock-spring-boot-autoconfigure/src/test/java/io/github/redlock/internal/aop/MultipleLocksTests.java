@@ -115,7 +115,7 @@ class MultipleLocksTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void releasesEarlierLocksDespiteHoldAtLeastIfALaterLockIsHeld(Kind kind) {
+	void releasesEarlierLocksDespiteHoldAtLeastIfALaterLockIsHeldElsewhere(Kind kind) {
 		holdElsewhere("b", Duration.ofHours(1));
 		with(HeldAccounts.class, (bean) -> {
 			CompletableFuture<Object> result = kind.transfer(bean, "a", "b", () -> this.trace.add("ran"));
@@ -202,7 +202,7 @@ class MultipleLocksTests {
 	}
 
 	@Test
-	void moreSpecificDeclarationOfTheSameLockOverrides() {
+	void moreSpecificDeclarationOfTheSameLockTakesPrecedence() {
 		with(Catalog.class, (bean) -> {
 			assertThat(bean.read()).isEqualTo(LockMode.READ);
 			assertThat(bean.ttl()).isEqualTo(Duration.ofSeconds(7));

@@ -47,7 +47,8 @@ class ReactiveMethodTests {
 	private static final Duration HOUR = Duration.ofHours(1);
 
 	/**
-	 * Static because the fields of a proxied bean are not accessible through the proxy.
+	 * The test state is static because the instance fields of a bean are not accessible
+	 * through its proxy.
 	 */
 	private static Sinks.One<String> one;
 
@@ -306,7 +307,8 @@ class ReactiveMethodTests {
 	}
 
 	/**
-	 * Cancels at each point between the lock request and the start of the work.
+	 * This test cancels the subscription at different times between the lock request and
+	 * the start of the locked method.
 	 */
 	@Test
 	void cancelingDuringAcquisitionLeavesNoLock() {
@@ -325,7 +327,7 @@ class ReactiveMethodTests {
 	}
 
 	@Test
-	void unusableKeyFailsTheSubscription() {
+	void failsSubscriptionWhenKeyIsInvalid() {
 		run((bean) -> {
 			CompletableFuture<String> result = bean.keyed(" ").next().toFuture();
 			assertThatExceptionOfType(ExecutionException.class).isThrownBy(result::get)
@@ -357,7 +359,7 @@ class ReactiveMethodTests {
 	}
 
 	@Test
-	void lossFailsTheSubscriptionWhenItsWorkEnds() {
+	void failsSubscriptionAfterWorkCompletesWhenLockWasLost() {
 		run((bean) -> {
 			CompletableFuture<String> result = bean.mono().toFuture();
 			lose();
@@ -384,7 +386,7 @@ class ReactiveMethodTests {
 	}
 
 	@Test
-	void lossCancelsWorkWithInterruptPolicy() {
+	void cancelsWorkWhenLockIsLostAndPolicyIsInterrupt() {
 		run((bean) -> {
 			CompletableFuture<List<String>> result = bean.cancelledOnLoss().collectList().toFuture();
 			lose();
@@ -396,7 +398,7 @@ class ReactiveMethodTests {
 	}
 
 	@Test
-	void emitsResultAfterLossWithLogPolicy() {
+	void emitsResultWhenLockIsLostAndPolicyIsLog() {
 		run((bean) -> {
 			CompletableFuture<String> result = bean.loggedOnLoss().toFuture();
 			lose();
@@ -513,7 +515,10 @@ class ReactiveMethodTests {
 
 	}
 
-	/** RxJava does not propagate the Reactor context, and the thread does not count. */
+	/**
+	 * RxJava does not propagate the Reactor context, and reactive methods never reenter a
+	 * lock just because they run on the same thread.
+	 */
 	@Test
 	void nestedRxJavaMethodDoesNotReenter() {
 		this.runner.withBean(RxOuter.class).run((context) -> {

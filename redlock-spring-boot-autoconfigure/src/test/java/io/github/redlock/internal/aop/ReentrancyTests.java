@@ -36,7 +36,8 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verifyNoInteractions;
 
 /**
- * Tests reentrancy for each combination of outer and inner locking style.
+ * Tests reentrancy for each way of nesting the locking APIs, such as an annotated method
+ * inside a callback.
  */
 class ReentrancyTests {
 
@@ -65,7 +66,8 @@ class ReentrancyTests {
 
 	@Test
 	void lockingDoesNotScanTheOtherLocksOfTheThread() {
-		// A batch transaction can keep thousands of locks.
+		// A batch transaction can keep thousands of locks, so scanning all of them on
+		// every call would be slow.
 		LockHandle other = mock();
 		given(other.resources()).willReturn(List.of("other"));
 		ThreadHold kept = ThreadHold.first(this.redlock, other);
@@ -137,7 +139,7 @@ class ReentrancyTests {
 
 	@ParameterizedTest
 	@MethodSource("blockingPairs")
-	void innerScopeReportsLoss(Blocking outer, Blocking inner) {
+	void innerScopeThrowsWhenReenteredLockIsLost(Blocking outer, Blocking inner) {
 		List<LockLostException> seenInside = new ArrayList<>();
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> within(outer, () -> {
 			try {
@@ -182,7 +184,7 @@ class ReentrancyTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void outerUnlockKeepsLockForInnerScope(Blocking inner) {
+	void lockStaysHeldWhenUnlockIsCalledInsideInnerScope(Blocking inner) {
 		this.lock.lock();
 		within(inner, () -> {
 			this.lock.unlock();
@@ -194,7 +196,7 @@ class ReentrancyTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void endOfOuterScopeKeepsLockUntilUnlock(Blocking outer) {
+	void lockStaysHeldAfterOuterScopeEndsUntilUnlockIsCalled(Blocking outer) {
 		within(outer, this.lock::lock);
 		advanceSeconds(120);
 		assertThat(isHeld()).isTrue();
@@ -203,7 +205,7 @@ class ReentrancyTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void acquireDoesNotReenter(Blocking outer) {
+	void tryAcquireDoesNotReenterHeldLock(Blocking outer) {
 		within(outer, () -> assertThat(this.redlock.tryAcquire("a")).isEmpty());
 	}
 
@@ -214,7 +216,7 @@ class ReentrancyTests {
 	}
 
 	@Test
-	void partialOverlapIsRejected() {
+	void rejectsReentryWhenOnlySomeResourcesAreHeld() {
 		this.redlock.run("a",
 				(held) -> assertThatIllegalStateException()
 					.isThrownBy(() -> this.redlock.using(List.of("a", "b"), WAIT, (both) -> 1))

@@ -107,7 +107,7 @@ class TransactionGuardTests {
 		return this.jdbc.queryForObject("select count(*) from payment", Integer.class);
 	}
 
-	/** Remove the keys without the holder noticing. */
+	/** Delete the lock's keys from all nodes without notifying the lock holder. */
 	private void wipe() {
 		this.cluster.nodes().forEach(FakeLockNode::wipe);
 	}
@@ -133,7 +133,7 @@ class TransactionGuardTests {
 	}
 
 	@Test
-	void rollsBackWithAManagerThatAcceptsNoListeners() {
+	void rollsBackWhenTransactionManagerDoesNotSupportListeners() {
 		run(new DelegatingManager(this.manager), (bean) -> {
 			assertRolledBack(() -> bean.lockedTransaction(this::writeAndLose));
 			assertRolledBack(() -> bean.locked(() -> bean.transaction(this::writeAndLose)));
@@ -141,7 +141,7 @@ class TransactionGuardTests {
 	}
 
 	@Test
-	void rollsBackDespiteAnExceptionThatWouldCommit() {
+	void rollsBackEvenIfRollbackRulesAllowCommitForTheException() {
 		run(this.manager, (bean) -> assertThatExceptionOfType(IOException.class)
 			.isThrownBy(() -> bean.checked(this::writeAndLose)));
 		assertThat(rows()).isZero();
@@ -157,7 +157,7 @@ class TransactionGuardTests {
 	}
 
 	@Test
-	void guardsTransactionsInsideUsing() {
+	void guardsTransactionsInsideUsingCallback() {
 		TransactionTemplate template = new TransactionTemplate(this.manager);
 		run(this.manager, (bean) -> {
 			assertRolledBack(() -> this.redlock.run("a", (lock) -> bean.transaction(this::writeAndLose)));
@@ -181,7 +181,7 @@ class TransactionGuardTests {
 	}
 
 	@Test
-	void commitsIfTheLossIsOnlyLogged() {
+	void commitsWhenLockIsLostAndPolicyIsLog() {
 		run(this.manager, (bean) -> bean.logged(this::writeAndLose));
 		assertThat(rows()).isOne();
 	}
@@ -271,7 +271,7 @@ class TransactionGuardTests {
 	}
 
 	@Test
-	void readThenWriteInOneTransactionIsRejectedAsAnUpgrade() {
+	void rejectsUpgradeFromReadLockToWriteLockInOneTransaction() {
 		run(this.manager, (bean) -> {
 			assertThatIllegalStateException().isThrownBy(() -> bean.transaction(() -> {
 				bean.read();
@@ -366,7 +366,7 @@ class TransactionGuardTests {
 	}
 
 	@Test
-	void isNotInjectedIntoApplicationBeans() {
+	void transactionGuardIsNotInjectedIntoApplicationBeans() {
 		this.runner.withBean(ListenerClient.class)
 			.run((context) -> assertThat(context.getBean(ListenerClient.class).listener()).isEmpty());
 	}

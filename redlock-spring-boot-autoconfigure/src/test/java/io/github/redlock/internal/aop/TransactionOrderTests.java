@@ -42,7 +42,7 @@ class TransactionOrderTests {
 	}
 
 	@Test
-	void commitComesBeforeTheRelease() {
+	void commitsBeforeReleasingLock() {
 		this.runner.run((context) -> {
 			context.getBean(Service.class).run(() -> this.trace.add("body " + held()));
 			this.trace.add("after " + held());
@@ -51,7 +51,7 @@ class TransactionOrderTests {
 	}
 
 	@Test
-	void rollbackComesBeforeTheRelease() {
+	void rollsBackBeforeReleasingLock() {
 		this.runner.run((context) -> {
 			assertThatIllegalStateException().isThrownBy(() -> context.getBean(Service.class).run(() -> {
 				throw new IllegalStateException("test failure");

@@ -80,7 +80,7 @@ class TransactionReleaseTests {
 	}
 
 	@Test
-	void releaseWaitsForTheCommitOfTheCaller() {
+	void releasesLockAfterCallersTransactionCommits() {
 		run((bean, transaction) -> transaction.executeWithoutResult((status) -> {
 			bean.run(() -> this.trace.add("body " + held()));
 			assertThat(CurrentLock.find()).as("the method has returned").isEmpty();
@@ -90,7 +90,7 @@ class TransactionReleaseTests {
 	}
 
 	@Test
-	void releaseWaitsForTheRollbackOfTheCaller() {
+	void releasesLockAfterCallersTransactionRollsBack() {
 		run((bean, transaction) -> assertThatIllegalStateException()
 			.isThrownBy(() -> transaction.executeWithoutResult((status) -> bean.run(() -> {
 				throw new IllegalStateException("test failure");
@@ -166,7 +166,7 @@ class TransactionReleaseTests {
 	}
 
 	@Test
-	void lossBeforeTheCommitRollsBack() {
+	void rollsBackWhenLockIsLostBeforeCommit() {
 		run((bean, transaction) -> assertThatExceptionOfType(LockLostException.class)
 			.isThrownBy(() -> transaction.executeWithoutResult((status) -> {
 				bean.run(() -> {
@@ -182,7 +182,7 @@ class TransactionReleaseTests {
 	}
 
 	@Test
-	void commitsAfterLossWithLogPolicy() {
+	void commitsWhenLockIsLostAndPolicyIsLog() {
 		run((bean, transaction) -> transaction.executeWithoutResult((status) -> {
 			bean.runAndLog(() -> {
 			});
@@ -192,7 +192,7 @@ class TransactionReleaseTests {
 	}
 
 	@Test
-	void lossDuringTheMethodPreventsTheCommitEvenIfTheCallerCatchesIt() {
+	void lostLockPreventsCommitEvenIfCallerCatchesException() {
 		run((bean, transaction) -> assertThatExceptionOfType(LockLostException.class).isThrownBy(
 				() -> transaction.executeWithoutResult((status) -> assertThatExceptionOfType(LockLostException.class)
 					.isThrownBy(() -> bean.run(this::lose)))));

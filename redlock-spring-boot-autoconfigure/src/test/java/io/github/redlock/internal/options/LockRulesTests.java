@@ -20,7 +20,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 /** Tests for {@link LockRules}. */
 class LockRulesTests {
 
-	private static final String RESERVED = "begins with fence:{ or lock-queue:{, which are reserved for internal keys";
+	private static final String RESERVED = "begins with 'fence:{' or 'lock-queue:{', which are reserved for internal keys";
 
 	private static Duration nanos(long nanos) {
 		return Duration.ofNanos(nanos);
@@ -65,8 +65,8 @@ class LockRulesTests {
 				arguments(LockRules.timeout(Duration.ofDays(1).plusNanos(1)), "is longer than 1d"),
 				arguments(LockRules.keyPrefix(""), null), arguments(LockRules.keyPrefix("{app}:"), null),
 				arguments(LockRules.keyPrefix("a}:"), null),
-				arguments(LockRules.keyPrefix("a{b"), "contains a { that does not start a valid hash tag"),
-				arguments(LockRules.keyPrefix("a{}{b}"), "contains a { that does not start a valid hash tag"),
+				arguments(LockRules.keyPrefix("a{b"), "contains a '{' that does not start a valid hash tag"),
+				arguments(LockRules.keyPrefix("a{}{b}"), "contains a '{' that does not start a valid hash tag"),
 				arguments(LockRules.keyPrefix("\ud800"),
 						"contains an unpaired surrogate and cannot be encoded in UTF-8"),
 				arguments(LockRules.resource("a b"), null), arguments(LockRules.resource(null), "is null or blank"),
@@ -88,7 +88,7 @@ class LockRulesTests {
 	}
 
 	@Test
-	void exceptionNamesArgumentValueAndFix() {
+	void exceptionMessageContainsArgumentNameValueAndFix() {
 		assertThatIllegalArgumentException().isThrownBy(() -> LockRules.require("ttl", Duration.ZERO, LockRules::ttl))
 			.withMessage("ttl = 0s is not positive; use a TTL such as 30s");
 		assertThatIllegalArgumentException()

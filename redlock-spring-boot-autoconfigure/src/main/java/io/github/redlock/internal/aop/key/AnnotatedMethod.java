@@ -17,8 +17,9 @@ import org.springframework.core.ParameterNameDiscoverer;
 import org.springframework.core.annotation.MergedAnnotation;
 
 /**
- * The method that an expression refers to. Parameter names come from the annotated
- * declaration, because an implementation may rename or swap them.
+ * The method whose parameters a lock expression can use. Parameter names come from the
+ * declaration that has the annotation, because an overriding method may use different
+ * names.
  *
  * @param method the method of the target class
  * @param declaration the annotated declaration, which provides the parameter names
@@ -36,7 +37,8 @@ public record AnnotatedMethod(Method method, Method declaration, MethodDescripti
 		if (source instanceof Method declaration) {
 			return new AnnotatedMethod(method, declaration, description);
 		}
-		// For a type-level annotation, use the method as that type declares it.
+		// For a type-level annotation, take the parameter names from the method
+		// declaration in the annotated type.
 		Method declaration = (source instanceof Class<?> type) ? Stream.of(type.getDeclaredMethods())
 			.filter((candidate) -> isImplementedBy(candidate, method, targetClass))
 			.findFirst()

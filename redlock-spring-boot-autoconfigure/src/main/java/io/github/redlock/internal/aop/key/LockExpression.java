@@ -28,8 +28,8 @@ import org.springframework.expression.spel.standard.SpelExpressionParser;
 import org.springframework.expression.spel.support.StandardEvaluationContext;
 
 /**
- * A SpEL expression in an annotation attribute. It is parsed and validated at startup and
- * evaluated for each call.
+ * A SpEL expression in an annotation attribute. The expression is parsed and validated at
+ * startup, and evaluated for each method call.
  *
  * @param attribute the name of the attribute
  * @param text the expression or template, with placeholders resolved
@@ -42,8 +42,8 @@ public record LockExpression(String attribute, String text, AnnotatedMethod meth
 
 	/**
 	 * Parse an expression.
-	 * @throws io.github.redlock.RedlockConfigurationException if it is malformed or uses
-	 * an unknown variable
+	 * @throws io.github.redlock.RedlockConfigurationException if the expression is
+	 * malformed or uses an unknown variable
 	 */
 	public static LockExpression parse(String attribute, String text, AnnotatedMethod method) {
 		SpelNode node;
@@ -66,7 +66,8 @@ public record LockExpression(String attribute, String text, AnnotatedMethod meth
 	}
 
 	/**
-	 * Return the syntax tree of an expression. A template becomes a string concatenation.
+	 * Return the syntax tree of an expression. A template, such as {@code order-#{#id}},
+	 * is converted to a string concatenation.
 	 */
 	private static SpelNodeImpl node(Expression expression) {
 		if (expression instanceof CompositeStringExpression template) {
@@ -111,9 +112,9 @@ public record LockExpression(String attribute, String text, AnnotatedMethod meth
 	}
 
 	/**
-	 * Return the operands that {@link LockKeyExpression} evaluates individually,
-	 * excluding the condition of a ternary operator. The list is empty if SpEL evaluates
-	 * the whole node.
+	 * Return the operands of the given node that {@link LockKeyExpression} evaluates
+	 * individually. The condition of a ternary operator is not included. The list is
+	 * empty if the node is left to SpEL to evaluate as a whole.
 	 */
 	static List<SpelNode> parts(SpelNode node) {
 		boolean composed = node instanceof OpPlus || node instanceof Ternary || node instanceof Elvis

@@ -31,24 +31,31 @@ import org.springframework.util.ObjectUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * A key expression whose parts are converted to text by {@link ResourceName}. Plain SpEL
- * would concatenate {@code "null"} or the result of any {@code toString()} method, which
- * can silently produce the wrong key.
+ * A key expression whose parts are converted to text by {@link ResourceName}. Standard
+ * SpEL concatenation accepts {@code null} and calls {@code toString()} on any object, so
+ * it can silently produce the wrong key.
  * <p>
  * This class evaluates the operands of {@code +}, {@code ?:} and inline lists
  * individually. SpEL evaluates all other nodes, such as method arguments, with a type
  * converter that only accepts supported key types.
  *
  * @param expression the parsed key
- * @param nullPattern detects a {@code null} that SpEL concatenated, or {@code null} if
- * SpEL performs no concatenation for this key
+ * @param nullPattern a pattern that finds the text "null" that SpEL inserts when it
+ * concatenates a null value, or {@code null} if SpEL performs no concatenation for this
+ * key
  */
 public record LockKeyExpression(LockExpression expression, @Nullable Pattern nullPattern) {
 
-	/** A key that contains none of these characters is a literal. */
+	/**
+	 * A key that contains none of these characters is treated as literal text, not as an
+	 * expression.
+	 */
 	private static final String EXPRESSION_CHARACTERS = "#'\"@()[]{}";
 
-	/** Delegates the addition of non-string operands to SpEL. */
+	/**
+	 * The expression used to let SpEL evaluate {@code +} when neither operand is a
+	 * string.
+	 */
 	private static final Expression ADDITION = new SpelExpressionParser().parseExpression("#root[0] + #root[1]");
 
 	/**
@@ -73,9 +80,9 @@ public record LockKeyExpression(LockExpression expression, @Nullable Pattern nul
 	}
 
 	/**
-	 * Build a pattern that matches the word "null" when it is delimited by non-letters or
-	 * by the string literals of the key. It does not match inside a word such as
-	 * "annulled".
+	 * Build a pattern that finds the word "null" in an evaluated key. The word must be
+	 * delimited by non-letter characters or by string literals from the key expression,
+	 * so the pattern does not match inside a word such as "annulled".
 	 */
 	private static @Nullable Pattern nullPattern(SpelNode node) {
 		List<SpelNode> added = evaluatedBySpel(node).flatMap(LockExpression::nodes)

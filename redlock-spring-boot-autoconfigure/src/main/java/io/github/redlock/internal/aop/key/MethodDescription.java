@@ -12,8 +12,9 @@ import io.github.redlock.internal.options.LockRules.Violation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes a locked method in error messages, in terms of the annotation that the
- * application used.
+ * Creates error messages about a locked method. Messages about an attribute name the
+ * annotation that the application used, either {@code @DistributedLock} or
+ * {@code @ScheduledLock}.
  *
  * @param method the method
  * @param scheduled whether the annotation is {@code @ScheduledLock}
@@ -31,7 +32,8 @@ public record MethodDescription(Method method, boolean scheduled) {
 
 	public RedlockConfigurationException invalid(String attribute, @Nullable Object value, String problem,
 			String action, @Nullable Throwable cause) {
-		// The duration attributes of @ScheduledLock have no "String" suffix.
+		// Remove the "String" suffix for @ScheduledLock, whose duration attributes are
+		// named without it.
 		return new RedlockConfigurationException(
 				annotation() + ": " + (this.scheduled ? attribute.replace("String", "") : attribute) + " = \""
 						+ LockRules.format(value) + "\" " + problem + ".",

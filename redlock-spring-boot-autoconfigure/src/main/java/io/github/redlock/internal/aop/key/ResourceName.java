@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Converts values to lock keys. Only types whose equal values produce the same text in
- * every JVM are supported; {@code toString()} does not guarantee that in general.
+ * Converts values to lock keys. A type is supported only if equal values produce the same
+ * text in every JVM. An arbitrary {@code toString()} method does not guarantee this.
  */
 public final class ResourceName {
 
@@ -29,7 +29,10 @@ public final class ResourceName {
 	private static final Set<Class<?>> NUMBERS = Set.of(Long.class, Integer.class, Short.class, Byte.class,
 			BigInteger.class, Double.class, Float.class, BigDecimal.class);
 
-	/** Limits the memory that a number with a huge exponent takes in plain notation. */
+	/**
+	 * The maximum number of digits in a numeric key. Without a limit, writing out a
+	 * number with a huge exponent could exhaust the memory.
+	 */
 	private static final int MAX_DIGITS = 1000;
 
 	private ResourceName() {
@@ -56,8 +59,9 @@ public final class ResourceName {
 	}
 
 	/**
-	 * Join the components with commas. Type and component names are omitted so that
-	 * renaming them does not change the key during a rolling deployment.
+	 * Convert a record to a key by joining its component values with commas. The names of
+	 * the record and its components are omitted, so that renaming them does not change
+	 * the key during a rolling deployment.
 	 */
 	private static @Nullable String ofRecord(Object value) {
 		RecordComponent[] components = value.getClass().getRecordComponents();

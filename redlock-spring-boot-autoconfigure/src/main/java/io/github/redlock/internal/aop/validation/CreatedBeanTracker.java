@@ -12,8 +12,8 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Tracks the beans that the container has created, to distinguish them from objects that
- * were registered as existing instances, such as test mocks. Those objects are never
- * proxied.
+ * were registered as existing instances, such as test mocks. Spring never proxies an
+ * object that was registered as an existing instance.
  */
 final class CreatedBeanTracker {
 
@@ -28,16 +28,16 @@ final class CreatedBeanTracker {
 		if (!beanFactory.containsSingleton(BEAN_NAME)) {
 			CreatedBeanTracker tracker = new CreatedBeanTracker();
 			beanFactory.registerSingleton(BEAN_NAME, tracker);
-			// The post-processor is not registered as a bean, because Spring would count
-			// it twice and warn that application beans are not eligible for all
-			// post-processors.
+			// Add the post-processor directly instead of registering it as a bean.
+			// Otherwise, Spring would count it twice and wrongly warn that application
+			// beans are not eligible for all post-processors.
 			beanFactory.addBeanPostProcessor(tracker.new Recorder());
 		}
 	}
 
 	/**
-	 * Return whether the container created a bean. Returns {@code true} if tracking is
-	 * not active.
+	 * Return whether the container created the given bean. If tracking is not active,
+	 * every bean is assumed to have been created by the container.
 	 */
 	static boolean contains(ConfigurableListableBeanFactory beanFactory, String beanName) {
 		return !(beanFactory.getSingleton(BEAN_NAME) instanceof CreatedBeanTracker tracker)

@@ -14,19 +14,20 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.scheduling.TaskScheduler;
 
 /**
- * Ensures that beans that use locks are destroyed before the {@link Redlock} beans. This
- * applies to beans with locked methods, and to executors and schedulers, which may still
- * run queued calls of those methods during shutdown.
+ * Ensures that beans that use locks are destroyed before the {@link Redlock} beans. The
+ * affected beans are those with locked methods, as well as executors and schedulers,
+ * which may still run queued calls to locked methods during shutdown.
  *
  * @param beanFactory the bean factory
- * @param collaboratorTypes the types of beans that a {@link Redlock} uses, which must
- * outlive it along with their dependencies
+ * @param collaboratorTypes the types of beans that a {@link Redlock} uses. These beans
+ * and their dependencies must not be destroyed before the {@code Redlock}.
  */
 record DestructionOrder(ConfigurableListableBeanFactory beanFactory, List<Class<?>> collaboratorTypes) {
 
 	/**
-	 * Register the dependencies in this bean factory. A parent context needs none,
-	 * because it closes later.
+	 * Register the beans that use locks as dependents of the {@link Redlock} beans in
+	 * this bean factory. {@code Redlock} beans in a parent context are ignored, because a
+	 * parent context closes after its children.
 	 * @param locked the names of the beans with locked methods
 	 */
 	void apply(Collection<String> locked) {

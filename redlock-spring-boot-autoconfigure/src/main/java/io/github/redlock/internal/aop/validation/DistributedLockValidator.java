@@ -66,8 +66,9 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 	}
 
 	/**
-	 * Start tracking bean creation. Call this as early as possible, because a bean that
-	 * was created earlier is assumed to have been registered as an existing instance.
+	 * Start tracking which beans the container creates. Call this method as early as
+	 * possible, because any bean created before the call is mistaken for an object that
+	 * was registered as an existing instance.
 	 */
 	public static void trackCreatedBeans(ConfigurableListableBeanFactory beanFactory) {
 		CreatedBeanTracker.record(beanFactory);
@@ -84,9 +85,10 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 	}
 
 	/**
-	 * Return the class of a bean if it has locked methods. For a JDK proxy from another
-	 * framework, return its interfaces instead, because all methods of a proxy class are
-	 * final.
+	 * Return the class of a bean if that class has locked methods. If the bean is a JDK
+	 * proxy created by another framework, return the interfaces that have locked methods
+	 * instead. The proxy class itself would fail validation, because all of its methods
+	 * are final.
 	 */
 	private static Stream<Class<?>> lockedTypes(ConfigurableListableBeanFactory beanFactory, String beanName) {
 		Class<?> type = AutoProxyUtils.determineTargetClass(beanFactory, beanName);
@@ -139,8 +141,8 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 	}
 
 	/**
-	 * Report lifecycle and injection methods, which the container calls without the
-	 * proxy.
+	 * Report a problem if the locked method is a lifecycle or injection method, because
+	 * the container calls such methods without going through the proxy.
 	 */
 	private void checkLifecycleMethod(Method method, Class<?> type, String beanName) {
 		LifecycleMethods.reason(method, type, this.beanFactory.getMergedBeanDefinition(beanName))
@@ -167,8 +169,9 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 	}
 
 	/**
-	 * Reject settings under which a caller that should skip the method could wait out
-	 * {@code holdAtLeast}, acquire the lock and repeat the work.
+	 * Reject a {@code SKIP} policy whose wait time is at least as long as
+	 * {@code holdAtLeast}. With such settings, a caller that should skip the method could
+	 * wait until the lock is released, acquire it and repeat the work.
 	 */
 	private static void checkHoldAtLeast(DistributedLockAttributes attributes, MethodDescription description) {
 		Duration holdAtLeast = attributes.options().holdAtLeast().orElse(Duration.ZERO);
@@ -235,7 +238,8 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 	}
 
 	/**
-	 * Check that the method is declared by an interface of the JDK proxy.
+	 * Check that one of the interfaces of the bean's JDK proxy declares the locked
+	 * method.
 	 */
 	private void checkReachable(Object bean, Method method, Class<?> type) {
 		if (Stream.of(bean.getClass().getInterfaces())
@@ -248,8 +252,8 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 	}
 
 	/**
-	 * Return whether the bean is a proxy with the lock advisor. An opaque proxy is
-	 * assumed to have it.
+	 * Return whether the bean is a proxy that includes the lock advisor. An opaque proxy
+	 * does not expose its advisors, so it is assumed to include the lock advisor.
 	 */
 	private static boolean isLocked(Object bean) {
 		if (bean instanceof Advised advised) {

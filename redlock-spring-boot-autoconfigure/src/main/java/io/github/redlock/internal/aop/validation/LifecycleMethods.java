@@ -18,8 +18,8 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ObjectUtils;
 
 /**
- * Detects lifecycle and injection methods. The container calls them directly on the
- * target object, so no lock would be acquired.
+ * Detects lifecycle and injection methods. The container calls these methods on the
+ * target object instead of its proxy, so a lock annotation on them would have no effect.
  */
 final class LifecycleMethods {
 
@@ -36,7 +36,8 @@ final class LifecycleMethods {
 	 * Describe why the container calls a method.
 	 * @param type the bean class
 	 * @param definition the merged bean definition
-	 * @return the reason, or empty if the container does not call the method
+	 * @return the reason, or an empty {@code Optional} if the container does not call the
+	 * method
 	 */
 	static Optional<String> reason(Method method, Class<?> type, BeanDefinition definition) {
 		MergedAnnotations annotations = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY);
@@ -50,12 +51,16 @@ final class LifecycleMethods {
 	}
 
 	/**
-	 * Find the callback interface that declares the method.
+	 * Find the Spring callback interface, such as {@link InitializingBean}, that declares
+	 * the given method.
 	 */
 	private static Optional<Class<?>> callback(Method method, Class<?> type) {
-		// A class-level annotation is not meant for the setters of Aware interfaces.
+		// Report the setter of an Aware interface only if the setter itself is
+		// annotated, because a class-level annotation is not intended to lock such
+		// setters.
 		boolean own = LockAnnotations.findOwn(method).findAny().isPresent();
-		// By default, stop(Runnable) calls stop().
+		// The default implementation of SmartLifecycle.stop(Runnable) calls stop() on
+		// the target object, which bypasses the proxy.
 		Method stop = ClassUtils.getMethodIfAvailable(type, "stop", Runnable.class);
 		boolean stops = method.getName().equals("stop") && stop != null
 				&& stop.getDeclaringClass().equals(SmartLifecycle.class);

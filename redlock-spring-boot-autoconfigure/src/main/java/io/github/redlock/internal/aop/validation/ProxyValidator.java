@@ -21,18 +21,19 @@ import org.springframework.util.ConcurrentReferenceHashMap;
 import org.springframework.util.ConcurrentReferenceHashMap.ReferenceType;
 
 /**
- * Checks that a proxy can intercept locked methods. Final classes are reported before
- * Spring fails to subclass them. {@link DistributedLockValidator} triggers the method
- * checks at startup. Objects that Spring creates later, such as scheduler jobs, are
- * checked when the first instance of their class is created.
+ * Checks that a proxy can intercept locked methods. A final class is reported with a
+ * descriptive error before Spring tries to create a subclass proxy for it. The methods of
+ * regular beans are checked at startup by {@link DistributedLockValidator}, which calls
+ * this class. Objects that Spring creates later, such as scheduler jobs, are checked when
+ * the first instance of their class is created.
  */
 public final class ProxyValidator implements BeanPostProcessor {
 
 	private static final String KOTLIN = " (in Kotlin, apply the kotlin-spring compiler plugin or declare it open)";
 
 	/**
-	 * The bean definitions that hold {@code proxyTargetClass}, in Spring Framework 7 and
-	 * in earlier versions.
+	 * The names of the bean definitions that hold the {@code proxyTargetClass} setting.
+	 * Spring Framework 7 uses the first name, and earlier versions use the second.
 	 */
 	private static final String[] PROXY_SETTINGS = { "org.springframework.aop.framework.autoproxy.defaultProxyConfig",
 			AopConfigUtils.AUTO_PROXY_CREATOR_BEAN_NAME };
@@ -70,7 +71,9 @@ public final class ProxyValidator implements BeanPostProcessor {
 	@Override
 	public Object postProcessBeforeInitialization(Object bean, String beanName) {
 		Class<?> type = bean.getClass();
-		// Spring always uses JDK proxies for lambdas and for existing JDK proxies.
+		// Lambdas and existing JDK proxies are final but acceptable, because Spring
+		// always wraps
+		// them in a JDK proxy instead of subclassing them.
 		boolean unproxyable = Modifier.isFinal(type.getModifiers()) && !type.isHidden() && !Proxy.isProxyClass(type)
 				&& usesSubclassProxy(type);
 		if (unproxyable || (this.started && !this.validatedTypes.contains(type))) {
@@ -117,7 +120,8 @@ public final class ProxyValidator implements BeanPostProcessor {
 	}
 
 	/**
-	 * Throw or log a problem, depending on the configuration.
+	 * Throw the given exception, or log it as a warning if this validator is configured
+	 * not to fail.
 	 */
 	void report(RedlockConfigurationException problem) {
 		if (this.fail) {

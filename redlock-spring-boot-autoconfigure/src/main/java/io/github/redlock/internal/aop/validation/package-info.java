@@ -1,5 +1,5 @@
 /**
- * Startup checks that reject annotations that cannot be honored.
+ * Startup checks that reject lock annotations that are invalid or would have no effect.
  */
 @NullMarked
 package io.github.redlock.internal.aop.validation;

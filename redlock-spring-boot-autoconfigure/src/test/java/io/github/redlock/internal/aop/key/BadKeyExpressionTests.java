@@ -17,8 +17,8 @@ import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
 /**
- * Fuzzes key expressions. Each one must produce either a valid key or an error that names
- * the method.
+ * Fuzz tests for key expressions. Every generated expression must produce either a valid
+ * key or an error message that names the annotated method.
  */
 class BadKeyExpressionTests {
 

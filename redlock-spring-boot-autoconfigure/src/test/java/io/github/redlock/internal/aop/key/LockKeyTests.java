@@ -40,7 +40,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 /**
  * Tests the supported key types, their string form, and the resolution of parameter
- * supportedValues.
+ * names.
  */
 class LockKeyTests {
 
@@ -288,7 +288,7 @@ class LockKeyTests {
 	}
 
 	@Test
-	void numbersAreAdded() {
+	void plusOperatorAddsNumbersAndConcatenatesStrings() {
 		with(Keys.class, (bean) -> {
 			assertThat(bean.sum(1, 2)).containsExactly("3");
 			assertThat(bean.sum("1", 2)).containsExactly("12");
@@ -376,14 +376,14 @@ class LockKeyTests {
 	}
 
 	@Test
-	void usesParameterNamesOfAnnotatedDeclarationWithJdkProxy() {
+	void usesParameterNamesOfAnnotatedDeclarationWhenBeanIsJdkProxy() {
 		this.runner.withPropertyValues("spring.aop.proxy-target-class=false")
 			.withBean(SwappedTransfers.class)
 			.run((context) -> assertThat(context.getBean(Transfers.class).move("a", "b")).containsExactly("a>b"));
 	}
 
 	@Test
-	void usesParameterNamesOfAnnotatedDeclarationWithLambda() {
+	void usesInterfaceParameterNamesWhenTargetIsLambda() {
 		this.runner
 			.withBean("lambda", Transfers.class,
 					() -> (to, from) -> CurrentLock.find().map((lock) -> lock.resources()).orElse(List.of()))
@@ -419,7 +419,7 @@ class LockKeyTests {
 	}
 
 	@Test
-	void iteratorsAreNeverConsumed() {
+	void rejectsIteratorAsKeyWithoutConsumingIt() {
 		Iterator<String> iterator = Arrays.asList("a", "b").iterator();
 		with(Keys.class, (bean) -> assertThatIllegalArgumentException().isThrownBy(() -> bean.alone(iterator)));
 		assertThat(iterator.next()).isEqualTo("a");

@@ -216,8 +216,9 @@ class LifecycleMethodsTests {
 	}
 
 	/**
-	 * A class-level annotation ignores non-public methods and {@code Aware} setters, and
-	 * these {@code SmartLifecycle} methods are called through the proxy.
+	 * None of the lifecycle methods of this bean is a problem. A class-level annotation
+	 * ignores non-public methods and {@code Aware} setters, and the container calls the
+	 * bean's {@code SmartLifecycle} methods through the proxy.
 	 */
 	@Test
 	void acceptsClassAnnotationWithUnaffectedLifecycleMethods() {
