@@ -28,12 +28,15 @@ import io.github.redlock.internal.node.Vote;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that keeps holders and waiters in memory and behaves like the Lua scripts.
- * Thread-safe.
+ * A node that keeps holders and waiters in memory and behaves like the Lua scripts. This
+ * class is thread-safe.
  */
 final class InMemoryLockNode implements LockNode, NotificationSource, Inspectable {
 
-	/** The number of requests between two sweeps for unused resources. */
+	/**
+	 * The number of requests after which resources that have no holders and no waiters
+	 * are removed from memory.
+	 */
 	private static final int SWEEP_INTERVAL = 1000;
 
 	private static final int FENCING_COUNTERS = 1 << 14;
@@ -41,7 +44,9 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 	private static final Comparator<Ticket> TICKET_ORDER = Comparator.comparingLong(Ticket::number)
 		.thenComparing(Ticket::client);
 
-	/** The format of lock values; see {@code owner.lua}. */
+	/**
+	 * Matches a lock value that has an owner label, as described in {@code owner.lua}.
+	 */
 	private static final Pattern VALUE = Pattern.compile("([!-~]{1,100}):[0-9a-f]{32}");
 
 	private final String name;
@@ -50,7 +55,10 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 
 	private final Map<String, Resource> resources = new HashMap<>();
 
-	/** As on a Redis node, resources share fencing counters. */
+	/**
+	 * The fencing counters by slot. As on a Redis node, all resources in the same slot
+	 * share one counter.
+	 */
 	private final Map<Integer, Long> fencingCounters = new HashMap<>();
 
 	private final Map<String, Listener> listeners = new HashMap<>();
@@ -76,8 +84,9 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 
 	private synchronized Vote execute(LockCommand command, LockRequest request) {
 		if (this.down) {
-			// This reason does not mark the node as down, so recovery takes effect
-			// immediately.
+			// Use the reason REJECTED, because it does not cause the client to mark the
+			// node as down. The node is therefore usable as soon as the simulated outage
+			// ends.
 			return new Vote.Failed(Vote.Failed.Reason.REJECTED, new IllegalStateException("simulated outage"));
 		}
 		if (++this.requests % SWEEP_INTERVAL == 0) {
@@ -153,7 +162,10 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 		return all.stream().flatMap((each) -> each.waiters.keySet().stream()).mapToLong(Ticket::number).max().orElse(0);
 	}
 
-	/** TTLs and fencing counters only grow. */
+	/**
+	 * Add the caller as a holder of the resources, without ever shortening a TTL or
+	 * lowering a fencing counter.
+	 */
 	private void hold(LockRequest request, List<Resource> all) {
 		for (Resource each : all) {
 			each.holders.merge(request.value(), entry(request, request.ttl(), false), (known,
@@ -253,7 +265,7 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 		this.fencingCounters.remove(slot(resource));
 	}
 
-	/** Return the values of all holders by resource. */
+	/** Return the lock values of all holders, grouped by resource. */
 	synchronized Map<String, List<String>> holders() {
 		Map<String, List<String>> holders = new HashMap<>();
 		this.resources.forEach((name, resource) -> holders.put(name, List.copyOf(resource.holders.keySet())));
@@ -281,7 +293,10 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 		return entries.map((entry) -> Duration.ofNanos(Math.max(entry.expiry - this.nanoTime.getAsLong(), 0)));
 	}
 
-	/** A holder, or a waiter that is blocked until it has been notified. */
+	/**
+	 * A holder or a waiter of a resource. For a waiter, {@code blocked} means that the
+	 * waiter must be notified when it is its turn.
+	 */
 	private record Entry(LockRequest request, long expiry, boolean blocked) {
 	}
 
@@ -299,7 +314,8 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 		}
 
 		private boolean isHeldBy(LockRequest request) {
-			// A request that was sent before a downgrade does not own the read lock.
+			// After a downgrade, a delayed request for the exclusive lock has the same
+			// lock value as the read lock, but must not be treated as its holder.
 			Entry holder = this.holders.get(request.value());
 			return holder != null && (holder.request.isExclusive() || !request.isExclusive());
 		}

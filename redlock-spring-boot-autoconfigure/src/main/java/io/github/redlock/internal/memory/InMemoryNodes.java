@@ -17,8 +17,8 @@ import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.internal.node.LockNode;
 
 /**
- * The in-memory nodes of an application context, with the operations that the public test
- * support delegates to. Thread-safe.
+ * The in-memory nodes of an application context. The public test support delegates to
+ * this class to simulate contention, outages and lost locks. This class is thread-safe.
  */
 public final class InMemoryNodes {
 
@@ -74,7 +74,7 @@ public final class InMemoryNodes {
 		forEachNode((node) -> node.setDown(false));
 	}
 
-	/** Make the local holders of a resource lose their locks. */
+	/** Simulate the loss of every lock that this application holds on a resource. */
 	public void lose(String resource) {
 		List<LockHandle> held = this.redlocks.stream()
 			.flatMap((redlock) -> redlock.held().stream())
@@ -90,7 +90,7 @@ public final class InMemoryNodes {
 				lock.extend();
 			}
 			catch (LockLostException ex) {
-				// Expected, because the keys have been deleted.
+				// This exception is expected, because the lock keys were deleted above.
 			}
 			catch (IllegalStateException ex) {
 				throw new IllegalStateException(
@@ -105,8 +105,10 @@ public final class InMemoryNodes {
 	}
 
 	/**
-	 * Record the current locks and acquisitions.
-	 * @return an action that cleans up after a test, given the names of the test threads
+	 * Record which locks are currently held or being acquired, so that they can be told
+	 * apart from the locks that a test leaves behind.
+	 * @return an action that takes the names of the test's threads and cleans up after
+	 * the test
 	 */
 	public Consumer<Set<String>> checkpoint() {
 		Map<DefaultRedlock, Consumer<Set<String>>> checkpoints = new HashMap<>();
@@ -119,9 +121,11 @@ public final class InMemoryNodes {
 	}
 
 	/**
-	 * Delete the keys without a local holder, such as those of {@code holdAtLeast}. Keys,
-	 * waiters and holders are read in that order so that a lock being acquired is not
-	 * missed.
+	 * Delete the lock keys that no local caller holds or is waiting for, such as keys
+	 * that remain after a release because of {@code holdAtLeast}. The keys are read
+	 * first, then the waiters, and then the holders. This order ensures that a caller
+	 * that acquires a lock concurrently is seen as either a waiter or a holder, so its
+	 * key is not deleted.
 	 */
 	private void deleteOrphans(InMemoryLockNode node) {
 		Map<String, List<String>> keys = node.holders();

@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that can report its locks. The methods do not block and change nothing. Their
- * futures complete exceptionally if the node fails or does not respond in time.
+ * A node that can report its locks. The methods do not block and change nothing. The
+ * returned futures complete exceptionally if the node fails or does not respond in time.
  */
 public interface Inspectable {
 
@@ -16,12 +16,14 @@ public interface Inspectable {
 	CompletableFuture<State> inspect(String resource);
 
 	/**
-	 * Start listing the keys whose resource name has a prefix. The pages can contain
-	 * duplicates and keys that are not locks.
+	 * Start listing the keys whose resource name begins with the given prefix. The
+	 * returned pages can contain duplicates, as well as keys that are not locks.
 	 */
 	CompletableFuture<Page> scan(String prefix);
 
-	/** Return whether application data can be among the scanned keys. */
+	/**
+	 * Return whether a scan can also find keys that contain the application's own data.
+	 */
 	default boolean sharesKeyspace() {
 		return false;
 	}
@@ -32,7 +34,7 @@ public interface Inspectable {
 		/** The holder of an exclusive lock. */
 		EXCLUSIVE,
 
-		/** A reader. */
+		/** The holder of a read lock. */
 		READ,
 
 		/** The holder of a semaphore permit. */
@@ -48,14 +50,15 @@ public interface Inspectable {
 	 *
 	 * @param id identifies the holder across nodes
 	 * @param kind the type of the holder
-	 * @param ttlMillis the remaining TTL, or {@link Long#MAX_VALUE} if there is none
-	 * @param owner the owner, or an empty string if unknown
+	 * @param ttlMillis the remaining TTL, or {@link Long#MAX_VALUE} if the key does not
+	 * expire
+	 * @param owner the holder's owner label, or an empty string if it is unknown
 	 */
 	record Holder(String id, Kind kind, long ttlMillis, String owner) {
 	}
 
 	/**
-	 * A resource on one node.
+	 * The holders and waiters of a resource on one node.
 	 *
 	 * @param holders the holders that have not expired
 	 * @param waiters the length of the queue

@@ -6,61 +6,68 @@ package io.github.redlock.internal.node;
 public enum LockCommand {
 
 	/**
-	 * Lock all resources if the caller is eligible for each of them or already holds it,
-	 * and store the last token if the first one exceeds the fencing counters. A rejected
-	 * caller with a {@link Ticket} joins the queue of each resource that rejected it and
-	 * leaves the other queues. A repeated request never shortens a TTL. Results in
-	 * {@link Vote.Granted}, {@link Vote.Held}, {@link Vote.Stale} or {@link Vote.Taken}.
+	 * Lock all resources, provided that each resource is either available to the caller
+	 * or already held by the caller. If the first reserved token exceeds the fencing
+	 * counters, set the counters to the last reserved token. If the request is rejected
+	 * and has a {@link Ticket}, the caller is queued for the unavailable resources and
+	 * removed from the queues of the other resources. Repeating a request never shortens
+	 * a TTL. The response is {@link Vote.Granted}, {@link Vote.Held}, {@link Vote.Stale}
+	 * or {@link Vote.Taken}.
 	 */
 	ACQUIRE,
 
 	/**
-	 * If the caller holds all resources, raise their TTL and the fencing counters.
-	 * Otherwise, change nothing. A TTL is never shortened, because a request can arrive
-	 * after a newer one. A request for a read lock downgrades an exclusive lock that has
-	 * the same value. Results in {@link Vote.Granted}, {@link Vote.Missing} or
-	 * {@link Vote.Held}.
+	 * If the caller holds all resources, extend their TTL and raise the fencing counters
+	 * to the caller's token. Otherwise, change nothing. A TTL is never shortened, because
+	 * a delayed request can arrive after a newer request that has set a longer TTL. If
+	 * the caller holds an exclusive lock and requests a read lock with the same lock
+	 * value, the lock is downgraded. The response is {@link Vote.Granted},
+	 * {@link Vote.Missing} or {@link Vote.Held}.
 	 */
 	EXTEND,
 
 	/**
-	 * Lock all resources unless another client holds one, regardless of the queues and
-	 * the fencing counters. Raise the counters and leave the queues. Sent only after a
-	 * quorum has confirmed the lock. Results in {@link Vote.Granted}, {@link Vote.Held}
-	 * or {@link Vote.Taken}.
+	 * Restore a lock that a quorum has already confirmed on a node that does not have it.
+	 * The node locks all resources unless another client holds one of them, even if there
+	 * are earlier waiters or higher fencing counters. The node also raises the fencing
+	 * counters to the caller's token and removes the caller from the queues. The response
+	 * is {@link Vote.Granted}, {@link Vote.Held} or {@link Vote.Taken}.
 	 */
 	HEAL,
 
 	/**
-	 * If the {@link LockRequest#previousValue() previous value} or the caller holds all
-	 * resources, make the caller their holder and restart the TTL. Otherwise, change
-	 * nothing. Results in {@link Vote.Granted} or {@link Vote.Missing}.
+	 * Hand off a lock to the caller and restart its TTL. The node changes nothing unless
+	 * every resource is locked with either the {@link LockRequest#previousValue()
+	 * previous holder's lock value} or the caller's lock value. The response is
+	 * {@link Vote.Granted} or {@link Vote.Missing}.
 	 */
 	SWAP,
 
 	/**
-	 * Release each resource that the caller holds, and leave the queues. Results in
-	 * {@link Vote.Granted} if the caller held all resources, and in {@link Vote.Missing}
-	 * otherwise.
+	 * Release each resource that the caller holds, and remove the caller from the queues.
+	 * The response is {@link Vote.Granted} if the caller held all resources, and
+	 * {@link Vote.Missing} otherwise.
 	 */
 	RELEASE,
 
 	/**
-	 * Like {@link #RELEASE}, but keep the resources locked for exactly the TTL of the
-	 * request.
+	 * Release the resources after a delay. This command is like {@link #RELEASE}, except
+	 * that the resources stay locked for exactly the TTL of the request.
 	 */
 	RELEASE_LATER,
 
 	/**
-	 * Undo a failed attempt of a caller that keeps waiting. Like {@link #RELEASE}, but
-	 * the caller stays in the queues, and returns to the queue of a single resource that
-	 * it was granted.
+	 * Undo a failed attempt of a caller that keeps waiting. This command is like
+	 * {@link #RELEASE}, except that the caller stays in the queues. If the node had
+	 * granted a request for a single resource, and had therefore removed the caller from
+	 * the queue, the caller is queued again.
 	 */
 	ROLLBACK,
 
 	/**
-	 * Check that the node can serve locks, including writes, and connect if necessary.
-	 * Takes {@link LockRequest#NOTHING} and results in {@link Vote.Granted}.
+	 * Check that the node is writable and can serve locks, opening a connection if
+	 * necessary. The request is always {@link LockRequest#NOTHING}, and a healthy node
+	 * responds with {@link Vote.Granted}.
 	 */
 	PROBE
 

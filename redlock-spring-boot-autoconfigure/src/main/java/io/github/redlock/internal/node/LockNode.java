@@ -10,9 +10,10 @@ import java.util.function.Consumer;
  * One independent voter in the quorum: a Redis server, a Sentinel-managed master or an
  * entire Redis Cluster.
  * <p>
- * Implementations are thread-safe and never block, except in {@link #close()}. They need
- * no timeout of their own, because the caller applies the command timeout. A node can
- * also implement {@link NotificationSource} and {@link MembershipStore}.
+ * Implementations are thread-safe and never block, except in {@link #close()}. An
+ * implementation does not have to time out requests, because the caller applies the
+ * command timeout. A node can also implement {@link NotificationSource} and
+ * {@link MembershipStore}.
  */
 public interface LockNode extends AutoCloseable {
 
@@ -27,20 +28,21 @@ public interface LockNode extends AutoCloseable {
 	 * <p>
 	 * Requests run atomically and in the order in which they were sent, so a release
 	 * never overtakes the acquisition that it undoes.
-	 * @param callback called exactly once on any thread, possibly before this method
-	 * returns; an exception from it must not affect other requests
+	 * @param callback receives the vote exactly once, on any thread and possibly before
+	 * this method returns. An exception thrown by the callback must not affect other
+	 * requests
 	 */
 	void send(LockCommand command, LockRequest request, Consumer<Vote> callback);
 
 	/**
-	 * Indicate that no caller waits for the next request. The node may hold that request
-	 * back for a fraction of a millisecond to send it together with a following one. Does
-	 * nothing by default.
+	 * Indicate that no caller will wait for the response to the next request. The node
+	 * may then delay that request by a fraction of a millisecond in order to send it
+	 * together with the following request. The default implementation does nothing.
 	 */
 	default void linger() {
 	}
 
-	/** Return read access to the locks on this node. */
+	/** Return an {@link Inspectable} that reads the locks on this node. */
 	default Inspectable inspector() {
 		throw new UnsupportedOperationException("Node " + name() + " cannot be inspected");
 	}
@@ -52,7 +54,10 @@ public interface LockNode extends AutoCloseable {
 		return vote;
 	}
 
-	/** Fail the pending requests and release connections and threads. Idempotent. */
+	/**
+	 * Fail the pending requests, close the connections and stop the threads of this node.
+	 * Calling this method again has no effect.
+	 */
 	@Override
 	void close();
 
@@ -61,30 +66,40 @@ public interface LockNode extends AutoCloseable {
 		return false;
 	}
 
-	/** Return how long a request can wait for a connection before its timeout starts. */
+	/**
+	 * Return how long a request can wait for a connection to be opened before the command
+	 * timeout starts to apply.
+	 */
 	default Duration connectTime() {
 		return Duration.ZERO;
 	}
 
 	/**
 	 * Register a listener that is called whenever the node starts to send queued
-	 * requests. Their command timeout starts then.
-	 * @param listener called on any thread; must not block or throw
+	 * requests. The command timeout of those requests is measured from that moment.
+	 * @param listener the listener, which can be called on any thread and must not block
+	 * or throw an exception
 	 */
 	default void onProgress(Runnable listener) {
 	}
 
-	/** Return the product name and version, such as {@code Redis 7.0.15}, if known. */
+	/**
+	 * Return the product name and version of the server, such as {@code Redis 7.0.15}, if
+	 * they are known.
+	 */
 	default Optional<String> server() {
 		return Optional.empty();
 	}
 
-	/** Describe each unsafe server setting and its fix. */
+	/** Return one message for each unsafe server setting, including how to fix it. */
 	default List<String> warnings() {
 		return List.of();
 	}
 
-	/** Return the minimum uptime of the server before it is used, or zero. */
+	/**
+	 * Return how long the server must have been running before it is used for locks, or
+	 * zero if a restarted server is used immediately.
+	 */
 	default Duration restartQuarantine() {
 		return Duration.ZERO;
 	}

@@ -6,32 +6,35 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parameters of one acquisition attempt. They are also used to extend and release the
- * resulting lock.
+ * The parameters of one acquisition attempt. The same parameters are later used to extend
+ * and release the resulting lock.
  *
- * @param resources the distinct resources, at least one; a node locks all or none
- * @param value the random value that proves ownership; a secret that must not be logged
- * at INFO or above
+ * @param resources the distinct resources, of which there is at least one. A node locks
+ * either all of them or none
+ * @param value the random value that proves ownership of the lock. The value is a secret
+ * and must not be logged at INFO or above
  * @param ttl the TTL of the lock keys, a positive whole number of milliseconds
  * @param token the last reserved fencing token, or {@link #NO_TOKEN} to leave the fencing
  * counters untouched
- * @param block the number of reserved tokens, at least 1; consecutive holders in one
- * process use them in order
+ * @param block the number of reserved tokens, which is at least 1. When the lock is
+ * handed off within a process, each new holder uses the next reserved token
  * @param permits the maximum number of concurrent holders: 1 for an exclusive lock, or
- * {@link #SHARED} for a read lock. Values above 1 imply a single resource and no token
- * @param index the permit index, starting at 1; 0 for exclusive and read locks
- * @param ticket the caller's position in the queue, or {@code null} if the caller ranks
- * last and does not wait
+ * {@link #SHARED} for a read lock. A request with more than one permit always has a
+ * single resource and no fencing token
+ * @param index the index of a semaphore permit, starting at 1, or 0 for exclusive and
+ * read locks
+ * @param ticket the caller's position in the queue, or {@code null} if the caller does
+ * not join the queue and ranks behind all waiters
  * @param previousValue the value that {@link LockCommand#SWAP} replaces, or an empty
  * string
  */
 public record LockRequest(List<String> resources, String value, Duration ttl, long token, int block, int permits,
 		int index, @Nullable Ticket ticket, String previousValue) {
 
-	/** The number of permits that represents a read lock. */
+	/** The value of {@link #permits()} in a request for a read lock. */
 	public static final int SHARED = Integer.MAX_VALUE;
 
-	/** The token of a request without fencing. */
+	/** The value of {@link #token()} in a request that does not use fencing tokens. */
 	public static final long NO_TOKEN = 0;
 
 	/** The request for a {@link LockCommand#PROBE}. */
@@ -41,7 +44,7 @@ public record LockRequest(List<String> resources, String value, Duration ttl, lo
 		resources = List.copyOf(resources);
 	}
 
-	/** Create a request without a previous value. */
+	/** Create a request whose {@link #previousValue()} is empty. */
 	public LockRequest(List<String> resources, String value, Duration ttl, long token, int block, int permits,
 			int index, @Nullable Ticket ticket) {
 		this(resources, value, ttl, token, block, permits, index, ticket, "");
@@ -63,14 +66,15 @@ public record LockRequest(List<String> resources, String value, Duration ttl, lo
 	}
 
 	/**
-	 * Return the {@link LockCommand#SWAP} request that replaces this request's value.
+	 * Return a {@link LockCommand#SWAP} request that replaces the lock value of this
+	 * request with the given value.
 	 */
 	public LockRequest swappedFor(String next, Duration ttl) {
 		return new LockRequest(this.resources, next, ttl, this.token, this.block, this.permits, this.index, null,
 				this.value);
 	}
 
-	/** Return a request for a read lock with the same value. */
+	/** Return a request for a read lock that has the same lock value as this request. */
 	public LockRequest downgraded() {
 		return new LockRequest(this.resources, this.value, this.ttl, NO_TOKEN, 1, SHARED, 0, this.ticket);
 	}
@@ -88,7 +92,7 @@ public record LockRequest(List<String> resources, String value, Duration ttl, lo
 		return this.token != NO_TOKEN;
 	}
 
-	/** Omit the value, because it is a secret. */
+	/** Describe this request without revealing the lock value, which is a secret. */
 	@Override
 	public String toString() {
 		return "LockRequest[resources=" + this.resources + ", ttl=" + this.ttl + ", token=" + this.token + "]";

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A {@link LockNode} on which instances publish their node lists, so that nodes can be
- * added and removed while locks are in use. Implementations are thread-safe and do not
- * block.
+ * A {@link LockNode} on which each application instance publishes the list of nodes that
+ * it uses, so that nodes can be added and removed while locks are in use. Implementations
+ * are thread-safe and do not block.
  */
 public interface MembershipStore {
 
@@ -20,10 +20,11 @@ public interface MembershipStore {
 	/**
 	 * Replace the heartbeat record of an instance and read all records.
 	 * @param group the name of the node set
-	 * @param instance the instance id, without a vertical bar
-	 * @param record the record
+	 * @param instance the instance id, which must not contain a vertical bar
+	 * @param record the new heartbeat record
 	 * @param lifetime how long to keep the record, or zero to delete it
-	 * @param marker the new synchronization marker of the group, or empty to keep it
+	 * @param marker identifies the node list whose fencing counters have been
+	 * synchronized, or an empty string to keep the current marker
 	 * @return the marker (empty if there is none), followed by
 	 * {@code age in ms|instance|record} for each record as it was before this call
 	 */
@@ -36,7 +37,7 @@ public interface MembershipStore {
 	/**
 	 * Raise a fencing counter to at least the given token.
 	 * @param number the index of the counter, from 0 to {@link #fences()} (exclusive)
-	 * @param token the token, or 0 to only read the counter
+	 * @param token the token, or 0 to read the counter without changing it
 	 * @return the resulting value of the counter, or 0 if it does not exist
 	 */
 	CompletionStage<Long> raiseFence(int number, long token);

@@ -3,16 +3,17 @@ package io.github.redlock.internal.node;
 import io.github.redlock.internal.concurrent.TimeSource;
 
 /**
- * A {@link LockNode} that can notify waiters when it is their turn. Notifications are
- * best effort, because waiters also poll.
+ * A {@link LockNode} that can notify waiters when it is their turn. Notifications do not
+ * have to be delivered reliably, because waiters also retry periodically.
  */
 public interface NotificationSource {
 
 	/**
-	 * Subscribe to the notifications for the waiters of one client. Does not block.
+	 * Subscribe to the notifications for the waiters of one client. This method does not
+	 * block.
 	 * @param client the client id used in each {@link Ticket}
 	 * @param listener called on any thread; must not block
-	 * @return a handle that ends the subscription
+	 * @return an object that can be used to cancel the subscription
 	 */
 	TimeSource.Cancellable subscribe(String client, Listener listener);
 

@@ -21,7 +21,9 @@ public sealed interface Vote {
 		return 0;
 	}
 
-	/** Convert this vote to its public form. */
+	/**
+	 * Convert this vote to a {@link NodeResult}, which represents it in the public API.
+	 */
 	default NodeResult toResult(String node, Duration latency) {
 		if (this instanceof Held held) {
 			return new NodeResult(node, Status.HELD, (held.remaining().compareTo(Held.WITHOUT_EXPIRY) < 0)
@@ -52,27 +54,31 @@ public sealed interface Vote {
 	}
 
 	/**
-	 * Another caller holds at least one resource or is ahead in its queue.
+	 * Another caller holds at least one of the resources or is ahead of this caller in
+	 * the queue for that resource.
 	 *
 	 * @param remaining the time until that holder or waiter expires, never negative
 	 * @param highestTicket see {@link Vote#highestTicket()}
 	 * @param holder a digest that identifies the exclusive holder across nodes, or an
 	 * empty string if unknown
-	 * @param owner the owner that the exclusive holder's value names, or an empty string
-	 * if unknown
+	 * @param owner the owner label in the exclusive holder's lock value, or an empty
+	 * string if unknown
 	 */
 	record Held(Duration remaining, long highestTicket, String holder, String owner) implements Vote {
 
-		/** The remaining time reported for a foreign key without a TTL: 2^40 ms. */
+		/**
+		 * The remaining time (2^40 ms) that is reported when another client has created
+		 * the lock key without a TTL.
+		 */
 		public static final Duration WITHOUT_EXPIRY = Duration.ofMillis(1L << 40);
 
 	}
 
 	/**
-	 * The resources were free, but the token does not exceed the fencing counter. The
-	 * node sets the keys anyway, so that the client can store a higher token with
-	 * {@link LockCommand#EXTEND} instead of starting a new attempt. Only an acquisition
-	 * can result in this vote.
+	 * The resources were free, but the caller's fencing token is not higher than the
+	 * node's fencing counter. The node locks the resources anyway, so that the client can
+	 * store a higher token with {@link LockCommand#EXTEND} instead of starting a new
+	 * attempt. Only an acquisition can result in this vote.
 	 *
 	 * @param highest the highest fencing token that the node has stored
 	 */
@@ -80,7 +86,8 @@ public sealed interface Vote {
 	}
 
 	/**
-	 * The caller is eligible for a permit, but the requested index is in use.
+	 * It is the caller's turn to acquire a semaphore permit, but the permit with the
+	 * requested index is in use.
 	 *
 	 * @param bitmap has bit n set if permit index n is in use
 	 * @param highestTicket see {@link Vote#highestTicket()}
@@ -89,8 +96,9 @@ public sealed interface Vote {
 	}
 
 	/**
-	 * The caller does not hold at least one of the resources. A release still deletes the
-	 * keys that the caller holds; other commands change nothing.
+	 * At least one of the resources is not held by the caller. In this case, a release
+	 * still deletes the keys that the caller does hold, whereas other commands change
+	 * nothing.
 	 */
 	record Missing() implements Vote {
 
@@ -108,7 +116,8 @@ public sealed interface Vote {
 	record Failed(Reason reason, Throwable error) implements Vote {
 
 		/**
-		 * Return whether no response arrived, so the node may still execute the request.
+		 * Return whether the request failed without a response, in which case the node
+		 * may still execute the request later.
 		 */
 		public boolean isUnanswered() {
 			return this.reason == Reason.UNREACHABLE || this.reason == Reason.TIMEOUT;
@@ -133,9 +142,9 @@ public sealed interface Vote {
 			REJECTED,
 
 			/**
-			 * The node responds but cannot serve locks. For example, it is read-only, is
-			 * out of memory or requires authentication. It is used again after a
-			 * successful probe.
+			 * The node responds but cannot serve locks, for example because it is
+			 * read-only, is out of memory or requires authentication. The node is used
+			 * again as soon as a {@link LockCommand#PROBE} request succeeds.
 			 */
 			UNHEALTHY,
 
@@ -145,11 +154,12 @@ public sealed interface Vote {
 			 */
 			QUARANTINED,
 
-			/** The node is marked down; the request was not sent. */
+			/** The request was not sent, because the node is marked as down. */
 			DOWN;
 
 			/**
-			 * Return the public equivalent, which is used in the status and the metrics.
+			 * Return the corresponding {@link FailureReason}, which appears in status
+			 * reports and metrics.
 			 */
 			public FailureReason toFailureReason() {
 				return FailureReason.valueOf(name());

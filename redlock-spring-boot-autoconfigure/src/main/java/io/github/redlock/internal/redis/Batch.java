@@ -16,13 +16,15 @@ import org.springframework.core.NestedExceptionUtils;
 import org.springframework.data.redis.RedisConnectionFailureException;
 
 /**
- * Calls that are sent to a node in one pipeline, and their replies.
+ * A group of script calls that are sent to a node in one pipeline, together with their
+ * replies.
  * <p>
- * If the server does not know a script, that call and all later calls are sent again,
- * which preserves their order. For example, a release must not overtake the acquisition
- * that it undoes. All scripts are idempotent.
+ * If a script is missing from the server's script cache, the affected call and all later
+ * calls are sent again, so that they still run in their original order. For example, a
+ * release must not overtake the acquisition that it undoes. Sending a call twice is safe,
+ * because all scripts are idempotent.
  * <p>
- * Not thread-safe.
+ * This class is not thread-safe.
  */
 final class Batch {
 
@@ -36,11 +38,11 @@ final class Batch {
 		this.calls = calls;
 	}
 
-	/** Create a batch whose connection has failed. */
+	/** Create a batch in which every call has failed with the given connection error. */
 	static Batch failed(List<ScriptCall> calls, Throwable error) {
 		Batch batch = new Batch(calls);
-		// The drivers' own messages, such as "Cannot get Jedis connection", omit the
-		// reason.
+		// Use the root cause as the message, because driver messages such as "Cannot get
+		// Jedis connection" do not say why the connection failed.
 		String reason = NestedExceptionUtils.getMostSpecificCause(error).toString();
 		batch.replies.addAll(Collections.nCopies(calls.size(), new RedisConnectionFailureException(reason, error)));
 		return batch;
@@ -79,8 +81,9 @@ final class Batch {
 	}
 
 	/**
-	 * Deliver the replies.
-	 * @param rejection replaces the votes if the server has failed its check
+	 * Complete each call with its reply.
+	 * @param rejection the failure to deliver instead of the server's votes if the server
+	 * has failed the {@link ServerCheck}, or {@code null} otherwise
 	 */
 	void complete(Vote.@Nullable Failed rejection) {
 		for (int i = 0; i < this.calls.size(); i++) {

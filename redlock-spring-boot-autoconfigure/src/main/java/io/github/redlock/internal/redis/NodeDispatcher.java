@@ -22,16 +22,20 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.data.redis.RedisSystemException;
 
 /**
- * Sends the calls for one node. Callers only add to a queue. One thread owns the
- * connection, sends all queued calls as a pipelined {@link Batch} and delivers the
- * replies. Calls therefore keep their order, and a hung node blocks only this thread.
+ * Sends script calls to one node. A calling thread only adds its call to a queue. A
+ * dedicated dispatcher thread owns the connection, sends the queued calls as a pipelined
+ * {@link Batch} and delivers the replies. As a result, calls are sent in order, and an
+ * unresponsive node blocks only the dispatcher thread.
  * <p>
- * An idle connection is not validated before use. If it turns out to be closed, the batch
- * is sent once more on a new connection.
+ * An idle connection is not validated before use. If the connection turns out to be
+ * closed, the calls are sent once more on a new connection.
  */
 final class NodeDispatcher {
 
-	/** Small enough to fit into a socket buffer, because writes have no timeout. */
+	/**
+	 * The maximum number of calls in a batch. A batch must fit into the socket's send
+	 * buffer, because a write that blocks has no timeout.
+	 */
 	private static final int MAX_BATCH = 256;
 
 	private static final int MAX_QUEUED = 100_000;
@@ -50,14 +54,17 @@ final class NodeDispatcher {
 
 	private final Thread thread;
 
-	/** Called before each round trip. */
+	/** The listeners that are called before each round trip to the server. */
 	final List<Runnable> progressListeners = new CopyOnWriteArrayList<>();
 
 	volatile boolean connecting;
 
 	volatile boolean cluster;
 
-	/** Whether a single queued call should briefly wait for a second one. */
+	/**
+	 * Whether to wait briefly for a second call when only one call is queued, so that
+	 * both calls can be sent together.
+	 */
 	volatile boolean linger;
 
 	private volatile boolean disconnectRequested;
@@ -66,7 +73,10 @@ final class NodeDispatcher {
 
 	private @Nullable DriverConnection connection;
 
-	/** Replaces the votes of a server that has failed its check. */
+	/**
+	 * The failure to report instead of the server's votes if the server has failed the
+	 * {@link ServerCheck}, or {@code null} otherwise.
+	 */
 	private Vote.@Nullable Failed rejection;
 
 	NodeDispatcher(String node, String probeKey, Supplier<DriverConnection> opener, ServerCheck check) {
@@ -114,7 +124,8 @@ final class NodeDispatcher {
 	}
 
 	private void dispatch(List<ScriptCall> calls) {
-		// A probe of a rejected server reconnects, which resolves the address again.
+		// If the server has failed the ServerCheck, reconnect before sending a probe.
+		// The node's address may now resolve to a different server.
 		if (this.connection != null && (this.connection.isStale()
 				|| (this.rejection != null && calls.stream().anyMatch((call) -> call.script == LockScript.PROBE)))) {
 			disconnect();
@@ -131,8 +142,8 @@ final class NodeDispatcher {
 			batch.complete(this.rejection);
 			return;
 		}
-		// Fail the queued calls too, because they would otherwise be sent after their
-		// timeout.
+		// Also fail the calls that are still queued. Otherwise, they would be sent after
+		// their callers have already timed out.
 		List<ScriptCall> queued = new ArrayList<>();
 		this.queue.drainTo(queued);
 		Vote.Failed failure = NodeErrors.unreachable(error);
@@ -166,8 +177,9 @@ final class NodeDispatcher {
 	}
 
 	/**
-	 * Send calls and wait for the replies. If the driver can reconnect to a restarted
-	 * server without notice, the restart quarantine is checked in the same pipeline.
+	 * Send the calls and wait for their replies. Some drivers can reconnect to a
+	 * restarted server without reporting an error. For those drivers, an INFO call is
+	 * added to the pipeline to check that the server is not in its restart quarantine.
 	 */
 	private List<?> roundTrip(DriverConnection open, List<ScriptCall> calls) {
 		if (this.cluster || this.check.quarantine().isZero() || !open.reconnectsSilently()) {
@@ -187,8 +199,9 @@ final class NodeDispatcher {
 	}
 
 	/**
-	 * Treat a denied INFO as missing information. Any other known error fails the
-	 * connection, because the server would otherwise be used without having been checked.
+	 * Parse the reply to INFO. If the server denies the command or does not support it,
+	 * the result has no fields. Any other known error is thrown as a connection failure,
+	 * so that the server is not used without having been checked.
 	 */
 	private static ServerInfo parseInfo(@Nullable Object reply) {
 		if (reply instanceof Throwable error && (NodeErrors.endsConnection(error) || NodeErrors.isTemporary(error))) {
@@ -221,7 +234,10 @@ final class NodeDispatcher {
 		}
 	}
 
-	/** Close the connection once the queue is empty. The next call opens a new one. */
+	/**
+	 * Close the connection as soon as no calls are queued. The next call opens a new
+	 * connection.
+	 */
 	void disconnectWhenIdle() {
 		this.disconnectRequested = true;
 		LockSupport.unpark(this.thread);

@@ -49,7 +49,7 @@ final class NodeInspector implements Inspectable {
 		return inspect(resource, this::send);
 	}
 
-	/** Run {@code inspect.lua} over the given transport. */
+	/** Run {@code inspect.lua}, using the given function to send the script call. */
 	CompletableFuture<State> inspect(String resource, Consumer<ScriptCall> transport, String... arguments) {
 		List<String> keys = List.of(this.keys.lockKey(resource), this.keys.queueKey(resource));
 		return query(transport, new QueryCall(LockScript.INSPECT, keys, arguments))
@@ -66,12 +66,16 @@ final class NodeInspector implements Inspectable {
 	@Override
 	public CompletableFuture<Page> scan(String prefix) {
 		String pattern = this.keys.lockKey(prefix).replaceAll("[*?\\[\\]\\\\]", "\\\\$0") + "*";
-		// The first request opens the connection, which determines the topology.
+		// Send an arbitrary request first to open the connection, because only an open
+		// connection reveals whether the node is a cluster.
 		return inspect(LockKeys.PROBE).thenCompose((connected) -> findShards())
 			.thenCompose((shards) -> scan(pattern, shards, "0"));
 	}
 
-	/** A hash tag in the key prefix places all keys on one shard. */
+	/**
+	 * Return the servers to scan. If the key prefix contains a hash tag, all keys are on
+	 * one shard of a cluster, so only that shard is scanned.
+	 */
 	private CompletableFuture<List<Shard>> findShards() {
 		if (!Objects.requireNonNull(this.dispatcher).cluster || this.keys.prefix.contains("{")) {
 			return CompletableFuture.completedFuture(List.of(new Shard("", this.keys.probeKey())));

@@ -24,7 +24,7 @@ import org.springframework.data.redis.connection.Message;
  * Receives the notifications for one client from one node through the driver's pub/sub
  * API. A background thread checks the connection and reconnects after a failure.
  * <p>
- * Thread-safe. Callers never wait for I/O.
+ * This class is thread-safe, and its callers never wait for I/O.
  */
 final class NotificationSubscription implements Cancellable {
 
@@ -44,7 +44,10 @@ final class NotificationSubscription implements Cancellable {
 
 	private final NotificationSource.Listener listener;
 
-	/** How often the node has denied a subscription, including earlier ones. */
+	/**
+	 * The number of times that the node has denied permission to subscribe. The count is
+	 * shared with earlier subscriptions to the same node.
+	 */
 	private final AtomicInteger denials;
 
 	private final CountDownLatch canceled = new CountDownLatch(1);
@@ -92,7 +95,7 @@ final class NotificationSubscription implements Cancellable {
 		this.canceled.countDown();
 	}
 
-	/** The state of one connection. */
+	/** Listens on one connection and monitors whether that connection is alive. */
 	private final class Session implements DriverConnection.Listener {
 
 		private final AtomicInteger missedHeartbeats = new AtomicInteger();
@@ -110,15 +113,17 @@ final class NotificationSubscription implements Cancellable {
 				if (this.missedHeartbeats.incrementAndGet() > MAX_MISSED_HEARTBEATS) {
 					throw new RedisConnectionFailureException("The subscription does not respond");
 				}
-				// The server confirms a repeated subscription, which serves as a
-				// heartbeat.
+				// Subscribe again as a heartbeat. The server confirms every SUBSCRIBE
+				// command, and the confirmation shows that the connection is alive.
 				connection.resubscribe(NotificationSubscription.this.channel);
 			}
 		}
 
 		@Override
 		public void onChannelSubscribed(byte[] channel, long count) {
-			// Without a pending heartbeat, the driver has reconnected on its own.
+			// Notify the listener of the first confirmation and of any confirmation that
+			// does not answer a heartbeat. The latter means that the driver has
+			// reconnected.
 			if (this.missedHeartbeats.getAndSet(0) == 0 || !this.confirmed) {
 				this.confirmed = true;
 				NotificationSubscription.this.listener.onSubscribed();

@@ -113,7 +113,8 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 
 	/**
 	 * Report the holders of a resource on this node.
-	 * @param free whether to delete the lock of these holders with a second request
+	 * @param free whether to send a second request that deletes the lock if one of the
+	 * reported holders still holds it
 	 */
 	CompletableFuture<LockKeyReport> inspect(String resource, boolean free) {
 		return (free ? free(resource) : this.inspector.inspect(resource))
@@ -131,7 +132,8 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 	}
 
 	/**
-	 * Send a release with an unused value, which frees nothing but advances the queue.
+	 * Make the node notify the next waiter by sending a release request with a random
+	 * lock value. The request cannot release a lock, because no holder has that value.
 	 */
 	private void notifyNextWaiter(String resource) {
 		send(LockCommand.RELEASE,

@@ -18,13 +18,16 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 /**
- * The Redis nodes of one client. Their connection factories are deliberately not beans,
- * because Spring Boot configures the application's own Redis connection only if there is
- * no {@link RedisConnectionFactory} bean.
+ * The Redis nodes of one client. The connection factories of these nodes are deliberately
+ * not beans, because Spring Boot configures the application's own Redis connection only
+ * if there is no {@link RedisConnectionFactory} bean.
  */
 public final class RedisLockNodes implements AutoCloseable {
 
-	/** The connect timeout applies once to the socket and once to the handshake. */
+	/**
+	 * The number of times that the connect timeout can elapse while a connection is
+	 * opened: once for the socket and once for the handshake.
+	 */
 	private static final int CONNECT_PHASES = 2;
 
 	private final LockKeys keys;
@@ -53,16 +56,18 @@ public final class RedisLockNodes implements AutoCloseable {
 	 * Create an empty set of nodes.
 	 * @param keyPrefix the prefix of all keys
 	 * @param restartQuarantine the minimum uptime of a server before it is used, or zero
-	 * @param connectTimeout the time allowed for connecting, and again for the handshake
-	 * @param commandTimeout the command timeout of the lock; a connection that is silent
-	 * for twice as long is replaced
+	 * @param connectTimeout the timeout that applies separately to opening the socket and
+	 * to the handshake
+	 * @param commandTimeout the timeout for lock commands. A connection is replaced if no
+	 * reply arrives within twice this time
 	 */
 	public RedisLockNodes(String keyPrefix, Duration restartQuarantine, Duration connectTimeout,
 			Duration commandTimeout) {
 		this.keys = new LockKeys(keyPrefix);
 		this.connectTimeout = LockRules.require("connectTimeout", connectTimeout, LockRules::timeout);
 		this.readTimeout = LockRules.require("commandTimeout", commandTimeout, LockRules::timeout).multipliedBy(2);
-		// Compute the hash tags in the background rather than during the first lock call.
+		// Computing the hash tags for the key names is slow, so start it in the
+		// background instead of delaying the first lock request.
 		DaemonThreads.create("redlock-keys", () -> this.keys.fenceKey(0)).start();
 		this.check = new ServerCheck(restartQuarantine, this.identities, false);
 		this.standaloneCheck = new ServerCheck(restartQuarantine, this.identities, true);
@@ -90,20 +95,20 @@ public final class RedisLockNodes implements AutoCloseable {
 	}
 
 	/**
-	 * Add a node that creates a connection factory for each connection and destroys it
-	 * with that connection. Addresses, credentials and certificates can therefore change
-	 * while locks are in use.
+	 * Add a node that creates a new connection factory for each connection and destroys
+	 * the factory when the connection is closed. Addresses, credentials and certificates
+	 * can therefore change while locks are in use.
 	 * @param name the unique node name
-	 * @param connectionFactories creates a started factory; must be thread-safe and may
-	 * block; an exception counts as a failure to connect
+	 * @param connectionFactories creates a started factory. The supplier must be
+	 * thread-safe and may block. If it throws an exception, the connection attempt fails
 	 */
 	public void add(String name, Supplier<? extends RedisConnectionFactory> connectionFactories) {
 		add(name, name, connectionFactories);
 	}
 
 	/**
-	 * Add a node whose name is not its address. Otherwise equivalent to
-	 * {@link #add(String, Supplier)}.
+	 * Add a node in the same way as {@link #add(String, Supplier)}, but with an address
+	 * that differs from the node name.
 	 * @param name the unique node name
 	 * @param address identifies the server when node lists are compared; instances must
 	 * not use the same address for different servers
@@ -120,7 +125,8 @@ public final class RedisLockNodes implements AutoCloseable {
 	}
 
 	/**
-	 * Describe a duplicate or unsupported server, if one has been detected.
+	 * Return a description of the problem if two nodes point to the same server or if a
+	 * node points to an unsupported server.
 	 * @param timeout how long to wait for the first connection attempt of each node
 	 */
 	public Optional<String> findSharedServer(Duration timeout) {
@@ -128,10 +134,11 @@ public final class RedisLockNodes implements AutoCloseable {
 	}
 
 	/**
-	 * Read the lock of a resource on each Redis node, and optionally delete it. Blocks
-	 * uninterruptibly until each node has responded or timed out. The holder of a deleted
-	 * lock detects the loss only when it next extends or releases the lock.
-	 * @param nodes the nodes; other kinds of nodes are ignored
+	 * Read the lock of a resource on each Redis node, and optionally delete it. This
+	 * method blocks uninterruptibly until each node has responded or timed out. The
+	 * holder of a deleted lock detects the loss only when it next extends or releases the
+	 * lock.
+	 * @param nodes the nodes to inspect. Nodes that are not backed by Redis are ignored
 	 * @param free whether to delete the lock
 	 * @return the state of each Redis node before the call
 	 */
@@ -152,8 +159,8 @@ public final class RedisLockNodes implements AutoCloseable {
 	}
 
 	/**
-	 * Close the nodes, but not the connection factories that the caller supplied.
-	 * Idempotent.
+	 * Close the nodes, but not the connection factories that the caller supplied. Calling
+	 * this method again has no effect.
 	 */
 	@Override
 	public void close() {

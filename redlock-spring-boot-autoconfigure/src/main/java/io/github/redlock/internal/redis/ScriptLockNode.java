@@ -21,7 +21,10 @@ import io.github.redlock.internal.redis.script.VoteCall;
 
 import org.springframework.data.redis.connection.ClusterSlotHashUtil;
 
-/** A node that runs the Lua scripts. Subclasses provide the transport. */
+/**
+ * Base class for nodes that implement the lock commands with Lua scripts. Subclasses
+ * determine how the script calls are sent to the server.
+ */
 public abstract class ScriptLockNode implements LockNode {
 
 	private static final Pattern NOTIFICATION = Pattern.compile("(\\d{1,18}) (\\d{1,9})");
@@ -35,7 +38,10 @@ public abstract class ScriptLockNode implements LockNode {
 		this.keys = keys;
 	}
 
-	/** Pass a message from {@code queue.lua} to a listener, and ignore other messages. */
+	/**
+	 * Parse a notification that {@code queue.lua} has published and pass it to the
+	 * listener. Messages in any other format are ignored.
+	 */
 	static void deliver(String message, NotificationSource.Listener listener) {
 		Matcher fields = NOTIFICATION.matcher(message);
 		if (fields.matches()) {
@@ -43,7 +49,7 @@ public abstract class ScriptLockNode implements LockNode {
 		}
 	}
 
-	/** Send a call after all earlier calls. */
+	/** Send a script call to the server, preserving the order of calls. */
 	abstract void send(ScriptCall call);
 
 	@Override

@@ -6,15 +6,17 @@ import io.github.redlock.internal.node.Vote;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether the server behind a new connection can vote. The server must be
- * supported, must not belong to another node, and must be past the restart quarantine.
+ * Decides whether a server may be used for locks after a connection to it has been
+ * opened. The server must be a supported product, must not already be in use as another
+ * node, and must have been running for longer than the restart quarantine.
  * <p>
- * The quarantine keeps a server that lost its data in a restart from granting a lock that
- * another client still holds. Once the longest TTL has elapsed, all such locks have
- * expired.
+ * A server that loses its data in a restart could grant a lock that another client still
+ * holds. The quarantine prevents this by excluding the server until all locks from before
+ * the restart have expired, which is the case once the longest TTL has elapsed.
  *
- * @param quarantine the minimum uptime, or zero; rounded up to whole seconds
- * @param identities the servers of all nodes
+ * @param quarantine the minimum uptime, which is rounded up to whole seconds, or zero to
+ * disable the quarantine
+ * @param identities tracks which server each of the client's nodes is connected to
  * @param standalone whether to reject a Sentinel or a single member of a cluster
  * @see <a href=
  * "https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/">"Distributed Locks with Redis",
@@ -23,10 +25,11 @@ import org.jspecify.annotations.Nullable;
 record ServerCheck(Duration quarantine, ServerIdentities identities, boolean standalone) {
 
 	/**
-	 * Check a new connection, and record the product and its unsafe settings.
+	 * Check the server after a new connection has been opened, and record the server's
+	 * product name and unsafe settings.
 	 * @param cluster whether the information comes from one server of a Redis Cluster
-	 * @return the failure that replaces the server's votes, or {@code null} if it can
-	 * vote
+	 * @return the failure to report instead of the server's votes, or {@code null} if the
+	 * server can be used
 	 */
 	Vote.@Nullable Failed check(String node, ServerInfo info, boolean cluster) {
 		this.identities.describe(node, info.product(), info.warnings(!this.quarantine.isZero() && !cluster));
@@ -39,7 +42,10 @@ record ServerCheck(Duration quarantine, ServerIdentities identities, boolean sta
 		return cluster ? null : checkIdentity(node, info);
 	}
 
-	/** Check that the server is not a duplicate and was not restarted recently. */
+	/**
+	 * Check that the server is not already in use as another node and has not restarted
+	 * recently.
+	 */
 	Vote.@Nullable Failed checkIdentity(String node, ServerInfo info) {
 		Throwable duplicate = info.get("run_id").map((runId) -> this.identities.check(node, runId)).orElse(null);
 		if (duplicate != null) {
@@ -56,19 +62,24 @@ record ServerCheck(Duration quarantine, ServerIdentities identities, boolean sta
 					+ " or set redlock.restart-quarantine to 0");
 		}
 		long seconds = this.quarantine.plusSeconds(1).minusNanos(1).toSeconds();
-		// The reported uptime can be up to one second too high, because Redis subtracts
-		// two truncated timestamps.
+		// Require a strictly greater uptime. Redis computes the uptime from two
+		// timestamps in whole seconds, so the reported value can be up to one second too
+		// high.
 		if (Long.parseLong(uptime) > seconds) {
 			return null;
 		}
-		// The uptime is in the cause, so that the message stays the same between probes.
+		// Put the uptime in the cause rather than in the main message, so that repeated
+		// checks of the server produce the same message.
 		return new IllegalStateException(
 				"the server restarted recently and may have lost locks; it is used again after " + seconds
 						+ "s (redlock.restart-quarantine)",
 				new IllegalStateException("uptime is " + uptime + "s"));
 	}
 
-	/** Return the problem and its fix if the server is not a standalone server. */
+	/**
+	 * If the server is a Sentinel or a cluster member, return a message that explains how
+	 * to configure it. Otherwise, return {@code null}.
+	 */
 	private static @Nullable String checkMode(ServerInfo info) {
 		return switch (info.get("redis_mode").or(() -> info.get("server_mode")).orElse("")) {
 			case "cluster" -> "is part of a Redis Cluster; set cluster.nodes instead of host and port";

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Tracks which server is behind each node of one client. If two addresses led to the same
  * server, that server would have two votes and could form a quorum alone. Servers are
- * identified by their {@code run_id}, which is random and changes on restart.
- * Thread-safe.
+ * identified by their {@code run_id}, which is random and changes on restart. This class
+ * is thread-safe.
  *
  * @see <a href="https://redis.io/docs/latest/commands/info/">INFO, section "server"</a>
  */
@@ -54,7 +54,8 @@ final class ServerIdentities {
 	}
 
 	/**
-	 * Record the product and warnings of a node, and log the warnings if they changed.
+	 * Record the product name and the warnings for a node's server, and log the warnings
+	 * if they have changed.
 	 */
 	void describe(String node, Optional<String> product, List<String> found) {
 		product.ifPresent((server) -> this.products.put(node, server));
@@ -73,8 +74,10 @@ final class ServerIdentities {
 	}
 
 	/**
-	 * Assign a server to a node, unless it already belongs to another node.
-	 * @return the reason why the node cannot vote, or {@code null} if it can
+	 * Record which server a node is connected to, unless another node already uses that
+	 * server.
+	 * @return an exception that explains why the node cannot be used, or {@code null} if
+	 * the node can be used
 	 */
 	synchronized @Nullable Throwable check(String node, String runId) {
 		this.runIds.remove(node);
@@ -89,7 +92,7 @@ final class ServerIdentities {
 
 	/**
 	 * Record a configuration problem and log it once.
-	 * @return the reason why the node cannot vote
+	 * @return an exception that explains why the node cannot be used
 	 */
 	Throwable report(String node, String description) {
 		String message = "node " + node + " " + description;
@@ -101,8 +104,9 @@ final class ServerIdentities {
 	}
 
 	/**
-	 * Wait for the first connection attempt of each node, so that a configuration problem
-	 * is detected at startup, and return the problem if there is one.
+	 * Return the configuration problem that has been detected, if any. This method first
+	 * waits until each node has attempted to connect, so that problems are found at
+	 * startup.
 	 */
 	Optional<String> problem(long timeoutMillis) {
 		try {

@@ -13,7 +13,10 @@ import java.util.stream.Collectors;
  * @param fields the values by field name
  */
 record ServerInfo(Map<String, String> fields) {
-	/** Matches Redis 8.6 and later. */
+	/**
+	 * Matches Redis 8.6 and later. With I/O threads enabled, these versions can reply to
+	 * a command before writing it to the append-only file.
+	 */
 	private static final Pattern REPLIES_BEFORE_FSYNC = Pattern.compile("Redis (8\\.([6-9]|\\d\\d)|9|\\d\\d)\\..*");
 
 	static ServerInfo parse(String text) {
@@ -28,7 +31,8 @@ record ServerInfo(Map<String, String> fields) {
 	}
 
 	/**
-	 * Return the product name and version. Other products also report a Redis version.
+	 * Return the product name and version of the server. Kvrocks and Valkey are checked
+	 * first, because they also report a {@code redis_version} field.
 	 */
 	Optional<String> product() {
 		return get("kvrocks_version").map("Kvrocks "::concat)
@@ -36,7 +40,10 @@ record ServerInfo(Map<String, String> fields) {
 			.or(() -> get("redis_version").map("Redis "::concat));
 	}
 
-	/** Return the settings under which a lock can have two holders. */
+	/**
+	 * Return a warning for each server setting that could allow two clients to hold the
+	 * same lock.
+	 */
 	List<String> warnings(boolean quarantined) {
 		List<String> warnings = new ArrayList<>();
 		String policy = get("maxmemory_policy").orElse("noeviction");

@@ -76,7 +76,7 @@ class InMemoryLocksTests {
 	}
 
 	@Test
-	void locksAreExclusiveAndTokensIncrease() {
+	void locksAreExclusiveAndFencingTokensIncrease() {
 		run((redlock, locks, service) -> {
 			LockHandle first = redlock.acquire("a", TTL);
 			assertThat(redlock.tryAcquire("a", TTL)).isEmpty();

@@ -13,8 +13,9 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests that every {@link LockNode} must pass. The fake node and real Redis servers run
- * the same tests, which shows that the fake is accurate.
+ * Tests that every {@link LockNode} implementation must pass. Running the same tests
+ * against the simulated nodes and against real Redis servers verifies that the simulated
+ * nodes behave like Redis.
  */
 public abstract class LockNodeContract {
 
@@ -69,7 +70,7 @@ public abstract class LockNodeContract {
 	}
 
 	@Test
-	void grantsProbe() {
+	void respondsToProbeWithGrantedVote() {
 		assertThat(await(node().ask(LockCommand.PROBE, LockRequest.NOTHING))).isInstanceOf(Vote.Granted.class);
 	}
 
@@ -192,8 +193,8 @@ public abstract class LockNodeContract {
 	@Test
 	void locksArbitraryResourceNames() {
 		FuzzInput.forSeeds(200, (input) -> {
-			// Use a single resource, because a cluster requires multiple resources to
-			// share a slot.
+			// Use a single resource, because a cluster can lock multiple resources
+			// together only if they are in the same hash slot.
 			LockRequest request = request("v1", 100, input.text() + "x");
 			assertThat(acquire(request)).isInstanceOf(Vote.Granted.class);
 			assertThat(acquire(new LockRequest(request.resources(), "v2", TTL, 200))).isInstanceOf(Vote.Held.class);
@@ -272,7 +273,10 @@ public abstract class LockNodeContract {
 		assertThat(fencingCounterOf("b")).isEqualTo(100);
 	}
 
-	/** The lock may have been extended after the heal request was created. */
+	/**
+	 * A heal request can carry an outdated TTL, because the lock may have been extended
+	 * after the request was created.
+	 */
 	@Test
 	void healingDoesNotShortenTtlOfExistingKey() {
 		acquire(request("v1", 100, "a"));
@@ -290,7 +294,7 @@ public abstract class LockNodeContract {
 	}
 
 	@Test
-	void healingSucceedsAndKeepsHigherFencingCounter() {
+	void healingSucceedsWithoutLoweringFencingCounter() {
 		acquire(request("v0", 500, "a"));
 		release(request("v0", 500, "a"));
 		assertThat(heal(request("v1", 100, "a"))).isInstanceOf(Vote.Granted.class);
@@ -361,7 +365,7 @@ public abstract class LockNodeContract {
 	}
 
 	@Test
-	void tokenBlockMustStartAboveCounterAndStoresLastToken() {
+	void reservesTokenRangeOnlyIfItStartsAboveFencingCounter() {
 		LockRequest block = request("v1", 116, "a").withTokens(116, 16);
 		assertThat(block.firstToken()).isEqualTo(101);
 		assertThat(acquire(block)).isInstanceOf(Vote.Granted.class);
@@ -381,7 +385,7 @@ public abstract class LockNodeContract {
 	}
 
 	@Test
-	void continuesAfterCallbackThrows() {
+	void keepsProcessingRequestsAfterCallbackThrows() {
 		LockRequest request = request("v1", 100, "a");
 		try {
 			node().send(LockCommand.ACQUIRE, request, (vote) -> {
@@ -389,7 +393,8 @@ public abstract class LockNodeContract {
 			});
 		}
 		catch (IllegalStateException ex) {
-			// A synchronous node may propagate the exception to the caller.
+			// A node that runs callbacks synchronously may propagate the callback's
+			// exception to the caller.
 		}
 		assertThat(release(request)).isInstanceOf(Vote.Granted.class);
 	}
@@ -492,7 +497,10 @@ public abstract class LockNodeContract {
 		return waiter(ticket, LockRequest.SHARED, 0, "a");
 	}
 
-	/** Queue the waiters behind a holder, then remove the holder. */
+	/**
+	 * Add the waiters to the queue while another client holds the resource, and then
+	 * delete that client's lock.
+	 */
 	private void enqueue(LockRequest... waiters) {
 		hold("a", "other-client", TTL);
 		for (LockRequest waiter : waiters) {
@@ -502,7 +510,7 @@ public abstract class LockNodeContract {
 	}
 
 	@Test
-	void grantsInTicketOrder() {
+	void grantsLockToWaitersInTicketOrder() {
 		enqueue(writer(100), writer(9));
 		assertThat(acquire(writer(100))).isInstanceOf(Vote.Held.class);
 		assertThat(acquire(request("no ticket", 1, "a"))).isInstanceOf(Vote.Held.class);
@@ -560,7 +568,7 @@ public abstract class LockNodeContract {
 	}
 
 	@Test
-	void extensionAsReaderDowngradesAndKeepsTheLongerTtl() {
+	void extendingAsReaderDowngradesExclusiveLockWithoutShorteningTtl() {
 		LockRequest writer = request("v1", 100, "a");
 		acquire(writer);
 		assertThat(extend(request("v2", 200, "a").downgraded())).isInstanceOf(Vote.Held.class);
@@ -585,7 +593,7 @@ public abstract class LockNodeContract {
 	}
 
 	@Test
-	void readerReleasesAKeyThatMissedTheDowngrade() {
+	void readerCanReleaseLockOnNodeThatMissedTheDowngrade() {
 		acquire(request("v1", 100, "a"));
 		assertThat(release(request("v2", 100, "a").downgraded())).isInstanceOf(Vote.Missing.class);
 		assertThat(release(request("v1", 100, "a").downgraded())).isInstanceOf(Vote.Granted.class);

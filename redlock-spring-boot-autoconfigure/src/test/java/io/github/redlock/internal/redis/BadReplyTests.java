@@ -63,7 +63,7 @@ class BadReplyTests {
 
 	@Test
 	@Timeout(value = 5, unit = TimeUnit.MINUTES)
-	void badRepliesCauseNoHangFalseGrantOrLeakedKey() {
+	void badRepliesDoNotCauseHangsFalseGrantsOrLeakedKeys() {
 		AtomicInteger granted = new AtomicInteger();
 		AtomicInteger rejected = new AtomicInteger();
 		FuzzInput.forSeeds(Integer.getInteger("bad.replies", 15), (input) -> {
@@ -167,7 +167,7 @@ class BadReplyTests {
 				}
 			}
 			catch (IOException ex) {
-				// The server was closed.
+				// The server socket was closed, so stop accepting connections.
 			}
 		}
 

@@ -9,7 +9,8 @@ import io.github.redlock.internal.redis.script.ScriptCall;
 import org.springframework.data.redis.connection.ClusterSlotHashUtil;
 
 /**
- * Batches calls like {@link NodeDispatcher}, but leaves their transport to a simulation.
+ * A node that batches calls as {@link NodeDispatcher} does, but lets a simulated network
+ * deliver the batches.
  */
 public abstract class BatchingLockNode extends ScriptLockNode {
 
@@ -21,12 +22,15 @@ public abstract class BatchingLockNode extends ScriptLockNode {
 		super(name, new LockKeys(keyPrefix));
 	}
 
-	/** Return the number of the fencing counter of a resource. */
+	/** Return the index of the fencing counter that a resource uses. */
 	protected static int fencingCounterOf(String resource) {
 		return ClusterSlotHashUtil.calculateSlot(resource);
 	}
 
-	/** Send a batch, and later call {@link Flight#arrived} or {@link Flight#lost}. */
+	/**
+	 * Send a batch. The implementation must later call either {@link Flight#arrived} or
+	 * {@link Flight#lost}.
+	 */
 	protected abstract void send(Flight flight);
 
 	@Override
@@ -43,7 +47,7 @@ public abstract class BatchingLockNode extends ScriptLockNode {
 		}
 	}
 
-	/** A batch in flight. */
+	/** A batch that has been sent and is waiting for its replies. */
 	public final class Flight {
 
 		private final List<ScriptCall> calls;
@@ -98,7 +102,7 @@ public abstract class BatchingLockNode extends ScriptLockNode {
 
 	}
 
-	/** The commands of one write to a connection. */
+	/** The commands that are sent to the server in a single write. */
 	public static final class Message {
 
 		private final List<ScriptCall> calls;

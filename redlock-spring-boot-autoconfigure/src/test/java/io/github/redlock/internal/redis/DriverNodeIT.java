@@ -183,7 +183,7 @@ class DriverNodeIT {
 	@Tag("long")
 	@ParameterizedTest
 	@EnumSource(names = { "JEDIS", "LETTUCE" })
-	void quarantinesRestartedServerBehindApplicationFactory(Driver driver) {
+	void quarantinesRestartedServerWhenUsingApplicationConnectionFactory(Driver driver) {
 		RedisServer restarted = this.opened.add(new RedisServer());
 		RedisConnectionFactory factory = driver
 			.connect(new RedisStandaloneConfiguration("127.0.0.1", restarted.port()));
@@ -195,7 +195,8 @@ class DriverNodeIT {
 		await().until(() -> node.ask(LockCommand.PROBE, LockRequest.NOTHING).join() instanceof Vote.Granted);
 		restarted.kill();
 		restarted.start();
-		// The application reconnects first, so the node sees no connection error.
+		// Make the application's connection reconnect first, so that the lock node sees
+		// no connection error that would reveal the restart.
 		await().ignoreExceptions().until(() -> new StringRedisTemplate(factory).opsForValue().get("redlock:g") == null);
 		assertThat(node.ask(LockCommand.ACQUIRE, request("g")).join()).isInstanceOfSatisfying(Vote.Failed.class,
 				(vote) -> assertThat(vote.reason()).isEqualTo(Vote.Failed.Reason.QUARANTINED));

@@ -3,7 +3,10 @@ package io.github.redlock.internal.redis;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 
-/** Runs the node tests with an application's own Jedis connection factory. */
+/**
+ * Runs the {@code LockNodeContract} tests against a node that uses the application's own
+ * Jedis connection factory.
+ */
 class JedisFactoryLockNodeIT extends AbstractRedisLockNodeIT {
 
 	private JedisConnectionFactory factory;

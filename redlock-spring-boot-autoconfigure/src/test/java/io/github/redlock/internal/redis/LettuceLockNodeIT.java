@@ -2,7 +2,10 @@ package io.github.redlock.internal.redis;
 
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
-/** Runs the node tests with an application's own Lettuce connection factory. */
+/**
+ * Runs the {@code LockNodeContract} tests against a node that uses the application's own
+ * Lettuce connection factory.
+ */
 class LettuceLockNodeIT extends AbstractRedisLockNodeIT {
 
 	private LettuceConnectionFactory factory;

@@ -53,7 +53,10 @@ class NodeDispatcherTests {
 	private final NodeDispatcher dispatcher = new NodeDispatcher("node", "probe", this::open,
 			new ServerCheck(Duration.ZERO, new ServerIdentities(), false));
 
-	/** Keep the dispatcher busy, so that the calls of a test form one batch. */
+	/**
+	 * Block the dispatcher thread with an initial call, so that the calls that a test
+	 * makes are queued and then sent as one batch.
+	 */
 	@BeforeEach
 	void sendFirstCall() throws InterruptedException {
 		send(LockCommand.PROBE);
@@ -76,7 +79,7 @@ class NodeDispatcherTests {
 	}
 
 	@Test
-	void repeatsCallsInOrderFromFirstUnknownScript() {
+	void resendsCallsInOrderStartingAtFirstUncachedScript() {
 		var votes = send(LockCommand.EXTEND, LockCommand.RELEASE, LockCommand.ACQUIRE);
 		reply(OK);
 		reply(OK, NO_SCRIPT, List.of("HELD", 0L, 99L));
@@ -86,7 +89,7 @@ class NodeDispatcherTests {
 	}
 
 	@Test
-	void repeatedReleaseKeepsItsFirstSuccess() {
+	void resentReleaseReportsSuccessOfFirstAttempt() {
 		var votes = send(LockCommand.EXTEND, LockCommand.RELEASE);
 		reply(OK);
 		reply(NO_SCRIPT, OK);

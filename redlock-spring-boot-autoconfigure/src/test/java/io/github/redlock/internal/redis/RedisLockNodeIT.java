@@ -18,8 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Runs the node tests with a dedicated Jedis connection, and tests behavior that requires
- * a real server.
+ * Runs the {@code LockNodeContract} tests against a node with a dedicated Jedis
+ * connection, and adds tests for behavior that requires a real server.
  */
 class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 
@@ -43,8 +43,9 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 	}
 
 	/**
-	 * Only the release script is cached. If the acquisition were resent on its own, it
-	 * would run after its release.
+	 * In this test, the server has cached the release script but not the acquire script.
+	 * If the client resent only the acquisition, the lock would be acquired after its
+	 * release and would remain held.
 	 */
 	@Test
 	void resentAcquisitionRunsBeforeItsRelease() {

@@ -61,7 +61,10 @@ class RotatedCredentialsIT {
 
 	private static final Duration TTL = Duration.ofSeconds(30);
 
-	/** Waits long enough for an unavailable node to be detected as available again. */
+	/**
+	 * Lock options with a wait time that is long enough for the client to detect that a
+	 * node is available again.
+	 */
 	private static final LockOptions LONG_WAIT = LockOptions.builder().waitTime(Duration.ofSeconds(20)).build();
 
 	@RegisterExtension

@@ -44,9 +44,10 @@ import org.springframework.data.redis.connection.ReturnType;
 import org.springframework.data.redis.core.script.DigestUtils;
 
 /**
- * The subset of a Redis server that the production scripts need, in simulated time:
- * strings, sorted sets, expiry and a script cache. {@code LockNodeContract} checks it
- * against the behavior of a real server. Not thread-safe.
+ * A simulated Redis server that runs the production Lua scripts against a simulated
+ * clock. It supports only the features that the scripts need: strings, sorted sets, key
+ * expiry and a script cache. The {@code LockNodeContract} tests verify that it behaves
+ * like a real server. This class is not thread-safe.
  */
 public final class ScriptedRedis implements RedisScriptingCommands {
 
@@ -83,7 +84,9 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 
 	private int longestReply;
 
-	/** Create a server with the given wall clock, in milliseconds. */
+	/**
+	 * Create a server that reads the current time, in milliseconds, from the given clock.
+	 */
 	public ScriptedRedis(LongSupplier clock) {
 		this.clock = clock;
 		this.lua.load(new BaseLib());
@@ -130,7 +133,10 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 		this.witness = witness;
 	}
 
-	/** Fail every script with the given error, or stop failing if it is {@code null}. */
+	/**
+	 * Make every script fail with the given error. Pass {@code null} to let scripts run
+	 * normally again.
+	 */
 	public void setError(RuntimeException error) {
 		this.error = error;
 	}
@@ -140,7 +146,10 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 		this.data.clear();
 	}
 
-	/** Return the value of a string or a fencing counter, or {@code null}. */
+	/**
+	 * Return the value of a string key or a fencing counter, or {@code null} if there is
+	 * no such value.
+	 */
 	public String get(String key) {
 		this.now = this.clock.getAsLong();
 		Entry entry = live(key);
@@ -148,7 +157,7 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 				: (entry.value != null) ? entry.value : Objects.toString(entry.scores.get(COUNTER), null);
 	}
 
-	/** Return the values of the holders of a lock key. */
+	/** Return the lock values of all holders that are stored in a lock key. */
 	public Set<String> values(String key) {
 		this.now = this.clock.getAsLong();
 		Entry entry = live(key);
@@ -262,7 +271,8 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 		this.lua.set("KEYS", keys);
 		this.lua.set("ARGV", args);
 		this.caller = (args.length() > 1) ? text(args.get(2)) : "";
-		// As in Redis, keys do not expire while a script runs.
+		// Read the clock only once per script, so that keys do not expire while the
+		// script runs. Redis behaves in the same way.
 		this.now = this.clock.getAsLong();
 		LuaValue result = this.closures.computeIfAbsent(sha, this::compile).call();
 		Object reply = toReply(result);
@@ -274,7 +284,8 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 	}
 
 	/**
-	 * Convert a Lua value as Redis does: numbers become integers and false becomes nil.
+	 * Convert a script's result to a reply as Redis does: a number becomes an integer,
+	 * and {@code false} becomes a null reply.
 	 */
 	private static Object toReply(LuaValue result) {
 		if (!result.istable()) {
@@ -436,7 +447,10 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 		return new String(bytes(value), StandardCharsets.UTF_8);
 	}
 
-	/** Members are binary, so each byte becomes one character. */
+	/**
+	 * Convert a Lua string to a Java string with one character per byte, because the
+	 * members of a sorted set can contain binary data.
+	 */
 	private static String binary(LuaValue value) {
 		return new String(bytes(value), StandardCharsets.ISO_8859_1);
 	}
@@ -494,7 +508,10 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 
 	}
 
-	/** A string, or a sorted set if the value is {@code null}. */
+	/**
+	 * The data of one key. The key is a string if {@code value} is set, and a sorted set
+	 * otherwise.
+	 */
 	private static final class Entry {
 
 		private final String value;

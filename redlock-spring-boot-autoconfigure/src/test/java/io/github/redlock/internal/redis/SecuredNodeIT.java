@@ -119,7 +119,10 @@ class SecuredNodeIT {
 		}
 	}
 
-	/** The proxy drops all traffic without closing either socket. */
+	/**
+	 * The test simulates a half-open connection with a proxy that drops all traffic
+	 * without closing either socket.
+	 */
 	@Test
 	void replacesHalfOpenTlsConnection() throws Exception {
 		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
@@ -198,7 +201,10 @@ class SecuredNodeIT {
 		}
 	}
 
-	/** Exclusive locks do not require pub/sub, TIME or INFO. */
+	/**
+	 * Exclusive locks work even if the Redis user is not allowed to use pub/sub, TIME or
+	 * INFO.
+	 */
 	@Test
 	void exclusiveLockWorksWithMinimalPermissions() {
 		RedisServer server = this.opened.add(new RedisServer());

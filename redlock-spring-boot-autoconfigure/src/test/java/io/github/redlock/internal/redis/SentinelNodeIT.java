@@ -26,7 +26,10 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 
 import static org.awaitility.Awaitility.await;
 
-/** Tests for Sentinel failovers with configured nodes and the application's factory. */
+/**
+ * Tests for Sentinel failovers, both with explicitly configured nodes and with the
+ * application's own connection factory.
+ */
 @Tag("long")
 class SentinelNodeIT {
 
@@ -72,7 +75,9 @@ class SentinelNodeIT {
 	private void awaitLockOnNewMaster(RedisSentinel sentinel, Redlock redlock, boolean planned) {
 		sentinel.awaitPromotion();
 		Jedis master = this.opened.add(sentinel.second().connect());
-		// Sentinel demotes the former master only after about ten seconds.
+		// After a planned failover, Sentinel takes about ten seconds to demote the
+		// former master. The shorter timeout verifies that the client switches before
+		// then.
 		await().atMost(Duration.ofSeconds(planned ? 4 : 10)).ignoreExceptions().until(() -> {
 			try (LockHandle lock = redlock.acquire("after")) {
 				return lock.value().equals(master.get("redlock:after"));

@@ -10,7 +10,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests for {@link ServerCheck}. Spaces separate the INFO fields. */
+/**
+ * Tests for {@link ServerCheck}. In the test data, INFO fields are separated by spaces
+ * instead of line breaks.
+ */
 class ServerCheckTests {
 
 	private final ServerIdentities identities = new ServerIdentities();
@@ -32,7 +35,7 @@ class ServerCheckTests {
 	}
 
 	@Test
-	void logsOneWarningAcrossFindingsAndReconnects() {
+	void logsAllUnsafeSettingsInOneWarningThatIsNotRepeatedOnReconnect() {
 		assertThat(LogCapture.during(() -> {
 			check("aof_enabled:0", 0);
 			check("aof_enabled:0", 0);
@@ -45,7 +48,7 @@ class ServerCheckTests {
 	}
 
 	@Test
-	void rejectsKvrocksByName() {
+	void rejectsKvrocksAndNamesItInTheError() {
 		assertThat(check("redis_version:4.0.0 kvrocks_version:2.14.0", 0).error()).hasMessageContaining("Kvrocks");
 	}
 

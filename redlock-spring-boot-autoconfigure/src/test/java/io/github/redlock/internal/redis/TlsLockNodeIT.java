@@ -21,7 +21,10 @@ import org.springframework.boot.ssl.SslBundle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Runs the node tests over TLS, and tests replies that span multiple TLS records. */
+/**
+ * Runs the tests of {@link RedisLockNodeIT} over TLS, and adds tests for replies that
+ * span multiple TLS records.
+ */
 class TlsLockNodeIT extends RedisLockNodeIT {
 
 	private static int tlsPort;

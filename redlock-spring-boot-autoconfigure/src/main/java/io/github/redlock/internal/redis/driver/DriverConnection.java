@@ -20,8 +20,8 @@ import org.springframework.data.redis.connection.SubscriptionListener;
 
 /**
  * A connection to one node. This class works with any Spring Data Redis driver;
- * subclasses add pipelining. A connection is used either for scripts or for a
- * subscription, by one thread, and is discarded after any failure.
+ * subclasses add pipelining. Each connection is used by a single thread, either for
+ * scripts or for a subscription. A connection that has failed is discarded.
  */
 public class DriverConnection implements AutoCloseable {
 
@@ -38,7 +38,7 @@ public class DriverConnection implements AutoCloseable {
 
 	/**
 	 * Run scripts and wait for the replies. Calls for the same key run in order.
-	 * @return one reply per call, with exceptions in place of error replies
+	 * @return one reply per call, with each error reply represented by an exception
 	 */
 	public List<?> execute(List<ScriptCall> calls) {
 		List<@Nullable Object> replies = new ArrayList<>();
@@ -60,7 +60,10 @@ public class DriverConnection implements AutoCloseable {
 		}
 	}
 
-	/** Return the lines of INFO, or the exception if it fails. */
+	/**
+	 * Run the INFO command and return the lines of its output, or return the exception if
+	 * the command fails.
+	 */
 	public Object info() {
 		try {
 			return Objects.requireNonNullElseGet(this.connection.serverCommands().info(), Properties::new)
@@ -79,25 +82,33 @@ public class DriverConnection implements AutoCloseable {
 	}
 
 	/**
-	 * Return whether the driver can move to another socket without reporting an error.
+	 * Return whether the driver can replace the underlying connection without reporting
+	 * an error.
 	 */
 	public boolean reconnectsSilently() {
 		return true;
 	}
 
 	/**
-	 * Return whether the connection is known to be closed or to lead to a former master.
+	 * Return whether the connection is known to be closed, or to be connected to a server
+	 * that is no longer the master.
 	 */
 	public boolean isStale() {
 		return false;
 	}
 
-	/** Subscribe to a channel. The listener receives the confirmation. */
+	/**
+	 * Subscribe to a channel. The listener is notified when the server confirms the
+	 * subscription.
+	 */
 	public void listen(String channel, Listener listener) {
 		this.connection.subscribe(listener, LockKeys.bytes(channel));
 	}
 
-	/** Repeat the subscription. The listener receives another confirmation. */
+	/**
+	 * Subscribe to the same channel again, which makes the server send another
+	 * confirmation to the listener.
+	 */
 	public void resubscribe(String channel) {
 		Objects.requireNonNull(this.connection.getSubscription()).subscribe(LockKeys.bytes(channel));
 	}

@@ -30,7 +30,10 @@ import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 /** A connection that uses Jedis. This class is loaded only if Jedis is in use. */
 final class JedisDriverConnection extends DriverConnection {
 
-	/** The default size of the Jedis pool for each server of a cluster. */
+	/**
+	 * The maximum number of calls that run in parallel on a cluster. This number matches
+	 * the default size of the Jedis connection pool for each server.
+	 */
 	private static final int CLUSTER_LANES = 8;
 
 	private final String node;
@@ -48,7 +51,10 @@ final class JedisDriverConnection extends DriverConnection {
 		this.lanes = DaemonThreads.cachedPool("redlock-node-" + node + "-");
 	}
 
-	/** Replace the read timeout that applied to the handshake. */
+	/**
+	 * Set the read timeout for commands, replacing the timeout that was used for the
+	 * connection handshake.
+	 */
 	void setReadTimeout(Duration timeout) {
 		if (this.connection.getNativeConnection() instanceof Jedis jedis) {
 			jedis.getConnection().setSoTimeout(Math.toIntExact(timeout.toMillis()));
@@ -72,7 +78,9 @@ final class JedisDriverConnection extends DriverConnection {
 		if (!usesSentinel()) {
 			return executePipelined(this.connection, calls);
 		}
-		// The pool follows a failover, but a connection that stays borrowed does not.
+		// Borrow a connection for each batch. After a Sentinel failover, the pool
+		// provides connections to the new master, but a borrowed connection stays on the
+		// old master.
 		try (RedisConnection master = this.factory.getConnection()) {
 			return executePipelined(master, calls);
 		}
@@ -96,7 +104,8 @@ final class JedisDriverConnection extends DriverConnection {
 	}
 
 	/**
-	 * Bypass the Spring Data Redis pipeline, which adds a third to the client's CPU time.
+	 * Send the calls directly on the Jedis connection. A Spring Data Redis pipeline would
+	 * increase the client's CPU time by about a third.
 	 */
 	private static List<?> executePipelined(Connection connection, List<ScriptCall> calls) {
 		for (ScriptCall call : calls) {
@@ -109,7 +118,10 @@ final class JedisDriverConnection extends DriverConnection {
 		return connection.getMany(calls.size());
 	}
 
-	/** Run calls in parallel by hash slot. Jedis pipelines do not follow redirects. */
+	/**
+	 * Run the calls on several threads, keeping calls for the same hash slot in order. A
+	 * pipeline cannot be used, because Jedis pipelines do not follow cluster redirects.
+	 */
 	private List<?> executeInLanes(List<ScriptCall> calls) {
 		CompletableFuture<?>[] last = new CompletableFuture<?>[CLUSTER_LANES];
 		Arrays.fill(last, CompletableFuture.completedFuture(true));
@@ -149,8 +161,9 @@ final class JedisDriverConnection extends DriverConnection {
 	}
 
 	/**
-	 * Guards against writes after the subscription has ended. Jedis would reopen the
-	 * socket without authentication, or write to a connection that is back in its pool.
+	 * A Jedis subscriber that sends no commands once its subscription has ended. If it
+	 * sent a command at that point, Jedis would either reopen the socket without
+	 * authenticating or write to a connection that has been returned to the pool.
 	 */
 	private static final class Subscriber extends BinaryJedisPubSub {
 

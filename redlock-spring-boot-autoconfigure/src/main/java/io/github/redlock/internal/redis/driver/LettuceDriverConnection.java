@@ -27,13 +27,17 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnection;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 /**
- * A connection that uses the asynchronous API of Lettuce, because a Spring Data Redis
- * pipeline discards all replies if one is an error. This class is loaded only if Lettuce
- * is in use.
+ * A connection that uses the asynchronous Lettuce API directly. A Spring Data Redis
+ * pipeline is unsuitable, because it discards all replies if any reply is an error. This
+ * class is loaded only if Lettuce is in use.
  */
 public final class LettuceDriverConnection extends DriverConnection {
 
-	/** The timeout is awaited in parts, so that a process pause uses up only one part. */
+	/**
+	 * The number of shorter waits into which the read timeout is divided. A long process
+	 * pause, such as a garbage collection, then uses up only one of these waits instead
+	 * of the entire timeout.
+	 */
 	private static final int TIMEOUT_PARTS = 8;
 
 	private final RedisClusterAsyncCommands<byte[], byte[]> commands;
@@ -46,8 +50,8 @@ public final class LettuceDriverConnection extends DriverConnection {
 			Runnable onClose) {
 		super(connection, onClose);
 		this.timeout = timeout;
-		// Look up the master before connecting, so that no failover is missed in
-		// between.
+		// Look up the master's address before connecting. In the opposite order, a
+		// failover between the two steps would go undetected.
 		this.watcher = SentinelWatcher.of(factory);
 		this.commands = connection.getNativeConnection();
 		if (this.watcher != null) {
@@ -56,8 +60,9 @@ public final class LettuceDriverConnection extends DriverConnection {
 	}
 
 	/**
-	 * Copy the application's Sentinel factory. The original shares one connection that
-	 * stays on the former master after a failover and cannot be replaced.
+	 * Create a dedicated copy of the application's Sentinel connection factory. The
+	 * application's factory is unsuitable, because its shared connection stays on the
+	 * former master after a failover and cannot be replaced.
 	 */
 	public static RedisConnectionFactory dedicatedCopy(LettuceConnectionFactory original, Duration connectTimeout) {
 		LettuceClientConfiguration client = original.getClientConfiguration();
@@ -116,7 +121,8 @@ public final class LettuceDriverConnection extends DriverConnection {
 				all.get(this.timeout.toNanos() / TIMEOUT_PARTS, TimeUnit.NANOSECONDS);
 			}
 			catch (ExecutionException | TimeoutException ex) {
-				// Each reply is examined separately.
+				// Ignore the exception here, because replyOf reports the outcome of each
+				// call.
 			}
 			catch (InterruptedException ex) {
 				Thread.currentThread().interrupt();

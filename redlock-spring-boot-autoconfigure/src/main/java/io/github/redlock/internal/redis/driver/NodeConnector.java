@@ -16,9 +16,10 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnection;
  *
  * @param node the node name
  * @param factories supplies a started factory for each connection
- * @param dedicated whether each factory is new and is destroyed with its connection, so
- * that the next connection uses the current address and credentials
- * @param readTimeout how long a server can stay silent before it is disconnected
+ * @param dedicated whether a new factory is created for each connection and destroyed
+ * when that connection is closed. This lets each new connection use the current address
+ * and credentials
+ * @param readTimeout how long to wait for a reply before closing the connection
  */
 public record NodeConnector(String node, Supplier<? extends RedisConnectionFactory> factories, boolean dedicated,
 		Duration readTimeout) {
@@ -41,7 +42,8 @@ public record NodeConnector(String node, Supplier<? extends RedisConnectionFacto
 			if (connection instanceof LettuceConnection lettuce && forScripts) {
 				return new LettuceDriverConnection(this.node, factory, lettuce, this.readTimeout, onClose);
 			}
-			// The native type also identifies decorated Jedis connections.
+			// Detect Jedis by the class of the native connection, which also works if
+			// the Spring Data Redis connection is wrapped in a decorator.
 			if (connection instanceof LettuceConnection
 					|| !connection.getNativeConnection().getClass().getName().startsWith("redis.clients.")) {
 				return new DriverConnection(connection, onClose);

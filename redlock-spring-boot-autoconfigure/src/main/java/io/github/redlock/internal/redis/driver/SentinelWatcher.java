@@ -17,9 +17,10 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 /**
- * Polls Sentinel for the address of the master. Lettuce looks the address up only when it
- * connects, and after a planned failover the former master accepts writes for about ten
- * more seconds. Unlike a subscription, polling also detects an unresponsive Sentinel.
+ * Detects failovers by polling Sentinel for the address of the master. This is necessary
+ * because Lettuce looks up the address only when it connects, and the former master keeps
+ * accepting writes for about ten seconds after a planned failover. Polling is used
+ * instead of a subscription because polling also detects an unresponsive Sentinel.
  */
 final class SentinelWatcher implements Runnable {
 
@@ -35,7 +36,9 @@ final class SentinelWatcher implements Runnable {
 
 	private final SocketAddress address;
 
-	/** This connection is closed together with the client. */
+	/**
+	 * The connection to Sentinel, which is closed when the Lettuce client shuts down.
+	 */
 	private StatefulRedisSentinelConnection<String, String> sentinel;
 
 	private volatile boolean changed;
@@ -48,7 +51,10 @@ final class SentinelWatcher implements Runnable {
 				"Sentinel does not monitor a master named '" + master + "'");
 	}
 
-	/** Look up the current master, or return {@code null} if Sentinel is not in use. */
+	/**
+	 * Create a watcher for the factory's current master, or return {@code null} if the
+	 * factory does not use Sentinel.
+	 */
 	static @Nullable SentinelWatcher of(RedisConnectionFactory factory) {
 		if (factory instanceof LettuceConnectionFactory lettuce && lettuce.getSentinelConfiguration() != null) {
 			NamedNode master = Objects.requireNonNull(lettuce.getSentinelConfiguration().getMaster());
@@ -91,7 +97,9 @@ final class SentinelWatcher implements Runnable {
 			failed.close();
 		}
 		catch (RuntimeException ex) {
-			// Only a new connection to the node picks up rotated credentials.
+			// If the credentials may have been rotated, report a change of master. This
+			// makes the node reconnect, which is the only way to pick up the new
+			// credentials.
 			this.changed = NodeErrors.requiresReconnect(ex);
 			logger.debug("No Sentinel of master '{}' is reachable; retrying", this.master, ex);
 		}

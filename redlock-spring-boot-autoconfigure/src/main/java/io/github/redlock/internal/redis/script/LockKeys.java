@@ -12,8 +12,8 @@ import org.springframework.data.redis.connection.ClusterSlotHashUtil;
  * <p>
  * Resources in the same Redis Cluster hash slot share a fencing counter, so a node has at
  * most {@value ClusterSlotHashUtil#SLOT_COUNT} counters per prefix. If the prefix
- * contains a hash tag, all keys are in one slot, and the resource name alone selects the
- * counter.
+ * contains a hash tag, all keys are in one slot, and the counter is selected by the hash
+ * slot of the resource name without the prefix.
  */
 public final class LockKeys {
 
@@ -22,7 +22,9 @@ public final class LockKeys {
 	private static final String FENCE = "fence:{";
 
 	/**
-	 * Membership keys share one slot and use the reserved prefix of fencing counters.
+	 * The prefix of the keys in which instances publish their node lists. It starts with
+	 * the prefix that is reserved for fencing counters, and its hash tag places all of
+	 * these keys in the same slot.
 	 */
 	private static final String NODES = FENCE + "0}:nodes:";
 
@@ -42,23 +44,24 @@ public final class LockKeys {
 	}
 
 	/**
-	 * Return the key of a resource's queue, which is in the hash slot of its lock key.
+	 * Return the key of a resource's queue. The queue key is in the same hash slot as the
+	 * resource's lock key.
 	 */
 	public String queueKey(String resource) {
 		return this.prefix + "lock-queue:{" + Tags.BY_SLOT[slot(resource)] + "}:" + resource;
 	}
 
 	/**
-	 * Return the key that a probe writes to. The probe leaves the key unchanged if a
-	 * client has locked a resource with the same name.
+	 * Return the key that the probe script writes to when it checks a node. If a client
+	 * holds a lock with the same key, the script leaves the key unchanged.
 	 */
 	public String probeKey() {
 		return lockKey(PROBE);
 	}
 
 	/**
-	 * Return the key of a resource's fencing counter, which is in the hash slot of its
-	 * lock key.
+	 * Return the key of a resource's fencing counter. The counter key is in the same hash
+	 * slot as the resource's lock key.
 	 */
 	public String fenceKey(String resource) {
 		return fenceKey(slot(resource));
@@ -78,7 +81,10 @@ public final class LockKeys {
 		return this.prefix + FENCE + Tags.BY_SLOT[number] + '}';
 	}
 
-	/** Return the keys of a group's heartbeat records and synchronization marker. */
+	/**
+	 * Return the keys that store the heartbeat records and the synchronization marker for
+	 * the node set with the given name.
+	 */
 	public List<String> membershipKeys(String group) {
 		String groupPrefix = this.prefix + NODES + group + ':';
 		return List.of(groupPrefix + "instances", groupPrefix + "synchronized");
@@ -95,8 +101,9 @@ public final class LockKeys {
 	}
 
 	/**
-	 * The smallest numeric hash tag for each slot. The table is built on first use,
-	 * because computing it is slow.
+	 * A table that maps each hash slot to the smallest positive number that hashes to the
+	 * slot, for use as a hash tag. The table is built on first use, because computing it
+	 * is slow.
 	 */
 	private static final class Tags {
 

@@ -17,7 +17,10 @@ import org.springframework.data.redis.RedisConnectionFailureException;
 /** Classifies the errors of Redis servers and drivers. */
 public final class NodeErrors {
 
-	/** Lettuce has no dedicated exception type for these connection failures. */
+	/**
+	 * Matches the messages that Lettuce uses for a closed connection. Lettuce has no
+	 * dedicated exception type for these failures.
+	 */
 	private static final Pattern LETTUCE_NOT_CONNECTED = Pattern
 		.compile("^(Currently not connected|Connection (is closed|closed|disconnected))");
 
@@ -31,8 +34,8 @@ public final class NodeErrors {
 	}
 
 	/**
-	 * Return whether the script is missing from the server's cache, as it is after a
-	 * restart, a failover or SCRIPT FLUSH.
+	 * Return whether a reply reports that the script is missing from the server's script
+	 * cache. This happens after a restart, a failover or a SCRIPT FLUSH command.
 	 */
 	public static boolean isNoScript(@Nullable Object reply) {
 		return reply instanceof Throwable error && matches(error, NO_SCRIPT);
@@ -52,8 +55,9 @@ public final class NodeErrors {
 	}
 
 	/**
-	 * Return whether the connection failed rather than the command. Some drivers report a
-	 * connection failure as the result of each command.
+	 * Return whether an error was caused by a connection failure rather than by the
+	 * command. Some drivers report a connection failure as the result of each command
+	 * instead of throwing an exception.
 	 */
 	static boolean isConnectionLost(Throwable error) {
 		return matches(error, LETTUCE_NOT_CONNECTED) || anyCause(error,
@@ -67,7 +71,8 @@ public final class NodeErrors {
 	}
 
 	/**
-	 * Return whether the server reports a known condition other than a denied command.
+	 * Return whether an error is a known {@link ServerError} other than a denied or
+	 * unsupported command.
 	 */
 	public static boolean isTemporary(Throwable error) {
 		ServerError known = ServerError.of(error);
@@ -75,9 +80,10 @@ public final class NodeErrors {
 	}
 
 	/**
-	 * Convert an error to a vote, and add a suggested fix if one is known. Keys in
-	 * different slots are detected by the server (CROSSSLOT), by Lettuce ("same slot") or
-	 * by Jedis ("same hashslot", or "multiple hash slots" since Jedis 8).
+	 * Convert an error to a vote, and add a suggested fix if one is known. The message
+	 * for keys in different hash slots depends on which component detects the problem:
+	 * the server reports "CROSSSLOT", Lettuce reports "same slot", and Jedis reports
+	 * "same hashslot" or, since Jedis 8, "multiple hash slots".
 	 */
 	static Vote.Failed toVote(Throwable error) {
 		if (matches(error, CROSS_SLOT)) {
@@ -92,8 +98,9 @@ public final class NodeErrors {
 		}
 		ServerError known = ServerError.of(error);
 		if (known != null) {
-			// Omit the cause of an unknown command error, because it repeats the
-			// arguments, which include the secret lock value.
+			// Do not attach the server's "unknown command" error as the cause. Its
+			// message repeats the command arguments, which include the secret lock
+			// value.
 			return new Vote.Failed(Vote.Failed.Reason.UNHEALTHY,
 					(known == ServerError.UNKNOWN_COMMAND) ? new DataAccessResourceFailureException(known.description())
 							: new DataAccessResourceFailureException(known.description(), error));

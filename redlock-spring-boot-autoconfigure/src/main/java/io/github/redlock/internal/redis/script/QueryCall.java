@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 /** A script call that returns data instead of a vote. */
 public final class QueryCall extends ScriptCall {
 
-	/** The reply or a {@link Vote.Failed}. The dispatcher thread completes it. */
+	/**
+	 * A future that the dispatcher thread completes with the script's reply, or with a
+	 * {@link Vote.Failed} if the call fails.
+	 */
 	public final CompletableFuture<Object> result = new CompletableFuture<>();
 
 	private final List<String> keys;

@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.data.redis.connection.ClusterSlotHashUtil;
 import org.springframework.data.redis.connection.RedisScriptingCommands;
 
-/** One invocation of a script on one node. It is completed or failed exactly once. */
+/**
+ * One invocation of a script on one node. Each call receives exactly one outcome, through
+ * either {@link #complete} or {@link #fail}.
+ */
 public abstract class ScriptCall {
 
 	public final LockScript script;
@@ -28,20 +31,24 @@ public abstract class ScriptCall {
 	public abstract List<String> arguments();
 
 	/**
-	 * Deliver the reply.
+	 * Complete this call with the server's reply.
 	 * @param reply a value, or an exception for an error reply
 	 */
 	public abstract void complete(@Nullable Object reply);
 
 	public abstract void fail(Vote.Failed failure);
 
-	/** Return whether a reply remains the result even if the call is then repeated. */
+	/**
+	 * Return whether the given reply should be kept as the result of this call, even if
+	 * the call is sent again and receives a different reply.
+	 */
 	public boolean isFinal(@Nullable Object reply) {
 		return !(reply instanceof Throwable);
 	}
 
 	/**
-	 * Return whether the call requires a server that has passed the {@code ServerCheck}.
+	 * Return whether the reply to this call may be used only if the server has passed the
+	 * {@code ServerCheck}.
 	 */
 	public boolean isVote() {
 		return this.script != LockScript.RELEASE && this.script != LockScript.INSPECT && this.script != LockScript.SCAN
@@ -53,7 +60,10 @@ public abstract class ScriptCall {
 		return ClusterSlotHashUtil.calculateSlot(LockKeys.bytes(keys().get(0)));
 	}
 
-	/** Run the script with Spring Data Redis, which returns nothing while pipelining. */
+	/**
+	 * Run the script through Spring Data Redis and return the reply, or {@code null} if
+	 * the connection is in pipelining mode.
+	 */
 	public @Nullable Object execute(RedisScriptingCommands commands) {
 		List<String> all = new ArrayList<>(keys());
 		int keys = all.size();

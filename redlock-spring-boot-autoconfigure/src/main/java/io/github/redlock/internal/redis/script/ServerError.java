@@ -5,8 +5,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The error replies that indicate that a server cannot serve locks. A reply starts with
- * an error code, but a driver or an older server may put other text before it.
+ * The error replies that indicate that a server cannot serve locks. The error code is
+ * matched anywhere in the message, because a driver or an older server may put other text
+ * before the code.
  *
  * @see <a href="https://redis.io/docs/latest/develop/reference/protocol-spec/">Redis
  * serialization protocol specification, section "Simple errors"</a>
@@ -33,7 +34,10 @@ public enum ServerError {
 
 	NOREPLICAS("NOREPLICAS", false, "the server has fewer replicas than min-replicas-to-write; restore its replicas"),
 
-	/** Inside a script, some servers report this error without its code. */
+	/**
+	 * The Redis user lacks a permission. When a command is denied inside a script, some
+	 * servers omit the {@code NOPERM} code, so the message text is matched as well.
+	 */
 	NOPERM("NOPERM|ACL failure|can't run this command", false,
 			"the Redis user lacks a required permission; grant the permissions listed in docs/reference/acl.md"),
 
@@ -75,8 +79,8 @@ public enum ServerError {
 	}
 
 	/**
-	 * Return whether a new connection may fix the error, because it resolves the address
-	 * and reads the credentials again.
+	 * Return whether reconnecting may fix the error. A new connection resolves the
+	 * server's address and reads the credentials again.
 	 */
 	boolean requiresReconnect() {
 		return this.requiresReconnect;

@@ -24,7 +24,10 @@ import org.springframework.dao.DataAccessResourceFailureException;
  */
 public final class VoteCall extends ScriptCall {
 
-	/** Tickets are padded with zeros, so that the names of waiters sort by ticket. */
+	/**
+	 * The length to which ticket numbers are padded with zeros, so that sorting the names
+	 * of waiters as strings puts them in ticket order.
+	 */
 	private static final int TICKET_DIGITS = 16;
 
 	private static final Set<ServerError> REQUEST_SPECIFIC = EnumSet.of(ServerError.NOPERM, ServerError.UNKNOWN_COMMAND,
@@ -127,7 +130,9 @@ public final class VoteCall extends ScriptCall {
 	}
 
 	/**
-	 * Isolate the callback, because this thread delivers the votes of other calls too.
+	 * Pass a vote to the callback and log any exception that the callback throws. The
+	 * exception must not propagate, because the current thread also delivers the votes of
+	 * other calls.
 	 */
 	private void deliver(Vote vote) {
 		try {
@@ -139,7 +144,8 @@ public final class VoteCall extends ScriptCall {
 	}
 
 	/**
-	 * Return the vote, or {@code null} if this script cannot have produced the reply.
+	 * Convert a reply to a vote, or return {@code null} if the reply is not valid for
+	 * this call's script.
 	 */
 	private @Nullable Vote scriptVote(@Nullable Object reply) {
 		if (!(reply instanceof List<?> fields) || fields.isEmpty()) {
@@ -165,8 +171,10 @@ public final class VoteCall extends ScriptCall {
 	}
 
 	/**
-	 * Convert an error to a vote. An error that may be specific to this request's keys or
-	 * commands does not mark the node as unhealthy; a probe decides that.
+	 * Convert an error to a vote. If the error may affect only the keys or commands of
+	 * this request, the node is not reported as unhealthy. Only the response to a
+	 * {@link LockCommand#PROBE} request shows whether such an error affects the whole
+	 * node.
 	 */
 	private Vote failure(@Nullable Object reply) {
 		Vote.Failed failed = NodeErrors.toFailure(reply);
@@ -177,8 +185,9 @@ public final class VoteCall extends ScriptCall {
 		}
 		Throwable cause = failed.error();
 		if (!this.request.isExclusive() && ServerError.of(cause) == ServerError.NOPERM) {
-			// Redis does not always name the denied command, and the probe does not use
-			// TIME.
+			// Suggest TIME as the missing permission. Redis does not always name the
+			// denied command, and the node's health probe does not check that TIME is
+			// allowed.
 			cause = new DataAccessResourceFailureException(
 					cause.getMessage() + ". Read locks and permits also require the TIME command (ACL rule +time)",
 					cause.getCause());

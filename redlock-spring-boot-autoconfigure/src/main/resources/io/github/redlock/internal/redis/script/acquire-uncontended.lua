@@ -1,5 +1,6 @@
--- Grant a free exclusive lock that has no queue. This precedes the helper functions, because Redis creates them anew on
--- every call, which doubles the cost of a script. All other cases continue with acquire.lua.
+-- This is the fast path for acquiring an exclusive lock on a single resource that has no holder and no waiters. The
+-- fast path comes before the definitions of the helper functions, because Redis evaluates those definitions on every
+-- call, which doubles the cost of a script. In all other cases, the script continues with acquire.lua.
 if resources == 1 and permits == 1 and redis.call('PTTL', KEYS[2]) == -2 then
 	local counter = firstToken and tonumber(redis.pcall('ZSCORE', KEYS[FIRST_COUNTER], 't') or 0)
 	local tokenAccepted = not firstToken or (counter and counter >= 0 and counter < tonumber(firstToken))

@@ -1,10 +1,16 @@
--- Lock all resources or none. A request can be repeated, because the caller's own value counts as free.
---   GRANTED
---   HELD   another client holds a resource or is ahead in its queue; detail: ms until that holder or waiter expires,
---          followed by the SHA-1 of the value of an exclusive holder (empty unless the request is exclusive too) and
---          the owner that this value names
---   TAKEN  the caller is eligible, but the permit index is in use; detail: the bitmap of taken permits
---   STALE  the keys are set, but the client must store a higher token with extend.lua; detail: the fencing counter
+-- Lock all of the requested resources, or none of them. Retrying a request is safe, because a key that already holds
+-- the caller's lock value is treated as free.
+--
+-- The reply has one of the following statuses:
+--   GRANTED  The caller now holds all of the resources.
+--   HELD     Another client holds one of the resources or is ahead of the caller in the queue. The detail is the number
+--            of milliseconds until that holder or waiter expires. Two more elements describe an exclusive holder: the
+--            SHA-1 digest of its lock value (empty unless the caller also requests an exclusive lock) and its owner
+--            label.
+--   TAKEN    It is the caller's turn, but the requested permit index is in use. The detail is a bitmap of the permits
+--            that are in use.
+--   STALE    The caller now holds the resources, but its fencing token is too low. The caller must store a higher token
+--            by running extend.lua. The detail is the highest value of the fencing counters.
 
 local function timeUntilRetry(lock, queue)
 	if conflicts(lock) then
@@ -53,7 +59,8 @@ if status == 'GRANTED' then
 	end
 end
 
--- A caller waits only for the resources that rejected it. Reserving the others could deadlock with nested locks.
+-- Queue the caller only for the resources that it could not acquire. If the caller were also queued for the free
+-- resources, it would block a current holder that needs one of them for a nested lock, which would cause a deadlock.
 local highestTicket = 0
 for i = 1, resources do
 	if locks[i].rejected then

@@ -1,7 +1,9 @@
--- Replace the heartbeat record of one instance and return all records.
--- KEYS: the sorted set of records; the marker that names the node list whose fencing counters are synchronized
--- ARGV: instance id, record, lifetime of the record in ms (0 deletes it), new marker (empty to keep it)
--- Returns the marker, followed by "age in ms|instance id|record" for each record as it was before this call.
+-- Replace the heartbeat record of one application instance, and return the records of all instances.
+-- KEYS: the sorted set of heartbeat records, then the synchronization marker. The marker identifies the node list whose
+--       fencing counters have been synchronized.
+-- ARGV: the instance ID, the new record, the lifetime of the record in milliseconds (0 deletes the record), and the new
+--       marker (an empty string keeps the current marker)
+-- Reply: the marker, followed by "<age in ms>|<instance ID>|<record>" for each record as it was before this call
 local records, marker = KEYS[1], KEYS[2]
 local id, record, lifetime, newMarker = ARGV[1], ARGV[2], tonumber(ARGV[3]), ARGV[4]
 if newMarker ~= '' then
@@ -9,8 +11,9 @@ if newMarker ~= '' then
 end
 local reply = { redis.call('GET', marker) or '' }
 
--- A score is the expiry time of a record, and the key expires with its last record. The key's TTL therefore serves as a
--- clock, which also works on servers that deny TIME to scripts.
+-- The score of each record is its expiry time, and the key expires at the same time as its last record. The current
+-- time is therefore the highest score minus the remaining TTL of the key. Computing the time in this way also works on
+-- servers that do not allow scripts to call TIME.
 local stored = redis.call('ZRANGE', records, 0, -1, 'WITHSCORES')
 local now = #stored > 0 and stored[#stored] - redis.call('PTTL', records) or 0
 local lastExpiry = now + lifetime

@@ -1,8 +1,11 @@
--- Extend the caller's hold on all resources and raise the fencing counters, or change nothing.
--- If the caller is a reader and still has an exclusive key, this script also downgrades the key.
---   GRANTED
---   HELD     another client holds a resource; detail: its remaining TTL in ms
---   MISSING  the caller does not hold a resource
+-- If the caller holds all of the requested resources, extend its locks and raise the fencing counters to its token.
+-- Otherwise, change nothing. If the caller requests a read lock on a resource that it holds exclusively, this script
+-- also downgrades the exclusive lock to a read lock.
+--
+-- The reply has one of the following statuses:
+--   GRANTED  The locks were extended.
+--   HELD     Another client holds one of the resources. The detail is the remaining TTL of that lock in milliseconds.
+--   MISSING  At least one of the resources is not held by the caller.
 local locks, held, missing = {}, nil, false
 for i = 1, resources do
 	locks[i] = readLock(i)

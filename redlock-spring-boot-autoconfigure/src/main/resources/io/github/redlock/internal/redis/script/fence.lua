@@ -1,10 +1,11 @@
--- Raise a fencing counter to at least the given token.
--- KEYS: the key of the counter
--- ARGV: the token, or 0 to only read the counter
--- Reply: the resulting value of the counter, or 0 if it does not exist
+-- Set a fencing counter to the given token, unless the counter already has the same or a higher value.
+-- KEYS: the key of the fencing counter
+-- ARGV: the token, or 0 to read the counter without changing it
+-- Reply: the resulting value of the counter, or 0 if the counter does not exist
 local stored = redis.pcall('ZSCORE', KEYS[1], 't')
 if type(stored) == 'table' then
-	-- A key of another type holds no token. Acquisitions that need this counter fail, so it can be skipped.
+	-- If the key is not a sorted set, report the counter as missing. Skipping such a counter is safe, because
+	-- acquire.lua fails every request that needs the counter, so this node cannot accept an outdated token.
 	return string.find(stored.err, 'WRONGTYPE', 1, true) and 0 or stored
 end
 local number = tonumber(stored or 0)

@@ -1,8 +1,12 @@
--- Add the caller as a holder of all resources and raise the fencing counters, or change nothing. This script is sent
--- only after a quorum has confirmed the lock, so it ignores the queue order and counters above the caller's token.
---   GRANTED
---   HELD   another client holds a resource; detail: its remaining TTL in ms
---   TAKEN  the permit index is in use; detail: the bitmap of taken permits
+-- Restore the caller's lock on a node that does not have it, and raise the fencing counters to the caller's token. The
+-- script locks either all of the resources or none of them. The client runs this script only after a quorum of nodes
+-- has confirmed the lock. The caller is therefore already the rightful holder, and is not rejected because of earlier
+-- waiters or a higher fencing counter.
+--
+-- The reply has one of the following statuses:
+--   GRANTED  The caller now holds all of the resources.
+--   HELD     Another client holds one of the resources. The detail is the remaining TTL of that lock in milliseconds.
+--   TAKEN    The requested permit index is in use. The detail is a bitmap of the permits that are in use.
 local locks, held = {}, nil
 for i = 1, resources do
 	locks[i] = readLock(i)

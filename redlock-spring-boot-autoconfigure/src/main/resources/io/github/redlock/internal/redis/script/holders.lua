@@ -1,20 +1,26 @@
--- The holders of a resource. Mutual exclusion depends only on the lock key.
+-- This file defines the functions that read and change the holders of a resource. The holders are stored in the lock
+-- key of the resource, which is the only key that mutual exclusion depends on.
 --
--- An exclusive lock is a string that contains the holder's value, as in other Redlock clients.
--- A read lock or semaphore is a sorted set:
---   "shared<bitmap>"   first member; the score is minus the number of permits taken, and bit n (big-endian) is permit n
---   "<index>:<value>"  one member per holder; the score is its expiry time in ms, and readers have index 0
--- Any other key counts as an exclusive lock of another client.
+-- For an exclusive lock, the lock key is a string that contains the holder's lock value, as in other Redlock clients.
+-- For a read lock or a semaphore, the lock key is a sorted set with two kinds of members:
+--   "shared<bitmap>"   The header is the first member. Its score is the negated number of permits in use. Bit n of the
+--                      big-endian bitmap is set if the permit with index n is in use.
+--   "<index>:<value>"  Each holder has one member, which consists of its permit index (0 for a reader) and its lock
+--                      value. The score is the time at which the holder expires, in milliseconds.
+-- A key in any other format is treated as an exclusive lock that another client holds.
 --
--- A downgraded lock keeps its value. A reader that finds its own value in a string owns the key, and converts it when it
--- next extends the lock. A node that has missed the downgrade therefore catches up, and can always be released.
+-- When an exclusive lock is downgraded to a read lock, its lock value does not change. If a node misses the downgrade,
+-- the lock key on that node remains a string. A reader whose lock value matches that string is still treated as the
+-- holder. The reader can therefore release the key, and its next extension converts the key to a sorted set.
 
 local HEADER = 'shared'
 local NO_EXPIRY = 2 ^ 40
-local MAX_EXPIRED = 50 -- per script; the remaining expired holders or waiters can only cause rejections
+-- A script removes at most this many expired holders or waiters from a key. Leaving the rest for later scripts is safe,
+-- because an expired entry can cause a request to be rejected but never to be granted.
+local MAX_EXPIRED = 50
 local member = permits > 1 and index .. ':' .. value
 
--- Like redis.call, but return nil if the key has another type.
+-- Run a command as redis.call does, but return nil instead of failing if the key has the wrong type for the command.
 local function callIfTypeMatches(...)
 	local reply = redis.pcall(...)
 	if type(reply) ~= 'table' or not reply.err then
@@ -30,7 +36,7 @@ local function isTaken(lock, permit)
 	return at > 0 and math.floor(string.byte(lock.bitmap, at) / 2 ^ (permit % 8)) % 2 == 1
 end
 
--- Take (change = 1) or free (change = -1) a permit.
+-- Mark a permit as in use (change = 1) or as free (change = -1) in the header of the sorted set.
 local function changePermit(lock, permit, change)
 	redis.call('ZREM', lock.key, HEADER .. lock.bitmap)
 	local bytes = 1 + math.floor(permit / 8)
@@ -67,13 +73,14 @@ local function removeExpiredHolders(lock)
 	end
 end
 
--- Exclusive locks must also work on servers that deny TIME to scripts.
+-- Return the server time in milliseconds. If the server does not allow scripts to call TIME, a request for an exclusive
+-- lock uses 0 instead of failing, because exclusive locks must also work on such servers.
 local function currentTime()
 	local time = permits > 1 and redis.call('TIME') or redis.pcall('TIME')
 	return time.err and 0 or time[1] * 1000 + math.floor(time[2] / 1000)
 end
 
--- Read the lock key of a resource and remove expired holders.
+-- Read the lock key of a resource, remove its expired holders, and return a table that describes the lock.
 local function readLock(resource)
 	local lock = { key = KEYS[resource], exclusive = false, shared = false, owned = false, bitmap = '', taken = 0 }
 	if permits == 1 then
@@ -97,7 +104,7 @@ local function readLock(resource)
 	return lock
 end
 
--- Return whether the resource is held in a mode that excludes the caller.
+-- Return whether another client holds the resource in a mode that is incompatible with the requested mode.
 local function conflicts(lock)
 	return not lock.owned and (lock.exclusive or (lock.shared and permits == 1))
 end
@@ -111,7 +118,7 @@ local function remainingTtl(lock)
 	return ms < 0 and NO_EXPIRY or ms
 end
 
--- Replace the caller's exclusive lock with a read lock that expires at the same time.
+-- Replace the caller's exclusive lock with a read lock that has the same expiry time.
 local function downgrade(lock)
 	local remaining = math.max(redis.call('PTTL', lock.key), 1)
 	lock.exclusive, lock.shared, lock.downgraded, lock.expiry = false, true, true, lock.now + remaining
@@ -120,7 +127,8 @@ local function downgrade(lock)
 	redis.call('PEXPIRE', lock.key, remaining)
 end
 
--- Add the caller as a holder, or extend its hold. A TTL never shrinks, because a request can arrive after a newer one.
+-- Add the caller as a holder of the resource, or extend the caller's lock if it is already a holder. An existing TTL is
+-- never shortened, because a delayed request can arrive after a newer request that has set a longer TTL.
 local function hold(lock)
 	if permits == 1 and not lock.owned then
 		redis.call('SET', lock.key, value, 'PX', ttl)

@@ -1,8 +1,12 @@
--- Report the holders and waiters of a resource. With an argument, also delete the lock key if one of the holders seen
--- earlier still holds it. A delayed request therefore cannot affect the next holder.
--- KEYS: the lock key, the queue key
--- ARGV: [the digests from an earlier reply]
--- Reply: { number of waiters, "<digest of the value> <kind> <TTL in ms, or -1> <owner>" for each holder... }
+-- Report the holders and the number of waiters of a resource.
+--
+-- To force a release, the client passes the holder digests that an earlier call of this script returned. The script
+-- then deletes the lock key, but only if one of those holders still holds the lock. This check prevents a delayed
+-- request from deleting a lock that another client has acquired in the meantime.
+--
+-- KEYS: the lock key, then the queue key
+-- ARGV: optionally, the holder digests from an earlier reply
+-- Reply: the number of waiters, followed by "<digest of the lock value> <kind> <TTL in ms, or -1> <owner>" per holder
 local MAX_HOLDERS, MAX_DIGESTED_LENGTH = 1000, 200
 local key, queue, seen = KEYS[1], KEYS[2], ARGV[1]
 local reply, known = { 0 }, false
@@ -13,7 +17,7 @@ local function report(value, kind, ttl, owner)
 	reply[#reply + 1] = string.format('%s %s %.0f %s', digest, kind, ttl, owner or '')
 end
 
--- See holders.lua for the formats.
+-- The formats of the lock key are described in holders.lua.
 local value, ttl = redis.pcall('GET', key), redis.call('PTTL', key)
 if type(value) == 'string' then
 	local owner = ttl >= 0 and ownerOf(value)
@@ -39,7 +43,8 @@ elseif value then
 	end
 end
 
--- See queue.lua: the waiters are the first members of the set and have the score -3.
+-- Count the waiters. As described in queue.lua, the waiters have the score -3 and are the first members of the sorted
+-- set, so their number is the rank of the last waiter plus one.
 local last = redis.call('ZREVRANGEBYSCORE', queue, -3, -3, 'LIMIT', 0, 1)[1]
 reply[1] = last and redis.call('ZRANK', queue, last) + 1 or 0
 if known then

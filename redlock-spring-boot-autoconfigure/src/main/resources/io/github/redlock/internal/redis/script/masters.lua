@@ -1,11 +1,13 @@
--- List the masters of a cluster. The topology that a driver has cached can be outdated.
--- KEYS: any key, for routing
--- Reply: "<master ID> <one of its slots>" for each master that has slots
+-- List the masters of a Redis Cluster. The client asks the server for this list, because the cluster topology that the
+-- Redis driver has cached can be outdated.
+-- KEYS: any key, which is used only to route the script to a server
+-- Reply: "<master ID> <one of its hash slots>" for each master that serves at least one hash slot
 local masters = {}
 for line in string.gmatch(redis.call('CLUSTER', 'NODES'), '[^\n]+') do
 	local id, first, last = string.match(line, '^(%x+) .*connected (%d+)%-?(%d*)')
 	if id then
-		-- Resharding moves the lowest slots first, so the last slot of a range is the most stable route.
+		-- The client uses the reported slot to route later scripts to this master. Report the last slot of the range,
+		-- because resharding moves the lowest slots to another master first.
 		masters[#masters + 1] = id .. ' ' .. (last ~= '' and last or first)
 	end
 end

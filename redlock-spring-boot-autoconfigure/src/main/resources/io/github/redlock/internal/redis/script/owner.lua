@@ -1,5 +1,6 @@
--- Return the owner in a lock value of the form "[<owner>:]<32 hex digits>". The result is empty if the value names no
--- owner, and nil if the value has another form. The random part proves ownership and must never be returned.
+-- Extract the owner label from a lock value, which has the form "[<owner>:]<32 random hex digits>". Return an empty
+-- string if the value has no owner label, or nil if the value does not have this form. The random digits prove
+-- ownership of the lock, so a script must never return them to a client.
 local function ownerOf(text)
 	if #text < 32 or #text > 133 or string.find(string.sub(text, -32), '[^0-9a-f]') then
 		return nil

@@ -1,11 +1,11 @@
--- Check that the node can run the commands that an exclusive lock, its queue and its fencing counter need.
--- KEYS: the probe key; it is left unchanged if a client has locked it
+-- Check that the node can run the commands that are needed for exclusive locks, queues and fencing counters.
+-- KEYS: the key to run the commands on. If a client holds a lock with the same key, the script does not change the key.
 local key, value, ttl = KEYS[1], 'probe', 1000
 if redis.call('SET', key, value, 'PX', ttl, 'NX') or redis.call('GET', key) == value then
 	if redis.call('PTTL', key) <= ttl and redis.call('GET', key) == value then
 		redis.call('PEXPIRE', key, ttl)
 		redis.call('DEL', key)
-		-- These commands run on the missing key, so that a denied command leaves nothing behind.
+		-- The key has just been deleted, so no data is left behind if the server denies one of the following commands.
 		redis.call('ZSCORE', key, value)
 		redis.call('ZRANK', key, value)
 		redis.call('ZRANGE', key, 0, 0)

@@ -1,21 +1,30 @@
--- The waiters of a resource, in ticket order. The queue can only reject requests, so safety does not depend on it.
+-- This file defines the functions that manage the queue of waiters for a resource. Waiters are ordered by their ticket,
+-- a number that represents their arrival time. The queue can cause a request to be rejected but never to be granted, so
+-- mutual exclusion does not depend on the queue.
 --
--- A waiter's name is "<ticket, 16 digits>:<permits>:<channel>". One sorted set holds three lists of names. The score
--- selects the list, and Redis sorts members with equal scores by name, that is, by ticket. Each list has a one-letter
--- prefix to keep its members distinct. The same set stores the deadline of each waiter as the score of "d<name>".
+-- Each waiter has a name of the form "<16-digit ticket>:<permits>:<notification channel>". The queue is a single sorted
+-- set that contains the three lists of names defined below. All members of a list have the same score, so Redis sorts
+-- them by name and therefore by ticket. Each list adds its own one-letter prefix to the names, so that a waiter can be
+-- in several lists. The sorted set also contains a member "d<name>" for each waiter. The score of that member is the
+-- waiter's deadline, the time at which the waiter expires from the queue.
 local WAITERS = { prefix = 'q', score = '-3' }
 local WRITERS = { prefix = 'w', score = '-2' } -- the waiters for an exclusive lock
-local BLOCKED = { prefix = 'b', score = '-1' } -- the waiters that need a notification when they become eligible
+local BLOCKED = { prefix = 'b', score = '-1' } -- the waiters that must be notified when it is their turn
 local DEADLINE = 'd'
 
--- The score of this member is the time at which the key expires. Subtracting the TTL of the key gives a clock that
--- does not need the TIME command. The name is longer than 64 bytes, so that Redis stores the set as a skip list. The
--- compact encoding of small sets needs a linear scan for every command.
+-- The score of the EXPIRY member is the time at which the queue key expires. The scripts compute the current time as
+-- this score minus the remaining TTL of the key, so they do not need the TIME command. The member is deliberately
+-- longer than 64 bytes, which makes Redis store the sorted set as a skip list. Otherwise, Redis would use its compact
+-- encoding for small sets, in which every command requires a linear scan.
 local EXPIRY = 'expiry time of this key, on the same clock as the deadlines of its waiters'
 
-local NO_TICKET = '~' -- sorts after all tickets
-local ELIGIBLE_LIFETIME = 500 -- how long a crashed waiter can keep a free lock idle, in ms
-local MAX_NOTIFICATIONS = 100 -- per script; the scripts of the notified waiters continue with the rest
+local NO_TICKET = '~' -- stands in for a caller without a ticket and sorts after the names of all waiters
+-- Once it is a waiter's turn, the waiter stays in the queue for at most this many milliseconds. This limits how long a
+-- waiter that has crashed can keep other callers from acquiring a free lock.
+local ELIGIBLE_LIFETIME = 500
+-- A script notifies at most this many waiters of a resource. The remaining waiters are notified by the scripts that run
+-- when the notified waiters retry.
+local MAX_NOTIFICATIONS = 100
 
 local function permitsOf(name)
 	return tonumber(string.match(name, ':(%d+):'))
@@ -26,7 +35,8 @@ local function first(queue, list)
 	return entry and string.sub(entry, 2)
 end
 
--- Return the number of waiters ahead of a name, which does not have to be in the queue.
+-- Return the number of waiters ahead of the given name. If the name is not in the queue, return the number of waiters
+-- that would be ahead of it.
 local function rank(queue, name)
 	local entry = WAITERS.prefix .. name
 	local ahead = redis.call('ZRANK', queue.key, entry)
@@ -45,12 +55,12 @@ local function dequeue(queue, name)
 	end
 end
 
--- Read the queue of a resource and remove expired waiters.
+-- Read the queue of a resource, remove its expired waiters, and return a table that describes the queue.
 local function readQueue(resource)
 	local queue = { key = KEYS[resources + resource], exists = false, now = 0, expiry = 0 }
 	local remaining = redis.call('PTTL', queue.key)
 	if remaining == -1 then
-		-- A script failed before it could set the TTL.
+		-- Discard a queue that has no TTL. Such a queue is left behind if a script fails before setting the TTL.
 		redis.call('DEL', queue.key)
 	elseif remaining >= 0 then
 		queue.exists, queue.expiry = true, tonumber(redis.call('ZSCORE', queue.key, EXPIRY))
@@ -63,7 +73,8 @@ local function readQueue(resource)
 	return queue
 end
 
--- Return whether a waiter, or a caller without a ticket, is next in line and compatible with the current holders.
+-- Return whether it is the named waiter's turn, which means that neither the current holders nor the waiters ahead of
+-- it prevent it from acquiring the resource. An empty name stands for a caller that ranks behind all waiters.
 local function isEligible(lock, queue, name, wanted)
 	if lock.exclusive or (lock.shared and wanted == 1) then
 		return false
@@ -76,7 +87,7 @@ local function isEligible(lock, queue, name, wanted)
 	return not writer or rank(queue, writer) >= ahead
 end
 
--- Add the caller to the queue, or refresh its entry.
+-- Add the caller to the queue, or renew the caller's deadline if it is already in the queue.
 local function enqueue(queue, eligible)
 	if waiter == '' then
 		return
@@ -98,7 +109,8 @@ local function enqueue(queue, eligible)
 	queue.exists = true
 end
 
--- Publish "<ticket> <permit index or 0>". Failures are ignored, because waiters also poll.
+-- Notify a waiter by publishing "<ticket> <free permit index, or 0>" on its channel. A failure to publish is ignored,
+-- because a waiter that receives no notification still retries periodically.
 local function notify(name, permit)
 	local ticket, channel = string.match(name, '^(%d+):%d+:(.*)')
 	redis.pcall('PUBLISH', channel, ticket .. ' ' .. permit)
@@ -107,7 +119,8 @@ end
 local function notifyEligible(lock, queue)
 	local head = (lock.freedPermit or lock.expiryChanged) and first(queue, WAITERS)
 	if head and head ~= waiter and (lock.expiryChanged or head ~= first(queue, BLOCKED)) then
-		-- The first waiter needs the new expiry time, or it is eligible but has not found a free permit index.
+		-- The first waiter needs a notification in two cases that the loop below does not cover. Either the lock now
+		-- expires at a different time, or the waiter already has its turn but has not yet found a free permit index.
 		notify(head, 0)
 	end
 	local permit = lock.freedPermit or 0
@@ -125,7 +138,8 @@ local function notifyEligible(lock, queue)
 	end
 end
 
--- Notify the waiters that have become eligible, and delete an empty queue. Return the highest ticket, or 0.
+-- Notify the waiters whose turn has come, and delete the queue if it is empty. Return the highest ticket number in the
+-- queue, or 0 if there are no waiters.
 local function advanceQueue(lock, queue)
 	if not queue.exists then
 		return 0

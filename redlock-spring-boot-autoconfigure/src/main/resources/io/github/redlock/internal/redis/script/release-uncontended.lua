@@ -1,4 +1,5 @@
--- Release an exclusive lock that has no queue; see acquire-uncontended.lua. All other cases continue with release.lua.
+-- This is the fast path for releasing an exclusive lock on a single resource that has no waiters. See
+-- acquire-uncontended.lua for why a fast path is needed. In all other cases, the script continues with release.lua.
 if resources == 1 and permits == 1 and ttl == 0 and lifetime == 0 and redis.call('PTTL', KEYS[2]) == -2
 	and redis.pcall('GET', KEYS[1]) == value then
 	redis.call('DEL', KEYS[1])

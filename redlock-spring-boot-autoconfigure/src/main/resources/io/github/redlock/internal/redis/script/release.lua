@@ -1,8 +1,13 @@
--- Release each resource that the caller holds, and remove the caller from the queues.
--- With a TTL, the hold ends exactly after that time instead. With a lifetime, this is the rollback of a failed attempt:
--- the caller keeps waiting, and returns to the queue that the grant removed it from.
---   GRANTED  the caller held all resources
---   MISSING  it did not hold at least one
+-- Release each resource that the caller holds, and remove the caller from the queues of all requested resources.
+--
+-- If the ttl argument is positive, the release is delayed: the caller's lock is set to expire after exactly that time.
+-- If the lifetime argument is positive, the caller is undoing a failed attempt and wants to keep waiting. In that case,
+-- the caller stays in the queues. If this node had granted a request for a single resource, and had therefore removed
+-- the caller from the queue, the caller is added to the queue again.
+--
+-- The reply has one of the following statuses:
+--   GRANTED  The caller held all of the resources.
+--   MISSING  At least one of the resources was not held by the caller.
 
 local function release(lock)
 	if ttl == 0 and lock.shared then

@@ -1,7 +1,8 @@
--- Return one page of key names from the server that runs this script.
--- KEYS: any key, for routing
--- ARGV: the cursor, the pattern, the ID of the cluster master that the cursor belongs to (empty to skip this check)
--- Reply: { next cursor, key... }
+-- Return one page of matching key names from the server that runs this script.
+-- KEYS: any key, which is used only to route the script to a server
+-- ARGV: the SCAN cursor, the key pattern, and the ID of the cluster master that is being scanned. The script fails if
+--       it runs on a different master. An empty ID disables this check.
+-- Reply: the next cursor, followed by the key names
 if ARGV[3] ~= '' and redis.call('CLUSTER', 'MYID') ~= ARGV[3] then
 	return redis.error_reply('REDLOCK the cluster topology changed during the scan; try again')
 end

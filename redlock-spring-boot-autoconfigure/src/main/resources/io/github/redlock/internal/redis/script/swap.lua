@@ -1,7 +1,10 @@
--- Transfer all resources from the previous value (the last argument) to the caller's value, or change nothing. The
--- TTL restarts. This script never adds a holder, so a late request cannot revive a lock that has ended.
---   GRANTED
---   MISSING  neither value holds one of the resources
+-- Hand off a lock by replacing the previous holder's lock value (the last argument) with the caller's lock value, and
+-- restart the TTL. The script changes either all of the resources or none of them. It never locks a free resource, so a
+-- delayed request cannot restore a lock that has been released or has expired.
+--
+-- The reply has one of the following statuses:
+--   GRANTED  The caller now holds all of the resources.
+--   MISSING  At least one of the resources is held by neither the previous holder nor the caller.
 local previous = ARGV[#ARGV]
 local previousMember = index .. ':' .. previous
 local locks = {}
@@ -15,7 +18,7 @@ for i = 1, resources do
 end
 for _, lock in ipairs(locks) do
 	if lock.shared then
-		-- The permit stays taken.
+		-- Remove the previous holder without freeing its permit, because the caller takes over that permit.
 		redis.call('ZREM', lock.key, previousMember)
 		lock.owned = true
 	end

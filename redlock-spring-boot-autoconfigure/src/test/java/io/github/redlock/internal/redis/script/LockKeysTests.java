@@ -45,7 +45,10 @@ class LockKeysTests {
 			.isEqualTo(ClusterSlotHashUtil.calculateSlot(keys.lockKey(resource)));
 	}
 
-	/** All versions of the library must use the same keys for fencing counters. */
+	/**
+	 * The key names of fencing counters must never change, because all versions of the
+	 * library have to share the same counters.
+	 */
 	@ParameterizedTest
 	@CsvSource({ "order:42, redlock:fence:{49669}", "{order:42}:stock, redlock:fence:{633}",
 			"a, redlock:fence:{49954}" })

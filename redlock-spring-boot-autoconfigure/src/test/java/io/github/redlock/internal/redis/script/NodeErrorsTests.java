@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Tests for {@link NodeErrors}. */
 class NodeErrorsTests {
 
-	/** The messages come from Redis, Lettuce and Jedis. */
+	/** The error messages in this test are those of Redis, Lettuce and Jedis. */
 	@ParameterizedTest
 	@ValueSource(strings = { "CROSSSLOT Keys in request don't hash to the same slot",
 			"Keys must all map to the same slot", "Keys must belong to same hashslot.",
