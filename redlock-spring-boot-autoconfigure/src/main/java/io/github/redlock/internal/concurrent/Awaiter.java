@@ -11,16 +11,17 @@ import java.util.concurrent.ExecutionException;
 public interface Awaiter {
 
 	/**
-	 * Advance an operation on the calling thread until it ends, blocking whenever it is
-	 * not ready. Code that makes the operation ready must then call {@link #wake}.
-	 * @throws InterruptedException if the thread is interrupted while waiting; the
-	 * operation is not canceled
+	 * Advance an operation on the calling thread until the operation ends, blocking
+	 * whenever it cannot make progress. Any code that makes the operation
+	 * {@linkplain Operation#isReady() ready} must then call {@link #wake}.
+	 * @throws InterruptedException if the thread is interrupted while waiting. The
+	 * operation is not canceled in that case.
 	 */
 	void await(Operation operation) throws InterruptedException;
 
 	/**
-	 * Make a waiting thread check whether its operation is ready. Never blocks, and is
-	 * harmless if the thread is not waiting.
+	 * Make a waiting thread check whether its operation is ready. This method never
+	 * blocks and is harmless if the thread is not waiting.
 	 */
 	void wake(Thread thread);
 
@@ -99,7 +100,7 @@ public interface Awaiter {
 
 		/**
 		 * Return whether progress may have become possible since {@link #advance} last
-		 * started. Must be cheap, because it is called often.
+		 * started. Implementations must be fast, because this method is called often.
 		 */
 		boolean isReady();
 

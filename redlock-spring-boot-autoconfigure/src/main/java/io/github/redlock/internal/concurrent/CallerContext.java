@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Captures the name and context class loader of the thread that requested a lock.
  * Callbacks run on the callback executor with that class loader, because libraries such
- * as XML parsers use it to find their implementations.
+ * as XML parsers use the context class loader to find their implementations.
  */
 public final class CallerContext implements Executor {
 

@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 
 /**
- * Schedules a task at most once at a time. Requests have no effect while the task is
- * already scheduled. Thread-safe.
+ * A timer for a single task that has at most one pending execution. Scheduling the task
+ * has no effect while an execution is already pending. Thread-safe.
  */
 public final class CoalescingTimer {
 

@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Creates all threads of this library. They are daemons and inherit no thread-locals,
- * class loader or thread group from the calling thread, which may belong to a short-lived
- * request.
+ * Creates all threads of this library. The threads are daemon threads. They inherit no
+ * thread-locals, class loader or thread group from the calling thread, which may be
+ * serving a short-lived request.
  */
 public final class DaemonThreads {
 

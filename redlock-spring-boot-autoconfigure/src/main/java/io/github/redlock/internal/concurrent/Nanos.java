@@ -8,7 +8,9 @@ import java.time.Duration;
  */
 public final class Nanos {
 
-	/** About 73 years. */
+	/**
+	 * The value that represents an unlimited duration, about 73 years in nanoseconds.
+	 */
 	public static final long FOREVER = Long.MAX_VALUE / 4;
 
 	private static final Duration LONGEST = Duration.ofNanos(FOREVER);

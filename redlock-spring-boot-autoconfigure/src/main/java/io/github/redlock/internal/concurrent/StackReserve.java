@@ -11,13 +11,14 @@ package io.github.redlock.internal.concurrent;
 public final class StackReserve {
 
 	/**
-	 * Uses about 20 KB in both interpreted and compiled code. This covers the deepest
-	 * path, which is the first warning with a stack trace in interpreted code.
+	 * The recursion depth of the check, which uses about 20 KB of stack in both
+	 * interpreted and compiled code. That is enough for the library's deepest call path,
+	 * which logs the first warning with a stack trace.
 	 */
 	private static final int DEPTH = 80;
 
 	/**
-	 * The recursion depth in effect.
+	 * The recursion depth that the check currently uses, or 0 if the check is disabled.
 	 */
 	private static int depth = DEPTH;
 
@@ -25,8 +26,8 @@ public final class StackReserve {
 	}
 
 	/**
-	 * Disable the check for model checking, which would mistake the recursion for an
-	 * endless loop.
+	 * Disable the stack check in model-checking tests, because the model checker would
+	 * mistake the recursion for an endless loop.
 	 */
 	public static void disable() {
 		depth = 0;
@@ -43,8 +44,8 @@ public final class StackReserve {
 	}
 
 	/**
-	 * Recurse with many live arguments, so that the JIT compiler cannot shrink the
-	 * frames.
+	 * Recurse to the given depth. Every argument is used after the recursive call, so
+	 * that the JIT compiler cannot shrink the stack frames.
 	 */
 	private static long use(int depth, long a, long b, long c, long d, long e, long f, long g, long h, long i, long j,
 			long k, long l) {

@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The default {@link TimeSource}. It uses the JVM clocks, one timer thread for held locks
- * and nodes, one for waiting callers, and a thread pool for user code. Threads start on
- * demand. Thread-safe.
+ * The default {@link TimeSource}. It uses the JVM clocks, one timer thread for lock
+ * renewal and node monitoring, a second timer thread for waiting callers, and a thread
+ * pool for user code. Threads start on demand. Thread-safe.
  */
 public final class SystemTimeSource implements TimeSource, AutoCloseable {
 
@@ -71,8 +71,9 @@ public final class SystemTimeSource implements TimeSource, AutoCloseable {
 	}
 
 	/**
-	 * {@inheritDoc} If no thread is idle, the task briefly waits for one before the pool
-	 * grows. Otherwise, a burst of short tasks would start hundreds of threads.
+	 * {@inheritDoc} If no pool thread is idle, the task waits briefly for an idle thread
+	 * before a new thread is started. Otherwise, a burst of short tasks would start
+	 * hundreds of threads.
 	 */
 	@Override
 	public void execute(Runnable task) {
@@ -107,8 +108,9 @@ public final class SystemTimeSource implements TimeSource, AutoCloseable {
 	public void close() {
 		this.timer.shutdown();
 		this.waiters.shutdown();
-		// These pools stay open, because losses and failed acquisitions must still be
-		// reported.
+		// Do not shut down the callback pools, because lost locks and failed
+		// acquisitions must still be reported. Let their idle threads end quickly
+		// instead.
 		this.overflow.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
 		this.callbacks.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
 	}

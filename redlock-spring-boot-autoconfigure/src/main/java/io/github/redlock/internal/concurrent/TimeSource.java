@@ -16,8 +16,9 @@ public interface TimeSource extends Awaiter, Executor {
 	long nanoTime();
 
 	/**
-	 * Return the wall clock time in microseconds since the epoch. It is used for fencing
-	 * tokens, tickets and lock references, but never for the TTL of a lock.
+	 * Return the wall clock time in microseconds since the epoch. Wall clock time is used
+	 * for fencing tokens, queue tickets and lock references, but never to measure the TTL
+	 * of a lock.
 	 */
 	long wallClockMicros();
 
@@ -29,9 +30,10 @@ public interface TimeSource extends Awaiter, Executor {
 	Cancellable schedule(long delayNanos, Runnable task);
 
 	/**
-	 * Schedule a task for a waiting caller. These tasks never delay those of
-	 * {@link #schedule}, so that waiters cannot starve the renewal of held locks. The
-	 * default implementation does not make this distinction.
+	 * Schedule a task for a waiting caller. Implementations should run these tasks
+	 * separately from the tasks passed to {@link #schedule}, so that waiters cannot delay
+	 * the renewal of held locks. The default implementation simply delegates to
+	 * {@code schedule}.
 	 */
 	default Cancellable scheduleForWaiter(long delayNanos, Runnable task) {
 		return schedule(delayNanos, task);

@@ -32,17 +32,23 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Notifies listeners and observers. Each listener receives its events in order on the
- * callback executor, so a blocked listener delays neither a lock nor another listener.
- * Observers only record measurements and are called directly.
+ * callback executor, so a blocked listener delays neither lock operations nor other
+ * listeners. Observers only record measurements and are called directly.
  * <p>
- * Thread-safe. May be called while holding the monitor of a lock.
+ * This class is thread-safe and may be called while holding the monitor of a lock handle.
  */
 public final class EventDispatcher {
 
-	/** The number of undelivered events per listener above which only losses are kept. */
+	/**
+	 * The maximum number of undelivered events per listener. Once a listener reaches this
+	 * limit, new events other than {@link LockLostEvent} are dropped.
+	 */
 	static final int CAPACITY = 10_000;
 
-	/** Listed explicitly because a native image may lack the permitted subclasses. */
+	/**
+	 * All event types. They are listed explicitly because a native image may lack the
+	 * reflection metadata for the subclasses of a sealed type.
+	 */
 	static final List<Class<?>> EVENT_TYPES = List.of(LockAcquiredEvent.class, LockNotAcquiredEvent.class,
 			LockExtendedEvent.class, LockLostEvent.class, LockReleasedEvent.class, LockReleaseFailedEvent.class,
 			NodeErrorEvent.class, NodeDownEvent.class, NodeUpEvent.class, QuorumLostEvent.class,
@@ -74,8 +80,8 @@ public final class EventDispatcher {
 
 	/**
 	 * Queue an event for the listeners that support its type.
-	 * @param factory creates the event from the name of the node set; called at most
-	 * once, on a callback thread
+	 * @param factory the function that creates the event from the name of the node set.
+	 * The function is called at most once, on a callback thread.
 	 */
 	public <E extends RedlockEvent> void fire(Class<E> type, Function<String, E> factory) {
 		List<Recipient> interested = this.recipients.get(type);
@@ -90,7 +96,8 @@ public final class EventDispatcher {
 	}
 
 	/**
-	 * Call the observers. An exception affects neither the lock nor other observers.
+	 * Call the observers. An exception from an observer affects neither the lock nor the
+	 * other observers.
 	 */
 	public void observe(Consumer<RedlockObserver> observation) {
 		for (RedlockObserver observer : this.observers) {
@@ -107,7 +114,10 @@ public final class EventDispatcher {
 		}
 	}
 
-	/** Defers the cost of an event, such as a stack trace, until its first delivery. */
+	/**
+	 * Creates an event only when it is first delivered, because creating one can be
+	 * expensive, for example if it includes a stack trace.
+	 */
 	private static final class LazyEvent {
 
 		private final Supplier<RedlockEvent> factory;

@@ -9,12 +9,14 @@ import io.github.redlock.internal.node.Vote;
 /**
  * Internal hook for metrics. Unlike a listener, an observer is called synchronously,
  * possibly on an I/O thread or while a monitor is held, so it must be thread-safe and
- * must not block. Exceptions are logged once and ignored.
+ * must not block. Exceptions from an observer are ignored, and only the first one is
+ * logged.
  */
 public interface RedlockObserver {
 
 	/**
-	 * Return the observer for one client. Called once when the client is built.
+	 * Return the observer for one client. This method is called once, when the client is
+	 * built.
 	 * @param name the name of the node set
 	 * @return this observer by default
 	 */
@@ -27,7 +29,7 @@ public interface RedlockObserver {
 	 * @param name the lock name, or an empty string
 	 * @param lock the lock
 	 * @param took the duration of the acquisition
-	 * @param queued the part of that duration spent in the local wait queue
+	 * @param queued the part of that duration after the caller first had to wait or retry
 	 */
 	default void acquired(String name, LockHandle lock, Duration took, Duration queued) {
 	}
@@ -37,7 +39,7 @@ public interface RedlockObserver {
 	 * @param name the lock name, or an empty string
 	 * @param reason the reason for the failure
 	 * @param took the duration of the acquisition
-	 * @param queued the part of that duration spent in the local wait queue
+	 * @param queued the part of that duration after the caller first had to wait or retry
 	 */
 	default void notAcquired(String name, LockNotAcquiredException.Reason reason, Duration took, Duration queued) {
 	}
@@ -50,7 +52,7 @@ public interface RedlockObserver {
 	}
 
 	/**
-	 * Record the end of a lock.
+	 * Record that a lock was released or lost.
 	 * @param name the lock name, or an empty string
 	 * @param end how the lock ended
 	 * @param held how long the lock was held
@@ -71,7 +73,10 @@ public interface RedlockObserver {
 	 */
 	enum End {
 
-		/** The lock was released on a quorum or handed off to a waiter in this JVM. */
+		/**
+		 * The lock was released on a quorum of nodes or handed off to a waiter in this
+		 * JVM.
+		 */
 		RELEASED,
 
 		/** No quorum confirmed the release. */

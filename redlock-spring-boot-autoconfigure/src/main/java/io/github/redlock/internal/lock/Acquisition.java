@@ -25,11 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A call to {@code acquire}. It joins the local {@link WaitQueue} and makes an
- * {@link Attempt} when it is active there. If a quorum grants the attempt in time, the
- * caller has the lock. Otherwise, the caller stays in the queues of the nodes with its
- * ticket, and tries again after a notification or a pause, until its {@link Backoff}
- * ends.
+ * The state machine of one call to {@code acquire}. An acquisition joins the local
+ * {@link WaitQueue} and makes an {@link Attempt} when its turn in that queue comes. If a
+ * quorum grants the attempt in time, the caller holds the lock. Otherwise, each node
+ * keeps the caller in its own queue, and the caller tries again after a notification or a
+ * pause. The {@link Backoff} decides when the caller gives up. Typical state sequences
+ * are:
  *
  * <pre>
  * free:     NEW, QUEUED, ATTEMPTING, ENDED
@@ -37,19 +38,20 @@ import org.slf4j.LoggerFactory;
  * handoff:  NEW, QUEUED, ENDED
  * </pre>
  *
- * {@link #advance} never blocks, so one algorithm serves threads and futures. It is
- * called by the waiting thread, the timer, or a thread that has just released the
- * resource.
+ * {@link #advance} never blocks, so blocking and asynchronous calls can share this class.
+ * That method is called by the waiting thread, by a timer, or by a thread that has just
+ * released the resource.
  * <p>
- * Every attempt has a new value. Otherwise, a late rollback could delete the key that a
- * later attempt has won. All requests are sent inside the monitor, so a rollback never
- * overtakes its attempt. A thread never holds the monitors of two acquisitions.
+ * Every attempt uses a new lock value. Otherwise, the delayed rollback of a failed
+ * attempt could delete the key that a later attempt has set. All requests are sent while
+ * holding this object's monitor, so a rollback is never sent before the attempt that it
+ * undoes. A thread never holds the monitors of two acquisitions.
  */
 final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQueue.Waiter, ActiveLocks.Waiter {
 
 	/**
-	 * The history keeps the first attempt and the last five, because a caller may wait
-	 * for days.
+	 * The maximum number of attempts that are kept for diagnostics: the first one and the
+	 * last five. The history must be bounded because a caller may wait for days.
 	 */
 	static final int MAX_HISTORY = 6;
 
@@ -82,7 +84,7 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	 */
 	private volatile boolean ready;
 
-	// The remaining fields are written while holding the monitor.
+	// All fields below are written only while holding this object's monitor.
 
 	private volatile State state = State.NEW;
 
@@ -92,18 +94,27 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 
 	private List<VotingRound> history = List.of();
 
-	/** The local queue, or {@code null} for a caller that does not wait. */
+	/** The wait queue in this process, or {@code null} if the caller does not wait. */
 	private @Nullable WaitQueue queue;
 
-	/** The ticket number, or 0 while this caller ranks last on the nodes. */
+	/**
+	 * The ticket that determines this caller's position in the queues on the nodes. The
+	 * value 0 means that the caller has no ticket and ranks behind all waiters.
+	 */
 	private long ticket;
 
-	/** Whether this caller has had to wait, and since when. */
+	/**
+	 * Whether this caller has had to wait. If so, {@link #contendedAt} is the time at
+	 * which the wait began.
+	 */
 	private boolean contended;
 
 	private long contendedAt;
 
-	/** When the next attempt is due, or the deadline for its admission. */
+	/**
+	 * The time at which the next attempt is due. In the state {@code AWAITING_ADMISSION},
+	 * this is instead the time at which the caller stops waiting for busy nodes.
+	 */
 	private long dueAt;
 
 	private @Nullable Cancellable timer;
@@ -273,12 +284,13 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	}
 
 	/**
-	 * Evaluate the votes. The attempt succeeds if a quorum has granted it and validity
-	 * remains.
+	 * Evaluate the votes. The attempt succeeds if a quorum has granted it and the lock's
+	 * validity period has not yet elapsed.
 	 */
 	private void countVotes(Attempt attempt) {
-		// Read first, so that a vote that arrives in between cannot skip the second
-		// round.
+		// Read this flag before checking whether a higher token is needed. Otherwise, a
+		// vote that arrives between the two checks could make the attempt look rejected
+		// although a higher token would win.
 		boolean decided = attempt.round.isDecided();
 		if (attempt.needsHigherToken()) {
 			attempt.raiseToken(Objects.requireNonNull(this.client.tokens()), this);
@@ -286,7 +298,8 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 		}
 		attempt.continueSecondRound();
 		VotingRound round = attempt.round;
-		// Read once, because the winning vote can arrive at any time.
+		// Call isWon() only once, because the vote that completes the quorum can arrive
+		// at any time.
 		boolean won = round.isWon();
 		long now = this.nodes.time.nanoTime();
 		if (won && Validity.deadline(round.start, this.ttl, this.settings.driftFactor()) - now > 0) {
@@ -305,8 +318,9 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	}
 
 	/**
-	 * Return whether to retry after a split vote without waiting for slow nodes, because
-	 * the retry is likely to succeed.
+	 * Return whether to retry without waiting for the votes of slow nodes. A retry is
+	 * likely to succeed if a node has since sent a notification or another permit index
+	 * is free.
 	 */
 	private boolean shouldSkipSlowNodes(Attempt attempt, long now) {
 		return !this.backoff.isExhausted(now) && attempt.highestToken() == 0
@@ -314,13 +328,15 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	}
 
 	/**
-	 * Handle an attempt to which a quorum has responded without granting it.
+	 * Handle an attempt that has received responses from a quorum but too few grants.
 	 */
 	private void onRejected(Attempt attempt, long now) {
 		long graceEnd = this.backoff.graceEnd(now - attempt.round.start, this.nodes.commandTimeout);
 		if (this.backoff.isExhausted(now) && graceEnd - now > 0 && !attempt.hasOtherWinner()) {
-			// Simultaneous callers can split the vote on a free resource. A caller that
-			// was eligible on any node waits briefly, so that the tickets pick a winner.
+			// Simultaneous callers can split the votes on a free resource so that none
+			// has a quorum. If at least one node did not block this caller, the caller
+			// keeps trying briefly with a queue ticket, and the ticket order decides who
+			// wins.
 			boolean complete = attempt.round.isComplete();
 			if (attempt.countEligible() > 0) {
 				this.backoff.useGrace();
@@ -361,8 +377,9 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	}
 
 	/**
-	 * Give up the ticket, so that a caller that cannot win does not block others. Then
-	 * pause, or fail if the time is up.
+	 * Pause until the next attempt, or fail if the caller may not wait any longer. In
+	 * both cases, the caller leaves the queues on the nodes so that it does not block
+	 * other waiters.
 	 */
 	private void pauseOrFail(Attempt attempt, Reason reason, String detail) {
 		long now = this.nodes.time.nanoTime();
@@ -376,7 +393,7 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 		pause(attempt, now);
 	}
 
-	/** Undo the last attempt and leave the queues of the nodes. */
+	/** Undo the last attempt and remove this caller from the queues on the nodes. */
 	private void discardTicket() {
 		this.client.queues().unregister(this.ticket);
 		this.ticket = 0;
@@ -451,12 +468,12 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	}
 
 	/**
-	 * Create the lock and pass it to the caller.
-	 * @param votes the round that won the lease
+	 * Create the lock handle and pass it to the caller.
+	 * @param votes the voting round in which a quorum granted the lock
 	 */
 	private void succeed(VotingRound votes, long heldSince) {
-		// Leave the queue first, so that the successor is at its head before the lock can
-		// be released.
+		// Leave the local queue first, so that the next waiter is at the head of the
+		// queue before this lock can be released.
 		this.client.queues().unregister(this.ticket);
 		if (this.queue != null) {
 			boolean expectHandoff = votes.lease.handoffs() == 0 && this.settings.autoExtend()
@@ -559,7 +576,7 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	}
 
 	/**
-	 * Return the lock after the acquisition has ended.
+	 * Return the acquired lock. Call this method only after the acquisition has ended.
 	 * @throws LockNotAcquiredException if the acquisition failed
 	 */
 	DefaultLockHandle lockOrThrow() {
@@ -570,9 +587,10 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	}
 
 	/**
-	 * Return the lock after the acquisition has ended, or an empty optional if it failed
-	 * because of contention.
-	 * @throws LockNotAcquiredException if it failed for any other reason
+	 * Return the acquired lock, or an empty optional if the acquisition failed because of
+	 * contention. Call this method only after the acquisition has ended.
+	 * @throws LockNotAcquiredException if the acquisition failed for a reason other than
+	 * contention
 	 */
 	Optional<LockHandle> lockIfFree() {
 		return (this.failure != null && this.failure.reason == Reason.HELD) ? Optional.empty()
@@ -580,8 +598,9 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	}
 
 	/**
-	 * Also checks the state, because a late timer can reset {@link #ready} before the
-	 * waiting thread has read it.
+	 * Return whether the waiting thread should call {@link #advance}. An ended
+	 * acquisition is always ready, because a timer task can reset {@link #ready} before
+	 * the waiting thread has read that flag.
 	 */
 	@Override
 	public boolean isReady() {
@@ -642,7 +661,8 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	}
 
 	/**
-	 * Return a deterministic hash code, so that simulation runs are reproducible.
+	 * Return a hash code that does not depend on object identity, so that simulation
+	 * tests are reproducible.
 	 */
 	@Override
 	public int hashCode() {
@@ -658,19 +678,23 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 
 		NEW,
 
-		/** Waiting to become active in the local queue. */
+		/** The caller is waiting for its turn in the local {@link WaitQueue}. */
 		QUEUED,
 
-		/** {@link AdmissionControl} delays the next attempt. */
+		/**
+		 * The nodes are busy, so {@link AdmissionControl} is delaying the next attempt.
+		 */
 		AWAITING_ADMISSION,
 
 		/** An attempt is in flight. */
 		ATTEMPTING,
 
-		/** Waiting for a notification or the next poll. */
+		/**
+		 * The caller is waiting for a notification from a node or for its next retry.
+		 */
 		PAUSING,
 
-		/** The acquisition has a lock or a failure. */
+		/** The acquisition has succeeded or failed. */
 		ENDED
 
 	}

@@ -25,10 +25,11 @@ import io.github.redlock.internal.membership.LocalLocks;
  * Tracks pending acquisitions and held locks, so that closing the client can end all of
  * them. Thread-safe.
  * <p>
- * An acquisition or lock first registers and then reads the {@code closed} flag, while
- * closing first sets the flag and then reads the sets, so no entry is missed. An entry
- * that finds the flag set ends only itself. Ending other entries while holding its own
- * monitor could deadlock.
+ * A new acquisition or lock first adds itself to a set and then reads the {@code closed}
+ * flag. The closing thread first sets the flag and then reads the sets. This order
+ * ensures that no entry is missed. An acquisition or lock that finds the client closed
+ * ends only itself, because ending other entries while holding its own monitor could
+ * cause a deadlock.
  */
 final class ActiveLocks implements LocalLocks {
 
@@ -60,9 +61,9 @@ final class ActiveLocks implements LocalLocks {
 	}
 
 	/**
-	 * Check for an element with an iterator. {@link ConcurrentHashMap#isEmpty} sums up
-	 * counters, so it can return {@code true} for a non-empty map during concurrent
-	 * updates.
+	 * Return whether the set is empty, using an iterator.
+	 * {@link ConcurrentHashMap#isEmpty} is not reliable here, because it can return
+	 * {@code true} for a non-empty map during concurrent updates.
 	 */
 	private static boolean isEmpty(Set<?> set) {
 		return !set.iterator().hasNext();
@@ -147,20 +148,23 @@ final class ActiveLocks implements LocalLocks {
 			}
 		}
 		catch (ExecutionException | TimeoutException ex) {
-			// The remaining locks are reported as lost when they are abandoned.
+			// Stop waiting. The close() method reports any remaining locks as lost.
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
 		}
 	}
 
-	/** Fail all waiting callers and abandon all held locks. */
+	/** Fail all waiting callers and report all held locks as lost. */
 	void close() {
 		drain(Duration.ZERO);
 		this.held.forEach((lock) -> lock.abandon(this.releaseOnClose));
 	}
 
-	/** Return the current acquisitions and locks, for {@link #revokeSince}. */
+	/**
+	 * Return a snapshot of the current acquisitions and locks, which can later be passed
+	 * to {@link #revokeSince}.
+	 */
 	Set<Object> checkpoint() {
 		Set<Object> all = new HashSet<>(this.waiting);
 		all.addAll(this.held);
@@ -211,7 +215,8 @@ final class ActiveLocks implements LocalLocks {
 
 		private void check() {
 			if (!this.futures.isEmpty() && this.condition.getAsBoolean()) {
-				// Poll one at a time, because futures can be added concurrently.
+				// Remove the futures one at a time instead of clearing the queue,
+				// because other threads can add futures concurrently.
 				for (var next = this.futures.poll(); next != null; next = this.futures.poll()) {
 					CompletableFuture<Void> future = next;
 					ActiveLocks.this.executor.execute(() -> future.complete(null));
@@ -251,8 +256,8 @@ final class ActiveLocks implements LocalLocks {
 
 		/**
 		 * Report the lock as lost because the client is closing.
-		 * @param release whether to delete the keys; otherwise they remain until they
-		 * expire, which gives the holder time to detect the loss
+		 * @param release whether to delete the keys immediately instead of letting them
+		 * expire. Letting the keys expire gives the holder time to detect the loss.
 		 */
 		void abandon(boolean release);
 

@@ -12,18 +12,19 @@ import io.github.redlock.internal.quorum.NodeGroup;
  * Prevents lock attempts from overloading the nodes. A node is busy if
  * {@value #MAX_PENDING_REQUESTS} requests from this client are waiting for its response.
  * While too many nodes are busy to form a quorum, new attempts wait here in FIFO order.
- * Extensions and releases therefore find a short queue on each node, regardless of the
- * number of callers.
+ * Extensions and releases therefore never wait behind a long backlog of attempts,
+ * regardless of the number of callers.
  * <p>
- * The limit counts pending requests rather than attempts, because every request ends with
- * a response or a timeout, whatever happens to its attempt.
+ * The limit applies to pending requests rather than to attempts. Every request ends with
+ * a response or a timeout, even if its attempt is abandoned, so the count cannot leak.
  * <p>
  * Thread-safe.
  */
 final class AdmissionControl {
 
 	/**
-	 * A node processes this many requests in a few tens of milliseconds.
+	 * The number of pending requests at which a node counts as busy. A node typically
+	 * processes this many requests in a few tens of milliseconds.
 	 */
 	static final int MAX_PENDING_REQUESTS = 1000;
 
@@ -56,16 +57,18 @@ final class AdmissionControl {
 	}
 
 	/**
-	 * Return whether a quorum has capacity for another attempt. If no quorum is
-	 * available, the attempt is admitted so that it fails quickly.
+	 * Return whether a quorum of nodes has capacity for another attempt. Also return
+	 * {@code true} if too few nodes are available to form a quorum, so that the attempt
+	 * fails quickly instead of waiting.
 	 */
 	private boolean isQuorumReady() {
 		return hasCapacity(this.nodes, MAX_PENDING_REQUESTS);
 	}
 
 	/**
-	 * Return whether a quorum has capacity for an automatic extension. The limit is
-	 * higher than for attempts, so that attempts cannot starve extensions.
+	 * Return whether a quorum of nodes has capacity for an automatic extension.
+	 * Extensions may have twice as many pending requests as attempts, so that attempts
+	 * cannot starve extensions.
 	 */
 	static boolean hasCapacityForExtension(NodeGroup nodes) {
 		return hasCapacity(nodes, 2 * MAX_PENDING_REQUESTS);

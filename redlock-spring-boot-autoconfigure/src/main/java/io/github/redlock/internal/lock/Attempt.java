@@ -18,18 +18,24 @@ import io.github.redlock.internal.quorum.VotingRound;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to win a lease. It sends the request, interprets the votes, and undoes a
- * partial grant. Guarded by the monitor of its {@link Acquisition}, except for
- * {@link #recordNotification}.
+ * One attempt to acquire a lock. An attempt interprets the votes of the nodes and, if it
+ * fails, removes the keys that it has set. All methods except {@link #recordNotification}
+ * must be called while holding the monitor of the {@link Acquisition}.
  */
 final class Attempt {
 
-	/** The first round, or the second one if the token had to be raised. */
+	/**
+	 * The current voting round. A second round replaces the first one if the nodes
+	 * require a higher fencing token.
+	 */
 	volatile VotingRound round;
 
 	private final VotingRound firstRound;
 
-	/** The nodes whose first vote has been carried into the second round. */
+	/**
+	 * The nodes whose first-round vote {@link #continueSecondRound} has already
+	 * processed.
+	 */
 	private final BitSet followedUp = new BitSet(0);
 
 	private final NodeGroup nodes;
@@ -54,8 +60,9 @@ final class Attempt {
 	}
 
 	/**
-	 * Undo the grants and stay in the queue. Nodes that failed or have not responded are
-	 * included, because they may have set the keys.
+	 * Remove the keys that this attempt has set, but keep the caller in the queues on the
+	 * nodes. The rollback is also sent to nodes that failed or have not responded,
+	 * because they may have set the keys.
 	 */
 	void rollBack() {
 		VotingRound rollback = this.nodes.open(LockCommand.ROLLBACK, this.round.request, this.round.lease, null);
@@ -67,7 +74,10 @@ final class Attempt {
 		this.rolledBack = true;
 	}
 
-	/** Undo the grants and leave the queue on all nodes. Has no effect if repeated. */
+	/**
+	 * Remove the keys that this attempt has set, and remove the caller from the queues on
+	 * the nodes. Repeated calls have no effect.
+	 */
 	void release() {
 		if (this.round.request.ticket() != null && !this.released) {
 			this.nodes.releaseInBackground(this.round.lease);
@@ -90,7 +100,8 @@ final class Attempt {
 	}
 
 	/**
-	 * Return whether a node that rejected this attempt has sent a notification since.
+	 * Return whether a node that rejected this attempt has also sent a notification that
+	 * the resource may now be free.
 	 */
 	boolean isNotified() {
 		long notified = this.notifiedBy.get();
@@ -98,7 +109,10 @@ final class Attempt {
 			.anyMatch((node) -> (notified & (1L << node)) != 0 && isRejection(this.firstRound.voteOf(node)));
 	}
 
-	/** Return whether a quorum reports the same holder, so the vote was not split. */
+	/**
+	 * Return whether a quorum of nodes reports the same other holder. In that case, the
+	 * attempt did not fail because of a split vote.
+	 */
 	boolean hasOtherWinner() {
 		List<String> holders = this.firstRound.votesOf(Vote.Held.class).stream().map(Vote.Held::holder).toList();
 		return holders.stream()
@@ -106,7 +120,10 @@ final class Attempt {
 					(holder) -> !holder.isEmpty() && Collections.frequency(holders, holder) >= this.nodes.quorum.size);
 	}
 
-	/** Return the owner whose keys prevented a quorum, or {@code null} if unknown. */
+	/**
+	 * Return the name of the lock owner that blocked this attempt on enough nodes to
+	 * prevent a quorum, or {@code null} if no such owner is known.
+	 */
 	@Nullable String blockingOwner() {
 		List<String> owners = this.firstRound.votesOf(Vote.Held.class).stream().map(Vote.Held::owner).toList();
 		return owners.stream()
@@ -127,20 +144,27 @@ final class Attempt {
 		return this.firstRound.votesOf(kind).size();
 	}
 
-	/** Return the highest fencing counter that a node has reported, or 0. */
+	/**
+	 * Return the highest fencing counter among the nodes that rejected the proposed token
+	 * as too low, or 0 if no node did.
+	 */
 	long highestToken() {
 		return this.firstRound.votesOf(Vote.Stale.class).stream().mapToLong(Vote.Stale::highest).max().orElse(0);
 	}
 
-	/** Return whether a higher token or another permit index could win a quorum. */
+	/**
+	 * Return whether a retry with a higher fencing token or another permit index could
+	 * win a quorum.
+	 */
 	boolean isCorrectable() {
 		return countEligible() >= this.nodes.quorum.size
 				&& (highestToken() > 0 || pickFreeIndex(this.round.votesOf(Vote.Taken.class)) > 0);
 	}
 
 	/**
-	 * Return the permit index for the next attempt. If no index is free on all nodes that
-	 * sent a bitmap, the bitmap of one random node is used.
+	 * Return the permit index for the next attempt. Nodes that reject an index report
+	 * which indexes are in use. If no index is free on all of those nodes, this method
+	 * picks an index that is free on one of them, chosen at random.
 	 */
 	int nextIndex() {
 		int index = this.round.request.index();
@@ -155,7 +179,10 @@ final class Attempt {
 		return (free > 0) ? free : index;
 	}
 
-	/** Return a random index that is free according to all votes, or 0. */
+	/**
+	 * Return a random permit index that all given votes report as free, or 0 if there is
+	 * none.
+	 */
 	private int pickFreeIndex(List<Vote.Taken> votes) {
 		BigInteger taken = votes.stream().map(Vote.Taken::bitmap).reduce(BigInteger.ZERO, BigInteger::or);
 		int[] free = IntStream.rangeClosed(1, votes.isEmpty() ? 0 : this.round.request.permits())
@@ -170,9 +197,10 @@ final class Attempt {
 	}
 
 	/**
-	 * Start a second round that stores a higher token while the keys are held. Unlike a
-	 * new attempt, it cannot be overtaken by clients that lock other resources with the
-	 * same fencing counter. Validity still counts from the first round.
+	 * Start a second voting round that stores a higher fencing token while this attempt
+	 * keeps its keys. A new attempt could fail again, because clients that lock other
+	 * resources keep raising the same fencing counter. The lock's validity is still
+	 * measured from the start of the first round.
 	 */
 	void raiseToken(FencingTokenGenerator tokens, VotingRound.Owner owner) {
 		LockRequest request = this.round.request;
@@ -184,8 +212,9 @@ final class Attempt {
 	}
 
 	/**
-	 * Send the second round to each node that has set the keys. A node counts only if its
-	 * counter was below the new token at that time.
+	 * Send the higher fencing token to each node that has set the keys in the first
+	 * round. A node counts toward the quorum only if its fencing counter was below the
+	 * new token when it set the keys.
 	 */
 	void continueSecondRound() {
 		for (int node = 0; this.round != this.firstRound && node < this.nodes.members.size(); node++) {

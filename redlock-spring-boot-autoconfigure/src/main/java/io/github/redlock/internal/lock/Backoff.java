@@ -6,33 +6,37 @@ import java.util.random.RandomGenerator;
 import io.github.redlock.internal.concurrent.Nanos;
 
 /**
- * Computes how long one caller keeps trying and how long it pauses between attempts, in
- * nanoseconds.
+ * Computes how long one caller keeps trying to acquire a lock and how long it pauses
+ * between attempts. All times are in nanoseconds.
  * <p>
- * A wait time limits the time. Without one, the retry count limits the number of
- * attempts. After a notification has ended a pause, or the caller has waited behind other
- * callers, that number is meaningless, and the limit is the time that the retries would
- * have taken.
+ * If a wait time is set, the caller gives up when that time has elapsed. Otherwise, the
+ * retry count limits the number of attempts. Counting attempts makes no sense once a
+ * notification has cut a pause short or the caller has queued behind other callers. In
+ * those cases, the caller instead waits for as long as all retries would have taken.
  * <p>
  * Not thread-safe.
  */
 final class Backoff {
 
-	/** Limits consecutive attempts with a higher token or another permit index. */
+	/**
+	 * The maximum number of consecutive immediate retries with a higher fencing token or
+	 * another permit index.
+	 */
 	static final int MAX_CORRECTIONS = 5;
 
 	/**
-	 * The minimum grace period in which callers without a wait time can resolve a split
-	 * vote.
+	 * The minimum length of the grace period. During the grace period, callers that would
+	 * otherwise give up keep retrying to resolve a split vote.
 	 */
 	static final long MIN_GRACE_NANOS = Duration.ofMillis(50).toNanos();
 
 	/**
-	 * Allows for the split vote, two attempts with a ticket, and one spare round trip.
+	 * The length of the grace period in round trips: one for the split vote, two for
+	 * attempts with a queue ticket, and one to spare.
 	 */
 	private static final int GRACE_ROUND_TRIPS = 4;
 
-	/** Keeps a retry delay of zero from turning into a busy loop. */
+	/** The minimum pause, which prevents a busy loop if the retry delay is zero. */
 	private static final long MIN_PAUSE_NANOS = Duration.ofMillis(1).toNanos();
 
 	/**
@@ -41,8 +45,8 @@ final class Backoff {
 	private static final long NANOS_PER_POLL = Duration.ofMillis(1).toNanos();
 
 	/**
-	 * Pauses that were lengthened by the poll limit end at multiples of this interval, so
-	 * that the polls share a batch.
+	 * If the limit on polls per second lengthens a pause, the pause ends at a multiple of
+	 * this interval, so that the polls of many waiters are sent together.
 	 */
 	private static final long ALIGNMENT_NANOS = Duration.ofMillis(50).toNanos();
 
@@ -73,8 +77,9 @@ final class Backoff {
 	}
 
 	/**
-	 * Return the retry delay plus or minus a random jitter, so that clients do not retry
-	 * in step ("Distributed Locks with Redis", section "Retry on Failure").
+	 * Return the retry delay plus or minus a random jitter, so that competing clients do
+	 * not retry at the same time. See "Distributed Locks with Redis", section "Retry on
+	 * Failure".
 	 */
 	static long jitteredDelayNanos(LockSettings settings, RandomGenerator random) {
 		long jitter = Nanos.of(settings.retryJitter());
@@ -82,7 +87,7 @@ final class Backoff {
 		return Math.max(Nanos.of(settings.retryDelay()) + offset, MIN_PAUSE_NANOS);
 	}
 
-	/** Return whether an attempt that fails now is the last one. */
+	/** Return whether the caller has used up its wait time or its retries. */
 	boolean isExhausted(long now) {
 		return this.boundedByTime ? remainingNanos(now) <= 0
 				: this.settings.retryCount() >= 0 && this.retries >= this.settings.retryCount();
@@ -92,13 +97,14 @@ final class Backoff {
 		return Math.max(this.settings.maxWaitNanos(), this.inGrace ? this.graceNanos : 0) - (now - this.startedAt);
 	}
 
-	/** Limit the time instead of the number of attempts from now on. */
+	/** Switch from limiting the number of attempts to limiting the total wait time. */
 	void boundByTime() {
 		this.boundedByTime = true;
 	}
 
 	/**
-	 * Return when the grace period ends. Its length is fixed by the first call.
+	 * Return the time at which the grace period for resolving a split vote ends. The
+	 * first call to this method determines the length of that period.
 	 * @param roundTripNanos how long the nodes took to respond
 	 */
 	long graceEnd(long roundTripNanos, Duration commandTimeout) {
@@ -115,15 +121,19 @@ final class Backoff {
 		boundByTime();
 	}
 
-	/** Count an immediate correction, and return whether it is within the limit. */
+	/**
+	 * Count an immediate retry with a higher fencing token or another permit index, and
+	 * return whether the retry is still allowed.
+	 */
 	boolean tryCorrection() {
 		return ++this.corrections <= MAX_CORRECTIONS;
 	}
 
 	/**
-	 * Count a retry and return the pause before it.
-	 * @param nanosUntilFree when a quorum will be free, or zero if unknown
-	 * @param polling the number of waiters of this client that poll the nodes
+	 * Count a retry and return how long to pause before that retry.
+	 * @param nanosUntilFree the time until the current holder's keys expire on a quorum
+	 * of nodes, or zero if unknown
+	 * @param polling the number of this client's waiters that are polling the nodes
 	 */
 	long nextPauseNanos(long nanosUntilFree, int polling, long now, RandomGenerator random) {
 		this.retries++;
@@ -138,13 +148,17 @@ final class Backoff {
 			pause = budgeted + ALIGNMENT_NANOS - Math.floorMod(now + budgeted, ALIGNMENT_NANOS);
 		}
 		if (nanosUntilFree > 0 && nanosUntilFree < pause) {
-			// Redis expires keys with a precision of one millisecond.
+			// Retry just after the holder's keys expire. Add a millisecond, because that
+			// is the precision of key expiry in Redis.
 			pause = nanosUntilFree + MIN_PAUSE_NANOS;
 		}
 		return this.boundedByTime ? Math.min(pause, remainingNanos(now)) : pause;
 	}
 
-	/** Return how long the nodes should keep this caller in a queue between its polls. */
+	/**
+	 * Return how long the nodes should keep this caller's queue entry if the caller does
+	 * not poll again.
+	 */
 	Duration entryLifetime(int polling) {
 		long interval = Math.max(Math.max(Nanos.of(this.settings.retryDelay()), Nanos.of(this.settings.retryJitter())),
 				polling * NANOS_PER_POLL);

@@ -76,14 +76,16 @@ final class DefaultLeaderElection implements LeaderElection {
 	}
 
 	/**
-	 * Return options that keep the configured defaults from ending a term or a candidacy.
+	 * Return the lock options for an election. They override any configured default that
+	 * would limit how long a candidate waits or how long a leader holds the lock.
 	 */
 	static LockOptions lockOptions(LockOptions options) {
 		if (options.mode().orElse(null) == LockMode.READ || options.permits().orElse(1) != 1
 				|| !options.autoExtend().orElse(true) || options.waitTime().isPresent()
 				|| options.retryCount().isPresent() || options.maxHold().isPresent()) {
 			throw new IllegalArgumentException("A leader election waits indefinitely for an exclusive lock and renews "
-					+ "it; remove mode, permits, autoExtend, waitTime, retryCount and maxHold from its options");
+					+ "the lock automatically; remove 'mode', 'permits', 'autoExtend', 'waitTime', 'retryCount' "
+					+ "and 'maxHold' from the election's options");
 		}
 		return options.toBuilder()
 			.name(options.name().orElse("leader-election"))
@@ -170,7 +172,10 @@ final class DefaultLeaderElection implements LeaderElection {
 		}
 	}
 
-	/** Serve one term and return its duration in nanoseconds. */
+	/**
+	 * Act as the leader until the lock is lost, {@code onElected} fails or the election
+	 * is closed, and return the elapsed time in nanoseconds.
+	 */
 	private long lead(DefaultLockHandle held) {
 		long start = this.time.nanoTime();
 		try {
@@ -213,7 +218,10 @@ final class DefaultLeaderElection implements LeaderElection {
 		}
 	}
 
-	/** Clear a pending interrupt and return whether the election is still open. */
+	/**
+	 * Set whether the election thread may be interrupted, clear any pending interrupt,
+	 * and return whether the election is still open.
+	 */
 	private synchronized boolean setInterruptible(boolean interruptible) {
 		this.interruptible = interruptible;
 		Thread.interrupted();

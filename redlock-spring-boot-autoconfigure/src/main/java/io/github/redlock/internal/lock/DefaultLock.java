@@ -19,8 +19,9 @@ import io.github.redlock.internal.scope.HeldLock;
 import io.github.redlock.internal.scope.ThreadHold;
 
 /**
- * The {@link Lock} view of a resource. It has no state of its own: each successful call
- * creates a {@link ThreadHold}, which {@link #unlock()} finds by client, name and mode.
+ * Adapts a distributed lock to the {@link Lock} interface. This class has no mutable
+ * state. Each successful lock call creates a {@link ThreadHold}, which {@link #unlock()}
+ * looks up by client, resource name and lock mode.
  */
 final class DefaultLock implements Lock {
 
@@ -40,7 +41,8 @@ final class DefaultLock implements Lock {
 
 	static ReadWriteLock readWrite(Redlock redlock, String name, LockOptions options) {
 		if (options.mode().isPresent() || options.permits().isPresent()) {
-			throw new IllegalArgumentException("mode and permits cannot be options of a ReadWriteLock; remove them");
+			throw new IllegalArgumentException(
+					"A ReadWriteLock does not support the 'mode' and 'permits' options; remove them");
 		}
 		return new Pair(new DefaultLock(redlock, name, options.toBuilder().mode(LockMode.READ).build()),
 				new DefaultLock(redlock, name, options));

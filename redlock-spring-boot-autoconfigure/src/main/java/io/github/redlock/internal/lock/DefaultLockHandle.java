@@ -40,10 +40,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Default {@link LockHandle} implementation. A lock starts as held and ends as either
- * lost or released. {@link Renewal} manages its validity.
+ * lost or released. {@link Renewal} extends the lock and tracks when it expires.
  * <p>
- * State changes are guarded by the monitor. {@link #isValid()} reads the clock without
- * locking, so that its result is correct even if no background thread is running.
+ * State changes are guarded by this object's monitor. {@link #isValid()} reads the clock
+ * without locking, so that its result is correct even if no background thread is running.
  */
 final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, ActiveLocks.Holder {
 
@@ -51,17 +51,20 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 
 	private static final AtomicLong ids = new AtomicLong();
 
-	/** Runs the callbacks of the holder. */
+	/**
+	 * Runs the holder's callbacks with the context class loader of the thread that
+	 * requested the lock.
+	 */
 	final CallerContext caller;
 
-	/** Identifies this lock in events without revealing its value. */
+	/** Identifies this lock in events without revealing the secret lock value. */
 	private final long id = ids.incrementAndGet();
 
 	private final LockContext client;
 
 	private final NodeGroup nodes;
 
-	/** The round that won the lease. */
+	/** The voting round in which a quorum granted the lock. */
 	private final VotingRound votes;
 
 	private final List<String> resources;
@@ -76,7 +79,10 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 
 	private final LossFuture lost = new LossFuture();
 
-	/** Completes when the lock has ended, with the loss or release failure, if any. */
+	/**
+	 * Completes when the lock has been released or lost. The result is the exception to
+	 * report to the holder, or {@code null} after a successful release.
+	 */
 	private final CompletableFuture<@Nullable RedlockException> released = new CompletableFuture<>();
 
 	private volatile State state = State.HELD;
@@ -105,8 +111,9 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	}
 
 	/**
-	 * Publish the lock and start its timer. The timer starts last, so that a loss cannot
-	 * be reported before the acquisition.
+	 * Announce the acquisition, register the lock with the client, and start the renewal
+	 * timer. The timer starts last, so that it cannot report a loss before the
+	 * acquisition has been announced.
 	 */
 	void start() {
 		this.nodes.events.fire(LockAcquiredEvent.class,
@@ -192,7 +199,10 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 		throw ended();
 	}
 
-	/** Return the exception for using this lock after it was lost or released. */
+	/**
+	 * Return the exception to throw if a caller uses this lock after it was lost,
+	 * released or detached.
+	 */
 	private RuntimeException ended() {
 		LockLostException first = this.loss;
 		return (first != null) ? forCaller(first)
@@ -254,7 +264,8 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	}
 
 	private void reportLoss(LockLostException error) {
-		// Notify the holder first, so that logging and listeners cannot delay it.
+		// Notify the holder first, so that logging and listeners cannot delay the
+		// notification.
 		this.caller.execute(() -> this.lost.lose(error));
 		logger.warn("{}", error.getMessage());
 		this.nodes.events.fire(LockLostEvent.class,
@@ -314,8 +325,9 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	}
 
 	/**
-	 * A downgrade is an extension as a reader. An exclusive key protects a reader too, so
-	 * the lock stays valid however many nodes have converted their key.
+	 * Convert this lock to a read lock by sending an extension request for a read lock.
+	 * The lock stays valid during the conversion, because a node that still has the
+	 * exclusive key also keeps writers out.
 	 */
 	@Override
 	public LockHandle downgrade() {
@@ -350,7 +362,10 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 		this.scoped = true;
 	}
 
-	/** Release this lock instead of renewing it once the given thread has terminated. */
+	/**
+	 * Bind this lock to the given thread. If the thread terminates without unlocking, the
+	 * lock is reported as lost and its keys are deleted.
+	 */
 	void ownedBy(Thread thread) {
 		markScoped();
 		this.renewal.owner = thread;
@@ -384,7 +399,11 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 		return reference;
 	}
 
-	/** Return one TTL, adjusted to the remaining maximum and minimum hold times. */
+	/**
+	 * Return how long the nodes keep the lock after {@link #detach()}. The result is the
+	 * TTL, capped at the remaining maximum hold time, but never less than the remaining
+	 * minimum hold time.
+	 */
 	private Duration timeToStayDetached() {
 		Duration maxHold = this.settings.maxHold();
 		long nanos = Math.min(ttl().toNanos(), (maxHold != null) ? Nanos.of(maxHold.minus(heldFor())) : Nanos.FOREVER);
@@ -421,8 +440,8 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	}
 
 	/**
-	 * Release the lock. An unconfirmed release is logged and published as an event, but
-	 * not thrown.
+	 * Release the lock. If no quorum confirms the release, the failure is logged and
+	 * published as an event, but no exception is thrown.
 	 */
 	@Override
 	public void close() {
@@ -441,15 +460,18 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	}
 
 	/**
-	 * Release the lock and, unless the release is asynchronous, wait for the nodes.
-	 * @return the loss or the unconfirmed release to report to the holder, if any
+	 * Release the lock and, unless the release is asynchronous, wait for the nodes to
+	 * respond.
+	 * @return the exception to report if the lock was lost or the release was not
+	 * confirmed, or {@code null} otherwise
 	 */
 	@Nullable RedlockException releaseAndWait(Duration keep) {
 		try {
 			StackReserve.check();
 		}
 		catch (StackOverflowError ex) {
-			// Release on another thread. Otherwise, the lock would be renewed forever.
+			// This thread has too little stack space left, so release the lock on
+			// another thread. Otherwise, the lock would be renewed forever.
 			this.caller.execute(() -> beginRelease(timeToKeep(keep)));
 			throw ex;
 		}
@@ -493,9 +515,10 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	}
 
 	/**
-	 * Return reason long the nodes must keep the keys after the release: the requested
-	 * time or the remainder of {@code holdAtLeast}, whichever is longer, plus the drift
-	 * allowance, in whole milliseconds.
+	 * Return how long the nodes must keep the keys after the release. The result is the
+	 * requested time or the remainder of {@code holdAtLeast}, whichever is longer. A
+	 * positive result also includes the drift allowance and is rounded down to whole
+	 * milliseconds.
 	 */
 	private Duration timeToKeep(Duration wanted) {
 		long left = Math.max(
@@ -527,13 +550,13 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 			}
 			this.renewal.stop();
 			if (successors == null) {
-				// Send while holding the monitor, so that the request has been sent when
-				// a concurrent release returns.
+				// Send the release while holding the monitor, so that a concurrent
+				// release call cannot return before the request has been sent.
 				sendRelease(keep, queue);
 			}
 		}
-		// These calls enter the monitor of a waiter, so they must be made outside this
-		// monitor.
+		// The calls below acquire the monitor of a waiter. To avoid a deadlock, they
+		// must be made without holding the monitor of this lock.
 		if (successors != null) {
 			if (successors.handOff(
 					new Handoff(this.votes, ttl(), this.renewal.deadline, this.settings, () -> endRelease(null)))) {
@@ -541,14 +564,15 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 			}
 			sendRelease(keep, queue);
 		}
-		// Resume the waiters even if the keys remain, so that the first one learns when
-		// they expire.
+		// Wake the local waiters even if the keys stay on the nodes, so that the first
+		// waiter learns when the keys expire.
 		resumeWaiters();
 	}
 
 	private void sendRelease(Duration keep, @Nullable WaitQueue queue) {
-		// Delay the write briefly, so that the successor's attempt shares a batch with
-		// the release and is not overtaken.
+		// Ask the connections to delay the release briefly, so that it is sent together
+		// with the next local lock attempt. Another instance then cannot take the lock
+		// between the two requests.
 		if (this.settings.asyncRelease() || (queue != null
 				&& ((this.settings.permits() == 1) ? queue.hasWaiters() : queue.hasInactiveWaiters()))) {
 			this.nodes.members.forEach((member) -> member.node.linger());
@@ -570,8 +594,9 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	}
 
 	/**
-	 * Report the outcome of the release, once.
-	 * @param round the votes, or {@code null} if the lock was handed off or detached
+	 * Report the outcome of the release. Only the first call has an effect.
+	 * @param round the votes on the release, or {@code null} if the lock was handed off
+	 * to a local waiter or detached with {@link #detach()}
 	 */
 	private synchronized void endRelease(@Nullable VotingRound round) {
 		if (this.state == State.RELEASING) {
@@ -631,7 +656,8 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	}
 
 	/**
-	 * Return a deterministic hash code, so that simulation runs are reproducible.
+	 * Return a hash code that does not depend on object identity, so that simulation
+	 * tests are reproducible.
 	 */
 	@Override
 	public int hashCode() {

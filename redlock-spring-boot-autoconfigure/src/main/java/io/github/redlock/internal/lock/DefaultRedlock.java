@@ -52,8 +52,9 @@ import org.slf4j.LoggerFactory;
  * nodes. The protocol and its assumptions are described in {@code docs/design}.
  * <ul>
  * <li>{@link Acquisition} sends a request to all nodes in parallel and succeeds if a
- * quorum grants it before its {@link Validity} ends. Otherwise, it rolls back and waits
- * in the {@link WaitQueues}, with a {@link Backoff} between polls.</li>
+ * quorum grants it before its {@link Validity} ends. Otherwise, the acquisition removes
+ * its keys and waits in the {@link WaitQueues}, with a {@link Backoff} between
+ * polls.</li>
  * <li>{@link FencingTokenGenerator} proposes a token that the nodes accept only if it
  * exceeds their fencing counter.</li>
  * <li>{@link Renewal} extends a held lock, and reports it as lost when its deadline
@@ -119,9 +120,11 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	}
 
 	/**
-	 * Remember the current acquisitions and locks. For test support only.
-	 * @return an action that ends the acquisitions and locks that started later, except
-	 * for auto-extended locks requested by threads other than those with the given names
+	 * Take a snapshot of the current acquisitions and locks, so that test support can
+	 * clean up after a test.
+	 * @return an action that ends the acquisitions and locks that started after the
+	 * snapshot. The action takes a set of thread names and ends an automatically extended
+	 * lock only if one of those threads requested it.
 	 */
 	public Consumer<Set<String>> checkpoint() {
 		Set<Object> checkpoint = this.active.checkpoint();
@@ -170,11 +173,12 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	}
 
 	/**
-	 * Return the result of the startup check of the node list, which takes at most 15
-	 * seconds. Lock calls never wait for this check.
+	 * Return the result of the startup check of the node list. The check takes at most 15
+	 * seconds, and lock calls never wait for it.
 	 * @return a stage that completes with a description of the conflict if
 	 * {@link RedlockAssembler#failOnConflict failOnConflict} is enabled and a running
-	 * instance has an incompatible node list; the caller must then close this client
+	 * instance has an incompatible node list. After a conflict, the caller must close
+	 * this client.
 	 */
 	public CompletionStage<Optional<String>> startupConflict() {
 		CompletableFuture<Optional<String>> result = this.membership.startup;
@@ -239,7 +243,8 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	/**
 	 * Probe each available node once. A node that does not respond within the command
 	 * timeout fails the probe.
-	 * @return a future that completes with the status after all probes have ended
+	 * @return a future that completes with this client's {@link RedlockStatus} after all
+	 * probes have ended
 	 */
 	public CompletableFuture<RedlockStatus> probe() {
 		CompletableFuture<RedlockStatus> status = new CompletableFuture<>();
@@ -277,8 +282,8 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 
 	@Override
 	public Optional<LockHandle> tryAcquire(Collection<String> resources, LockOptions options) {
-		// Without a wait time, the call waits only for the nodes to respond, so it
-		// ignores interrupts.
+		// Without a wait time, the call blocks only briefly until the nodes respond, so
+		// it does not need to be interruptible.
 		return acquireAndWait(resources, ttl(options), settingsToTry(options),
 				options.waitTime().isPresent() && isInterruptible(options))
 			.lockIfFree();
@@ -294,7 +299,7 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 		if (settings.permits() != parsed.request().permits()
 				|| (exclusive && settings.permits() == LockRequest.SHARED)) {
 			throw new IllegalArgumentException(
-					"A resumed lock keeps its mode and permits; remove them from the options");
+					"A resumed lock keeps its mode and permits; remove 'mode' and 'permits' from the options");
 		}
 		Duration ttl = options.ttl().orElse(parsed.request().ttl());
 		Validity.check(ttl, settings.driftFactor());
@@ -491,8 +496,9 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	}
 
 	/**
-	 * Return a stage that completes when no lock is held and no caller is waiting. New
-	 * locks can still be acquired in the meantime, so that running work can finish.
+	 * Return a stage that completes when no lock is held and no caller is waiting.
+	 * Calling this method does not prevent new acquisitions, because running work may
+	 * need more locks to finish.
 	 */
 	public CompletionStage<Void> whenIdle() {
 		return this.active.whenIdle();
@@ -537,9 +543,9 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	 * @param defaultTtl the TTL for calls that specify none
 	 * @param defaultOptions the default options, as reported to the application
 	 * @param defaults the settings that result from the default options
-	 * @param interceptor wraps {@code using} calls, if present
+	 * @param interceptor the interceptor that wraps {@code using} calls, or {@code null}
 	 * @param onClose the actions to run after the nodes have been closed
-	 * @param closeTimeout how long closing waits for held locks
+	 * @param closeTimeout how long {@code close()} waits for held locks to be released
 	 */
 	record Config(String name, Duration defaultTtl, LockOptions defaultOptions, LockSettings defaults,
 			@Nullable UsingInterceptor interceptor, List<Runnable> onClose, Duration closeTimeout) {

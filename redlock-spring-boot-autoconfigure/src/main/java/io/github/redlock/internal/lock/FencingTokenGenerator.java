@@ -10,12 +10,13 @@ import java.util.function.LongSupplier;
  * <p>
  * Tokens increase from holder to holder because any two quorums share a node, and a node
  * accepts only a token that exceeds its fencing counter. If the counters are lost, the
- * wall clock still orders the tokens, provided that the clocks differ by less than the
- * time between two holders.
+ * wall clock still orders the tokens, provided that the clients' clocks differ by less
+ * than the time between two consecutive acquisitions.
  * <p>
- * Many resources share a counter, so the tokens of a client with a slow clock would be
- * rejected repeatedly, even for idle resources. The generator therefore adds the largest
- * offset that it has observed to its clock.
+ * Many resources share one fencing counter, which other clients keep raising. If the
+ * local clock is behind, the nodes would therefore reject most proposed tokens, even for
+ * idle resources. To avoid these rejections, the generator tracks how far its clock is
+ * behind and adds that offset to each clock reading.
  * 
  * @see <a href="https://cse.buffalo.edu/tech-reports/2014-04.pdf">Logical Physical Clocks
  * and Consistent Snapshots in Globally Distributed Databases</a>
@@ -23,8 +24,8 @@ import java.util.function.LongSupplier;
 final class FencingTokenGenerator {
 
 	/**
-	 * The largest integer that Lua numbers represent exactly. The clock reaches it in the
-	 * year 2255.
+	 * The largest integer that Lua numbers represent exactly. The wall clock time in
+	 * microseconds reaches this value in the year 2255.
 	 */
 	static final long MAX_TOKEN = (1L << 53) - 1;
 
@@ -35,7 +36,8 @@ final class FencingTokenGenerator {
 	private final AtomicLong highest = new AtomicLong();
 
 	/**
-	 * How far the local clock is known to be behind other clients, in microseconds.
+	 * How far the local clock is known to be behind the clocks of other clients, in
+	 * microseconds.
 	 */
 	private final AtomicLong behind = new AtomicLong();
 
@@ -59,9 +61,10 @@ final class FencingTokenGenerator {
 	}
 
 	/**
-	 * Return how many tokens to reserve. While the tokens are far ahead of the clock,
-	 * only one is reserved, because further blocks would keep invalidating the proposals
-	 * of other clients.
+	 * Return how many tokens to reserve. If this client's tokens are already far ahead of
+	 * the clock, only one token is reserved. Reserving more would push the fencing
+	 * counters further ahead, and the nodes would keep rejecting the tokens of other
+	 * clients.
 	 */
 	int affordable(int wanted) {
 		boolean farAhead = wanted > 1
@@ -70,8 +73,8 @@ final class FencingTokenGenerator {
 	}
 
 	/**
-	 * Ensure that later proposals exceed the given token. An out-of-range value cannot
-	 * have been issued by a client and is ignored.
+	 * Ensure that all tokens proposed later exceed the given token. A value of
+	 * {@link #MAX_TOKEN} or more is ignored, because no valid token could exceed it.
 	 */
 	void learn(long token) {
 		if (token < MAX_TOKEN) {

@@ -8,18 +8,20 @@ import io.github.redlock.internal.quorum.VotingRound;
 
 /**
  * An exclusive lock or permit that its holder has released, and that a waiter in the same
- * process can take over without a round trip. In between, the lease has no valid holder.
+ * process can take over without contacting the nodes. The previous holder's lock becomes
+ * invalid before the waiter takes over.
  * <p>
- * A handoff overtakes the waiters of other processes, so it is bounded: a lease serves at
- * most {@value #MAX_HOLDERS} holders within 100ms. In its first 2ms, it can serve more,
+ * Handoffs are limited because they bypass the waiters in other processes. One
+ * {@link Lease} serves at most {@value #MAX_HOLDERS} holders and is handed off only
+ * during its first 100ms. The limit on holders does not apply during the first 2ms,
  * because very short critical sections would otherwise leave the lock idle most of the
  * time.
  *
- * @param votes the round that won the lease
+ * @param votes the voting round in which a quorum granted the lock
  * @param ttl the TTL that the nodes last confirmed
  * @param deadline the end of the previous holder's validity
  * @param settings the settings of the previous holder
- * @param onTaken completes the release of the previous holder
+ * @param onTaken the action that completes the previous holder's release
  */
 record Handoff(VotingRound votes, Duration ttl, long deadline, LockSettings settings, Runnable onTaken) {
 
@@ -29,10 +31,13 @@ record Handoff(VotingRound votes, Duration ttl, long deadline, LockSettings sett
 
 	static final long MAX_NANOS = Duration.ofMillis(100).toNanos();
 
-	/** The number of fencing tokens that a contended lease reserves for its holders. */
+	/**
+	 * The number of fencing tokens that a contended acquisition reserves, so that each
+	 * holder in a series of handoffs gets its own token.
+	 */
 	static final int TOKENS = 256;
 
-	/** Return whether a lease can have another holder. */
+	/** Return whether the lease may be handed off to another holder. */
 	static boolean isAllowed(Lease lease, long now) {
 		LockRequest request = lease.request();
 		boolean tokenLeft = !request.isFenced() || lease.token() < request.token();
@@ -41,8 +46,10 @@ record Handoff(VotingRound votes, Duration ttl, long deadline, LockSettings sett
 	}
 
 	/**
-	 * Return whether a waiter can use the lease: it must be renewed in the same way, and
-	 * two thirds of its validity must remain.
+	 * Return whether a waiter with the given TTL and settings can take over the lock. The
+	 * waiter must use the same TTL, permits and drift factor as the previous holder, and
+	 * both must use automatic extension. In addition, two thirds of the validity must
+	 * remain.
 	 */
 	boolean suits(Duration wantedTtl, LockSettings next, long now) {
 		boolean alike = next.permits() == this.settings.permits() && this.settings.autoExtend() && next.autoExtend()

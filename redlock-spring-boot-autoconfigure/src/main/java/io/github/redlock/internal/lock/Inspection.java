@@ -29,9 +29,9 @@ import io.github.redlock.internal.quorum.ManagedNode;
 import io.github.redlock.internal.quorum.NodeGroup;
 
 /**
- * One call of {@code inspect} or {@code findLocks}, run on the calling thread. Requests
- * bypass the {@link ManagedNode}, so their failures do not affect node health. A node
- * that fails is excluded for the rest of the call.
+ * Executes one call to {@code inspect} or {@code findLocks} on the calling thread.
+ * Inspection requests bypass {@link ManagedNode}, so a failed request does not mark a
+ * node as unavailable. A node that fails is skipped for the rest of the call.
  */
 final class Inspection {
 
@@ -50,7 +50,7 @@ final class Inspection {
 
 	private final long deadline;
 
-	/** The nodes that have not failed, by name. */
+	/** The nodes that have not failed during this call, keyed by node name. */
 	private final Map<String, Inspectable> nodes = new TreeMap<>();
 
 	private final Map<String, Throwable> failures = new TreeMap<>();
@@ -74,8 +74,9 @@ final class Inspection {
 	}
 
 	/**
-	 * Scan the nodes in step and confirm each new name with a quorum. Any two quorums
-	 * overlap, so the search is complete when a quorum of nodes has been scanned.
+	 * Find locks by scanning all nodes one page at a time and checking each discovered
+	 * resource name with a quorum. The search is complete once a quorum of nodes has been
+	 * fully scanned, because every held lock has a key on at least one of those nodes.
 	 */
 	List<LockInfo> find(String prefix, int limit) {
 		if (limit < 1 || limit > MAX_LIMIT) {
@@ -122,8 +123,10 @@ final class Inspection {
 	}
 
 	/**
-	 * Count a holder unless the responses rule out that a quorum has it. It may also be
-	 * on the nodes that failed, and a valid lock must not be reported as free.
+	 * Combine the responses of the nodes for one resource. A holder is reported unless
+	 * the responses prove that its key is on fewer nodes than a quorum. Nodes that did
+	 * not respond are assumed to have the key, so that a held lock is never reported as
+	 * free.
 	 */
 	private Optional<LockInfo> combine(String resource, List<State> states, boolean includeForeign) {
 		int needed = states.size() - this.group.quorum.tolerated;
@@ -150,7 +153,8 @@ final class Inspection {
 	}
 
 	/**
-	 * Send a request to all remaining nodes and return at least a quorum of responses.
+	 * Send a request to all nodes that have not failed, and return their responses.
+	 * @throws RedlockException if fewer nodes than a quorum respond
 	 */
 	private <T> Map<String, T> query(BiFunction<String, Inspectable, CompletableFuture<T>> request) {
 		if (this.deadline - this.group.time.nanoTime() <= 0) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param nodes the nodes
  * @param queues the local wait queues
  * @param active the pending acquisitions and held locks
- * @param admission delays attempts while the nodes are busy
+ * @param admission the component that delays attempts while the nodes are busy
  * @param values the source of lock values
  * @param tokens the source of fencing tokens, or {@code null} if fencing is disabled
  * @param extendAfter the fraction of the TTL after which automatic extension starts

@@ -19,19 +19,21 @@ import io.github.redlock.internal.options.LockRules;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A parsed reference to a detached lock. The text consists of a version, eight numbers,
- * the Base64 resource names and 128 random bits, separated by dots.
+ * The parsed form of the reference string that {@code LockHandle.detach()} returns. The
+ * string consists of a version, eight numbers, the Base64-encoded resource names and 128
+ * random bits, separated by dots.
  * <p>
- * The value on the nodes is a digest of the whole text. An altered reference, such as one
- * with a higher fencing token, therefore matches no key, and a value that is read from
- * Redis does not reveal the reference.
+ * The lock value that the nodes store is a digest of the whole string. An altered
+ * reference, such as one with a higher fencing token, therefore matches no key. The
+ * digest also prevents anyone who can read Redis from reconstructing the reference.
  *
- * @param request describes the keys on the nodes
- * @param acquiredAtMicros when the lock was first acquired, by the wall clock
- * @param expiresAtMicros when the keys expire, by the wall clock; used only to explain a
- * failure
- * @param holdAtLeast the minimum hold time since the first acquisition
- * @param maxHold the maximum hold time since the first acquisition, if any
+ * @param request the request that describes the keys on the nodes
+ * @param acquiredAtMicros the wall clock time at which the lock was first acquired
+ * @param expiresAtMicros the wall clock time at which the keys expire, which is used only
+ * to explain why resuming failed
+ * @param holdAtLeast the minimum hold time, measured from the first acquisition
+ * @param maxHold the maximum hold time, measured from the first acquisition, or
+ * {@code null} for no limit
  */
 record LockReference(LockRequest request, long acquiredAtMicros, long expiresAtMicros, Duration holdAtLeast,
 		@Nullable Duration maxHold) {
@@ -40,7 +42,10 @@ record LockReference(LockRequest request, long acquiredAtMicros, long expiresAtM
 
 	private static final Pattern FORMAT = Pattern.compile("v1\\.((?:\\d{1,19}\\.){8})([\\w.-]+)\\.[0-9a-f]{32}");
 
-	/** Return the text of this reference, made unguessable by a new random value. */
+	/**
+	 * Format this reference as a string. The given random value makes the string
+	 * unguessable.
+	 */
 	String format(String randomValue) {
 		StringJoiner text = new StringJoiner(".").add("v1");
 		LongStream
@@ -60,8 +65,9 @@ record LockReference(LockRequest request, long acquiredAtMicros, long expiresAtM
 	}
 
 	/**
-	 * Parse untrusted text.
-	 * @throws IllegalArgumentException if it is malformed; the exception never quotes it
+	 * Parse an untrusted reference string.
+	 * @throws IllegalArgumentException if the string is malformed. The exception message
+	 * never includes the string.
 	 */
 	static LockReference parse(String text) {
 		Matcher parts = FORMAT.matcher((text.length() <= MAX_LENGTH) ? text : "");
@@ -81,14 +87,17 @@ record LockReference(LockRequest request, long acquiredAtMicros, long expiresAtM
 			}
 		}
 		catch (IllegalArgumentException | ArithmeticException ex) {
-			// The exception is not used as a cause, because its message can quote the
-			// reference.
+			// Do not attach this exception as a cause, because its message can contain
+			// parts of the secret reference.
 		}
 		throw new IllegalArgumentException("The lock reference is malformed or has an unsupported version."
 				+ " Pass the string returned by LockHandle.detach() unchanged");
 	}
 
-	/** Return the value that the nodes store for a reference. Its owner is "detached". */
+	/**
+	 * Return the lock value that the nodes store for the given reference string. The
+	 * owner part of that value is always "detached".
+	 */
 	static String valueOf(String text) {
 		return "detached:" + digest(text);
 	}

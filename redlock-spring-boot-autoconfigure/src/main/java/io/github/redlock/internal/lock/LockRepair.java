@@ -12,26 +12,30 @@ import io.github.redlock.internal.quorum.VotingRound;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets the keys of a held lock on nodes that lack them. The winner of a race often has
- * only a bare quorum and would lose the lock with a single node.
+ * Sets the keys of a held lock on the nodes that do not have them. A client that wins a
+ * contended lock often holds it on only the minimum number of nodes, and would lose the
+ * lock if one of those nodes failed.
  * <p>
- * A node is healed only after a quorum has confirmed the lock. Otherwise, a lock that was
- * lost and then held by another client could appear unbroken.
+ * Missing keys are set only after a quorum has confirmed that the lock is still held.
+ * Otherwise, a repair could restore a lock that was lost and hide the fact that another
+ * client held it in the meantime.
  * <p>
- * Guarded by the monitor of the lock, so that nothing is sent after the release.
+ * All work is done while holding the monitor of the lock handle, so that no repair
+ * request is sent after the release.
  */
 final class LockRepair {
 
 	/**
-	 * The initial delay, which gives competing clients time to roll back their grants.
+	 * The delay before the first check, which gives competing clients time to remove the
+	 * keys of their failed attempts.
 	 */
 	private static final long FIRST_DELAY_NANOS = Duration.ofMillis(10).toNanos();
 
 	private static final long MAX_DELAY_NANOS = Duration.ofSeconds(5).toNanos();
 
 	/**
-	 * An extension never shortens a TTL, so extending by this duration only checks the
-	 * keys.
+	 * The TTL for an extension that only checks whether the keys exist. An extension
+	 * never shortens a TTL, so this short duration leaves the keys unchanged.
 	 */
 	private static final Duration CHECK_ONLY = Duration.ofMillis(1);
 
@@ -56,8 +60,9 @@ final class LockRepair {
 	}
 
 	/**
-	 * Start with the round that won the lock. Only an acquire round shows the state of
-	 * every node, so a check is scheduled after any other round.
+	 * Start repairing, based on the voting round that won the lock. The votes of an
+	 * {@code ACQUIRE} round show which nodes lack the keys. After any other kind of
+	 * round, a separate check is scheduled to find those nodes.
 	 */
 	void start(VotingRound won) {
 		if (won.command == LockCommand.ACQUIRE) {
@@ -69,7 +74,8 @@ final class LockRepair {
 	}
 
 	/**
-	 * Process the received and outstanding votes of a round that a quorum has granted.
+	 * Look for nodes that lack the keys in a voting round that a quorum has granted.
+	 * Votes that arrive later are examined too.
 	 */
 	void watch(VotingRound won) {
 		won.attach(this::react);

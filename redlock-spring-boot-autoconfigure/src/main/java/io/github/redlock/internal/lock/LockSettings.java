@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param waitTime the maximum wait, or {@code null} if the retry count applies
  * @param retryCount the number of retries after the first attempt, or -1 for no limit
  * @param retryDelay the pause between attempts
- * @param retryJitter the maximum random deviation from that pause
+ * @param retryJitter the maximum random deviation from the retry delay
  * @param driftFactor the fraction of the TTL that is reserved for clock drift
  * @param autoExtend whether the lock is extended until it is released
  * @param holdAtLeast how long the nodes keep the lock even if it is released earlier
@@ -29,9 +29,7 @@ record LockSettings(String name, @Nullable Duration waitTime, int retryCount, Du
 		double driftFactor, boolean autoExtend, Duration holdAtLeast, @Nullable Duration maxHold, int permits,
 		boolean asyncRelease) {
 
-	/**
-	 * Return these settings overridden by the given options.
-	 */
+	/** Return a copy of these settings in which the given options take precedence. */
 	LockSettings with(LockOptions options, boolean autoExtendByDefault) {
 		return new LockSettings(options.name().orElse(this.name), options.waitTime().orElse(this.waitTime),
 				options.retryCount().orElse(this.retryCount), options.retryDelay().orElse(this.retryDelay),
@@ -59,7 +57,7 @@ record LockSettings(String name, @Nullable Duration waitTime, int retryCount, Du
 
 	/**
 	 * Check that the TTL is compatible with these settings.
-	 * @throws IllegalArgumentException if it is not
+	 * @throws IllegalArgumentException if the TTL and the settings are incompatible
 	 */
 	void check(Duration ttl) {
 		Validity.check(ttl, this.driftFactor);
@@ -91,16 +89,17 @@ record LockSettings(String name, @Nullable Duration waitTime, int retryCount, Du
 				: pause * this.retryCount;
 	}
 
-	/** Return these settings with the mode and hold times of a detached lock. */
+	/**
+	 * Return a copy of these settings with the lock mode and hold times from the given
+	 * reference.
+	 */
 	LockSettings with(LockReference reference) {
 		return new LockSettings(this.name, this.waitTime, this.retryCount, this.retryDelay, this.retryJitter,
 				this.driftFactor, this.autoExtend, reference.holdAtLeast(), reference.maxHold(),
 				reference.request().permits(), this.asyncRelease);
 	}
 
-	/**
-	 * Return these settings limited to a single attempt.
-	 */
+	/** Return a copy of these settings that allows only a single attempt. */
 	LockSettings once() {
 		return new LockSettings(this.name, Duration.ZERO, 0, this.retryDelay, this.retryJitter, this.driftFactor,
 				this.autoExtend, this.holdAtLeast, this.maxHold, this.permits, this.asyncRelease);

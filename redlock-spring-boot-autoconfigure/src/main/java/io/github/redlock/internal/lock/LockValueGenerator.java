@@ -18,8 +18,8 @@ import io.github.redlock.internal.concurrent.TimeSource;
  * let another client release the lock, and a repeated value would allow two holders.
  * <p>
  * Processes that are restored from the same memory snapshot share the generator state and
- * the buffered bytes. Each value is therefore mixed with the clock readings of all calls
- * so far, so that such processes diverge from their first call.
+ * the buffered bytes. To keep such processes from generating the same values, the random
+ * bits are mixed with the clock readings of all calls so far.
  */
 final class LockValueGenerator implements Supplier<String> {
 
@@ -36,8 +36,8 @@ final class LockValueGenerator implements Supplier<String> {
 	private static final long MULTIPLIER = 0x5851f42d4c957f2dL;
 
 	/**
-	 * Random bytes are buffered, because generating many costs little more than
-	 * generating a few.
+	 * A buffer of random bytes for future lock values. Generating many random bytes in
+	 * one call costs little more than generating a few.
 	 */
 	private final byte[] pool = new byte[BUFFERED_VALUES * BYTES];
 
@@ -46,7 +46,8 @@ final class LockValueGenerator implements Supplier<String> {
 	private final TimeSource time;
 
 	/**
-	 * Running hashes of the monotonic and wall clock readings.
+	 * A running hash of the monotonic clock readings. {@link #wallClockTimes} is the same
+	 * kind of hash for the wall clock.
 	 */
 	private long monotonicTimes;
 
@@ -60,7 +61,8 @@ final class LockValueGenerator implements Supplier<String> {
 	private int used = this.pool.length;
 
 	/**
-	 * Seeding is slow, so it runs in the background while the client is created.
+	 * The random number generator. Seeding it is slow and therefore runs in the
+	 * background while the client is being created.
 	 */
 	private final CompletableFuture<RandomGenerator> random;
 
@@ -79,8 +81,9 @@ final class LockValueGenerator implements Supplier<String> {
 	}
 
 	/**
-	 * Create a generator that reads system entropy only once. The default generator on
-	 * Linux reads a file repeatedly, which must not happen on an event loop.
+	 * Create a random number generator that reads system entropy only once. The default
+	 * generator on Linux repeatedly reads from a file, and such blocking I/O must not
+	 * happen on an event loop thread.
 	 */
 	private static RandomGenerator generator() {
 		try {
@@ -111,7 +114,7 @@ final class LockValueGenerator implements Supplier<String> {
 		this.wallClockTimes = (this.wallClockTimes + this.time.wallClockMicros()) * MULTIPLIER;
 		putHex(this.numbers.getLong(this.used) ^ this.monotonicTimes, this.text.length - 2 * BYTES);
 		putHex(this.numbers.getLong(this.used + Long.BYTES) ^ this.wallClockTimes, this.text.length - BYTES);
-		// Do not retain the bytes of a value that has been issued.
+		// Erase the random bytes of this lock value from the buffer.
 		Arrays.fill(this.pool, this.used, this.used + BYTES, (byte) 0);
 		this.used += BYTES;
 		return new String(this.text, StandardCharsets.ISO_8859_1);

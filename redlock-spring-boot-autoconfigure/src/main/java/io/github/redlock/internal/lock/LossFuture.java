@@ -9,9 +9,9 @@ import io.github.redlock.LockLostException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A future that completes only when a lock is lost. All callers share one instance, so
- * repeated calls to {@code lost()} do not accumulate dependent stages. Callers therefore
- * must not be able to complete or cancel it.
+ * A future that completes only when a lock is lost. Every call to {@code lost()} on a
+ * lock returns the same instance, so that repeated calls do not accumulate dependent
+ * stages. Because the instance is shared, callers cannot complete or cancel it.
  */
 final class LossFuture extends CompletableFuture<LockLostException> {
 

@@ -125,7 +125,7 @@ public final class RedlockAssembler {
 	public RedlockAssembler defaults(LockOptions options) {
 		Objects.requireNonNull(options, "options must not be null");
 		if (options.mode().isPresent() || options.permits().isPresent()) {
-			throw new IllegalArgumentException("mode and permits cannot be default options; set them per lock");
+			throw new IllegalArgumentException("'mode' and 'permits' cannot be default options; set them per lock");
 		}
 		this.options = options;
 		options.ttl().ifPresent(this::defaultTtl);
@@ -149,8 +149,9 @@ public final class RedlockAssembler {
 
 	/**
 	 * Set whether an incompatible node list found at startup is reported through
-	 * {@link DefaultRedlock#startupConflict()} instead of as an alarm. If enabled, the
-	 * caller must wait for that result before using the client.
+	 * {@link DefaultRedlock#startupConflict()} instead of through an error log and an
+	 * event. If this option is enabled, the caller must wait for the result of
+	 * {@code startupConflict()} before using the client.
 	 */
 	public RedlockAssembler failOnConflict(boolean failOnConflict) {
 		this.failOnConflict = failOnConflict;
@@ -179,8 +180,8 @@ public final class RedlockAssembler {
 	}
 
 	/**
-	 * Set the executor for listeners, asynchronous callbacks and dependent stages. A task
-	 * that it rejects runs on the default pool.
+	 * Set the executor for listeners, asynchronous callbacks and dependent stages. If the
+	 * executor rejects a task, the task runs on the default callback pool.
 	 */
 	public RedlockAssembler callbackExecutor(Executor executor) {
 		this.callbackExecutor = Objects.requireNonNull(executor, "executor must not be null");
@@ -249,8 +250,10 @@ public final class RedlockAssembler {
 	}
 
 	/**
-	 * Submit tasks from a callback thread, because a custom executor may block, reject a
-	 * task or run it on the submitting thread.
+	 * Return an executor that submits each task to the custom executor from one of the
+	 * library's callback threads. Timer and I/O threads must not call a custom executor
+	 * directly, because it may block, reject the task or run the task on the submitting
+	 * thread.
 	 */
 	private static Executor submittingFrom(Executor callbacks, Executor custom) {
 		return (task) -> callbacks.execute(() -> {

@@ -17,13 +17,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages the deadline of one lock. The deadline moves when a quorum confirms an
- * extension. The lock is reported as lost when the deadline passes or its keys are
- * missing. A single timer triggers the next extension, its retry or the deadline,
- * whichever comes first.
+ * Extends one lock and tracks the deadline at which it expires. The deadline moves
+ * forward when a quorum confirms an extension. The lock is reported as lost when the
+ * deadline passes or when too many nodes no longer have its keys. A single timer fires at
+ * the next extension, the next retry or the deadline, whichever comes first.
  * <p>
- * Guarded by the monitor of the lock. Requests are sent while holding that monitor, so no
- * node receives an extension after the release.
+ * The state of this class is guarded by the monitor of the lock handle. Requests are sent
+ * while holding that monitor, so no extension is sent after the release.
  */
 final class Renewal implements VotingRound.Owner, Runnable {
 
@@ -56,24 +56,23 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	volatile Duration ttl;
 
 	/**
-	 * The end of the validity, according to the monotonic clock.
+	 * The time at which the lock stops being valid, according to the monotonic clock.
 	 */
 	volatile long deadline;
 
 	/**
-	 * The number of confirmed extensions. Read without locking, so the status can be
-	 * slightly stale.
+	 * The number of confirmed extensions. Status reports read this field without
+	 * synchronization and may see a stale value.
 	 */
 	int extensions;
 
 	/**
-	 * The latest round of the extension in progress, or {@code null} if there is none.
+	 * The latest voting round of the extension in progress, or {@code null} if no
+	 * extension is in progress.
 	 */
 	private volatile @Nullable VotingRound round;
 
-	/**
-	 * Whether the latest round has failed and the timer will retry it.
-	 */
+	/** Whether the latest extension request has failed and is waiting to be retried. */
 	private boolean retrying;
 
 	/**
@@ -83,14 +82,15 @@ final class Renewal implements VotingRound.Owner, Runnable {
 
 	private @Nullable Cancellable timer;
 
-	/**
-	 * The earliest time at which the timer may start the next round.
-	 */
+	/** The earliest time at which the timer may send the next extension request. */
 	private long roundDueAt;
 
 	private boolean stopped;
 
-	/** The only thread that can release the lock, if there is one. */
+	/**
+	 * The thread that must unlock this lock, or {@code null} if the lock is not bound to
+	 * a thread.
+	 */
 	volatile @Nullable Thread owner;
 
 	Renewal(Lock lock, LockContext client, Lease lease, Duration ttl, long heldSince, LockSettings settings) {
@@ -175,8 +175,9 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	}
 
 	/**
-	 * Return the interval between extensions. It is a fraction of the TTL, or of the
-	 * validity if a large drift factor would end the validity first.
+	 * Return the interval between extensions, which is normally a fraction of the TTL. If
+	 * a large drift factor would make the lock expire within that interval, the same
+	 * fraction of the validity period is used instead.
 	 */
 	private long periodNanos() {
 		long period = (long) (this.ttl.toNanos() * this.extendAfter);
@@ -204,9 +205,10 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	}
 
 	/**
-	 * Return whether to postpone the extension. Locks that were acquired together are
-	 * also due together, which could make healthy nodes time out. An extension therefore
-	 * waits for busy nodes while more than a third of the TTL remains.
+	 * Return whether to postpone the extension because the nodes are busy. Locks that
+	 * were acquired together are also due for extension together, and such a burst could
+	 * cause timeouts on healthy nodes. An extension is postponed only while more than a
+	 * third of the TTL remains.
 	 */
 	private boolean shouldPostpone() {
 		return !AdmissionControl.hasCapacityForExtension(this.nodes)
@@ -242,8 +244,8 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	}
 
 	/**
-	 * Evaluate the round on the timer, because the I/O thread must not wait for the
-	 * monitor of the lock.
+	 * Schedule the evaluation of the votes on the timer thread. This method runs on an
+	 * I/O thread, which must not wait for the monitor of the lock handle.
 	 */
 	@Override
 	public void voted(VotingRound votes, int node, Vote vote) {
@@ -319,7 +321,8 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	}
 
 	/**
-	 * The lock that is being renewed. Its methods are called while holding its monitor.
+	 * The lock that is being renewed. {@link Renewal} holds the lock's monitor when it
+	 * calls these methods.
 	 */
 	interface Lock {
 

@@ -14,7 +14,10 @@ import io.github.redlock.internal.quorum.Lease;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.VotingRound;
 
-/** Takes over a detached lock with a {@link ValueSwap}. */
+/**
+ * Implements {@code Redlock.resume}, which takes over a detached lock by replacing its
+ * lock value in a {@link ValueSwap}.
+ */
 final class Resumption {
 
 	private final LockContext client;

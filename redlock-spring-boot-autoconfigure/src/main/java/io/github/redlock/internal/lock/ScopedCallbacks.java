@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a callback under a lock and releases the lock when the callback ends, whether
- * normally or not. An exception from the callback is propagated, and a loss or an
- * unconfirmed release is added to it as a suppressed exception.
+ * Runs a callback under a lock and releases the lock when the callback returns or throws.
+ * An exception from the callback is propagated. If the lock was also lost or its release
+ * was not confirmed, that failure is attached as a suppressed exception.
  */
 final class ScopedCallbacks {
 
@@ -32,8 +32,9 @@ final class ScopedCallbacks {
 	}
 
 	/**
-	 * Run a callback on the current thread, and then end its hold.
-	 * @throws LockLostException if the lock was lost in the meantime
+	 * Run a callback on the current thread, and then exit the given {@link ThreadHold},
+	 * which releases the lock unless an outer scope still holds it.
+	 * @throws LockLostException if the lock was lost while the callback was running
 	 */
 	static <T extends @Nullable Object, X extends Throwable> T run(LockCallback<T, X> callback, ThreadHold hold)
 			throws X {
@@ -53,7 +54,9 @@ final class ScopedCallbacks {
 	}
 
 	private static void attach(@Nullable RedlockException problem, Throwable error) {
-		// Each report of a loss is a new exception with the original loss as its cause.
+		// Do not attach a loss that the callback has already thrown. Compare the causes
+		// too, because each report of a loss is a new exception that wraps the original
+		// one.
 		if (problem != null && !problem.equals(error) && !problem.equals(error.getCause())
 				&& !(error instanceof LockLostException && Objects.equals(problem.getCause(), error.getCause()))) {
 			error.addSuppressed(problem);
@@ -62,8 +65,8 @@ final class ScopedCallbacks {
 
 	/**
 	 * Start an asynchronous callback if the acquisition has succeeded.
-	 * @param future completed with the result after the lock is released; canceling it
-	 * cancels the callback's stage
+	 * @param future the future to complete with the callback's result after the lock is
+	 * released. Canceling this future also cancels the stage that the callback returned.
 	 */
 	static <T> void start(Redlock redlock, AsyncLockCallback<T> callback, Acquisition ended,
 			CompletableFuture<T> future) {

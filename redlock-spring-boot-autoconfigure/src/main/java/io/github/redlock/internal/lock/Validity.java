@@ -7,10 +7,11 @@ import io.github.redlock.internal.options.LockRules;
 /**
  * Computes how long a client can rely on a lock. All results are in nanoseconds.
  * <p>
- * The drift allowance is subtracted from the TTL. It consists of a fraction of the TTL
- * (1% by default) for clocks that run at different rates, 1ms for the precision of key
- * expiry, and 1ms for rounding. See "Distributed Locks with Redis", section "The Redlock
- * Algorithm". The fixed 2ms match the reference implementations.
+ * A lock is valid for its TTL minus a drift allowance. The allowance consists of a
+ * fraction of the TTL (1% by default) for clocks that run at different rates, 1ms for the
+ * precision of key expiry, and 1ms for rounding. See "Distributed Locks with Redis",
+ * section "The Redlock Algorithm". The reference implementations of Redlock use the same
+ * fixed allowance of 2ms.
  */
 final class Validity {
 
@@ -33,7 +34,7 @@ final class Validity {
 
 	/**
 	 * Check that a TTL is in range and exceeds the drift allowance.
-	 * @throws IllegalArgumentException if it is not usable
+	 * @throws IllegalArgumentException if the TTL is out of range or too short
 	 */
 	static void check(Duration ttl, double driftFactor) {
 		LockRules.require("ttl", ttl, LockRules::ttl);

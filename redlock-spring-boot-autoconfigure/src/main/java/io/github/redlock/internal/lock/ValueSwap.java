@@ -11,13 +11,15 @@ import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.VotingRound;
 
 /**
- * Transfers a lock from one value to another. Each node replaces a value only once, and
- * any two quorums share a node, so at most one swap of a value wins.
+ * Replaces the value of a held lock with a new value on the nodes. If several clients try
+ * to replace the same value, at most one succeeds, because each node replaces a value
+ * only once and any two quorums share a node.
  * <p>
- * Detaching swaps the holder's value for that of a {@link LockReference}, and resuming
- * swaps that value for a new one. The reference does not simply carry the holder's value,
- * because a delayed acquisition or heal can set that value again. No request sets the
- * value of a reference on a free key.
+ * Detaching a lock replaces the holder's value with a value derived from a
+ * {@link LockReference}. Resuming the lock replaces that derived value with a new random
+ * value. A reference cannot simply contain the holder's value, because a delayed acquire
+ * or repair request could set that value again and make a used reference valid again. In
+ * contrast, no request creates a key with a derived value.
  */
 final class ValueSwap implements VotingRound.Owner {
 
@@ -36,13 +38,13 @@ final class ValueSwap implements VotingRound.Owner {
 	}
 
 	/**
-	 * Swap the value and wait for the outcome, regardless of interrupts. If the swap
-	 * fails, the new value is released, and the previous value stays on the nodes that
-	 * still have it.
-	 * @param awaitAll whether to wait for every node instead of a quorum. If another
-	 * client could overtake this swap on a slow node, that node would keep the new value
-	 * for a TTL
-	 * @return the round, whose lease has the new value
+	 * Replace the lock value and wait uninterruptibly for the outcome. If no quorum
+	 * confirms the swap, keys with the new value are deleted, and keys that still have
+	 * the previous value are left unchanged.
+	 * @param awaitAll whether to wait for every node instead of only a quorum. Without
+	 * this wait, another client's swap could reach a slow node before this one, and that
+	 * node would then keep an obsolete key for a full TTL.
+	 * @return the voting round, whose lease contains the new value
 	 */
 	static VotingRound run(NodeGroup nodes, Lease previous, String value, Duration ttl, boolean awaitAll) {
 		ValueSwap swap = new ValueSwap(nodes, previous, awaitAll);
@@ -59,7 +61,8 @@ final class ValueSwap implements VotingRound.Owner {
 
 	@Override
 	public void voted(VotingRound round, int node, Vote vote) {
-		// Only the winner removes the previous value from the nodes that missed the swap.
+		// After a successful swap, delete the previous value from any node that missed
+		// the swap. A failed swap must leave that value in place.
 		if (round.isComplete() && round.isWon()) {
 			this.nodes.releaseInBackground(this.previous);
 		}

@@ -20,21 +20,24 @@ import io.github.redlock.internal.quorum.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The callers in this process that wait for the same resources, in order of arrival. Only
- * the <em>active</em> waiters contact the nodes: the leading ones that could hold the
- * lock together. That is one exclusive waiter, consecutive readers, or as many permit
- * waiters as there are permits.
+ * The callers in this process that are waiting for the same resources, in order of
+ * arrival. Only the <em>active</em> waiters contact the nodes. The active waiters are
+ * those at the head of the queue that could hold the lock at the same time: one exclusive
+ * waiter, consecutive readers, or one waiter per permit.
  * <p>
- * While a local lease can still be handed off, it takes the place of one active waiter.
- * The receiver of a {@link Handoff} therefore usually sends no request at all.
+ * A local holder that is expected to pass its lock on in a {@link Handoff} counts as one
+ * active waiter. The next waiter therefore stays inactive and usually receives the lock
+ * without sending any request.
  * <p>
- * Thread-safe. Waiters are called outside the monitor.
+ * Thread-safe. The queue does not hold its monitor when it wakes a waiter or offers it a
+ * lock.
  */
 final class WaitQueue {
 
 	/**
-	 * A permit is offered to several waiters, because a waiter with an attempt in flight
-	 * cannot accept it.
+	 * The maximum number of active waiters to which a released permit is offered. One
+	 * candidate is not enough, because a waiter with an attempt in flight cannot accept a
+	 * handoff.
 	 */
 	private static final int MAX_HANDOFF_CANDIDATES = 8;
 
@@ -51,8 +54,8 @@ final class WaitQueue {
 	private final Set<Waiter> inactive = new LinkedHashSet<>(2);
 
 	/**
-	 * The leases that are expected to be handed off, each with a timer that limits the
-	 * wait for it.
+	 * The leases that local holders are expected to hand off. Each lease has a timer that
+	 * limits how long the waiters wait for the handoff.
 	 */
 	@GuardedBy("this")
 	private final Map<Lease, Cancellable> leases = new LinkedHashMap<>(2);
@@ -70,8 +73,9 @@ final class WaitQueue {
 	}
 
 	/**
-	 * Add a waiter at the end.
-	 * @return {@code false} if this queue has been removed and the waiter needs a new one
+	 * Add a waiter to the end of this queue.
+	 * @return {@code false} if this queue has already been discarded, in which case the
+	 * waiter must join a new queue
 	 */
 	synchronized boolean join(Waiter waiter) {
 		if (!this.removed) {
@@ -92,14 +96,18 @@ final class WaitQueue {
 		return !this.inactive.isEmpty();
 	}
 
-	/** Return a permit index that is probably free, or 0. */
+	/**
+	 * Return a permit index that this process has recently released and that is probably
+	 * still free, or 0 if there is none.
+	 */
 	synchronized int pollFreedIndex() {
 		return Objects.requireNonNullElse(this.freedIndexes.poll(), 0);
 	}
 
 	/**
-	 * Remove a waiter and activate its successors.
-	 * @param won a lease that the waiter has won and is likely to hand off, if any
+	 * Remove a waiter and activate the waiters whose turn has come.
+	 * @param won the lease that the removed waiter has acquired and is likely to hand
+	 * off, or {@code null}
 	 */
 	void leave(Waiter waiter, @Nullable Lease won) {
 		List<Waiter> activated;
@@ -116,10 +124,11 @@ final class WaitQueue {
 	}
 
 	/**
-	 * Resume the waiters after a local holder has released or lost a lease. After an
-	 * exclusive lock, the first waiter sends its attempt on this thread, directly after
-	 * the release. For other locks, waiters that were already active wait for a
-	 * notification from the nodes.
+	 * Wake the waiters after a local holder has released or lost its lock. The first
+	 * waiter to be woken sends its attempt on the calling thread, so that the attempt
+	 * directly follows the release. If the lock was a read lock or a permit, only newly
+	 * activated waiters are woken, and the other active waiters wait for a notification
+	 * from the nodes.
 	 */
 	void released(Lease lease) {
 		List<Waiter> next = forget(lease);
@@ -134,7 +143,10 @@ final class WaitQueue {
 		}
 	}
 
-	/** Stop expecting a handoff, and return the waiters that this activates. */
+	/**
+	 * Stop expecting a handoff of the given lease, and return the waiters that become
+	 * active as a result.
+	 */
 	private synchronized List<Waiter> forget(Lease lease) {
 		Cancellable timer = this.leases.remove(lease);
 		if (timer != null) {
@@ -143,7 +155,10 @@ final class WaitQueue {
 		return activateSuccessors();
 	}
 
-	/** Offer a lease to the leading waiters, and return whether one has taken it. */
+	/**
+	 * Offer a released lock to the waiters at the head of this queue, and return whether
+	 * one of them has accepted it.
+	 */
 	boolean handOff(Handoff handoff) {
 		int permits = handoff.settings().permits();
 		List<Waiter> candidates;
@@ -191,7 +206,10 @@ final class WaitQueue {
 
 		int permits();
 
-		/** Have the waiter check its state on its own thread or on the timer. */
+		/**
+		 * Make the waiter check its state asynchronously, on the waiting thread or on a
+		 * timer thread.
+		 */
 		void wake();
 
 		/**
@@ -201,12 +219,16 @@ final class WaitQueue {
 		void retry(boolean onThisThread);
 
 		/**
-		 * Process a notification from a node. Does not block.
-		 * @param index a free permit index, or 0
+		 * Process a node's notification that the resources may be free. This method does
+		 * not block.
+		 * @param index a free permit index, or 0 if the node did not suggest one
 		 */
 		void onNotification(int node, int index);
 
-		/** Take the lease over if possible, and return whether the waiter did. */
+		/**
+		 * Take over the offered lock if possible, and return whether the handoff
+		 * succeeded.
+		 */
 		boolean takeOver(Handoff handoff);
 
 	}

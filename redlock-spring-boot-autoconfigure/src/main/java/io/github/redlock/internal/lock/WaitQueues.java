@@ -17,13 +17,16 @@ import io.github.redlock.internal.quorum.NodeGroup;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The waiters of one client: a {@link WaitQueue} per set of resources, the tickets that
- * order the waiters on the nodes, and the subscriptions through which the nodes notify
- * them. Thread-safe.
+ * Manages the waiting callers of one client. This class keeps a {@link WaitQueue} per set
+ * of resources, issues the tickets that order waiters on the nodes, and subscribes to
+ * notifications from the nodes. Thread-safe.
  */
 final class WaitQueues {
 
-	/** Subscriptions end after one to two of these intervals without a waiter. */
+	/**
+	 * The interval between checks for unused subscriptions. The client unsubscribes after
+	 * a full interval without any waiter.
+	 */
 	private static final long IDLE_CHECK_NANOS = Duration.ofSeconds(10).toNanos();
 
 	private final NodeGroup nodes;
@@ -37,7 +40,10 @@ final class WaitQueues {
 
 	private final AtomicLong lastTicket = new AtomicLong();
 
-	/** How far the local clock is known to be behind other clients, in microseconds. */
+	/**
+	 * How far the local clock is known to be behind the clocks of other clients, in
+	 * microseconds.
+	 */
 	private final AtomicLong clockOffset = new AtomicLong();
 
 	@GuardedBy("this")
@@ -67,15 +73,19 @@ final class WaitQueues {
 				(key) -> new WaitQueue(this.nodes.time, (empty) -> this.queues.remove(key, empty)));
 	}
 
-	/** Return a ticket number that is higher than all numbers issued or observed. */
+	/**
+	 * Return a ticket number that is higher than every ticket number that this client has
+	 * issued or seen.
+	 */
 	long nextTicket() {
 		long now = this.nodes.time.wallClockMicros() + this.clockOffset.get();
 		return this.lastTicket.updateAndGet((last) -> Math.max(last + 1, now));
 	}
 
 	/**
-	 * Record the highest ticket in a queue, so that a slow local clock cannot overtake
-	 * other waiters.
+	 * Record the highest ticket number that a node has reported. Later tickets will be
+	 * higher, so that this client's callers do not overtake earlier waiters if the local
+	 * clock is behind.
 	 */
 	void observeTicket(long number) {
 		if (number > this.lastTicket.get()) {
@@ -122,7 +132,10 @@ final class WaitQueues {
 		}
 	}
 
-	/** End the subscriptions. The next waiter that is rejected subscribes again. */
+	/**
+	 * Cancel the subscriptions. The client subscribes again the next time that the nodes
+	 * reject a waiting caller.
+	 */
 	synchronized void unsubscribe() {
 		if (this.idleCheck != null) {
 			this.idleCheck.cancel();

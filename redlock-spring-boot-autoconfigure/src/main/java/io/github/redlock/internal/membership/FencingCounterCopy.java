@@ -14,16 +14,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Synchronizes the fencing counters after the node list has changed. For each counter,
- * the highest value in a quorum is written to the nodes that have a lower value.
- * Otherwise, a quorum of a later list could consist of nodes that have never stored a
- * token, and tokens could decrease.
+ * Synchronizes the fencing counters after the node list has changed. Each counter is read
+ * from at least a quorum of nodes, and the highest value is written to the nodes that
+ * have a lower value. Without this step, further node replacements could produce a quorum
+ * in which no node knows the latest token, and fencing tokens could decrease.
  * <p>
  * The operation is idempotent, and several clients can run it concurrently.
  * 
- * @param time schedules each batch separately, so that other tasks can run in between
- * @param nodes at least a quorum of the nodes in the list
- * @param onEnd receives whether all counters were copied
+ * @param time the timer on which each batch of counters is scheduled separately, so that
+ * other tasks can run between batches
+ * @param nodes the nodes to synchronize, which must include a quorum of the configured
+ * nodes
+ * @param onEnd the callback that is told whether all counters were copied
  */
 record FencingCounterCopy(TimeSource time, List<MembershipStore> nodes, Consumer<Boolean> onEnd) {
 

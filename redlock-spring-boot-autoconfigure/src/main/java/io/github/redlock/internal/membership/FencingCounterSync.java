@@ -14,8 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when fencing counters must be copied between nodes. Each node stores a marker
- * that names the node list for which its counters are synchronized. The marker is
- * invalidated while different lists are in use, and is missing after a data loss.
+ * that names the node list for which its counters were last synchronized. The counters
+ * must be copied if a marker is outdated, invalid or missing. Markers are invalidated
+ * while instances use different node lists, and a marker is missing if its node is new or
+ * has lost its data.
  * <p>
  * Thread-safe.
  */
@@ -35,11 +37,15 @@ final class FencingCounterSync {
 	private final Map<MembershipStore, String> pendingMarkers = new HashMap<>();
 
 	/**
-	 * The number of consecutive heartbeats in which a quorum reported no other list.
+	 * The number of consecutive heartbeats in which a quorum responded and no instance
+	 * used a different node list.
 	 */
 	private int quietHeartbeats;
 
-	/** Identifies the running transfer, unless it was interrupted. */
+	/**
+	 * Identifies the copy operation in progress, or is {@code null} if none is running or
+	 * its result must be ignored.
+	 */
 	private @Nullable Object transfer;
 
 	FencingCounterSync(TimeSource time, String list, boolean fenced) {
@@ -52,13 +58,19 @@ final class FencingCounterSync {
 		return Objects.requireNonNullElse(this.pendingMarkers.remove(store), "");
 	}
 
-	/** Record that another list is in use. */
+	/**
+	 * Record that another instance uses a different node list, and invalidate the markers
+	 * on the given nodes.
+	 */
 	synchronized void invalidate(Collection<MembershipStore> stores) {
 		interrupt();
 		mark(stores, INVALID);
 	}
 
-	/** Record that another list may be in use. */
+	/**
+	 * Discard all synchronization progress, because another instance may be using a
+	 * different node list.
+	 */
 	synchronized void interrupt() {
 		this.quietHeartbeats = 0;
 		this.transfer = null;
@@ -66,11 +78,13 @@ final class FencingCounterSync {
 	}
 
 	/**
-	 * Record that a quorum showed no other list.
+	 * Record a heartbeat in which a quorum responded and no instance used a different
+	 * node list, and start copying the counters if necessary.
 	 * @param markers the marker of each node that responded
-	 * @param aliases the lists of the other instances, which name the same servers
+	 * @param aliases the node lists of the other instances, which refer to the same
+	 * servers, possibly by other addresses
 	 * @param responsible whether this instance should copy the counters
-	 * @return the reason why the next change must wait, if there is one
+	 * @return the reason why the node list must not be changed again yet, if there is one
 	 */
 	synchronized Optional<String> advance(Map<MembershipStore, String> markers, List<String> aliases,
 			boolean responsible) {
@@ -80,14 +94,14 @@ final class FencingCounterSync {
 			return quiet ? Optional.empty() : Optional.of("waiting for a second heartbeat");
 		}
 		if (markers.values().stream().allMatch(String::isEmpty)) {
-			// The nodes are new, so there is nothing to copy.
+			// No node has a marker, so all nodes are new and have no counters to copy.
 			mark(markers.keySet(), this.list);
 		}
 		else if (quiet && responsible && this.transfer == null && this.pendingMarkers.isEmpty()) {
 			copy(List.copyOf(markers.keySet()));
 		}
-		// Invalidate old markers, so that returning to a previous list also triggers a
-		// copy.
+		// Invalidate markers that name an old node list, so that the counters are also
+		// copied if the instances later return to that list.
 		markers.forEach((store, marker) -> {
 			if (!marker.isEmpty() && !marker.equals(INVALID) && !current.test(marker)) {
 				this.pendingMarkers.putIfAbsent(store, INVALID);

@@ -6,9 +6,9 @@ import java.util.List;
  * The record that an instance periodically writes to each of its nodes.
  *
  * @param state the state of the instance
- * @param sequence the number of the heartbeat
+ * @param sequence the sequence number of this heartbeat
  * @param reached how many nodes responded to the previous heartbeat
- * @param addresses the configured addresses, sorted
+ * @param addresses the addresses of the instance's nodes, in sorted order
  */
 record Heartbeat(State state, long sequence, int reached, List<String> addresses) {
 
@@ -28,14 +28,17 @@ record Heartbeat(State state, long sequence, int reached, List<String> addresses
 	enum State {
 
 		/**
-		 * The startup check is running. Other instances raise no alarm about this one.
+		 * The instance is still checking its node list. Other instances do not report a
+		 * conflict with an instance in this state.
 		 */
 		STARTING,
 
 		/** The instance has completed its startup. */
 		RUNNING,
 
-		/** The instance has stopped, but some of its keys have not expired. */
+		/**
+		 * The instance has stopped, but some of its lock keys may not have expired yet.
+		 */
 		STOPPED
 
 	}

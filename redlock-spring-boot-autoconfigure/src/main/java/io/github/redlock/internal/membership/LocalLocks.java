@@ -6,8 +6,9 @@ import java.util.List;
 import io.github.redlock.LockHandle;
 
 /**
- * The locks of this instance, as far as they determine how long its membership record
- * must remain on the nodes. Implementations are thread-safe.
+ * Gives {@link Membership} access to the locks of this instance. The instance's heartbeat
+ * record must remain on the nodes for as long as any of its lock keys exist.
+ * Implementations are thread-safe.
  */
 public interface LocalLocks {
 
@@ -19,7 +20,7 @@ public interface LocalLocks {
 
 	void setKeyListener(KeyListener listener);
 
-	/** Notified of how long the keys of a lock will exclude other holders. */
+	/** A listener that is told how long the keys of a lock will remain on the nodes. */
 	interface KeyListener {
 
 		void keysRemain(Duration remaining, boolean released);

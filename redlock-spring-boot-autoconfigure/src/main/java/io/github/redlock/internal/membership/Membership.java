@@ -26,13 +26,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects instances whose node list is incompatible with this one, and reports when a
- * change of the node list is complete. Nodes are changed one at a time, as in Raft
- * (Ongaro, "Consensus: Bridging Theory and Practice", 2014, chapter 4).
+ * Detects instances whose node list is incompatible with this instance's list, and
+ * reports when a change of the node list is complete. Nodes must be added or removed one
+ * at a time, as in Raft (Ongaro, "Consensus: Bridging Theory and Practice", 2014, chapter
+ * 4).
  * <p>
- * Every instance periodically writes a {@link Heartbeat} to its nodes and reads those of
- * its {@link Peer peers}. The check is a diagnostic: it never delays or rejects a lock
- * call. A proven conflict fails the startup or raises an alarm.
+ * Every instance periodically writes a {@link Heartbeat} to its nodes and reads the
+ * heartbeats of its {@link Peer peers}. This check is only diagnostic and never delays or
+ * rejects a lock call. A confirmed conflict either fails the startup or is reported
+ * through an error log and an event.
  * <p>
  * Thread-safe.
  */
@@ -44,17 +46,24 @@ public final class Membership implements LocalLocks.KeyListener {
 
 	private static final int MAX_STARTUP_PERIODS = 3;
 
-	/** A starting instance sends this many heartbeats per period. */
+	/**
+	 * The number of heartbeats that a starting instance sends per regular heartbeat
+	 * interval.
+	 */
 	private static final int STARTUP_RATE = 5;
 
 	/**
-	 * A conflict is proven once it has persisted for this many heartbeats of the peer.
+	 * The number of a peer's heartbeats for which a conflict must persist before it
+	 * counts as confirmed.
 	 */
 	private static final int HEARTBEATS_TO_PROVE = 2;
 
 	private static final Logger logger = LoggerFactory.getLogger(Membership.class);
 
-	/** Completes when the startup check ends, with the conflict that fails it, if any. */
+	/**
+	 * Completes when the startup check of the node list ends. The result describes the
+	 * conflict if the startup must fail, and is empty otherwise.
+	 */
 	public final CompletableFuture<Optional<String>> startup = new CompletableFuture<>();
 
 	private final String name;
@@ -75,10 +84,13 @@ public final class Membership implements LocalLocks.KeyListener {
 
 	private final FencingCounterSync counterSync;
 
-	/** The sequence number at which each apparently incompatible peer was first seen. */
+	/**
+	 * For each peer whose node list appears incompatible, the sequence number of the
+	 * first heartbeat that showed the conflict.
+	 */
 	private final Map<String, Long> suspects = new HashMap<>();
 
-	/** The nodes that have stored a record of this instance before. */
+	/** The nodes that have stored a heartbeat of this instance at least once. */
 	private final Set<MembershipStore> written = new HashSet<>();
 
 	private State state = State.STARTING;
@@ -93,10 +105,13 @@ public final class Membership implements LocalLocks.KeyListener {
 
 	private boolean beating;
 
-	/** The expiry of the keys that released locks have left behind. */
+	/**
+	 * The time at which the last key expires that a released or detached lock has left on
+	 * the nodes.
+	 */
 	private long leftKeysUntil;
 
-	/** The expiry of the current record. */
+	/** The time at which this instance's heartbeat record expires on the nodes. */
 	private volatile long recordUntil;
 
 	private volatile boolean paused;
@@ -140,7 +155,10 @@ public final class Membership implements LocalLocks.KeyListener {
 		beat();
 	}
 
-	/** Send no heartbeats while no lock is in use, until {@link #resume()} is called. */
+	/**
+	 * Suspend heartbeats until {@link #resume()} is called. Heartbeats continue for as
+	 * long as a lock is held or a caller is waiting.
+	 */
 	public void pause() {
 		this.paused = true;
 	}
@@ -156,7 +174,10 @@ public final class Membership implements LocalLocks.KeyListener {
 		}
 	}
 
-	/** Stop, and keep the record only as long as keys of this instance remain. */
+	/**
+	 * Stop sending heartbeats. The last heartbeat record stays on the nodes only until
+	 * this instance's lock keys have expired.
+	 */
 	public synchronized void close() {
 		this.state = State.STOPPED;
 		if (this.beating) {
@@ -176,7 +197,8 @@ public final class Membership implements LocalLocks.KeyListener {
 					this.leftKeysUntil = until;
 				}
 				if (until - this.recordUntil > 0) {
-					// The margin covers later locks until the next heartbeat.
+					// Add one heartbeat interval, so that locks acquired before the next
+					// heartbeat do not each require another write.
 					this.recordUntil = until + this.periodNanos;
 					this.stores.forEach(this::write);
 				}
@@ -186,8 +208,9 @@ public final class Membership implements LocalLocks.KeyListener {
 
 	private void resetRecordExpiry(long minimumNanos) {
 		long now = this.nodes.time.nanoTime();
-		// Lower the expiry before the scan, so that a lock that the scan misses raises it
-		// through keysRemain.
+		// Lower the record's expiry time before reading the held locks. If a lock is
+		// acquired concurrently and is missed here, its call to keysRemain() raises the
+		// expiry time again.
 		this.recordUntil = now + minimumNanos;
 		long held = this.active.held().stream().mapToLong((lock) -> lock.remainingValidity().toNanos()).max().orElse(0);
 		this.recordUntil = now + Math.max(Math.max(held, this.leftKeysUntil - now), minimumNanos);
@@ -203,8 +226,8 @@ public final class Membership implements LocalLocks.KeyListener {
 	}
 
 	/**
-	 * Send a heartbeat. Once a quorum has responded, the evaluation waits only briefly
-	 * for the other nodes.
+	 * Send a heartbeat to all nodes and schedule the evaluation of their responses. Once
+	 * a quorum has responded, the remaining nodes get only a short time to respond.
 	 */
 	private synchronized void beat() {
 		this.beating = this.state != State.STOPPED
@@ -251,7 +274,9 @@ public final class Membership implements LocalLocks.KeyListener {
 			if (reply != null) {
 				markers.put(store, reply.marker);
 				reply.peers.forEach((peer) -> byId.merge(peer.id(), peer, Peer::merge));
-				// A node that has lost our record has lost those of our peers too.
+				// If a node has lost this instance's previous heartbeat, it has also
+				// lost the heartbeats of other instances, so its response proves nothing
+				// about them.
 				boolean intact = byId.remove(this.id) != null;
 				unknown -= (this.written.add(store) || intact) ? 1 : 0;
 			}
@@ -269,8 +294,8 @@ public final class Membership implements LocalLocks.KeyListener {
 	}
 
 	/**
-	 * Return whether a peer is running, allowing for one lost heartbeat and one late
-	 * heartbeat.
+	 * Return whether a peer is running. The peer's last heartbeat may be up to 2.5
+	 * intervals old, which allows for one lost and one late heartbeat.
 	 */
 	private boolean isRunning(Peer peer) {
 		return peer.heartbeat().state() == State.RUNNING && Nanos.of(peer.age()) < this.periodNanos * 5 / 2;
@@ -324,7 +349,7 @@ public final class Membership implements LocalLocks.KeyListener {
 	}
 
 	/**
-	 * Return the reason why the next change of the node list must wait, if there is one.
+	 * Return the reason why the node list must not be changed again yet, if there is one.
 	 */
 	private Optional<String> checkChange(Collection<Peer> peers, List<Peer> running,
 			Map<MembershipStore, String> markers) {
@@ -368,10 +393,10 @@ public final class Membership implements LocalLocks.KeyListener {
 	}
 
 	/**
-	 * The settings of the check.
+	 * The settings of the node list check.
 	 *
 	 * @param period the heartbeat interval, which must be the same for all instances
-	 * @param failOnConflict whether a proven conflict fails the startup
+	 * @param failOnConflict whether a confirmed conflict fails the startup
 	 * @param fenced whether locks have fencing tokens
 	 */
 	public record Settings(Duration period, boolean failOnConflict, boolean fenced) {

@@ -6,12 +6,14 @@ import java.util.List;
 import io.github.redlock.internal.quorum.Quorum;
 
 /**
- * An instance as seen in one round of heartbeats.
+ * An application instance, as described by the heartbeat records that were read from the
+ * nodes.
  *
- * @param id the instance id
- * @param heartbeat its most recent record
- * @param age the age of that record
- * @param sharedNodes how many of this instance's nodes have a record of it
+ * @param id the instance ID
+ * @param heartbeat the peer's most recent heartbeat
+ * @param age the age of that heartbeat
+ * @param sharedNodes the number of this instance's nodes that store a heartbeat of the
+ * peer
  */
 record Peer(String id, Heartbeat heartbeat, Duration age, int sharedNodes) {
 	static Peer parse(String text) {
@@ -26,7 +28,8 @@ record Peer(String id, Heartbeat heartbeat, Duration age, int sharedNodes) {
 	}
 
 	/**
-	 * Return whether the peer uses exactly these nodes, possibly under other addresses.
+	 * Return whether the peer uses exactly the given nodes, possibly under other
+	 * addresses.
 	 */
 	boolean uses(List<String> addresses) {
 		List<String> own = this.heartbeat.addresses();
@@ -34,9 +37,11 @@ record Peer(String id, Heartbeat heartbeat, Duration age, int sharedNodes) {
 	}
 
 	/**
-	 * Return whether every quorum of the peer may intersect every quorum of these nodes.
-	 * Addresses can be aliases, so a node that either side cannot read counts as shared.
-	 * @param unknown the number of these nodes whose records are unknown
+	 * Return whether every quorum of the peer's nodes may overlap every quorum of the
+	 * given nodes. Different addresses can refer to the same server, so a node that
+	 * either instance cannot read is assumed to be shared.
+	 * @param unknown the number of given nodes whose heartbeat records could not be read
+	 * or were lost
 	 */
 	boolean mayBeCompatibleWith(List<String> addresses, int unknown) {
 		int size = this.heartbeat.addresses().size();

@@ -1,5 +1,6 @@
 /**
- * Detection of incompatible node lists, and copying of fencing counters after a change.
+ * Detection of incompatible node lists, and copying of fencing counters after the node
+ * list has changed.
  */
 @NullMarked
 package io.github.redlock.internal.membership;

@@ -8,36 +8,39 @@ import io.github.redlock.internal.node.LockRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock value on the nodes, from the attempt that requests it until every node has
- * confirmed its release. With handoffs, a lease serves several consecutive holders in
- * this process.
+ * Tracks one lock value on the nodes, from the attempt that requests it until every node
+ * has confirmed its release. If the lock is handed off within this process, several
+ * consecutive holders share one lease.
  * <p>
  * Only the current holder modifies the volatile fields.
  */
 public final class Lease {
 
-	/** The request of the attempt. Replaced by a higher token or a downgrade. */
+	/**
+	 * The request that describes the lock. The request is replaced when the fencing token
+	 * is raised or the lock is downgraded to a read lock.
+	 */
 	private volatile LockRequest request;
 
-	/** When the attempt began, by the monotonic clock. */
+	/** The monotonic time at which the attempt to acquire the lock began. */
 	public final long requestedAt;
 
 	/**
-	 * The start of the last round that a quorum granted. Validity is measured from this
-	 * time.
+	 * The start time of the last acquisition or extension that a quorum granted. The
+	 * lock's validity is measured from this time.
 	 */
 	private volatile long confirmedAt;
 
-	/** How often the lease was handed off. */
+	/** The number of times that the lock has been handed off to a local waiter. */
 	private final AtomicInteger handoffs = new AtomicInteger();
 
 	/** The longest time for which a node may have been asked to keep the keys. */
 	volatile Duration longestTtl;
 
 	/**
-	 * For each node, why it may have keys with this value, or {@code null} if it has
-	 * none. Access is not synchronized, because a stale entry only causes a redundant
-	 * release.
+	 * For each node, the reason why it may have keys with this lock value, or
+	 * {@code null} if it has no such keys. Access to the array is not synchronized,
+	 * because a stale entry causes at most a redundant release request.
 	 */
 	final @Nullable Keys[] keys;
 
@@ -49,7 +52,10 @@ public final class Lease {
 		this.keys = new Keys[nodes];
 	}
 
-	/** Create a lease for keys that another client has set on any of the nodes. */
+	/**
+	 * Create a lease for keys that another client has set. Every node is assumed to have
+	 * those keys.
+	 */
 	public static Lease existing(LockRequest request, long now, int nodes) {
 		Lease lease = new Lease(request, now, nodes);
 		Arrays.fill(lease.keys, Keys.REQUESTED);
@@ -81,8 +87,8 @@ public final class Lease {
 	}
 
 	/**
-	 * Return the fencing token of the current holder. Each holder takes the next token of
-	 * the reserved block.
+	 * Return the fencing token of the current holder. The acquisition reserves a range of
+	 * tokens, and each handoff advances to the next token in that range.
 	 */
 	public long token() {
 		return this.request.firstToken() + handoffs();
@@ -99,7 +105,8 @@ public final class Lease {
 		REQUESTED,
 
 		/**
-		 * The node did not respond. It may be paused and set the keys at any later time.
+		 * The node did not respond to a request to set the keys. If the node is only
+		 * paused, it can still set the keys at any later time.
 		 */
 		UNANSWERED
 

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * node receives requests, and {@link PendingReleases} resends unconfirmed releases.
  * <p>
  * Thread-safe. A vote is delivered on the thread that receives the response or detects
- * the failure, and never while holding a monitor of these classes.
+ * the failure, and that thread never holds the monitor of one of these three helpers
+ * during the delivery.
  */
 public final class ManagedNode {
 
@@ -32,7 +33,7 @@ public final class ManagedNode {
 	private static final Set<LockCommand> SETTING = EnumSet.of(LockCommand.ACQUIRE, LockCommand.HEAL, LockCommand.SWAP);
 
 	/**
-	 * The commands that end a lease and must be resent until they are confirmed.
+	 * The commands that release a lock and must be resent until the node confirms them.
 	 */
 	private static final Set<LockCommand> RELEASING = EnumSet.of(LockCommand.RELEASE, LockCommand.RELEASE_LATER,
 			LockCommand.ROLLBACK);
@@ -67,8 +68,8 @@ public final class ManagedNode {
 	}
 
 	/**
-	 * Send the request of a round. The round always receives a vote, which is a failure
-	 * if the node is unavailable or times out.
+	 * Send the request of a voting round to this node. The round always receives a vote
+	 * from this node. If the node is unavailable or times out, that vote is a failure.
 	 */
 	void send(VotingRound round) {
 		if (round.request.ttl().compareTo(round.lease.longestTtl) > 0) {
@@ -88,7 +89,8 @@ public final class ManagedNode {
 	}
 
 	/**
-	 * Resume background work after a pause, and return whether the node is available.
+	 * Restart background probes and release retries if the client was paused, and return
+	 * whether the node is available.
 	 */
 	private boolean resume() {
 		this.health.resume();
@@ -107,8 +109,8 @@ public final class ManagedNode {
 			this.node.send(command, request, callback);
 		}
 		catch (RuntimeException | Error ex) {
-			// Errors are caught too, so that the remaining nodes still receive the
-			// request.
+			// Catch Error too, so that the caller can still send the request to the
+			// remaining nodes.
 			callback.accept(new Vote.Failed(Vote.Failed.Reason.ERROR_REPLY, ex));
 		}
 	}
@@ -148,8 +150,8 @@ public final class ManagedNode {
 				this.releases.purge();
 			}
 			else if (!this.health.isPaused() && !this.health.isAvailable()) {
-				// Resend before the node becomes available, so that the releases precede
-				// new requests.
+				// Resend the pending releases before marking the node as available, so
+				// that they reach the node before any new lock request.
 				this.releases.resend();
 			}
 			this.health.probed(vote);
@@ -206,9 +208,7 @@ public final class ManagedNode {
 		this.node.close();
 	}
 
-	/**
-	 * The request of one round to this node.
-	 */
+	/** The request that one voting round has sent to this node. */
 	private final class Call extends RequestTimeouts.Request implements Consumer<Vote> {
 
 		private final VotingRound round;
@@ -218,8 +218,8 @@ public final class ManagedNode {
 		}
 
 		/**
-		 * Process the response of the node. A release counts as confirmed even after it
-		 * has timed out.
+		 * Process the node's response. A late response still confirms a release, even if
+		 * the request has already timed out.
 		 */
 		@Override
 		public void accept(Vote response) {

@@ -48,16 +48,17 @@ public final class NodeGroup {
 	}
 
 	/**
-	 * Create a round without sending it. Validity is measured from this moment.
-	 * @param owner notified of each vote, or {@code null} to ignore the votes
+	 * Create a voting round without sending its request. If the round acquires or extends
+	 * a lock, the lock's validity is measured from this call.
+	 * @param owner the object to notify of each vote, or {@code null} to ignore the votes
 	 */
 	public VotingRound open(LockCommand command, LockRequest request, Lease lease, VotingRound.@Nullable Owner owner) {
 		return new VotingRound(this.quorum, command, request, lease, this.time.nanoTime(), owner);
 	}
 
 	/**
-	 * Send a round to all nodes in parallel. Its owner may receive votes before this
-	 * method returns.
+	 * Send the request of a voting round to all nodes in parallel. The round's owner may
+	 * receive votes before this method returns.
 	 */
 	public void sendToAll(VotingRound round) {
 		this.members.forEach((member) -> member.send(round));

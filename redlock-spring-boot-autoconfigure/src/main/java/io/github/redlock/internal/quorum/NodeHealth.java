@@ -21,15 +21,18 @@ import org.slf4j.LoggerFactory;
 /**
  * Tracks whether one node is available. A node becomes unavailable if it cannot be
  * reached, times out {@value #MAX_CONSECUTIVE_TIMEOUTS} times in a row, reports that it
- * cannot serve requests, or fails a probe. It then receives no lock requests until a
- * probe succeeds. Like a lock request, a probe writes a key.
+ * cannot serve requests, or fails a probe. An unavailable node receives no lock requests
+ * until a probe succeeds. A probe is a test request that, like a lock request, writes a
+ * key.
  * <p>
- * At most one probe is in flight. The first is sent immediately, and later ones with
- * exponential backoff. Only a response to a lock request resets the backoff, so a node
- * that passes probes but fails lock requests is not probed in a tight loop. A node is
- * already probed after its first timeout, so that a dead connection is replaced early.
+ * At most one probe per node is in flight. The first probe is sent immediately, and later
+ * probes are sent with exponential backoff. Only a response to a lock request resets the
+ * backoff, so a node that passes probes but fails lock requests is not probed in a tight
+ * loop. A single timeout also triggers a probe, so that a dead connection is detected and
+ * replaced early.
  * <p>
- * Each failure reason is logged once until the node responds to a lock request again.
+ * Each failure reason is logged as a warning only once per outage. An outage ends when
+ * the node responds to a lock request again.
  * <p>
  * Thread-safe.
  */
@@ -42,7 +45,8 @@ public final class NodeHealth {
 	static final long MAX_BACKOFF_NANOS = Duration.ofSeconds(2).toNanos();
 
 	/**
-	 * The limit is lower for a node that responds with errors, because probing it is
+	 * The maximum delay between probes for a node that responds with errors. This delay
+	 * is shorter than {@link #MAX_BACKOFF_NANOS}, because probing a responsive node is
 	 * cheap.
 	 */
 	static final long MAX_BACKOFF_IF_RESPONDING_NANOS = Duration.ofMillis(500).toNanos();
@@ -59,9 +63,7 @@ public final class NodeHealth {
 
 	private final Quorum quorum;
 
-	/**
-	 * Sends a probe and reports its vote to {@link #probed}.
-	 */
+	/** The action that sends a probe and reports the result to {@link #probed}. */
 	private final Runnable probe;
 
 	private final AtomicBoolean available = new AtomicBoolean(true);
@@ -81,9 +83,7 @@ public final class NodeHealth {
 	 */
 	private final Set<String> loggedRejections = ConcurrentHashMap.newKeySet();
 
-	/**
-	 * When the availability last changed.
-	 */
+	/** The time at which the node last became available or unavailable. */
 	private volatile long changedAt;
 
 	private volatile long backoffNanos;
@@ -111,9 +111,7 @@ public final class NodeHealth {
 		this.changedAt = time.nanoTime();
 	}
 
-	/**
-	 * Return the time since the availability last changed.
-	 */
+	/** Return the time since the node last became available or unavailable. */
 	Duration unchangedFor() {
 		return Duration.ofNanos(this.time.nanoTime() - this.changedAt);
 	}
@@ -134,7 +132,7 @@ public final class NodeHealth {
 	}
 
 	/**
-	 * End a pause, and schedule a probe if the node is unavailable.
+	 * Allow background probes again, and schedule a probe if the node is unavailable.
 	 */
 	void resume() {
 		this.paused = false;
@@ -148,7 +146,7 @@ public final class NodeHealth {
 	}
 
 	/**
-	 * Return whether the node is available and not paused.
+	 * Return whether the node is available and its background probes are not suspended.
 	 */
 	boolean isActive() {
 		return isAvailable() && !this.paused;
@@ -172,7 +170,8 @@ public final class NodeHealth {
 		}
 		this.consecutiveTimeouts.set(0);
 		this.backoffNanos = 0;
-		// A late response to a request from before the failure does not prove recovery.
+		// If the node is marked as unavailable, this is a late response to an earlier
+		// request and does not prove that the node has recovered.
 		if (this.available.get()) {
 			this.failing = false;
 			this.loggedReasons.clear();
@@ -205,7 +204,8 @@ public final class NodeHealth {
 					markUnavailable(failure);
 				}
 				else if (isAvailable()) {
-					// The error may be specific to this request, so a probe decides.
+					// The error may affect only this request, so send a probe to find
+					// out whether the node is healthy.
 					logRejection(failure);
 					probeNow();
 				}
@@ -249,8 +249,8 @@ public final class NodeHealth {
 	}
 
 	/**
-	 * Log a request that an available node has rejected. The lock may still succeed, but
-	 * it tolerates one node failure less.
+	 * Log that an available node has rejected a request. The lock can still be acquired
+	 * on the other nodes, but it then tolerates fewer node failures.
 	 */
 	private void logRejection(Vote.Failed failure) {
 		if (this.loggedRejections.size() < MAX_REASONS && this.loggedRejections.add(String.valueOf(failure.error()))) {
@@ -321,8 +321,8 @@ public final class NodeHealth {
 	}
 
 	/**
-	 * Send a probe. If sending throws an exception, the next request schedules another
-	 * probe.
+	 * Send a probe. If sending fails with an exception, the next lock request for an
+	 * unavailable node schedules another probe.
 	 */
 	private void runProbe() {
 		boolean sent = false;

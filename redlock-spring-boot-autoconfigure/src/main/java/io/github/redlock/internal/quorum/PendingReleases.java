@@ -19,14 +19,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The releases that one node has not confirmed, although it may have their keys. Each
- * release is resent until the node confirms it or the keys have expired. Otherwise, a
- * broken connection would leave a key behind for a full TTL.
+ * Retries the releases that one node has not confirmed. Each release is resent until the
+ * node confirms it or the lock's keys have expired. Without these retries, a broken
+ * connection would leave a key on the node for a full TTL.
  * <p>
  * Releases are sent in batches to avoid overloading a recovering node. If more than
- * {@value #MAX_PENDING} are pending, the oldest are dropped and a warning is logged.
+ * {@value #MAX_PENDING} releases are pending, the oldest ones are dropped and a warning
+ * is logged.
  * <p>
- * Thread-safe. Requests are sent outside the monitor.
+ * Thread-safe. Requests are sent without holding this object's monitor.
  */
 final class PendingReleases {
 
@@ -51,9 +52,7 @@ final class PendingReleases {
 	@GuardedBy("this")
 	private final Map<Lease, Pending> pending = new LinkedHashMap<>();
 
-	/**
-	 * Whether a batch is in flight.
-	 */
+	/** Whether a batch of releases has been sent and is still awaiting responses. */
 	@GuardedBy("this")
 	private boolean sending;
 
@@ -104,7 +103,8 @@ final class PendingReleases {
 	}
 
 	/**
-	 * Send the next batch after a delay that grows as long as batches fail.
+	 * Schedule the next batch of releases. The delay grows for as long as the node
+	 * confirms none of them.
 	 */
 	synchronized void resendLater() {
 		if (!this.pending.isEmpty() && this.available.getAsBoolean() && this.timer.set(this.backoffNanos)) {
@@ -113,7 +113,7 @@ final class PendingReleases {
 	}
 
 	/**
-	 * Send the next batch immediately, unless a batch is already in flight.
+	 * Send the next batch of releases immediately, unless a batch is already in flight.
 	 */
 	void resend() {
 		List<Pending> batch = nextBatch();
@@ -139,8 +139,8 @@ final class PendingReleases {
 		purge();
 		List<Pending> batch = this.pending.values().stream().limit(BATCH).toList();
 		for (Pending each : batch) {
-			// Move it to the end, so that a release that always fails does not block the
-			// others.
+			// Move the release to the end of the queue, so that a release that always
+			// fails cannot block the others.
 			this.pending.remove(each.lease);
 			this.pending.put(each.lease, each);
 			each.resent = true;
@@ -162,8 +162,8 @@ final class PendingReleases {
 	}
 
 	/**
-	 * Record the end of a batch, and return whether the node has confirmed all of its
-	 * releases.
+	 * Record that a batch has ended, and return whether the node has confirmed every
+	 * release in that batch.
 	 */
 	private synchronized boolean endBatch(List<Pending> batch) {
 		this.sending = false;
@@ -173,7 +173,8 @@ final class PendingReleases {
 	}
 
 	/**
-	 * Sends a release to the node and records a confirmation in the lease.
+	 * Sends a release to the node and, if the node confirms it, records in the
+	 * {@link Lease} that the keys are gone.
 	 */
 	@FunctionalInterface
 	interface Sender {
@@ -203,8 +204,9 @@ final class PendingReleases {
 		}
 
 		/**
-		 * Return whether the release is no longer needed. A node that may have been
-		 * paused receives the release at least once, even after the TTL has elapsed.
+		 * Return whether the release is no longer needed. If the node never responded to
+		 * the request that sets the keys, it may have set them late. In that case, the
+		 * release is resent at least once, even after the TTL has elapsed.
 		 */
 		private boolean isObsolete(int node, long now) {
 			Lease.Keys keys = this.lease.keys[node];

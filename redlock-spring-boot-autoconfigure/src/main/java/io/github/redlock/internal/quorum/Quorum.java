@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The number of nodes that must agree, and the number that are currently available. The
- * quorum size depends on the configured nodes rather than the reachable ones, so that
- * both sides of a network partition cannot each form a quorum. Thread-safe.
+ * quorum size depends on the configured nodes rather than the reachable ones, so that at
+ * most one side of a network partition can form a quorum. Thread-safe.
  */
 public final class Quorum {
 
@@ -41,7 +41,8 @@ public final class Quorum {
 	}
 
 	/**
-	 * Return the smallest size for which any two sets of nodes overlap.
+	 * Return the quorum size for the given number of nodes. The quorum is a strict
+	 * majority, so any two quorums share a node.
 	 */
 	public static int sizeFor(int nodes) {
 		return nodes / 2 + 1;

@@ -15,18 +15,21 @@ import org.jspecify.annotations.Nullable;
  * Tracks the unanswered requests of one node and fails those that exceed the command
  * timeout.
  * <p>
- * The timeout measures the node, not this process. It excludes the time that a request
- * waits for the connection, and it is measured on a clock that stops while the timer is
- * overdue. A process pause of any length therefore uses up at most one tick.
+ * The timeout is meant to detect a slow node rather than delays in this process, so it
+ * excludes the time that a request waits for the connection. It also excludes process
+ * pauses, such as garbage collection: a periodic timer checks the requests, and time
+ * stops counting while that timer is overdue. A pause of any length therefore uses up at
+ * most one timer interval of the timeout.
  * <p>
- * Thread-safe. Votes are delivered outside the monitor.
+ * Thread-safe. Votes are delivered without holding this object's monitor.
  */
 public final class RequestTimeouts {
 
 	private static final int TICKS_PER_TIMEOUT = 4;
 
 	/**
-	 * Limits the work per tick, so that lock renewals on the same timer are not delayed.
+	 * The maximum number of requests that one timer run fails. The limit keeps a large
+	 * backlog from delaying lock renewals, which use the same timer thread.
 	 */
 	private static final int MAX_FAILURES_PER_TICK = 100;
 
@@ -49,7 +52,10 @@ public final class RequestTimeouts {
 
 	private long pausedNanos;
 
-	/** When the node was last connecting or sending, according to {@link #clock()}. */
+	/**
+	 * The last time at which the connection to the node was being established or was
+	 * sending data, according to {@link #clock()}.
+	 */
 	private long progressAt;
 
 	RequestTimeouts(LockNode node, TimeSource time, Duration timeout) {

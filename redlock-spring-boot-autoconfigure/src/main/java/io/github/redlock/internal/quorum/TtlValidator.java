@@ -10,7 +10,10 @@ import io.github.redlock.internal.node.LockNode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks TTLs against the command timeout and the restart quarantine. Thread-safe. */
+/**
+ * Checks that a TTL is long enough for the command timeout and does not exceed
+ * {@code redlock.restart-quarantine}. Thread-safe.
+ */
 public final class TtlValidator {
 
 	private static final int MIN_TIMEOUTS_PER_TTL = 3;

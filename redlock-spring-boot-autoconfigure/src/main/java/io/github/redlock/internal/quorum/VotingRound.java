@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * One request to the nodes, together with their votes. The thread that reads a response
  * records the vote and notifies the owner of the round, which interprets the votes. Votes
- * that arrive after the decision are still recorded for diagnostics.
+ * that arrive after the outcome is known are still recorded for diagnostics.
  * <p>
- * Thread-safe. The counts only increase, so a condition that has become true remains
- * true.
+ * Thread-safe. The vote counts only increase, so once a method such as {@link #isWon()}
+ * has returned {@code true}, it always returns {@code true}.
  */
 public final class VotingRound {
 
@@ -95,7 +95,7 @@ public final class VotingRound {
 		}
 	}
 
-	/** Notify another owner of the remaining votes. */
+	/** Replace the owner, so that the given owner is notified of all later votes. */
 	public void attach(Owner next) {
 		this.owner = next;
 	}
@@ -115,15 +115,16 @@ public final class VotingRound {
 	}
 
 	/**
-	 * Return whether a quorum has set the keys, even if it requires a higher fencing
-	 * token.
+	 * Return whether a quorum of nodes has set the keys, including nodes that require a
+	 * higher fencing token.
 	 */
 	public boolean isReserved() {
 		return this.granted + this.stale >= this.quorum.size;
 	}
 
 	/**
-	 * Return whether the outcome of a release or swap is known.
+	 * Return whether the outcome is known, for a round that releases a lock or replaces
+	 * its value.
 	 */
 	public synchronized boolean isSettled() {
 		return isWon() || isDenied() || isUnreachable()
@@ -131,7 +132,8 @@ public final class VotingRound {
 	}
 
 	/**
-	 * Return whether a quorum has set the keys or can no longer do so.
+	 * Return whether a quorum of nodes has set the keys, or so many nodes have denied the
+	 * request or failed that a quorum is impossible.
 	 */
 	public boolean isDecided() {
 		return isReserved() || this.denied + this.failed > this.quorum.tolerated;
@@ -145,7 +147,8 @@ public final class VotingRound {
 	}
 
 	/**
-	 * Return whether a quorum has responded, with any vote, or can no longer do so.
+	 * Return whether a quorum of nodes has granted or denied the request, or so many
+	 * nodes have failed that a quorum cannot respond.
 	 */
 	public boolean hasQuorumResponse() {
 		return this.granted + this.stale + this.denied >= this.quorum.size || isUnreachable();
@@ -212,8 +215,8 @@ public final class VotingRound {
 	public interface Owner {
 
 		/**
-		 * Process a recorded vote. Must not block, because the calling thread also reads
-		 * the responses to other requests.
+		 * Process a recorded vote. Implementations must not block, because the calling
+		 * thread also reads the responses to other requests.
 		 */
 		void voted(VotingRound round, int node, Vote vote);
 
