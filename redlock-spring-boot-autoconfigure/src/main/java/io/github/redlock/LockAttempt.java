@@ -35,7 +35,7 @@ public record LockAttempt(int nodeCount, int quorum, List<NodeResult> results) i
 
 	@Override
 	public String toString() {
-		return "quorum " + this.quorum + " of " + this.nodeCount + ": " + this.results;
+		return this.quorum + " of " + this.nodeCount + " nodes required: " + this.results;
 	}
 
 }

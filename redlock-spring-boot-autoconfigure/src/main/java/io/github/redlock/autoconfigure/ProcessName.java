@@ -1,7 +1,9 @@
 package io.github.redlock.autoconfigure;
 
+import java.io.IOException;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
 import org.springframework.core.env.Environment;
 
@@ -17,19 +19,24 @@ final class ProcessName {
 
 	static String of(Environment environment) {
 		String application = environment.getProperty("spring.application.name", "");
-		// Prefer the HOSTNAME environment variable, which container runtimes set,
-		// because looking up the host name through DNS can take seconds.
-		String host = environment.getProperty("HOSTNAME", "");
+		String host = environment.getProperty("HOSTNAME", environment.getProperty("COMPUTERNAME", ""));
+		if (host.isBlank()) {
+			host = kernelHostName();
+		}
 		String name = host.startsWith(application) ? host : host.isBlank() ? application : application + "@" + host;
-		return (name.isBlank() ? localHostName() : name) + ":" + ProcessHandle.current().pid();
+		return (name.isBlank() ? "unknown" : name) + ":" + ProcessHandle.current().pid();
 	}
 
-	private static String localHostName() {
+	/**
+	 * Read the host name on Linux, or return an empty string. {@code InetAddress} is not
+	 * used, because its DNS lookup can take seconds.
+	 */
+	private static String kernelHostName() {
 		try {
-			return InetAddress.getLocalHost().getHostName();
+			return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
 		}
-		catch (UnknownHostException ex) {
-			return "unknown";
+		catch (IOException ex) {
+			return "";
 		}
 	}
 

@@ -110,7 +110,7 @@ final class RedlockLifecycle implements SmartLifecycle {
 				.map((lock) -> lock.resources().toString())
 				.collect(Collectors.joining(", "));
 			logger.info(
-					"Waiting for the release of {} locks (limited by spring.lifecycle.timeout-per-shutdown-phase): {}{}",
+					"Waiting for the release of {} lock(s) (limited by spring.lifecycle.timeout-per-shutdown-phase): {}{}",
 					held.size(), resources, (held.size() > MAX_LOGGED_LOCKS) ? ", ..." : "");
 		}
 	}

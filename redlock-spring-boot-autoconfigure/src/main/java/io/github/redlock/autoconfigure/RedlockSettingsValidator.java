@@ -1,6 +1,7 @@
 package io.github.redlock.autoconfigure;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -110,13 +111,15 @@ final class RedlockSettingsValidator {
 	 * @param factories the names of additional nodes that use a connection factory
 	 */
 	static void check(String property, List<Node> nodes, List<String> factories) {
-		Set<String> addresses = new HashSet<>();
+		Map<String, Node> addresses = new HashMap<>();
 		Set<String> names = new HashSet<>();
 		for (Node node : nodes) {
-			if (!addresses.add(address(node))) {
+			Node first = addresses.putIfAbsent(address(node), node);
+			if (first != null) {
 				throw new RedlockConfigurationException(
-						property + " contains the address " + node.host() + ":" + node.port()
-								+ " twice, so one server would count twice toward the quorum.",
+						property + " contains the address " + node.host() + ":" + node.port() + " twice (nodes '"
+								+ first.name() + "' and '" + node.name()
+								+ "'), so one server would count twice toward the quorum.",
 						"List each independent Redis server only once.");
 			}
 			checkSsl(node);

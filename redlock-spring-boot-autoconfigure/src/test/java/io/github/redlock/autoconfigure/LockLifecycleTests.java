@@ -222,7 +222,7 @@ class LockLifecycleTests {
 			assertEnds(closer);
 			assertThat(valid).isCompletedWithValue(true);
 		}));
-		assertThat(log).anySatisfy((line) -> assertThat(line).contains("Waiting for the release of 2 locks",
+		assertThat(log).anySatisfy((line) -> assertThat(line).contains("Waiting for the release of 2 lock(s)",
 				"[order:42, order:43]", "[invoice]", "timeout-per-shutdown-phase"));
 	}
 

@@ -251,7 +251,8 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 		if (plain && unit == TimeUnit.MILLISECONDS && value.toMillis() > 0 && value.toMillis() < minimumMillis) {
 			throw description().invalid(attribute, text, "means " + text + " milliseconds",
 					attribute.endsWith("String") ? "Add a unit, as in " + text + "s or " + text + "ms"
-							: "Add timeUnit = TimeUnit.SECONDS, or use " + attribute + "String = \"" + text + "ms\"");
+							: "Use " + attribute + "String with a unit, as in \"" + text + "s\" or \"" + text
+									+ "ms\", or add timeUnit = TimeUnit.SECONDS");
 		}
 		return value;
 	}

@@ -191,7 +191,9 @@ final class DefaultLeaderElection implements LeaderElection {
 				}
 				this.lock = null;
 				setInterruptible(false);
-				logger.info("No longer the leader of '{}'", this.name);
+				logger.info("No longer the leader of '{}': {}", this.name,
+						!held.isValid() ? "the lock was lost or released"
+								: isClosed() ? "the election was closed" : "onElected failed");
 				Runnable revoked = this.onRevoked;
 				invoke("onRevoked", (revoked != null) ? (unused) -> revoked.run() : null, held);
 			}

@@ -186,7 +186,7 @@ class DistributedLockStartupTests {
 
 	@Test
 	void rejectsSmallDurationWithoutUnit() {
-		assertRejected(Seconds.class, "ttl = \"30\" means 30 milliseconds", "TimeUnit.SECONDS", "ttlString = \"30ms\"");
+		assertRejected(Seconds.class, "ttl = \"30\" means 30 milliseconds", "TimeUnit.SECONDS", "\"30s\" or \"30ms\"");
 		assertRejected(SecondsAsText.class, "300 milliseconds");
 		assertRejected(SecondsToWait.class, "waitTime = \"10\" means 10 milliseconds");
 	}

@@ -561,7 +561,7 @@ class LockPolicyTests {
 		with(Bounded.class, (bean) -> {
 			assertThatExceptionOfType(LockLostException.class)
 				.isThrownBy(() -> bean.atMost(() -> this.cluster.time().advance(Duration.ofSeconds(61))))
-				.withMessageContaining("PT1M");
+				.withMessageContaining("maximum hold time (1m)");
 			bean.atMost(() -> this.cluster.time().advance(Duration.ofSeconds(59)));
 			bean.atLeast();
 			this.cluster.time().advance(Duration.ofSeconds(59));

@@ -636,7 +636,7 @@ class LockExtensionTests {
 		this.cluster.node(1).refuse(true);
 		advance(TTL);
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> lock.ensureValid())
-			.withMessageContainingAll("before an extension was confirmed (quorum 2 of 3", "node0 FAILED",
+			.withMessageContainingAll("before an extension was confirmed (2 of 3 nodes required", "node0 FAILED",
 					"node1 FAILED", "node2 GRANTED");
 		FakeCluster other = new FakeCluster(3);
 		LockHandle notExtended = other.client().acquire("b", LockOptions.builder().ttl(TTL).autoExtend(false).build());

@@ -42,7 +42,7 @@ class ShortTtlWarningTests {
 		this.logger.setLevel(null);
 	}
 
-	private List<Object> loggedTtls() {
+	private List<Object> loggedTtlMillis() {
 		return this.log.list.stream().map((event) -> event.getArgumentArray()[0]).toList();
 	}
 
@@ -51,12 +51,12 @@ class ShortTtlWarningTests {
 		DefaultRedlock redlock = this.cluster.client();
 		((OptionsValidator) redlock)
 			.validate(LockOptions.defaults().withTtl(FakeCluster.COMMAND_TIMEOUT.multipliedBy(3)));
-		assertThat(loggedTtls()).isEmpty();
+		assertThat(loggedTtlMillis()).isEmpty();
 		for (int i = 0; i < 2; i++) {
 			((OptionsValidator) redlock).validate(LockOptions.defaults().withTtl(Duration.ofMillis(599)));
 			redlock.acquire("a", Duration.ofMillis(598)).release();
 		}
-		assertThat(loggedTtls()).containsExactly(Duration.ofMillis(599), Duration.ofMillis(598));
+		assertThat(loggedTtlMillis()).containsExactly(599L, 598L);
 	}
 
 	@Test
@@ -65,13 +65,13 @@ class ShortTtlWarningTests {
 		for (int millis = 100; millis < 200; millis++) {
 			((OptionsValidator) redlock).validate(LockOptions.defaults().withTtl(Duration.ofMillis(millis)));
 		}
-		assertThat(loggedTtls()).hasSize(20);
+		assertThat(loggedTtlMillis()).hasSize(20);
 	}
 
 	@Test
 	void warnsAboutShortDefaultTtlAtStartup() {
 		this.cluster.client((builder) -> builder.defaultTtl(Duration.ofMillis(597)));
-		assertThat(loggedTtls()).containsExactly(Duration.ofMillis(597));
+		assertThat(loggedTtlMillis()).containsExactly(597L);
 	}
 
 }

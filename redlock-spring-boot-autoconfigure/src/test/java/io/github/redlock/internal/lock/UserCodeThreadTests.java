@@ -10,6 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -274,17 +275,22 @@ class UserCodeThreadTests {
 	@MethodSource("eventScenarios")
 	void listenerNeverRunsOnTheTimer(FaultyExecutor faulty, Scenario event) throws Exception {
 		DefaultRedlock redlock = client(faulty,
-				(builder) -> builder.listener(new SingleEventListener(this, event.name())));
+				(builder) -> builder.listener(new SingleEventListener(this, event.name(), new AtomicReference<>())));
 		event.code().attach(this, redlock);
 		assertRanOnceOnAnotherThread();
 	}
 
-	/** A listener that runs application code for one kind of event. */
-	private record SingleEventListener(UserCodeThreadTests test, String kind) implements RedlockListener {
+	/**
+	 * A listener that runs application code for the first event of one kind. Later events
+	 * are ignored, because a failing node can cause several errors.
+	 */
+	private record SingleEventListener(UserCodeThreadTests test, String kind,
+			AtomicReference<RedlockEvent> first) implements RedlockListener {
 
 		@Override
 		public void onEvent(RedlockEvent event) {
-			if (Recorder.describe(event).startsWith(this.kind + " ")) {
+			if (Recorder.describe(event).startsWith(this.kind + " ")
+					&& (this.first.compareAndSet(null, event) || this.first.get() == event)) {
 				this.test.userCode();
 			}
 		}
