@@ -37,8 +37,8 @@ final class FaultClassLoader extends ClassLoader {
 	}
 
 	/**
-	 * Return a description of the given call site that names the calling method and the
-	 * called method.
+	 * Describe the given call site, including the names of the calling and called
+	 * methods.
 	 */
 	String describe(int site) {
 		return this.sites.get(site);

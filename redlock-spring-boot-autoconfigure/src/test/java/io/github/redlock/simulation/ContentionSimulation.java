@@ -308,7 +308,7 @@ public final class ContentionSimulation implements LongFunction<String> {
 			this.world.schedule(ms(200), () -> {
 				require(winners.size() == 1, "race: " + winners.size() + " winners");
 				require(this.servers.stream().allMatch((server) -> server.redis().get(resource) != null),
-						"bare quorum: the winner of a race has not been healed");
+						"bare quorum: the winner of a race has not been repaired");
 				race(callers, round + 1);
 			});
 		}

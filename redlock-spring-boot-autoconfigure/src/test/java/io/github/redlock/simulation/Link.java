@@ -87,7 +87,7 @@ class Link extends BatchingLockNode implements NotificationSource {
 				this.oracle.recordRequest(request.value(), request.ttl());
 				checkNotReleased(command.name(), request);
 			}
-			case HEAL -> checkNotReleased(command.name(), request);
+			case REPAIR -> checkNotReleased(command.name(), request);
 			case SWAP -> {
 				this.oracle.recordRequest(request.value(), request.ttl());
 				this.server.allowSwap(request.previousValue(), request.value());

@@ -161,7 +161,7 @@ final class Mutants {
 			Mutant.of("a waiter for several resources reserves the free ones")
 				.likelyFoundBy(9)
 				.edit(LUA_ACQUIRE, "if locks[i].rejected then", "if status == 'HELD' or locks[i].rejected then"),
-			Mutant.of("the winner of a race is not healed early")
+			Mutant.of("the winner of a race is not repaired early")
 				.likelyFoundBy(7)
 				.edit(HANDLE, "this.renewal.repair.start(this.votes);", ""),
 			// Safety

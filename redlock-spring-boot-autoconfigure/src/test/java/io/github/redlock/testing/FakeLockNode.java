@@ -297,7 +297,7 @@ public class FakeLockNode implements LockNode, NotificationSource {
 		CompletionStage<Vote> vote = switch (command) {
 			case ACQUIRE -> acquire(request);
 			case EXTEND -> extend(request);
-			case HEAL -> submit("heal " + request.resources(), command, request);
+			case REPAIR -> submit("repair " + request.resources(), command, request);
 			case RELEASE, ROLLBACK -> submit("release " + request.resources(), command, request);
 			case RELEASE_LATER -> submit("releaseLater " + request.resources() + " " + request.ttl(), command, request);
 			case SWAP -> submit("swap " + request.resources(), command, request);

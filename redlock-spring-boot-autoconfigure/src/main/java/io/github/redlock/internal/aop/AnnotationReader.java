@@ -66,8 +66,8 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 			.toList();
 		String name = text("name");
 		if (EXPRESSION.matcher(name).find()) {
-			throw description().invalid("name", name, "looks like an expression, but a name is literal text",
-					"Move the expression to key, as in name = \"job\", key = \"#id\"");
+			throw description().invalid("name", name, "looks like an expression, but 'name' is treated as literal text",
+					"Move the expression to the 'key' attribute, as in name = \"job\", key = \"#id\"");
 		}
 		LockOptions.Builder options = options().name(name.isEmpty() ? description().sectionName() : name);
 		if (keys.isEmpty()) {

@@ -86,7 +86,7 @@ final class LockRepair {
 
 	private void react(VotingRound round, int node, @Nullable Vote vote) {
 		if (vote instanceof Vote.Missing) {
-			later(0, () -> heal(node));
+			later(0, () -> repair(node));
 		}
 		else if (vote instanceof Vote.Held || vote instanceof Vote.Taken) {
 			later(0, this::scheduleCheck);
@@ -111,10 +111,10 @@ final class LockRepair {
 				}));
 	}
 
-	private void heal(int node) {
+	private void repair(int node) {
 		Duration ttl = Duration.ofMillis(Math.max(this.remainingMillis.getAsLong(), 1));
 		this.nodes.sendTo(node,
-				this.nodes.open(LockCommand.HEAL, this.lease.request().withTtl(ttl), this.lease, this::react));
+				this.nodes.open(LockCommand.REPAIR, this.lease.request().withTtl(ttl), this.lease, this::react));
 	}
 
 	private Cancellable later(long delay, Runnable task) {

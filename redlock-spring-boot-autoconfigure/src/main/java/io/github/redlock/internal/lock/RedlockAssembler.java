@@ -105,7 +105,8 @@ public final class RedlockAssembler {
 	}
 
 	/**
-	 * Set the prefix of the lock values, which identifies the holder to operators.
+	 * Set the owner name. It is used as the prefix of each lock value so that operators
+	 * can see who holds a lock.
 	 */
 	public RedlockAssembler owner(String owner) {
 		this.owner = owner;

@@ -95,7 +95,7 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 		List<Resource> all = request.resources().stream().map(this::resource).toList();
 		Vote vote = switch (command) {
 			case ACQUIRE -> acquire(request, all);
-			case EXTEND, HEAL -> extend(request, all, command == LockCommand.HEAL);
+			case EXTEND, REPAIR -> extend(request, all, command == LockCommand.REPAIR);
 			case SWAP -> swap(request, all);
 			case RELEASE, RELEASE_LATER, ROLLBACK -> release(command, request, all);
 			case PROBE -> Vote.Granted.INSTANCE;
@@ -116,12 +116,12 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 		return stale ? new Vote.Stale(counter) : new Vote.Granted(highestTicket(all));
 	}
 
-	private Vote extend(LockRequest request, List<Resource> all, boolean heal) {
+	private Vote extend(LockRequest request, List<Resource> all, boolean repair) {
 		Vote rejection = reject(request, all, (each) -> each.conflicts(request));
-		if (rejection instanceof Vote.Held || (heal && rejection != null)) {
+		if (rejection instanceof Vote.Held || (repair && rejection != null)) {
 			return rejection;
 		}
-		if (!heal && !all.stream().allMatch((each) -> each.isHeldBy(request))) {
+		if (!repair && !all.stream().allMatch((each) -> each.isHeldBy(request))) {
 			return Vote.Missing.INSTANCE;
 		}
 		hold(request, all);

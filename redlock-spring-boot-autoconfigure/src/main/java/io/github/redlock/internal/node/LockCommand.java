@@ -33,7 +33,7 @@ public enum LockCommand {
 	 * counters to the caller's token and removes the caller from the queues. The response
 	 * is {@link Vote.Granted}, {@link Vote.Held} or {@link Vote.Taken}.
 	 */
-	HEAL,
+	REPAIR,
 
 	/**
 	 * Hand off a lock to the caller and restart its TTL. The node changes nothing unless

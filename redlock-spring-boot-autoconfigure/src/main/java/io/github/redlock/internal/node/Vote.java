@@ -42,7 +42,7 @@ public sealed interface Vote {
 	}
 
 	/**
-	 * The node has locked, extended, healed or released all resources.
+	 * The node has locked, extended, repaired or released all resources.
 	 *
 	 * @param highestTicket see {@link Vote#highestTicket()}
 	 */

@@ -30,7 +30,8 @@ public final class ManagedNode {
 	/**
 	 * The commands that can create keys on the node.
 	 */
-	private static final Set<LockCommand> SETTING = EnumSet.of(LockCommand.ACQUIRE, LockCommand.HEAL, LockCommand.SWAP);
+	private static final Set<LockCommand> SETTING = EnumSet.of(LockCommand.ACQUIRE, LockCommand.REPAIR,
+			LockCommand.SWAP);
 
 	/**
 	 * The commands that release a lock and must be resent until the node confirms them.

@@ -61,7 +61,7 @@ class AheadOfTimeTests {
 	@Test
 	void registersHintsForScriptsExpressionsAndFallbacks() throws Exception {
 		RuntimeHints hints = hints();
-		for (String script : new String[] { "acquire", "extend", "heal", "release", "release-later", "ping" }) {
+		for (String script : new String[] { "acquire", "extend", "repair", "release", "release-later", "ping" }) {
 			assertThat(RuntimeHintsPredicates.resource()
 				.forResource("io/github/redlock/internal/redis/script/" + script + ".lua")).as(script).accepts(hints);
 		}

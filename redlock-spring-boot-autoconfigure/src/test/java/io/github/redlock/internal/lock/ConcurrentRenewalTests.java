@@ -98,7 +98,7 @@ class ConcurrentRenewalTests {
 		this.cluster.node(1).wipe();
 		advance(PERIOD.plusMillis(1));
 		assertThat(this.recorder.events("lost")).hasSize(3);
-		assertThat(this.cluster.node(0).log()).noneMatch((entry) -> entry.startsWith("heal"));
+		assertThat(this.cluster.node(0).log()).noneMatch((entry) -> entry.startsWith("repair"));
 	}
 
 	@Test

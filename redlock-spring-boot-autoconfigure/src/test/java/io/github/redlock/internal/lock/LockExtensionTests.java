@@ -446,7 +446,7 @@ class LockExtensionTests {
 		advance(Duration.ZERO);
 		assertThat(this.cluster.holding("a", lock.value())).isEqualTo(3);
 		assertThat(this.cluster.node(2).fencingCounterOf("a")).isEqualTo(lock.fencingToken());
-		assertThat(this.cluster.node(2).log()).endsWith("extend [a]", "heal [a]");
+		assertThat(this.cluster.node(2).log()).endsWith("extend [a]", "repair [a]");
 	}
 
 	@Test
@@ -469,7 +469,7 @@ class LockExtensionTests {
 		lock.release();
 		advance(ms(500));
 		assertThat(this.cluster.holding("a")).isZero();
-		assertThat(this.cluster.node(2).log()).doesNotContain("heal [a]");
+		assertThat(this.cluster.node(2).log()).doesNotContain("repair [a]");
 	}
 
 	/**
@@ -493,13 +493,13 @@ class LockExtensionTests {
 	}
 
 	/**
-	 * A heal request restores a missing key on a node. In this test, a heal request with
-	 * a short TTL reaches the node after a longer extension. If the heal request
+	 * A repair request restores a missing key on a node. In this test, a repair request
+	 * with a short TTL reaches the node after a longer extension. If the repair request
 	 * shortened the TTL, the key would expire on a node that the holder needs for its
 	 * quorum. Another client could then acquire the lock.
 	 */
 	@Test
-	void delayedHealRequestDoesNotAdmitSecondHolder() {
+	void delayedRepairRequestDoesNotAdmitSecondHolder() {
 		FakeLockNode slow = this.cluster.node(2).refuse(true);
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		slow.refuse(false);
@@ -525,7 +525,7 @@ class LockExtensionTests {
 		lock.extend();
 		advance(ms(1));
 		assertThat(this.cluster.node(2).valueOf("a")).isEqualTo("other-client");
-		assertThat(this.cluster.node(2).log()).doesNotContain("heal [a]");
+		assertThat(this.cluster.node(2).log()).doesNotContain("repair [a]");
 	}
 
 	/**

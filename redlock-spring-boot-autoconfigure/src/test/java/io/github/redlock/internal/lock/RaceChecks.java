@@ -95,7 +95,7 @@ class RaceChecks {
 	}
 
 	@Test
-	void healRequestIsNeverSentAfterConcurrentRelease() {
+	void repairRequestIsNeverSentAfterConcurrentRelease() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture(3);
 			DefaultLockHandle lock = fixture.hold();
@@ -335,7 +335,7 @@ class RaceChecks {
 			for (ManualNode manualNode : this.nodes) {
 				List<String> log = List.copyOf(manualNode.log);
 				int release = log.indexOf("release");
-				check(release < 0 || log.lastIndexOf("extend") < release && log.lastIndexOf("heal") < release, log);
+				check(release < 0 || log.lastIndexOf("extend") < release && log.lastIndexOf("repair") < release, log);
 			}
 		}
 

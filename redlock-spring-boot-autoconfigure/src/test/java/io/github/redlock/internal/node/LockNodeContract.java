@@ -56,8 +56,8 @@ public abstract class LockNodeContract {
 		return await(node().ask(LockCommand.EXTEND, request));
 	}
 
-	private Vote heal(LockRequest request) {
-		return await(node().ask(LockCommand.HEAL, request));
+	private Vote repair(LockRequest request) {
+		return await(node().ask(LockCommand.REPAIR, request));
 	}
 
 	private Vote release(LockRequest request) {
@@ -175,7 +175,7 @@ public abstract class LockNodeContract {
 		assertThat(acquire(request("v2", LockRequest.NO_TOKEN, "a"))).isInstanceOf(Vote.Granted.class);
 		assertThat(fencingCounterOf("a")).isEqualTo(100);
 		assertThat(extend(request("v2", LockRequest.NO_TOKEN, "a"))).isInstanceOf(Vote.Granted.class);
-		assertThat(heal(request("v2", LockRequest.NO_TOKEN, "a"))).isInstanceOf(Vote.Granted.class);
+		assertThat(repair(request("v2", LockRequest.NO_TOKEN, "a"))).isInstanceOf(Vote.Granted.class);
 		assertThat(fencingCounterOf("a")).isEqualTo(100);
 		acquire(request("v3", LockRequest.NO_TOKEN, "b"));
 		assertThat(fencingCounterOf("b")).isZero();
@@ -219,7 +219,7 @@ public abstract class LockNodeContract {
 		acquire(request);
 		assertThat(extend(shorter)).isInstanceOf(Vote.Granted.class);
 		assertThat(acquire(shorter)).isInstanceOfAny(Vote.Granted.class, Vote.Stale.class);
-		assertThat(heal(shorter)).isInstanceOf(Vote.Granted.class);
+		assertThat(repair(shorter)).isInstanceOf(Vote.Granted.class);
 		assertThat(ttlOf("a")).isBetween(TTL.minus(TOLERANCE), TTL);
 	}
 
@@ -264,9 +264,9 @@ public abstract class LockNodeContract {
 	}
 
 	@Test
-	void healingCreatesMissingKeys() {
+	void repairCreatesMissingKeys() {
 		acquire(request("v1", 100, "a"));
-		assertThat(heal(request("v1", 100, "a", "b"))).isInstanceOf(Vote.Granted.class);
+		assertThat(repair(request("v1", 100, "a", "b"))).isInstanceOf(Vote.Granted.class);
 		assertThat(valueOf("a")).isEqualTo("v1");
 		assertThat(valueOf("b")).isEqualTo("v1");
 		assertThat(ttlOf("b")).isBetween(TTL.minus(TOLERANCE), TTL);
@@ -274,39 +274,40 @@ public abstract class LockNodeContract {
 	}
 
 	/**
-	 * A heal request can carry an outdated TTL, because the lock may have been extended
+	 * A repair request can carry an outdated TTL, because the lock may have been extended
 	 * after the request was created.
 	 */
 	@Test
-	void healingDoesNotShortenTtlOfExistingKey() {
+	void repairDoesNotShortenTtlOfExistingKey() {
 		acquire(request("v1", 100, "a"));
-		assertThat(heal(request("v1", 100, "a", "b").withTtl(Duration.ofSeconds(1)))).isInstanceOf(Vote.Granted.class);
+		assertThat(repair(request("v1", 100, "a", "b").withTtl(Duration.ofSeconds(1))))
+			.isInstanceOf(Vote.Granted.class);
 		assertThat(ttlOf("a")).isBetween(TTL.minus(TOLERANCE), TTL);
 		assertThat(ttlOf("b")).isLessThanOrEqualTo(Duration.ofSeconds(1));
 	}
 
 	@Test
-	void healingDoesNotOverwriteKeyOfAnotherClient() {
+	void repairDoesNotOverwriteKeyOfAnotherClient() {
 		hold("b", "other-client", Duration.ofSeconds(30));
-		assertThat(heal(request("v1", 100, "a", "b"))).isInstanceOf(Vote.Held.class);
+		assertThat(repair(request("v1", 100, "a", "b"))).isInstanceOf(Vote.Held.class);
 		assertThat(valueOf("a")).isNull();
 		assertThat(valueOf("b")).isEqualTo("other-client");
 	}
 
 	@Test
-	void healingSucceedsWithoutLoweringFencingCounter() {
+	void repairSucceedsWithoutLoweringFencingCounter() {
 		acquire(request("v0", 500, "a"));
 		release(request("v0", 500, "a"));
-		assertThat(heal(request("v1", 100, "a"))).isInstanceOf(Vote.Granted.class);
+		assertThat(repair(request("v1", 100, "a"))).isInstanceOf(Vote.Granted.class);
 		assertThat(valueOf("a")).isEqualTo("v1");
 		assertThat(fencingCounterOf("a")).isEqualTo(500);
 	}
 
 	@Test
-	void healingRaisesLowerFencingCounter() {
+	void repairRaisesLowerFencingCounter() {
 		acquire(request("v0", 50, "a"));
 		release(request("v0", 50, "a"));
-		heal(request("v1", 100, "a"));
+		repair(request("v1", 100, "a"));
 		assertThat(fencingCounterOf("a")).isEqualTo(100);
 	}
 
@@ -433,8 +434,8 @@ public abstract class LockNodeContract {
 		assertThat(release(permit("v1", 1, 2))).isInstanceOf(Vote.Missing.class);
 		assertThat(extend(permit("v1", 1, 2))).isInstanceOf(Vote.Missing.class);
 		assertThat(extend(permit("v2", 2, 2))).isInstanceOf(Vote.Granted.class);
-		assertThat(heal(permit("v3", 1, 2))).isInstanceOf(Vote.Granted.class);
-		assertThat(heal(permit("v1", 1, 2))).isNotInstanceOf(Vote.Granted.class);
+		assertThat(repair(permit("v3", 1, 2))).isInstanceOf(Vote.Granted.class);
+		assertThat(repair(permit("v1", 1, 2))).isNotInstanceOf(Vote.Granted.class);
 		assertThat(extend(permit("v3", 1, 2))).isInstanceOf(Vote.Granted.class);
 	}
 
@@ -445,7 +446,7 @@ public abstract class LockNodeContract {
 		}
 		assertHeld(acquire(request("writer", 100, "a")), TTL.plusMillis(100));
 		assertThat(extend(request("writer", 100, "a"))).isInstanceOf(Vote.Held.class);
-		assertThat(heal(request("writer", 100, "a"))).isInstanceOf(Vote.Held.class);
+		assertThat(repair(request("writer", 100, "a"))).isInstanceOf(Vote.Held.class);
 		assertThat(release(request("writer", 100, "a"))).isInstanceOf(Vote.Missing.class);
 		for (int i = 1; i <= 5; i++) {
 			assertThat(release(permit("v" + i, 0, LockRequest.SHARED))).isInstanceOf(Vote.Granted.class);
@@ -559,9 +560,9 @@ public abstract class LockNodeContract {
 	}
 
 	@Test
-	void healingIgnoresQueueOrderAndDequeuesCaller() {
+	void repairIgnoresQueueOrderAndDequeuesCaller() {
 		enqueue(writer(1), writer(2));
-		assertThat(heal(writer(2))).isInstanceOf(Vote.Granted.class);
+		assertThat(repair(writer(2))).isInstanceOf(Vote.Granted.class);
 		release(writer(1));
 		delete("a");
 		assertThat(acquire(writer(3))).isInstanceOf(Vote.Granted.class);
@@ -586,7 +587,7 @@ public abstract class LockNodeContract {
 		LockRequest writer = request("v1", 100, "a");
 		acquire(writer);
 		extend(writer.downgraded());
-		assertThat(List.of(acquire(writer), extend(writer), heal(writer))).hasOnlyElementsOfType(Vote.Held.class);
+		assertThat(List.of(acquire(writer), extend(writer), repair(writer))).hasOnlyElementsOfType(Vote.Held.class);
 		assertThat(release(writer)).isInstanceOf(Vote.Missing.class);
 		assertThat(acquire(reader(1))).isInstanceOf(Vote.Granted.class);
 		assertThat(release(writer.downgraded())).isInstanceOf(Vote.Granted.class);

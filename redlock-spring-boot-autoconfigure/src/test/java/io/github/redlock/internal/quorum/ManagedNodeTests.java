@@ -559,15 +559,15 @@ class ManagedNodeTests {
 	}
 
 	/**
-	 * The node missed the acquire request, so it has no key until a heal request restores
-	 * the key. The client must still keep retrying the release until the extended TTL has
-	 * elapsed.
+	 * The node missed the acquire request, so it has no key until a repair request
+	 * restores the key. The client must still keep retrying the release until the
+	 * extended TTL has elapsed.
 	 */
 	@Test
 	void retriesReleaseForTtlOfExtensionSentBeforeKeyWasRestored() {
 		LockRequest longer = request("a", "v1").withTtl(Duration.ofSeconds(60));
 		send(this.managedNode, LockCommand.EXTEND, longer, this.votes::add);
-		send(LockCommand.HEAL, "v1");
+		send(LockCommand.REPAIR, "v1");
 		send(this.managedNode, LockCommand.EXTEND, longer, this.votes::add);
 		this.time.advance(ms(1));
 		this.node.refuse(true);

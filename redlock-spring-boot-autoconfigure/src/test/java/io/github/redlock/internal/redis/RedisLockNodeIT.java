@@ -110,7 +110,7 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 				await(node().ask(LockCommand.ACQUIRE, new LockRequest(List.of("a"), "v2", TTL, LockRequest.NO_TOKEN))))
 			.isEqualTo(held);
 		assertThat(await(node().ask(LockCommand.EXTEND, both))).isEqualTo(held);
-		assertThat(await(node().ask(LockCommand.HEAL, both))).isEqualTo(held);
+		assertThat(await(node().ask(LockCommand.REPAIR, both))).isEqualTo(held);
 		assertThat(await(node().ask(LockCommand.RELEASE_LATER, both))).isInstanceOf(Vote.Missing.class);
 		assertThat(await(node().ask(LockCommand.RELEASE, both))).isInstanceOf(Vote.Missing.class);
 		assertThat(valueOf("b")).isNull();

@@ -17,7 +17,7 @@ public enum LockScript {
 
 	EXTEND("request.lua", "holders.lua", "queue.lua", "extend.lua"),
 
-	HEAL("request.lua", "holders.lua", "queue.lua", "heal.lua"),
+	REPAIR("request.lua", "holders.lua", "queue.lua", "repair.lua"),
 
 	SWAP("request.lua", "holders.lua", "swap.lua"),
 

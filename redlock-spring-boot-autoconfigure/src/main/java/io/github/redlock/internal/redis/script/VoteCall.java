@@ -55,7 +55,7 @@ public final class VoteCall extends ScriptCall {
 		return switch (command) {
 			case ACQUIRE -> LockScript.ACQUIRE;
 			case EXTEND -> LockScript.EXTEND;
-			case HEAL -> LockScript.HEAL;
+			case REPAIR -> LockScript.REPAIR;
 			case SWAP -> LockScript.SWAP;
 			case RELEASE, RELEASE_LATER, ROLLBACK -> LockScript.RELEASE;
 			case PROBE -> LockScript.PROBE;
@@ -156,7 +156,7 @@ public final class VoteCall extends ScriptCall {
 		long number = (detail instanceof Long value) ? value : -1;
 		String holder = (fields.size() > 3) ? QueryCall.text(fields.get(3)) : "";
 		String owner = (fields.size() > 4) ? QueryCall.text(fields.get(4)) : "";
-		boolean locks = this.script == LockScript.ACQUIRE || this.script == LockScript.HEAL;
+		boolean locks = this.script == LockScript.ACQUIRE || this.script == LockScript.REPAIR;
 		return switch (QueryCall.text(fields.get(0))) {
 			case "GRANTED" -> new Vote.Granted(ticket);
 			case "MISSING" -> (locks || this.script == LockScript.PROBE) ? null : Vote.Missing.INSTANCE;

@@ -1,4 +1,4 @@
--- This file reads the keys and arguments that acquire.lua, extend.lua, heal.lua, swap.lua and release.lua have in
+-- This file reads the keys and arguments that acquire.lua, extend.lua, repair.lua, swap.lua and release.lua have in
 -- common. Each script is built by concatenating several files, which are listed in the Java enum LockScript.
 --
 -- KEYS: the lock key of each resource, then the queue key of each resource, then the distinct keys of their fencing
