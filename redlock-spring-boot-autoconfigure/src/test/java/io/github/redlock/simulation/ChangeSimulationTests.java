@@ -13,13 +13,13 @@ class ChangeSimulationTests {
 
 	@Test
 	void invariantsHoldForFewSeeds() {
-		assertThat(failures(0, 3)).isEmpty();
+		assertThat(failures(0, 1)).isEmpty();
 	}
 
 	@Test
 	@Tag("long")
 	void invariantsHoldForManySeeds() {
-		assertThat(failures(3, 30)).isEmpty();
+		assertThat(failures(1, 30)).isEmpty();
 	}
 
 	private static String[] failures(long from, long to) {

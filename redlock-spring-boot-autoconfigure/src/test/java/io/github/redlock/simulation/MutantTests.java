@@ -21,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 /** Verifies the simulations by checking that they detect each of the {@link Mutants}. */
+@Tag("long")
 class MutantTests {
 
 	private static final String SIMULATION = "SimulationFailure";
@@ -32,39 +33,27 @@ class MutantTests {
 
 	private static final Logger logger = LoggerFactory.getLogger(MutantTests.class);
 
-	@Test
-	void detectsEveryTenthMutant() {
-		for (int i = 0; i < Mutants.ALL.size(); i += 10) {
-			checkFound(firstFailure(Mutants.ALL.get(i), SIMULATION, 0));
-		}
-	}
-
 	@TestFactory
-	@Tag("long")
 	Stream<DynamicTest> detectsEveryCoreMutant() {
 		return find(Mutants.ALL, SIMULATION, 0);
 	}
 
 	@TestFactory
-	@Tag("long")
 	Stream<DynamicTest> detectsEveryNodeListMutant() {
 		return find(Mutants.CHANGES, CHANGE, 0);
 	}
 
 	@TestFactory
-	@Tag("long")
 	Stream<DynamicTest> detectsEverySharedLockMutant() {
 		return find(Mutants.SHARING, SIMULATION, Scenario.FIRST_SHARED);
 	}
 
 	@TestFactory
-	@Tag("long")
 	Stream<DynamicTest> detectsEveryContentionMutant() {
 		return find(Mutants.CONTENTION, "ContentionSimulation", 0);
 	}
 
 	@TestFactory
-	@Tag("long")
 	Stream<DynamicTest> detectsEveryTransferMutant() {
 		return find(Mutants.TRANSFERS, "TransferSimulation", 0);
 	}
@@ -101,7 +90,6 @@ class MutantTests {
 	}
 
 	@Test
-	@Tag("long")
 	void failureReportContainsSeedAndMinimalActions() {
 		Mutant mutant = Mutants.ALL.stream()
 			.filter((one) -> one.toString().equals("a held key is overwritten"))

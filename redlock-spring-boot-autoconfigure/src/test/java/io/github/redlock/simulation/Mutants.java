@@ -82,6 +82,7 @@ final class Mutants {
 	/** Bugs that affect read locks and semaphore permits. */
 	static final List<Mutant> SHARING = List.of(
 			Mutant.of("a writer ignores the readers")
+				.likelyFoundBy(1)
 				.edit(LUA_QUEUE, "lock.exclusive or (lock.shared and wanted == 1)", "lock.exclusive"),
 			Mutant.of("a lost permit is extended")
 				.likelyFoundBy(15)
@@ -93,7 +94,7 @@ final class Mutants {
 			Mutant.of("a release removes all holders")
 				.edit(LUA_HOLDERS, "if #redis.call('ZRANGE', lock.key, '1', '1') == 0 then", "if true then"),
 			Mutant.of("a permit expires early")
-				.likelyFoundBy(2)
+				.likelyFoundBy(0)
 				.edit(LUA_HOLDERS, "math.max(lock.now + ttl, lock.expiry or 0)",
 						"math.max(lock.now + math.floor(ttl / 2), lock.expiry or 0)"),
 			Mutant.of("a late extension shortens the hold of a permit")
@@ -104,6 +105,7 @@ final class Mutants {
 				.edit("internal/redis/script/VoteCall.java", "Integer.toString(request.index())",
 						"Integer.toString(request.index() + ((this.command == LockCommand.EXTEND) ? 1 : 0))"),
 			Mutant.of("a permit is handed off to a writer")
+				.likelyFoundBy(13)
 				.edit(HANDOFF, "next.permits() == this.settings.permits()", "true"));
 
 	/** Bugs in the wait queue, which can be detected only under sustained contention. */
@@ -199,7 +201,7 @@ final class Mutants {
 			Mutant.of("an extension counts from its decision")
 				.edit(RENEWAL, "confirm(won.start);", "confirm(this.nodes.time.nanoTime());"),
 			Mutant.of("a lock is granted without remaining validity")
-				.likelyFoundBy(41)
+				.likelyFoundBy(1)
 				.edit(ACQUISITION, "driftFactor()) - now > 0", "driftFactor()) - now != 0"),
 			Mutant.of("the drift allowance is zero")
 				.edit("internal/lock/Validity.java",
@@ -215,7 +217,7 @@ final class Mutants {
 				.edit(HANDLE, "this.state == State.HELD && this.renewal.remainingNanos() > 0",
 						"this.state == State.HELD"),
 			Mutant.of("a late extension shortens the TTL")
-				.likelyFoundBy(6)
+				.likelyFoundBy(0)
 				.edit(LUA_HOLDERS, "if redis.call('PTTL', lock.key) < ttl then", "if true then"),
 			// Quorum
 			Mutant.of("the quorum is N / 2")

@@ -182,7 +182,7 @@ public final class RedisServer implements AutoCloseable {
 	 */
 	public static List<String> documentedAclRules(String user) {
 		String prefix = "user " + user + " on >secret ";
-		try (Stream<String> lines = Files.lines(Path.of("..", "docs", "reference", "acl.md"))) {
+		try (Stream<String> lines = Files.lines(aclPage())) {
 			return lines.filter((line) -> line.startsWith(prefix))
 				.findFirst()
 				.map((line) -> List.of(line.substring(prefix.length()).split(" ")))
@@ -312,6 +312,15 @@ public final class RedisServer implements AutoCloseable {
 		executable.toFile().deleteOnExit();
 		directory.toFile().deleteOnExit();
 		return executable;
+	}
+
+	/** Find the ACL page from the directory of any module. */
+	private static Path aclPage() {
+		Path directory = Path.of("").toAbsolutePath();
+		while (!Files.exists(directory.resolve("mvnw"))) {
+			directory = directory.getParent();
+		}
+		return directory.resolve("docs/reference/acl.md");
 	}
 
 }
