@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 
 /**
- * A timer for a single task that has at most one pending execution. Scheduling the task
- * has no effect while an execution is already pending. Thread-safe.
+ * A timer for a single task. At most one execution of the task is pending at a time.
+ * Scheduling the task has no effect while an execution is already pending. Thread-safe.
  */
 public final class CoalescingTimer {
 

@@ -11,9 +11,9 @@ package io.github.redlock.internal.concurrent;
 public final class StackReserve {
 
 	/**
-	 * The recursion depth of the check, which uses about 20 KB of stack in both
-	 * interpreted and compiled code. That is enough for the library's deepest call path,
-	 * which logs the first warning with a stack trace.
+	 * The recursion depth of the check. At this depth, the check uses about 20 KB of
+	 * stack in both interpreted and compiled code. The library needs the most stack space
+	 * when it logs its first warning with a stack trace, and 20 KB is enough for that.
 	 */
 	private static final int DEPTH = 80;
 

@@ -10,7 +10,8 @@ import java.util.concurrent.locks.LockSupport;
 public interface TimeSource extends Awaiter, Executor {
 
 	/**
-	 * Return the monotonic time in nanoseconds, from which all deadlines are computed.
+	 * Return the monotonic time in nanoseconds. All deadlines are computed from this
+	 * clock.
 	 * @see System#nanoTime()
 	 */
 	long nanoTime();

@@ -288,7 +288,8 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	 * validity period has not yet elapsed.
 	 */
 	private void countVotes(Attempt attempt) {
-		// Read this flag before checking whether a higher token is needed. Otherwise, a
+		// Call 'isDecided()' before checking whether a higher token is needed. Otherwise,
+		// a
 		// vote that arrives between the two checks could make the attempt look rejected
 		// although a higher token would win.
 		boolean decided = attempt.round.isDecided();
@@ -298,7 +299,7 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 		}
 		attempt.continueSecondRound();
 		VotingRound round = attempt.round;
-		// Call isWon() only once, because the vote that completes the quorum can arrive
+		// Call 'isWon()' only once, because the vote that completes the quorum can arrive
 		// at any time.
 		boolean won = round.isWon();
 		long now = this.nodes.time.nanoTime();
@@ -319,8 +320,8 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 
 	/**
 	 * Return whether to retry without waiting for the votes of slow nodes. A retry is
-	 * likely to succeed if a node has since sent a notification or another permit index
-	 * is free.
+	 * likely to succeed if a node has sent a notification since the attempt began, or if
+	 * another permit index is free.
 	 */
 	private boolean shouldSkipSlowNodes(Attempt attempt, long now) {
 		return !this.backoff.isExhausted(now) && attempt.highestToken() == 0

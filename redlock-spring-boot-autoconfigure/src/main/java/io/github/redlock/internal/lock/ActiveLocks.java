@@ -61,7 +61,7 @@ final class ActiveLocks implements LocalLocks {
 	}
 
 	/**
-	 * Return whether the set is empty, using an iterator.
+	 * Use an iterator to check whether the set is empty.
 	 * {@link ConcurrentHashMap#isEmpty} is not reliable here, because it can return
 	 * {@code true} for a non-empty map during concurrent updates.
 	 */
@@ -148,7 +148,7 @@ final class ActiveLocks implements LocalLocks {
 			}
 		}
 		catch (ExecutionException | TimeoutException ex) {
-			// Stop waiting. The close() method reports any remaining locks as lost.
+			// Stop waiting. The 'close()' method reports any remaining locks as lost.
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
@@ -162,8 +162,8 @@ final class ActiveLocks implements LocalLocks {
 	}
 
 	/**
-	 * Return a snapshot of the current acquisitions and locks, which can later be passed
-	 * to {@link #revokeSince}.
+	 * Return a snapshot of the current acquisitions and locks. The snapshot can later be
+	 * passed to {@link #revokeSince}.
 	 */
 	Set<Object> checkpoint() {
 		Set<Object> all = new HashSet<>(this.waiting);

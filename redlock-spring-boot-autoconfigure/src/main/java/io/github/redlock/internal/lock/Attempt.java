@@ -110,8 +110,8 @@ final class Attempt {
 	}
 
 	/**
-	 * Return whether a quorum of nodes reports the same other holder. In that case, the
-	 * attempt did not fail because of a split vote.
+	 * Return whether a quorum of nodes reports that one and the same other caller holds
+	 * the lock. In that case, the attempt did not fail because of a split vote.
 	 */
 	boolean hasOtherWinner() {
 		List<String> holders = this.firstRound.votesOf(Vote.Held.class).stream().map(Vote.Held::holder).toList();
@@ -164,7 +164,7 @@ final class Attempt {
 	/**
 	 * Return the permit index for the next attempt. Nodes that reject an index report
 	 * which indexes are in use. If no index is free on all of those nodes, this method
-	 * picks an index that is free on one of them, chosen at random.
+	 * picks an index that is free on one randomly chosen node.
 	 */
 	int nextIndex() {
 		int index = this.round.request.index();
@@ -214,7 +214,7 @@ final class Attempt {
 	/**
 	 * Send the higher fencing token to each node that has set the keys in the first
 	 * round. A node counts toward the quorum only if its fencing counter was below the
-	 * new token when it set the keys.
+	 * new token when the node set the keys.
 	 */
 	void continueSecondRound() {
 		for (int node = 0; this.round != this.firstRound && node < this.nodes.members.size(); node++) {

@@ -36,7 +36,10 @@ final class Backoff {
 	 */
 	private static final int GRACE_ROUND_TRIPS = 4;
 
-	/** The minimum pause, which prevents a busy loop if the retry delay is zero. */
+	/**
+	 * The minimum pause between attempts. This minimum prevents a busy loop if the retry
+	 * delay is zero.
+	 */
 	private static final long MIN_PAUSE_NANOS = Duration.ofMillis(1).toNanos();
 
 	/**

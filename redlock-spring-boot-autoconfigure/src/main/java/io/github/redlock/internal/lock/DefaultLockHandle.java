@@ -111,9 +111,9 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	}
 
 	/**
-	 * Announce the acquisition, register the lock with the client, and start the renewal
-	 * timer. The timer starts last, so that it cannot report a loss before the
-	 * acquisition has been announced.
+	 * Publish the {@link LockAcquiredEvent}, register the lock with the client, and start
+	 * the renewal timer. The timer starts last, so that it cannot report a loss before
+	 * that event has been published.
 	 */
 	void start() {
 		this.nodes.events.fire(LockAcquiredEvent.class,
@@ -218,7 +218,8 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	}
 
 	private synchronized void endAsLost(String reason, @Nullable Throwable cause, boolean release) {
-		// Record the loss before changing the state, so that a thread that sees LOST also
+		// Record the loss before changing the state, so that a thread that sees the state
+		// 'LOST' also
 		// sees the cause.
 		LockLostException error = recordLoss(reason, cause);
 		this.state = State.LOST;
@@ -274,7 +275,8 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	}
 
 	/**
-	 * Wrap the original loss in a new exception that has the caller's stack trace.
+	 * Wrap the exception that first reported the loss in a new exception, so that the
+	 * stack trace shows the caller.
 	 */
 	LockLostException forCaller(LockLostException first) {
 		return new LockLostException(first.getResources(),
@@ -401,8 +403,8 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 
 	/**
 	 * Return how long the nodes keep the lock after {@link #detach()}. The result is the
-	 * TTL, capped at the remaining maximum hold time, but never less than the remaining
-	 * minimum hold time.
+	 * TTL, capped at the remainder of {@code maxHold}. However, the result is never less
+	 * than the remainder of {@code holdAtLeast}.
 	 */
 	private Duration timeToStayDetached() {
 		Duration maxHold = this.settings.maxHold();

@@ -52,20 +52,20 @@ import org.slf4j.LoggerFactory;
  * nodes. The protocol and its assumptions are described in {@code docs/design}.
  * <ul>
  * <li>{@link Acquisition} sends a request to all nodes in parallel and succeeds if a
- * quorum grants it before its {@link Validity} ends. Otherwise, the acquisition removes
- * its keys and waits in the {@link WaitQueues}, with a {@link Backoff} between
- * polls.</li>
- * <li>{@link FencingTokenGenerator} proposes a token that the nodes accept only if it
- * exceeds their fencing counter.</li>
+ * quorum grants the request before the lock's {@linkplain Validity validity} ends.
+ * Otherwise, the acquisition removes its keys and waits in the {@link WaitQueues}, with a
+ * {@link Backoff} between polls.</li>
+ * <li>{@link FencingTokenGenerator} proposes a fencing token. A node accepts the token
+ * only if the token exceeds the node's fencing counter.</li>
  * <li>{@link Renewal} extends a held lock, and reports it as lost when its deadline
  * passes or its keys are missing from too many nodes.</li>
  * <li>{@link DefaultLockHandle} invalidates the lock locally before it releases the lock
  * on the nodes or hands it off to a local waiter.</li>
  * </ul>
  * <p>
- * Blocking and asynchronous calls share one non-blocking state machine, which is advanced
- * by the waiting thread (see {@link Awaiter}) or by a timer. User code runs only on the
- * calling thread or the callback executor, never on a timer or I/O thread.
+ * Blocking and asynchronous calls share one non-blocking state machine. The state machine
+ * is advanced by the waiting thread (see {@link Awaiter}) or by a timer. User code runs
+ * only on the calling thread or the callback executor, never on a timer or I/O thread.
  * <p>
  * Thread-safe.
  * 
@@ -90,8 +90,8 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	private final Set<DefaultLeaderElection> elections = ConcurrentHashMap.newKeySet();
 
 	/**
-	 * The most recently resolved settings, cached because most calls use the same
-	 * options.
+	 * The settings that were last computed from lock options. They are cached because
+	 * most calls use the same options.
 	 */
 	private volatile @Nullable Resolved resolved;
 
@@ -123,8 +123,8 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	 * Take a snapshot of the current acquisitions and locks, so that test support can
 	 * clean up after a test.
 	 * @return an action that ends the acquisitions and locks that started after the
-	 * snapshot. The action takes a set of thread names and ends an automatically extended
-	 * lock only if one of those threads requested it.
+	 * snapshot. The action takes a set of thread names. An automatically extended lock is
+	 * ended only if one of those threads requested the lock.
 	 */
 	public Consumer<Set<String>> checkpoint() {
 		Set<Object> checkpoint = this.active.checkpoint();
@@ -396,8 +396,8 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	}
 
 	/**
-	 * Return the settings for {@code tryAcquire}, which ignores the default wait time and
-	 * retries.
+	 * Return the settings for {@code tryAcquire}. That method ignores the default wait
+	 * time and retries.
 	 */
 	private LockSettings settingsToTry(LockOptions options) {
 		LockSettings settings = settings(options, false);

@@ -13,10 +13,10 @@ import java.util.function.LongSupplier;
  * wall clock still orders the tokens, provided that the clients' clocks differ by less
  * than the time between two consecutive acquisitions.
  * <p>
- * Many resources share one fencing counter, which other clients keep raising. If the
- * local clock is behind, the nodes would therefore reject most proposed tokens, even for
- * idle resources. To avoid these rejections, the generator tracks how far its clock is
- * behind and adds that offset to each clock reading.
+ * Many resources share one fencing counter, so other clients keep raising that counter.
+ * If the local clock is behind, the nodes would therefore reject most proposed tokens,
+ * even for idle resources. To avoid these rejections, the generator tracks how far its
+ * clock is behind and adds that offset to each clock reading.
  * 
  * @see <a href="https://cse.buffalo.edu/tech-reports/2014-04.pdf">Logical Physical Clocks
  * and Consistent Snapshots in Globally Distributed Databases</a>

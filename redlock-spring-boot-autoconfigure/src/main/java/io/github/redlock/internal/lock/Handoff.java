@@ -7,15 +7,15 @@ import io.github.redlock.internal.quorum.Lease;
 import io.github.redlock.internal.quorum.VotingRound;
 
 /**
- * An exclusive lock or permit that its holder has released, and that a waiter in the same
- * process can take over without contacting the nodes. The previous holder's lock becomes
- * invalid before the waiter takes over.
+ * An exclusive lock or semaphore permit that its holder has just released. A waiter in
+ * the same process can take it over without contacting the nodes. The previous holder's
+ * lock becomes invalid before the waiter takes over.
  * <p>
  * Handoffs are limited because they bypass the waiters in other processes. One
- * {@link Lease} serves at most {@value #MAX_HOLDERS} holders and is handed off only
- * during its first 100ms. The limit on holders does not apply during the first 2ms,
- * because very short critical sections would otherwise leave the lock idle most of the
- * time.
+ * {@link Lease} serves at most {@value #MAX_HOLDERS} holders. In addition, a lease is
+ * handed off only during its first 100ms. The limit on holders does not apply during the
+ * first 2ms, because very short critical sections would otherwise leave the lock idle
+ * most of the time.
  *
  * @param votes the voting round in which a quorum granted the lock
  * @param ttl the TTL that the nodes last confirmed

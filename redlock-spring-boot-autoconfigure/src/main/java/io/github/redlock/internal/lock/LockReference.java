@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param request the request that describes the keys on the nodes
  * @param acquiredAtMicros the wall clock time at which the lock was first acquired
- * @param expiresAtMicros the wall clock time at which the keys expire, which is used only
- * to explain why resuming failed
+ * @param expiresAtMicros the wall clock time at which the keys expire. This time is used
+ * only to explain why resuming failed
  * @param holdAtLeast the minimum hold time, measured from the first acquisition
  * @param maxHold the maximum hold time, measured from the first acquisition, or
  * {@code null} for no limit

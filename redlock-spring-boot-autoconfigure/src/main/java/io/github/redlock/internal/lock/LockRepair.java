@@ -12,9 +12,9 @@ import io.github.redlock.internal.quorum.VotingRound;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets the keys of a held lock on the nodes that do not have them. A client that wins a
- * contended lock often holds it on only the minimum number of nodes, and would lose the
- * lock if one of those nodes failed.
+ * Sets the keys of a held lock on the nodes where those keys are missing. A client that
+ * wins a contended lock often holds it on only the minimum number of nodes, and would
+ * lose the lock if one of those nodes failed.
  * <p>
  * Missing keys are set only after a quorum has confirmed that the lock is still held.
  * Otherwise, a repair could restore a lock that was lost and hide the fact that another
@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class LockRepair {
 
 	/**
-	 * The delay before the first check, which gives competing clients time to remove the
-	 * keys of their failed attempts.
+	 * The delay before the first check for missing keys. The delay gives competing
+	 * clients time to remove the keys of their failed attempts.
 	 */
 	private static final long FIRST_DELAY_NANOS = Duration.ofMillis(10).toNanos();
 
@@ -74,8 +74,8 @@ final class LockRepair {
 	}
 
 	/**
-	 * Look for nodes that lack the keys in a voting round that a quorum has granted.
-	 * Votes that arrive later are examined too.
+	 * Examine the votes of a successful voting round to find the nodes that lack the
+	 * keys. Votes that arrive later are examined too.
 	 */
 	void watch(VotingRound won) {
 		won.attach(this::react);
@@ -93,7 +93,7 @@ final class LockRepair {
 		}
 	}
 
-	/** Check the nodes after a delay that doubles each time. */
+	/** Schedule a check for missing keys. The delay doubles with each check. */
 	private void scheduleCheck() {
 		if (this.timer == null) {
 			this.timer = later(this.delayNanos, this::check);

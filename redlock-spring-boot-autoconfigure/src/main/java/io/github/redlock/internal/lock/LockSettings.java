@@ -10,7 +10,7 @@ import io.github.redlock.internal.options.LockRules;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The effective settings of one lock, which combine the per-call options with the
+ * The effective settings of one lock. They combine the per-call options with the
  * defaults.
  * 
  * @param name the lock name for metrics, or an empty string
@@ -99,7 +99,7 @@ record LockSettings(String name, @Nullable Duration waitTime, int retryCount, Du
 				reference.request().permits(), this.asyncRelease);
 	}
 
-	/** Return a copy of these settings that allows only a single attempt. */
+	/** Return a copy of these settings, changed to allow only a single attempt. */
 	LockSettings once() {
 		return new LockSettings(this.name, Duration.ZERO, 0, this.retryDelay, this.retryJitter, this.driftFactor,
 				this.autoExtend, this.holdAtLeast, this.maxHold, this.permits, this.asyncRelease);

@@ -98,7 +98,8 @@ final class LockValueGenerator implements Supplier<String> {
 	}
 
 	/**
-	 * Wait until the generator is seeded, so that no lock call blocks on it later.
+	 * Wait until the generator is seeded, so that later lock calls do not have to wait
+	 * for the seeding.
 	 */
 	void prepare() {
 		this.random.join();

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Assembles a {@link DefaultRedlock} from nodes of any kind. Applications use
- * {@link io.github.redlock.Redlock#builder()} instead, which documents and validates the
- * settings. Not thread-safe.
+ * {@link io.github.redlock.Redlock#builder()} instead. That builder documents and
+ * validates the settings. Not thread-safe.
  */
 public final class RedlockAssembler {
 
@@ -173,7 +173,7 @@ public final class RedlockAssembler {
 	}
 
 	/**
-	 * Set a shared time source, which is not closed with the client.
+	 * Set a shared time source. Closing the client does not close this time source.
 	 */
 	public RedlockAssembler time(TimeSource time) {
 		this.time = time;
@@ -216,7 +216,7 @@ public final class RedlockAssembler {
 	}
 
 	/**
-	 * Build the client with an action that runs after its nodes have been closed.
+	 * Build the client. The given action runs after the client's nodes have been closed.
 	 */
 	public DefaultRedlock build(Runnable closeResources) {
 		LockSettings defaults = DEFAULTS.with(this.options, true);
@@ -253,8 +253,8 @@ public final class RedlockAssembler {
 	/**
 	 * Return an executor that submits each task to the custom executor from one of the
 	 * library's callback threads. Timer and I/O threads must not call a custom executor
-	 * directly, because it may block, reject the task or run the task on the submitting
-	 * thread.
+	 * directly, because that executor may block, reject the task or run the task on the
+	 * submitting thread.
 	 */
 	private static Executor submittingFrom(Executor callbacks, Executor custom) {
 		return (task) -> callbacks.execute(() -> {

@@ -76,7 +76,8 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	private boolean retrying;
 
 	/**
-	 * The result of the extension in progress, if a caller is waiting for it.
+	 * The future that reports the result of the extension in progress, or {@code null} if
+	 * no caller is waiting for that result.
 	 */
 	private @Nullable CompletableFuture<Boolean> outcome;
 
@@ -175,9 +176,9 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	}
 
 	/**
-	 * Return the interval between extensions, which is normally a fraction of the TTL. If
-	 * a large drift factor would make the lock expire within that interval, the same
-	 * fraction of the validity period is used instead.
+	 * Return the interval between extensions. The interval is normally a fraction of the
+	 * TTL. If a large drift factor would make the lock expire within that interval, the
+	 * same fraction of the validity period is used instead.
 	 */
 	private long periodNanos() {
 		long period = (long) (this.ttl.toNanos() * this.extendAfter);

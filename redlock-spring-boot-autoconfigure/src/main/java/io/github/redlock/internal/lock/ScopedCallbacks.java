@@ -32,8 +32,8 @@ final class ScopedCallbacks {
 	}
 
 	/**
-	 * Run a callback on the current thread, and then exit the given {@link ThreadHold},
-	 * which releases the lock unless an outer scope still holds it.
+	 * Run a callback on the current thread, and then exit the given {@link ThreadHold}.
+	 * Exiting releases the lock unless an outer scope still holds the lock.
 	 * @throws LockLostException if the lock was lost while the callback was running
 	 */
 	static <T extends @Nullable Object, X extends Throwable> T run(LockCallback<T, X> callback, ThreadHold hold)

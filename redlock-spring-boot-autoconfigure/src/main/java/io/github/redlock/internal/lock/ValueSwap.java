@@ -42,8 +42,8 @@ final class ValueSwap implements VotingRound.Owner {
 	 * confirms the swap, keys with the new value are deleted, and keys that still have
 	 * the previous value are left unchanged.
 	 * @param awaitAll whether to wait for every node instead of only a quorum. Without
-	 * this wait, another client's swap could reach a slow node before this one, and that
-	 * node would then keep an obsolete key for a full TTL.
+	 * this wait, another client's swap request could reach a slow node before this
+	 * client's request does. That node would then keep an obsolete key for a full TTL.
 	 * @return the voting round, whose lease contains the new value
 	 */
 	static VotingRound run(NodeGroup nodes, Lease previous, String value, Duration ttl, boolean awaitAll) {

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The callers in this process that are waiting for the same resources, in order of
- * arrival. Only the <em>active</em> waiters contact the nodes. The active waiters are
- * those at the head of the queue that could hold the lock at the same time: one exclusive
- * waiter, consecutive readers, or one waiter per permit.
+ * arrival. Only the <em>active</em> waiters contact the nodes. The active waiters are the
+ * first waiters in the queue, as many as could hold the lock at the same time: one
+ * exclusive waiter, consecutive readers, or one waiter per permit.
  * <p>
  * A local holder that is expected to pass its lock on in a {@link Handoff} counts as one
  * active waiter. The next waiter therefore stays inactive and usually receives the lock
@@ -157,7 +157,7 @@ final class WaitQueue {
 
 	/**
 	 * Offer a released lock to the waiters at the head of this queue, and return whether
-	 * one of them has accepted it.
+	 * one of them has accepted the lock.
 	 */
 	boolean handOff(Handoff handoff) {
 		int permits = handoff.settings().permits();

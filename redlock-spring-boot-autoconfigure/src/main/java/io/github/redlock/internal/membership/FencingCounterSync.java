@@ -13,11 +13,11 @@ import io.github.redlock.internal.node.MembershipStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when fencing counters must be copied between nodes. Each node stores a marker
- * that names the node list for which its counters were last synchronized. The counters
- * must be copied if a marker is outdated, invalid or missing. Markers are invalidated
- * while instances use different node lists, and a marker is missing if its node is new or
- * has lost its data.
+ * Decides when fencing counters must be copied between nodes. Each node stores a
+ * synchronization marker. The marker names the node list for which the node's counters
+ * were last synchronized. The counters must be copied if a marker is outdated, invalid or
+ * missing. Markers are invalidated while instances use different node lists, and a marker
+ * is missing if its node is new or has lost its data.
  * <p>
  * Thread-safe.
  */
@@ -33,7 +33,7 @@ final class FencingCounterSync {
 
 	private final boolean fenced;
 
-	/** The markers to write with the next heartbeat. */
+	/** The synchronization markers to write to the nodes with the next heartbeat. */
 	private final Map<MembershipStore, String> pendingMarkers = new HashMap<>();
 
 	/**
@@ -59,8 +59,8 @@ final class FencingCounterSync {
 	}
 
 	/**
-	 * Record that another instance uses a different node list, and invalidate the markers
-	 * on the given nodes.
+	 * Record that another instance uses a different node list, and invalidate the
+	 * synchronization markers on the given nodes.
 	 */
 	synchronized void invalidate(Collection<MembershipStore> stores) {
 		interrupt();
@@ -79,10 +79,10 @@ final class FencingCounterSync {
 
 	/**
 	 * Record a heartbeat in which a quorum responded and no instance used a different
-	 * node list, and start copying the counters if necessary.
+	 * node list. If necessary, this method also starts copying the fencing counters.
 	 * @param markers the marker of each node that responded
-	 * @param aliases the node lists of the other instances, which refer to the same
-	 * servers, possibly by other addresses
+	 * @param aliases the node lists of the other instances. These lists refer to the same
+	 * servers as this instance's list, possibly by other addresses
 	 * @param responsible whether this instance should copy the counters
 	 * @return the reason why the node list must not be changed again yet, if there is one
 	 */
@@ -94,7 +94,8 @@ final class FencingCounterSync {
 			return quiet ? Optional.empty() : Optional.of("waiting for a second heartbeat");
 		}
 		if (markers.values().stream().allMatch(String::isEmpty)) {
-			// No node has a marker, so all nodes are new and have no counters to copy.
+			// No node has a synchronization marker, so all nodes are new and have no
+			// counters to copy.
 			mark(markers.keySet(), this.list);
 		}
 		else if (quiet && responsible && this.transfer == null && this.pendingMarkers.isEmpty()) {

@@ -53,8 +53,8 @@ public final class Membership implements LocalLocks.KeyListener {
 	private static final int STARTUP_RATE = 5;
 
 	/**
-	 * The number of a peer's heartbeats for which a conflict must persist before it
-	 * counts as confirmed.
+	 * The number of further heartbeats from another instance that must show a node list
+	 * conflict before the conflict counts as confirmed.
 	 */
 	private static final int HEARTBEATS_TO_PROVE = 2;
 
@@ -85,8 +85,8 @@ public final class Membership implements LocalLocks.KeyListener {
 	private final FencingCounterSync counterSync;
 
 	/**
-	 * For each peer whose node list appears incompatible, the sequence number of the
-	 * first heartbeat that showed the conflict.
+	 * For each other instance whose node list appears incompatible, the sequence number
+	 * of the first heartbeat that showed the conflict.
 	 */
 	private final Map<String, Long> suspects = new HashMap<>();
 
@@ -106,8 +106,8 @@ public final class Membership implements LocalLocks.KeyListener {
 	private boolean beating;
 
 	/**
-	 * The time at which the last key expires that a released or detached lock has left on
-	 * the nodes.
+	 * The time by which all keys of released or detached locks will have expired on the
+	 * nodes.
 	 */
 	private long leftKeysUntil;
 
@@ -209,7 +209,7 @@ public final class Membership implements LocalLocks.KeyListener {
 	private void resetRecordExpiry(long minimumNanos) {
 		long now = this.nodes.time.nanoTime();
 		// Lower the record's expiry time before reading the held locks. If a lock is
-		// acquired concurrently and is missed here, its call to keysRemain() raises the
+		// acquired concurrently and is missed here, its call to 'keysRemain()' raises the
 		// expiry time again.
 		this.recordUntil = now + minimumNanos;
 		long held = this.active.held().stream().mapToLong((lock) -> lock.remainingValidity().toNanos()).max().orElse(0);
@@ -294,8 +294,8 @@ public final class Membership implements LocalLocks.KeyListener {
 	}
 
 	/**
-	 * Return whether a peer is running. The peer's last heartbeat may be up to 2.5
-	 * intervals old, which allows for one lost and one late heartbeat.
+	 * Return whether another instance is running. Its last heartbeat may be up to 2.5
+	 * heartbeat intervals old. This limit allows for one lost and one late heartbeat.
 	 */
 	private boolean isRunning(Peer peer) {
 		return peer.heartbeat().state() == State.RUNNING && Nanos.of(peer.age()) < this.periodNanos * 5 / 2;

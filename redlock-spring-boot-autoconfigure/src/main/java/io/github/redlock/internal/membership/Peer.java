@@ -37,9 +37,9 @@ record Peer(String id, Heartbeat heartbeat, Duration age, int sharedNodes) {
 	}
 
 	/**
-	 * Return whether every quorum of the peer's nodes may overlap every quorum of the
-	 * given nodes. Different addresses can refer to the same server, so a node that
-	 * either instance cannot read is assumed to be shared.
+	 * Return whether it is possible that every quorum of the peer's nodes overlaps every
+	 * quorum of the given nodes. Different addresses can refer to the same server, so a
+	 * node that either instance cannot read is assumed to be shared.
 	 * @param unknown the number of given nodes whose heartbeat records could not be read
 	 * or were lost
 	 */

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 final class InMemoryLockNode implements LockNode, NotificationSource, Inspectable {
 
 	/**
-	 * The number of requests after which resources that have no holders and no waiters
-	 * are removed from memory.
+	 * The number of requests between two cleanups. A cleanup removes the resources that
+	 * have no holders and no waiters.
 	 */
 	private static final int SWEEP_INTERVAL = 1000;
 
@@ -84,7 +84,7 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 
 	private synchronized Vote execute(LockCommand command, LockRequest request) {
 		if (this.down) {
-			// Use the reason REJECTED, because it does not cause the client to mark the
+			// Use the reason 'REJECTED', because it does not cause the client to mark the
 			// node as down. The node is therefore usable as soon as the simulated outage
 			// ends.
 			return new Vote.Failed(Vote.Failed.Reason.REJECTED, new IllegalStateException("simulated outage"));
@@ -315,7 +315,8 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 
 		private boolean isHeldBy(LockRequest request) {
 			// After a downgrade, a delayed request for the exclusive lock has the same
-			// lock value as the read lock, but must not be treated as its holder.
+			// lock value as the read lock, but the request must not be treated as coming
+			// from the current holder.
 			Entry holder = this.holders.get(request.value());
 			return holder != null && (holder.request.isExclusive() || !request.isExclusive());
 		}

@@ -27,11 +27,12 @@ public enum LockCommand {
 	EXTEND,
 
 	/**
-	 * Restore a lock that a quorum has already confirmed on a node that does not have it.
-	 * The node locks all resources unless another client holds one of them, even if there
-	 * are earlier waiters or higher fencing counters. The node also raises the fencing
-	 * counters to the caller's token and removes the caller from the queues. The response
-	 * is {@link Vote.Granted}, {@link Vote.Held} or {@link Vote.Taken}.
+	 * Set the keys of a lock on a node where they are missing. A quorum must already have
+	 * confirmed the lock. The node locks all resources unless another client holds one of
+	 * them, even if there are earlier waiters or higher fencing counters. The node also
+	 * raises the fencing counters to the caller's token and removes the caller from the
+	 * queues. The response is {@link Vote.Granted}, {@link Vote.Held} or
+	 * {@link Vote.Taken}.
 	 */
 	REPAIR,
 
@@ -57,8 +58,8 @@ public enum LockCommand {
 	RELEASE_LATER,
 
 	/**
-	 * Undo a failed attempt of a caller that keeps waiting. This command is like
-	 * {@link #RELEASE}, except that the caller stays in the queues. If the node had
+	 * Undo a failed attempt while the caller keeps waiting for the lock. This command is
+	 * like {@link #RELEASE}, except that the caller stays in the queues. If the node had
 	 * granted a request for a single resource, and had therefore removed the caller from
 	 * the queue, the caller is queued again.
 	 */

@@ -18,7 +18,8 @@ import java.util.function.Consumer;
 public interface LockNode extends AutoCloseable {
 
 	/**
-	 * Return the name used in metrics, events and logs, which is unique within a client.
+	 * Return the node name for use in metrics, events and logs. The name is unique within
+	 * a client.
 	 */
 	String name();
 

@@ -83,7 +83,10 @@ public record LockRequest(List<String> resources, String value, Duration ttl, lo
 		return this.permits == 1;
 	}
 
-	/** Return the first reserved token, which must exceed the fencing counters. */
+	/**
+	 * Return the first reserved fencing token. A node grants the request only if this
+	 * token exceeds the node's fencing counters.
+	 */
 	public long firstToken() {
 		return this.token - this.block + 1;
 	}

@@ -31,7 +31,7 @@ public interface MembershipStore {
 	CompletionStage<List<String>> exchange(String group, String instance, String record, Duration lifetime,
 			String marker);
 
-	/** Return the number of fencing counters, which is the same on all nodes. */
+	/** Return the number of fencing counters. This number is the same on all nodes. */
 	int fences();
 
 	/**

@@ -22,7 +22,7 @@ public sealed interface Vote {
 	}
 
 	/**
-	 * Convert this vote to a {@link NodeResult}, which represents it in the public API.
+	 * Convert this vote to its representation in the public API, a {@link NodeResult}.
 	 */
 	default NodeResult toResult(String node, Duration latency) {
 		if (this instanceof Held held) {

@@ -178,7 +178,7 @@ public final class LockRules {
 
 	/**
 	 * Return the given options with automatic extension enabled, unless those options or
-	 * the defaults of the given {@link Redlock} disable it.
+	 * the defaults of the given {@link Redlock} set {@code autoExtend} to {@code false}.
 	 */
 	public static LockOptions renewedByDefault(LockOptions options, Redlock redlock) {
 		boolean autoExtend = options.autoExtend().or(() -> redlock.defaultOptions().autoExtend()).orElse(true);

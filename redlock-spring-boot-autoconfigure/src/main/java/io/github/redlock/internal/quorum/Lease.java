@@ -8,8 +8,8 @@ import io.github.redlock.internal.node.LockRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks one lock value on the nodes, from the attempt that requests it until every node
- * has confirmed its release. If the lock is handed off within this process, several
+ * Tracks one lock value on the nodes, from the attempt to acquire the lock until every
+ * node has confirmed the release. If the lock is handed off within this process, several
  * consecutive holders share one lease.
  * <p>
  * Only the current holder modifies the volatile fields.
@@ -38,8 +38,8 @@ public final class Lease {
 	volatile Duration longestTtl;
 
 	/**
-	 * For each node, the reason why it may have keys with this lock value, or
-	 * {@code null} if it has no such keys. Access to the array is not synchronized,
+	 * For each node, the reason why the node may have keys with this lock value, or
+	 * {@code null} if the node has no such keys. Access to the array is not synchronized,
 	 * because a stale entry causes at most a redundant release request.
 	 */
 	final @Nullable Keys[] keys;

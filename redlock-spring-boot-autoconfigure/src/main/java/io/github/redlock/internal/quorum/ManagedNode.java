@@ -110,7 +110,7 @@ public final class ManagedNode {
 			this.node.send(command, request, callback);
 		}
 		catch (RuntimeException | Error ex) {
-			// Catch Error too, so that the caller can still send the request to the
+			// Catch 'Error' too, so that the caller can still send the request to the
 			// remaining nodes.
 			callback.accept(new Vote.Failed(Vote.Failed.Reason.ERROR_REPLY, ex));
 		}
@@ -202,7 +202,7 @@ public final class ManagedNode {
 	}
 
 	/**
-	 * Stop probing and close the node, which fails all pending requests.
+	 * Stop probing and close the node. Closing the node fails all pending requests.
 	 */
 	public void close() {
 		this.health.close();

@@ -73,13 +73,13 @@ public final class NodeHealth {
 	private final AtomicInteger consecutiveTimeouts = new AtomicInteger();
 
 	/**
-	 * The reasons for unavailability that have been logged.
+	 * The reasons that have already been logged for the node being unavailable.
 	 */
 	private final Set<String> loggedReasons = ConcurrentHashMap.newKeySet();
 
 	/**
-	 * The errors that have been logged for requests that the node rejected while it was
-	 * available.
+	 * The errors with which the node has rejected requests while it was available. They
+	 * are remembered so that each error is logged only once.
 	 */
 	private final Set<String> loggedRejections = ConcurrentHashMap.newKeySet();
 
@@ -250,7 +250,7 @@ public final class NodeHealth {
 
 	/**
 	 * Log that an available node has rejected a request. The lock can still be acquired
-	 * on the other nodes, but it then tolerates fewer node failures.
+	 * on the other nodes, but the lock then tolerates fewer node failures.
 	 */
 	private void logRejection(Vote.Failed failure) {
 		if (this.loggedRejections.size() < MAX_REASONS && this.loggedRejections.add(String.valueOf(failure.error()))) {

@@ -173,8 +173,8 @@ final class PendingReleases {
 	}
 
 	/**
-	 * Sends a release to the node and, if the node confirms it, records in the
-	 * {@link Lease} that the keys are gone.
+	 * Sends a release to the node. If the node confirms the release, the sender records
+	 * in the {@link Lease} that the keys are gone.
 	 */
 	@FunctionalInterface
 	interface Sender {

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One request to the nodes, together with their votes. The thread that reads a response
- * records the vote and notifies the owner of the round, which interprets the votes. Votes
- * that arrive after the outcome is known are still recorded for diagnostics.
+ * records the vote and notifies the owner of the round. The {@link Owner} interprets the
+ * votes. Votes that arrive after the outcome is known are still recorded for diagnostics.
  * <p>
  * Thread-safe. The vote counts only increase, so once a method such as {@link #isWon()}
  * has returned {@code true}, it always returns {@code true}.
@@ -68,7 +68,8 @@ public final class VotingRound {
 	}
 
 	/**
-	 * Record a vote and notify the owner. Only the first vote of each node counts.
+	 * Record a vote and notify the round's {@link Owner}. Only the first vote of each
+	 * node counts.
 	 */
 	public void vote(int node, Vote vote, long now) {
 		synchronized (this) {
@@ -95,13 +96,16 @@ public final class VotingRound {
 		}
 	}
 
-	/** Replace the owner, so that the given owner is notified of all later votes. */
+	/**
+	 * Replace the round's {@link Owner}. The new owner is notified of all later votes.
+	 */
 	public void attach(Owner next) {
 		this.owner = next;
 	}
 
 	/**
-	 * Stop notifying the owner and allow it to be garbage collected.
+	 * Stop notifying the round's {@link Owner}, and allow that object to be garbage
+	 * collected.
 	 */
 	public void detach() {
 		this.owner = null;
@@ -123,8 +127,8 @@ public final class VotingRound {
 	}
 
 	/**
-	 * Return whether the outcome is known, for a round that releases a lock or replaces
-	 * its value.
+	 * Return whether the outcome of this round is known. Use this method for rounds that
+	 * release a lock or replace a lock value.
 	 */
 	public synchronized boolean isSettled() {
 		return isWon() || isDenied() || isUnreachable()

@@ -124,7 +124,7 @@ final class NodeDispatcher {
 	}
 
 	private void dispatch(List<ScriptCall> calls) {
-		// If the server has failed the ServerCheck, reconnect before sending a probe.
+		// If the server has failed the 'ServerCheck', reconnect before sending a probe.
 		// The node's address may now resolve to a different server.
 		if (this.connection != null && (this.connection.isStale()
 				|| (this.rejection != null && calls.stream().anyMatch((call) -> call.script == LockScript.PROBE)))) {
@@ -178,8 +178,9 @@ final class NodeDispatcher {
 
 	/**
 	 * Send the calls and wait for their replies. Some drivers can reconnect to a
-	 * restarted server without reporting an error. For those drivers, an INFO call is
-	 * added to the pipeline to check that the server is not in its restart quarantine.
+	 * restarted server without reporting an error. For those drivers, an {@code INFO}
+	 * call is added to the pipeline to check that the server is not in its restart
+	 * quarantine.
 	 */
 	private List<?> roundTrip(DriverConnection open, List<ScriptCall> calls) {
 		if (this.cluster || this.check.quarantine().isZero() || !open.reconnectsSilently()) {
@@ -199,9 +200,9 @@ final class NodeDispatcher {
 	}
 
 	/**
-	 * Parse the reply to INFO. If the server denies the command or does not support it,
-	 * the result has no fields. Any other known error is thrown as a connection failure,
-	 * so that the server is not used without having been checked.
+	 * Parse the reply to the {@code INFO} command. If the server denies the command or
+	 * does not support it, the result has no fields. Any other known error is thrown as a
+	 * connection failure, so that the server is not used without having been checked.
 	 */
 	private static ServerInfo parseInfo(@Nullable Object reply) {
 		if (reply instanceof Throwable error && (NodeErrors.endsConnection(error) || NodeErrors.isTemporary(error))) {

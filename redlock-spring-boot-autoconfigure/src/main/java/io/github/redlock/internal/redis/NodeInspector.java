@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.NestedExceptionUtils;
 
 /**
- * Reads the locks of one node over a separate connection that is opened on first use. A
- * slow or failed inspection therefore never delays or fails a lock request.
+ * Reads the locks of one node over a separate connection, so that a slow or failed
+ * inspection never delays or fails a lock request. The connection is opened on first use.
  */
 final class NodeInspector implements Inspectable {
 
@@ -137,7 +137,7 @@ final class NodeInspector implements Inspectable {
 		Optional.ofNullable(this.dispatcher).ifPresent((open) -> open.close(wait));
 	}
 
-	/** A server to scan, with a key that routes scripts to it. */
+	/** A server to scan. Scripts that use the given key are routed to this server. */
 	private record Shard(String id, String key) {
 	}
 

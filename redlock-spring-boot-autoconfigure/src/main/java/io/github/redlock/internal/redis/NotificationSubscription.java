@@ -121,8 +121,9 @@ final class NotificationSubscription implements Cancellable {
 
 		@Override
 		public void onChannelSubscribed(byte[] channel, long count) {
-			// Notify the listener of the first confirmation and of any confirmation that
-			// does not answer a heartbeat. The latter means that the driver has
+			// Notify the listener when the server first confirms the subscription. Notify
+			// it again if a confirmation arrives that no heartbeat has requested, because
+			// that means that the driver has
 			// reconnected.
 			if (this.missedHeartbeats.getAndSet(0) == 0 || !this.confirmed) {
 				this.confirmed = true;

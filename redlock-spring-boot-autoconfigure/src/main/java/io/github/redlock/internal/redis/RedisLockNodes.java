@@ -66,8 +66,8 @@ public final class RedisLockNodes implements AutoCloseable {
 		this.keys = new LockKeys(keyPrefix);
 		this.connectTimeout = LockRules.require("connectTimeout", connectTimeout, LockRules::timeout);
 		this.readTimeout = LockRules.require("commandTimeout", commandTimeout, LockRules::timeout).multipliedBy(2);
-		// Computing the hash tags for the key names is slow, so start it in the
-		// background instead of delaying the first lock request.
+		// Computing the hash tags for the key names is slow, so start the computation in
+		// the background instead of delaying the first lock request.
 		DaemonThreads.create("redlock-keys", () -> this.keys.fenceKey(0)).start();
 		this.check = new ServerCheck(restartQuarantine, this.identities, false);
 		this.standaloneCheck = new ServerCheck(restartQuarantine, this.identities, true);

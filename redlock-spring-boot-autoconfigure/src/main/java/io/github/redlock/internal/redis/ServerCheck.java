@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * A server that loses its data in a restart could grant a lock that another client still
  * holds. The quarantine prevents this by excluding the server until all locks from before
- * the restart have expired, which is the case once the longest TTL has elapsed.
+ * the restart have expired. Those locks have expired once the longest TTL has elapsed.
  *
  * @param quarantine the minimum uptime, which is rounded up to whole seconds, or zero to
  * disable the quarantine
@@ -78,7 +78,7 @@ record ServerCheck(Duration quarantine, ServerIdentities identities, boolean sta
 
 	/**
 	 * If the server is a Sentinel or a cluster member, return a message that explains how
-	 * to configure it. Otherwise, return {@code null}.
+	 * to configure the node for such a server. Otherwise, return {@code null}.
 	 */
 	private static @Nullable String checkMode(ServerInfo info) {
 		return switch (info.get("redis_mode").or(() -> info.get("server_mode")).orElse("")) {

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Tracks which server is behind each node of one client. If two addresses led to the same
  * server, that server would have two votes and could form a quorum alone. Servers are
- * identified by their {@code run_id}, which is random and changes on restart. This class
- * is thread-safe.
+ * identified by their {@code run_id}. This ID is random and changes on restart. This
+ * class is thread-safe.
  *
  * @see <a href="https://redis.io/docs/latest/commands/info/">INFO, section "server"</a>
  */

@@ -8,7 +8,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The output of INFO. Managed services omit some fields, so every field is optional.
+ * The output of the Redis {@code INFO} command. Managed services omit some fields, so
+ * every field is optional.
  *
  * @param fields the values by field name
  */

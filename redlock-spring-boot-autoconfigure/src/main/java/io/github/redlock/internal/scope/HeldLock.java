@@ -17,11 +17,11 @@ import io.github.redlock.RedlockException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock that the running code can access as its current lock, together with the
- * {@link Redlock} that acquired it. The locks of a thread or of a Reactor context form a
- * chain that leads from the innermost scope to the outermost. A thread cannot necessarily
- * reenter every lock in its chain, because {@link ThreadHold} tracks reentrancy
- * separately.
+ * A lock that the running code can access as its current lock. This object also records
+ * which {@link Redlock} acquired the lock. The locks of a thread or of a Reactor context
+ * form a chain that leads from the innermost scope to the outermost. A thread cannot
+ * necessarily reenter every lock in its chain, because {@link ThreadHold} tracks
+ * reentrancy separately.
  */
 public final class HeldLock {
 
@@ -127,8 +127,8 @@ public final class HeldLock {
 	}
 
 	/**
-	 * Return an exception that reports the loss of the given lock and has the stack trace
-	 * of the current thread.
+	 * Return an exception that reports the loss of the given lock. The exception has the
+	 * stack trace of the current thread.
 	 */
 	public static LockLostException loss(LockHandle lock) {
 		LockLostException loss = findLoss(lock);

@@ -1,9 +1,9 @@
 package io.github.redlock.internal.scope;
 
 /**
- * A lock that can belong to a scope, such as a callback or an annotated method. The scope
- * releases the lock when it ends, so the application cannot take over the lock by calling
- * {@code LockHandle.detach()}.
+ * A lock that can belong to a scope, such as a callback or an annotated method. The lock
+ * is released when the scope ends, so the application cannot take over the lock by
+ * calling {@code LockHandle.detach()}.
  */
 public interface Scopable {
 

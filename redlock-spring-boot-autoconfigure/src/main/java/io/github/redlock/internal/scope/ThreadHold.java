@@ -51,8 +51,8 @@ public final class ThreadHold {
 	private final List<LockHandle> locks;
 
 	/**
-	 * Whether the scope requested a read lock. The lock that it reentered may still be a
-	 * write lock.
+	 * Whether the scope requested a read lock. The lock that the scope reentered may
+	 * still be a write lock.
 	 */
 	private final boolean read;
 
@@ -115,7 +115,7 @@ public final class ThreadHold {
 	}
 
 	/**
-	 * Reject a blocking call inside an asynchronous scope that has locked the same
+	 * Reject a blocking call if a surrounding asynchronous scope has locked the same
 	 * resource. The lock of an asynchronous scope is visible to the thread but has no
 	 * {@link ThreadHold}, so the blocking call cannot reenter it.
 	 */
@@ -128,7 +128,7 @@ public final class ThreadHold {
 		}
 	}
 
-	/** Return the locks of the current thread that cover any of the resources. */
+	/** Return the locks that the current thread holds on any of the given resources. */
 	public static List<LockHandle> find(Redlock redlock, Collection<String> resources) {
 		Map<String, Deque<ThreadHold>> holds = HOLDS.get();
 		synchronized (holds) {
@@ -142,14 +142,16 @@ public final class ThreadHold {
 	}
 
 	/**
-	 * Return the current thread's most recent hold that was passed the given tag in
-	 * {@link #bind(Object)}, or {@code null} if there is none.
+	 * Return the current thread's most recent {@link ThreadHold} with the given tag, or
+	 * {@code null} if there is none. The tag is set by {@link #bind(Object)}.
 	 */
 	public static @Nullable ThreadHold find(Object tag) {
 		return all().stream().filter((hold) -> tag.equals(hold.tag)).findFirst().orElse(null);
 	}
 
-	/** Return the holds of the current thread, most recent first. */
+	/**
+	 * Return the {@link ThreadHold} instances of the current thread, most recent first.
+	 */
 	public static List<ThreadHold> all() {
 		Map<String, Deque<ThreadHold>> holds = HOLDS.get();
 		synchronized (holds) {
@@ -158,8 +160,8 @@ public final class ThreadHold {
 	}
 
 	/**
-	 * Reject the release or downgrade of a lock that an outer scope of the current thread
-	 * relies on, because that scope would continue unprotected.
+	 * Reject the release or downgrade of a lock if an outer scope of the current thread
+	 * still relies on the lock. Otherwise, the outer scope would continue unprotected.
 	 */
 	public static void checkNoOuterScope(LockHandle lock, boolean downgrade) {
 		Map<String, Deque<ThreadHold>> holds = HOLDS.get();
@@ -191,10 +193,11 @@ public final class ThreadHold {
 	}
 
 	/**
-	 * Make the locks of this hold the thread's current locks until the hold ends. Losing
-	 * a lock prevents transactions from committing only if the hold belongs to a
-	 * callback. Holds created by {@code Lock.lock()} are exempt, because a lost lock that
-	 * is never unlocked would prevent all later commits on the thread.
+	 * Expose the locks of this {@code ThreadHold} as the thread's current locks until
+	 * {@link #exit} is called. Losing a lock prevents transactions from committing only
+	 * if the hold belongs to a callback. Holds created by {@code Lock.lock()} are exempt,
+	 * because a lost lock that is never unlocked would prevent all later commits on the
+	 * thread.
 	 * @param tag the object by which {@code unlock()} finds this hold, or {@code null} if
 	 * the hold belongs to a callback
 	 */
@@ -204,8 +207,8 @@ public final class ThreadHold {
 	}
 
 	/**
-	 * Mark this hold as kept until a transaction completes, unless a transaction already
-	 * keeps the same locks.
+	 * Record that a transaction keeps this {@code ThreadHold} open until the transaction
+	 * completes. Nothing is recorded if a transaction already keeps the same locks.
 	 * @return whether the transaction is now responsible for ending this hold
 	 */
 	public boolean keep() {
@@ -218,7 +221,7 @@ public final class ThreadHold {
 	}
 
 	/**
-	 * End this hold, and release each lock that no other hold needs.
+	 * End this {@code ThreadHold}, and release each lock that no other scope needs.
 	 * @param release the function that releases a lock
 	 * @return the exception for the first lost lock or, if no lock was lost, the
 	 * exception for an unconfirmed release, or {@code null} if there was no problem

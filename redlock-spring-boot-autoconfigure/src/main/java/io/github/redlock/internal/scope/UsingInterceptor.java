@@ -9,8 +9,8 @@ import io.github.redlock.Redlock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Internal hook that wraps {@link Redlock#using} and {@link Redlock#usingAsync} in an
- * observation. The hook keeps the core locking code independent of Micrometer.
+ * Internal hook that wraps {@link Redlock#using} and {@link Redlock#usingAsync} in a
+ * Micrometer observation. The hook keeps the core locking code independent of Micrometer.
  * Implementations must be thread-safe. They must run the given {@link Block} or
  * {@link AsyncBlock} exactly once, on the calling thread.
  */

@@ -61,8 +61,8 @@ public class DriverConnection implements AutoCloseable {
 	}
 
 	/**
-	 * Run the INFO command and return the lines of its output, or return the exception if
-	 * the command fails.
+	 * Run the {@code INFO} command and return the lines of its output, or return the
+	 * exception if the command fails.
 	 */
 	public Object info() {
 		try {
@@ -106,8 +106,8 @@ public class DriverConnection implements AutoCloseable {
 	}
 
 	/**
-	 * Subscribe to the same channel again, which makes the server send another
-	 * confirmation to the listener.
+	 * Subscribe to the same channel again. The server then sends another confirmation to
+	 * the listener.
 	 */
 	public void resubscribe(String channel) {
 		Objects.requireNonNull(this.connection.getSubscription()).subscribe(LockKeys.bytes(channel));

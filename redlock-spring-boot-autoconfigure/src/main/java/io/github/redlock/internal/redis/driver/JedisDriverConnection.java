@@ -161,9 +161,9 @@ final class JedisDriverConnection extends DriverConnection {
 	}
 
 	/**
-	 * A Jedis subscriber that sends no commands once its subscription has ended. If it
-	 * sent a command at that point, Jedis would either reopen the socket without
-	 * authenticating or write to a connection that has been returned to the pool.
+	 * A Jedis subscriber that sends no commands once its subscription has ended. If the
+	 * subscriber sent a command at that point, Jedis would either reopen the socket
+	 * without authenticating or write to a connection that has been returned to the pool.
 	 */
 	private static final class Subscriber extends BinaryJedisPubSub {
 

@@ -121,7 +121,8 @@ public final class LettuceDriverConnection extends DriverConnection {
 				all.get(this.timeout.toNanos() / TIMEOUT_PARTS, TimeUnit.NANOSECONDS);
 			}
 			catch (ExecutionException | TimeoutException ex) {
-				// Ignore the exception here, because replyOf reports the outcome of each
+				// Ignore the exception here, because 'replyOf()' reports the outcome of
+				// each
 				// call.
 			}
 			catch (InterruptedException ex) {

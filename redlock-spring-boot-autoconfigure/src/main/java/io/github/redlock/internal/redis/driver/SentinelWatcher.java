@@ -37,7 +37,8 @@ final class SentinelWatcher implements Runnable {
 	private final SocketAddress address;
 
 	/**
-	 * The connection to Sentinel, which is closed when the Lettuce client shuts down.
+	 * The connection to Sentinel. The connection is closed when the Lettuce client shuts
+	 * down.
 	 */
 	private StatefulRedisSentinelConnection<String, String> sentinel;
 

@@ -22,9 +22,9 @@ public final class LockKeys {
 	private static final String FENCE = "fence:{";
 
 	/**
-	 * The prefix of the keys in which instances publish their node lists. It starts with
-	 * the prefix that is reserved for fencing counters, and its hash tag places all of
-	 * these keys in the same slot.
+	 * The prefix of the keys in which instances publish their node lists. This prefix
+	 * starts with the text that is reserved for the keys of fencing counters. The hash
+	 * tag in the prefix places all of these keys in the same slot.
 	 */
 	private static final String NODES = FENCE + "0}:nodes:";
 
@@ -101,9 +101,9 @@ public final class LockKeys {
 	}
 
 	/**
-	 * A table that maps each hash slot to the smallest positive number that hashes to the
-	 * slot, for use as a hash tag. The table is built on first use, because computing it
-	 * is slow.
+	 * A table of hash tags, one for each hash slot. Each tag is the smallest positive
+	 * number that hashes to its slot. The table is built on first use, because computing
+	 * it is slow.
 	 */
 	private static final class Tags {
 

@@ -50,12 +50,15 @@ public enum LockScript {
 		return (this == FENCE) ? ReturnType.INTEGER : ReturnType.MULTI;
 	}
 
-	/** Return the source for EVAL, which contains only ASCII characters. */
+	/**
+	 * Return the script source to send with {@code EVAL}. The source contains only ASCII
+	 * characters.
+	 */
 	public String text() {
 		return this.text;
 	}
 
-	/** Return the SHA-1 digest for EVALSHA. */
+	/** Return the SHA-1 digest to send with {@code EVALSHA}. */
 	public String sha() {
 		return this.sha;
 	}

@@ -35,7 +35,7 @@ public final class NodeErrors {
 
 	/**
 	 * Return whether a reply reports that the script is missing from the server's script
-	 * cache. This happens after a restart, a failover or a SCRIPT FLUSH command.
+	 * cache. This happens after a restart, a failover or a {@code SCRIPT FLUSH} command.
 	 */
 	public static boolean isNoScript(@Nullable Object reply) {
 		return reply instanceof Throwable error && matches(error, NO_SCRIPT);

@@ -18,7 +18,8 @@ public abstract class ScriptCall {
 	public final LockScript script;
 
 	/**
-	 * Whether to send the script's source with EVAL instead of its digest with EVALSHA.
+	 * Whether to send the script's source with {@code EVAL} instead of its digest with
+	 * {@code EVALSHA}.
 	 */
 	public boolean withSource;
 
