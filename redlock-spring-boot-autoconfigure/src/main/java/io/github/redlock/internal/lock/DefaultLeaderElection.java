@@ -193,7 +193,7 @@ final class DefaultLeaderElection implements LeaderElection {
 				setInterruptible(false);
 				logger.info("No longer the leader of '{}': {}", this.name,
 						!held.isValid() ? "the lock was lost or released"
-								: isClosed() ? "the election was closed" : "onElected failed");
+								: isClosed() ? "the election was closed" : "'onElected' failed");
 				Runnable revoked = this.onRevoked;
 				invoke("onRevoked", (revoked != null) ? (unused) -> revoked.run() : null, held);
 			}

@@ -378,7 +378,7 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 		StackReserve.check();
 		if (this.scoped) {
 			throw new IllegalStateException("Cannot detach the lock on " + this.resources
-					+ " because it is released when its scope ends. Obtain the lock with acquire or tryAcquire instead");
+					+ " because it is released when its scope ends. Obtain the lock with acquire() or tryAcquire() instead");
 		}
 		Duration keep;
 		String reference;

@@ -63,7 +63,7 @@ record LockSettings(String name, @Nullable Duration waitTime, int retryCount, Du
 		Validity.check(ttl, this.driftFactor);
 		if (!this.autoExtend && this.holdAtLeast.compareTo(ttl) > 0) {
 			throw new IllegalArgumentException("holdAtLeast = " + LockRules.format(this.holdAtLeast) + " exceeds ttl = "
-					+ LockRules.format(ttl) + ", but the lock is not renewed; increase the TTL or enable autoExtend");
+					+ LockRules.format(ttl) + ", but the lock is not renewed; increase the TTL or enable 'autoExtend'");
 		}
 		if (this.maxHold != null) {
 			LockRules.require("maxHold", this.maxHold, (maximum) -> LockRules.maxHold(maximum, this.holdAtLeast));

@@ -143,7 +143,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 		}
 		else {
 			this.lock.lose("its validity ended before it was released"
-					+ (this.settings.autoExtend() ? "" : "; increase the TTL or enable autoExtend"), null);
+					+ (this.settings.autoExtend() ? "" : "; increase the TTL or enable 'autoExtend'"), null);
 		}
 		return false;
 	}

@@ -89,7 +89,7 @@ public final class LockRules {
 
 	public static Optional<Violation> maxHold(Duration maxHold, Duration holdAtLeast) {
 		return (maxHold.compareTo(holdAtLeast) >= 0) ? Optional.empty() : violation(
-				"is less than holdAtLeast = " + format(holdAtLeast), "Make maxHold at least as long as holdAtLeast");
+				"is less than holdAtLeast = " + format(holdAtLeast), "Make 'maxHold' at least as long as 'holdAtLeast'");
 	}
 
 	public static Optional<Violation> permits(int permits) {
@@ -102,7 +102,7 @@ public final class LockRules {
 
 	public static Optional<Violation> readPermits(int permits) {
 		return (permits == 1) ? Optional.empty() : violation("cannot be combined with LockMode.READ",
-				"Remove permits for a read lock, or remove the mode for a semaphore");
+				"Remove 'permits' for a read lock, or remove 'mode' for a semaphore");
 	}
 
 	public static Optional<Violation> timeout(Duration timeout) {

@@ -508,7 +508,7 @@ class DistributedLockStartupTests {
 		assertRejected(NegativeHoldAtLeast.class, "holdAtLeast", "-1ms", "negative");
 		assertRejected(ZeroMaxHold.class, "maxHold", "0s", "not positive");
 		assertRejected(MaxHoldBelowHoldAtLeast.class, "maxHoldString", "30s",
-				"Make maxHold at least as long as holdAtLeast");
+				"Make 'maxHold' at least as long as 'holdAtLeast'");
 		assertRejected(HoldAtLeastBeyondTtl.class, "holdAtLeast = 6s", "5s");
 		assertRejected(TwoMaxHolds.class, "maxHoldString");
 	}

@@ -642,7 +642,7 @@ class LockExtensionTests {
 		LockHandle notExtended = other.client().acquire("b", LockOptions.builder().ttl(TTL).autoExtend(false).build());
 		other.time().advance(TTL);
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> notExtended.ensureValid())
-			.withMessageContaining("enable autoExtend");
+			.withMessageContaining("enable 'autoExtend'");
 	}
 
 }

@@ -94,7 +94,7 @@ class LockRulesTests {
 		assertThatIllegalArgumentException()
 			.isThrownBy(() -> LockOptions.builder().maxHold(ms(5)).holdAtLeast(ms(6)).build())
 			.withMessage(
-					"maxHold = 5ms is less than holdAtLeast = 6ms; make maxHold at least as long as" + " holdAtLeast");
+					"maxHold = 5ms is less than holdAtLeast = 6ms; make 'maxHold' at least as long as 'holdAtLeast'");
 		assertThatNullPointerException().isThrownBy(() -> LockRules.require("ttl", null, LockRules::ttl))
 			.withMessage("ttl must not be null");
 	}
