@@ -14,6 +14,7 @@ import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.internal.lock.RedlockAssembler;
 import io.github.redlock.internal.memory.InMemoryNodes;
 import io.github.redlock.testing.FakeCluster;
+import io.github.redlock.testing.ShortShutdown;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -118,7 +119,8 @@ class NodeSetTests {
 
 	@Test
 	void annotationSelectsRedlockByQualifierOrBeanName() {
-		this.runner.withPropertyValues("redlock.mode=in-memory", "redlock.sets.billing.key-prefix=x")
+		this.runner.with(ShortShutdown::apply)
+			.withPropertyValues("redlock.mode=in-memory", "redlock.sets.billing.key-prefix=x")
 			.withBean("otherLock", Redlock.class, () -> new FakeCluster(3).client(),
 					(definition) -> ((AbstractBeanDefinition) definition).setDefaultCandidate(false))
 			.withBean(Service.class)

@@ -4,6 +4,7 @@ import io.github.redlock.Redlock;
 import io.github.redlock.actuate.RedlockEndpoint;
 import io.github.redlock.actuate.RedlockHealthIndicator;
 import io.github.redlock.testing.FakeCluster;
+import io.github.redlock.testing.ShortShutdown;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;
@@ -89,7 +90,8 @@ class OptionalLibrariesTests {
 
 	@Test
 	void healthIsUnknownForCustomRedlockBean() {
-		this.runner.withBean(Redlock.class, () -> new FakeCluster(3).client())
+		this.runner.with(ShortShutdown::apply)
+			.withBean(Redlock.class, () -> new FakeCluster(3).client())
 			.run((context) -> assertThat(
 					context.getBean("redlockHealthContributor", HealthIndicator.class).health().getStatus())
 				.isEqualTo(Status.UNKNOWN));

@@ -17,6 +17,7 @@ import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.LogCapture;
+import io.github.redlock.testing.ShortShutdown;
 import org.apache.commons.logging.LogFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -165,10 +166,12 @@ class RedlockAutoConfigurationTests {
 
 	@Test
 	void backsOffWhenRedlockBeanIsDefined() {
-		this.runner.withUserConfiguration(CustomRedlockConfiguration.class).run((context) -> {
-			assertThat(context).hasSingleBean(Redlock.class);
-			assertThat(context).hasSingleBean(DistributedLockAdvisor.class);
-		});
+		this.runner.with(ShortShutdown::apply)
+			.withUserConfiguration(CustomRedlockConfiguration.class)
+			.run((context) -> {
+				assertThat(context).hasSingleBean(Redlock.class);
+				assertThat(context).hasSingleBean(DistributedLockAdvisor.class);
+			});
 	}
 
 	@Test
@@ -241,7 +244,7 @@ class RedlockAutoConfigurationTests {
 	@Test
 	void appliesLockProperties() {
 		FakeCluster cluster = new FakeCluster(3);
-		onFakeNodes(cluster)
+		onFakeNodes(cluster).with(ShortShutdown::apply)
 			.withPropertyValues("redlock.ttl=10s", "redlock.drift-factor=0.1", "redlock.retry.count=1",
 					"redlock.retry.delay=50ms", "redlock.retry.jitter=0ms", "redlock.command-timeout=70ms",
 					"redlock.auto-extend.after=0.5", "redlock.fencing.enabled=false")
@@ -275,7 +278,8 @@ class RedlockAutoConfigurationTests {
 	@Test
 	void appliesWaitTimeAndDisabledAutoExtension() {
 		FakeCluster cluster = new FakeCluster(3);
-		onFakeNodes(cluster).withPropertyValues("redlock.wait-time=3s", "redlock.auto-extend.enabled=false")
+		onFakeNodes(cluster).with(ShortShutdown::apply)
+			.withPropertyValues("redlock.wait-time=3s", "redlock.auto-extend.enabled=false")
 			.run((context) -> {
 				Redlock redlock = context.getBean(Redlock.class);
 				cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofHours(1)));

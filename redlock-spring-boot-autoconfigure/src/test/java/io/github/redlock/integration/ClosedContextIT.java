@@ -23,6 +23,7 @@ import io.github.redlock.testing.Jvm;
 import io.github.redlock.testing.LogCapture;
 import io.github.redlock.testing.RedisServer;
 import io.github.redlock.testing.RedisServers;
+import io.github.redlock.testing.ShortShutdown;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,7 +35,6 @@ import redis.clients.jedis.Jedis;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.context.support.DefaultLifecycleProcessor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -92,12 +92,6 @@ class ClosedContextIT {
 		});
 	}
 
-	private static DefaultLifecycleProcessor shortShutdownTimeout() {
-		DefaultLifecycleProcessor processor = new DefaultLifecycleProcessor();
-		processor.setTimeoutPerShutdownPhase(100);
-		return processor;
-	}
-
 	/**
 	 * Whether or not the lock is released on close, the holder loses the lock and a
 	 * warning is logged.
@@ -106,9 +100,9 @@ class ClosedContextIT {
 	@CsvSource({ "false, jedis", "true, jedis", "false, lettuce", "true, lettuce" })
 	void releasesHeldLockOnCloseOnlyIfConfigured(boolean release, String driver) throws Exception {
 		CountDownLatch aborted = new CountDownLatch(1);
-		List<String> warnings = LogCapture.during(() -> this.runner
+		List<String> warnings = LogCapture.during(() -> this.runner.with(ShortShutdown::apply)
 			.withPropertyValues("redlock.client-type=" + driver, "redlock.release-held-on-close=" + release)
-			.withBean("lifecycleProcessor", DefaultLifecycleProcessor.class, ClosedContextIT::shortShutdownTimeout)
+
 			.run((context) -> {
 				LockHandle lock = context.getBean(Redlock.class).acquire("job", EXTENDED.withTtl(TTL));
 				lock.lost().thenRun(aborted::countDown);

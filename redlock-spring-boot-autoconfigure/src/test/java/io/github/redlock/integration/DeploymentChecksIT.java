@@ -19,6 +19,7 @@ import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.testing.AutoCloseExtension;
 import io.github.redlock.testing.LogCapture;
 import io.github.redlock.testing.RedisServer;
+import io.github.redlock.testing.ShortShutdown;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import org.junit.jupiter.api.Test;
@@ -133,9 +134,8 @@ class DeploymentChecksIT {
 			.replaceAll("(?s).*\\nuser default ([^\\r\\n]*).*", "$1");
 		RedisServer persistent = this.opened
 			.add(new RedisServer("--appendonly", "yes", "--appendfsync", "always", "--dir", data.toString()));
-		this.runner
-			.withPropertyValues("redlock.nodes=127.0.0.1:" + persistent.port(),
-					"spring.lifecycle.timeout-per-shutdown-phase=1ms")
+		this.runner.with(ShortShutdown::apply)
+			.withPropertyValues("redlock.nodes=127.0.0.1:" + persistent.port())
 			.run((context) -> context.getBean(Redlock.class).acquire("a").extend(Duration.ofMinutes(10)));
 		persistent.restartWithDefaultUser(rules.split(" "));
 		assertThat(this.opened.add(persistent.connect()).ttl("redlock:a")).isGreaterThan(300);
