@@ -59,8 +59,9 @@ if status == 'GRANTED' then
 	end
 end
 
--- Queue the caller only for the resources that it could not acquire. If the caller were also queued for the free
--- resources, it would block a current holder that needs one of them for a nested lock, which would cause a deadlock.
+-- Queue the caller only for the resources that it could not acquire. A current holder might need one of the free
+-- resources for a nested lock. If the caller were queued for that resource too, the caller and the holder would wait
+-- for each other.
 local highestTicket = 0
 for i = 1, resources do
 	if locks[i].rejected then

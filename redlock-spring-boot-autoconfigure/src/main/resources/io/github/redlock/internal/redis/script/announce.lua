@@ -11,7 +11,7 @@ if newMarker ~= '' then
 end
 local reply = { redis.call('GET', marker) or '' }
 
--- The score of each record is its expiry time, and the key expires at the same time as its last record. The current
+-- The score of each record is its expiry time, and the key expires together with the last record to expire. The current
 -- time is therefore the highest score minus the remaining TTL of the key. Computing the time in this way also works on
 -- servers that do not allow scripts to call TIME.
 local stored = redis.call('ZRANGE', records, 0, -1, 'WITHSCORES')

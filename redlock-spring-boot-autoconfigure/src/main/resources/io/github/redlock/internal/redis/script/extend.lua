@@ -1,6 +1,6 @@
--- If the caller holds all of the requested resources, extend its locks and raise the fencing counters to its token.
--- Otherwise, change nothing. If the caller requests a read lock on a resource that it holds exclusively, this script
--- also downgrades the exclusive lock to a read lock.
+-- If the caller holds all of the requested resources, extend the locks and raise the fencing counters to the caller's
+-- fencing token. Otherwise, change nothing. If the caller requests a read lock on a resource that the caller already
+-- holds exclusively, this script also downgrades the exclusive lock to a read lock.
 --
 -- The reply has one of the following statuses:
 --   GRANTED  The locks were extended.

@@ -5,7 +5,7 @@
 local stored = redis.pcall('ZSCORE', KEYS[1], 't')
 if type(stored) == 'table' then
 	-- If the key is not a sorted set, report the counter as missing. Skipping such a counter is safe, because
-	-- acquire.lua fails every request that needs the counter, so this node cannot accept an outdated token.
+	-- acquire.lua fails every request that needs the counter. This node therefore cannot accept an outdated token.
 	return string.find(stored.err, 'WRONGTYPE', 1, true) and 0 or stored
 end
 local number = tonumber(stored or 0)

@@ -1,8 +1,8 @@
 -- This file defines the functions that read and change the holders of a resource. The holders are stored in the lock
--- key of the resource, which is the only key that mutual exclusion depends on.
+-- key of the resource. Mutual exclusion depends on no other key.
 --
--- For an exclusive lock, the lock key is a string that contains the holder's lock value, as in other Redlock clients.
--- For a read lock or a semaphore, the lock key is a sorted set with two kinds of members:
+-- For an exclusive lock, the lock key is a string that contains the holder's lock value. Other Redlock clients use the
+-- same format. For a read lock or a semaphore, the lock key is a sorted set with two kinds of members:
 --   "shared<bitmap>"   The header is the first member. Its score is the negated number of permits in use. Bit n of the
 --                      big-endian bitmap is set if the permit with index n is in use.
 --   "<index>:<value>"  Each holder has one member, which consists of its permit index (0 for a reader) and its lock
@@ -11,7 +11,7 @@
 --
 -- When an exclusive lock is downgraded to a read lock, its lock value does not change. If a node misses the downgrade,
 -- the lock key on that node remains a string. A reader whose lock value matches that string is still treated as the
--- holder. The reader can therefore release the key, and its next extension converts the key to a sorted set.
+-- holder. The reader can therefore release the key, and the reader's next extension converts the key to a sorted set.
 
 local HEADER = 'shared'
 local NO_EXPIRY = 2 ^ 40
@@ -73,8 +73,8 @@ local function removeExpiredHolders(lock)
 	end
 end
 
--- Return the server time in milliseconds. If the server does not allow scripts to call TIME, a request for an exclusive
--- lock uses 0 instead of failing, because exclusive locks must also work on such servers.
+-- Return the server time in milliseconds. If the server does not allow scripts to call TIME, return 0 for an exclusive
+-- lock request instead of failing. Exclusive locks must also work on such servers.
 local function currentTime()
 	local time = permits > 1 and redis.call('TIME') or redis.pcall('TIME')
 	return time.err and 0 or time[1] * 1000 + math.floor(time[2] / 1000)
@@ -127,7 +127,7 @@ local function downgrade(lock)
 	redis.call('PEXPIRE', lock.key, remaining)
 end
 
--- Add the caller as a holder of the resource, or extend the caller's lock if it is already a holder. An existing TTL is
+-- Add the caller as a holder of the resource, or extend the lock if the caller is already a holder. An existing TTL is
 -- never shortened, because a delayed request can arrive after a newer request that has set a longer TTL.
 local function hold(lock)
 	if permits == 1 and not lock.owned then

@@ -1,8 +1,8 @@
--- Report the holders and the number of waiters of a resource.
+-- Report who holds a resource and how many callers are waiting for it.
 --
--- To force a release, the client passes the holder digests that an earlier call of this script returned. The script
--- then deletes the lock key, but only if one of those holders still holds the lock. This check prevents a delayed
--- request from deleting a lock that another client has acquired in the meantime.
+-- To force a release, the client passes the digests of the holders' lock values, as returned by an earlier call of this
+-- script. The script then deletes the lock key, but only if one of those holders still holds the lock. This check
+-- prevents a delayed request from deleting a lock that another client has acquired in the meantime.
 --
 -- KEYS: the lock key, then the queue key
 -- ARGV: optionally, the holder digests from an earlier reply
@@ -44,7 +44,7 @@ elseif value then
 end
 
 -- Count the waiters. As described in queue.lua, the waiters have the score -3 and are the first members of the sorted
--- set, so their number is the rank of the last waiter plus one.
+-- set. The number of waiters is therefore the rank of the last waiter plus one.
 local last = redis.call('ZREVRANGEBYSCORE', queue, -3, -3, 'LIMIT', 0, 1)[1]
 reply[1] = last and redis.call('ZRANK', queue, last) + 1 or 0
 if known then

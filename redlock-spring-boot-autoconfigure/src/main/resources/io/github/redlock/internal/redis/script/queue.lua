@@ -1,12 +1,12 @@
--- This file defines the functions that manage the queue of waiters for a resource. Waiters are ordered by their ticket,
--- a number that represents their arrival time. The queue can cause a request to be rejected but never to be granted, so
--- mutual exclusion does not depend on the queue.
+-- This file defines the functions that manage the queue of waiters for a resource. Waiters are ordered by ticket. A
+-- ticket is a number that represents the waiter's arrival time. The queue can cause a request to be rejected but never
+-- to be granted, so mutual exclusion does not depend on the queue.
 --
 -- Each waiter has a name of the form "<16-digit ticket>:<permits>:<notification channel>". The queue is a single sorted
 -- set that contains the three lists of names defined below. All members of a list have the same score, so Redis sorts
--- them by name and therefore by ticket. Each list adds its own one-letter prefix to the names, so that a waiter can be
--- in several lists. The sorted set also contains a member "d<name>" for each waiter. The score of that member is the
--- waiter's deadline, the time at which the waiter expires from the queue.
+-- the members by name and therefore by ticket. Each list adds its own one-letter prefix to the names, so that a waiter
+-- can be in several lists. The sorted set also contains a member "d<name>" for each waiter. The score of that member is
+-- the waiter's deadline, the time at which the waiter expires from the queue.
 local WAITERS = { prefix = 'q', score = '-3' }
 local WRITERS = { prefix = 'w', score = '-2' } -- the waiters for an exclusive lock
 local BLOCKED = { prefix = 'b', score = '-1' } -- the waiters that must be notified when it is their turn
@@ -14,8 +14,8 @@ local DEADLINE = 'd'
 
 -- The score of the EXPIRY member is the time at which the queue key expires. The scripts compute the current time as
 -- this score minus the remaining TTL of the key, so they do not need the TIME command. The member is deliberately
--- longer than 64 bytes, which makes Redis store the sorted set as a skip list. Otherwise, Redis would use its compact
--- encoding for small sets, in which every command requires a linear scan.
+-- longer than 64 bytes so that Redis stores the sorted set as a skip list. Otherwise, Redis would use its compact
+-- encoding for small sets. With that encoding, every command requires a linear scan.
 local EXPIRY = 'expiry time of this key, on the same clock as the deadlines of its waiters'
 
 local NO_TICKET = '~' -- stands in for a caller without a ticket and sorts after the names of all waiters
@@ -36,7 +36,7 @@ local function first(queue, list)
 end
 
 -- Return the number of waiters ahead of the given name. If the name is not in the queue, return the number of waiters
--- that would be ahead of it.
+-- that would be ahead of that name.
 local function rank(queue, name)
 	local entry = WAITERS.prefix .. name
 	local ahead = redis.call('ZRANK', queue.key, entry)
@@ -73,8 +73,8 @@ local function readQueue(resource)
 	return queue
 end
 
--- Return whether it is the named waiter's turn, which means that neither the current holders nor the waiters ahead of
--- it prevent it from acquiring the resource. An empty name stands for a caller that ranks behind all waiters.
+-- Return whether it is the named waiter's turn. A waiter has its turn if neither the current holders nor earlier
+-- waiters prevent it from acquiring the resource. An empty name stands for a caller that ranks behind all waiters.
 local function isEligible(lock, queue, name, wanted)
 	if lock.exclusive or (lock.shared and wanted == 1) then
 		return false
@@ -87,7 +87,7 @@ local function isEligible(lock, queue, name, wanted)
 	return not writer or rank(queue, writer) >= ahead
 end
 
--- Add the caller to the queue, or renew the caller's deadline if it is already in the queue.
+-- Add the caller to the queue, or renew the caller's deadline if the caller is already queued.
 local function enqueue(queue, eligible)
 	if waiter == '' then
 		return
@@ -109,8 +109,8 @@ local function enqueue(queue, eligible)
 	queue.exists = true
 end
 
--- Notify a waiter by publishing "<ticket> <free permit index, or 0>" on its channel. A failure to publish is ignored,
--- because a waiter that receives no notification still retries periodically.
+-- Notify a waiter by publishing "<ticket> <free permit index, or 0>" on the waiter's pub/sub channel. A failure to
+-- publish is ignored, because a waiter that receives no notification still retries periodically.
 local function notify(name, permit)
 	local ticket, channel = string.match(name, '^(%d+):%d+:(.*)')
 	redis.pcall('PUBLISH', channel, ticket .. ' ' .. permit)

@@ -1,9 +1,9 @@
 -- Release each resource that the caller holds, and remove the caller from the queues of all requested resources.
 --
--- If the ttl argument is positive, the release is delayed: the caller's lock is set to expire after exactly that time.
--- If the lifetime argument is positive, the caller is undoing a failed attempt and wants to keep waiting. In that case,
--- the caller stays in the queues. If this node had granted a request for a single resource, and had therefore removed
--- the caller from the queue, the caller is added to the queue again.
+-- If the "ttl" argument is positive, the release is delayed: the caller's lock is set to expire after exactly that
+-- time. If the "lifetime" argument is positive, the caller is undoing a failed attempt and wants to keep waiting. In
+-- that case, the caller stays in the queues. If this node had granted a request for a single resource, and had
+-- therefore removed the caller from the queue, the caller is added to the queue again.
 --
 -- The reply has one of the following statuses:
 --   GRANTED  The caller held all of the resources.

@@ -1,7 +1,7 @@
--- Restore the caller's lock on a node that does not have it, and raise the fencing counters to the caller's token. The
--- script locks either all of the resources or none of them. The client runs this script only after a quorum of nodes
--- has confirmed the lock. The caller is therefore already the rightful holder, and is not rejected because of earlier
--- waiters or a higher fencing counter.
+-- Restore the caller's lock on a node that is missing the lock, and raise the fencing counters to the caller's token.
+-- The script locks either all of the resources or none of them. The client runs this script only after a quorum of
+-- nodes has confirmed the lock. The caller is therefore already the rightful holder. Neither earlier waiters nor a
+-- higher fencing counter can cause this request to be rejected.
 --
 -- The reply has one of the following statuses:
 --   GRANTED  The caller now holds all of the resources.

@@ -1,5 +1,5 @@
 -- This file reads the keys and arguments that acquire.lua, extend.lua, repair.lua, swap.lua and release.lua have in
--- common. Each script is built by concatenating several files, which are listed in the Java enum LockScript.
+-- common. Each script is built by concatenating several files. The Java enum LockScript lists the files of each script.
 --
 -- KEYS: the lock key of each resource, then the queue key of each resource, then the distinct keys of their fencing
 --       counters if the request uses fencing tokens

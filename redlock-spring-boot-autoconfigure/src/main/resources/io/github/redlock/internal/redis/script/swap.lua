@@ -1,6 +1,6 @@
--- Hand off a lock by replacing the previous holder's lock value (the last argument) with the caller's lock value, and
--- restart the TTL. The script changes either all of the resources or none of them. It never locks a free resource, so a
--- delayed request cannot restore a lock that has been released or has expired.
+-- Hand off a lock by replacing the previous holder's lock value (the last argument) with the caller's lock value. The
+-- TTL of the lock restarts. The script changes either all of the resources or none of them. The script never locks a
+-- free resource, so a delayed request cannot restore a lock that has been released or has expired.
 --
 -- The reply has one of the following statuses:
 --   GRANTED  The caller now holds all of the resources.
