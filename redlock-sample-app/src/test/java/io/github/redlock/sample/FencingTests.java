@@ -52,8 +52,8 @@ class FencingTests {
 	}
 
 	/**
-	 * Simulate two lock holders, the first of which loses its lock between its read and
-	 * its write. The second holder reads before the first holder writes.
+	 * Simulate two lock holders. The first holder loses its lock after it reads and
+	 * before it writes. The second holder reads before the first holder writes.
 	 */
 	private List<Holder> loseLockBetweenReadAndWrite(LongFunction<Holder> holderFactory) {
 		Holder first = holderFactory.apply(1);
@@ -168,8 +168,8 @@ class FencingTests {
 	}
 
 	/**
-	 * A lock holder that sells a seat in separate steps so that two holders can be
-	 * interleaved.
+	 * A lock holder that sells a seat in separate steps. A test can therefore interleave
+	 * the steps of two holders.
 	 */
 	private abstract static class Holder {
 
@@ -202,8 +202,8 @@ class FencingTests {
 	}
 
 	/**
-	 * A lock holder that checks the fencing token only on write, which allows lost
-	 * updates.
+	 * A lock holder that checks the fencing token only on write. This strategy allows
+	 * lost updates.
 	 */
 	private final class CheckOnWrite extends Holder {
 

@@ -84,8 +84,8 @@ class LockLifecycleTests {
 	}
 
 	/**
-	 * A bean that acquires locks while it is being destroyed, including on an executor
-	 * that Spring does not manage.
+	 * A bean that acquires locks during its destruction. The bean also acquires locks on
+	 * an executor that Spring does not manage.
 	 */
 	static class LocksOnDestroy implements DisposableBean {
 
@@ -121,7 +121,7 @@ class LockLifecycleTests {
 	}
 
 	/**
-	 * A listener that throws an exception prevents later listeners from receiving the
+	 * If a listener throws an exception, later listeners do not receive the
 	 * {@code ContextClosedEvent}.
 	 */
 	@Test

@@ -14,8 +14,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 /**
  * Tests that the auto-configuration classes can be introspected without optional
- * libraries. If an application references such a class directly, Spring reads its methods
- * before evaluating any condition.
+ * libraries. If an application references such a class directly, Spring reads the methods
+ * of that class before evaluating any condition.
  */
 class MissingLibrariesTests {
 

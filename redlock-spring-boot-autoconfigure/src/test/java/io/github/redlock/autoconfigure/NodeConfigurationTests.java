@@ -28,7 +28,8 @@ class NodeConfigurationTests {
 		.of(RedlockAutoConfiguration.class, DistributedLockAutoConfiguration.class, SslAutoConfiguration.class));
 
 	/**
-	 * Simulate a configuration file and environment variables, which take precedence.
+	 * Simulate a configuration file and environment variables. The environment variables
+	 * take precedence over the file.
 	 */
 	private ApplicationContextRunner with(Map<String, Object> file, Map<String, Object> environment) {
 		return this.runner.withInitializer((context) -> {

@@ -15,8 +15,8 @@ class ProcessNameTests {
 	private static final String PROCESS = ":" + ProcessHandle.current().pid();
 
 	/**
-	 * The owner label needs the host name, because containerized processes usually all
-	 * have process ID 1.
+	 * The name that identifies a lock owner must include the host name, because
+	 * containerized processes usually all have process ID 1.
 	 */
 	@ParameterizedTest
 	@CsvSource({ "shop, shop-7d9f8-x2x4z, shop-7d9f8-x2x4z", "shop, db41c2, shop@db41c2", "'', db41c2, db41c2" })

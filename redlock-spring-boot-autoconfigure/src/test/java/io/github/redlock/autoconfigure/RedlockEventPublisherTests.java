@@ -56,8 +56,8 @@ class RedlockEventPublisherTests {
 	private final RedlockEventPublisher second = new RedlockEventPublisher(this::publish, false, this.started::get);
 
 	/**
-	 * Simulate a listener that blocks on events of the node named "slow" and throws an
-	 * exception on events of the node named "bad".
+	 * Simulate a faulty listener. It blocks if an event comes from the node named "slow".
+	 * It throws an exception if an event comes from the node named "bad".
 	 */
 	private void publish(Object event) {
 		if (event.equals(new NodeUpEvent("set", "slow"))) {

@@ -30,7 +30,7 @@ class DocumentSnippetTests {
 
 	private static final Path SAMPLE = Document.ROOT.resolve("redlock-sample-app");
 
-	/** The languages of the code blocks that these tests do not compile or parse. */
+	/** Code blocks in these languages are neither compiled nor parsed. */
 	private static final Set<String> UNCHECKED = Set.of("", "text", "sh", "mermaid", "groovy");
 
 	private static final Pattern IMPORT = Pattern.compile("^(package|import) .*$", Pattern.MULTILINE);

@@ -58,8 +58,9 @@ class PropertiesPageTests {
 	}
 
 	/**
-	 * Uses the classes of list and map entries as the reference, because the
-	 * configuration metadata does not describe the properties of those entries.
+	 * The configuration metadata does not describe the properties of list and map
+	 * entries. This test therefore compares the page with the Java classes of those
+	 * entries.
 	 */
 	@Test
 	void everyNestedPropertyIsListedWithItsType() {

@@ -8,7 +8,7 @@ import org.springframework.context.annotation.Bean;
 
 /**
  * The Testcontainers example from the testing guide. This class is compiled but never
- * run, so that the build does not require Docker.
+ * run, because the build must not require Docker.
  */
 @TestConfiguration(proxyBeanMethods = false)
 class RedisContainers {

@@ -11,11 +11,11 @@ import java.util.function.Supplier;
  * client, and data loss on one node.
  * <p>
  * A client proposes a token and reserves a block of tokens up to {@code end}. A node
- * grants the request if the key is free and its fencing counter is below the token. The
- * node then sets the counter to {@code end}. A client with two grants holds the lock. The
- * model does not check mutual exclusion, which depends on timing. Instead, the model
- * checks that fencing tokens increase, because increasing tokens protect the resource if
- * mutual exclusion fails.
+ * grants the request if the key is free and the node's fencing counter is below the
+ * token. The node then sets the counter to {@code end}. A client with two grants holds
+ * the lock. The model does not check mutual exclusion, which depends on timing. Instead,
+ * the model checks that fencing tokens increase, because increasing tokens protect the
+ * resource if mutual exclusion fails.
  * <p>
  * In one variant of the model, one client locks a second resource, and both resources
  * share one fencing counter. In another variant, clients set the key and raise the
@@ -37,7 +37,9 @@ final class TokenModel {
 	 */
 	private static final int SKEW = 1;
 
-	/** The number of tokens per clock tick, which must exceed the number of retries. */
+	/**
+	 * The number of tokens per clock tick. This number must exceed the number of retries.
+	 */
 	private static final int TOKENS_PER_TICK = 10;
 
 	private final Rules rules;
@@ -54,8 +56,8 @@ final class TokenModel {
 	}
 
 	/**
-	 * Pass each state that can follow the given state to the consumer, together with a
-	 * description of the step that leads to it.
+	 * Call the consumer for each possible successor of the given state. The consumer also
+	 * receives a description of the step that leads to the successor.
 	 */
 	void successors(State state, BiConsumer<Supplier<String>, State> next) {
 		for (int i = 0; i < CLIENTS; i++) {

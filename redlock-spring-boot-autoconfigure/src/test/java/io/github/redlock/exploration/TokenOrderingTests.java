@@ -29,8 +29,8 @@ class TokenOrderingTests {
 	private static final Logger logger = LoggerFactory.getLogger(TokenOrderingTests.class);
 
 	/**
-	 * A client that requests the lock after an earlier grant must receive a token that is
-	 * higher than every token reserved by that grant. Two holders must never receive the
+	 * Each grant of the lock reserves a block of tokens. A client that requests the lock
+	 * later must receive a token above that block. Two holders must never receive the
 	 * same token. Both rules must hold despite arbitrary clocks, expiring keys and
 	 * delayed requests.
 	 */
@@ -63,7 +63,7 @@ class TokenOrderingTests {
 	}
 
 	/**
-	 * A node that sets the key must count toward the quorum only if it also raises its
+	 * A node may count toward the quorum only if it both sets the key and raises its
 	 * fencing counter. This test drops that rule and expects a token ordering violation.
 	 */
 	@Test

@@ -15,9 +15,10 @@ import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Injects an {@link Error} at each method call that a calling thread makes in the Redis
- * transport layer, using real servers. The error may cost other callers at most one
- * node's vote. No lock may be granted without a quorum, and no thread may hang.
+ * Injects an {@link Error} at each method call that an application thread makes in the
+ * Redis transport layer. The tests use real servers. For other callers, the error may
+ * fail the request to at most one node. No lock may be granted without a quorum, and no
+ * thread may hang.
  */
 @Tag("long")
 class ErrorInjectionIT {

@@ -112,7 +112,10 @@ public final class FaultScenario implements Function<List<Integer>, Object> {
 				: this.violations.isEmpty() ? "" : this.violations.toString();
 	}
 
-	/** Acquire and release a lock, tolerating failures that the injected error causes. */
+	/**
+	 * Acquire and release a lock. Tolerate any failure that is caused by the injected
+	 * error.
+	 */
 	private void lockAndRelease(DefaultRedlock redlock, String resource) {
 		try {
 			Optional<LockHandle> lock = redlock.tryAcquire(List.of(resource), LockOptions.defaults().withTtl(TTL));
@@ -133,8 +136,8 @@ public final class FaultScenario implements Function<List<Integer>, Object> {
 	}
 
 	/**
-	 * Verify that other callers can still acquire locks, including any lock that the
-	 * failing caller left behind.
+	 * Verify that other callers can still acquire locks. They must also be able to lock
+	 * any resource that the failing caller left locked.
 	 */
 	private void verifyProgress(DefaultRedlock redlock, AtomicLong granted) {
 		long before = granted.get();

@@ -32,15 +32,15 @@ import redis.clients.jedis.Jedis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Verifies that a stack overflow in a thread that is acquiring or releasing a lock does
- * not affect other threads.
+ * Overflows the stack of a thread while the thread is acquiring or releasing a lock.
+ * Other threads must not be affected.
  */
 @Tag("long")
 class StackOverflowIT {
 
 	/**
-	 * Options that enable automatic extension, so that a leaked lock never expires and
-	 * the test can detect the leak.
+	 * Options that enable automatic extension. A leaked lock then never expires, so the
+	 * test can detect the leak.
 	 */
 	private static final LockOptions AUTO_EXTEND = LockOptions.builder().autoExtend(true).build();
 

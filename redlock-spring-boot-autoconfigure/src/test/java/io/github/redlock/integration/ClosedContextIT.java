@@ -93,8 +93,8 @@ class ClosedContextIT {
 	}
 
 	/**
-	 * Whether or not the lock is released on close, the holder loses the lock and a
-	 * warning is logged.
+	 * Closing the context may or may not release the lock. In both cases, the holder
+	 * loses the lock and a warning is logged.
 	 */
 	@ParameterizedTest
 	@CsvSource({ "false, jedis", "true, jedis", "false, lettuce", "true, lettuce" })
@@ -220,9 +220,9 @@ class ClosedContextIT {
 				loaders.add(restart((name) -> name.startsWith(APPLICATION), properties));
 				loaders.add(restart((name) -> name.startsWith("io.github.redlock."), properties));
 			}
-			// Ignore the first and last class loaders. CGLIB retains the first through
-			// an exception in a static field, and the JDK retains the last through a
-			// method handle.
+			// Ignore the first and last class loaders. CGLIB retains the first class
+			// loader through an exception in a static field. The JDK retains the last
+			// class loader through a method handle.
 			List<WeakReference<ClassLoader>> others = loaders.subList(1, loaders.size() - 1);
 			await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
 				System.gc();

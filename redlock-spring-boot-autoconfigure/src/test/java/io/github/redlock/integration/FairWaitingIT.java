@@ -36,8 +36,8 @@ class FairWaitingIT extends AbstractQuorumIT {
 	private static final Duration TTL = Duration.ofSeconds(30);
 
 	/**
-	 * Options with a polling interval so long that a test times out unless the waiter
-	 * receives a notification.
+	 * Options with a very long polling interval. With these options, a test times out
+	 * unless the waiter receives a notification.
 	 */
 	private static final LockOptions RARE_POLL = LockOptions.builder()
 		.waitTime(Duration.ofMinutes(10))
@@ -82,7 +82,7 @@ class FairWaitingIT extends AbstractQuorumIT {
 	}
 
 	@Test
-	void waiterIsNotifiedWhenAnOperatorFreesTheLock() throws Exception {
+	void waiterIsNotifiedAfterForcedRelease() throws Exception {
 		start(1);
 		this.servers.holdAll("redlock:a", "theirs", Duration.ofMinutes(10).toMillis());
 		CompletableFuture<LockHandle> waiting = waitFor(client());

@@ -29,7 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests mutual exclusion by having threads of two applications increment a counter that
+ * Tests mutual exclusion between two applications. Their threads increment a counter that
  * is protected only by the lock.
  */
 class MutualExclusionIT {
@@ -124,7 +124,7 @@ class MutualExclusionIT {
 				}
 			}
 			if (withAFailingNode) {
-				// This test never restarts a node without its data, because the Redlock
+				// Nodes keep their data throughout this test, because the Redlock
 				// algorithm assumes that nodes do not lose keys.
 				this.servers.server(1).freeze();
 				awaitProgress(futures);

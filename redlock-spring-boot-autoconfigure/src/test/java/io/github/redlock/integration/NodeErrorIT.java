@@ -248,7 +248,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 
 	/**
 	 * When Redis rejects an unknown command, its error message repeats the command's
-	 * arguments, which include the lock value.
+	 * arguments. Those arguments include the lock value.
 	 */
 	@Test
 	void unknownCommandErrorDoesNotExposeLockValue() {

@@ -216,8 +216,8 @@ class NodeFailureIT extends AbstractQuorumIT {
 
 	/**
 	 * When a frozen node resumes, it executes the acquire request that was waiting in its
-	 * socket buffer. The node must then also execute the release request, or the key
-	 * would remain for its full TTL.
+	 * socket buffer. The node must then also execute the release request, because the key
+	 * would otherwise remain for its full TTL.
 	 */
 	@Test
 	void removesKeyThatFrozenNodeSetsAfterResuming() {

@@ -25,9 +25,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Pauses a busy client process for more than twice the command timeout, as a long garbage
- * collection would. The Redis nodes remain healthy, so the lock calls must succeed when
- * the process resumes.
+ * Simulates a long garbage collection by pausing a busy client process for more than
+ * twice the command timeout. The Redis nodes remain healthy, so the lock calls must
+ * succeed when the process resumes.
  */
 @Tag("long")
 @Timeout(120)

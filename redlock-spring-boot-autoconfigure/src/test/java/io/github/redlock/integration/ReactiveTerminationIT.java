@@ -22,8 +22,8 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Verifies that a subscriber that cancels a locked publisher early continues only after
- * the lock has been released.
+ * Tests subscribers that cancel a locked publisher early. Such a subscriber must continue
+ * only after the lock has been released.
  */
 class ReactiveTerminationIT {
 
@@ -120,8 +120,8 @@ class ReactiveTerminationIT {
 	}
 
 	private static void assertLockIsFreeAfterEachRead(Redlock redlock, Runnable read, Runnable readOfAnotherThread) {
-		// Release a lock once so that the servers cache the release script and each
-		// later release needs only one request.
+		// Release a lock once so that the servers cache the release script. Each later
+		// release then needs only one request.
 		redlock.acquire("numbers", TTL).release();
 		int rejected = 0;
 		for (int i = 0; i < TIMES; i++) {

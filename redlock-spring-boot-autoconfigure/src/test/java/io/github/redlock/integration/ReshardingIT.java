@@ -60,8 +60,8 @@ class ReshardingIT {
 	}
 
 	/**
-	 * Return a resource that maps to the first half of the hash slots, which the first
-	 * server of the cluster owns.
+	 * Return a resource that maps to the first half of the hash slots. The first server
+	 * of the cluster owns those slots.
 	 */
 	private static String resourceOfTheFirstServer() {
 		return IntStream.range(0, 100)

@@ -26,7 +26,7 @@ import org.springframework.context.event.EventListener;
 
 /**
  * An application that uses every form of locking and then exits. {@link ClosedContextIT}
- * loads it with disposable class loaders.
+ * loads this application with disposable class loaders.
  */
 @SpringBootConfiguration(proxyBeanMethods = false)
 @ImportAutoConfiguration({ RedlockAutoConfiguration.class, DistributedLockAutoConfiguration.class,

@@ -36,9 +36,9 @@ import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests a scheduled task in three application instances on real servers. The tests
- * trigger the task directly instead of using a scheduler, so that all instances start the
- * task at the same time.
+ * Tests a scheduled task in three application instances on real servers. The tests do not
+ * use a scheduler. They trigger the task directly so that all instances start it at the
+ * same time.
  */
 class ScheduledLockIT {
 

@@ -130,7 +130,7 @@ class SharedLocksIT {
 		}
 
 		/**
-		 * Update the number of permit holders, which is stored as the third number in the
+		 * Update the number of permit holders. This count is the third number in the
 		 * shared file.
 		 */
 		private int count(int change) {

@@ -88,8 +88,8 @@ class SharedServerIT {
 			}
 			try (DefaultRedlock redlock = new RedlockAssembler().nodes(nodes.nodes()).build()) {
 				assertThat(nodes.findSharedServer(Duration.ofSeconds(20))).isPresent();
-				// The three nodes point to two distinct servers, which are enough for a
-				// quorum.
+				// The three nodes point to only two distinct servers, but two servers
+				// are enough for a quorum.
 				assertThat(redlock.acquire("a", TTL).release()).isTrue();
 				third.setTarget(this.servers.server(0).port());
 				this.servers.server(1).kill();

@@ -22,7 +22,7 @@ import static org.awaitility.Awaitility.await;
 
 /**
  * Tests Spring Boot service connections with Testcontainers. Containers whose connection
- * is named {@code redlock} become lock nodes, and the remaining container provides the
+ * is named {@code redlock} become lock nodes. The remaining container provides the
  * application's own Redis connection.
  */
 @DirtiesContext // Leftover threads would break tests that count threads.

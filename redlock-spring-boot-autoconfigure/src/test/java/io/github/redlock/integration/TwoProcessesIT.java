@@ -29,9 +29,9 @@ import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Verifies mutual exclusion and fairness for two JVMs that compete for one lock. Each JVM
- * must eventually stop handing the lock off between its own threads so that the other JVM
- * can acquire the lock.
+ * Verifies mutual exclusion and fairness for two JVMs that compete for one lock. A JVM
+ * can hand off the lock between its own threads. It must eventually stop doing so to let
+ * the other JVM acquire the lock.
  */
 @Tag("long")
 @Timeout(120)
@@ -122,7 +122,7 @@ class TwoProcessesIT {
 
 	/**
 	 * One period during which a process held the lock. The timestamps come from the
-	 * monotonic clock, which all processes share on Linux and macOS.
+	 * monotonic clock. On Linux and macOS, all processes share that clock.
 	 */
 	private record Hold(long token, long granted, long releasing) {
 

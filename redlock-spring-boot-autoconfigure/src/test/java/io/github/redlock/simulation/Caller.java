@@ -11,7 +11,7 @@ import io.github.redlock.internal.concurrent.TimeSource;
 /**
  * A thread of a simulated process that calls the blocking lock API. Each caller is backed
  * by a real thread, so interrupts and thread-local variables work as usual. The thread
- * runs only when the {@link World} passes control to it, and the thread returns control
+ * runs only when the {@link World} passes control to it. The thread returns control
  * whenever it waits.
  */
 final class Caller {
@@ -153,8 +153,8 @@ final class Caller {
 
 	private void pauseOnce() throws InterruptedException {
 		if (Thread.interrupted()) {
-			// Delay the InterruptedException so that the result that this thread is
-			// waiting for can arrive in the meantime.
+			// Delay the InterruptedException so that the awaited result can arrive
+			// before the exception is thrown.
 			boolean[] reacted = new boolean[1];
 			this.process.execute(() -> {
 				reacted[0] = true;

@@ -18,8 +18,8 @@ import io.github.redlock.internal.node.MembershipStore;
 
 /**
  * Simulates rolling updates of the node list while processes acquire locks and network
- * links fail. Each update starts as soon as the membership status reports that the
- * previous update is complete, even if some processes have not been restarted yet.
+ * links fail. Each update starts as soon as a process reports that the previous update is
+ * complete. The update starts even if some processes have not been restarted yet.
  */
 final class ChangeSimulation {
 
@@ -126,8 +126,8 @@ final class ChangeSimulation {
 			int left = this.random.nextInt(3);
 			restart(0, this.processes.size() - left, this.lists[step]);
 			if (left > 0 && isFinishedWithin(30)) {
-				// The membership status reports that the change is complete, so start
-				// the next change without restarting the remaining processes.
+				// A process reports that the node list change is complete, so start the
+				// next change without restarting the remaining processes.
 				continue;
 			}
 			restart(this.processes.size() - left, this.processes.size(), this.lists[step]);
@@ -144,8 +144,8 @@ final class ChangeSimulation {
 	}
 
 	/**
-	 * Verify that an instance with an incompatible node list fails to start while all
-	 * nodes are reachable.
+	 * While all nodes are reachable, verify that an instance fails to start if its node
+	 * list is incompatible.
 	 */
 	private void startWithIncompatibleList(int[] current) {
 		if (current.length >= 3) {
@@ -281,7 +281,10 @@ final class ChangeSimulation {
 		}
 	}
 
-	/** A link to a server that also stores membership records. */
+	/**
+	 * A link to a server. This link also supports the membership records in which
+	 * instances publish their node lists.
+	 */
 	private static final class Member extends Link implements MembershipStore {
 
 		private Member(World world, Oracle oracle, SimulatedProcess process, SimulatedServer server, Random random) {

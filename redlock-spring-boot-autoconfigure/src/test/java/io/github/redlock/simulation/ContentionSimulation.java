@@ -168,8 +168,8 @@ public final class ContentionSimulation implements LongFunction<String> {
 				case CLIENT_THAT_CANNOT_WIN -> {
 					startWorkers(3, EXCLUSIVE);
 					// Crash a minority of the nodes so that the other processes need
-					// every remaining node for a quorum. One of those nodes is the only
-					// node that the isolated process can reach.
+					// every remaining node for a quorum. The isolated process can reach
+					// only one of the remaining nodes.
 					this.servers.stream()
 						.skip(this.servers.size() / 2 + 1)
 						.forEach((server) -> server.crash(true, ms(60_000)));
@@ -182,8 +182,8 @@ public final class ContentionSimulation implements LongFunction<String> {
 					this.maxScriptsPerGrant = 30;
 				}
 				case MANY_THREADS -> {
-					// Set the fencing counter far ahead of the clocks so that the token
-					// ranges that the clients reserve follow each other without gaps.
+					// Set the fencing counter far ahead of the clocks. The clients then
+					// reserve token ranges that follow each other without gaps.
 					this.servers
 						.forEach((server) -> server.redis().setFence(ImmediateLockNode.fenceKey(RESOURCE), 1L << 52));
 					for (SimulatedProcess process : List.of(start(0), start(0))) {
@@ -192,7 +192,7 @@ public final class ContentionSimulation implements LongFunction<String> {
 						}
 					}
 					// Each of the two processes can hand off one lease to as many as 16
-					// holders, all of which may overtake a waiter.
+					// holders. Each of those holders may overtake a waiter.
 					this.maxOvertakes = 32;
 					this.maxScriptsPerGrant = 1;
 				}

@@ -61,13 +61,15 @@ enum Fault {
 	/** A client process is killed. */
 	KILL,
 
-	/** A server loses its data, which the algorithm assumes never happens. */
+	/** A server loses its data. The algorithm assumes that this fault never occurs. */
 	DATA_LOSS,
 
 	/** Clocks drift beyond the limit that the algorithm assumes. */
 	CLOCK_DRIFT_BEYOND_BOUND,
 
-	/** The clock of a server jumps, which the algorithm assumes never happens. */
+	/**
+	 * The clock of a server jumps. The algorithm assumes that this fault never occurs.
+	 */
 	SERVER_CLOCK_JUMP;
 
 	/** Return whether this fault voids the guarantee of mutual exclusion. */

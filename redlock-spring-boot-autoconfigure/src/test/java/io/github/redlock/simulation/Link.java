@@ -226,8 +226,8 @@ class Link extends BatchingLockNode implements NotificationSource {
 		private long lastReply;
 
 		/**
-		 * Whether the first request on this connection is a driver retry, in which case
-		 * the server may already have executed the request.
+		 * Whether the first request on this connection is a driver retry. If so, the
+		 * server may already have executed the request.
 		 */
 		private boolean repeating = Link.this.repeating;
 

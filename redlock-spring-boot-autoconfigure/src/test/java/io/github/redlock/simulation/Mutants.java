@@ -108,7 +108,7 @@ final class Mutants {
 				.likelyFoundBy(13)
 				.edit(HANDOFF, "next.permits() == this.settings.permits()", "true"));
 
-	/** Bugs in the wait queue, which can be detected only under sustained contention. */
+	/** Wait queue bugs. These bugs can be detected only under sustained contention. */
 	static final List<Mutant> CONTENTION = List.of(
 			Mutant.of("a writer ignores the waiters ahead")
 				.edit(LUA_QUEUE, "if ahead >= wanted - lock.taken then",

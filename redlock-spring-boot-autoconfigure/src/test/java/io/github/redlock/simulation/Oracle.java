@@ -28,12 +28,12 @@ import org.springframework.test.util.ReflectionTestUtils;
 final class Oracle {
 
 	/**
-	 * The maximum difference between wall clocks in scenarios in which nodes can lose
+	 * The maximum difference between wall clocks. This limit applies if nodes can lose
 	 * their fencing counters.
 	 */
 	static final long MAX_SKEW_NANOS = Duration.ofMillis(100).toNanos();
 
-	/** The time after a fault during which a lock may still be lost. */
+	/** How long after a fault a lock may still be lost. */
 	private static final long RECOVERY_NANOS = Duration.ofSeconds(5).toNanos();
 
 	private static final long SLACK_NANOS = Duration.ofMillis(100).toNanos();
@@ -308,9 +308,9 @@ final class Oracle {
 	}
 
 	/**
-	 * Check that no other caller held an extended lock between its acquisition and its
-	 * extension. This rule applies under all faults. Keys that were recreated by an
-	 * out-of-order request are exempt, because the mutual exclusion check covers those
+	 * When a lock is extended, check that no other caller has held the resource since the
+	 * lock was acquired. This rule applies under all faults. Keys that were recreated by
+	 * an out-of-order request are exempt, because the mutual exclusion check covers those
 	 * keys.
 	 */
 	private void checkExtension(Holder holder) {
@@ -432,8 +432,8 @@ final class Oracle {
 	}
 
 	/**
-	 * Check that the running processes have left no keys on the servers once all faults
-	 * have stopped.
+	 * After all faults have stopped, check that the running processes have left no keys
+	 * on the servers.
 	 */
 	void checkNothingLeft() {
 		for (SimulatedServer server : this.servers) {

@@ -93,8 +93,8 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 	}
 
 	/**
-	 * Create a scenario in which servers lose the keys of automatically renewed locks
-	 * while other callers wait.
+	 * Create a scenario in which callers wait for automatically renewed locks and servers
+	 * lose the keys of those locks.
 	 */
 	private static Scenario dataLoss(long seed, Random random) {
 		return new Scenario(seed, 3, 3, List.of("a"), List.of(Duration.ofSeconds(1), Duration.ofSeconds(3)), true,
@@ -216,8 +216,8 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 	}
 
 	/**
-	 * Return whether this scenario contains only faults that must not cause a lock
-	 * operation to fail.
+	 * Return whether this scenario requires lock operations to succeed despite its
+	 * faults.
 	 */
 	boolean isFaultFree() {
 		return this.faults.stream().allMatch(Fault::isHarmless);

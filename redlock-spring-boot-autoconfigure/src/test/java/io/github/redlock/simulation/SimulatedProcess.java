@@ -79,8 +79,8 @@ final class SimulatedProcess implements TimeSource {
 		this.rate = rate;
 		this.wallMicros = wallMicros;
 		this.pauseChance = pauseChance;
-		// Sometimes start the clock just before it overflows, to expose code that
-		// compares nanoTime values directly instead of subtracting them.
+		// Sometimes start the clock at a value close to overflow. The overflow exposes
+		// code that compares nanoTime() values directly instead of subtracting them.
 		this.origin = switch (random.nextInt(3)) {
 			case 0 -> 0;
 			case 1 -> Long.MAX_VALUE - Duration.ofSeconds(random.nextInt(20)).toNanos() - (long) (world.now() * rate);
@@ -92,7 +92,9 @@ final class SimulatedProcess implements TimeSource {
 		this.redlock = redlock;
 	}
 
-	/** Return a builder whose client reports each attempt and event to the oracle. */
+	/**
+	 * Return a builder whose client reports each attempt and event to the {@link Oracle}.
+	 */
 	RedlockAssembler builder(Oracle oracle) {
 		int[] attempt = new int[1];
 		return new RedlockAssembler().nodes(this.links).time(this).random(this.random).values(() -> {
@@ -123,7 +125,8 @@ final class SimulatedProcess implements TimeSource {
 	}
 
 	/**
-	 * Run one of the simulation's own checks, during which this process is never paused.
+	 * Run one of the simulation's own checks. This process is never paused during the
+	 * check.
 	 */
 	void observe(Runnable refresh) {
 		boolean before = this.observed;

@@ -164,8 +164,8 @@ final class SimulatedServer implements ScriptedRedis.Witness {
 	}
 
 	/**
-	 * Register a subscriber, which stays registered until it unsubscribes or the server
-	 * crashes.
+	 * Register a subscriber. The subscriber stays registered until it unsubscribes or the
+	 * server crashes.
 	 */
 	void subscribe(String channel, Subscriber subscriber) {
 		if (!this.down) {

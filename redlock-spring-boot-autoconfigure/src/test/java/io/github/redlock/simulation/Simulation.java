@@ -144,8 +144,8 @@ final class Simulation {
 
 	private double rate(Random random) {
 		double share = random.nextDouble() - 0.5;
-		// With CLOCK_DRIFT, the rates of two clocks differ by at most 0.9%, which is
-		// within the drift factor of 1%.
+		// With Fault.CLOCK_DRIFT, the rates of two clocks differ by at most 0.9%. That
+		// difference is within the drift factor of 1%.
 		return this.scenario.has(Fault.CLOCK_DRIFT_BEYOND_BOUND) ? 1 + 0.1 * share
 				: this.scenario.has(Fault.CLOCK_DRIFT) ? 1 + 0.0089 * share : 1;
 	}
@@ -706,7 +706,8 @@ final class Simulation {
 
 	/**
 	 * Check that a free resource can be acquired if a quorum of nodes is available. If no
-	 * quorum is available, check that the acquisition fails for that reason.
+	 * quorum is available, check that the acquisition fails and reports the missing
+	 * quorum.
 	 */
 	private void expect(SimulatedProcess process, LockNotAcquiredException.Reason expected) {
 		if (this.world.failed()) {

@@ -15,14 +15,14 @@ import io.github.redlock.RedlockException;
 
 /**
  * Simulates processes that downgrade, detach and resume locks on one resource. Several
- * callers try to resume each detached lock, including concurrently, after the lock has
- * been resumed, and after the lock has expired. Every third seed runs without faults. The
- * invariants are:
+ * callers try to resume each detached lock. Their attempts may be concurrent, or may
+ * occur after the lock has been resumed or has expired. Every third seed runs without
+ * faults. The invariants are:
  * <ul>
  * <li>Once a conflicting lock has been granted, an earlier lock is never valid again,
  * even if the earlier lock was detached in the meantime.</li>
- * <li>A detached lock excludes others until it expires or a caller tries to resume
- * it.</li>
+ * <li>A detached lock excludes other callers until the lock expires or a caller tries to
+ * resume it.</li>
  * <li>A detached lock is resumed at most once and keeps its mode and fencing token.</li>
  * <li>Without faults, no lock is lost.</li>
  * <li>All callers finish, and all keys expire.</li>

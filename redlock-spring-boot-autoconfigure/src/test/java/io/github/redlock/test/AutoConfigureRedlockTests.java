@@ -91,7 +91,7 @@ class AutoConfigureRedlockTests {
 	}
 
 	/**
-	 * A slice without web support or the AOP auto-configuration.
+	 * A test slice that has neither web support nor the AOP auto-configuration.
 	 */
 	@Nested
 	@JsonTest

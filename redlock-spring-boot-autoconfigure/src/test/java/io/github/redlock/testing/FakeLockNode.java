@@ -47,7 +47,7 @@ public class FakeLockNode implements LockNode, NotificationSource {
 
 	private final Map<String, Listener> listeners = new HashMap<>();
 
-	/** The channels on which a message was published without a subscriber. */
+	/** The channels that had no subscriber when a message was published. */
 	private final Set<String> missed = new HashSet<>();
 
 	private boolean losingNotifications;

@@ -26,7 +26,7 @@ public final class FuzzInput {
 	private static final int SEED_STEP = Integer.getInteger("garbage.share", 5);
 
 	/**
-	 * A test that requests fewer seeds than this threshold runs with all of its seeds
+	 * If a test requests fewer seeds than this threshold, all of its seeds are used
 	 * rather than a sample.
 	 */
 	private static final int SAMPLING_THRESHOLD = 500;

@@ -16,7 +16,7 @@ public final class LogCapture {
 	private LogCapture() {
 	}
 
-	/** Return the warnings and errors that the library logs while the action runs. */
+	/** Return the warnings and errors that the library logs during the action. */
 	public static List<String> during(Runnable action) {
 		return during(Level.WARN, action);
 	}

@@ -69,7 +69,8 @@ public final class RedisServer implements AutoCloseable {
 			.addAll(documentedAclRules(this.arguments.contains("--cluster-enabled") ? "clusterlocker" : "locker"));
 		if (this.arguments.contains("--appendonly")) {
 			// Redis 7.0 replays the append-only file with the permissions of the default
-			// user, and that file contains PEXPIREAT commands.
+			// user. That user must therefore be allowed to run the PEXPIREAT commands in
+			// the file.
 			this.defaultUser.add("+pexpireat");
 		}
 		start();
@@ -230,8 +231,8 @@ public final class RedisServer implements AutoCloseable {
 
 	/**
 	 * Fail if a client needed a permission that the documented ACL does not include. If
-	 * the server denied a documented permission, the test must have revoked it on
-	 * purpose, so that denial is ignored.
+	 * the server denied a documented permission, the test must have revoked the
+	 * permission on purpose. Such a denial is ignored.
 	 */
 	private void assertDocumentedAclWasSufficient() {
 		if (this.arguments.contains("--tls-port")) {

@@ -121,7 +121,7 @@ public final class TlsServers {
 	}
 
 	/**
-	 * Create an SSL bundle for mutual TLS that trusts the server's certificate and
+	 * Create an SSL bundle for mutual TLS. The bundle trusts the server's certificate and
 	 * presents a client certificate.
 	 */
 	public static SslBundle bundle(KeyStore serverKeyStore, KeyStore clientKeyStore) throws Exception {

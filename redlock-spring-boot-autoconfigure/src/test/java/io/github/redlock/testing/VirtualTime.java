@@ -14,8 +14,9 @@ import io.github.redlock.internal.concurrent.TimeSource;
 public final class VirtualTime implements TimeSource {
 
 	/**
-	 * The initial value of {@link #nanoTime()}. The value is close to overflowing, which
-	 * exposes code that compares timestamps with {@code <} instead of subtracting them.
+	 * The initial value of {@link #nanoTime()}. The value is close to overflowing. The
+	 * overflow exposes code that compares timestamps with {@code <} instead of
+	 * subtracting them.
 	 */
 	private static final long ORIGIN = Long.MAX_VALUE - Duration.ofSeconds(5).toNanos();
 
@@ -66,8 +67,8 @@ public final class VirtualTime implements TimeSource {
 
 	/**
 	 * Advance time until the operation completes.
-	 * @throws AssertionError if no scheduled task completes the operation, which means
-	 * that the call would hang in production
+	 * @throws AssertionError if no scheduled task completes the operation. In that case,
+	 * the call would hang in production
 	 */
 	@Override
 	public void await(Operation operation) throws InterruptedException {

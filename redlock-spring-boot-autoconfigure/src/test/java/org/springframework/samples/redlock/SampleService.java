@@ -4,7 +4,7 @@ import io.github.redlock.CurrentLock;
 import io.github.redlock.annotation.DistributedLock;
 
 /**
- * Of an application whose package lies below that of the framework.
+ * A service of an application whose package starts with {@code org.springframework}.
  */
 public class SampleService {
 

@@ -37,7 +37,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class LinkageTests {
 
-	/** Package prefixes of the libraries that this application has on its classpath. */
+	/** The package prefixes of the libraries on this application's classpath. */
 	private static final List<String> LIBRARIES = List.of("org/springframework/", "redis/clients/", "io/lettuce/",
 			"io/micrometer/common/", "io/micrometer/core/", "io/micrometer/observation/", "reactor/");
 
@@ -45,9 +45,9 @@ class LinkageTests {
 
 	private static boolean isExpected(String className) {
 		return LIBRARIES.stream().anyMatch(className::startsWith)
-				// Skip the Spring Boot 4 health API and Spring Integration 7's
-				// DistributedLock when running on Spring Boot 3, where those types do
-				// not exist.
+				// On Spring Boot 3, skip the Spring Boot 4 health API and the
+				// DistributedLock interface of Spring Integration 7. Those types do not
+				// exist in the older versions.
 				&& !(SpringBootVersion.getVersion().startsWith("3.")
 						&& (className.startsWith("org/springframework/boot/health/")
 								|| className.endsWith("/support/locks/DistributedLock")));

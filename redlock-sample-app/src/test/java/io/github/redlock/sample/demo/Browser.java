@@ -29,8 +29,8 @@ import org.springframework.util.FileSystemUtils;
 
 /**
  * Minimal headless browser driver that uses the Chrome DevTools Protocol over a JDK
- * WebSocket. This class is used instead of a browser automation library, which would add
- * a large download to the build.
+ * WebSocket. The tests use this class because a browser automation library would add a
+ * large download to the build.
  *
  * @see <a href="https://chromedevtools.github.io/devtools-protocol/">Chrome DevTools
  * Protocol</a>
@@ -155,7 +155,8 @@ final class Browser implements AutoCloseable {
 			FileSystemUtils.deleteRecursively(this.profile);
 		}
 		catch (IOException ex) {
-			// Ignore: the operating system cleans up the temporary directory
+			// Ignore the failure, because the operating system cleans up the temporary
+			// directory.
 		}
 	}
 

@@ -236,8 +236,8 @@ class DemoPageIT {
 		this.page.click("#hold-start");
 		waitFor(this.page, containsText(lock + " .waiting", "1 waiting on this instance"));
 		waitFor(this.page, containsText(lock + " .holder", "Held by ticket-shop"));
-		// Sample the remaining TTL, which decreases over time and is reset when the lock
-		// is renewed.
+		// Sample the remaining TTL. It decreases over time and is reset when the lock is
+		// renewed.
 		this.page.evaluate("""
 				window.samples = [];
 				window.sampler = setInterval(() => {

@@ -14,8 +14,8 @@ import java.util.Map;
 import javax.imageio.ImageIO;
 
 /**
- * Reduces the file size of a screenshot by converting it to a palette of its 256 most
- * frequent colors.
+ * Reduces the file size of a screenshot by limiting the image to its 256 most frequent
+ * colors.
  */
 final class PngOptimizer {
 

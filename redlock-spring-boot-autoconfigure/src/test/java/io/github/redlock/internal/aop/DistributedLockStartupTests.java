@@ -759,8 +759,8 @@ class DistributedLockStartupTests {
 	}
 
 	/**
-	 * A post-processor that Spring initializes before the auto-proxy creator, so its
-	 * dependencies are not proxied.
+	 * A post-processor that Spring initializes before the auto-proxy creator. The beans
+	 * that this post-processor depends on are therefore not proxied.
 	 */
 	static class EarlyProcessor implements BeanPostProcessor, PriorityOrdered {
 

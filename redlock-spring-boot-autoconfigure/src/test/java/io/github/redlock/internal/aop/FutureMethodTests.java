@@ -513,8 +513,9 @@ class FutureMethodTests {
 	}
 
 	/**
-	 * The method could only run on the caller's thread if the lock is granted before the
-	 * call returns. That depends on timing, so the test repeats the call many times.
+	 * The annotated method could run on the caller's thread only if the lock is granted
+	 * before the call returns. Whether the lock is granted that early depends on timing,
+	 * so the test repeats the call many times.
 	 */
 	@Test
 	void methodNeverRunsOnTheThreadOfItsCaller() {

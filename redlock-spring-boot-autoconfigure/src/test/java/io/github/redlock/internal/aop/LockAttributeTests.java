@@ -64,7 +64,7 @@ class LockAttributeTests {
 	}
 
 	@Test
-	void valueIsAnAliasForKey() {
+	void valueAttributeIsAliasForKeyAttribute() {
 		with(Service.class, (bean) -> assertThat(bean.report().resources()).containsExactly("report"));
 		assertRejected(ParameterName.class, "Did you mean #report?");
 	}

@@ -110,8 +110,8 @@ class LockObservationTests {
 	}
 
 	/**
-	 * Wait for the observation to stop, which happens shortly after the future or
-	 * publisher completes.
+	 * Wait for the observation to stop. It stops shortly after the future or publisher
+	 * completes.
 	 */
 	private void awaitOne(String section, String outcome) {
 		Awaitility.await().untilAsserted(() -> assertOne(section, outcome));

@@ -396,8 +396,8 @@ class LockPolicyTests {
 	}
 
 	/**
-	 * An interrupt caused by a lost lock must not affect the next task that a pooled
-	 * thread runs.
+	 * If a pooled thread is interrupted because it lost a lock, the interrupt must not
+	 * affect the thread's next task.
 	 */
 	@Test
 	void clearsUnhandledInterruptWhenMethodReturns() {

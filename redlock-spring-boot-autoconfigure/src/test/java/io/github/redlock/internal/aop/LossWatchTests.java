@@ -63,8 +63,8 @@ class LossWatchTests {
 			Job job = context.getBean(Job.class);
 			Items items = context.getBean(Items.class);
 			job.run(items::blocking);
-			// A publisher can only reenter locks that are in its Reactor context, so put
-			// the current lock there.
+			// A publisher can only reenter locks that are in its Reactor context, so add
+			// the current lock to that context.
 			job.run(() -> items.publisher().contextWrite(Context.of(HeldLock.class, HeldLock.current())).block());
 		});
 	}

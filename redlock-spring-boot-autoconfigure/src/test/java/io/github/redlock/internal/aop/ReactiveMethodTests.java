@@ -480,7 +480,7 @@ class ReactiveMethodTests {
 	}
 
 	@Test
-	void nestedWorkThatOutlivesTheLockOfItsCallerFails() {
+	void nestedWorkFailsWhenItOutlivesCallersLock() {
 		this.runner.withBean(Outer.class).run((context) -> {
 			CompletableFuture<DetachedWork> outer = context.getBean(Outer.class).startDetachedWork().toFuture();
 			settle();
@@ -516,8 +516,8 @@ class ReactiveMethodTests {
 	}
 
 	/**
-	 * RxJava does not propagate the Reactor context, and reactive methods never reenter a
-	 * lock just because they run on the same thread.
+	 * RxJava does not propagate the Reactor context, which reactive methods need in order
+	 * to reenter a lock. Running on the same thread as the lock holder is not sufficient.
 	 */
 	@Test
 	void nestedRxJavaMethodDoesNotReenter() {

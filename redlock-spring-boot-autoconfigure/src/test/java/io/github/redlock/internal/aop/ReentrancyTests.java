@@ -66,8 +66,8 @@ class ReentrancyTests {
 
 	@Test
 	void lockingDoesNotScanTheOtherLocksOfTheThread() {
-		// A batch transaction can keep thousands of locks, so scanning all of them on
-		// every call would be slow.
+		// A transaction in a batch job can hold thousands of locks. Scanning all of
+		// those locks on every call would be slow.
 		LockHandle other = mock();
 		given(other.resources()).willReturn(List.of("other"));
 		ThreadHold kept = ThreadHold.first(this.redlock, other);

@@ -340,7 +340,7 @@ class TransactionGuardTests {
 	}
 
 	@Test
-	void exposesAllLocksThatACallReentersFromTheCallersTransaction() {
+	void exposesAllReenteredLocksOfCallersTransaction() {
 		run(this.manager, (bean) -> bean.transaction(() -> {
 			bean.locked(this::write);
 			bean.lockedKeys(List.of("b"), this::write);

@@ -14,8 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests that the library's internal threads inherit no state from the thread that starts
- * them.
+ * Tests that the library's internal threads inherit no state from their parent thread.
  */
 @Timeout(60)
 class DaemonThreadsTests {

@@ -41,8 +41,9 @@ class AcquisitionTests {
 
 	/**
 	 * A waiter without a time limit schedules no retries while it is queued behind other
-	 * waiters. Once it reaches the head of the queue, the waiter must start polling,
-	 * because a delayed release lets the key expire without sending a notification.
+	 * waiters. Once it reaches the head of the queue, the waiter must start polling.
+	 * Polling is required because a delayed release only lets the key expire and does not
+	 * notify waiters.
 	 */
 	@Test
 	void waiterAcquiresAfterDelayedReleaseWithoutNotification() {

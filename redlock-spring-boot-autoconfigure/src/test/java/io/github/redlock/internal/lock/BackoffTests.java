@@ -25,7 +25,7 @@ class BackoffTests {
 		return Duration.ofMillis(millis).toNanos();
 	}
 
-	/** Create a backoff with a retry delay of 200ms and no jitter. */
+	/** Create a {@link Backoff} with a retry delay of 200ms and no jitter. */
 	private static Backoff backoff(Long waitMillis, int retryCount) {
 		Duration waitTime = (waitMillis != null) ? Duration.ofMillis(waitMillis) : null;
 		return new Backoff(new LockSettings("", waitTime, retryCount, Duration.ofMillis(200), Duration.ZERO, 0.01,

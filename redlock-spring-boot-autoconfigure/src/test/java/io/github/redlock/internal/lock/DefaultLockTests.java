@@ -138,7 +138,7 @@ class DefaultLockTests {
 	}
 
 	@Test
-	void tryLockThrowsDuringOutageWhileLockWaitsForRecovery() {
+	void duringOutageTryLockMethodThrowsButLockMethodWaits() {
 		this.cluster.node(0).freeze();
 		this.cluster.node(1).freeze();
 		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(this.lock::tryLock)

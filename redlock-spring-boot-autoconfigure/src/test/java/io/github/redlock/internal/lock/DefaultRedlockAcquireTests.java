@@ -85,8 +85,8 @@ class DefaultRedlockAcquireTests {
 		Redlock redlock = cluster.client();
 		cluster.nodes().forEach((node) -> node.latency(ms(30), ms(40)));
 		LockHandle lock = redlock.acquire("a", TTL);
-		// The remaining validity is the TTL minus the clock drift allowance (1% + 2ms)
-		// and the 70ms round trip.
+		// The remaining validity is the TTL minus the clock drift allowance (1% + 2ms),
+		// minus the 70ms round trip.
 		assertThat(lock.remainingValidity()).isEqualTo(ms(10_000 - 100 - 2 - 70));
 	}
 
@@ -222,8 +222,8 @@ class DefaultRedlockAcquireTests {
 	void failsAndDeletesKeysWhenQuorumIsReachedAfterValidityEnds() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client((builder) -> builder.commandTimeout(Duration.ofSeconds(5)));
-		// The 988ms round trip consumes the entire validity, which is the 1000ms TTL
-		// minus 12ms for clock drift.
+		// The 988ms round trip consumes the entire validity period. That period is the
+		// 1000ms TTL minus 12ms for clock drift.
 		cluster.nodes().forEach((node) -> node.latency(ms(488), ms(500)));
 		LockNotAcquiredException error = failure(() -> redlock.acquire("a", NO_WAIT.withTtl(ms(1000))));
 		assertThat(error.getReason()).isEqualTo(Reason.EXPIRED);
@@ -769,12 +769,12 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
-	void exceptionShowsTheCallerInItsStackTrace() {
+	void exceptionStackTraceIncludesCaller() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.nodes().forEach((node) -> node.hold("a", "other-client", HOUR));
 		assertThat(failure(() -> redlock.acquire("a", NO_WAIT.withTtl(TTL))).getStackTrace())
-			.anyMatch((frame) -> frame.getMethodName().contains("exceptionShowsTheCallerInItsStackTrace"));
+			.anyMatch((frame) -> frame.getMethodName().contains("exceptionStackTraceIncludesCaller"));
 	}
 
 	@Test

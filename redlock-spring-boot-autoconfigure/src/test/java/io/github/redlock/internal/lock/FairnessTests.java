@@ -27,8 +27,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /**
- * Tests the queue that each node keeps to serve waiting callers in order. The tests run
- * the production Lua scripts with a simulated round trip of 2ms.
+ * Tests the wait queue on each node, which ensures that waiting callers are served in
+ * order. The tests run the production Lua scripts with a simulated round trip of 2ms.
  */
 class FairnessTests {
 

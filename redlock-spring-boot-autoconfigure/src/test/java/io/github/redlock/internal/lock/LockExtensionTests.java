@@ -255,7 +255,7 @@ class LockExtensionTests {
 		this.cluster.nodes().forEach((node) -> node.refuse(true));
 		advance(Duration.ofMinutes(1));
 		// The last successful extension was sent at 3s. The loss must be reported when
-		// the validity of that extension ends, which is before the keys expire.
+		// the validity of that extension ends. The keys expire only after that point.
 		assertThat(lostAt).containsExactly(ms(3000).plus(VALIDITY));
 		assertThat(this.recorder.events("lost")).containsExactly("lost [a]");
 		assertThat(lock.isValid()).isFalse();
@@ -474,8 +474,8 @@ class LockExtensionTests {
 
 	/**
 	 * A slow node reports a missing key in response to the first extension. By the time
-	 * that response arrives, the client has already sent a second, longer extension,
-	 * which fails on the slow node. The restored key must use the longer TTL.
+	 * that response arrives, the client has already sent a second, longer extension. The
+	 * second extension fails on the slow node. The restored key must use the longer TTL.
 	 */
 	@Test
 	void restoredKeyUsesTtlOfLatestExtension() {
@@ -546,7 +546,7 @@ class LockExtensionTests {
 	/**
 	 * The client restores missing keys only after a quorum has confirmed an extension. If
 	 * the keys are missing on a quorum, another client may have acquired and released the
-	 * lock in the meantime, so the lock must be treated as lost.
+	 * lock in the meantime. The lock must then be treated as lost.
 	 */
 	@Test
 	void lockMissingOnQuorumIsLostEvenIfResourceIsFree() {

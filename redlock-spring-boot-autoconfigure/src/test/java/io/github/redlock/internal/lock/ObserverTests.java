@@ -89,7 +89,8 @@ class ObserverTests {
 	}
 
 	/**
-	 * An observer that throws exceptions, which must not affect locks or other observers.
+	 * An observer that throws exceptions. The exceptions must not affect locks or other
+	 * observers.
 	 */
 	private static final class FailingObserver implements RedlockObserver {
 

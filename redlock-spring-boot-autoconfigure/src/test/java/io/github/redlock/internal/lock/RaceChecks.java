@@ -80,7 +80,7 @@ class RaceChecks {
 	}
 
 	@Test
-	void releaseRacingWithExtensionEndsLockOnce() {
+	void lockEndsOnlyOnceWhenReleaseRacesWithExtension() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture();
 			DefaultLockHandle lock = fixture.hold();
@@ -108,7 +108,7 @@ class RaceChecks {
 	}
 
 	@Test
-	void releaseRacingWithExpiryEndsLockOnce() {
+	void lockEndsOnlyOnceWhenReleaseRacesWithExpiry() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture();
 			DefaultLockHandle lock = fixture.hold();
@@ -158,9 +158,9 @@ class RaceChecks {
 	}
 
 	/**
-	 * A caller that starts waiting while a holder in the same client is releasing the
-	 * lock must not miss that release. No later notification would tell the caller that
-	 * the lock is free.
+	 * A caller may start waiting while a holder in the same client is releasing the lock.
+	 * The caller must not miss that release. No later notification would tell the caller
+	 * that the lock is free.
 	 */
 	@Test
 	void callerArrivingDuringReleaseDetectsThatLockIsFree() {
@@ -341,7 +341,8 @@ class RaceChecks {
 
 		private void checkEndedOnce() {
 			// If no caller waits for the result of a release, a timer task processes
-			// that result, so run the tasks that are due.
+			// that result. Run the timer tasks that are due so that the result is
+			// processed.
 			this.time.advance(Duration.ZERO);
 			check(this.listener.lost.get() + this.listener.released.get() == 1, this.listener);
 		}

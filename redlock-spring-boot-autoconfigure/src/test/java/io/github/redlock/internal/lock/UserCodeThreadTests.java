@@ -264,7 +264,7 @@ class UserCodeThreadTests {
 
 	@ParameterizedTest(name = "{1}, executor {0}")
 	@MethodSource("callbackScenarios")
-	void userCodeNeverRunsOnTheTimer(FaultyExecutor faulty, Scenario scenario) throws Exception {
+	void userCodeNeverRunsOnTimerThread(FaultyExecutor faulty, Scenario scenario) throws Exception {
 		DefaultRedlock redlock = client(faulty, (builder) -> {
 		});
 		scenario.code().attach(this, redlock);
@@ -273,7 +273,7 @@ class UserCodeThreadTests {
 
 	@ParameterizedTest(name = "{1}, executor {0}")
 	@MethodSource("eventScenarios")
-	void listenerNeverRunsOnTheTimer(FaultyExecutor faulty, Scenario event) throws Exception {
+	void listenerNeverRunsOnTimerThread(FaultyExecutor faulty, Scenario event) throws Exception {
 		DefaultRedlock redlock = client(faulty,
 				(builder) -> builder.listener(new SingleEventListener(this, event.name(), new AtomicReference<>())));
 		event.code().attach(this, redlock);

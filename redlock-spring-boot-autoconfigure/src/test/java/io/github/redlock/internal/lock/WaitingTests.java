@@ -70,8 +70,8 @@ class WaitingTests {
 	}
 
 	/**
-	 * Release the lock on behalf of another client by running the release script, which
-	 * also notifies the next waiter.
+	 * Run the release script on behalf of another client. The script releases the lock
+	 * and notifies the next waiter.
 	 */
 	private void releaseForeignLock() {
 		LockRequest request = new LockRequest(List.of("a"), "other-client", TTL, LockRequest.NO_TOKEN);
@@ -99,8 +99,9 @@ class WaitingTests {
 	 * acquires it.
 	 */
 	private List<LockHandle> assertHandoffsInOrder(LockHandle first, List<CompletableFuture<LockHandle>> waiting) {
-		// Handoffs start with the second holder, because only a caller that had to wait
-		// reserves the fencing tokens that handoffs need.
+		// A handoff needs a reserved fencing token, and only a caller that had to wait
+		// reserves additional tokens. The second holder is therefore the first that can
+		// hand off the lock.
 		release(first);
 		List<LockHandle> holders = new ArrayList<>();
 		LockHandle holder = acquired(waiting.get(0));
@@ -263,8 +264,8 @@ class WaitingTests {
 	}
 
 	/**
-	 * A stale key can remain on a node if the previous holder crashed while releasing the
-	 * lock or could not reach that node.
+	 * A stale key can remain on a node if the previous holder could not reach that node
+	 * or crashed during the release.
 	 */
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1, 2 })
@@ -417,7 +418,7 @@ class WaitingTests {
 		this.cluster.nodes().forEach((node) -> node.latency(LATENCY, LATENCY));
 		releaseForeignLock();
 		// Cancel the first waiter while its request is in flight. That cancellation
-		// wakes the second waiter, which is then cancelled as well.
+		// wakes the second waiter. Then cancel the second waiter as well.
 		waiting.get(0).cancel(false);
 		waiting.get(1).cancel(false);
 		advance(LATENCY.multipliedBy(8));

@@ -274,8 +274,8 @@ public abstract class LockNodeContract {
 	}
 
 	/**
-	 * A repair request can carry an outdated TTL, because the lock may have been extended
-	 * after the request was created.
+	 * A repair request restores a missing key. The request can carry an outdated TTL,
+	 * because the lock may have been extended after the request was created.
 	 */
 	@Test
 	void repairDoesNotShortenTtlOfExistingKey() {
@@ -541,7 +541,7 @@ public abstract class LockNodeContract {
 	}
 
 	@Test
-	void rollbackRestoresThePositionInTheQueue() {
+	void rollbackRestoresQueuePositionOfWaiter() {
 		enqueue(writer(1), writer(2));
 		acquire(writer(1));
 		await(node().ask(LockCommand.ROLLBACK, writer(1)));

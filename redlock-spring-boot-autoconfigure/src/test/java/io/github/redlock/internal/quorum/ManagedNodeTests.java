@@ -330,8 +330,8 @@ class ManagedNodeTests {
 	}
 
 	/**
-	 * Create a node that answers the given command with a stubbed response and executes
-	 * all other commands normally.
+	 * Create a node that answers the given command with a stubbed response. The node
+	 * executes all other commands normally.
 	 */
 	private FakeLockNode stubbedNode(LockCommand stubbedCommand, Supplier<Vote> response) {
 		return new FakeLockNode("node", this.time) {
@@ -446,7 +446,7 @@ class ManagedNodeTests {
 
 	/**
 	 * Pausing a node closes its connection. A release must not be resent during the
-	 * pause, because sending it would reopen the connection.
+	 * pause, because sending the release would reopen the connection.
 	 */
 	@Test
 	void doesNotResendReleaseWhileNodeIsPaused() {
@@ -496,8 +496,8 @@ class ManagedNodeTests {
 	}
 
 	/**
-	 * A stalled node may execute an acquire request long after it was sent, so the key
-	 * can exist even after the original TTL has elapsed.
+	 * A stalled node may execute an acquire request long after the request was sent, so
+	 * the key can exist even after the original TTL has elapsed.
 	 */
 	@Test
 	void resendsReleaseOfUnconfirmedAcquisitionEvenAfterTtl() {

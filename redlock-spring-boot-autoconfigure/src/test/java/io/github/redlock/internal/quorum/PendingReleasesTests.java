@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for {@link PendingReleases} in which the test completes each response manually.
+ * Tests for {@link PendingReleases}. These tests complete each node response manually.
  * {@link ManagedNodeTests} covers how pending releases are sent to a node.
  */
 class PendingReleasesTests {

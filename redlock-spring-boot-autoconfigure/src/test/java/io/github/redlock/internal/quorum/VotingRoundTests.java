@@ -40,9 +40,9 @@ class VotingRoundTests {
 	}
 
 	/**
-	 * A held lock keeps a reference to its voting round. The round must therefore drop
-	 * its reference to its owner, the finished acquisition, so that the acquisition can
-	 * be garbage collected.
+	 * A held lock keeps a reference to its voting round. The round in turn references the
+	 * acquisition that started it. The round must drop that reference so that the
+	 * finished acquisition can be garbage collected.
 	 */
 	@Test
 	void recordsVotesWithoutNotifyingOwnerAfterDetach() {

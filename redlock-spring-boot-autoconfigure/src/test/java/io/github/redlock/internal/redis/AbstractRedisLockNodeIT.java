@@ -77,8 +77,8 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 
 	@Override
 	protected void hold(String resource, String value, Duration ttl) {
-		// Set the value and the TTL with separate commands, because the SET method that
-		// accepts a TTL has a different parameter type in Jedis 6.
+		// Set the value and the TTL with separate commands, because the Jedis method
+		// that sets both at once has a different parameter type in Jedis 6.
 		this.jedis.set("redlock:" + resource, value);
 		this.jedis.pexpire("redlock:" + resource, ttl.toMillis());
 	}
@@ -124,8 +124,8 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 		RedisLockNode node = (RedisLockNode) node();
 		LockRequest first = new LockRequest(List.of("a"), "v1", TTL, 1);
 		await(node.ask(LockCommand.ACQUIRE, first));
-		// Run the acquire and release scripts once to cache them on the server, so that
-		// no later command has to be resent.
+		// Run the acquire and release scripts once to cache them on the server. No later
+		// command then has to be resent because of an uncached script.
 		await(node.ask(LockCommand.RELEASE, new LockRequest(List.of("b"), "v0", TTL, 1)));
 		RedisLockNodes.inspect(this.nodes.nodes(), "a", false);
 		server.freeze();

@@ -22,7 +22,7 @@ public abstract class BatchingLockNode extends ScriptLockNode {
 		super(name, new LockKeys(keyPrefix));
 	}
 
-	/** Return the index of the fencing counter that a resource uses. */
+	/** Return the index of the given resource's fencing counter. */
 	protected static int fencingCounterOf(String resource) {
 		return ClusterSlotHashUtil.calculateSlot(resource);
 	}

@@ -195,8 +195,8 @@ class DriverNodeIT {
 		await().until(() -> node.ask(LockCommand.PROBE, LockRequest.NOTHING).join() instanceof Vote.Granted);
 		restarted.kill();
 		restarted.start();
-		// Make the application's connection reconnect first, so that the lock node sees
-		// no connection error that would reveal the restart.
+		// Make the application's connection reconnect first. The lock node then sees no
+		// connection error and must detect the restart without one.
 		await().ignoreExceptions().until(() -> new StringRedisTemplate(factory).opsForValue().get("redlock:g") == null);
 		assertThat(node.ask(LockCommand.ACQUIRE, request("g")).join()).isInstanceOfSatisfying(Vote.Failed.class,
 				(vote) -> assertThat(vote.reason()).isEqualTo(Vote.Failed.Reason.QUARANTINED));

@@ -54,8 +54,8 @@ class NodeDispatcherTests {
 			new ServerCheck(Duration.ZERO, new ServerIdentities(), false));
 
 	/**
-	 * Block the dispatcher thread with an initial call, so that the calls that a test
-	 * makes are queued and then sent as one batch.
+	 * Block the dispatcher thread with an initial call. Subsequent calls are then queued
+	 * and sent as one batch.
 	 */
 	@BeforeEach
 	void sendFirstCall() throws InterruptedException {

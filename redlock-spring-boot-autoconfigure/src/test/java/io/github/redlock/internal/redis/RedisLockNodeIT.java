@@ -19,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Runs the {@code LockNodeContract} tests against a node with a dedicated Jedis
- * connection, and adds tests for behavior that requires a real server.
+ * connection. This class also tests behavior that requires a real server.
  */
 class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 

@@ -62,8 +62,8 @@ class RotatedCredentialsIT {
 	private static final Duration TTL = Duration.ofSeconds(30);
 
 	/**
-	 * Lock options with a wait time that is long enough for the client to detect that a
-	 * node is available again.
+	 * Lock options with a long wait time. The wait gives the client enough time to detect
+	 * that a node is available again.
 	 */
 	private static final LockOptions LONG_WAIT = LockOptions.builder().waitTime(Duration.ofSeconds(20)).build();
 

@@ -46,8 +46,8 @@ import org.springframework.data.redis.core.script.DigestUtils;
 /**
  * A simulated Redis server that runs the production Lua scripts against a simulated
  * clock. It supports only the features that the scripts need: strings, sorted sets, key
- * expiry and a script cache. The {@code LockNodeContract} tests verify that it behaves
- * like a real server. This class is not thread-safe.
+ * expiry and a script cache. The {@code LockNodeContract} tests verify that this class
+ * behaves like a real server. This class is not thread-safe.
  */
 public final class ScriptedRedis implements RedisScriptingCommands {
 
@@ -157,7 +157,7 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 				: (entry.value != null) ? entry.value : Objects.toString(entry.scores.get(COUNTER), null);
 	}
 
-	/** Return the lock values of all holders that are stored in a lock key. */
+	/** Return all lock values that a lock key contains, one for each holder. */
 	public Set<String> values(String key) {
 		this.now = this.clock.getAsLong();
 		Entry entry = live(key);
@@ -486,7 +486,7 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 		/**
 		 * Called after a script has run.
 		 * @param script the script name
-		 * @param arguments the KEYS, followed by the ARGV
+		 * @param arguments the {@code KEYS} values, followed by the {@code ARGV} values
 		 * @param result the reply
 		 */
 		default void ran(String script, byte[][] arguments, Object result) {

@@ -202,8 +202,8 @@ class SecuredNodeIT {
 	}
 
 	/**
-	 * Exclusive locks work even if the Redis user is not allowed to use pub/sub, TIME or
-	 * INFO.
+	 * Exclusive locks work even if the Redis user is not allowed to use pub/sub or the
+	 * TIME and INFO commands.
 	 */
 	@Test
 	void exclusiveLockWorksWithMinimalPermissions() {

@@ -11,8 +11,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for {@link ServerCheck}. In the test data, INFO fields are separated by spaces
- * instead of line breaks.
+ * Tests for {@link ServerCheck}. In the test data, the fields of the {@code INFO} reply
+ * are separated by spaces instead of line breaks.
  */
 class ServerCheckTests {
 

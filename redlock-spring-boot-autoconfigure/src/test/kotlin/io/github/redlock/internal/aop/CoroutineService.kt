@@ -94,7 +94,7 @@ open class CoroutineService {
 }
 
 /**
- * Declares the SKIP policy for a non-nullable primitive result.
+ * Declares the `SKIP` policy for a non-nullable primitive result.
  */
 open class SkippingNumber {
 
@@ -104,7 +104,7 @@ open class SkippingNumber {
 }
 
 /**
- * Declares the SKIP policy for a non-nullable reference result.
+ * Declares the `SKIP` policy for a non-nullable reference result.
  */
 open class SkippingText {
 
@@ -114,7 +114,7 @@ open class SkippingText {
 }
 
 /**
- * Controls when a locked function completes and records the locks that it ran with.
+ * Controls when a locked function completes, and records the locks that the function held.
  */
 class Work {
 

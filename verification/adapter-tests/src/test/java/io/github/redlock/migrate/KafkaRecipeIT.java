@@ -37,8 +37,8 @@ class KafkaRecipeIT extends AbstractMigrationIT {
 	private static final TopicPartition PARTITION = new TopicPartition("payments", 0);
 
 	/**
-	 * The number of failed deliveries. The value exceeds the ten deliveries after which
-	 * Spring Kafka's default error handler skips a record.
+	 * The number of failed deliveries. Spring Kafka's default error handler skips a
+	 * record after ten deliveries, so this value is greater than ten.
 	 */
 	private static final int FAILURES = 12;
 

@@ -25,8 +25,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * Measures the overhead of {@link DistributedLock} compared with the programmatic API in
- * an auto-configured application.
+ * Measures the overhead of {@link DistributedLock} compared with the programmatic API.
+ * Both run in an auto-configured application.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SampleTime)

@@ -28,7 +28,7 @@ import org.springframework.boot.SpringBootVersion;
  * Runs the benchmarks and writes the report.
  * <p>
  * Because the machine load varies over time, the lock implementations take turns. Each
- * implementation runs once per round, and only results from the same round are used to
+ * implementation runs once per round. Only results from the same round are used to
  * calculate a ratio.
  */
 final class Benchmarks {

@@ -174,8 +174,8 @@ final class HotKey {
 		private void collect(Samples waits, Samples gaps, Samples shares) {
 			List<Hold> all = inOrder();
 			all.forEach((hold) -> waits.add((double) (hold.granted() - hold.requested())));
-			// Ignore the gaps between lock holders that occur after the measurement
-			// period, because the processes stop one at a time and no longer compete.
+			// After the measurement period, ignore the idle time between lock holders.
+			// At that point, the processes stop one at a time and no longer compete.
 			long end = all.stream().mapToLong(Hold::requested).min().orElse(0) + this.time.toNanos();
 			for (int i = 1; i < all.size(); i++) {
 				long releasing = all.get(i - 1).releasing();

@@ -106,8 +106,8 @@ final class Nodes implements AutoCloseable {
 	}
 
 	/**
-	 * Start a proxy for each server that adds the given delay to every round trip, and
-	 * return the ports of the proxies.
+	 * Start one proxy per server and return the ports of the proxies. Each proxy adds the
+	 * given delay to every round trip.
 	 */
 	List<Integer> distantPorts(Duration delay) {
 		List<DelayProxy> added = this.ports.stream().map((port) -> new DelayProxy(port, delay.toNanos())).toList();

@@ -38,8 +38,8 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
 /**
- * Measures the overhead of metrics and observations for annotated methods that lock
- * distinct resources.
+ * Measures the overhead that metrics and observations add to annotated methods. The
+ * methods lock distinct resources.
  * <p>
  * An instrumented application and an uninstrumented application run as separate processes
  * against the same servers. The two applications take turns in short time slices so that
@@ -235,8 +235,9 @@ final class ObservedCalls {
 		}
 
 		/**
-		 * Configures observations in the same way as Spring Boot Actuator, which passes
-		 * each observation to the first meter handler that supports the observation.
+		 * Configures observations in the same way as Spring Boot Actuator. Actuator
+		 * passes each observation to the first meter handler that supports the
+		 * observation.
 		 */
 		@Configuration(proxyBeanMethods = false)
 		@ConditionalOnBooleanProperty("observed")

@@ -149,8 +149,8 @@ final class Report {
 	}
 
 	/**
-	 * The results of one workload. The first implementation that is added is the baseline
-	 * against which the others are compared.
+	 * The results of one workload. The implementation that is added first serves as the
+	 * baseline for the other implementations.
 	 */
 	static final class Table {
 
@@ -194,8 +194,7 @@ final class Report {
 		}
 
 		/**
-		 * Return the baseline's rate divided by the given implementation's rate for each
-		 * round.
+		 * For each round, divide the baseline's rate by the given implementation's rate.
 		 */
 		private List<Double> ratios(String name) {
 			List<Double> first = this.rates.getOrDefault(baseline(), List.of());

@@ -41,7 +41,7 @@ final class SpringIntegrationContender implements Contender {
 					throw ex;
 				}
 				// Try again. With many threads, the registry can wrongly report that a
-				// lock was evicted from its cache, and its error message recommends
+				// lock was evicted from its cache. The error message recommends
 				// obtaining the lock again.
 			}
 		}

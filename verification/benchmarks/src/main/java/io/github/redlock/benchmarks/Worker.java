@@ -160,8 +160,8 @@ final class Worker {
 	}
 
 	/**
-	 * One lock attempt. Timestamps come from the monotonic clock, which all processes on
-	 * a Linux or macOS host share.
+	 * One lock attempt. Timestamps come from the monotonic clock. On Linux and macOS, all
+	 * processes of a host share that clock.
 	 *
 	 * @param thread the index of the thread within its process
 	 * @param requested when the lock was requested

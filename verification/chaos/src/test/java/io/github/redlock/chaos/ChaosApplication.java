@@ -116,7 +116,8 @@ final class ChaosApplication implements RedlockListener {
 				record(Type.TOKEN, call, lock.fencingToken(), "");
 			}
 			lock.lost().thenAccept((loss) -> record(Type.LOST, call, 0, loss.getMessage()));
-			// A few locks are held beyond their TTL and depend on renewal.
+			// A few locks are held for longer than their TTL, so those locks must be
+			// renewed.
 			hold(lock, call, (random.nextInt(400) == 0) ? 400 : 1 + random.nextInt(2));
 			record(Type.RELEASED, call, 0, String.valueOf(lock.release()));
 		}

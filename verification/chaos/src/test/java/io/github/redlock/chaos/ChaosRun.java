@@ -26,8 +26,9 @@ import redis.clients.jedis.Jedis;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Runs five persistent servers behind proxies and three application JVMs, and injects
- * faults. The seed determines the faults, but not the scheduling of threads.
+ * Injects faults into three application JVMs and five persistent Redis servers. The
+ * servers run behind proxies. The seed determines the faults, but not the scheduling of
+ * threads.
  */
 final class ChaosRun implements AutoCloseable {
 

@@ -42,7 +42,8 @@ record Event(long time, Type type, String source, long call, long number, String
 		REJECTED,
 
 		/**
-		 * The holder found the lock still valid in a check that started at {@code time}.
+		 * The holder checked the lock and found it valid. The check started at
+		 * {@code time}.
 		 */
 		VALID,
 

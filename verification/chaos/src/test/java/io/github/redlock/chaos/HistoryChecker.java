@@ -199,8 +199,9 @@ final class HistoryChecker {
 	}
 
 	/**
-	 * Return the time of the call's event for the first of the given types that occurred.
-	 * If the call has no such event, return the time at which its process ended.
+	 * Find the first of the given event types that occurred during the call, and return
+	 * the time of that event. If the call has no such event, return the time at which its
+	 * process ended.
 	 */
 	private long endOf(Call call, Type... types) {
 		return Stream
@@ -253,7 +254,7 @@ final class HistoryChecker {
 			.collect(Collectors.groupingBy((event) -> event.text().split(" ")[0], Collectors.counting()));
 	}
 
-	/** The last event of each type that belongs to one lock call. */
+	/** The events of one lock call. Only the last event of each type is kept. */
 	private record Call(Map<Type, Event> events) {
 		boolean has(Type type) {
 			return this.events.containsKey(type);

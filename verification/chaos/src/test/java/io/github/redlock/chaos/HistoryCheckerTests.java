@@ -10,7 +10,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Corrupts a valid history in each way that {@link HistoryChecker} must detect. */
+/**
+ * Corrupts a valid history in several ways and verifies that {@link HistoryChecker}
+ * detects each corruption.
+ */
 class HistoryCheckerTests {
 
 	/**

@@ -27,8 +27,8 @@ import org.springframework.context.annotation.Configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests the validation of lifecycle and injection methods, which the container calls
- * without the proxy.
+ * Tests the validation of lifecycle and injection methods. The container bypasses the
+ * proxy when it calls these methods.
  */
 class LifecycleMethodsTests {
 
@@ -216,8 +216,8 @@ class LifecycleMethodsTests {
 	}
 
 	/**
-	 * None of the lifecycle methods of this bean is a problem. A class-level annotation
-	 * ignores non-public methods and {@code Aware} setters, and the container calls the
+	 * All lifecycle methods of this bean must pass validation. A class-level annotation
+	 * ignores non-public methods and {@code Aware} setters. The container calls the
 	 * bean's {@code SmartLifecycle} methods through the proxy.
 	 */
 	@Test
