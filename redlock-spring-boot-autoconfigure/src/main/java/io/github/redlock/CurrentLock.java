@@ -6,9 +6,9 @@ import java.util.Optional;
 import io.github.redlock.internal.scope.HeldLock;
 
 /**
- * Provides access to the lock that the current thread holds through an annotated method,
- * {@link Redlock#using using} or a {@link java.util.concurrent.locks.Lock}.
- * <pre class="code">
+ * Provides access to the lock that the current thread holds. The lock may have been
+ * acquired by an annotated method, {@link Redlock#using Redlock.using} or a
+ * {@link java.util.concurrent.locks.Lock}. <pre class="code">
  * &#64;DistributedLock(key = "#id")
  * public void book(long id) {
  *     seats.book(id, CurrentLock.get().fencingToken());
@@ -50,8 +50,8 @@ public final class CurrentLock {
 
 	/**
 	 * Assert that the current thread holds valid locks on the given resources. Call this
-	 * method at the start of an annotated method to detect self-invocation, which
-	 * bypasses the proxy.
+	 * method at the start of an annotated method to detect whether self-invocation has
+	 * bypassed the proxy.
 	 * @param resources the resources, in the form {@code name:key}; if none are given,
 	 * any lock satisfies the assertion
 	 * @throws IllegalStateException if a resource is not locked or its lock was lost

@@ -17,8 +17,8 @@ import io.github.redlock.internal.options.LockRules;
  * Each acquisition takes a separate permit, even if the calling thread already holds a
  * permit. A permit is represented by a {@link LockHandle}, which any thread can release.
  * The permit is renewed until it is released, and it expires after its TTL if the process
- * dies. Permits are granted in arrival order, have no fencing token and are not visible
- * through {@link CurrentLock}.
+ * dies. Permits are granted in the order in which they were requested. They have no
+ * fencing token and are not visible through {@link CurrentLock}.
  * <p>
  * Instances are immutable and thread-safe.
  *
@@ -35,8 +35,8 @@ public final class DistributedSemaphore {
 
 	DistributedSemaphore(Redlock redlock, String name, int permits, LockOptions options) {
 		if (options.permits().orElse(permits) != permits || options.mode().orElse(null) == LockMode.READ) {
-			throw new IllegalArgumentException(
-					"The options conflict with a semaphore of " + permits + " permits; remove their mode and permits");
+			throw new IllegalArgumentException("The options conflict with a semaphore of " + permits
+					+ " permits; remove 'mode' and 'permits' from the options");
 		}
 		this.redlock = redlock;
 		this.name = LockRules.require("name", name, LockRules::resource);

@@ -3,8 +3,9 @@ package io.github.redlock;
 /**
  * Elects one leader among all candidates that use the same name. The leader holds an
  * automatically renewed exclusive lock on that name. A leader that loses the lock becomes
- * a candidate again after a delay. The delay starts at 500ms and grows up to 30s if the
- * candidate repeatedly loses its leadership within 30s of being elected.
+ * a candidate again after a delay. The initial delay is 500ms. If the candidate
+ * repeatedly loses its leadership within 30s of being elected, the delay grows to a
+ * maximum of 30s.
  * <p>
  * Instances are thread-safe. The callbacks run one at a time on a dedicated daemon thread
  * and may block. Each call of {@code onElected} is followed by exactly one call of

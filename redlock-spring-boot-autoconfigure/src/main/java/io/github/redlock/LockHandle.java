@@ -27,9 +27,9 @@ public interface LockHandle extends AutoCloseable {
 	List<String> resources();
 
 	/**
-	 * Return the random value that proves ownership on the nodes. The value is a secret
-	 * and must not be logged. Do not use the value as a fencing token, because successive
-	 * holders in one JVM can have the same value.
+	 * Return the random value that is stored on the nodes to prove ownership of the lock.
+	 * The value is a secret and must not be logged. Do not use the value as a fencing
+	 * token, because successive holders in one JVM can have the same value.
 	 * @return 128 random bits in hexadecimal, optionally prefixed with the owner name
 	 */
 	String value();
@@ -42,8 +42,8 @@ public interface LockHandle extends AutoCloseable {
 
 	/**
 	 * Return how long the lock remains valid without another extension. The validity
-	 * period starts when the last successful acquisition or extension request was sent,
-	 * and it lasts for the TTL minus an allowance for clock drift.
+	 * period starts when the last successful acquisition or extension request was sent.
+	 * The period lasts for the TTL minus an allowance for clock drift.
 	 * @return the remaining time, or zero if the lock was lost or released
 	 */
 	Duration remainingValidity();
@@ -184,10 +184,10 @@ public interface LockHandle extends AutoCloseable {
 	 * This handle becomes invalid at the start of the call. The lock is not reported as
 	 * lost, and later calls to {@link #close()} and {@link #release()} have no effect.
 	 * This method blocks until all available nodes have responded or the command timeout
-	 * has elapsed, and it ignores interrupts.
+	 * has elapsed. Interrupts are ignored.
 	 * @return a URL-safe reference of at most 4096 characters. Treat the reference as a
-	 * secret, because anyone who has it can take over the lock. The reference contains
-	 * the resource names, which are encoded but not encrypted
+	 * secret, because anyone who has it can take over the lock. The resource names in the
+	 * reference are encoded but not encrypted
 	 * @throws IllegalStateException if the lock was already released or detached, if it
 	 * is managed by a callback, an annotated method or a similar construct, or if the
 	 * resource names do not fit into a reference; the lock is unchanged
@@ -224,8 +224,8 @@ public interface LockHandle extends AutoCloseable {
 
 	/**
 	 * {@linkplain #release() Release} the lock, but keep the resource locked for an
-	 * additional time. Use this method to prevent an instance whose clock is behind from
-	 * repeating a short scheduled task.
+	 * additional time. Use this method after a short scheduled task, so that an instance
+	 * whose clock is behind does not repeat the task.
 	 * @param delay how long the resource stays locked, from zero to
 	 * {@link Redlock#MAX_TTL}; if more of the {@link LockOptions.Builder#holdAtLeast
 	 * holdAtLeast} time remains, the resource stays locked for that time instead

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * Thrown if a lock became invalid before it was released, for example because it expired
  * or could not be extended. Another caller may have acquired the resource, so work that
  * was performed after the loss was not protected by the lock. A lost lock never becomes
- * valid again, and its remaining keys are released automatically.
+ * valid again. Its remaining keys are released automatically.
  *
  * @since 0.1.0
  */
@@ -52,10 +52,10 @@ public class LockLostException extends RedlockException {
 	}
 
 	/**
-	 * Return whether a transaction is known to have committed inside an annotated method
-	 * or a {@code using} callback before the loss was detected. If a transaction has
-	 * committed, repeating the call would repeat the committed work. Read-only
-	 * transactions are not counted.
+	 * Return whether a transaction is known to have committed before the loss was
+	 * detected. Only transactions inside an annotated method or a {@code using} callback
+	 * are tracked. If a transaction has committed, repeating the call would repeat the
+	 * committed work. Read-only transactions are not counted.
 	 * @return {@code true} if work has been committed
 	 */
 	public boolean isCommitted() {

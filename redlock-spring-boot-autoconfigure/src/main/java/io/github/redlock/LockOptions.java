@@ -9,9 +9,8 @@ import io.github.redlock.internal.options.LockRules;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of one lock that differ from the defaults of its {@link Redlock}. The
- * settings apply for the lifetime of the lock. Instances are immutable and can be shared.
- * <pre>{@code
+ * Per-lock settings that override the defaults of a {@link Redlock}. The settings apply
+ * for the lifetime of the lock. Instances are immutable and can be shared. <pre>{@code
  * LockOptions options = LockOptions.builder().waitTime(Duration.ofSeconds(10)).build();
  * }</pre>
  *
@@ -20,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 public final class LockOptions {
 
 	/**
-	 * The maximum drift factor, which reserves half of the TTL.
+	 * The maximum drift factor. At this value, half of the TTL is reserved for clock
+	 * drift.
 	 */
 	public static final double MAX_DRIFT_FACTOR = 0.5;
 
@@ -32,7 +32,9 @@ public final class LockOptions {
 
 	private static final LockOptions DEFAULTS = builder().build();
 
-	/** A private copy of the builder, which holds the settings and is never modified. */
+	/**
+	 * A private copy of the builder that holds the settings. The copy is never modified.
+	 */
 	private final Builder settings;
 
 	private LockOptions(Builder builder) {
@@ -264,8 +266,8 @@ public final class LockOptions {
 		 * Set the name used in metrics and status reports. Because the name becomes a
 		 * metric tag, use the same name for all resources of the same kind, for example
 		 * {@code pay} instead of {@code pay order 42}.
-		 * @param name a non-blank name; by default there is none, and annotated methods
-		 * use their class and method name
+		 * @param name a non-blank name; by default, a programmatic lock has no name,
+		 * whereas an annotated method uses its class and method name
 		 * @return this builder
 		 */
 		public Builder name(String name) {
@@ -435,10 +437,10 @@ public final class LockOptions {
 		}
 
 		/**
-		 * Set whether a release returns without waiting for the nodes to acknowledge it,
-		 * which saves one round trip. This setting applies to every way of releasing the
-		 * lock, including the future of {@link LockHandle#releaseAsync()}. The same
-		 * {@link Redlock} can reacquire the resource immediately. Closing the
+		 * Set whether a release returns without waiting for the nodes to acknowledge it.
+		 * Not waiting saves one round trip. This setting applies to every way of
+		 * releasing the lock, including the future of {@link LockHandle#releaseAsync()}.
+		 * The same {@link Redlock} can reacquire the resource immediately. Closing the
 		 * {@code Redlock} flushes any pending releases.
 		 * <p>
 		 * If the lock is known to be lost before the release, the loss is still reported

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown if no quorum confirmed the release of a lock. The {@link LockHandle} is no
- * longer valid, but the lock's keys may remain on some nodes. The release is retried on
- * each node that becomes available again before the keys expire.
+ * longer valid, but the lock's keys may remain on some nodes. If a node becomes available
+ * again before the keys expire, the release is retried on that node.
  *
  * @since 0.1.0
  */

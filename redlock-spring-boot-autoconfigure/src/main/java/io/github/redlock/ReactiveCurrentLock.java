@@ -6,7 +6,7 @@ import io.github.redlock.internal.scope.HeldLock;
 import reactor.core.publisher.Mono;
 
 /**
- * Provides access to the lock of an annotated method that returns a publisher or is a
+ * Provides access to the current lock from an annotated reactive method or Kotlin
  * suspending function. The lock is stored in the Reactor context, so this class requires
  * Reactor on the classpath. <pre class="code">
  * &#64;DistributedLock(key = "#id")

@@ -23,10 +23,10 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
  * }</pre>
  * <p>
  * The {@code run} and {@code using} methods, {@code Lock} objects and blocking annotated
- * methods renew the lock automatically and expose it through {@link CurrentLock}. Their
- * locks are reentrant on the same thread, even if these styles are mixed.
- * {@code usingAsync} also renews the lock but is not reentrant. The low-level
- * {@code acquire} methods are not reentrant, and the caller is responsible for extending
+ * methods renew the lock automatically and expose it through {@link CurrentLock}. A lock
+ * that was acquired in one of these ways can be reentered on the same thread in any of
+ * these ways. {@code usingAsync} also renews the lock but is not reentrant. The low-level
+ * {@code acquire} methods are not reentrant. Their caller is responsible for extending
  * and releasing the lock.
  * <p>
  * Each locking operation accepts a single resource, optionally with a TTL or
@@ -430,11 +430,11 @@ public interface Redlock extends AutoCloseable {
 
 	/**
 	 * Run an asynchronous callback under a lock, without blocking. The callback starts on
-	 * a callback thread and is allowed to block. The lock is renewed until the stage that
-	 * the callback returns has completed. This method never reenters a lock: if the
-	 * calling thread holds the resource, the callback starts after that lock is released.
-	 * Canceling the returned future cancels the acquisition or, if the callback has
-	 * already started, the callback's stage.
+	 * a thread of the callback executor and is allowed to block. The lock is renewed
+	 * until the stage that the callback returns has completed. This method never reenters
+	 * a lock: if the calling thread holds the resource, the callback starts after that
+	 * lock is released. Canceling the returned future cancels the acquisition or, if the
+	 * callback has already started, the callback's stage.
 	 * @param resources the resources to lock together, at least one
 	 * @param options the settings that differ from the defaults
 	 * @param callback the critical section
@@ -527,7 +527,7 @@ public interface Redlock extends AutoCloseable {
 	 * @param name the resource
 	 * @param permits the maximum number of concurrent holders, from 1 to
 	 * {@value LockOptions#MAX_PERMITS}
-	 * @param options the settings of each permit that differ from the defaults
+	 * @param options the settings that override the defaults for each permit
 	 * @return the semaphore
 	 * @throws IllegalArgumentException if the name or the number is invalid, or if the
 	 * options specify a read lock or another number of permits
@@ -538,8 +538,9 @@ public interface Redlock extends AutoCloseable {
 
 	/**
 	 * Take over a lock that was {@link LockHandle#detach() detached} in this or another
-	 * process with the same nodes and key prefix. A reference can be used only once. If
-	 * several calls use the same reference concurrently, at most one of them succeeds.
+	 * process. The detaching and the resuming process must use the same nodes and key
+	 * prefix. A reference can be used only once. If several calls use the same reference
+	 * concurrently, at most one of them succeeds.
 	 * <p>
 	 * The lock keeps its resources, mode and fencing token. Its TTL, {@code holdAtLeast}
 	 * and {@code maxHold} settings are also retained unless the given options override
@@ -574,9 +575,10 @@ public interface Redlock extends AutoCloseable {
 
 	/**
 	 * Look up who holds a resource, across all instances. A holder is reported if it has,
-	 * or could have, the lock on a quorum of nodes, taking into account the nodes that
-	 * did not respond. Leftover keys that exist on only a minority of nodes are ignored.
-	 * A key that another client has set is reported as an exclusive lock.
+	 * or could have, the lock on a quorum of nodes. A node that did not respond is
+	 * counted as possibly having the lock. Leftover keys that exist on only a minority of
+	 * nodes are ignored. A key that another client has set is reported as an exclusive
+	 * lock.
 	 * <p>
 	 * This method normally blocks for one round trip. If a node does not respond, the
 	 * call takes at most twice the sum of the connect timeout and the command timeout.
@@ -591,9 +593,9 @@ public interface Redlock extends AutoCloseable {
 	Optional<LockInfo> inspect(String resource);
 
 	/**
-	 * Find the locks whose resource names start with the given prefix, across all
-	 * instances. Holders are determined as for {@link #inspect(String)}. If the key
-	 * prefix is empty, keys that do not have the format of a lock are ignored.
+	 * Search the locks of all instances for resource names that start with the given
+	 * prefix. Holders are determined as for {@link #inspect(String)}. If the key prefix
+	 * is empty, keys that do not have the format of a lock are ignored.
 	 * <p>
 	 * A result with fewer than {@code limit} elements is complete, except for locks that
 	 * were acquired or moved to another cluster shard during the call. A result with
@@ -601,7 +603,8 @@ public interface Redlock extends AutoCloseable {
 	 * <p>
 	 * This method uses {@code SCAN}, so its cost depends on the number of keys in the
 	 * database. The search is abandoned after 5 seconds or after 2,000 {@code SCAN} calls
-	 * per node, which cover about two million keys. This method does not modify any lock.
+	 * per node. That number of calls covers about two million keys. This method does not
+	 * modify any lock.
 	 * @param prefix the literal beginning of the resource names, or empty for all locks
 	 * @param limit the maximum number of results, from 1 to 10,000
 	 * @return the locks, sorted by resource name
@@ -710,7 +713,7 @@ public interface Redlock extends AutoCloseable {
 		Builder node(String name, RedisConnectionFactory connectionFactory);
 
 		/**
-		 * Set the name of the node set, which appears in events, logs and
+		 * Set the name of the node set. The name appears in events, logs and
 		 * {@linkplain Redlock#status() status reports}.
 		 * @param name the name; {@code redlock} by default
 		 * @return this builder
@@ -826,7 +829,7 @@ public interface Redlock extends AutoCloseable {
 
 		/**
 		 * Create the {@link Redlock}, which the caller must close. This method blocks
-		 * while the nodes are checked, which typically takes a few round trips and at
+		 * while the nodes are checked. The check typically takes a few round trips and at
 		 * most about 15 seconds. An unreachable node does not cause an error, and the
 		 * connection to that node is retried in the background.
 		 * @return a new instance

@@ -3,9 +3,9 @@ package io.github.redlock;
 import io.github.redlock.event.RedlockEvent;
 
 /**
- * Receives {@link RedlockEvent events} of locks and nodes. Declare a listener as a bean,
- * or register it with the builder. In a Spring application, an {@code @EventListener}
- * method can receive the same events.
+ * Receives {@link RedlockEvent events} about locks and nodes. Declare a listener as a
+ * bean, or register it with the builder. In a Spring application, an
+ * {@code @EventListener} method can receive the same events.
  * <p>
  * A listener receives the events of one {@link Redlock} sequentially and in order, on a
  * callback thread. A listener may block without delaying locks or other listeners. A

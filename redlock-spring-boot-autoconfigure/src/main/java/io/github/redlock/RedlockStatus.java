@@ -133,7 +133,10 @@ public record RedlockStatus(String name, int quorum, List<NodeStatus> nodes, Lis
 		 */
 		UNHEALTHY,
 
-		/** The uptime of the server is shorter than the restart quarantine. */
+		/**
+		 * The server has not yet reached the minimum uptime that
+		 * {@code redlock.restart-quarantine} requires.
+		 */
 		QUARANTINED,
 
 		/** The request was not sent because the node is already unavailable. */

@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
 import redis.embedded.RedisExecProvider;
 
 /**
- * The embedded Redis servers, which the first instance of the shop starts and all
- * instances share.
+ * The embedded Redis servers. The first instance of the shop starts these servers, and
+ * all instances use them.
  */
 public final class RedisServers {
 

@@ -15,8 +15,8 @@ import org.springframework.stereotype.Component;
 
 /**
  * Writes a periodic sales report. Every instance schedules this job. An instance skips
- * its run if another instance holds the lock, and the {@code report} table prevents a
- * second report from being written for the same period.
+ * its run if another instance holds the lock. In addition, the {@code report} table
+ * prevents a second report from being written for the same period.
  */
 @Component
 class SalesReportJob {

@@ -9,13 +9,13 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Repository;
 
 /**
- * Repository for shows, tickets, and reports that uses fencing tokens to reject stale
- * writes.
+ * Repository for shows, tickets, and reports. The repository uses fencing tokens to
+ * reject stale writes.
  * <p>
- * A lock holder {@linkplain #registerToken registers its token} before reading a show,
- * and an update succeeds only if no other token has been registered since then. Checking
- * the token only on write is not sufficient: a previous holder could write between the
- * current holder's read and write, which would cause a lost update.
+ * A lock holder {@linkplain #registerToken registers its token} before reading a show. An
+ * update succeeds only if no other token has been registered since then. Checking the
+ * token only on write is not sufficient. A previous holder could write between the
+ * current holder's read and write, and that update would be lost.
  */
 @Repository
 public class ShowRepository {

@@ -8,8 +8,8 @@ import org.springframework.transaction.annotation.Transactional;
 
 /**
  * Sells tickets using a read-modify-write sequence. The lock serializes purchases for
- * each show across all instances, and the fencing token rejects writes from a holder
- * whose lock has expired. The transaction commits before the lock is released.
+ * each show across all instances. The fencing token lets the database reject writes from
+ * a holder whose lock has expired. The transaction commits before the lock is released.
  */
 @Service
 class TicketService {

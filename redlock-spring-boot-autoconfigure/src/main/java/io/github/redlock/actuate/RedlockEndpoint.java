@@ -30,8 +30,8 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 
 /**
- * The {@code redlock} Actuator endpoint, which shows nodes, locks and waiters but never
- * the secret lock values. Forcing a release requires
+ * The {@code redlock} Actuator endpoint. It shows nodes, locks and waiting callers, but
+ * never the secret lock values. Forcing a release requires
  * {@code management.endpoint.redlock.access=unrestricted}.
  * <p>
  * Resource names are passed as query parameters, because servers and frameworks may

@@ -78,7 +78,10 @@ public final class RedlockLockProvider implements ExtensibleLockProvider {
 			.map((lock) -> new JobLock(configuration, lock, bind(lock)));
 	}
 
-	/** Make the lock reentrant on this thread until the returned action runs. */
+	/**
+	 * Bind the lock to this thread so that nested calls can reenter it. The returned
+	 * action removes the binding.
+	 */
 	private Runnable bind(LockHandle lock) {
 		Object tag = List.of(this.redlock, lock.resources());
 		ThreadHold expired = ThreadHold.find(tag);
@@ -126,7 +129,7 @@ public final class RedlockLockProvider implements ExtensibleLockProvider {
 				this.lock.release(remaining);
 			}
 			catch (LockReleaseException ex) {
-				// Do not fail the task, because it held the lock while it ran. The
+				// The lock was held throughout the task, so do not fail the task. The
 				// failed release has already been logged and is retried in the
 				// background.
 			}

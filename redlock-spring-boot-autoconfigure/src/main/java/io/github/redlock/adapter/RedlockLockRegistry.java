@@ -20,13 +20,14 @@ import org.springframework.util.ClassUtils;
  * <p>
  * The locks of this registry behave like those from {@link Redlock#getLock(String)} and
  * are renewed until they are unlocked. With Spring Integration 7, the locks also
- * implement {@link DistributedLock}. A TTL that is passed to that interface limits how
- * long a resource stays locked after the holder's process dies.
+ * implement {@link DistributedLock}. A TTL that is passed to a {@code DistributedLock}
+ * method limits how long a resource stays locked after the holder's process dies.
  * <p>
  * Spring Integration's leader election reenters its lock periodically as a heartbeat.
- * Reentering a lock therefore extends the lock on the nodes, which confirms that it is
- * still held. Reentering throws a {@link io.github.redlock.RedlockException} if the lock
- * was lost or no quorum responds within two seconds.
+ * Reentering a lock therefore extends the lock on the nodes. A successful extension
+ * confirms that the lock is still held. Reentering throws a
+ * {@link io.github.redlock.RedlockException} if the lock was lost or no quorum responds
+ * within two seconds.
  * <p>
  * This class is thread-safe.
  *
@@ -74,8 +75,8 @@ public final class RedlockLockRegistry implements LockRegistry<Lock> {
 	}
 
 	/**
-	 * A lock that extends itself each time it is reentered, to confirm that it is still
-	 * held on the nodes.
+	 * A lock that extends itself each time it is reentered. The extension confirms that
+	 * the lock is still held on the nodes.
 	 */
 	private static class ConfirmingLock implements Lock {
 

@@ -21,11 +21,12 @@ import org.springframework.core.annotation.AliasFor;
  * </pre>
  * <p>
  * The locked resource is the evaluated {@link #key()}, or {@code name:key} if a
- * {@link #name()} is set. If no key is set, the name is used as the resource. If neither
- * is set, the resource is the fully qualified method name. The method can obtain its lock
- * and fencing token from {@link io.github.redlock.CurrentLock} or
- * {@link io.github.redlock.ReactiveCurrentLock}. All string attributes support
- * <code>${...}</code> placeholders. An invalid declaration fails application startup.
+ * {@link #name()} is set. If {@code key} is not set, {@code name} is used as the
+ * resource. If neither attribute is set, the resource is the fully qualified method name.
+ * The method can obtain its lock and fencing token from
+ * {@link io.github.redlock.CurrentLock} or {@link io.github.redlock.ReactiveCurrentLock}.
+ * All string attributes support <code>${...}</code> placeholders. An invalid declaration
+ * fails application startup.
  *
  * <h2>Failures</h2>
  * <p>
@@ -50,30 +51,31 @@ import org.springframework.core.annotation.AliasFor;
  * <h2>Multiple locks</h2>
  * <p>
  * This annotation is repeatable and can be used as a meta-annotation. A method runs under
- * all locks that are declared on it, on the methods it overrides or implements, and on
- * its class, superclasses and interfaces. A type-level annotation applies to the public
- * methods of that type and its subtypes. If two declarations have the same {@code name},
- * {@code key} and {@code redlock}, the more specific one replaces the other: a
- * method-level declaration overrides a type-level declaration, and a declaration on an
- * implementation overrides one on an interface or superclass. If neither declaration is
- * more specific and their other attributes conflict, startup fails.
+ * all locks that are declared on the method itself or on the methods that it overrides or
+ * implements. Locks that are declared on its class, superclasses and interfaces also
+ * apply. A type-level annotation applies to the public methods of that type and its
+ * subtypes. If two declarations have the same {@code name}, {@code key} and
+ * {@code redlock}, the more specific one replaces the other: a method-level declaration
+ * overrides a type-level declaration, and a declaration on an implementation overrides
+ * one on an interface or superclass. If neither declaration is more specific and their
+ * other attributes conflict, startup fails.
  * <p>
  * Locks with a wait time of zero, such as {@link ScheduledLock}, are acquired first,
  * followed by all other locks. Within each of these two groups, locks are acquired in the
  * natural order of their resource names, so that {@code transfer(a, b)} and
  * {@code transfer(b, a)} cannot deadlock. Locks are released in reverse order. If one
  * lock cannot be acquired, the earlier locks are released immediately, regardless of
- * {@link #holdAtLeast()}, and the failure policy of the lock that could not be acquired
- * applies. {@code CurrentLock.get()} returns the lock of the most specific declaration,
- * or of the first one if several are equally specific. Directly declared annotations take
- * precedence over composed annotations.
+ * {@link #holdAtLeast()}. The failure policy is taken from the annotation whose lock
+ * could not be acquired. {@code CurrentLock.get()} returns the lock of the most specific
+ * declaration. If several declarations are equally specific, the first one is used.
+ * Directly declared annotations take precedence over composed annotations.
  *
  * <h2>Reentrancy</h2>
  * <p>
  * A blocking method reenters a lock that its thread holds through another annotated
  * method, {@code Redlock.run}, {@code Redlock.using} or a {@code Lock}. A reactive method
- * reenters a lock that is stored in its Reactor context. RxJava does not propagate that
- * context. A reentered lock keeps its TTL and other settings. An
+ * reenters a lock that is stored in the subscriber's Reactor context. RxJava does not
+ * propagate the Reactor context. A reentered lock keeps its TTL and other settings. An
  * {@link IllegalStateException} is thrown if one annotation requests both resources that
  * the caller already holds and resources that it does not hold. The same exception is
  * thrown on an attempt to upgrade a read lock to a write lock.
@@ -155,14 +157,14 @@ public @interface DistributedLock {
 
 	/**
 	 * The prefix that is added to every key, with a colon as the separator. The name also
-	 * identifies the lock in metrics. The name must be literal text, and an expression is
+	 * identifies the lock in metrics. The name must be literal text. An expression is
 	 * rejected at startup.
 	 * @return the name, empty by default
 	 */
 	String name() default "";
 
 	/**
-	 * The lock's TTL in {@link #timeUnit()}, which bounds how long the resource stays
+	 * The lock's TTL in {@link #timeUnit()}. The TTL limits how long the resource stays
 	 * locked if the holder crashes. Must be positive. Defaults to {@code redlock.ttl}.
 	 * @return the TTL
 	 */
@@ -257,10 +259,10 @@ public @interface DistributedLock {
 	LockFailurePolicy onNoQuorum() default LockFailurePolicy.DEFAULT;
 
 	/**
-	 * The name of a method of the same bean that is called instead of the annotated
-	 * method if another caller holds the lock. To call the fallback method during an
-	 * outage as well, set {@link #onNoQuorum()} to {@link LockFailurePolicy#FALLBACK
-	 * FALLBACK}.
+	 * The name of the method to call instead of the annotated method if another caller
+	 * holds the lock. Both methods must belong to the same bean. To call the fallback
+	 * method during an outage as well, set {@link #onNoQuorum()} to
+	 * {@link LockFailurePolicy#FALLBACK FALLBACK}.
 	 * <p>
 	 * The fallback method must have the same parameters as the annotated method,
 	 * optionally followed by a {@link io.github.redlock.LockNotAcquiredException}
@@ -283,8 +285,8 @@ public @interface DistributedLock {
 	 * so that the next holder sees the committed data. Later calls in the same
 	 * transaction reenter the lock. If the lock is lost before the commit, the
 	 * transaction is rolled back, unless {@link #onLost()} is {@link LockLossPolicy#LOG
-	 * LOG}. Set this attribute to {@code false} on a method that acquires a read lock if
-	 * the same transaction later needs the write lock.
+	 * LOG}. If a transaction needs the read lock first and the write lock later, set this
+	 * attribute to {@code false} on the method that acquires the read lock.
 	 * <p>
 	 * This attribute has no effect, and the lock is released when the method completes,
 	 * if the lock is a semaphore permit ({@link #permits()} above 1, or
@@ -297,15 +299,15 @@ public @interface DistributedLock {
 	/**
 	 * The lock mode. Any number of callers can hold a {@link LockMode#READ read lock}
 	 * concurrently. A read lock requires a single key, has no fencing token, and cannot
-	 * be combined with permits.
+	 * be combined with {@link #permits()}.
 	 * @return the mode, {@link LockMode#EXCLUSIVE} by default
 	 */
 	LockMode mode() default LockMode.EXCLUSIVE;
 
 	/**
 	 * The maximum number of concurrent callers across all instances, from 1 to
-	 * {@value io.github.redlock.LockOptions#MAX_PERMITS}. A value above 1 requires a
-	 * single key, and the lock has no fencing token.
+	 * {@value io.github.redlock.LockOptions#MAX_PERMITS}. A value above 1 makes the lock
+	 * a semaphore. A semaphore requires a single key and has no fencing token.
 	 * @return the number of permits, 1 by default
 	 */
 	int permits() default 1;

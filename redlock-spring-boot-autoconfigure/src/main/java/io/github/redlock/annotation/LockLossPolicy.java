@@ -1,8 +1,8 @@
 package io.github.redlock.annotation;
 
 /**
- * Determines what happens if a lock is lost while its method runs. Under every policy,
- * the loss is logged as a warning and published as an event.
+ * Determines what happens if a lock is lost while the annotated method runs. Under every
+ * policy, the loss is logged as a warning and published as an event.
  *
  * @since 0.1.0
  */
@@ -19,8 +19,9 @@ public enum LockLossPolicy {
 	/**
 	 * Interrupt the method's thread, or cancel its future, subscription or coroutine.
 	 * Then roll back transactions that have not yet committed and throw a
-	 * {@link io.github.redlock.LockLostException}, with any exception from the method
-	 * added as suppressed. The thread's interrupt flag is cleared when the method ends.
+	 * {@link io.github.redlock.LockLostException}. Any exception from the method is added
+	 * to the {@code LockLostException} as a suppressed exception. The thread's interrupt
+	 * flag is cleared when the method ends.
 	 */
 	INTERRUPT,
 

@@ -49,8 +49,8 @@ public @interface ScheduledLock {
 
 	/**
 	 * The minimum time that the task stays locked, measured from its start. Choose a
-	 * value above the clock difference between instances and below the scheduling
-	 * interval.
+	 * value that is greater than the largest clock difference between instances. The
+	 * value must also be shorter than the scheduling interval.
 	 * @return the minimum hold time
 	 */
 	@AliasFor(annotation = DistributedLock.class, attribute = "holdAtLeastString")

@@ -20,8 +20,8 @@ import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
  * <p>
  * Spring Boot requests the connection details of each container in turn, but registers
  * only the first result of each type. This factory therefore always returns the same
- * object, which has collected all containers by the time it is used. Each context or test
- * class has its own factory.
+ * connection details object and adds each container to it. All containers have been added
+ * by the time the object is used. Each context or test class has its own factory.
  */
 final class ContainerNodesFactory extends ContainerConnectionDetailsFactory<Container<?>, ServiceConnectionDetails> {
 

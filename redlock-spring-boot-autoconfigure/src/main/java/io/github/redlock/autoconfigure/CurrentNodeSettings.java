@@ -16,9 +16,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads the settings of a node from the connection details each time a connection is
- * opened. The list of nodes is fixed at startup, because the quorum depends on it. A node
- * keeps its last known settings if it is no longer listed or if the details cannot be
- * read. This class is thread-safe.
+ * opened. The list of nodes is fixed at startup, because the quorum depends on it. If the
+ * connection details no longer list a node or cannot be read, the node keeps its last
+ * known settings. This class is thread-safe.
  */
 final class CurrentNodeSettings {
 
@@ -33,8 +33,8 @@ final class CurrentNodeSettings {
 	private final Map<String, Node> known = new ConcurrentHashMap<>();
 
 	/**
-	 * The most recently logged problem, which is remembered so that the same warning is
-	 * not repeated for each new connection.
+	 * The most recently logged problem. It is remembered so that the same warning is not
+	 * repeated for each new connection.
 	 */
 	private final AtomicReference<@Nullable String> problem = new AtomicReference<>();
 

@@ -95,7 +95,10 @@ final class DefaultRedlockBuilder implements Redlock.Builder {
 		return this;
 	}
 
-	/** Add nodes whose settings are read again for each connection. */
+	/**
+	 * Add the given nodes. Their settings are read again each time a connection is
+	 * opened.
+	 */
 	void nodes(String property, RedlockConnectionDetails details) {
 		this.property = property;
 		List<Node> configured = details.getNodes();
@@ -274,8 +277,8 @@ final class DefaultRedlockBuilder implements Redlock.Builder {
 
 	/**
 	 * Return a function that creates connection factories. The customizer beans are
-	 * looked up in advance, because the function runs on I/O threads, which cannot safely
-	 * look up beans while the application context is starting or closing.
+	 * looked up in advance, because the function runs on I/O threads. Those threads
+	 * cannot safely look up beans while the application context is starting or closing.
 	 */
 	private Function<Node, RedisConnectionFactory> driver(List<Runnable> resources) {
 		String set = this.name;

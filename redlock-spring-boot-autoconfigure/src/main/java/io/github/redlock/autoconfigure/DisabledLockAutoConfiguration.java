@@ -15,8 +15,8 @@ import org.springframework.context.annotation.Role;
 
 /**
  * Auto-configuration that gives annotated methods a no-op {@code LockHandle} if
- * {@code redlock.enabled} is {@code false}, so that code that uses {@code CurrentLock}
- * keeps working.
+ * {@code redlock.enabled} is {@code false}. The no-op handle keeps calls to
+ * {@code CurrentLock} working.
  */
 @AutoConfiguration(after = DistributedLockAutoConfiguration.class)
 @ConditionalOnBooleanProperty(name = "redlock.enabled", havingValue = false)

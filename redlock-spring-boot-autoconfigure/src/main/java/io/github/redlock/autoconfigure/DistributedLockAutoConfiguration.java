@@ -95,8 +95,8 @@ public final class DistributedLockAutoConfiguration {
 	}
 
 	/**
-	 * Validates child contexts that lack this auto-configuration, because their annotated
-	 * methods would otherwise silently run without a lock.
+	 * Validates child contexts that lack this auto-configuration. Without the validation,
+	 * annotated methods in such a context would silently run without a lock.
 	 */
 	record ChildContextListener(DistributedLockValidator validator,
 			ApplicationContext parent) implements ApplicationListener<ContextRefreshedEvent> {

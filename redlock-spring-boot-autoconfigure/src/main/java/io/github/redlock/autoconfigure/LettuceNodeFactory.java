@@ -29,9 +29,10 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
  * send them after the caller has stopped waiting. Automatic reconnection is disabled,
  * because a restarted server must be checked before it is used again.
  * <p>
- * Neither rule applies to Redis Cluster. Lettuce connects to cluster members on demand
- * and, since version 7.8, would reject the first command for a member because the
- * connection is not yet open. Cluster commands are therefore buffered while disconnected.
+ * For Redis Cluster, commands are not rejected and automatic reconnection stays enabled.
+ * Lettuce connects to cluster members on demand and, since version 7.8, would reject the
+ * first command for a member because the connection is not yet open. Cluster commands are
+ * therefore buffered while disconnected.
  */
 final class LettuceNodeFactory implements AutoCloseable {
 
@@ -42,8 +43,8 @@ final class LettuceNodeFactory implements AutoCloseable {
 	private static final Duration TOPOLOGY_REFRESH_INTERVAL = Duration.ofSeconds(2);
 
 	/**
-	 * The client resources that all connections share. Their I/O threads run only until
-	 * this factory is closed.
+	 * The client resources that all connections share. The I/O threads of these resources
+	 * run only until this factory is closed.
 	 */
 	private final ClientResources resources = ClientResources.create();
 
@@ -81,7 +82,8 @@ final class LettuceNodeFactory implements AutoCloseable {
 			.disconnectedBehavior(cluster ? DisconnectedBehavior.ACCEPT_COMMANDS : DisconnectedBehavior.REJECT_COMMANDS)
 			.autoReconnect(cluster)
 			.socketOptions(SocketOptions.builder().connectTimeout(connectTimeout).build())
-			// Disable Lettuce's command timer, which would mistake a pause of this
+			// Disable Lettuce's command timeout, because Lettuce would mistake a pause of
+			// this
 			// process for an unresponsive server.
 			.timeoutOptions(TimeoutOptions.create());
 		SslBundle bundle = node.sslBundle();

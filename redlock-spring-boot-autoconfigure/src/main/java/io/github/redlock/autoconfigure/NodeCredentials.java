@@ -22,8 +22,8 @@ final class NodeCredentials {
 	}
 
 	/**
-	 * Check that each credentials entry matches exactly one node that is named in the
-	 * properties. Entries in {@code host:port} form are not checked.
+	 * Check that each entry of {@code redlock.credentials} matches the name of exactly
+	 * one configured node. Entries in {@code host:port} form are not checked.
 	 * @throws RedlockConfigurationException if an entry matches no node or several nodes
 	 */
 	static void check(RedlockProperties properties) {

@@ -16,9 +16,9 @@ import io.github.redlock.RedlockConfigurationException;
 /**
  * Detects node lists that are overridden by accident. Spring Boot does not merge lists,
  * so a single environment variable such as {@code REDLOCK_NODES_0_PASSWORD} replaces the
- * entire list in a configuration file and can reduce three nodes to one. A
- * comma-separated list such as {@code REDLOCK_NODES=localhost:7001} is treated as an
- * intentional override.
+ * entire list from a configuration file. A list of three nodes can thus shrink to one
+ * node. A comma-separated list such as {@code REDLOCK_NODES=localhost:7001} is treated as
+ * an intentional override.
  */
 final class NodeListSources {
 

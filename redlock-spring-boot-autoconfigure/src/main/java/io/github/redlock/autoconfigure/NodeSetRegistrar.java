@@ -38,8 +38,8 @@ final class NodeSetRegistrar implements ImportBeanDefinitionRegistrar {
 	}
 
 	/**
-	 * Determine whether a parent context already defines the bean, in which case the
-	 * child context shares it.
+	 * Determine whether a parent context already defines the bean. If so, the child
+	 * context uses the parent's bean.
 	 */
 	private static boolean isInParent(String beanName, BeanDefinitionRegistry registry) {
 		BeanFactory parent = (registry instanceof HierarchicalBeanFactory child) ? child.getParentBeanFactory() : null;

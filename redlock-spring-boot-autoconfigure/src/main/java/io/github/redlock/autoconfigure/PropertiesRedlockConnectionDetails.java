@@ -104,14 +104,14 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 		}
 		String kind = hasSentinel ? "sentinel" : "cluster";
 		rejectIf(StringUtils.hasText(node.host()) || StringUtils.hasText(node.url()) || node.port() != null,
-				property + " has both " + kind + " settings and a host, port or url.",
+				property + " has both " + kind + " settings and a host, port or URL.",
 				"Remove either " + property + "." + kind + " or the host, port and url.");
 		if (!hasSentinel) {
 			rejectIf(node.database() != null && node.database() != 0, property + ".database = " + node.database()
 					+ " is invalid because Redis Cluster supports only database 0.", "Remove the property.");
 			return new Cluster(addresses(property + ".cluster.nodes", node.cluster().nodes(), RedisUrl.DEFAULT_PORT));
 		}
-		rejectIf(hasCluster, property + " has both sentinel and cluster settings.",
+		rejectIf(hasCluster, property + " has both 'sentinel' and 'cluster' settings.",
 				"Configure the Sentinel master and the cluster as separate nodes.");
 		rejectIf(!hasMaster || sentinel.nodes().isEmpty(),
 				property + ".sentinel." + (hasMaster ? "nodes" : "master") + " is not set.",
@@ -141,9 +141,9 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 		boolean hasUrl = StringUtils.hasText(node.url());
 		boolean hasHost = StringUtils.hasText(node.host());
 		rejectIf(hasUrl && (hasHost || node.port() != null),
-				property + " has both a url and " + (hasHost ? "a host" : "a port") + ".",
-				"Remove either the url or the host and port.");
-		rejectIf(!hasUrl && !hasHost, property + " has neither a host nor a url.", "Set " + property + ".host or "
+				property + " has both a URL and " + (hasHost ? "a host" : "a port") + ".",
+				"Remove either the URL or the host and port.");
+		rejectIf(!hasUrl && !hasHost, property + " has neither a host nor a URL.", "Set " + property + ".host or "
 				+ property + ".url. Spring Boot does not merge lists from different"
 				+ " property sources, so use redlock.credentials.<name>.password to set a password separately.");
 		if (hasUrl) {
@@ -162,7 +162,7 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 	 */
 	private static <T> @Nullable T merge(String property, @Nullable T explicit, @Nullable T other) {
 		rejectIf(explicit != null && other != null && !explicit.equals(other),
-				property + " conflicts with another value in the url or properties of the same node.",
+				property + " conflicts with another value in the URL or properties of the same node.",
 				"Set the value in only one place.");
 		return (explicit != null) ? explicit : other;
 	}
@@ -173,7 +173,7 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 		if (Boolean.FALSE.equals(ssl.enabled())) {
 			rejectIf(tlsUrl || name != null,
 					property + ".ssl.enabled = false, but "
-							+ (tlsUrl ? "the url begins with rediss://" : property + ".ssl.bundle is set") + ".",
+							+ (tlsUrl ? "the URL begins with rediss://" : property + ".ssl.bundle is set") + ".",
 					"Remove one of the conflicting settings.");
 			return null;
 		}

@@ -24,8 +24,8 @@ record RedisUrl(boolean tls, String host, int port, @Nullable String username, @
 	static final int DEFAULT_PORT = 6379;
 
 	/**
-	 * Detects a list of URLs by matching a comma that follows the credentials or precedes
-	 * a second URL. A comma in a password does not match.
+	 * Detects a comma-separated list of URLs. The pattern matches a comma that follows
+	 * the credentials or precedes a second URL. A comma in a password does not match.
 	 */
 	private static final Pattern MULTIPLE_URLS = Pattern.compile(",[^@]*$|,\\s*rediss?://");
 

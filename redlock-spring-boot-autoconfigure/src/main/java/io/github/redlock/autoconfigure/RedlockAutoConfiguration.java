@@ -95,7 +95,8 @@ public final class RedlockAutoConfiguration {
 	}
 
 	/**
-	 * Configures in-memory nodes, which are visible only within the application context.
+	 * Configures in-memory nodes. Locks on these nodes are visible only within the
+	 * application context.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@Conditional(OnInMemoryModeCondition.class)

@@ -30,12 +30,12 @@ import org.springframework.util.ClassUtils;
  * Auto-configuration for the Redlock health indicator on Spring Boot 3.5. The health
  * classes moved in Spring Boot 4, so this class accesses them reflectively.
  * <p>
- * Spring Boot 3.5 configures a connection to {@code localhost:6379} and a health check
- * for it whenever Spring Data Redis is on the classpath. Because this starter adds Spring
- * Data Redis, an application could get a failing health check for a connection that it
- * never uses. This class therefore removes Spring Boot's Redis health check unless the
- * application sets a {@code spring.data.redis.*} property or defines a connection factory
- * or connection details bean.
+ * Whenever Spring Data Redis is on the classpath, Spring Boot 3.5 configures a connection
+ * to {@code localhost:6379} and a health check for that connection. Because this starter
+ * adds Spring Data Redis, an application could get a failing health check for a
+ * connection that it never uses. This class therefore removes Spring Boot's Redis health
+ * check. The health check is kept if the application sets a {@code spring.data.redis.*}
+ * property, defines a connection factory bean, or defines a connection details bean.
  *
  * @since 0.1.0
  */

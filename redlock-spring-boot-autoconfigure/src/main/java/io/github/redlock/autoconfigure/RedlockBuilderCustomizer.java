@@ -3,9 +3,10 @@ package io.github.redlock.autoconfigure;
 import io.github.redlock.Redlock;
 
 /**
- * Callback for beans that customize the builder of each auto-configured {@link Redlock}.
- * Customizers are called in order, after the properties have been applied. A customizer
- * must not change the name of the node set or call {@code build()}.
+ * Callback interface that beans can implement to customize the builder of each
+ * auto-configured {@link Redlock}. Customizers are called in order, after the properties
+ * have been applied. A customizer must not change the name of the node set or call
+ * {@code build()}.
  *
  * @since 0.1.0
  */

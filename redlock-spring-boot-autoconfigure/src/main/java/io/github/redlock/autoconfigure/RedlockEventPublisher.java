@@ -22,8 +22,8 @@ import org.springframework.context.ApplicationEventPublisher;
  * operations are frequent, so they are published only if {@code redlock.lock-events} is
  * enabled.
  * <p>
- * Each node set has its own publisher, and no monitor is held while an event is
- * published. A slow {@code @EventListener} therefore delays only later events of the same
+ * Each node set has its own publisher, which holds no Java lock while it publishes an
+ * event. A slow {@code @EventListener} therefore delays only later events of the same
  * set.
  * <p>
  * Until the application listeners are registered, up to {@value #BUFFER_SIZE} events are

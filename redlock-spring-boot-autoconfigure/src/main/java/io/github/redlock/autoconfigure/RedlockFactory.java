@@ -36,7 +36,9 @@ import org.springframework.util.function.SingletonSupplier;
  */
 final class RedlockFactory {
 
-	/** The name of the node set under {@code redlock.nodes}. */
+	/**
+	 * The name of the primary node set, whose nodes are listed in {@code redlock.nodes}.
+	 */
 	static final String PRIMARY = "redlock";
 
 	private static final Logger logger = LoggerFactory.getLogger(RedlockFactory.class);
@@ -185,10 +187,10 @@ final class RedlockFactory {
 	}
 
 	/**
-	 * Return how long a client waits for its locks to be released when it is closed. This
-	 * wait is needed in addition to the shutdown phases, because executors interrupt
-	 * their tasks only after those phases have timed out, and the interrupted tasks then
-	 * need time to release their locks.
+	 * Return how long {@link Redlock#close()} waits for held locks to be released. This
+	 * wait is needed in addition to Spring's shutdown phases, because executors interrupt
+	 * their tasks only after those phases have timed out. The interrupted tasks then need
+	 * time to release their locks.
 	 */
 	private Duration closeTimeout() {
 		Duration phase = Binder.get(this.context.getEnvironment())

@@ -4,8 +4,8 @@ import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
 
 /**
  * Customizes the Jedis client of a node after the properties have been applied. The
- * customizer is called on an I/O thread each time a connection is opened, and must be
- * thread-safe.
+ * customizer is called on an I/O thread each time a connection is opened. Implementations
+ * must be thread-safe.
  *
  * @since 0.1.0
  */

@@ -22,9 +22,10 @@ import org.springframework.context.SmartLifecycle;
 /**
  * Delays shutdown until all held locks are released, for at most
  * {@code spring.lifecycle.timeout-per-shutdown-phase}. This bean is stopped after web
- * servers, schedulers and message listeners, which may call locked methods, and before
- * the connection factories, which are in phase 0. Callers that are still waiting for a
- * lock do not delay shutdown; they fail when the client is closed.
+ * servers, schedulers and message listeners, because those components may call locked
+ * methods. It is stopped before the Redis connection factories, which are in lifecycle
+ * phase 0. Callers that are still waiting for a lock do not delay shutdown; they fail
+ * when the client is closed.
  * <p>
  * If the context is stopped or paused instead of closed, this bean does not wait, and
  * held locks remain valid. In a stopped context, the Redis connections are closed as soon

@@ -91,7 +91,7 @@ final class RedlockMetrics implements RedlockObserver {
 
 	/**
 	 * Record an acquisition and register the failure counters for the lock name. The
-	 * counters are registered before any failure occurs, because monitoring systems
+	 * counters must be registered before any failure occurs, because monitoring systems
 	 * cannot detect the first increment of a counter that did not previously exist.
 	 */
 	@Override

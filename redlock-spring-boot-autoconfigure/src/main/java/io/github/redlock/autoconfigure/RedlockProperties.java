@@ -33,17 +33,18 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param commandTimeout Timeout for the response of a node. Should be much shorter than
  * the TTL.
  * @param restartQuarantine Minimum uptime of a Redis server before it counts toward the
- * quorum. Prevents a server that lost its data in a restart from granting a lock that is
- * still held. Must be at least the longest TTL in use, or 0 to disable the quarantine.
+ * quorum. A server can lose its data in a restart, and this delay prevents it from
+ * granting a lock that is still held. Must be at least the longest TTL in use. Set to 0
+ * to disable the quarantine.
  * @param clientType Type of Redis client to use. By default, Jedis is used if it is on
  * the classpath, and Lettuce otherwise.
  * @param ownerInValues Whether to include the application name, host name and process ID
  * in lock values, so that the holder of a lock can be identified.
  * @param lockEvents Whether to publish an application event for each acquisition,
  * extension and release. Failures and node events are always published.
- * @param asyncRelease Whether to release locks without waiting for the nodes to respond,
- * which saves one round trip. When enabled, a lost lock that is detected only during the
- * release is reported as an event instead of an exception.
+ * @param asyncRelease Whether to release locks without waiting for the nodes to respond.
+ * Not waiting saves one round trip. When enabled, a lost lock that is detected only
+ * during the release is reported as an event instead of an exception.
  * @param releaseHeldOnClose Whether to release locks that are still held when the
  * application context closes. When enabled, another instance can acquire a lock while its
  * previous holder is still running.
@@ -190,7 +191,7 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	}
 
 	/**
-	 * Properties of one node, which is a standalone server, a Sentinel-managed master or
+	 * Properties of one node. A node is a standalone server, a Sentinel-managed master or
 	 * a Redis Cluster.
 	 *
 	 * @param name Unique name of the node in logs, events and metrics. Defaults to
@@ -287,8 +288,8 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	/**
 	 * Fencing token properties.
 	 *
-	 * @param enabled Whether to issue fencing tokens for exclusive locks. Must be the
-	 * same in all instances that share a resource.
+	 * @param enabled Whether to issue fencing tokens for exclusive locks. All application
+	 * instances that lock the same resources must use the same value.
 	 */
 	public record Fencing(@DefaultValue("true") boolean enabled) {
 	}

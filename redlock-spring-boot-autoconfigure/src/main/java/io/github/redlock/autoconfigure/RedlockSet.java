@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 record RedlockSet(String name, DefaultRedlock redlock, @Nullable RedisLockNodes nodes) {
 	/**
-	 * Check that all nodes are distinct Redis servers. If a duplicate server is detected
-	 * within the timeout, close the client and throw an exception. A duplicate that is
-	 * detected later is logged and excluded from the quorum.
+	 * Check that all nodes are distinct Redis servers. If two nodes are found to be the
+	 * same server within the timeout, close the client and throw an exception. A
+	 * duplicate that is detected later is logged and excluded from the quorum.
 	 */
 	void checkServers(Duration timeout) {
 		Optional.ofNullable(this.nodes).flatMap((nodes) -> nodes.findSharedServer(timeout)).ifPresent((problem) -> {

@@ -37,7 +37,8 @@ final class RedlockSettingsValidator {
 	private static final Set<String> LOOPBACK_HOSTS = Set.of("localhost", "127.0.0.1", "::1", "0:0:0:0:0:0:0:1");
 
 	/**
-	 * The smallest value of each duration property that is accepted without a unit.
+	 * Maps each duration property to the smallest number that may be written without a
+	 * unit.
 	 */
 	private static final Map<String, Long> MIN_WITHOUT_UNIT = Map.of("ttl", 1000L, "max-hold", Long.MAX_VALUE,
 			"restart-quarantine", Long.MAX_VALUE, "wait-time", 100L, "connect-timeout", 100L, "command-timeout", 100L,
@@ -47,7 +48,7 @@ final class RedlockSettingsValidator {
 	}
 
 	/**
-	 * Reject durations without a unit that are probably meant as seconds. Spring Boot
+	 * Reject a duration if it has no unit and was probably meant as seconds. Spring Boot
 	 * would read such values as milliseconds.
 	 */
 	static void checkUnits(Environment environment) {
@@ -105,8 +106,8 @@ final class RedlockSettingsValidator {
 	}
 
 	/**
-	 * Check a node list for duplicates and invalid SSL bundles, and warn about an
-	 * unsuitable number of nodes.
+	 * Check a node list for duplicates and invalid SSL bundles. Also log a warning if
+	 * there is only one node or an even number of nodes.
 	 * @param property the name of the node list in messages
 	 * @param factories the names of additional nodes that use a connection factory
 	 */

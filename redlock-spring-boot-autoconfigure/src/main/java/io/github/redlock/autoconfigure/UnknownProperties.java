@@ -28,15 +28,15 @@ import io.github.redlock.RedlockConfigurationException;
 
 /**
  * Rejects unknown {@code redlock.*} properties, such as {@code pasword}. Spring Boot's
- * {@code ignoreUnknownFields} is not used, because it also rejects indexed list entries
- * that are overridden by a comma-separated list in another property source.
+ * {@code ignoreUnknownFields} is not used, because that option also rejects valid indexed
+ * list entries if another property source overrides them with a comma-separated list.
  */
 final class UnknownProperties {
 
 	private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("redlock");
 
 	/**
-	 * The property sources in which unknown properties are tolerated, because they may
+	 * The property sources in which unknown properties are tolerated. These sources may
 	 * contain entries that are intended for other applications.
 	 */
 	private static final Set<String> UNCHECKED = Set.of("systemEnvironment", "systemProperties");

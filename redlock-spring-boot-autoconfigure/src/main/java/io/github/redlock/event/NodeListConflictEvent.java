@@ -1,8 +1,8 @@
 package io.github.redlock.event;
 
 /**
- * Published when another running instance uses an incompatible node list, so that both
- * instances could hold the same lock.
+ * Published when another running instance uses an incompatible node list. With
+ * incompatible lists, both instances could hold the same lock.
  *
  * @param nodeSet the name of the node set
  * @param description a message that names both node lists

@@ -1,8 +1,8 @@
 package io.github.redlock.event;
 
 /**
- * An event of a lock, a node or the quorum. Events are delivered to each
- * {@link io.github.redlock.RedlockListener}, and the auto-configuration publishes the
+ * An event that concerns a lock, a node or the quorum. Events are delivered to each
+ * {@link io.github.redlock.RedlockListener}. The auto-configuration also publishes the
  * same objects to {@code @EventListener} methods.
  * <p>
  * Events are immutable. An event contains neither the secret lock value nor the
@@ -16,8 +16,8 @@ public sealed interface RedlockEvent permits LockAcquiredEvent, LockNotAcquiredE
 		QuorumRegainedEvent, NodeListConflictEvent {
 
 	/**
-	 * Return the name of the node set, which is the name of the
-	 * {@link io.github.redlock.Redlock} that published this event.
+	 * Return the name of the node set. This name identifies the
+	 * {@link io.github.redlock.Redlock} that published the event.
 	 * @return {@code redlock} by default, or the name under {@code redlock.sets}
 	 */
 	String nodeSet();

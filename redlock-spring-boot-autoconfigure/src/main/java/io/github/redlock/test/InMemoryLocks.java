@@ -13,21 +13,22 @@ import io.github.redlock.internal.memory.InMemoryNodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates contention, outages and lost locks in tests. The in-memory locks support
- * TTLs, waiting, extension and fencing tokens like Redis-backed locks, but they apply
- * only within their application context. This class is thread-safe.
+ * Simulates contention, outages and lost locks in tests. Like Redis-backed locks,
+ * in-memory locks support TTLs, waiting, extension and fencing tokens. However, an
+ * in-memory lock applies only within one application context. This class is thread-safe.
  * <p>
  * With {@link AutoConfigureRedlock @AutoConfigureRedlock} or
- * {@code redlock.mode=in-memory}, inject the {@code InMemoryLocks} bean, which controls
- * the locks of all node sets. In a test without Spring, call {@link #create()}.
+ * {@code redlock.mode=in-memory}, inject the {@code InMemoryLocks} bean. That bean
+ * controls the locks of all node sets. In a test without Spring, call {@link #create()}.
  * <p>
  * The Spring TestContext Framework resets the bean after each test method. The reset ends
  * a simulated outage and removes {@link #hold simulated holders} as well as the keys left
  * by {@code holdAtLeast} or {@code detach}. The reset also revokes the locks that were
  * acquired during the test and are still held. Two kinds of locks survive the reset:
- * locks that were already held before the test, and auto-extended locks of background
- * threads, such as a leader election or a running scheduled task. If tests share a
- * context in parallel, the reset is deferred until none of those tests is running.
+ * locks that were already held before the test, and automatically renewed locks of
+ * background threads. For example, an elected leader or a running scheduled task keeps
+ * its lock. If tests share a context in parallel, the reset is deferred until none of
+ * those tests is running.
  *
  * @since 0.1.0
  */
@@ -70,7 +71,8 @@ public final class InMemoryLocks implements AutoCloseable {
 
 	/**
 	 * Simulate another client that holds an exclusive lock. If the application already
-	 * holds the resource, it loses the lock at its next extension or release.
+	 * holds the resource, the application detects the loss when it next extends or
+	 * releases the lock.
 	 * @param resource the resource name; {@code name:key} for an annotation with both
 	 * attributes
 	 * @param ttl how long the lock is held unless it is {@link #free freed}

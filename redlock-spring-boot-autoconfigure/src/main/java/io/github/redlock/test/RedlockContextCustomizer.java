@@ -13,8 +13,9 @@ import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.MergedContextConfiguration;
 
 /**
- * Enables in-memory locks for {@link AutoConfigureRedlock}, and warns if annotated
- * methods would run without a lock because the annotation is missing.
+ * Enables in-memory locks for {@link AutoConfigureRedlock}. If the test class lacks that
+ * annotation and locked methods would therefore run without a lock, this customizer logs
+ * a warning.
  *
  * @param inMemory whether the test class has the annotation
  */

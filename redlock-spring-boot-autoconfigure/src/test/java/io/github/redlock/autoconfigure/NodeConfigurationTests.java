@@ -197,7 +197,7 @@ class NodeConfigurationTests {
 			"redlock.nodes[0].cluster.nodes=a;redlock.nodes[0].database=1 | supports only database 0",
 			"redlock.nodes[0].cluster.nodes=a:0 | redlock.nodes[0].cluster.nodes[0] is not a valid address",
 			"redlock.nodes[0].cluster.nodes=a;redlock.nodes[0].sentinel.nodes=b;redlock.nodes[0].sentinel.master=m"
-					+ " | both sentinel and cluster settings" })
+					+ " | both 'sentinel' and 'cluster' settings" })
 	void rejectsIncompleteOrConflictingTopology(String properties, String problem) {
 		assertRejected(this.runner.withPropertyValues(properties.split(";")), problem);
 	}

@@ -460,9 +460,9 @@ class RedlockAutoConfigurationTests {
 
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', value = {
-			"redlock.nodes[0].url=redis://a.invalid;redlock.nodes[0].host=a|both a url and a host",
-			"redlock.nodes[0].url=redis://a.invalid;redlock.nodes[0].port=1|both a url and a port",
-			"redlock.nodes[0].password=x|neither a host nor a url",
+			"redlock.nodes[0].url=redis://a.invalid;redlock.nodes[0].host=a|both a URL and a host",
+			"redlock.nodes[0].url=redis://a.invalid;redlock.nodes[0].port=1|both a URL and a port",
+			"redlock.nodes[0].password=x|neither a host nor a URL",
 			"redlock.nodes[0].host=a;redlock.nodes[0].port=70000|redlock.nodes[0].port = 70000",
 			"redlock.nodes[0].host=a;redlock.nodes[0].database=-1|redlock.nodes[0].database = -1",
 			"redlock.nodes[0].url=redis://:x@a;redlock.nodes[0].password=y|conflicts with another value",

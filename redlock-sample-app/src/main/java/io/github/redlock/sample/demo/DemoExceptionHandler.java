@@ -10,7 +10,8 @@ import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.RestControllerAdvice;
 
 /**
- * Maps demo exceptions to problem details, which the page displays as notifications.
+ * Maps demo exceptions to problem details. The demo page displays the problem details as
+ * notifications.
  */
 @RestControllerAdvice(assignableTypes = { DemoController.class, NodeController.class })
 @Order(Ordered.HIGHEST_PRECEDENCE)

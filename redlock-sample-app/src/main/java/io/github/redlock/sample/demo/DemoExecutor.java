@@ -12,7 +12,8 @@ import org.springframework.stereotype.Component;
 
 /**
  * Runs the background tasks of the demo. Worker threads are interrupted as soon as the
- * application context starts closing so that they do not delay a graceful shutdown.
+ * application context starts closing, so that running tasks do not delay a graceful
+ * shutdown.
  */
 @Component
 @ConditionalOnDemo

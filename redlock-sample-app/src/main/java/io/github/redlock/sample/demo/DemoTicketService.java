@@ -16,8 +16,9 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Sells tickets with and without a lock, optionally pausing between the read and the
- * write. The buyer number is used as the seat number. Otherwise, the unique constraint on
- * seats would reject the duplicate tickets and hide the overselling.
+ * write. The buyer number is used as the seat number. If the seat number were derived
+ * from the inventory, the unique constraint on seats would reject the duplicate tickets
+ * and hide the overselling.
  */
 @Service
 @ConditionalOnDemo
@@ -89,7 +90,7 @@ class DemoTicketService {
 
 	/**
 	 * Sell a ticket, but pause before the write until the lock has expired and another
-	 * buyer has acquired it. The read runs outside a transaction because an open
+	 * buyer has acquired the lock. The read runs outside a transaction because an open
 	 * transaction would hold a row lock and block the other buyers.
 	 * @return {@code true} if a ticket was sold, or {@code false} if the show is sold out
 	 * @throws ShowRepository.StaleTokenException if another buyer registered a higher

@@ -58,7 +58,7 @@ class LockMonitor {
 	}
 
 	/**
-	 * The data for the panel of the demo page that lists the held locks.
+	 * The data that the demo page shows in its list of held locks.
 	 *
 	 * @param held the locks held by all instances, or {@code null} if the last query
 	 * failed

@@ -16,8 +16,8 @@ import org.springframework.stereotype.Component;
 
 /**
  * Polls the database for sales and starts the buyers assigned to this instance. The
- * monitor also tracks the progress of the latest sale that used the lock and of the
- * latest sale that did not. This class is not thread-safe.
+ * monitor also tracks the progress of two sales: the latest sale with locking and the
+ * latest sale without locking. This class is not thread-safe.
  */
 @Component
 @ConditionalOnDemo

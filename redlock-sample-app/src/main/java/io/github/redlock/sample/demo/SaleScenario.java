@@ -98,8 +98,8 @@ class SaleScenario {
 	}
 
 	/**
-	 * Hold the lock that prevents concurrent sales until all buyers have finished, and
-	 * then log the result.
+	 * Wait until all buyers have finished, and then log the result. While this method
+	 * waits, it holds the lock that prevents another sale from starting.
 	 */
 	private void awaitCompletion(long sale, LockHandle lock) {
 		try (lock) {

@@ -47,8 +47,9 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 		ConfigurableListableBeanFactory beanFactory) {
 
 	/**
-	 * Matches text that looks like a SpEL expression because it contains a template or a
-	 * variable, or starts with a quoted string, bean reference or type reference.
+	 * Matches text that looks like a SpEL expression. Text matches if it contains a
+	 * template or a variable, or if it starts with a quoted string, bean reference or
+	 * type reference.
 	 */
 	private static final Pattern EXPRESSION = Pattern.compile("#[{\\p{L}_]|^['\"@]|^T\\(");
 
@@ -186,7 +187,7 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 		}
 		if (!used && !name.isEmpty()) {
 			throw description().invalid("fallback", name, "would never be called",
-					"Remove onContention, set onNoQuorum to FALLBACK, or remove fallback");
+					"Remove 'onContention', set 'onNoQuorum' to FALLBACK, or remove 'fallback'");
 		}
 		if (!used) {
 			return null;
@@ -245,7 +246,8 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 					text.equals(declared) ? problem : "resolves to \"" + text + "\", which " + problem,
 					"Use a value such as 10s, 500ms or PT10S", ex);
 		}
-		// Reject a small number without a unit. It would be read as milliseconds, but
+		// Reject a small number without a unit. Such a number would be read as
+		// milliseconds, but
 		// the developer probably meant seconds.
 		long minimumMillis = attribute.startsWith("waitTime") ? 100 : 1000;
 		if (plain && unit == TimeUnit.MILLISECONDS && value.toMillis() > 0 && value.toMillis() < minimumMillis) {

@@ -14,14 +14,15 @@ import org.springframework.core.Ordered;
 
 /**
  * Advisor that applies locking to methods annotated with {@link DistributedLock}. By
- * default it runs outside the transaction advice, so that a transaction commits before
- * the lock is released.
+ * default, the lock advice runs outside the transaction advice, so that a transaction
+ * commits before the lock is released.
  */
 public final class DistributedLockAdvisor extends DefaultPointcutAdvisor {
 
 	/**
 	 * The default order of this advisor. With this order, the lock advice runs outside
-	 * Spring's transaction and cache advice, unless their order has been customized.
+	 * Spring's transaction and cache advice, unless the application has customized the
+	 * order of that advice.
 	 */
 	public static final int ORDER = Ordered.LOWEST_PRECEDENCE - 100;
 

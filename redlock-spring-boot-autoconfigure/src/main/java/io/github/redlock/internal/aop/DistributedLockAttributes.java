@@ -62,8 +62,8 @@ public record DistributedLockAttributes(MethodDescription description, ResultKin
 	}
 
 	/**
-	 * Evaluate the permits expression for one method call, and return the given options
-	 * with the resulting number of permits.
+	 * Evaluate the {@code permitsString} expression for one method call, and return the
+	 * given options with the resulting number of permits.
 	 */
 	LockOptions withPermits(LockOptions options, MethodInvocation invocation, BeanFactory beanFactory) {
 		if (this.permits == null) {
@@ -98,7 +98,8 @@ public record DistributedLockAttributes(MethodDescription description, ResultKin
 	}
 
 	/**
-	 * Evaluate the condition and return whether the call must be locked.
+	 * Evaluate the {@code condition} attribute and return whether the call must be
+	 * locked.
 	 */
 	boolean appliesTo(MethodInvocation invocation, BeanFactory beanFactory) {
 		if (this.condition == null) {

@@ -112,8 +112,8 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 
 	/**
 	 * Return the lock attributes of the called method. The target object may itself be a
-	 * proxy, so this method also looks for annotations on the class of that proxy and on
-	 * the type that declares the called method.
+	 * proxy, so this method also looks for annotations on the class of that proxy. The
+	 * type that declares the called method is searched as well.
 	 */
 	private List<DistributedLockAttributes> attributes(MethodInvocation invocation) {
 		Method method = invocation.getMethod();

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Handles one call of a locked method that returns a future. The caller receives a
  * separate future, which completes after the locks are released. Canceling the caller's
- * future cancels the pending lock acquisition or, if the method has already run, the
- * future that the method returned.
+ * future cancels the pending lock acquisition. If the method has already run, the future
+ * that the method returned is canceled instead.
  */
 final class FutureLocking {
 
@@ -179,9 +179,9 @@ final class FutureLocking {
 	}
 
 	/**
-	 * Cancel the future that the locked method returned if the caller has canceled the
-	 * call or a lock has been lost. The cancellation or loss can happen before the locked
-	 * method returns its future, so this check runs after each of these three events.
+	 * If the caller has canceled the call or a lock has been lost, cancel the future that
+	 * the locked method returned. The cancellation or loss can happen before that future
+	 * exists, so this check also runs when the locked method returns.
 	 */
 	private void cancelWork() {
 		Future<?> work = this.work;

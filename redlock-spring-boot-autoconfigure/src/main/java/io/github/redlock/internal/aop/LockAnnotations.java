@@ -55,8 +55,8 @@ public final class LockAnnotations {
 
 	/**
 	 * Return whether a lock annotation is present anywhere in the type hierarchy. Most
-	 * classes have no lock annotations, and this cached check avoids a much slower search
-	 * for each of their methods.
+	 * classes have no lock annotations. For those classes, this cached check avoids a
+	 * much slower annotation search on every method.
 	 */
 	private static boolean hasAnnotations(Class<?> type) {
 		return ANNOTATED_TYPES.computeIfAbsent(type, LockAnnotations::searchHierarchy);
@@ -77,7 +77,7 @@ public final class LockAnnotations {
 	}
 
 	/**
-	 * Return the methods of a class to which a lock annotation applies.
+	 * Return each method of the given class that is covered by a lock annotation.
 	 */
 	public static Set<Method> lockedMethods(Class<?> type) {
 		return (isCandidate(type) && hasAnnotations(type))
@@ -86,8 +86,8 @@ public final class LockAnnotations {
 	}
 
 	/**
-	 * Return all annotations that apply to a method, most specific first, including
-	 * inherited, composed and type-level annotations.
+	 * Return all lock annotations that apply to a method, most specific first. The result
+	 * includes inherited, composed and type-level annotations.
 	 */
 	static List<MergedAnnotation<DistributedLock>> find(Method method, Class<?> targetClass) {
 		if (!hasAnnotations(targetClass) && !hasAnnotations(method.getDeclaringClass())) {
@@ -153,8 +153,9 @@ public final class LockAnnotations {
 
 	/**
 	 * Find the type-level annotations that apply to a method. A type-level annotation
-	 * applies to the public methods of the annotated type and its subtypes. It does not
-	 * apply to methods that the annotated class inherits from a superclass.
+	 * applies to the public methods of the annotated type and its subtypes. The
+	 * annotation does not apply to methods that the annotated class inherits from a
+	 * superclass.
 	 */
 	private static Stream<MergedAnnotation<DistributedLock>> findOnClass(Method method, Class<?> targetClass) {
 		boolean eligible = Modifier.isPublic(method.getModifiers()) && !Modifier.isStatic(method.getModifiers())

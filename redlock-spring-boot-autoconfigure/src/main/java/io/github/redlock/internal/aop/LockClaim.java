@@ -89,8 +89,9 @@ record LockClaim(DistributedLockAttributes attributes, @Nullable Redlock redlock
 
 	/**
 	 * Return the given result, or throw a descriptive exception if the result is
-	 * {@code null}, which happens when the {@link Redlock} is an unstubbed mock.
-	 * @param call text for the exception message that names the method that returned
+	 * {@code null}. A {@code null} result occurs when the {@link Redlock} is an unstubbed
+	 * mock.
+	 * @param call text for the exception message. The text names the method that returned
 	 * {@code null} and states whether the locked method has run
 	 */
 	static <T> T stubbed(@Nullable T result, String call) {

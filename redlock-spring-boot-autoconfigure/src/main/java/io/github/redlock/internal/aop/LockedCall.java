@@ -90,8 +90,9 @@ final class LockedCall {
 	}
 
 	/**
-	 * Return the next {@link LockClaim claim} whose lock must be acquired. Earlier claims
-	 * whose locks the caller already holds are satisfied by reentering those locks.
+	 * Return the next {@link LockClaim claim} whose lock must be acquired. If the caller
+	 * already holds the lock for a claim, this method reenters that lock and moves on to
+	 * the following claim.
 	 * @return the next claim to acquire a lock for, or {@code null} if all requested
 	 * locks are held
 	 */
@@ -128,16 +129,16 @@ final class LockedCall {
 	}
 
 	/**
-	 * Return the {@link Redlock} of the given claim if this is a blocking call, or
-	 * {@code null} otherwise. Only blocking calls can reenter the locks that the current
-	 * thread holds.
+	 * Return the {@link Redlock} of the given {@link LockClaim} if this is a blocking
+	 * call, or {@code null} otherwise. Only blocking calls can reenter the locks that the
+	 * current thread holds.
 	 */
 	private @Nullable Redlock threadOwner(LockClaim claim) {
 		return (kind() == ResultKind.VALUE || kind() == ResultKind.ASYNC) ? claim.redlock() : null;
 	}
 
 	/**
-	 * Record the lock that was acquired for the claim that {@link #next()} returned.
+	 * Record the lock that was acquired for a {@link LockClaim} from {@link #next()}.
 	 * Recording the same claim again has no effect.
 	 */
 	synchronized void acquired(LockClaim claim, LockHandle lock) {
@@ -154,7 +155,7 @@ final class LockedCall {
 
 	/**
 	 * Handle a failed acquisition by releasing the locks acquired so far and applying the
-	 * failure policy of the given claim.
+	 * failure policy of the given {@link LockClaim}.
 	 * @return the result of the fallback, or the empty result of a skipped call
 	 * @throws LockNotAcquiredException if the failure policy is {@code THROW} or
 	 * {@code DEFAULT}

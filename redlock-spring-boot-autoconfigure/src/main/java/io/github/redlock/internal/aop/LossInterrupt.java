@@ -11,10 +11,10 @@ import io.github.redlock.internal.aop.LockObservation.Work;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Interrupts a thread if its lock is lost while the protected work is running. No
- * interrupt is sent after the work ends, because a pooled thread may already be running
- * another task. Nested locked methods share one {@code LossInterrupt}, because a thread
- * has only one interrupt flag.
+ * Interrupts the thread that runs the protected work if the lock is lost during that
+ * work. No interrupt is sent after the work ends, because a pooled thread may already be
+ * running another task. Nested locked methods share one {@code LossInterrupt}, because a
+ * thread has only one interrupt flag.
  */
 final class LossInterrupt {
 
@@ -22,7 +22,10 @@ final class LossInterrupt {
 
 	private final Thread holder = Thread.currentThread();
 
-	/** Maps the work of each running locked method to whether its lock has been lost. */
+	/**
+	 * Records, for each locked method that is running on the thread, whether its lock has
+	 * been lost.
+	 */
 	@GuardedBy("this")
 	private final Map<Work<?, ?>, Boolean> running = new HashMap<>();
 

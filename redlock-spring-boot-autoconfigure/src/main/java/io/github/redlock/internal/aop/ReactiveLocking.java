@@ -27,9 +27,9 @@ import org.springframework.core.MethodParameter;
 import org.springframework.core.ReactiveAdapter;
 
 /**
- * Handles locked methods that return a publisher, including suspending functions, which
- * Spring adapts to publishers. This code is in a separate class because Reactor is an
- * optional dependency.
+ * Handles locked methods that return a publisher. Suspending functions are also handled
+ * here, because Spring adapts them to publishers. This code is in a separate class
+ * because Reactor is an optional dependency.
  */
 final class ReactiveLocking {
 
@@ -37,8 +37,8 @@ final class ReactiveLocking {
 	}
 
 	/**
-	 * Return a publisher that acquires the locks and runs the method for each
-	 * subscription.
+	 * Return a publisher for the locked method. Each subscription acquires the locks and
+	 * then runs the method.
 	 */
 	static Object run(List<LockClaim> claims, MethodInvocation invocation, ObservationRegistry registry) {
 		ReactiveAdapter adapter = adapter(claims.get(0).attributes().description().method());
@@ -53,8 +53,9 @@ final class ReactiveLocking {
 	}
 
 	/**
-	 * Find the locks that the given claim can reenter. A reactive method reenters only
-	 * locks in the Reactor context, never locks that the current thread holds.
+	 * Find the locks that the given {@link LockClaim} can reenter. A reactive method
+	 * reenters only locks in the Reactor context, never locks that the current thread
+	 * holds.
 	 */
 	private static List<LockHandle> outer(LockClaim claim, ContextView context) {
 		return (claim.redlock() != null) ? claim.findIn(HeldLock.all(context.getOrDefault(HeldLock.class, null)))

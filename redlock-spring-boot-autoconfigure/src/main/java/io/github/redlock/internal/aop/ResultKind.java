@@ -25,7 +25,8 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ClassUtils;
 
 /**
- * Classifies a method by its return type, which determines when the lock is released.
+ * Classifies a method by its return type. The return type determines when the lock is
+ * released.
  */
 enum ResultKind {
 
@@ -53,8 +54,8 @@ enum ResultKind {
 			ResultKind.class.getClassLoader());
 
 	/**
-	 * Return types that represent work that may continue after the method returns, with
-	 * no way to detect when that work completes.
+	 * The types of results whose work may continue after the method returns. These types
+	 * offer no way to detect when the work completes.
 	 */
 	private static final List<String> UNFINISHED = List.of(BaseStream.class.getName(), "kotlin.sequences.Sequence",
 			"org.springframework.web.context.request.async.DeferredResult",
@@ -150,8 +151,8 @@ enum ResultKind {
 	}
 
 	/**
-	 * Return whether an interceptor receives the method's result as a publisher that it
-	 * can replace with a decorated publisher.
+	 * Return whether the method's result reaches an interceptor as a publisher that the
+	 * interceptor can decorate.
 	 */
 	static boolean isPublisher(Method method) {
 		Class<?> type = method.getReturnType();
@@ -165,8 +166,8 @@ enum ResultKind {
 	}
 
 	/**
-	 * Return whether a type is assignable to any of the named types, which may be absent
-	 * from the classpath.
+	 * Return whether a type is assignable to any of the named types. The named types may
+	 * be absent from the classpath.
 	 */
 	private static boolean isAssignableToAny(List<String> typeNames, Class<?> type) {
 		ClassLoader classLoader = (type.getClassLoader() != null) ? type.getClassLoader()

@@ -32,17 +32,18 @@ import org.springframework.transaction.reactive.TransactionSynchronization;
 import org.springframework.transaction.reactive.TransactionSynchronizationManager;
 
 /**
- * Rolls back a transaction that runs inside a lock if that lock is known to be lost. This
- * class also records commits, so that a later {@link LockLostException} can report that
- * data was already committed.
+ * Rolls back a transaction if the lock that surrounds the transaction is known to be
+ * lost. This class also records commits, so that a later {@link LockLostException} can
+ * report that data was already committed.
  * <p>
  * The guard registers itself as a listener with every blocking transaction manager that
- * accepts listeners, which covers both declarative and programmatic transactions. For all
- * other transaction managers, the guard runs as advice directly inside the transaction
- * advice, which covers {@code @Transactional} methods. Reactive transaction managers need
- * this advice because their listeners cannot access the Reactor context. The advice is
- * inserted directly into existing proxies, because the transaction advice has the lowest
- * precedence by default and no order value can place other advice inside it.
+ * accepts listeners. The listener covers both declarative and programmatic transactions.
+ * For all other transaction managers, the guard runs as advice directly inside the
+ * transaction advice. The guard's advice covers only {@code @Transactional} methods.
+ * Reactive transaction managers need this advice because their listeners cannot access
+ * the Reactor context. By default, the transaction advice has the lowest precedence, so
+ * no order value can place the guard inside that advice. The guard is therefore inserted
+ * directly into existing proxies.
  */
 public final class TransactionGuard implements SmartInstantiationAwareBeanPostProcessor, TransactionExecutionListener,
 		MethodInterceptor, Serializable {
@@ -58,8 +59,8 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 
 	@Override
 	public Object postProcessAfterInitialization(Object bean, String beanName) {
-		// Skip scoped proxies. The transaction manager behind a scoped proxy is post-
-		// processed separately when its scope creates it.
+		// Skip scoped proxies. The transaction manager behind a scoped proxy is processed
+		// separately when it is created.
 		if (bean instanceof PlatformTransactionManager && bean instanceof ConfigurableTransactionManager manager
 				&& !(bean instanceof ScopedObject)) {
 			// Copy the listeners, because the existing collection may be unmodifiable.
@@ -114,8 +115,8 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 	}
 
 	/**
-	 * Mark the current transaction as rollback-only, and return whether the method is
-	 * running in a transaction.
+	 * Mark the current transaction, if any, as rollback-only. Return {@code false} if the
+	 * method is not running in a transaction.
 	 */
 	private static boolean setRollbackOnly() {
 		try {

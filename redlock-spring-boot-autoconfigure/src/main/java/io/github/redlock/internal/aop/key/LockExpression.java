@@ -101,7 +101,7 @@ public record LockExpression(String attribute, String text, AnnotatedMethod meth
 	}
 
 	/**
-	 * Return a node and all of its descendants.
+	 * Return a syntax tree node and all of its descendants.
 	 */
 	static Stream<SpelNode> nodes(SpelNode node) {
 		return Stream.concat(Stream.of(node), children(node).flatMap(LockExpression::nodes));
@@ -112,9 +112,9 @@ public record LockExpression(String attribute, String text, AnnotatedMethod meth
 	}
 
 	/**
-	 * Return the operands of the given node that {@link LockKeyExpression} evaluates
-	 * individually. The condition of a ternary operator is not included. The list is
-	 * empty if the node is left to SpEL to evaluate as a whole.
+	 * Return the operands that {@link LockKeyExpression} evaluates individually for the
+	 * given syntax tree node. The condition of a ternary operator is not included. The
+	 * list is empty if the node is left to SpEL to evaluate as a whole.
 	 */
 	static List<SpelNode> parts(SpelNode node) {
 		boolean composed = node instanceof OpPlus || node instanceof Ternary || node instanceof Elvis

@@ -36,8 +36,8 @@ import org.springframework.util.StringUtils;
  * it can silently produce the wrong key.
  * <p>
  * This class evaluates the operands of {@code +}, {@code ?:} and inline lists
- * individually. SpEL evaluates all other nodes, such as method arguments, with a type
- * converter that only accepts supported key types.
+ * individually. SpEL evaluates all other parts of the expression, such as method
+ * arguments, with a type converter that only accepts supported key types.
  *
  * @param expression the parsed key
  * @param nullPattern a pattern that finds the text "null" that SpEL inserts when it
@@ -191,7 +191,8 @@ public record LockKeyExpression(LockExpression expression, @Nullable Pattern nul
 	}
 
 	/**
-	 * Type converter that only converts supported key types to strings.
+	 * Type converter that converts a value to a string only if the value has a supported
+	 * key type.
 	 */
 	private static final class KeyTypeConverter extends StandardTypeConverter {
 

@@ -12,9 +12,9 @@ import io.github.redlock.internal.options.LockRules.Violation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates error messages about a locked method. Messages about an attribute name the
- * annotation that the application used, either {@code @DistributedLock} or
- * {@code @ScheduledLock}.
+ * Creates error messages about a locked method. If a message concerns an attribute, the
+ * message also names the annotation that the application used: {@code @DistributedLock}
+ * or {@code @ScheduledLock}.
  *
  * @param method the method
  * @param scheduled whether the annotation is {@code @ScheduledLock}

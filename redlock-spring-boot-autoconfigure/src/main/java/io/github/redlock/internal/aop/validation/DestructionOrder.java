@@ -14,9 +14,9 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.scheduling.TaskScheduler;
 
 /**
- * Ensures that beans that use locks are destroyed before the {@link Redlock} beans. The
- * affected beans are those with locked methods, as well as executors and schedulers,
- * which may still run queued calls to locked methods during shutdown.
+ * Ensures that beans that use locks are destroyed before the {@link Redlock} beans. This
+ * applies to beans with locked methods. It also applies to executors and schedulers,
+ * because they may still run queued calls to locked methods during shutdown.
  *
  * @param beanFactory the bean factory
  * @param collaboratorTypes the types of beans that a {@link Redlock} uses. These beans
@@ -25,9 +25,9 @@ import org.springframework.scheduling.TaskScheduler;
 record DestructionOrder(ConfigurableListableBeanFactory beanFactory, List<Class<?>> collaboratorTypes) {
 
 	/**
-	 * Register the beans that use locks as dependents of the {@link Redlock} beans in
-	 * this bean factory. {@code Redlock} beans in a parent context are ignored, because a
-	 * parent context closes after its children.
+	 * Make each bean that uses locks depend on the {@link Redlock} beans of this bean
+	 * factory. {@code Redlock} beans in a parent context are ignored, because a parent
+	 * context closes after its children.
 	 * @param locked the names of the beans with locked methods
 	 */
 	void apply(Collection<String> locked) {

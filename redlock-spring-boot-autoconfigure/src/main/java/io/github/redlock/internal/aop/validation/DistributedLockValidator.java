@@ -107,7 +107,8 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 	}
 
 	/**
-	 * Validate the beans of a child context that does not have its own validator.
+	 * If a child context does not have its own validator, validate the beans of that
+	 * context.
 	 */
 	public void validateChild(ConfigurableListableBeanFactory child) {
 		new DistributedLockValidator(this.advisor, child, this.proxyValidator).validate();
@@ -164,14 +165,14 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 		}
 		catch (IllegalArgumentException ex) {
 			throw description.invalid("ttl", ttl, "is incompatible with other settings: " + ex.getMessage(),
-					"Change ttl, the conflicting attribute, or the corresponding redlock.* property", ex);
+					"Change 'ttl', the conflicting attribute, or the corresponding redlock.* property", ex);
 		}
 	}
 
 	/**
-	 * Reject a {@code SKIP} policy whose wait time is at least as long as
-	 * {@code holdAtLeast}. With such settings, a caller that should skip the method could
-	 * wait until the lock is released, acquire it and repeat the work.
+	 * Reject an annotation that uses the {@code SKIP} policy if the wait time is at least
+	 * as long as {@code holdAtLeast}. With such settings, a caller that should skip the
+	 * method could wait until the lock is released, acquire it and repeat the work.
 	 */
 	private static void checkHoldAtLeast(DistributedLockAttributes attributes, MethodDescription description) {
 		Duration holdAtLeast = attributes.options().holdAtLeast().orElse(Duration.ZERO);
@@ -184,7 +185,7 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 			throw description.invalid("holdAtLeast", holdAtLeast,
 					"does not exceed the maximum wait time (" + LockRules.format(longestWait)
 							+ "), so a waiting caller could acquire the lock and repeat work that it should skip",
-					"Increase holdAtLeast or decrease waitTime");
+					"Increase 'holdAtLeast' or decrease 'waitTime'");
 		}
 	}
 
@@ -207,7 +208,7 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 				throw new MethodDescription(method).unsupported(
 						"the transaction advice (order " + other.getOrder()
 								+ ") runs outside the lock advice, so the lock would be released before the commit",
-						"Remove the order from @EnableTransactionManagement, or set it to a value greater than "
+						"Remove 'order' from @EnableTransactionManagement, or set it to a value greater than "
 								+ this.advisor.getOrder());
 			}
 		}

@@ -22,10 +22,10 @@ import org.springframework.util.ConcurrentReferenceHashMap.ReferenceType;
 
 /**
  * Checks that a proxy can intercept locked methods. A final class is reported with a
- * descriptive error before Spring tries to create a subclass proxy for it. The methods of
- * regular beans are checked at startup by {@link DistributedLockValidator}, which calls
- * this class. Objects that Spring creates later, such as scheduler jobs, are checked when
- * the first instance of their class is created.
+ * descriptive error before Spring tries to create a subclass proxy for it. At startup,
+ * {@link DistributedLockValidator} calls this class to check the methods of regular
+ * beans. Objects that Spring creates later, such as scheduler jobs, are checked when the
+ * first instance of their class is created.
  */
 public final class ProxyValidator implements BeanPostProcessor {
 
@@ -81,7 +81,7 @@ public final class ProxyValidator implements BeanPostProcessor {
 			if (unproxyable && !methods.isEmpty()) {
 				report(new MethodDescription(methods.iterator().next()).unsupported(
 						"the class is final, so no proxy can extend it and intercept the method",
-						"Remove the final modifier" + KOTLIN));
+						"Remove the 'final' modifier" + KOTLIN));
 			}
 			methods.forEach((method) -> check(method, type));
 			if (this.started) {
