@@ -88,8 +88,9 @@ public final class LockRules {
 	}
 
 	public static Optional<Violation> maxHold(Duration maxHold, Duration holdAtLeast) {
-		return (maxHold.compareTo(holdAtLeast) >= 0) ? Optional.empty() : violation(
-				"is less than holdAtLeast = " + format(holdAtLeast), "Make 'maxHold' at least as long as 'holdAtLeast'");
+		return (maxHold.compareTo(holdAtLeast) >= 0) ? Optional.empty()
+				: violation("is less than holdAtLeast = " + format(holdAtLeast),
+						"Make 'maxHold' at least as long as 'holdAtLeast'");
 	}
 
 	public static Optional<Violation> permits(int permits) {
