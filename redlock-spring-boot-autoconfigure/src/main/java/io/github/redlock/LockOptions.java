@@ -25,8 +25,8 @@ public final class LockOptions {
 	public static final double MAX_DRIFT_FACTOR = 0.5;
 
 	/**
-	 * The largest number of permits of a semaphore. Each node stores one bit per permit.
-	 * This limit does not apply to the number of read lock holders.
+	 * The maximum number of permits that a semaphore can have. Each node stores one bit
+	 * per permit. This limit does not apply to the number of read lock holders.
 	 */
 	public static final int MAX_PERMITS = 10_000;
 

@@ -62,7 +62,7 @@ public interface Redlock extends AutoCloseable {
 	LockOptions defaultOptions();
 
 	/**
-	 * Acquire a lock, with the default options.
+	 * Acquire a lock using the default options.
 	 * @param resource the resource to lock
 	 * @return the lock
 	 * @throws LockNotAcquiredException if the lock was not acquired
@@ -73,7 +73,7 @@ public interface Redlock extends AutoCloseable {
 	}
 
 	/**
-	 * Acquire a lock, with the given TTL.
+	 * Acquire a lock using the given TTL.
 	 * @param resource the resource to lock
 	 * @param ttl how long the nodes keep the lock unless it is extended
 	 * @return the lock
@@ -85,7 +85,7 @@ public interface Redlock extends AutoCloseable {
 	}
 
 	/**
-	 * Acquire a lock, with the given options.
+	 * Acquire a lock using the given options.
 	 * @param resource the resource to lock
 	 * @param options the settings that differ from the defaults
 	 * @return the lock
@@ -113,7 +113,7 @@ public interface Redlock extends AutoCloseable {
 	LockHandle acquire(Collection<String> resources, LockOptions options);
 
 	/**
-	 * Acquire a lock if it is available, with the default options.
+	 * Try to acquire a lock using the default options.
 	 * @param resource the resource to lock
 	 * @return the lock, or empty if another caller holds it or is ahead in the queue
 	 * @throws LockNotAcquiredException if the acquisition fails for a reason other than
@@ -125,7 +125,7 @@ public interface Redlock extends AutoCloseable {
 	}
 
 	/**
-	 * Acquire a lock if it is available, with the given TTL.
+	 * Try to acquire a lock using the given TTL.
 	 * @param resource the resource to lock
 	 * @param ttl how long the nodes keep the lock unless it is extended
 	 * @return the lock, or empty if another caller holds it or is ahead in the queue
@@ -138,7 +138,7 @@ public interface Redlock extends AutoCloseable {
 	}
 
 	/**
-	 * Acquire a lock if it is available, with the given options.
+	 * Try to acquire a lock using the given options.
 	 * @param resource the resource to lock
 	 * @param options the settings that differ from the defaults
 	 * @return the lock, or empty if another caller holds it or is ahead in the queue
@@ -164,7 +164,7 @@ public interface Redlock extends AutoCloseable {
 	Optional<LockHandle> tryAcquire(Collection<String> resources, LockOptions options);
 
 	/**
-	 * Acquire a lock without blocking, with the default options.
+	 * Acquire a lock asynchronously using the default options.
 	 * @param resource the resource to lock
 	 * @return a future that completes with the lock or a {@link LockNotAcquiredException}
 	 * @see #acquireAsync(Collection, LockOptions)
@@ -174,7 +174,7 @@ public interface Redlock extends AutoCloseable {
 	}
 
 	/**
-	 * Acquire a lock without blocking, with the given TTL.
+	 * Acquire a lock asynchronously using the given TTL.
 	 * @param resource the resource to lock
 	 * @param ttl how long the nodes keep the lock unless it is extended
 	 * @return a future that completes with the lock or a {@link LockNotAcquiredException}
@@ -185,7 +185,7 @@ public interface Redlock extends AutoCloseable {
 	}
 
 	/**
-	 * Acquire a lock without blocking, with the given options.
+	 * Acquire a lock asynchronously using the given options.
 	 * @param resource the resource to lock
 	 * @param options the settings that differ from the defaults
 	 * @return a future that completes with the lock or a {@link LockNotAcquiredException}
@@ -204,7 +204,7 @@ public interface Redlock extends AutoCloseable {
 	CompletableFuture<LockHandle> acquireAsync(Collection<String> resources, LockOptions options);
 
 	/**
-	 * Acquire a lock if it is available, without blocking, with the default options.
+	 * Try to acquire a lock asynchronously using the default options.
 	 * @param resource the resource to lock
 	 * @return a future that completes with the lock, an empty result or a
 	 * {@link LockNotAcquiredException}
@@ -215,7 +215,7 @@ public interface Redlock extends AutoCloseable {
 	}
 
 	/**
-	 * Acquire a lock if it is available, without blocking, with the given TTL.
+	 * Try to acquire a lock asynchronously using the given TTL.
 	 * @param resource the resource to lock
 	 * @param ttl how long the nodes keep the lock unless it is extended
 	 * @return a future that completes with the lock, an empty result or a
@@ -227,7 +227,7 @@ public interface Redlock extends AutoCloseable {
 	}
 
 	/**
-	 * Acquire a lock if it is available, without blocking, with the given options.
+	 * Try to acquire a lock asynchronously using the given options.
 	 * @param resource the resource to lock
 	 * @param options the settings that differ from the defaults
 	 * @return a future that completes with the lock, an empty result or a
@@ -249,7 +249,7 @@ public interface Redlock extends AutoCloseable {
 	CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Collection<String> resources, LockOptions options);
 
 	/**
-	 * Run a callback under a lock, with the default options.
+	 * Run a callback under a lock that uses the default options.
 	 * @param resource the resource to lock
 	 * @param callback the critical section
 	 * @param <X> the exception that the callback may throw
@@ -261,7 +261,7 @@ public interface Redlock extends AutoCloseable {
 	}
 
 	/**
-	 * Run a callback under a lock, with the given TTL.
+	 * Run a callback under a lock that uses the given TTL.
 	 * @param resource the resource to lock
 	 * @param ttl how long the nodes keep the lock unless it is extended
 	 * @param callback the critical section
@@ -274,7 +274,7 @@ public interface Redlock extends AutoCloseable {
 	}
 
 	/**
-	 * Run a callback under a lock, with the given options.
+	 * Run a callback under a lock that uses the given options.
 	 * @param resource the resource to lock
 	 * @param options the settings that differ from the defaults
 	 * @param callback the critical section
@@ -312,7 +312,7 @@ public interface Redlock extends AutoCloseable {
 	}
 
 	/**
-	 * Compute a result under a lock, with the default options.
+	 * Compute a result under a lock that uses the default options.
 	 * @param resource the resource to lock
 	 * @param callback the critical section
 	 * @param <T> the result type
@@ -327,7 +327,7 @@ public interface Redlock extends AutoCloseable {
 	}
 
 	/**
-	 * Compute a result under a lock, with the given TTL.
+	 * Compute a result under a lock that uses the given TTL.
 	 * @param resource the resource to lock
 	 * @param ttl how long the nodes keep the lock unless it is extended
 	 * @param callback the critical section
@@ -343,7 +343,7 @@ public interface Redlock extends AutoCloseable {
 	}
 
 	/**
-	 * Compute a result under a lock, with the given options.
+	 * Compute a result under a lock that uses the given options.
 	 * @param resource the resource to lock
 	 * @param options the settings that differ from the defaults
 	 * @param callback the critical section
@@ -388,7 +388,7 @@ public interface Redlock extends AutoCloseable {
 			LockCallback<T, X> callback) throws X;
 
 	/**
-	 * Run an asynchronous callback under a lock, with the default options.
+	 * Run an asynchronous callback under a lock that uses the default options.
 	 * @param resource the resource to lock
 	 * @param callback the critical section
 	 * @param <T> the result type
@@ -401,7 +401,7 @@ public interface Redlock extends AutoCloseable {
 	}
 
 	/**
-	 * Run an asynchronous callback under a lock, with the given TTL.
+	 * Run an asynchronous callback under a lock that uses the given TTL.
 	 * @param resource the resource to lock
 	 * @param ttl how long the nodes keep the lock unless it is extended
 	 * @param callback the critical section
@@ -415,7 +415,7 @@ public interface Redlock extends AutoCloseable {
 	}
 
 	/**
-	 * Run an asynchronous callback under a lock, with the given options.
+	 * Run an asynchronous callback under a lock that uses the given options.
 	 * @param resource the resource to lock
 	 * @param options the settings that differ from the defaults
 	 * @param callback the critical section

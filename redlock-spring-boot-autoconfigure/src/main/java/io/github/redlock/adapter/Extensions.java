@@ -32,8 +32,8 @@ final class Extensions {
 				return false;
 			}
 			throw new RedlockException("Failed to extend the lock on " + lock.resources()
-					+ ": no quorum confirmed it within " + timeout.toMillis() + "ms. It remains valid for "
-					+ lock.remainingValidity().toMillis() + "ms", ex);
+					+ ": no quorum confirmed the extension within " + timeout.toMillis()
+					+ "ms. The lock remains valid for " + lock.remainingValidity().toMillis() + "ms", ex);
 		}
 	}
 

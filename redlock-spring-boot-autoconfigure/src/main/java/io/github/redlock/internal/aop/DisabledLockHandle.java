@@ -84,7 +84,7 @@ record DisabledLockHandle(List<String> resources, LockMode mode, int permits, lo
 	}
 
 	@Override
-	public boolean release(Duration rest) {
+	public boolean release(Duration delay) {
 		return true;
 	}
 

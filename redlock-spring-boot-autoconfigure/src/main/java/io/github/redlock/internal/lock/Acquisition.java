@@ -335,9 +335,9 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 		long graceEnd = this.backoff.graceEnd(now - attempt.round.start, this.nodes.commandTimeout);
 		if (this.backoff.isExhausted(now) && graceEnd - now > 0 && !attempt.hasOtherWinner()) {
 			// Simultaneous callers can split the votes on a free resource so that none
-			// has a quorum. If at least one node did not block this caller, the caller
-			// keeps trying briefly with a queue ticket, and the ticket order decides who
-			// wins.
+			// has a quorum. If at least one node did not reject the request, retry
+			// briefly with a queue ticket. The ticket order then determines which caller
+			// acquires the lock.
 			boolean complete = attempt.round.isComplete();
 			if (attempt.countEligible() > 0) {
 				this.backoff.useGrace();

@@ -429,10 +429,10 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	}
 
 	@Override
-	public boolean release(Duration rest) {
+	public boolean release(Duration delay) {
 		ThreadHold.checkNoOuterScope(this, false);
-		this.nodes.ttls.warnIfAboveQuarantine("holdAtLeast", LockRules.require("rest", rest, LockRules::holdAtLeast));
-		return wasValidOrThrow(releaseAndWait(rest));
+		this.nodes.ttls.warnIfAboveQuarantine("holdAtLeast", LockRules.require("delay", delay, LockRules::holdAtLeast));
+		return wasValidOrThrow(releaseAndWait(delay));
 	}
 
 	@Override

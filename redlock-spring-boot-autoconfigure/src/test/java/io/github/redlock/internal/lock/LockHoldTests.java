@@ -48,7 +48,7 @@ class LockHoldTests {
 	void delayedReleaseKeepsResourceLockedForGivenDuration() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		assertThatIllegalArgumentException().isThrownBy(() -> lock.release(Duration.ofSeconds(-1)))
-			.withMessageContaining("rest");
+			.withMessageContaining("delay");
 		assertThat(lock.isValid()).isTrue();
 		assertThat(lock.release(MINUTE)).isTrue();
 		assertThat(lock.isValid()).isFalse();
