@@ -70,7 +70,7 @@
 				<configuration>
 					<parameters>true</parameters>
 					<testIncludes>
-						<testInclude>com/example/**</testInclude>
+						<testInclude>com/example/shop/**</testInclude>
 						<testInclude>io/github/redlock/testing/RedisServer*.java</testInclude>
 						<testInclude>io/github/redlock/testing/TlsServers.java</testInclude>
 					</testIncludes>
