@@ -169,6 +169,10 @@ final class LockObservation {
 	}
 
 	void acquired(LockHandle lock) {
+		if (this.observation.isNoop()) {
+			// Listing the attempts creates a snapshot of every node's result.
+			return;
+		}
 		List<LockAttempt> attempts = lock.attempts();
 		recordOutcome((attempts != null) ? attempts.size() - 1 : 0, "acquired");
 	}
