@@ -14,7 +14,6 @@ import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.RedlockStatus.NodeStatus;
 import io.github.redlock.internal.event.RedlockObserver;
 import io.github.redlock.internal.lock.DefaultRedlock;
-import io.github.redlock.internal.node.Vote;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -134,9 +133,9 @@ final class RedlockMetrics implements RedlockObserver {
 	}
 
 	@Override
-	public void nodeFailed(String node, Vote.Failed.Reason reason) {
-		counter("redlock.node.errors", "Number of failed requests to a node", Tags.of("set", this.set, "node", node,
-				"reason", reason.toFailureReason().name().toLowerCase(Locale.ROOT)))
+	public void nodeFailed(String node, FailureReason reason) {
+		counter("redlock.node.errors", "Number of failed requests to a node",
+				Tags.of("set", this.set, "node", node, "reason", reason.name().toLowerCase(Locale.ROOT)))
 			.increment();
 	}
 

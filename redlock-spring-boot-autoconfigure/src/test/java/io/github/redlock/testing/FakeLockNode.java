@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockNode;
@@ -148,11 +149,11 @@ public class FakeLockNode implements LockNode, NotificationSource {
 	 * null}.
 	 */
 	public FakeLockNode failWith(RuntimeException error) {
-		return failWith(Vote.Failed.Reason.ERROR_REPLY, error);
+		return failWith(FailureReason.ERROR_REPLY, error);
 	}
 
 	/** Fail every request for the given reason. */
-	public FakeLockNode failWith(Vote.Failed.Reason reason, RuntimeException error) {
+	public FakeLockNode failWith(FailureReason reason, RuntimeException error) {
 		this.error = (error != null) ? new Vote.Failed(reason, error) : null;
 		return this;
 	}
@@ -395,7 +396,7 @@ public class FakeLockNode implements LockNode, NotificationSource {
 	}
 
 	private static Vote unreachable(String message) {
-		return new Vote.Failed(Vote.Failed.Reason.UNREACHABLE, new IllegalStateException(message));
+		return new Vote.Failed(FailureReason.UNREACHABLE, new IllegalStateException(message));
 	}
 
 }

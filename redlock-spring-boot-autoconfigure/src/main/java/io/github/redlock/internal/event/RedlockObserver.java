@@ -4,7 +4,7 @@ import java.time.Duration;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.internal.node.Vote;
+import io.github.redlock.RedlockStatus.FailureReason;
 
 /**
  * Internal hook for metrics. Unlike a listener, an observer is called synchronously,
@@ -65,7 +65,7 @@ public interface RedlockObserver {
 	 * @param node the name of the node
 	 * @param reason the kind of failure
 	 */
-	default void nodeFailed(String node, Vote.Failed.Reason reason) {
+	default void nodeFailed(String node, FailureReason reason) {
 	}
 
 	/**

@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.node.Inspectable;
 import io.github.redlock.internal.node.LockCommand;
@@ -87,7 +88,7 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 			// Use the reason 'REJECTED', because it does not cause the client to mark the
 			// node as down. The node is therefore usable as soon as the simulated outage
 			// ends.
-			return new Vote.Failed(Vote.Failed.Reason.REJECTED, new IllegalStateException("simulated outage"));
+			return new Vote.Failed(FailureReason.REJECTED, new IllegalStateException("simulated outage"));
 		}
 		if (++this.requests % SWEEP_INTERVAL == 0) {
 			this.resources.values().removeIf((each) -> each.purge().holders.isEmpty() && each.waiters.isEmpty());

@@ -113,58 +113,14 @@ public sealed interface Vote {
 	 * @param reason the category of the failure
 	 * @param error the cause
 	 */
-	record Failed(Reason reason, Throwable error) implements Vote {
+	record Failed(FailureReason reason, Throwable error) implements Vote {
 
 		/**
 		 * Return whether the request failed without a response, in which case the node
 		 * may still execute the request later.
 		 */
 		public boolean isUnanswered() {
-			return this.reason == Reason.UNREACHABLE || this.reason == Reason.TIMEOUT;
-		}
-
-		/** The category of a failure. */
-		public enum Reason {
-
-			/** The connection could not be opened or was lost before the response. */
-			UNREACHABLE,
-
-			/** The node did not respond within the command timeout. */
-			TIMEOUT,
-
-			/** The node returned an unknown error or a malformed reply. */
-			ERROR_REPLY,
-
-			/**
-			 * The node rejected this request but can serve others. For example, the keys
-			 * are in different hash slots or contain unexpected data.
-			 */
-			REJECTED,
-
-			/**
-			 * The node responds but cannot serve locks, for example because it is
-			 * read-only, is out of memory or requires authentication. The node is used
-			 * again as soon as a {@link LockCommand#PROBE} request succeeds.
-			 */
-			UNHEALTHY,
-
-			/**
-			 * The server restarted within {@code redlock.restart-quarantine} and may have
-			 * lost its locks.
-			 */
-			QUARANTINED,
-
-			/** The request was not sent, because the node is marked as down. */
-			DOWN;
-
-			/**
-			 * Return the corresponding {@link FailureReason}, which appears in status
-			 * reports and metrics.
-			 */
-			public FailureReason toFailureReason() {
-				return FailureReason.valueOf(name());
-			}
-
+			return this.reason == FailureReason.UNREACHABLE || this.reason == FailureReason.TIMEOUT;
 		}
 
 	}

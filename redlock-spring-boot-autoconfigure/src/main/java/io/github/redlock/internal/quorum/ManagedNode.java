@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.RedlockStatus.NodeStatus;
 import io.github.redlock.internal.concurrent.TimeSource;
 import io.github.redlock.internal.event.EventDispatcher;
@@ -112,7 +113,7 @@ public final class ManagedNode {
 		catch (RuntimeException | Error ex) {
 			// Catch 'Error' too, so that the caller can still send the request to the
 			// remaining nodes.
-			callback.accept(new Vote.Failed(Vote.Failed.Reason.ERROR_REPLY, ex));
+			callback.accept(new Vote.Failed(FailureReason.ERROR_REPLY, ex));
 		}
 	}
 
@@ -196,9 +197,8 @@ public final class ManagedNode {
 	public NodeStatus status() {
 		Optional<Vote.Failed> failure = Optional.ofNullable(this.health.failure());
 		return new NodeStatus(this.node.name(), this.health.isAvailable(), this.health.unchangedFor(),
-				failure.map((each) -> each.reason().toFailureReason()),
-				failure.map((each) -> String.valueOf(each.error())), Optional.ofNullable(this.roundTrip),
-				this.node.server(), this.node.warnings());
+				failure.map(Vote.Failed::reason), failure.map((each) -> String.valueOf(each.error())),
+				Optional.ofNullable(this.roundTrip), this.node.server(), this.node.warnings());
 	}
 
 	/**

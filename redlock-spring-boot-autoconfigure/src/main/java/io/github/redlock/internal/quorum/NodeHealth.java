@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.event.NodeDownEvent;
 import io.github.redlock.event.NodeErrorEvent;
 import io.github.redlock.event.NodeUpEvent;
@@ -157,7 +158,7 @@ public final class NodeHealth {
 	 */
 	public Vote unavailableVote() {
 		Vote.Failed last = this.lastFailure;
-		return new Vote.Failed(Vote.Failed.Reason.DOWN,
+		return new Vote.Failed(FailureReason.DOWN,
 				(last != null) ? last.error() : new IllegalStateException("Node " + this.node + " is closed"));
 	}
 

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeoutException;
 
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.concurrent.Nanos;
 import io.github.redlock.internal.concurrent.TimeSource;
 import io.github.redlock.internal.node.LockNode;
@@ -123,9 +124,8 @@ public final class RequestTimeouts {
 			}
 			Request overdue = findOverdue();
 			for (int i = 0; i < MAX_FAILURES_PER_TICK && overdue != null; i++) {
-				settle(overdue,
-						new Vote.Failed(Vote.Failed.Reason.TIMEOUT, new TimeoutException("No response from node "
-								+ this.node.name() + " within " + this.timeoutNanos / 1_000_000 + "ms")));
+				settle(overdue, new Vote.Failed(FailureReason.TIMEOUT, new TimeoutException("No response from node "
+						+ this.node.name() + " within " + this.timeoutNanos / 1_000_000 + "ms")));
 				overdue = findOverdue();
 			}
 		}

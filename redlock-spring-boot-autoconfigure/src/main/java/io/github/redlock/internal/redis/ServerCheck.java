@@ -2,6 +2,7 @@ package io.github.redlock.internal.redis;
 
 import java.time.Duration;
 
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.Vote;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +38,7 @@ record ServerCheck(Duration quarantine, ServerIdentities identities, boolean sta
 				? "runs Kvrocks, which can grant a write lock alongside a read lock; use Redis or Valkey"
 				: (this.standalone && !cluster) ? checkMode(info) : null;
 		if (problem != null) {
-			return new Vote.Failed(Vote.Failed.Reason.UNHEALTHY, this.identities.report(node, problem));
+			return new Vote.Failed(FailureReason.UNHEALTHY, this.identities.report(node, problem));
 		}
 		return cluster ? null : checkIdentity(node, info);
 	}
@@ -49,10 +50,10 @@ record ServerCheck(Duration quarantine, ServerIdentities identities, boolean sta
 	Vote.@Nullable Failed checkIdentity(String node, ServerInfo info) {
 		Throwable duplicate = info.get("run_id").map((runId) -> this.identities.check(node, runId)).orElse(null);
 		if (duplicate != null) {
-			return new Vote.Failed(Vote.Failed.Reason.UNHEALTHY, duplicate);
+			return new Vote.Failed(FailureReason.UNHEALTHY, duplicate);
 		}
 		Throwable restarted = this.quarantine.isZero() ? null : checkUptime(info);
-		return (restarted != null) ? new Vote.Failed(Vote.Failed.Reason.QUARANTINED, restarted) : null;
+		return (restarted != null) ? new Vote.Failed(FailureReason.QUARANTINED, restarted) : null;
 	}
 
 	private @Nullable Throwable checkUptime(ServerInfo info) {

@@ -17,6 +17,7 @@ import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
 import io.github.redlock.NodeResult;
 import io.github.redlock.Redlock;
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.options.OptionsValidator;
@@ -100,8 +101,8 @@ class DefaultRedlockAcquireTests {
 
 	private static Stream<List<Vote>> allVoteCombinations() {
 		Vote held = new Vote.Held(HOUR, 0, "", "");
-		Vote failed = new Vote.Failed(Vote.Failed.Reason.ERROR_REPLY, new IllegalStateException("LOADING"));
-		Vote timedOut = new Vote.Failed(Vote.Failed.Reason.TIMEOUT, new IllegalStateException("silent"));
+		Vote failed = new Vote.Failed(FailureReason.ERROR_REPLY, new IllegalStateException("LOADING"));
+		Vote timedOut = new Vote.Failed(FailureReason.TIMEOUT, new IllegalStateException("silent"));
 		Vote stale = new Vote.Stale(1);
 		List<Vote> kinds = List.of(Vote.Granted.INSTANCE, held, failed, timedOut, stale);
 		List<List<Vote>> all = new ArrayList<>();
@@ -139,7 +140,7 @@ class DefaultRedlockAcquireTests {
 				cluster.node(i).fence("a", cluster.time().wallClockMicros() + 1_000_000);
 			}
 			else if (votes.get(i) instanceof Vote.Failed failed) {
-				if (failed.reason() == Vote.Failed.Reason.TIMEOUT) {
+				if (failed.reason() == FailureReason.TIMEOUT) {
 					cluster.node(i).freeze();
 				}
 				else {

@@ -12,9 +12,9 @@ import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
-import io.github.redlock.internal.node.Vote;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeCluster.Recorder;
 import io.github.redlock.testing.FakeLockNode;
@@ -384,8 +384,7 @@ class LockExtensionTests {
 	void autoExtensionRetriesSeveralTimesBeforeLockExpires() {
 		this.redlock.acquire("a", AUTO.withTtl(ms(600)));
 		advance(ms(100));
-		this.cluster.nodes()
-			.forEach((node) -> node.failWith(Vote.Failed.Reason.REJECTED, new IllegalStateException("no")));
+		this.cluster.nodes().forEach((node) -> node.failWith(FailureReason.REJECTED, new IllegalStateException("no")));
 		this.cluster.clearLogs();
 		advance(ms(600));
 		assertThat(this.cluster.node(0).log()).filteredOn((entry) -> entry.startsWith("extend"))

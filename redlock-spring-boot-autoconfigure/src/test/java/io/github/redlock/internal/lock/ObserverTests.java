@@ -14,7 +14,6 @@ import io.github.redlock.RedlockStatus.LockStatus;
 import io.github.redlock.RedlockStatus.NodeStatus;
 import io.github.redlock.RedlockStatus.WaiterStatus;
 import io.github.redlock.internal.event.RedlockObserver;
-import io.github.redlock.internal.node.Vote;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeCluster.Recorder;
 import org.junit.jupiter.api.Test;
@@ -78,7 +77,7 @@ class ObserverTests {
 		}
 
 		@Override
-		public void nodeFailed(String node, Vote.Failed.Reason reason) {
+		public void nodeFailed(String node, FailureReason reason) {
 			recordNotification(node + " " + reason);
 		}
 

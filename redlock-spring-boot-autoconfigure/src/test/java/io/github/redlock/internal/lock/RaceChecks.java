@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.RedlockListener;
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.event.LockLostEvent;
 import io.github.redlock.event.LockReleaseFailedEvent;
 import io.github.redlock.event.LockReleasedEvent;
@@ -47,7 +48,7 @@ class RaceChecks {
 
 	private static final LockRequest REQUEST = new LockRequest(List.of("a"), "v", Duration.ofSeconds(10), 1);
 
-	private static final Vote UNREACHABLE_VOTE = new Vote.Failed(Vote.Failed.Reason.UNREACHABLE,
+	private static final Vote UNREACHABLE_VOTE = new Vote.Failed(FailureReason.UNREACHABLE,
 			new IllegalStateException("gone"));
 
 	/** Run the actions concurrently and wait for all of them to finish. */

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.concurrent.TimeSource;
 import io.github.redlock.internal.event.EventDispatcher;
 import io.github.redlock.internal.lock.LockFixtures;
@@ -79,7 +80,7 @@ class ManagedNodeTests {
 		this.time.advance(TIMEOUT.minusNanos(1));
 		assertThat(this.votes).isEmpty();
 		this.time.advance(Duration.ofNanos(1));
-		assertThat(failure(0).reason()).isEqualTo(Vote.Failed.Reason.TIMEOUT);
+		assertThat(failure(0).reason()).isEqualTo(FailureReason.TIMEOUT);
 		assertThat(failure(0).error()).hasMessageContaining("node").hasMessageContaining("200ms");
 	}
 
@@ -94,10 +95,10 @@ class ManagedNodeTests {
 		this.time.advance(TIMEOUT.minusNanos(1));
 		assertThat(this.votes).isEmpty();
 		this.time.advance(Duration.ofNanos(1));
-		assertThat(failure(0).reason()).isEqualTo(Vote.Failed.Reason.TIMEOUT);
+		assertThat(failure(0).reason()).isEqualTo(FailureReason.TIMEOUT);
 		send(LockCommand.ACQUIRE, "v2");
 		this.time.advance(TIMEOUT);
-		assertThat(failure(1).reason()).isEqualTo(Vote.Failed.Reason.TIMEOUT);
+		assertThat(failure(1).reason()).isEqualTo(FailureReason.TIMEOUT);
 	}
 
 	@Test
@@ -109,7 +110,7 @@ class ManagedNodeTests {
 		this.time.advance(TIMEOUT.minusNanos(1));
 		assertThat(this.votes).isEmpty();
 		this.time.advance(Duration.ofNanos(1));
-		assertThat(failure(0).reason()).isEqualTo(Vote.Failed.Reason.TIMEOUT);
+		assertThat(failure(0).reason()).isEqualTo(FailureReason.TIMEOUT);
 	}
 
 	@Test
@@ -119,7 +120,7 @@ class ManagedNodeTests {
 		this.time.advance(this.node.connectTime().plus(TIMEOUT).minusNanos(1));
 		assertThat(this.votes).isEmpty();
 		this.time.advance(Duration.ofNanos(1));
-		assertThat(failure(0).reason()).isEqualTo(Vote.Failed.Reason.TIMEOUT);
+		assertThat(failure(0).reason()).isEqualTo(FailureReason.TIMEOUT);
 	}
 
 	@Test
@@ -142,7 +143,7 @@ class ManagedNodeTests {
 		this.time.advance(TIMEOUT.minusNanos(1));
 		assertThat(this.votes).hasSize(1);
 		this.time.advance(Duration.ofNanos(1));
-		assertThat(failure(1).reason()).isEqualTo(Vote.Failed.Reason.TIMEOUT);
+		assertThat(failure(1).reason()).isEqualTo(FailureReason.TIMEOUT);
 	}
 
 	@Test
@@ -172,9 +173,9 @@ class ManagedNodeTests {
 		this.node.refuse(true);
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(Duration.ZERO);
-		assertThat(failure(0).reason()).isEqualTo(Vote.Failed.Reason.UNREACHABLE);
+		assertThat(failure(0).reason()).isEqualTo(FailureReason.UNREACHABLE);
 		send(LockCommand.ACQUIRE, "v2");
-		assertThat(failure(1).reason()).isEqualTo(Vote.Failed.Reason.DOWN);
+		assertThat(failure(1).reason()).isEqualTo(FailureReason.DOWN);
 		assertThat(failure(1).error()).as("cause of the outage").hasMessage("connection refused");
 		this.time.advance(Duration.ZERO);
 		assertThat(this.recorder.events("nodeDown")).hasSize(1);
@@ -190,7 +191,7 @@ class ManagedNodeTests {
 		this.time.advance(TIMEOUT);
 		assertThat(this.recorder.events("nodeDown")).hasSize(1);
 		send(LockCommand.ACQUIRE, "v3");
-		assertThat(failure(2).reason()).isEqualTo(Vote.Failed.Reason.DOWN);
+		assertThat(failure(2).reason()).isEqualTo(FailureReason.DOWN);
 	}
 
 	@Test
@@ -211,13 +212,13 @@ class ManagedNodeTests {
 		this.node.failWith(new IllegalStateException("ERR something new"));
 		send(LockCommand.EXTEND, "v1");
 		this.time.advance(ms(1));
-		assertThat(failure(0).reason()).isEqualTo(Vote.Failed.Reason.ERROR_REPLY);
+		assertThat(failure(0).reason()).isEqualTo(FailureReason.ERROR_REPLY);
 		assertThat(this.recorder.events("nodeDown")).hasSize(1);
 	}
 
 	@Test
 	void rejectedRequestsKeepNodeAvailable() {
-		this.node.failWith(Vote.Failed.Reason.REJECTED, new IllegalStateException("CROSSSLOT"));
+		this.node.failWith(FailureReason.REJECTED, new IllegalStateException("CROSSSLOT"));
 		for (int i = 0; i < 10; i++) {
 			send(LockCommand.EXTEND, "v" + i);
 			this.time.advance(ms(1));
@@ -227,12 +228,12 @@ class ManagedNodeTests {
 
 	@Test
 	void readOnlyNodeIsUnavailableUntilProbeSucceeds() {
-		this.node.failWith(Vote.Failed.Reason.UNHEALTHY, new IllegalStateException("it is a read-only replica"));
+		this.node.failWith(FailureReason.UNHEALTHY, new IllegalStateException("it is a read-only replica"));
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(ms(1));
-		assertThat(failure(0).reason()).isEqualTo(Vote.Failed.Reason.UNHEALTHY);
+		assertThat(failure(0).reason()).isEqualTo(FailureReason.UNHEALTHY);
 		send(LockCommand.ACQUIRE, "v2");
-		assertThat(failure(1).reason()).isEqualTo(Vote.Failed.Reason.DOWN);
+		assertThat(failure(1).reason()).isEqualTo(FailureReason.DOWN);
 		assertThat(failure(1).error()).hasMessageContaining("read-only replica");
 		this.time.advance(Duration.ofSeconds(10));
 		assertThat(this.recorder.events("nodeDown")).hasSize(1);
@@ -316,7 +317,7 @@ class ManagedNodeTests {
 
 	@ParameterizedTest
 	@EnumSource(names = { "REJECTED", "ERROR_REPLY" })
-	void repeatedRequestErrorIsLoggedOnceAndKeepsNodeAvailable(Vote.Failed.Reason reason) {
+	void repeatedRequestErrorIsLoggedOnceAndKeepsNodeAvailable(FailureReason reason) {
 		ManagedNode managedNode = manage(
 				stubbedNode(LockCommand.EXTEND, () -> new Vote.Failed(reason, new IllegalStateException("ERR"))),
 				this.time);
@@ -396,7 +397,7 @@ class ManagedNodeTests {
 		});
 		this.time.advance(ms(50));
 		send(LockCommand.ACQUIRE, "v1");
-		assertThat(failure(0).reason()).isEqualTo(Vote.Failed.Reason.DOWN);
+		assertThat(failure(0).reason()).isEqualTo(FailureReason.DOWN);
 		this.node.refuse(false);
 		this.time.advance(Duration.ofSeconds(1));
 		assertThat(this.recorder.events("nodeUp")).hasSize(1);
@@ -417,7 +418,7 @@ class ManagedNodeTests {
 	void flappingNodeIsRetriedWithBackoff() {
 		this.node.loseReplies(true);
 		ManagedNode flapping = manage(stubbedNode(LockCommand.ACQUIRE, () -> {
-			return new Vote.Failed(Vote.Failed.Reason.UNREACHABLE, new IllegalStateException("reset"));
+			return new Vote.Failed(FailureReason.UNREACHABLE, new IllegalStateException("reset"));
 		}), this.time);
 		for (int i = 0; i < 10_000; i++) {
 			send(flapping, LockCommand.ACQUIRE, request("a", "v" + i), this.votes::add);
@@ -476,7 +477,7 @@ class ManagedNodeTests {
 		send(LockCommand.EXTEND, "v1");
 		this.time.advance(ms(1));
 		send(LockCommand.RELEASE, "v1");
-		assertThat(failure(2).reason()).isEqualTo(Vote.Failed.Reason.DOWN);
+		assertThat(failure(2).reason()).isEqualTo(FailureReason.DOWN);
 		this.node.refuse(false);
 		this.time.advance(Duration.ofSeconds(1));
 		assertThat(this.node.valueOf("a")).isNull();
@@ -543,7 +544,7 @@ class ManagedNodeTests {
 		send(LockCommand.EXTEND, "v1");
 		this.time.advance(ms(1));
 		send(this.managedNode, LockCommand.EXTEND, longer, this.votes::add);
-		assertThat(failure(2).reason()).isEqualTo(Vote.Failed.Reason.DOWN);
+		assertThat(failure(2).reason()).isEqualTo(FailureReason.DOWN);
 		this.node.refuse(false);
 		this.time.advance(Duration.ofSeconds(1));
 		send(this.managedNode, LockCommand.EXTEND, longer, this.votes::add);
@@ -584,7 +585,7 @@ class ManagedNodeTests {
 		List<Duration> releases = new ArrayList<>();
 		ManagedNode failing = manage(stubbedNode(LockCommand.RELEASE, () -> {
 			releases.add(ManagedNodeTests.this.time.elapsed());
-			return new Vote.Failed(Vote.Failed.Reason.ERROR_REPLY, new IllegalStateException("WRONGTYPE"));
+			return new Vote.Failed(FailureReason.ERROR_REPLY, new IllegalStateException("WRONGTYPE"));
 		}), this.time);
 		send(failing, LockCommand.ACQUIRE, request("a", "v1"), this.votes::add);
 		for (int seconds : new int[] { 60, 20 }) {
@@ -622,7 +623,7 @@ class ManagedNodeTests {
 	@Test
 	void successfulExtensionsDoNotResetBackoffOfFailingRelease() {
 		ManagedNode failing = manage(stubbedNode(LockCommand.RELEASE, () -> {
-			return new Vote.Failed(Vote.Failed.Reason.ERROR_REPLY, new IllegalStateException("WRONGTYPE"));
+			return new Vote.Failed(FailureReason.ERROR_REPLY, new IllegalStateException("WRONGTYPE"));
 		}), this.time);
 		send(failing, LockCommand.ACQUIRE, request("a", "v1"), this.votes::add);
 		this.time.advance(ms(1));
@@ -665,7 +666,7 @@ class ManagedNodeTests {
 		send(LockCommand.ACQUIRE, "v1");
 		send(LockCommand.RELEASE, "v1");
 		assertThat(this.votes).hasSize(2)
-			.allSatisfy((vote) -> assertThat(((Vote.Failed) vote).reason()).isEqualTo(Vote.Failed.Reason.DOWN));
+			.allSatisfy((vote) -> assertThat(((Vote.Failed) vote).reason()).isEqualTo(FailureReason.DOWN));
 		assertThat(this.time.scheduled()).isZero();
 	}
 

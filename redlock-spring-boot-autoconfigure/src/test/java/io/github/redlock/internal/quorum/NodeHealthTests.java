@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.event.EventDispatcher;
 import io.github.redlock.internal.lock.LockFixtures;
 import io.github.redlock.internal.node.Vote;
-import io.github.redlock.internal.node.Vote.Failed.Reason;
 import io.github.redlock.testing.LogCapture;
 import io.github.redlock.testing.VirtualTime;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,7 @@ class NodeHealthTests {
 			new EventDispatcher("redlock", List.of(), Runnable::run, List.of()), LockFixtures.quorum(3),
 			() -> this.probes.add("probe"));
 
-	private void fail(Reason reason, String message, String cause) {
+	private void fail(FailureReason reason, String message, String cause) {
 		this.health.failed(
 				new Vote.Failed(reason, new IllegalStateException(message, new IllegalStateException(cause))), false);
 	}
@@ -37,14 +37,14 @@ class NodeHealthTests {
 	@Test
 	void logsEachFailureReasonOnceUntilNodeRespondsAgain() {
 		List<String> warnings = LogCapture.during(() -> {
-			fail(Reason.UNHEALTHY, "out of memory", "OOM");
-			fail(Reason.UNHEALTHY, "out of memory", "OOM");
-			fail(Reason.UNREACHABLE, "refused", "gone");
+			fail(FailureReason.UNHEALTHY, "out of memory", "OOM");
+			fail(FailureReason.UNHEALTHY, "out of memory", "OOM");
+			fail(FailureReason.UNREACHABLE, "refused", "gone");
 			this.health.probed(Vote.Granted.INSTANCE);
-			fail(Reason.UNHEALTHY, "out of memory", "OOM");
+			fail(FailureReason.UNHEALTHY, "out of memory", "OOM");
 			this.health.probed(Vote.Granted.INSTANCE);
 			this.health.recordResponse();
-			fail(Reason.UNHEALTHY, "out of memory", "OOM");
+			fail(FailureReason.UNHEALTHY, "out of memory", "OOM");
 		});
 		assertThat(warnings).containsExactly(
 				"Redis node n1 is unavailable: out of memory (OOM). redlock: 2 of 3 nodes available, quorum 2.",
@@ -57,8 +57,8 @@ class NodeHealthTests {
 	void limitsNumberOfLoggedFailureReasons() {
 		List<String> warnings = LogCapture.during(() -> {
 			for (int i = 0; i < 50; i++) {
-				fail(Reason.UNHEALTHY, "failure " + i, "cause");
-				fail(Reason.REJECTED, "rejection " + i, "cause");
+				fail(FailureReason.UNHEALTHY, "failure " + i, "cause");
+				fail(FailureReason.REJECTED, "rejection " + i, "cause");
 			}
 		});
 		assertThat(warnings).hasSize(40);
@@ -67,9 +67,9 @@ class NodeHealthTests {
 	@Test
 	void responseBetweenTimeoutsKeepsNodeAvailable() {
 		for (int i = 0; i < 3; i++) {
-			fail(Reason.TIMEOUT, "slow", "slow");
+			fail(FailureReason.TIMEOUT, "slow", "slow");
 			this.health.recordResponse();
-			fail(Reason.TIMEOUT, "slow", "slow");
+			fail(FailureReason.TIMEOUT, "slow", "slow");
 			this.health.probed(Vote.Granted.INSTANCE);
 		}
 		assertThat(this.health.isAvailable()).isTrue();
@@ -79,9 +79,9 @@ class NodeHealthTests {
 	void tracksTimeSinceLastAvailabilityChange() {
 		advance(100);
 		assertThat(this.health.unchangedFor()).isEqualTo(Duration.ofMillis(100));
-		fail(Reason.UNREACHABLE, "refused", "gone");
+		fail(FailureReason.UNREACHABLE, "refused", "gone");
 		advance(20);
-		fail(Reason.UNREACHABLE, "refused", "gone");
+		fail(FailureReason.UNREACHABLE, "refused", "gone");
 		advance(10);
 		assertThat(this.health.unchangedFor()).isEqualTo(Duration.ofMillis(30));
 		this.health.probed(Vote.Granted.INSTANCE);

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.lock.LockFixtures;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
@@ -75,7 +76,7 @@ class PendingReleasesTests {
 		SentRelease failing = this.sent.remove(0);
 		this.releases.resendLater();
 		failing.callback
-			.accept(new Vote.Failed(Vote.Failed.Reason.ERROR_REPLY, new IllegalStateException("TRYAGAIN later")));
+			.accept(new Vote.Failed(FailureReason.ERROR_REPLY, new IllegalStateException("TRYAGAIN later")));
 		this.time.advance(Duration.ofMillis(1));
 		confirmAll();
 		this.time.advance(Duration.ofSeconds(1));

@@ -9,6 +9,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockNode;
@@ -199,7 +200,7 @@ class DriverNodeIT {
 		// connection error and must detect the restart without one.
 		await().ignoreExceptions().until(() -> new StringRedisTemplate(factory).opsForValue().get("redlock:g") == null);
 		assertThat(node.ask(LockCommand.ACQUIRE, request("g")).join()).isInstanceOfSatisfying(Vote.Failed.class,
-				(vote) -> assertThat(vote.reason()).isEqualTo(Vote.Failed.Reason.QUARANTINED));
+				(vote) -> assertThat(vote.reason()).isEqualTo(FailureReason.QUARANTINED));
 	}
 
 	@ParameterizedTest

@@ -6,6 +6,7 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
@@ -36,7 +37,7 @@ class HandshakeTimeoutTests {
 
 	private static void assertUnreachable(Vote vote) {
 		assertThat(vote).isInstanceOf(Vote.Failed.class);
-		assertThat(((Vote.Failed) vote).reason()).isEqualTo(Vote.Failed.Reason.UNREACHABLE);
+		assertThat(((Vote.Failed) vote).reason()).isEqualTo(FailureReason.UNREACHABLE);
 	}
 
 	private static void acceptOne(ServerSocket listener) throws IOException {

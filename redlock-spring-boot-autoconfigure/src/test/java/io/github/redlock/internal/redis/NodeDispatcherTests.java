@@ -11,10 +11,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
-import io.github.redlock.internal.node.Vote.Failed.Reason;
 import io.github.redlock.internal.redis.driver.DriverConnection;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.internal.redis.script.LockScript;
@@ -74,7 +74,7 @@ class NodeDispatcherTests {
 		reply(OK);
 		reply(OK, new IllegalStateException("OOM command not allowed"), MISSING);
 		assertThat(votes.get(0).join()).isEqualTo(GRANTED);
-		assertFailed(votes.get(1), Reason.UNHEALTHY);
+		assertFailed(votes.get(1), FailureReason.UNHEALTHY);
 		assertThat(votes.get(2).join()).isEqualTo(Vote.Missing.INSTANCE);
 	}
 
@@ -94,7 +94,7 @@ class NodeDispatcherTests {
 		reply(OK);
 		reply(NO_SCRIPT, OK);
 		reply(NO_SCRIPT, MISSING);
-		assertFailed(votes.get(0), Reason.ERROR_REPLY);
+		assertFailed(votes.get(0), FailureReason.ERROR_REPLY);
 		assertThat(votes.get(1).join()).isEqualTo(GRANTED);
 	}
 
@@ -103,7 +103,7 @@ class NodeDispatcherTests {
 		var votes = send(LockCommand.ACQUIRE);
 		reply(OK);
 		reply(new TimeoutException());
-		assertFailed(votes.get(0), Reason.UNREACHABLE);
+		assertFailed(votes.get(0), FailureReason.UNREACHABLE);
 		await().until(() -> this.closedConnections.get() == 1);
 	}
 
@@ -113,7 +113,7 @@ class NodeDispatcherTests {
 		this.replies.add(() -> {
 			throw new LinkageError("simulated");
 		});
-		assertFailed(queued.get(0), Reason.UNREACHABLE);
+		assertFailed(queued.get(0), FailureReason.UNREACHABLE);
 		reply(OK);
 		assertThat(send(LockCommand.RELEASE).get(0).join()).isEqualTo(GRANTED);
 	}
@@ -122,7 +122,7 @@ class NodeDispatcherTests {
 	void closeRejectsNewCallsAndStillSendsQueuedCalls() {
 		var queued = send(LockCommand.RELEASE);
 		close();
-		assertFailed(send(LockCommand.ACQUIRE).get(0), Reason.UNREACHABLE);
+		assertFailed(send(LockCommand.ACQUIRE).get(0), FailureReason.UNREACHABLE);
 		reply(OK);
 		reply(OK);
 		assertThat(queued.get(0).join()).isEqualTo(GRANTED);
@@ -142,7 +142,7 @@ class NodeDispatcherTests {
 		this.replies.add(() -> List.of(batch));
 	}
 
-	private static void assertFailed(CompletableFuture<Vote> vote, Reason reason) {
+	private static void assertFailed(CompletableFuture<Vote> vote, FailureReason reason) {
 		assertThat(vote.join()).isInstanceOfSatisfying(Vote.Failed.class,
 				(failed) -> assertThat(failed.reason()).isEqualTo(reason));
 	}

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockNode;
@@ -74,7 +75,7 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 		own.kill();
 		Vote broken = await(node.ask(LockCommand.ACQUIRE, request("v1", "a")));
 		assertThat(broken).isInstanceOf(Vote.Failed.class);
-		assertThat(((Vote.Failed) broken).reason()).isEqualTo(Vote.Failed.Reason.UNREACHABLE);
+		assertThat(((Vote.Failed) broken).reason()).isEqualTo(FailureReason.UNREACHABLE);
 		own.start();
 		assertThat(await(node.ask(LockCommand.ACQUIRE, request("v1", "a")))).isInstanceOf(Vote.Granted.class);
 		ownNodes.close();
@@ -92,7 +93,7 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 			.isInstanceOf(Vote.Granted.class);
 		Vote wrong = await(ownNodes.nodes().get(1).ask(LockCommand.PROBE, LockRequest.NOTHING));
 		assertThat(wrong).isInstanceOf(Vote.Failed.class);
-		assertThat(((Vote.Failed) wrong).reason()).isEqualTo(Vote.Failed.Reason.UNHEALTHY);
+		assertThat(((Vote.Failed) wrong).reason()).isEqualTo(FailureReason.UNHEALTHY);
 		assertThat(((Vote.Failed) wrong).error()).hasStackTraceContaining("WRONGPASS");
 		ownNodes.close();
 		own.close();

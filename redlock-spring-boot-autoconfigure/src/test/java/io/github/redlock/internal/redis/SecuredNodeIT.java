@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.internal.lock.RedlockAssembler;
@@ -232,7 +233,7 @@ class SecuredNodeIT {
 			.ask(LockCommand.ACQUIRE, new LockRequest(List.of("a"), "v", Duration.ofSeconds(30), 1))
 			.join();
 		assertThat(vote).isInstanceOf(Vote.Failed.class);
-		assertThat(((Vote.Failed) vote).reason()).isEqualTo(Vote.Failed.Reason.ERROR_REPLY);
+		assertThat(((Vote.Failed) vote).reason()).isEqualTo(FailureReason.ERROR_REPLY);
 		assertThat(((Vote.Failed) vote).error()).hasStackTraceContaining("NOPERM");
 	}
 

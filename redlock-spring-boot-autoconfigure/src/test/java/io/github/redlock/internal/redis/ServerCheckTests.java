@@ -2,6 +2,7 @@ package io.github.redlock.internal.redis;
 
 import java.time.Duration;
 
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.testing.LogCapture;
 import org.junit.jupiter.api.Test;
@@ -44,7 +45,7 @@ class ServerCheckTests {
 
 	@Test
 	void quarantinesServerWithUnknownUptime() {
-		assertThat(check("", 1).reason()).isEqualTo(Vote.Failed.Reason.QUARANTINED);
+		assertThat(check("", 1).reason()).isEqualTo(FailureReason.QUARANTINED);
 	}
 
 	@Test

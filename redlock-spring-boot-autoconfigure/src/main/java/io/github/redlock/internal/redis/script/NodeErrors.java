@@ -5,6 +5,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.Vote;
 import org.jspecify.annotations.Nullable;
 
@@ -87,26 +88,25 @@ public final class NodeErrors {
 	 */
 	static Vote.Failed toVote(Throwable error) {
 		if (matches(error, CROSS_SLOT)) {
-			return new Vote.Failed(Vote.Failed.Reason.REJECTED, new NonTransientDataAccessResourceException(
+			return new Vote.Failed(FailureReason.REJECTED, new NonTransientDataAccessResourceException(
 					"Resources that are locked together must be in the same Redis Cluster slot. Give them a common"
 							+ " hash tag, such as {order:42}:stock and {order:42}:payment. On a cluster, a resource name"
 							+ " must not contain a closing brace outside a hash tag.",
 					error));
 		}
 		if (matches(error, UNEXPECTED_DATA)) {
-			return new Vote.Failed(Vote.Failed.Reason.REJECTED, error);
+			return new Vote.Failed(FailureReason.REJECTED, error);
 		}
 		ServerError known = ServerError.of(error);
 		if (known != null) {
 			// Do not attach the server's "unknown command" error as the cause. Its
 			// message repeats the command arguments, which include the secret lock
 			// value.
-			return new Vote.Failed(Vote.Failed.Reason.UNHEALTHY,
+			return new Vote.Failed(FailureReason.UNHEALTHY,
 					(known == ServerError.UNKNOWN_COMMAND) ? new DataAccessResourceFailureException(known.description())
 							: new DataAccessResourceFailureException(known.description(), error));
 		}
-		return new Vote.Failed(
-				isConnectionLost(error) ? Vote.Failed.Reason.UNREACHABLE : Vote.Failed.Reason.ERROR_REPLY, error);
+		return new Vote.Failed(isConnectionLost(error) ? FailureReason.UNREACHABLE : FailureReason.ERROR_REPLY, error);
 	}
 
 	/** Convert an error reply or a malformed reply to a vote. */
@@ -117,7 +117,7 @@ public final class NodeErrors {
 
 	/** Convert a connection failure to a vote. */
 	public static Vote.Failed unreachable(Throwable error) {
-		return (ServerError.of(error) != null) ? toVote(error) : new Vote.Failed(Vote.Failed.Reason.UNREACHABLE, error);
+		return (ServerError.of(error) != null) ? toVote(error) : new Vote.Failed(FailureReason.UNREACHABLE, error);
 	}
 
 	private static boolean matches(Throwable error, Pattern pattern) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Ticket;
@@ -193,7 +194,7 @@ public final class VoteCall extends ScriptCall {
 					cause.getMessage() + ". Read locks and permits also require the TIME command (ACL rule +time)",
 					cause.getCause());
 		}
-		return new Vote.Failed(Vote.Failed.Reason.ERROR_REPLY, cause);
+		return new Vote.Failed(FailureReason.ERROR_REPLY, cause);
 	}
 
 }

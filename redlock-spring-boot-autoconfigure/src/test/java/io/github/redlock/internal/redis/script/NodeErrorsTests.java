@@ -1,5 +1,6 @@
 package io.github.redlock.internal.redis.script;
 
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.Vote;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,7 +21,7 @@ class NodeErrorsTests {
 	void crossSlotErrorSuggestsHashTag(String message) {
 		Vote.Failed vote = NodeErrors
 			.toVote(new InvalidDataAccessApiUsageException("driver", new IllegalStateException(message)));
-		assertThat(vote.reason()).isEqualTo(Vote.Failed.Reason.REJECTED);
+		assertThat(vote.reason()).isEqualTo(FailureReason.REJECTED);
 		assertThat(vote.error()).hasMessageContaining("common hash tag");
 	}
 
@@ -30,7 +31,7 @@ class NodeErrorsTests {
 			"Connection disconnected" })
 	void closedConnectionIsReportedAsUnreachable(String message) {
 		Vote.Failed vote = NodeErrors.toVote(new RedisSystemException("driver", new IllegalStateException(message)));
-		assertThat(vote.reason()).isEqualTo(Vote.Failed.Reason.UNREACHABLE);
+		assertThat(vote.reason()).isEqualTo(FailureReason.UNREACHABLE);
 	}
 
 }
