@@ -72,7 +72,7 @@ record ServerCheck(Duration quarantine, ServerIdentities identities, boolean sta
 		// Put the uptime in the cause rather than in the main message, so that repeated
 		// checks of the server produce the same message.
 		return new IllegalStateException(
-				"the server restarted recently and may have lost locks; it is used again after " + seconds
+				"the server was restarted recently and may have lost locks; it is used again after " + seconds
 						+ "s (redlock.restart-quarantine)",
 				new IllegalStateException("uptime is " + uptime + "s"));
 	}
