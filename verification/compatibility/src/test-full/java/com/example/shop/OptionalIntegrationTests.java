@@ -73,6 +73,8 @@ class OptionalIntegrationTests {
 			// own Redis connection does not point to a running server.
 			this.shops.with("management.health.redis.enabled=false");
 		}
+		// Since Spring Boot 4.2, the timer for active observations must be enabled.
+		this.shops.with("management.metrics.observations.include-active-long-task-timer=true");
 		this.context = this.shops.onServers(Driver.DEFAULT).start(Desk.class);
 		this.redlock = this.context.getBean(Redlock.class);
 	}
