@@ -81,7 +81,7 @@ class ArchitectureTests {
 			redis.driver  | concurrent redis.script
 			redis         | concurrent node options redis.script redis.driver
 			aop.key       | options
-			aop           | options scope aop.key
+			aop           | event options scope aop.key
 			aop.validation| options aop aop.key
 			""")
 	void internalPackageDependsOnlyOnLowerLayers(String name, String allowed) {
@@ -100,7 +100,7 @@ class ArchitectureTests {
 		noClasses().that(INTERNAL.and(resideOutsideOfPackages("..internal.aop..", "..internal.redis..")))
 			.should()
 			.dependOnClassesThat()
-			.resideInAnyPackage("org.springframework..", "redis.clients..", "io.lettuce..", "io.micrometer..")
+			.resideInAnyPackage("org.springframework..", "redis.clients..", "io.lettuce..", "io.micrometer.core..")
 			.check(CLASSES);
 	}
 

@@ -16,7 +16,6 @@ import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.RedlockListener;
 import io.github.redlock.autoconfigure.RedlockProperties.NodeSet;
 import io.github.redlock.autoconfigure.RedlockProperties.OnConflictingNodes;
-import io.github.redlock.internal.aop.ObservedUsing;
 import io.github.redlock.internal.event.RedlockObserver;
 import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.internal.memory.InMemoryNodes;
@@ -167,7 +166,7 @@ final class RedlockFactory {
 			.releaseHeldOnClose(this.properties.releaseHeldOnClose())
 			.closeTimeout((this.inMemoryNodes != null) ? Duration.ZERO : closeTimeout())
 			.failOnConflictingNodes(this.properties.onConflictingNodes() == OnConflictingNodes.FAIL);
-		builder.core.interceptor(new ObservedUsing(SingletonSupplier.of(this::observations)));
+		builder.core.observations(SingletonSupplier.of(this::observations));
 		beans(RedlockObserver.class).forEach(builder.core::observer);
 		beans(RedlockListener.class).forEach(builder::listener);
 		var publisher = new RedlockEventPublisher(this.context, this.properties.lockEvents(), () -> this.started);

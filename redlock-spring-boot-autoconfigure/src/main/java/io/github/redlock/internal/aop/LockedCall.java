@@ -22,6 +22,7 @@ import io.github.redlock.RedlockException;
 import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.internal.aop.DistributedLockAttributes.Policies;
 import io.github.redlock.internal.aop.key.MethodDescription;
+import io.github.redlock.internal.event.LockObservation;
 import io.github.redlock.internal.scope.HeldLock;
 import io.github.redlock.internal.scope.Scopable;
 import io.github.redlock.internal.scope.ThreadHold;

@@ -17,6 +17,7 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 import io.github.redlock.AsyncLockCallback;
 import io.github.redlock.LeaderElection;
@@ -34,6 +35,7 @@ import io.github.redlock.internal.concurrent.Awaiter;
 import io.github.redlock.internal.concurrent.CallbackFuture;
 import io.github.redlock.internal.concurrent.CallerContext;
 import io.github.redlock.internal.concurrent.StackReserve;
+import io.github.redlock.internal.event.LockObservation;
 import io.github.redlock.internal.membership.Membership;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.node.LockRequest;
@@ -42,7 +44,7 @@ import io.github.redlock.internal.options.OptionsValidator;
 import io.github.redlock.internal.quorum.ManagedNode;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.scope.ThreadHold;
-import io.github.redlock.internal.scope.UsingInterceptor;
+import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -447,18 +449,22 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	public <T extends @Nullable Object, X extends Throwable> T using(Collection<String> resources, LockOptions options,
 			LockCallback<T, X> callback) throws X {
 		Objects.requireNonNull(callback, "callback must not be null");
-		UsingInterceptor interceptor = this.config.interceptor;
-		return (interceptor == null) ? runLocked(resources, options, callback)
-				: interceptor.using(options, callback, (wrapped) -> runLocked(resources, options, wrapped));
+		StackReserve.check();
+		LockObservation observation = LockObservation.start(this.config.observations.get(), options, null);
+		return observation.<T, X>observe(() -> ScopedCallbacks.<T, X>run((lock) -> {
+			observation.acquired(lock);
+			return callback.call(lock);
+		}, enter(resources, options)));
 	}
 
-	private <T extends @Nullable Object, X extends Throwable> T runLocked(Collection<String> resources,
-			LockOptions options, LockCallback<T, X> wrapped) throws X {
-		StackReserve.check();
+	/**
+	 * Reenter the lock if the current thread holds it, and acquire it otherwise.
+	 */
+	private ThreadHold enter(Collection<String> resources, LockOptions options) {
 		Duration ttl = ttl(options);
 		ThreadHold hold = ThreadHold.reenter(this, checkResources(resources), options);
-		return ScopedCallbacks.run(wrapped, (hold != null) ? hold : ThreadHold.first(this,
-				acquireAndWait(resources, ttl, settings(options, true), isInterruptible(options)).lockOrThrow()));
+		return (hold != null) ? hold : ThreadHold.first(this,
+				acquireAndWait(resources, ttl, settings(options, true), isInterruptible(options)).lockOrThrow());
 	}
 
 	@Override
@@ -475,16 +481,19 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	public <T> CompletableFuture<T> usingAsync(Collection<String> resources, LockOptions options,
 			AsyncLockCallback<T> callback) {
 		Objects.requireNonNull(callback, "callback must not be null");
-		UsingInterceptor interceptor = this.config.interceptor;
-		return (interceptor == null) ? start(resources, options, callback)
-				: interceptor.usingAsync(options, callback, (wrapped) -> start(resources, options, wrapped));
+		StackReserve.check();
+		LockObservation observation = LockObservation.start(this.config.observations.get(), options, null);
+		return observation.observeFuture(() -> start(resources, options, (lock) -> {
+			observation.acquired(lock);
+			return observation.inScope(() -> callback.call(lock));
+		}));
 	}
 
 	private <T> CompletableFuture<T> start(Collection<String> resources, LockOptions options,
-			AsyncLockCallback<T> wrapped) {
+			AsyncLockCallback<T> callback) {
 		CompletableFuture<T> future = new CompletableFuture<>();
 		begin(prepare(resources, ttl(options), settings(options, true),
-				(ended) -> ScopedCallbacks.start(this, wrapped, ended, future)), future);
+				(ended) -> ScopedCallbacks.start(this, callback, ended, future)), future);
 		return future;
 	}
 
@@ -543,12 +552,12 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	 * @param defaultTtl the TTL for calls that specify none
 	 * @param defaultOptions the default options, as reported to the application
 	 * @param defaults the settings that result from the default options
-	 * @param interceptor the interceptor that wraps {@code using} calls, or {@code null}
+	 * @param observations supplies the registry that observes {@code using} calls
 	 * @param onClose the actions to run after the nodes have been closed
 	 * @param closeTimeout how long {@code close()} waits for held locks to be released
 	 */
 	record Config(String name, Duration defaultTtl, LockOptions defaultOptions, LockSettings defaults,
-			@Nullable UsingInterceptor interceptor, List<Runnable> onClose, Duration closeTimeout) {
+			Supplier<ObservationRegistry> observations, List<Runnable> onClose, Duration closeTimeout) {
 
 	}
 

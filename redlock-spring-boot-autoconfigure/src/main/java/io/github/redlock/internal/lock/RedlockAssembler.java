@@ -22,7 +22,7 @@ import io.github.redlock.internal.membership.Membership;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.quorum.NodeGroup;
-import io.github.redlock.internal.scope.UsingInterceptor;
+import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +63,7 @@ public final class RedlockAssembler {
 
 	private Duration membershipPeriod = Membership.PERIOD;
 
-	private @Nullable UsingInterceptor interceptor;
+	private Supplier<ObservationRegistry> observations = () -> ObservationRegistry.NOOP;
 
 	private @Nullable TimeSource time;
 
@@ -92,10 +92,10 @@ public final class RedlockAssembler {
 	}
 
 	/**
-	 * Set the interceptor that wraps {@code using} calls.
+	 * Set the supplier of the registry that observes {@code using} calls.
 	 */
-	public RedlockAssembler interceptor(UsingInterceptor interceptor) {
-		this.interceptor = interceptor;
+	public RedlockAssembler observations(Supplier<ObservationRegistry> observations) {
+		this.observations = observations;
 		return this;
 	}
 
@@ -236,7 +236,7 @@ public final class RedlockAssembler {
 				this.fencing ? new FencingTokenGenerator(time::wallClockMicros) : null, this.extendAfter, callbacks);
 		DefaultRedlock redlock = new DefaultRedlock(client, membership,
 				new DefaultRedlock.Config(this.name, this.defaultTtl,
-						defaults.over(this.options).withTtl(this.defaultTtl), defaults, this.interceptor, onClose,
+						defaults.over(this.options).withTtl(this.defaultTtl), defaults, this.observations, onClose,
 						this.closeTimeout));
 		if (values instanceof LockValueGenerator own) {
 			own.prepare();

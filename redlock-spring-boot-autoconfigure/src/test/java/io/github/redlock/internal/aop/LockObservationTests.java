@@ -11,6 +11,7 @@ import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.LockFailurePolicy;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.internal.event.LockObservation;
 import io.github.redlock.internal.memory.InMemoryNodes;
 import io.micrometer.common.KeyValue;
 import io.micrometer.observation.Observation;

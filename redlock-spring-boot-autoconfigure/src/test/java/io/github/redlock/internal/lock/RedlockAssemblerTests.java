@@ -5,12 +5,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import io.github.redlock.AsyncLockCallback;
-import io.github.redlock.LockCallback;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockStatus;
-import io.github.redlock.internal.scope.UsingInterceptor;
 import io.github.redlock.testing.FakeLockNode;
 import io.github.redlock.testing.VirtualTime;
 import org.junit.jupiter.api.Test;
@@ -31,8 +28,6 @@ class RedlockAssemblerTests {
 
 	private final AtomicInteger values = new AtomicInteger();
 
-	private final AtomicInteger interceptedCalls = new AtomicInteger();
-
 	private final DefaultRedlock redlock = new RedlockAssembler().nodes(List.of(this.node))
 		.name("orders")
 		.owner("host")
@@ -42,7 +37,6 @@ class RedlockAssemblerTests {
 		.fencing(false)
 		.releaseHeldOnClose(true)
 		.values(() -> "value" + this.values.incrementAndGet())
-		.interceptor(new CountingInterceptor())
 		.time(this.time)
 		.random(() -> 0)
 		.build();
@@ -57,16 +51,6 @@ class RedlockAssemblerTests {
 		this.redlock.close();
 		this.time.advance(Duration.ofMillis(1));
 		assertThat(this.node.valueOf("a")).as("key after the client is closed").isNull();
-	}
-
-	@Test
-	void scopedCallsPassThroughInterceptor() {
-		assertThat(this.redlock.<String, RuntimeException>using("a", TTL, (lock) -> "done")).isEqualTo("done");
-		CompletableFuture<String> later = this.redlock.usingAsync(List.of("a"), LockOptions.defaults().withTtl(TTL),
-				(lock) -> CompletableFuture.completedFuture("later"));
-		this.time.advance(Duration.ofMillis(1));
-		assertThat(later).isCompletedWithValue("later");
-		assertThat(this.interceptedCalls).hasValue(2);
 	}
 
 	@Test
@@ -104,24 +88,6 @@ class RedlockAssemblerTests {
 		this.time.advance(Duration.ofMillis(2));
 		assertThat(probed).isDone();
 		assertThat(probed.join().nodes().get(0).roundTrip()).hasValue(Duration.ofMillis(10));
-	}
-
-	private final class CountingInterceptor implements UsingInterceptor {
-
-		@Override
-		public <T, X extends Throwable> T using(LockOptions options, LockCallback<T, X> callback, Block<T, X> block)
-				throws X {
-			RedlockAssemblerTests.this.interceptedCalls.incrementAndGet();
-			return block.run(callback);
-		}
-
-		@Override
-		public <T> CompletableFuture<T> usingAsync(LockOptions options, AsyncLockCallback<T> callback,
-				AsyncBlock<T> block) {
-			RedlockAssemblerTests.this.interceptedCalls.incrementAndGet();
-			return block.start(callback);
-		}
-
 	}
 
 }

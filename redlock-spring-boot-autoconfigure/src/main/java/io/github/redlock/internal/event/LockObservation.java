@@ -1,4 +1,4 @@
-package io.github.redlock.internal.aop;
+package io.github.redlock.internal.event;
 
 import java.util.List;
 import java.util.Locale;
@@ -28,15 +28,15 @@ import org.slf4j.LoggerFactory;
  * lock from being released or a publisher from terminating. Only the first such exception
  * is logged.
  */
-final class LockObservation {
+public final class LockObservation {
 
 	/** The name of the observation and of its timer. */
-	static final String NAME = "redlock.section";
+	public static final String NAME = "redlock.section";
 
 	/** The key of the current observation in the Reactor context. */
-	static final String REACTOR_KEY = "micrometer.observation";
+	public static final String REACTOR_KEY = "micrometer.observation";
 
-	static final LockObservation NONE = new LockObservation(ObservationRegistry.NOOP, Observation.NOOP);
+	private static final LockObservation NONE = new LockObservation(ObservationRegistry.NOOP, Observation.NOOP);
 
 	private static final Event ATTEMPT = Event.of("attempt", "lock attempt");
 
@@ -64,7 +64,8 @@ final class LockObservation {
 	 * @param parent the parent observation, or {@code null} to use the current
 	 * observation
 	 */
-	static LockObservation start(ObservationRegistry registry, LockOptions options, @Nullable Observation parent) {
+	public static LockObservation start(ObservationRegistry registry, LockOptions options,
+			@Nullable Observation parent) {
 		if (registry.isNoop()) {
 			return NONE;
 		}
@@ -98,13 +99,13 @@ final class LockObservation {
 		}
 	}
 
-	Observation observation() {
+	public Observation observation() {
 		return this.observation;
 	}
 
 	/** Run the given work while this observation is the thread's current observation. */
-	<T extends @Nullable Object, X extends Throwable> T inScope(Work<T, X> work) throws X {
-		if (this.observation.equals(this.registry.getCurrentObservation())) {
+	public <T extends @Nullable Object, X extends Throwable> T inScope(Work<T, X> work) throws X {
+		if (this == NONE || this.observation.equals(this.registry.getCurrentObservation())) {
 			return work.run();
 		}
 		Observation.Scope before = this.registry.getCurrentObservationScope();
@@ -130,7 +131,7 @@ final class LockObservation {
 	/**
 	 * Run a blocking critical section and then stop the observation.
 	 */
-	<T extends @Nullable Object, X extends Throwable> T observe(Work<T, X> section) throws X {
+	public <T extends @Nullable Object, X extends Throwable> T observe(Work<T, X> section) throws X {
 		try {
 			return inScope(section);
 		}
@@ -147,7 +148,7 @@ final class LockObservation {
 	 * Start an asynchronous critical section, and stop the observation when the section's
 	 * future completes.
 	 */
-	<T extends @Nullable Object> CompletableFuture<T> observeFuture(
+	public <T extends @Nullable Object> CompletableFuture<T> observeFuture(
 			Work<CompletableFuture<T>, RuntimeException> section) {
 		CompletableFuture<T> result;
 		try {
@@ -168,7 +169,7 @@ final class LockObservation {
 		return result;
 	}
 
-	void acquired(LockHandle lock) {
+	public void acquired(LockHandle lock) {
 		if (this.observation.isNoop()) {
 			// Listing the attempts creates a snapshot of every node's result.
 			return;
@@ -177,11 +178,11 @@ final class LockObservation {
 		recordOutcome((attempts != null) ? attempts.size() - 1 : 0, "acquired");
 	}
 
-	void reentered() {
+	public void reentered() {
 		recordOutcome(0, "reentered");
 	}
 
-	void notAcquired(LockNotAcquiredException error) {
+	public void notAcquired(LockNotAcquiredException error) {
 		recordOutcome(error.getAttempts().size(), error.getReason().name().toLowerCase(Locale.ROOT));
 	}
 
@@ -200,7 +201,7 @@ final class LockObservation {
 		notifyHandlers(() -> this.observation.event(Event.of(outcome, "lock " + outcome)));
 	}
 
-	void failed(Throwable error) {
+	public void failed(Throwable error) {
 		// If the outcome of the acquisition has already been recorded, a
 		// LockNotAcquiredException comes from a nested lock and must not replace that
 		// outcome.
@@ -213,14 +214,14 @@ final class LockObservation {
 	/**
 	 * Stop the observation. Repeated calls have no effect.
 	 */
-	void stop() {
+	public void stop() {
 		if (!this.observation.isNoop() && this.stopped.compareAndSet(false, true)) {
 			notifyHandlers(this.observation::stop);
 		}
 	}
 
 	@FunctionalInterface
-	interface Work<T extends @Nullable Object, X extends Throwable> {
+	public interface Work<T extends @Nullable Object, X extends Throwable> {
 
 		T run() throws X;
 

@@ -11,6 +11,7 @@ import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.internal.event.LockObservation;
 import io.github.redlock.internal.memory.InMemoryNodes;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
@@ -32,7 +33,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * Tests the observations of {@code using} and {@code usingAsync}.
  */
-class ObservedUsingTests {
+class UsingObservationTests {
 
 	private static final Duration TTL = Duration.ofSeconds(20);
 
