@@ -1,7 +1,7 @@
 package io.github.redlock;
 
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -30,15 +30,15 @@ public final class LockOptions {
 	 */
 	public static final int MAX_PERMITS = 10_000;
 
-	private static final LockOptions DEFAULTS = builder().build();
+	private static final LockOptions DEFAULTS = new LockOptions(new EnumMap<>(Setting.class));
 
 	/**
-	 * A private copy of the builder that holds the settings. The copy is never modified.
+	 * The settings that have been specified. The map is never modified.
 	 */
-	private final Builder settings;
+	private final EnumMap<Setting, Object> settings;
 
-	private LockOptions(Builder builder) {
-		this.settings = new Builder(builder);
+	private LockOptions(EnumMap<Setting, Object> settings) {
+		this.settings = settings.clone();
 	}
 
 	/**
@@ -54,7 +54,7 @@ public final class LockOptions {
 	 * @return a new builder
 	 */
 	public static Builder builder() {
-		return new Builder();
+		return DEFAULTS.toBuilder();
 	}
 
 	/**
@@ -80,7 +80,7 @@ public final class LockOptions {
 	 * @return the value, if set
 	 */
 	public Optional<String> name() {
-		return Optional.ofNullable(this.settings.name);
+		return get(Setting.NAME, String.class);
 	}
 
 	/**
@@ -88,7 +88,7 @@ public final class LockOptions {
 	 * @return the value, if set
 	 */
 	public Optional<Duration> ttl() {
-		return Optional.ofNullable(this.settings.ttl);
+		return get(Setting.TTL, Duration.class);
 	}
 
 	/**
@@ -96,7 +96,7 @@ public final class LockOptions {
 	 * @return the value, if set
 	 */
 	public Optional<Duration> waitTime() {
-		return Optional.ofNullable(this.settings.waitTime);
+		return get(Setting.WAIT_TIME, Duration.class);
 	}
 
 	/**
@@ -104,7 +104,7 @@ public final class LockOptions {
 	 * @return the value, if set
 	 */
 	public Optional<Integer> retryCount() {
-		return Optional.ofNullable(this.settings.retryCount);
+		return get(Setting.RETRY_COUNT, Integer.class);
 	}
 
 	/**
@@ -112,7 +112,7 @@ public final class LockOptions {
 	 * @return the value, if set
 	 */
 	public Optional<Duration> retryDelay() {
-		return Optional.ofNullable(this.settings.retryDelay);
+		return get(Setting.RETRY_DELAY, Duration.class);
 	}
 
 	/**
@@ -120,7 +120,7 @@ public final class LockOptions {
 	 * @return the value, if set
 	 */
 	public Optional<Duration> retryJitter() {
-		return Optional.ofNullable(this.settings.retryJitter);
+		return get(Setting.RETRY_JITTER, Duration.class);
 	}
 
 	/**
@@ -128,7 +128,7 @@ public final class LockOptions {
 	 * @return the value, if set
 	 */
 	public Optional<Double> driftFactor() {
-		return Optional.ofNullable(this.settings.driftFactor);
+		return get(Setting.DRIFT_FACTOR, Double.class);
 	}
 
 	/**
@@ -136,7 +136,7 @@ public final class LockOptions {
 	 * @return the value, if set
 	 */
 	public Optional<Boolean> interruptible() {
-		return Optional.ofNullable(this.settings.interruptible);
+		return get(Setting.INTERRUPTIBLE, Boolean.class);
 	}
 
 	/**
@@ -144,7 +144,7 @@ public final class LockOptions {
 	 * @return the value, if set
 	 */
 	public Optional<Boolean> autoExtend() {
-		return Optional.ofNullable(this.settings.autoExtend);
+		return get(Setting.AUTO_EXTEND, Boolean.class);
 	}
 
 	/**
@@ -152,7 +152,7 @@ public final class LockOptions {
 	 * @return the value, if set
 	 */
 	public Optional<Duration> holdAtLeast() {
-		return Optional.ofNullable(this.settings.holdAtLeast);
+		return get(Setting.HOLD_AT_LEAST, Duration.class);
 	}
 
 	/**
@@ -160,7 +160,7 @@ public final class LockOptions {
 	 * @return the value, if set
 	 */
 	public Optional<Duration> maxHold() {
-		return Optional.ofNullable(this.settings.maxHold);
+		return get(Setting.MAX_HOLD, Duration.class);
 	}
 
 	/**
@@ -168,7 +168,7 @@ public final class LockOptions {
 	 * @return the mode, if set
 	 */
 	public Optional<LockMode> mode() {
-		return Optional.ofNullable(this.settings.mode);
+		return get(Setting.MODE, LockMode.class);
 	}
 
 	/**
@@ -176,7 +176,7 @@ public final class LockOptions {
 	 * @return the number, if set
 	 */
 	public Optional<Integer> permits() {
-		return Optional.ofNullable(this.settings.permits);
+		return get(Setting.PERMITS, Integer.class);
 	}
 
 	/**
@@ -184,7 +184,7 @@ public final class LockOptions {
 	 * @return the setting, if set
 	 */
 	public Optional<Boolean> asyncRelease() {
-		return Optional.ofNullable(this.settings.asyncRelease);
+		return get(Setting.ASYNC_RELEASE, Boolean.class);
 	}
 
 	/**
@@ -192,13 +192,23 @@ public final class LockOptions {
 	 */
 	@Override
 	public boolean equals(@Nullable Object other) {
-		return this == other
-				|| (other instanceof LockOptions options && Arrays.equals(this.settings.all(), options.settings.all()));
+		return this == other || (other instanceof LockOptions options && this.settings.equals(options.settings));
 	}
 
 	@Override
 	public int hashCode() {
-		return Arrays.hashCode(this.settings.all());
+		return this.settings.hashCode();
+	}
+
+	private <T> Optional<T> get(Setting setting, Class<T> type) {
+		return Optional.ofNullable(type.cast(this.settings.get(setting)));
+	}
+
+	private enum Setting {
+
+		NAME, TTL, WAIT_TIME, RETRY_COUNT, RETRY_DELAY, RETRY_JITTER, DRIFT_FACTOR, INTERRUPTIBLE, AUTO_EXTEND,
+		HOLD_AT_LEAST, MAX_HOLD, MODE, PERMITS, ASYNC_RELEASE
+
 	}
 
 	/**
@@ -208,58 +218,15 @@ public final class LockOptions {
 	 */
 	public static final class Builder {
 
-		private @Nullable String name;
+		private final EnumMap<Setting, Object> settings;
 
-		private @Nullable Duration ttl;
-
-		private @Nullable Duration waitTime;
-
-		private @Nullable Integer retryCount;
-
-		private @Nullable Duration retryDelay;
-
-		private @Nullable Duration retryJitter;
-
-		private @Nullable Double driftFactor;
-
-		private @Nullable Boolean interruptible;
-
-		private @Nullable Boolean autoExtend;
-
-		private @Nullable Duration holdAtLeast;
-
-		private @Nullable Duration maxHold;
-
-		private @Nullable LockMode mode;
-
-		private @Nullable Integer permits;
-
-		private @Nullable Boolean asyncRelease;
-
-		private Builder() {
+		private Builder(EnumMap<Setting, Object> settings) {
+			this.settings = settings.clone();
 		}
 
-		private Builder(Builder other) {
-			this.name = other.name;
-			this.ttl = other.ttl;
-			this.waitTime = other.waitTime;
-			this.retryCount = other.retryCount;
-			this.retryDelay = other.retryDelay;
-			this.retryJitter = other.retryJitter;
-			this.driftFactor = other.driftFactor;
-			this.interruptible = other.interruptible;
-			this.autoExtend = other.autoExtend;
-			this.holdAtLeast = other.holdAtLeast;
-			this.maxHold = other.maxHold;
-			this.mode = other.mode;
-			this.permits = other.permits;
-			this.asyncRelease = other.asyncRelease;
-		}
-
-		private @Nullable Object[] all() {
-			return new @Nullable Object[] { this.name, this.ttl, this.waitTime, this.retryCount, this.retryDelay,
-					this.retryJitter, this.driftFactor, this.interruptible, this.autoExtend, this.holdAtLeast,
-					this.maxHold, this.mode, this.permits, this.asyncRelease };
+		private Builder set(Setting setting, Object value) {
+			this.settings.put(setting, value);
+			return this;
 		}
 
 		/**
@@ -274,8 +241,7 @@ public final class LockOptions {
 			if (name.isBlank()) {
 				throw new IllegalArgumentException("name \"" + name + "\" is blank; omit it or specify a name");
 			}
-			this.name = name;
-			return this;
+			return set(Setting.NAME, name);
 		}
 
 		/**
@@ -287,8 +253,7 @@ public final class LockOptions {
 		 * @return this builder
 		 */
 		public Builder ttl(Duration ttl) {
-			this.ttl = LockRules.require("ttl", ttl, LockRules::ttl);
-			return this;
+			return set(Setting.TTL, LockRules.require("ttl", ttl, LockRules::ttl));
 		}
 
 		/**
@@ -299,8 +264,7 @@ public final class LockOptions {
 		 * @return this builder
 		 */
 		public Builder waitTime(Duration waitTime) {
-			this.waitTime = LockRules.require("waitTime", waitTime, LockRules::waitTime);
-			return this;
+			return set(Setting.WAIT_TIME, LockRules.require("waitTime", waitTime, LockRules::waitTime));
 		}
 
 		/**
@@ -314,8 +278,7 @@ public final class LockOptions {
 		 * @return this builder
 		 */
 		public Builder retryCount(int retryCount) {
-			this.retryCount = LockRules.require("retryCount", retryCount, LockRules::retryCount);
-			return this;
+			return set(Setting.RETRY_COUNT, LockRules.require("retryCount", retryCount, LockRules::retryCount));
 		}
 
 		/**
@@ -327,8 +290,7 @@ public final class LockOptions {
 		 * @return this builder
 		 */
 		public Builder retryDelay(Duration retryDelay) {
-			this.retryDelay = LockRules.require("retryDelay", retryDelay, LockRules::retryPause);
-			return this;
+			return set(Setting.RETRY_DELAY, LockRules.require("retryDelay", retryDelay, LockRules::retryPause));
 		}
 
 		/**
@@ -338,8 +300,7 @@ public final class LockOptions {
 		 * @return this builder
 		 */
 		public Builder retryJitter(Duration retryJitter) {
-			this.retryJitter = LockRules.require("retryJitter", retryJitter, LockRules::retryPause);
-			return this;
+			return set(Setting.RETRY_JITTER, LockRules.require("retryJitter", retryJitter, LockRules::retryPause));
 		}
 
 		/**
@@ -349,8 +310,7 @@ public final class LockOptions {
 		 * @return this builder
 		 */
 		public Builder driftFactor(double driftFactor) {
-			this.driftFactor = LockRules.require("driftFactor", driftFactor, LockRules::driftFactor);
-			return this;
+			return set(Setting.DRIFT_FACTOR, LockRules.require("driftFactor", driftFactor, LockRules::driftFactor));
 		}
 
 		/**
@@ -363,8 +323,7 @@ public final class LockOptions {
 		 * @return this builder
 		 */
 		public Builder interruptible(boolean interruptible) {
-			this.interruptible = interruptible;
-			return this;
+			return set(Setting.INTERRUPTIBLE, interruptible);
 		}
 
 		/**
@@ -377,8 +336,7 @@ public final class LockOptions {
 		 * @return this builder
 		 */
 		public Builder autoExtend(boolean autoExtend) {
-			this.autoExtend = autoExtend;
-			return this;
+			return set(Setting.AUTO_EXTEND, autoExtend);
 		}
 
 		/**
@@ -391,8 +349,7 @@ public final class LockOptions {
 		 * @return this builder
 		 */
 		public Builder holdAtLeast(Duration holdAtLeast) {
-			this.holdAtLeast = LockRules.require("holdAtLeast", holdAtLeast, LockRules::holdAtLeast);
-			return this;
+			return set(Setting.HOLD_AT_LEAST, LockRules.require("holdAtLeast", holdAtLeast, LockRules::holdAtLeast));
 		}
 
 		/**
@@ -404,8 +361,7 @@ public final class LockOptions {
 		 * @return this builder
 		 */
 		public Builder maxHold(Duration maxHold) {
-			this.maxHold = LockRules.require("maxHold", maxHold, LockRules::maxHold);
-			return this;
+			return set(Setting.MAX_HOLD, LockRules.require("maxHold", maxHold, LockRules::maxHold));
 		}
 
 		/**
@@ -414,8 +370,7 @@ public final class LockOptions {
 		 * @return this builder
 		 */
 		public Builder mode(LockMode mode) {
-			this.mode = Objects.requireNonNull(mode, "mode must not be null");
-			return this;
+			return set(Setting.MODE, Objects.requireNonNull(mode, "mode must not be null"));
 		}
 
 		/**
@@ -432,8 +387,7 @@ public final class LockOptions {
 		 * @return this builder
 		 */
 		public Builder permits(int permits) {
-			this.permits = LockRules.require("permits", permits, LockRules::permits);
-			return this;
+			return set(Setting.PERMITS, LockRules.require("permits", permits, LockRules::permits));
 		}
 
 		/**
@@ -453,8 +407,7 @@ public final class LockOptions {
 		 * @return this builder
 		 */
 		public Builder asyncRelease(boolean asyncRelease) {
-			this.asyncRelease = asyncRelease;
-			return this;
+			return set(Setting.ASYNC_RELEASE, asyncRelease);
 		}
 
 		/**
@@ -464,14 +417,15 @@ public final class LockOptions {
 		 * {@code holdAtLeast}, or if a read lock has more than one permit
 		 */
 		public LockOptions build() {
-			Duration minimum = this.holdAtLeast;
-			if (this.maxHold != null && minimum != null) {
-				LockRules.require("maxHold", this.maxHold, (maximum) -> LockRules.maxHold(maximum, minimum));
+			LockOptions options = new LockOptions(this.settings);
+			Duration minimum = options.holdAtLeast().orElse(Duration.ZERO);
+			options.maxHold()
+				.ifPresent(
+						(maxHold) -> LockRules.require("maxHold", maxHold, (each) -> LockRules.maxHold(each, minimum)));
+			if (options.mode().orElse(null) == LockMode.READ) {
+				LockRules.require("permits", options.permits().orElse(1), LockRules::readPermits);
 			}
-			if (this.mode == LockMode.READ && this.permits != null) {
-				LockRules.require("permits", this.permits, LockRules::readPermits);
-			}
-			return new LockOptions(this);
+			return options;
 		}
 
 	}
