@@ -1,10 +1,8 @@
 package io.github.redlock.internal.lock;
 
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -39,9 +37,7 @@ final class LockValueGenerator implements Supplier<String> {
 	 * A buffer of random bytes for future lock values. Generating many random bytes in
 	 * one call costs little more than generating a few.
 	 */
-	private final byte[] pool = new byte[BUFFERED_VALUES * BYTES];
-
-	private final ByteBuffer numbers = ByteBuffer.wrap(this.pool);
+	private final ByteBuffer pool = ByteBuffer.allocate(BUFFERED_VALUES * BYTES).limit(0);
 
 	private final TimeSource time;
 
@@ -53,12 +49,7 @@ final class LockValueGenerator implements Supplier<String> {
 
 	private long wallClockTimes;
 
-	/**
-	 * The owner prefix, followed by space for the hexadecimal digits.
-	 */
-	private final byte[] text;
-
-	private int used = this.pool.length;
+	private final String prefix;
 
 	/**
 	 * The random number generator. Seeding it is slow and therefore runs in the
@@ -75,9 +66,8 @@ final class LockValueGenerator implements Supplier<String> {
 		this.random = CompletableFuture.supplyAsync(generator,
 				(task) -> DaemonThreads.create("redlock-random", task).start());
 		String readable = owner.replaceAll("[^!-~]", "-");
-		String prefix = readable.isEmpty() ? ""
+		this.prefix = readable.isEmpty() ? ""
 				: readable.substring(0, Math.min(readable.length(), MAX_OWNER_LENGTH)) + ":";
-		this.text = Arrays.copyOf(prefix.getBytes(StandardCharsets.US_ASCII), prefix.length() + 2 * BYTES);
 	}
 
 	/**
@@ -107,24 +97,13 @@ final class LockValueGenerator implements Supplier<String> {
 
 	@Override
 	public synchronized String get() {
-		if (this.used == this.pool.length) {
-			this.random.join().nextBytes(this.pool);
-			this.used = 0;
+		if (!this.pool.hasRemaining()) {
+			this.random.join().nextBytes(this.pool.clear().array());
 		}
 		this.monotonicTimes = (this.monotonicTimes + this.time.nanoTime()) * MULTIPLIER;
 		this.wallClockTimes = (this.wallClockTimes + this.time.wallClockMicros()) * MULTIPLIER;
-		putHex(this.numbers.getLong(this.used) ^ this.monotonicTimes, this.text.length - 2 * BYTES);
-		putHex(this.numbers.getLong(this.used + Long.BYTES) ^ this.wallClockTimes, this.text.length - BYTES);
-		// Erase the random bytes of this lock value from the buffer.
-		Arrays.fill(this.pool, this.used, this.used + BYTES, (byte) 0);
-		this.used += BYTES;
-		return new String(this.text, StandardCharsets.ISO_8859_1);
-	}
-
-	private void putHex(long bits, int at) {
-		for (int i = 0; i < 2 * Long.BYTES; i++) {
-			this.text[at + i] = (byte) HexFormat.of().toLowHexDigit((int) (bits >>> (4 * i)));
-		}
+		return this.prefix + HexFormat.of().toHexDigits(this.pool.getLong() ^ this.monotonicTimes)
+				+ HexFormat.of().toHexDigits(this.pool.getLong() ^ this.wallClockTimes);
 	}
 
 }
