@@ -1,12 +1,14 @@
 package io.github.redlock.actuate;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 import io.github.redlock.LockInfo;
 import io.github.redlock.LockMode;
@@ -16,7 +18,7 @@ import io.github.redlock.RedlockStatus;
 import io.github.redlock.RedlockStatus.LockStatus;
 import io.github.redlock.RedlockStatus.WaiterStatus;
 import io.github.redlock.internal.lock.DefaultRedlock;
-import io.github.redlock.internal.redis.LockKeyReport;
+import io.github.redlock.internal.node.Inspectable.Holder;
 import io.github.redlock.internal.redis.RedisLockNodes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,6 +30,7 @@ import org.springframework.boot.actuate.endpoint.annotation.DeleteOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
+import org.springframework.core.NestedExceptionUtils;
 
 /**
  * The {@code redlock} Actuator endpoint. It shows nodes, locks and waiting callers, but
@@ -36,7 +39,7 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
  * <p>
  * Resource names are passed as query parameters, because servers and frameworks may
  * normalize path segments and would thereby alter names such as {@code a//b}.
- * 
+ *
  * @since 0.1.0
  */
 @Endpoint(id = "redlock", defaultAccess = Access.READ_ONLY)
@@ -131,8 +134,13 @@ public final class RedlockEndpoint {
 		if (free) {
 			logger.warn("{}: forcing the release of '{}' through the Actuator endpoint", set, resource);
 		}
-		List<LockKeyReport> reports = RedisLockNodes.inspect(redlock.lockNodes(), resource, free);
-		return reports.isEmpty() ? null : reports.stream().map(KeyDescription::of).toList();
+		List<KeyDescription> keys = new ArrayList<>();
+		RedisLockNodes.inspect(redlock.lockNodes(), resource, free)
+			.forEach((node,
+					response) -> keys.add(response.thenApply((state) -> KeyDescription.of(node, state.holders()))
+						.exceptionally((error) -> KeyDescription.unknown(node, error))
+						.join()));
+		return keys.isEmpty() ? null : keys;
 	}
 
 	/** Whether a node may be added to or removed from the node list now. */
@@ -169,7 +177,7 @@ public final class RedlockEndpoint {
 
 	/**
 	 * The local state of a node set.
-	 * 
+	 *
 	 * @param quorum the number of nodes required for a quorum
 	 * @param availableNodes the number of available nodes
 	 * @param conflict a description of another instance's incompatible node list, or
@@ -197,7 +205,7 @@ public final class RedlockEndpoint {
 
 	/**
 	 * A lock that this instance holds.
-	 * 
+	 *
 	 * @param resources the locked resources
 	 * @param name the lock name, or an empty string
 	 * @param heldForMillis the time since the lock was acquired
@@ -219,7 +227,7 @@ public final class RedlockEndpoint {
 
 	/**
 	 * An acquisition in progress.
-	 * 
+	 *
 	 * @param resources the requested resources
 	 * @param name the lock name, or an empty string
 	 * @param waitingForMillis the time since the lock was requested
@@ -236,7 +244,7 @@ public final class RedlockEndpoint {
 
 	/**
 	 * The state of a resource on one node.
-	 * 
+	 *
 	 * @param node the name of the node
 	 * @param state whether the resource is held
 	 * @param owner the owner label, or {@code null} if it is unknown
@@ -246,10 +254,19 @@ public final class RedlockEndpoint {
 	public record KeyDescription(String node, KeyState state, @Nullable String owner, @Nullable Long remainingMillis,
 			@Nullable String error) {
 
-		static KeyDescription of(LockKeyReport report) {
-			return new KeyDescription(report.node(), KeyState.valueOf(report.state().name()),
-					report.owner().orElse(null), report.remaining().map(Duration::toMillis).orElse(null),
-					report.error().orElse(null));
+		static KeyDescription of(String node, List<Holder> holders) {
+			String owners = holders.stream()
+				.map(Holder::owner)
+				.filter((owner) -> !owner.isEmpty())
+				.collect(Collectors.joining(", "));
+			long ttl = holders.stream().mapToLong(Holder::ttlMillis).max().orElse(Long.MAX_VALUE);
+			return new KeyDescription(node, holders.isEmpty() ? KeyState.FREE : KeyState.HELD,
+					owners.isEmpty() ? null : owners, (ttl != Long.MAX_VALUE) ? ttl : null, null);
+		}
+
+		static KeyDescription unknown(String node, Throwable error) {
+			return new KeyDescription(node, KeyState.UNKNOWN, null, null,
+					NestedExceptionUtils.getMostSpecificCause(error).toString());
 		}
 
 	}

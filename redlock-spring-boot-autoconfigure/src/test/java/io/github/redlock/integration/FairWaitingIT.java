@@ -88,7 +88,7 @@ class FairWaitingIT extends AbstractQuorumIT {
 		CompletableFuture<LockHandle> waiting = waitFor(client());
 		try (RedisLockNodes nodes = new RedisLockNodes("redlock:")) {
 			nodes.add("node", TestConnections.to(this.servers.server(0).port()));
-			RedisLockNodes.inspect(nodes.nodes(), "a", true);
+			RedisLockNodes.inspect(nodes.nodes(), "a", true).values().forEach(CompletableFuture::join);
 		}
 		assertThat(within(waiting).isValid()).isTrue();
 	}

@@ -116,9 +116,8 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 	 * @param free whether to send a second request that deletes the lock if one of the
 	 * reported holders still holds it
 	 */
-	CompletableFuture<LockKeyReport> inspect(String resource, boolean free) {
-		return (free ? free(resource) : this.inspector.inspect(resource))
-			.handle((state, error) -> LockKeyReport.of(name(), state, error));
+	CompletableFuture<State> inspect(String resource, boolean free) {
+		return free ? free(resource) : this.inspector.inspect(resource);
 	}
 
 	private CompletableFuture<State> free(String resource) {

@@ -2,12 +2,15 @@ package io.github.redlock.internal.redis;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 import io.github.redlock.internal.concurrent.DaemonThreads;
+import io.github.redlock.internal.node.Inspectable.State;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.redis.driver.LettuceDriverConnection;
@@ -134,20 +137,23 @@ public final class RedisLockNodes implements AutoCloseable {
 	}
 
 	/**
-	 * Read the lock of a resource on each Redis node, and optionally delete it. This
-	 * method blocks uninterruptibly until each node has responded or timed out. The
+	 * Read the lock of a resource on each Redis node, and optionally delete it. The
 	 * holder of a deleted lock detects the loss only when it next extends or releases the
 	 * lock.
 	 * @param nodes the nodes to inspect. Nodes that are not backed by Redis are ignored
 	 * @param free whether to delete the lock
-	 * @return the state of each Redis node before the call
+	 * @return the state of each Redis node before the call, by node name. A future fails
+	 * if its node does not respond in time
 	 */
-	public static List<LockKeyReport> inspect(List<? extends LockNode> nodes, String resource, boolean free) {
-		List<CompletableFuture<LockKeyReport>> reports = nodes.stream()
-			.filter(RedisLockNode.class::isInstance)
-			.map((node) -> ((RedisLockNode) node).inspect(resource, free))
-			.toList();
-		return reports.stream().map(CompletableFuture::join).toList();
+	public static Map<String, CompletableFuture<State>> inspect(List<? extends LockNode> nodes, String resource,
+			boolean free) {
+		Map<String, CompletableFuture<State>> states = new LinkedHashMap<>();
+		for (LockNode node : nodes) {
+			if (node instanceof RedisLockNode redis) {
+				states.put(node.name(), redis.inspect(resource, free));
+			}
+		}
+		return states;
 	}
 
 	/**

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
+import io.github.redlock.internal.node.Inspectable.Holder;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.node.LockNodeContract;
@@ -112,11 +113,10 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 	@Test
 	void inspectsAndForceReleasesKeyWithLargeForeignValue() {
 		this.jedis.set("redlock:a", "owner:" + "x".repeat(1 << 20));
-		assertThat(RedisLockNodes.inspect(this.nodes.nodes(), "a", false).get(0).owner()).isEmpty();
-		assertThat(RedisLockNodes.inspect(this.nodes.nodes(), "a", true).get(0).state())
-			.isEqualTo(LockKeyReport.State.HELD);
-		assertThat(RedisLockNodes.inspect(this.nodes.nodes(), "a", false).get(0).state())
-			.isEqualTo(LockKeyReport.State.FREE);
+		RedisLockNode node = (RedisLockNode) node();
+		assertThat(node.inspect("a", false).join().holders()).extracting(Holder::owner).containsExactly("");
+		assertThat(node.inspect("a", true).join().holders()).hasSize(1);
+		assertThat(node.inspect("a", false).join().holders()).isEmpty();
 	}
 
 	@Test
@@ -127,9 +127,9 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 		// Run the acquire and release scripts once to cache them on the server. No later
 		// command then has to be resent because of an uncached script.
 		await(node.ask(LockCommand.RELEASE, new LockRequest(List.of("b"), "v0", TTL, 1)));
-		RedisLockNodes.inspect(this.nodes.nodes(), "a", false);
+		node.inspect("a", false).join();
 		server.freeze();
-		CompletableFuture<LockKeyReport> freed = node.inspect("a", true);
+		CompletableFuture<?> freed = node.inspect("a", true);
 		node.ask(LockCommand.RELEASE, first);
 		CompletableFuture<Vote> next = node.ask(LockCommand.ACQUIRE, new LockRequest(List.of("a"), "v2", TTL, 2));
 		server.thaw();
