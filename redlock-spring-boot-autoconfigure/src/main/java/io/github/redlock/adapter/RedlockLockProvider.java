@@ -84,7 +84,7 @@ public final class RedlockLockProvider implements ExtensibleLockProvider {
 	 */
 	private Runnable bind(LockHandle lock) {
 		Object tag = List.of(this.redlock, lock.resources());
-		ThreadHold expired = ThreadHold.find(tag);
+		ThreadHold expired = ThreadHold.findTagged(lock.resources().get(0), tag);
 		if (expired != null) {
 			// This thread still has an earlier lock on the same resource, because
 			// ShedLock allows a lock to expire without being unlocked. Unbind the

@@ -106,7 +106,7 @@ final class DefaultLock implements Lock {
 
 	@Override
 	public void unlock() {
-		ThreadHold hold = ThreadHold.find(this.id);
+		ThreadHold hold = ThreadHold.findTagged(this.id.name, this.id);
 		if (hold == null) {
 			throw new IllegalMonitorStateException(
 					"Thread '" + Thread.currentThread().getName() + "' has not locked " + this);

@@ -142,11 +142,15 @@ public final class ThreadHold {
 	}
 
 	/**
-	 * Return the current thread's most recent {@link ThreadHold} with the given tag, or
-	 * {@code null} if there is none. The tag is set by {@link #bind(Object)}.
+	 * Return the current thread's most recent {@link ThreadHold} on the given resource
+	 * with the given tag, or {@code null} if there is none. The tag is set by
+	 * {@link #bind(Object)}.
 	 */
-	public static @Nullable ThreadHold find(Object tag) {
-		return all().stream().filter((hold) -> tag.equals(hold.tag)).findFirst().orElse(null);
+	public static @Nullable ThreadHold findTagged(String resource, Object tag) {
+		Map<String, Deque<ThreadHold>> holds = HOLDS.get();
+		synchronized (holds) {
+			return holdsOn(holds, Stream.of(resource)).filter((hold) -> tag.equals(hold.tag)).findFirst().orElse(null);
+		}
 	}
 
 	/**
