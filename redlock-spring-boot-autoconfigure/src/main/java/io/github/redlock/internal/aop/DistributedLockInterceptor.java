@@ -55,10 +55,10 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 	public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
 		List<DistributedLockAttributes> declared = attributes(invocation);
 		DistributedLockAttributes first = declared.get(0);
-		if (first.kind() == ResultKind.FUTURE && isLockedByInnerProxy(invocation)) {
+		if (isLockedByInnerProxy(invocation) && !first.kind().isReentrant(first.description().method())) {
 			// The bean is proxied twice, so leave the locking to the inner proxy.
-			// Methods that return a future are not reentrant, so the inner proxy would
-			// otherwise wait for the lock that this outer proxy holds.
+			// Otherwise, the inner proxy would wait for the lock that this outer proxy
+			// holds.
 			return invocation.proceed();
 		}
 		try {

@@ -68,6 +68,23 @@ enum ResultKind {
 			"org.reactivestreams.Publisher", COROUTINE_FLOW, "kotlinx.coroutines.Deferred");
 
 	/**
+	 * The packages of the publisher types that propagate the Reactor context.
+	 */
+	private static final List<String> CONTEXT_AWARE = List.of("reactor.", "org.reactivestreams.", "kotlinx.");
+
+	/**
+	 * Return whether a method of this kind can reenter a lock that its caller holds.
+	 */
+	boolean isReentrant(Method method) {
+		return switch (this) {
+			case VALUE, ASYNC -> true;
+			case FUTURE -> false;
+			case PUBLISHER -> KotlinDetector.isSuspendingFunction(method)
+					|| CONTEXT_AWARE.stream().anyMatch(method.getReturnType().getName()::startsWith);
+		};
+	}
+
+	/**
 	 * Determine the kind of result that a method returns.
 	 * @throws io.github.redlock.RedlockConfigurationException if the lock cannot be held
 	 * until the method's work is complete

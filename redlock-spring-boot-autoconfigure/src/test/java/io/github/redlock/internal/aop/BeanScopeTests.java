@@ -1,7 +1,9 @@
 package io.github.redlock.internal.aop;
 
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
 
 import io.github.redlock.CurrentLock;
 import io.github.redlock.Redlock;
@@ -9,9 +11,11 @@ import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeCluster.Recorder;
+import io.reactivex.rxjava3.core.Single;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import reactor.adapter.JdkFlowAdapter;
 import reactor.core.publisher.Mono;
 
 import org.springframework.aop.framework.AopProxyUtils;
@@ -54,7 +58,7 @@ class BeanScopeTests {
 			assertThat(context).hasNotFailed();
 			for (int i = 1; i <= 2; i++) {
 				assertThat(((Callable<Boolean>) context.getBean(bean)).call()).isTrue();
-				this.cluster.time().advance(java.time.Duration.ofMillis(1));
+				this.cluster.time().advance(Duration.ofMillis(1));
 				assertThat(this.recorder.events("acquired")).hasSize(i);
 				assertThat(this.recorder.events("released")).hasSize(i);
 			}
@@ -125,6 +129,16 @@ class BeanScopeTests {
 			return Mono.just("mono");
 		}
 
+		@DistributedLock(key = "a")
+		public Single<String> single() {
+			return Single.just("single");
+		}
+
+		@DistributedLock(key = "a")
+		public Flow.Publisher<String> flow() {
+			return JdkFlowAdapter.publisherToFlowPublisher(Mono.just("flow"));
+		}
+
 	}
 
 	@Test
@@ -136,13 +150,19 @@ class BeanScopeTests {
 				assertThat(AopUtils.isAopProxy(AopProxyUtils.getSingletonTarget(bean))).as("proxied twice").isTrue();
 				assertThat(bean.value()).isEqualTo("value");
 				CompletableFuture<String> future = bean.future();
-				this.cluster.time().advance(java.time.Duration.ofSeconds(1));
+				this.cluster.time().advance(Duration.ofSeconds(1));
 				assertThat(future).isCompletedWithValue("future");
 				CompletableFuture<String> mono = bean.mono().toFuture();
-				this.cluster.time().advance(java.time.Duration.ofSeconds(1));
+				this.cluster.time().advance(Duration.ofSeconds(1));
 				assertThat(mono).isCompletedWithValue("mono");
-				assertThat(this.recorder.events("acquired")).hasSize(3);
-				assertThat(this.recorder.events("released")).hasSize(3);
+				CompletableFuture<String> single = bean.single().toCompletionStage().toCompletableFuture();
+				this.cluster.time().advance(Duration.ofSeconds(1));
+				assertThat(single).isCompletedWithValue("single");
+				CompletableFuture<String> flow = JdkFlowAdapter.flowPublisherToFlux(bean.flow()).single().toFuture();
+				this.cluster.time().advance(Duration.ofSeconds(1));
+				assertThat(flow).isCompletedWithValue("flow");
+				assertThat(this.recorder.events("acquired")).hasSize(5);
+				assertThat(this.recorder.events("released")).hasSize(5);
 			});
 	}
 
