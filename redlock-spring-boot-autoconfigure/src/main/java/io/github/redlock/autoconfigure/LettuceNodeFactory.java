@@ -83,8 +83,7 @@ final class LettuceNodeFactory implements AutoCloseable {
 			.autoReconnect(cluster)
 			.socketOptions(SocketOptions.builder().connectTimeout(connectTimeout).build())
 			// Disable Lettuce's command timeout, because Lettuce would mistake a pause of
-			// this
-			// process for an unresponsive server.
+			// this process for an unresponsive server.
 			.timeoutOptions(TimeoutOptions.create());
 		SslBundle bundle = node.sslBundle();
 		if (bundle != null) {

@@ -247,8 +247,7 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 					"Use a value such as 10s, 500ms or PT10S", ex);
 		}
 		// Reject a small number without a unit. Such a number would be read as
-		// milliseconds, but
-		// the developer probably meant seconds.
+		// milliseconds, but the developer probably meant seconds.
 		long minimumMillis = attribute.startsWith("waitTime") ? 100 : 1000;
 		if (plain && unit == TimeUnit.MILLISECONDS && value.toMillis() > 0 && value.toMillis() < minimumMillis) {
 			throw description().invalid(attribute, text, "means " + text + " milliseconds",

@@ -289,8 +289,7 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	 */
 	private void countVotes(Attempt attempt) {
 		// Call 'isDecided()' before checking whether a higher token is needed. Otherwise,
-		// a
-		// vote that arrives between the two checks could make the attempt look rejected
+		// a vote that arrives between the two checks could make the attempt look rejected
 		// although a higher token would win.
 		boolean decided = attempt.round.isDecided();
 		if (attempt.needsHigherToken()) {

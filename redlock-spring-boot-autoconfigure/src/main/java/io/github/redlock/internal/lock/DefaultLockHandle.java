@@ -219,8 +219,7 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 
 	private synchronized void endAsLost(String reason, @Nullable Throwable cause, boolean release) {
 		// Record the loss before changing the state, so that a thread that sees the state
-		// 'LOST' also
-		// sees the cause.
+		// 'LOST' also sees the cause.
 		LockLostException error = recordLoss(reason, cause);
 		this.state = State.LOST;
 		try {

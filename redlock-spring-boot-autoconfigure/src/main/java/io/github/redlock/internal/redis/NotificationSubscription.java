@@ -123,8 +123,7 @@ final class NotificationSubscription implements Cancellable {
 		public void onChannelSubscribed(byte[] channel, long count) {
 			// Notify the listener when the server first confirms the subscription. Notify
 			// it again if a confirmation arrives that no heartbeat has requested, because
-			// that means that the driver has
-			// reconnected.
+			// that means that the driver has reconnected.
 			if (this.missedHeartbeats.getAndSet(0) == 0 || !this.confirmed) {
 				this.confirmed = true;
 				NotificationSubscription.this.listener.onSubscribed();

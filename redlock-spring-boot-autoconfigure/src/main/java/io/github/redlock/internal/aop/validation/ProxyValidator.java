@@ -72,8 +72,7 @@ public final class ProxyValidator implements BeanPostProcessor {
 	public Object postProcessBeforeInitialization(Object bean, String beanName) {
 		Class<?> type = bean.getClass();
 		// Lambdas and existing JDK proxies are final but acceptable, because Spring
-		// always wraps
-		// them in a JDK proxy instead of subclassing them.
+		// always wraps them in a JDK proxy instead of subclassing them.
 		boolean unproxyable = Modifier.isFinal(type.getModifiers()) && !type.isHidden() && !Proxy.isProxyClass(type)
 				&& usesSubclassProxy(type);
 		if (unproxyable || (this.started && !this.validatedTypes.contains(type))) {

@@ -122,8 +122,7 @@ public final class LettuceDriverConnection extends DriverConnection {
 			}
 			catch (ExecutionException | TimeoutException ex) {
 				// Ignore the exception here, because 'replyOf()' reports the outcome of
-				// each
-				// call.
+				// each call.
 			}
 			catch (InterruptedException ex) {
 				Thread.currentThread().interrupt();

@@ -187,9 +187,8 @@ public final class VoteCall extends ScriptCall {
 		Throwable cause = failed.error();
 		if (!this.request.isExclusive() && ServerError.of(cause) == ServerError.NOPERM) {
 			// Suggest that the Redis user may lack permission for the 'TIME' command.
-			// Redis does not always name the
-			// denied command, and the node's health probe does not check that 'TIME' is
-			// allowed.
+			// Redis does not always name the denied command, and the node's health probe
+			// does not check that 'TIME' is allowed.
 			cause = new DataAccessResourceFailureException(
 					cause.getMessage() + ". Read locks and permits also require the TIME command (ACL rule +time)",
 					cause.getCause());
