@@ -39,15 +39,15 @@ say() {
 
 script="redis.call('SET', KEYS[1], 'v'); redis.call('PEXPIRE', KEYS[1], 60000); return 0"
 seen=$(
-	echo "take the right away: $(say ACL SETUSER default -pexpire)"
+	echo "remove permission:   $(say ACL SETUSER default -pexpire)"
 	echo "plain command:       $(say PEXPIRE key 60000)"
-	echo "inside of a script:  $(say EVAL "$script" 1 key)" | sed -E 's/script: [0-9a-f]{40}/script: .../'
+	echo "inside a script:     $(say EVAL "$script" 1 key)" | sed -E 's/script: [0-9a-f]{40}/script: .../'
 	echo "written before:      $(say EXISTS key)"
 )
 echo "$seen"
 diff <(echo "$seen") - <<'OUTPUT'
-take the right away: +OK
+remove permission:   +OK
 plain command:       -NOPERM this user has no permissions to run the 'pexpire' command
-inside of a script:  -ERR The user executing the script can't run this command or subcommand script: ..., on @user_script:1.
+inside a script:     -ERR The user executing the script can't run this command or subcommand script: ..., on @user_script:1.
 written before:      :1
 OUTPUT

@@ -72,14 +72,14 @@ public class Finding {
 		connection.stringCommands().incr(counter);
 		connection.listCommands().lLen(counter); // fails: the key is not a list
 		connection.stringCommands().incr(counter);
-		int answers;
+		int results;
 		try {
-			answers = connection.closePipeline().size();
+			results = connection.closePipeline().size();
 		}
 		catch (RedisPipelineException ex) {
-			answers = ex.getPipelineResult().size();
+			results = ex.getPipelineResult().size();
 		}
-		System.out.println(driver + ": 3 commands, " + answers + " answers, the counter is at "
+		System.out.println(driver + ": 3 commands, " + results + " results, the counter is at "
 				+ new String(connection.stringCommands().get(counter)));
 	}
 
@@ -89,6 +89,6 @@ mvn -q -B dependency:copy-dependencies -DoutputDirectory=lib
 javac -proc:none -cp 'lib/*' Finding.java
 java -cp "lib/*:." Finding "$port" 2>/dev/null | tee seen
 diff - seen <<'SEEN'
-jedis: 3 commands, 3 answers, the counter is at 2
-lettuce: 3 commands, 0 answers, the counter is at 2
+jedis: 3 commands, 3 results, the counter is at 2
+lettuce: 3 commands, 0 results, the counter is at 2
 SEEN

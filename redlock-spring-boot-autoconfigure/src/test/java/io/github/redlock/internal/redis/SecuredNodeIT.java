@@ -29,9 +29,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslOptions;
-import org.springframework.util.ClassUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -175,8 +175,8 @@ class SecuredNodeIT {
 
 	@Test
 	void reportsConnectionLimitOfServer() {
-		assumeTrue(ClassUtils.isPresent("redis.clients.jedis.RedisClient", null),
-				"Jedis 6 reports a connection reset instead of the server's error");
+		assumeTrue(!SpringBootVersion.getVersion().matches("(3|4\\.[01])\\..*"),
+				"Before Spring Boot 4.2, the Jedis handshake discards the server's error");
 		RedisServer full = this.opened.add(new RedisServer("--maxclients", "1"));
 		try (Jedis jedis = full.connect()) {
 			jedis.ping();
