@@ -266,6 +266,8 @@
 						<configuration>
 							<jvmTarget>${maven.compiler.release}</jvmTarget>
 							<javaParameters>true</javaParameters>
+							<!-- The compiler daemon would keep running after the build. -->
+							<useDaemon>false</useDaemon>
 							<sourceDirs>
 								<sourceDir>src/test/kotlin</sourceDir>
 							</sourceDirs>
