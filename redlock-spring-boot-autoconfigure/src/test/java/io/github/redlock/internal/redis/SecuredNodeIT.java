@@ -27,6 +27,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 
 import org.springframework.boot.SpringBootVersion;
@@ -173,11 +175,13 @@ class SecuredNodeIT {
 		assertThat(probe(node(old.port(), one))).isInstanceOf(Vote.Granted.class);
 	}
 
-	@Test
-	void reportsConnectionLimitOfServer() {
+	@ParameterizedTest
+	@ValueSource(strings = { "no", "yes" })
+	void reportsConnectionLimitOfServer(String clusterEnabled) {
 		assumeTrue(!SpringBootVersion.getVersion().matches("(3|4\\.[01])\\..*"),
 				"Before Spring Boot 4.2, the Jedis handshake discards the server's error");
-		RedisServer full = this.opened.add(new RedisServer("--maxclients", "1"));
+		RedisServer full = this.opened.add(new RedisServer("--maxclients", "1", "--cluster-enabled", clusterEnabled,
+				"--dir", this.directory.toString()));
 		try (Jedis jedis = full.connect()) {
 			jedis.ping();
 			assertThat(error(probe(node(full.port(), null)))).hasMessageContaining("maxclients");

@@ -43,7 +43,7 @@ public enum ServerError {
 
 	DENIED("DENIED|protected mode", false, "the server is in protected mode; configure authentication on the server"),
 
-	MAX_CLIENTS("max number of clients reached", false,
+	MAX_CLIENTS("max number of clients", false,
 			"the server has reached its connection limit; increase maxclients or look for a connection leak"),
 
 	CLUSTERDOWN("CLUSTERDOWN", false, "the Redis Cluster is down; check the state of its shards"),
