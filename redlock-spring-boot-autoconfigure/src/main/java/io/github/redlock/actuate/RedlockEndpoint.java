@@ -19,6 +19,7 @@ import io.github.redlock.RedlockStatus.LockStatus;
 import io.github.redlock.RedlockStatus.WaiterStatus;
 import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.internal.node.Inspectable.Holder;
+import io.github.redlock.internal.quorum.Quorum;
 import io.github.redlock.internal.redis.RedisLockNodes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -121,10 +122,18 @@ public final class RedlockEndpoint {
 	 * @param resource the exact resource name
 	 * @return the previous state of each node, or {@code null} (not found) if there is no
 	 * such set of Redis nodes
+	 * @throws RedlockException if no quorum of nodes confirmed the release, in which case
+	 * the resource may still be locked
 	 */
 	@DeleteOperation
 	public @Nullable List<KeyDescription> free(@Selector String set, String resource) {
-		return inspectNodes(set, resource, true);
+		List<KeyDescription> keys = inspectNodes(set, resource, true);
+		if (keys != null && keys.stream().filter((key) -> key.state() != KeyState.UNKNOWN).count() < Quorum
+			.sizeFor(keys.size())) {
+			throw new RedlockException("No quorum confirmed the forced release of '" + resource
+					+ "', so it may still be locked. Restore the nodes and retry: " + keys, null);
+		}
+		return keys;
 	}
 
 	private @Nullable List<KeyDescription> inspectNodes(String set, String resource, boolean free) {
@@ -135,11 +144,11 @@ public final class RedlockEndpoint {
 			logger.warn("{}: forcing the release of '{}' through the Actuator endpoint", set, resource);
 		}
 		List<KeyDescription> keys = new ArrayList<>();
-		RedisLockNodes.inspect(redlock.lockNodes(), resource, free)
-			.forEach((node,
-					response) -> keys.add(response.thenApply((state) -> KeyDescription.of(node, state.holders()))
-						.exceptionally((error) -> KeyDescription.unknown(node, error))
-						.join()));
+		RedisLockNodes.inspect(redlock.lockNodes(), resource, free).forEach((node, response) -> {
+			keys.add(response.thenApply((state) -> KeyDescription.of(node, state.holders()))
+				.exceptionally((error) -> KeyDescription.unknown(node, error))
+				.join());
+		});
 		return keys.isEmpty() ? null : keys;
 	}
 

@@ -274,6 +274,15 @@ class OperatorViewIT {
 	}
 
 	@Test
+	void forcedReleaseFailsWithoutQuorum() throws Exception {
+		start("management.endpoint.redlock.access=unrestricted");
+		this.servers.server(2).kill();
+		assertThat(send("DELETE", resourcePath("a")).statusCode()).isEqualTo(200);
+		this.servers.server(1).kill();
+		assertThat(send("DELETE", resourcePath("a")).statusCode()).isEqualTo(500);
+	}
+
+	@Test
 	void endpointReportsUnknownStateForStoppedNode() throws Exception {
 		start();
 		this.servers.server(2).kill();
