@@ -18,6 +18,7 @@ import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.node.Inspectable;
 import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.testing.AutoCloseExtension;
 import io.github.redlock.testing.RedisCluster;
@@ -37,6 +38,7 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
@@ -129,6 +131,21 @@ class InspectionIT {
 				.withMessageNotContaining("alice");
 		}
 		assertThat(redlock.inspect("password").orElseThrow().remainingTtl()).isEmpty();
+	}
+
+	@Test
+	void failsInsteadOfReportingFreeLockWhileRestartedServerIsInQuarantine() {
+		RedisServer server = this.opened.add(new RedisServers(1)).server(0);
+		RedisLockNodes nodes = this.opened
+			.add(new RedisLockNodes("redlock:", Duration.ofSeconds(2), Duration.ofSeconds(1), Duration.ofSeconds(1)));
+		nodes.add("node", TestConnections.to(server.port()));
+		Inspectable inspector = nodes.nodes().get(0).inspector();
+		await().ignoreExceptions().until(() -> inspector.inspect("a").join().holders().isEmpty());
+		server.kill();
+		server.start();
+		assertThatThrownBy(inspector.inspect("a")::join).hasMessageContaining("uptime");
+		assertThatThrownBy(inspector.scan("")::join).hasMessageContaining("uptime");
+		await().ignoreExceptions().until(() -> inspector.inspect("a").join().holders().isEmpty());
 	}
 
 	@Test

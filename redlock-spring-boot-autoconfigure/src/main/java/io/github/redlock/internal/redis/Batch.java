@@ -88,7 +88,7 @@ final class Batch {
 	void complete(Vote.@Nullable Failed rejection) {
 		for (int i = 0; i < this.calls.size(); i++) {
 			ScriptCall call = this.calls.get(i);
-			if (rejection != null && call.isVote()) {
+			if (rejection != null && call.requiresServerCheck()) {
 				call.fail(rejection);
 			}
 			else {

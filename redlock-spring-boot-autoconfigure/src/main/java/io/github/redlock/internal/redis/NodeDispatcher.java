@@ -124,10 +124,12 @@ final class NodeDispatcher {
 	}
 
 	private void dispatch(List<ScriptCall> calls) {
-		// If the server has failed the 'ServerCheck', reconnect before sending a probe.
-		// The node's address may now resolve to a different server.
-		if (this.connection != null && (this.connection.isStale()
-				|| (this.rejection != null && calls.stream().anyMatch((call) -> call.script == LockScript.PROBE)))) {
+		// If the server has failed the 'ServerCheck', reconnect before a probe or an
+		// inspection. The quarantine may have ended, or the node's address may now
+		// resolve
+		// to a different server.
+		if (this.connection != null && (this.connection.isStale() || (this.rejection != null && calls.stream()
+			.anyMatch((call) -> call.script == LockScript.PROBE || call.script == LockScript.INSPECT)))) {
 			disconnect();
 		}
 		boolean reused = this.connection != null;
@@ -155,7 +157,7 @@ final class NodeDispatcher {
 	private Batch execute(List<ScriptCall> calls) {
 		try {
 			DriverConnection open = (this.connection != null) ? this.connection : connect();
-			failRejectedVotes(calls);
+			failRejectedCalls(calls);
 			Batch batch = new Batch(calls);
 			while (!batch.pending().isEmpty()) {
 				this.progressListeners.forEach(Runnable::run);
@@ -168,11 +170,11 @@ final class NodeDispatcher {
 		}
 	}
 
-	private void failRejectedVotes(List<ScriptCall> calls) {
+	private void failRejectedCalls(List<ScriptCall> calls) {
 		Vote.Failed failure = this.rejection;
 		if (failure != null) {
-			calls.stream().filter(ScriptCall::isVote).forEach((call) -> call.fail(failure));
-			calls.removeIf(ScriptCall::isVote);
+			calls.stream().filter(ScriptCall::requiresServerCheck).forEach((call) -> call.fail(failure));
+			calls.removeIf(ScriptCall::requiresServerCheck);
 		}
 	}
 

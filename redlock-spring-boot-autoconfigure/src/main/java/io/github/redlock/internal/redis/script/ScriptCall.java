@@ -51,9 +51,8 @@ public abstract class ScriptCall {
 	 * Return whether the reply to this call may be used only if the server has passed the
 	 * {@code ServerCheck}.
 	 */
-	public boolean isVote() {
-		return this.script != LockScript.RELEASE && this.script != LockScript.INSPECT && this.script != LockScript.SCAN
-				&& this.script != LockScript.MASTERS;
+	public boolean requiresServerCheck() {
+		return this.script != LockScript.RELEASE;
 	}
 
 	/** Return the Redis Cluster hash slot of the keys. */
