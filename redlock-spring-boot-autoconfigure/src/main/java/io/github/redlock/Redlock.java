@@ -457,9 +457,9 @@ public interface Redlock extends AutoCloseable {
 
 	/**
 	 * Return a reentrant, thread-safe {@link Lock}. All {@code Lock} objects that this
-	 * {@code Redlock} returns for the same name and mode are interchangeable. While the
-	 * lock is held, it is renewed automatically and its {@link LockHandle} is available
-	 * from {@link CurrentLock}.
+	 * {@code Redlock} returns for the same name, mode and permits are interchangeable.
+	 * While the lock is held, it is renewed automatically and its {@link LockHandle} is
+	 * available from {@link CurrentLock}.
 	 * <ul>
 	 * <li>{@code lock} and {@code lockInterruptibly} wait indefinitely, even during an
 	 * outage. {@code tryLock} returns {@code false} only if another caller holds the lock

@@ -21,7 +21,7 @@ import io.github.redlock.internal.scope.ThreadHold;
 /**
  * Adapts a distributed lock to the {@link Lock} interface. This class has no mutable
  * state. Each successful lock call creates a {@link ThreadHold}, which {@link #unlock()}
- * looks up by client, resource name and lock mode.
+ * looks up by client, resource name, lock mode and number of permits.
  */
 final class DefaultLock implements Lock {
 
@@ -35,7 +35,7 @@ final class DefaultLock implements Lock {
 					+ " cannot be an option of a Lock; use tryLock(time, unit) to limit the wait");
 		}
 		this.id = new Id(redlock, LockRules.require("name", name, LockRules::resource),
-				options.mode().orElse(LockMode.EXCLUSIVE));
+				options.mode().orElse(LockMode.EXCLUSIVE), options.permits().orElse(1));
 		this.options = LockRules.renewedByDefault(options, redlock);
 	}
 
@@ -126,7 +126,7 @@ final class DefaultLock implements Lock {
 		return "'" + this.id.name + "' (" + this.id.mode + ")";
 	}
 
-	private record Id(Redlock redlock, String name, LockMode mode) {
+	private record Id(Redlock redlock, String name, LockMode mode, int permits) {
 	}
 
 	private record Pair(Lock readLock, Lock writeLock) implements ReadWriteLock {

@@ -53,6 +53,14 @@ class DefaultLockTests {
 	}
 
 	@Test
+	void exclusiveLockCannotUnlockPermit() {
+		Lock permit = this.redlock.getLock("a", LockOptions.builder().permits(3).build());
+		permit.lock();
+		assertThatExceptionOfType(IllegalMonitorStateException.class).isThrownBy(this.lock::unlock);
+		permit.unlock();
+	}
+
+	@Test
 	void reentrantLockIsReleasedByLastUnlock() throws InterruptedException {
 		this.lock.lock();
 		this.redlock.getLock("a").lockInterruptibly();
