@@ -70,7 +70,8 @@ enum ResultKind {
 	/**
 	 * The packages of the publisher types that propagate the Reactor context.
 	 */
-	private static final List<String> CONTEXT_AWARE = List.of("reactor.", "org.reactivestreams.", "kotlinx.");
+	private static final List<String> CONTEXT_AWARE = List.of("reactor.", "org.reactivestreams.",
+			"kotlinx.coroutines.flow.");
 
 	/**
 	 * Return whether a method of this kind can reenter a lock that its caller holds.

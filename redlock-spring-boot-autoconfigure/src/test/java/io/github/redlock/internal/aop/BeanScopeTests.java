@@ -12,6 +12,8 @@ import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeCluster.Recorder;
 import io.reactivex.rxjava3.core.Single;
+import kotlinx.coroutines.CompletableDeferredKt;
+import kotlinx.coroutines.Deferred;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -135,6 +137,11 @@ class BeanScopeTests {
 		}
 
 		@DistributedLock(key = "a")
+		public Deferred<String> deferred() {
+			return CompletableDeferredKt.CompletableDeferred("deferred");
+		}
+
+		@DistributedLock(key = "a")
 		public Flow.Publisher<String> flow() {
 			return JdkFlowAdapter.publisherToFlowPublisher(Mono.just("flow"));
 		}
@@ -161,8 +168,11 @@ class BeanScopeTests {
 				CompletableFuture<String> flow = JdkFlowAdapter.flowPublisherToFlux(bean.flow()).single().toFuture();
 				this.cluster.time().advance(Duration.ofSeconds(1));
 				assertThat(flow).isCompletedWithValue("flow");
-				assertThat(this.recorder.events("acquired")).hasSize(5);
-				assertThat(this.recorder.events("released")).hasSize(5);
+				Deferred<String> deferred = bean.deferred();
+				this.cluster.time().advance(Duration.ofSeconds(1));
+				assertThat(deferred.getCompleted()).isEqualTo("deferred");
+				assertThat(this.recorder.events("acquired")).hasSize(6);
+				assertThat(this.recorder.events("released")).hasSize(6);
 			});
 	}
 
