@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.LockHandle;
@@ -36,17 +37,28 @@ record LockClaim(DistributedLockAttributes attributes, @Nullable Redlock redlock
 		LockOptions options, List<LockHandle> outer) {
 
 	/**
-	 * The order in which the locks of a method are acquired. Locks with a wait time of
-	 * zero come first, so that a call does not wait for one lock only to be skipped or
-	 * rejected because another lock is unavailable. Among locks on the same resource, the
-	 * most restrictive lock comes first, so that the less restrictive requests can
-	 * reenter it.
+	 * Sort the claims of one call into the order in which their locks are acquired. Locks
+	 * with a wait time of zero come first, so that a call does not wait for one lock only
+	 * to be skipped or rejected because another lock is unavailable. A claim that a
+	 * stronger claim covers comes last, so that it reenters the stronger lock.
 	 */
-	static final Comparator<LockClaim> ORDER = Comparator
-		.comparing((LockClaim claim) -> !claim.options.waitTime().equals(Optional.of(Duration.ZERO)))
-		.thenComparing((claim) -> Collections.min(claim.resources))
-		.thenComparing((claim) -> claim.options.mode().equals(Optional.of(LockMode.READ)))
-		.thenComparing((claim) -> claim.options.permits().orElse(1));
+	static List<LockClaim> inAcquisitionOrder(List<LockClaim> claims) {
+		Comparator<LockClaim> order = Comparator.comparing(
+				(LockClaim claim) -> claims.stream().anyMatch((other) -> other.covers(claim) && !claim.covers(other)))
+			.thenComparing((claim) -> !claim.options.waitTime().equals(Optional.of(Duration.ZERO)))
+			.thenComparing((claim) -> Collections.min(claim.resources));
+		return claims.stream().sorted(order).toList();
+	}
+
+	private boolean covers(LockClaim other) {
+		return Objects.equals(this.redlock, other.redlock) && maxHolders() <= other.maxHolders()
+				&& Set.copyOf(this.resources).containsAll(other.resources);
+	}
+
+	private int maxHolders() {
+		return (this.options.mode().orElse(null) == LockMode.READ) ? Integer.MAX_VALUE
+				: this.options.permits().orElse(1);
+	}
 
 	/**
 	 * Create a claim by evaluating the expressions of an annotation for the given method

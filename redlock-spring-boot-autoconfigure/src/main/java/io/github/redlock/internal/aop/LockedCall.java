@@ -74,7 +74,7 @@ final class LockedCall {
 			@Nullable Observation parent) {
 		this.declared = declared;
 		this.invocation = invocation;
-		this.pending = new ArrayDeque<>(declared.stream().sorted(LockClaim.ORDER).toList());
+		this.pending = new ArrayDeque<>(LockClaim.inAcquisitionOrder(declared));
 		this.observation = LockObservation.start(registry, declared.get(0).options(), parent);
 	}
 
@@ -237,7 +237,7 @@ final class LockedCall {
 		boolean stays = thread == null || (claim.attributes().releaseAfterTransaction()
 				&& (hold.locks().get(0).isValid() || claim.onLost() != LockLossPolicy.LOG)
 				&& TransactionBoundLock.keep(thread, claim.onLost()));
-		return release(claim.outcome(error,
+		return release(hold.outcome(error,
 				stays ? hold.findLoss(HeldLock::isLost) : Objects.requireNonNull(thread).exit(HeldLock::release)));
 	}
 
@@ -258,16 +258,15 @@ final class LockedCall {
 		if (hold.reentered()) {
 			// The outer caller that owns the reentered lock may have released it before
 			// this asynchronous work finished, so treat any invalid lock as lost.
-			return releaseAsync(hold.claim().outcome(error, hold.findLoss((lock) -> !lock.isValid())));
+			return releaseAsync(hold.outcome(error, hold.findLoss((lock) -> !lock.isValid())));
 		}
 		LockHandle lock = hold.locks().get(0);
 		String call = "releaseAsync, after the method was run";
 		return LockClaim.stubbed(lock.releaseAsync(), call).<@Nullable Throwable>handle((wasValid, failure) -> {
 			RedlockException problem = (failure != null && cause(failure) instanceof LockReleaseException unconfirmed)
 					? unconfirmed : null;
-			return hold.claim()
-				.outcome(error,
-						(failure == null && !LockClaim.stubbed(wasValid, call)) ? HeldLock.loss(lock) : problem);
+			return hold.outcome(error,
+					(failure == null && !LockClaim.stubbed(wasValid, call)) ? HeldLock.loss(lock) : problem);
 		}).thenCompose(this::releaseAsync);
 	}
 
@@ -319,6 +318,13 @@ final class LockedCall {
 	 * if the call is not blocking
 	 */
 	private record Hold(LockClaim claim, List<LockHandle> locks, boolean reentered, @Nullable ThreadHold thread) {
+
+		/** See {@link LockClaim#outcome}. */
+		@Nullable Throwable outcome(@Nullable Throwable error, @Nullable RedlockException problem) {
+			Throwable outcome = this.claim.outcome(error, problem);
+			return (outcome instanceof LockLostException loss && this.locks.get(0) instanceof Scopable lock)
+					? lock.withCommitState(loss) : outcome;
+		}
 
 		@Nullable LockLostException findLoss(Predicate<LockHandle> lost) {
 			return this.locks.stream().filter(lost).findFirst().map(HeldLock::loss).orElse(null);

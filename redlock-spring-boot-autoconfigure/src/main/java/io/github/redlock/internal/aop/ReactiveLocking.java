@@ -47,7 +47,7 @@ final class ReactiveLocking {
 			LockedCall call = new LockedCall(
 					claims.stream().map((claim) -> claim.withOuter(outer(claim, context))).toList(), invocation,
 					registry, context.getOrDefault(LockObservation.REACTOR_KEY, null));
-			Flux<Object> result = new Subscription(call, adapter).publisher();
+			Flux<Object> result = new Subscription(call, adapter, new ReactiveTransactionScope(context)).publisher();
 			return registry.isNoop() ? result : observed(result, call.observation());
 		});
 		return adapter.fromPublisher(adapter.isMultiValue() ? locked : locked.singleOrEmpty());
@@ -98,25 +98,33 @@ final class ReactiveLocking {
 
 		private final ReactiveAdapter adapter;
 
+		private final ReactiveTransactionScope transactions;
+
 		private final Sinks.Empty<Void> cancelled = Sinks.empty();
 
-		private Subscription(LockedCall call, ReactiveAdapter adapter) {
+		private Subscription(LockedCall call, ReactiveAdapter adapter, ReactiveTransactionScope transactions) {
 			this.call = call;
 			this.adapter = adapter;
+			this.transactions = transactions;
 		}
 
 		private Flux<Object> publisher() {
-			return Flux.defer(this::advance).doOnError((error) -> this.call.close()).doOnCancel(this::cancel);
+			return this.transactions.start()
+				.thenMany(Flux.defer(this::advance))
+				.doOnError((error) -> this.call.close())
+				.doOnCancel(this::cancel);
 		}
 
 		/**
-		 * Cancel the method's publisher and send the release request immediately. Waiting
-		 * for the cancellation to propagate through the operators would be too slow,
-		 * because the subscriber may already be trying to acquire the lock again.
+		 * Cancel the method's publisher, and send the release request immediately unless
+		 * the method's body or a commit is running. Waiting for the cancellation to
+		 * propagate through the operators would be too slow, because the subscriber may
+		 * already be trying to acquire the lock again.
 		 */
 		private void cancel() {
+			CompletionStage<Void> running = this.transactions.end(true);
 			this.cancelled.tryEmitEmpty();
-			this.call.close();
+			running.thenRun(this.call::close);
 		}
 
 		/** Acquire the next lock, or run the method if all locks are held. */
@@ -141,9 +149,10 @@ final class ReactiveLocking {
 		}
 
 		private Flux<Object> work() {
-			Flux<Object> work = Flux.defer(() -> toPublisher(this.call::proceed))
+			Flux<Object> work = Flux.defer(() -> toPublisher(() -> this.transactions.run(this.call::proceed)))
 				.contextWrite((context) -> context.putNonNull(HeldLock.class,
 						this.call.bind(context.getOrDefault(HeldLock.class, null))))
+				.contextWrite((context) -> context.put(ReactiveTransactionScope.class, this.transactions))
 				.takeUntilOther(this.cancelled.asMono());
 			List<LockHandle> locks = this.call.locks(LockLossPolicy.INTERRUPT);
 			// Signal a lost lock by completing the Mono, because takeUntilOther does not
@@ -163,7 +172,9 @@ final class ReactiveLocking {
 		}
 
 		private Mono<Object> release(@Nullable Throwable error) {
-			return Mono.fromFuture(this.call.releaseAsync(error), true).flatMap(Mono::error);
+			return Mono
+				.fromFuture(this.transactions.end(false).thenCompose((finished) -> this.call.releaseAsync(error)), true)
+				.flatMap(Mono::error);
 		}
 
 		private Publisher<Object> notAcquired(LockClaim claim, LockNotAcquiredException error) {

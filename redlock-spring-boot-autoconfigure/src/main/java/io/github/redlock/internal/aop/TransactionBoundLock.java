@@ -1,6 +1,7 @@
 package io.github.redlock.internal.aop;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.annotation.LockLossPolicy;
@@ -43,9 +44,19 @@ record TransactionBoundLock(@Nullable ThreadHold hold,
 		return kept;
 	}
 
-	@Override
-	public void beforeCommit(boolean readOnly) {
-		for (LockHandle lock : this.required) {
+	/**
+	 * Return the locks whose loss prevents the commit of the current thread's
+	 * transaction. Transaction synchronization must be active.
+	 */
+	static List<LockHandle> requiredLocks() {
+		return TransactionSynchronizationManager.getSynchronizations()
+			.stream()
+			.flatMap((each) -> (each instanceof TransactionBoundLock bound) ? bound.required.stream() : Stream.empty())
+			.toList();
+	}
+
+	static void ensureNotLost(List<LockHandle> locks) {
+		for (LockHandle lock : locks) {
 			if (HeldLock.isLost(lock)) {
 				throw HeldLock.loss(lock);
 			}
@@ -53,10 +64,15 @@ record TransactionBoundLock(@Nullable ThreadHold hold,
 	}
 
 	@Override
+	public void beforeCommit(boolean readOnly) {
+		ensureNotLost(this.required);
+	}
+
+	@Override
 	public void afterCompletion(int status) {
 		if (this.hold != null) {
-			// The transaction has already completed, so a failed release is not thrown.
-			// The lock handle logs the failure and publishes an event.
+			// Spring ignores exceptions from this callback, so the transaction guard
+			// reports a loss to the caller instead.
 			this.hold.exit(HeldLock::release);
 		}
 	}

@@ -3,23 +3,24 @@ package io.github.redlock.internal.aop;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
+import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.internal.scope.HeldLock;
 import io.github.redlock.internal.scope.Scopable;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import org.reactivestreams.Publisher;
-import reactor.core.publisher.Mono;
 
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
-import org.springframework.core.ReactiveAdapter;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.NoTransactionException;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -28,8 +29,8 @@ import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.interceptor.BeanFactoryTransactionAttributeSourceAdvisor;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
-import org.springframework.transaction.reactive.TransactionSynchronization;
-import org.springframework.transaction.reactive.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Rolls back a transaction if the lock that surrounds the transaction is known to be
@@ -49,6 +50,12 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 		MethodInterceptor, Serializable {
 
 	private static final long serialVersionUID = 1L;
+
+	/**
+	 * The {@linkplain TransactionBoundLock#requiredLocks() required locks} of each
+	 * transaction that is committing.
+	 */
+	private static final Map<TransactionExecution, List<LockHandle>> COMMITTING = new ConcurrentHashMap<>();
 
 	@Override
 	public Object getEarlyBeanReference(Object bean, String beanName) {
@@ -81,19 +88,41 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 
 	@Override
 	public void beforeCommit(TransactionExecution transaction) {
-		findLoss(HeldLock.current()).ifPresent((loss) -> {
+		HeldLock.findLossBeforeCommit(HeldLock.current()).ifPresent((loss) -> {
 			throw loss;
 		});
-		if (HeldLock.current() != null && transaction.isNewTransaction() && !transaction.isReadOnly()) {
-			Commit.register();
+		if (!transaction.isNewTransaction() || !TransactionSynchronizationManager.isSynchronizationActive()) {
+			return;
+		}
+		// The synchronizations have already checked their locks, but a before-commit
+		// callback may have run for a long time or acquired further locks since then.
+		List<LockHandle> kept = TransactionBoundLock.requiredLocks();
+		TransactionBoundLock.ensureNotLost(kept);
+		if (!kept.isEmpty()) {
+			COMMITTING.put(transaction, kept);
+		}
+		if (HeldLock.current() != null && !transaction.isReadOnly()) {
+			TransactionSynchronizationManager.registerSynchronization(new Commit());
 		}
 	}
 
 	@Override
 	public void afterCommit(TransactionExecution transaction, @Nullable Throwable commitFailure) {
-		if (commitFailure == null && transaction.isNewTransaction() && !transaction.isReadOnly()) {
-			markCommitted(HeldLock.current());
+		List<LockHandle> kept = Objects.requireNonNullElse(COMMITTING.remove(transaction), List.of());
+		if (commitFailure != null) {
+			return;
 		}
+		if (transaction.isNewTransaction() && !transaction.isReadOnly()) {
+			HeldLock.markCommitted(HeldLock.current());
+			kept.forEach(Scopable::recordCommit);
+		}
+		// The transaction has released its locks by now, which may have revealed a loss.
+		TransactionBoundLock.ensureNotLost(kept);
+	}
+
+	@Override
+	public void afterRollback(TransactionExecution transaction, @Nullable Throwable rollbackFailure) {
+		COMMITTING.remove(transaction);
 	}
 
 	@Override
@@ -106,12 +135,13 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 		finally {
 			// Check for a lost lock even if the method threw an exception, because the
 			// rollback rules may allow a commit for that exception.
-			loss = findLoss(HeldLock.current()).filter((found) -> setRollbackOnly());
+			loss = HeldLock.findLossBeforeCommit(HeldLock.current()).filter((found) -> setRollbackOnly());
 		}
 		if (loss.isPresent()) {
 			throw loss.get();
 		}
-		return (result != null && ResultKind.isPublisher(invocation.getMethod())) ? Reactive.guard(result) : result;
+		return (result != null && ResultKind.isPublisher(invocation.getMethod()))
+				? ReactiveTransactionScope.guard(result) : result;
 	}
 
 	/**
@@ -129,37 +159,12 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 		}
 	}
 
-	private static Optional<LockLostException> findLoss(@Nullable HeldLock innermost) {
-		return HeldLock.all(innermost)
-			.stream()
-			.filter(HeldLock::guardsCommit)
-			.map(HeldLock::lock)
-			.filter(HeldLock::isLost)
-			.findFirst()
-			.map(HeldLock::loss);
-	}
-
-	private static void markCommitted(@Nullable HeldLock innermost) {
-		for (HeldLock held : HeldLock.all(innermost)) {
-			if (held.lock() instanceof Scopable lock) {
-				lock.markCommitted();
-			}
-		}
-	}
-
 	/**
 	 * A synchronization that records a commit before the application's after-commit
 	 * callbacks run. A transaction listener alone is not enough, because Spring notifies
 	 * listeners only after those callbacks.
 	 */
-	private record Commit() implements org.springframework.transaction.support.TransactionSynchronization {
-
-		static void register() {
-			if (org.springframework.transaction.support.TransactionSynchronizationManager.isSynchronizationActive()) {
-				org.springframework.transaction.support.TransactionSynchronizationManager
-					.registerSynchronization(new Commit());
-			}
-		}
+	private record Commit() implements TransactionSynchronization {
 
 		@Override
 		public int getOrder() {
@@ -168,45 +173,7 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 
 		@Override
 		public void afterCommit() {
-			markCommitted(HeldLock.current());
-		}
-
-	}
-
-	/**
-	 * Prevents a reactive transaction from committing if a surrounding lock is lost. This
-	 * code is in a separate class because Reactor is an optional dependency.
-	 *
-	 * @param held the innermost lock in the Reactor context
-	 * @param readOnly whether the transaction is read-only
-	 */
-	private record Reactive(HeldLock held, boolean readOnly) implements TransactionSynchronization {
-
-		static Object guard(Object result) {
-			ReactiveAdapter adapter = ResultKind.adapter(result.getClass());
-			if (adapter == null) {
-				return result;
-			}
-			Mono<?> register = Mono.deferContextual((context) -> !context.hasKey(HeldLock.class) ? Mono.empty()
-					: TransactionSynchronizationManager.forCurrentTransaction()
-						.filter((manager) -> manager.isActualTransactionActive() && manager.isSynchronizationActive())
-						.doOnNext((manager) -> manager.registerSynchronization(
-								new Reactive(context.get(HeldLock.class), manager.isCurrentTransactionReadOnly())))
-						.onErrorComplete(NoTransactionException.class));
-			Publisher<Object> work = adapter.toPublisher(result);
-			return adapter
-				.fromPublisher(adapter.isMultiValue() ? register.thenMany(work) : register.then(Mono.from(work)));
-		}
-
-		@Override
-		public Mono<Void> beforeCommit(boolean readOnly) {
-			return Mono.defer(() -> Mono.justOrEmpty(findLoss(this.held)).flatMap(Mono::error));
-		}
-
-		@Override
-		public Mono<Void> afterCompletion(int status) {
-			return (status == STATUS_COMMITTED && !this.readOnly) ? Mono.fromRunnable(() -> markCommitted(this.held))
-					: Mono.empty();
+			HeldLock.markCommitted(HeldLock.current());
 		}
 
 	}

@@ -291,6 +291,11 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	}
 
 	@Override
+	public LockLostException withCommitState(LockLostException loss) {
+		return (this.committed && !loss.isCommitted()) ? forCaller(loss) : loss;
+	}
+
+	@Override
 	public LockHandle extend(Duration ttl) {
 		checkExtension(ttl);
 		try {

@@ -45,6 +45,9 @@ final class ScopedCallbacks {
 		}
 		catch (Throwable ex) {
 			attach(hold.exit(HeldLock::release), ex);
+			if (ex instanceof LockLostException loss && hold.locks().get(0) instanceof Scopable lock) {
+				throw lock.withCommitState(loss);
+			}
 			throw ex;
 		}
 		if (hold.exit(HeldLock::release) instanceof LockLostException loss) {
@@ -97,7 +100,7 @@ final class ScopedCallbacks {
 			stage = CompletableFuture.failedFuture(ex);
 		}
 		unbind.run();
-		stage.handle((result, error) -> lock.releaseThen((problem) -> end(future, result, error,
+		stage.handle((result, error) -> lock.releaseThen((problem) -> end(lock, future, result, error,
 				(problem instanceof LockLostException lost && error == null) ? lock.forCaller(lost) : problem)));
 		cancelWith(future, stage);
 	}
@@ -117,13 +120,14 @@ final class ScopedCallbacks {
 		});
 	}
 
-	private static <T> boolean end(CompletableFuture<T> future, T result, @Nullable Throwable error,
+	private static <T> boolean end(Scopable lock, CompletableFuture<T> future, T result, @Nullable Throwable error,
 			@Nullable RedlockException problem) {
 		if (error != null) {
 			Throwable cause = (error instanceof CompletionException && error.getCause() != null) ? error.getCause()
 					: error;
 			attach(problem, cause);
-			return future.completeExceptionally(cause);
+			return future
+				.completeExceptionally((cause instanceof LockLostException loss) ? lock.withCommitState(loss) : cause);
 		}
 		return (problem instanceof LockLostException) ? future.completeExceptionally(problem) : future.complete(result);
 	}

@@ -3,6 +3,7 @@ package io.github.redlock.internal.scope;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -37,6 +38,7 @@ public final class HeldLock {
 	/** The lock of the surrounding scope, if any. */
 	private volatile @Nullable HeldLock outer;
 
+	/** Whether losing the lock rolls back transactions inside its scope. */
 	private final boolean guardsCommit;
 
 	private volatile boolean ended;
@@ -52,9 +54,20 @@ public final class HeldLock {
 		return this.lock;
 	}
 
-	/** Return whether losing the lock rolls back transactions inside its scope. */
-	public boolean guardsCommit() {
-		return this.guardsCommit;
+	/**
+	 * Return the exception for the innermost lost lock in the given chain that rolls back
+	 * transactions inside its scope.
+	 */
+	public static Optional<LockLostException> findLossBeforeCommit(@Nullable HeldLock innermost) {
+		return all(innermost).stream()
+			.filter((held) -> held.guardsCommit && isLost(held.lock))
+			.findFirst()
+			.map((held) -> loss(held.lock));
+	}
+
+	/** Record that a transaction has committed under the locks in the given chain. */
+	public static void markCommitted(@Nullable HeldLock innermost) {
+		all(innermost).forEach((held) -> Scopable.recordCommit(held.lock));
 	}
 
 	/**

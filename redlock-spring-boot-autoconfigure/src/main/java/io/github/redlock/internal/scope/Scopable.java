@@ -1,5 +1,8 @@
 package io.github.redlock.internal.scope;
 
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
+
 /**
  * A lock that can belong to a scope, such as a callback or an annotated method. The lock
  * is released when the scope ends, so the application cannot take over the lock by
@@ -21,6 +24,22 @@ public interface Scopable {
 
 	/** Record that a transaction committed while this lock was held. */
 	void markCommitted();
+
+	/**
+	 * Return the exception with which this lock's scope reports the loss of a nested
+	 * lock. If a transaction has committed under this lock, the exception says so,
+	 * because retrying the scope would repeat the committed work.
+	 */
+	LockLostException withCommitState(LockLostException loss);
+
+	/**
+	 * Call {@link #markCommitted()} if the handle implements {@code Scopable}.
+	 */
+	static void recordCommit(LockHandle lock) {
+		if (lock instanceof Scopable scopable) {
+			scopable.markCommitted();
+		}
+	}
 
 	/**
 	 * Mark a lock as belonging to a scope. This method has no effect on handles that do

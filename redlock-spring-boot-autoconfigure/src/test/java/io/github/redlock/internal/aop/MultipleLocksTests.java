@@ -113,6 +113,16 @@ class MultipleLocksTests {
 		});
 	}
 
+	@Test
+	void lockThatIsCoveredByAnotherLockOfTheSameCallIsReentered() {
+		with(Overlapping.class, (bean) -> {
+			bean.group("a", List.of("a", "b"));
+			bean.group("b", List.of("a", "b"));
+			bean.copy("c", "c");
+			assertThat(settled(this.trace)).containsExactly("+a", "-a", "+a", "-a", "+c", "-c");
+		});
+	}
+
 	@ParameterizedTest
 	@EnumSource
 	void releasesEarlierLocksDespiteHoldAtLeastIfALaterLockIsHeldElsewhere(Kind kind) {
@@ -330,6 +340,20 @@ class MultipleLocksTests {
 		@DistributedLock(key = "catalog", mode = LockMode.READ)
 		public LockMode read() {
 			return CurrentLock.get().mode();
+		}
+
+	}
+
+	static class Overlapping {
+
+		@DistributedLock("#owner")
+		@DistributedLock("#members")
+		public void group(String owner, List<String> members) {
+		}
+
+		@DistributedLock(key = "#from", mode = LockMode.READ, waitTime = 0)
+		@DistributedLock("#to")
+		public void copy(String from, String to) {
 		}
 
 	}

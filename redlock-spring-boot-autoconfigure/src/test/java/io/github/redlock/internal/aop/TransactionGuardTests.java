@@ -22,6 +22,8 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.reactivestreams.Publisher;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -34,6 +36,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
+import org.springframework.core.Ordered;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
@@ -82,6 +85,9 @@ class TransactionGuardTests {
 	private final DataSourceTransactionManager manager = new DataSourceTransactionManager(this.database);
 
 	private final List<String> trace = new ArrayList<>();
+
+	/** A reactive commit finishes when this future completes. */
+	private CompletableFuture<Void> reactiveCommit = CompletableFuture.completedFuture(null);
 
 	TransactionGuardTests() {
 		this.jdbc.execute("create table payment (id int)");
@@ -247,6 +253,82 @@ class TransactionGuardTests {
 		assertThat(this.trace).containsExactly("commit");
 	}
 
+	@Test
+	void holdsLockUntilReactiveCommitFinishesIfSubscriberCancels() {
+		this.reactiveCommit = new CompletableFuture<>();
+		run(new ReactiveManager(), (bean) -> {
+			subscribeAndCancel(bean.lockedMono(() -> this.trace.add("work")));
+			assertThat(this.cluster.holding("a")).as("nodes with the lock during the commit").isEqualTo(3);
+			this.reactiveCommit.complete(null);
+			this.cluster.time().advance(Duration.ofMillis(1));
+			assertThat(this.cluster.holding("a")).isZero();
+		});
+		assertThat(this.trace).containsExactly("work", "commit");
+	}
+
+	@Test
+	void holdsLockUntilBodyOfReactiveMethodReturnsIfSubscriberCancels() {
+		Disposable.Swap subscription = Disposables.swap();
+		run(this.manager, (bean) -> {
+			subscription.update(bean.blockingBody(() -> {
+				subscription.dispose();
+				this.cluster.time().advance(Duration.ofSeconds(1));
+				this.trace.add("locked on " + this.cluster.holding("a") + " nodes");
+			}).subscribe());
+			this.cluster.time().advance(Duration.ofSeconds(5));
+			this.cluster.time().advance(Duration.ofSeconds(1));
+			assertThat(this.cluster.holding("a")).isZero();
+		});
+		assertThat(this.trace).containsExactly("locked on 3 nodes");
+	}
+
+	@Test
+	void rollsBackReactiveTransactionIfSubscriberCancelsJustBeforeCommit() {
+		CompletableFuture<Void> callback = new CompletableFuture<>();
+		Mono<Void> registerSlowCallback = TransactionSynchronizationManager.forCurrentTransaction()
+			.doOnNext((manager) -> manager.registerSynchronization(new SlowCallback(callback)))
+			.then();
+		run(new ReactiveManager(), (bean) -> {
+			subscribeAndCancel(bean.lockedFlux(bean.inTransaction(registerSlowCallback).thenMany(Flux.empty())));
+			assertThat(this.cluster.holding("a")).isZero();
+			callback.complete(null);
+		});
+		assertThat(this.trace).containsExactly("rollback");
+	}
+
+	@Test
+	void canceledCallDoesNotPreventCommitOfCallersReactiveTransaction() {
+		run(new ReactiveManager(), (bean) -> {
+			Flux<String> endless = bean
+				.lockedFlux(bean.inTransaction(Mono.empty()).thenMany(Flux.just("first").concatWith(Flux.never())));
+			CompletableFuture<Void> result = bean.inTransaction(endless.next().then()).toFuture();
+			this.cluster.time().advance(Duration.ofSeconds(1));
+			assertThat(result).isCompletedWithValue(null);
+			assertThat(this.cluster.holding("a")).isZero();
+		});
+		assertThat(this.trace).containsExactly("commit");
+	}
+
+	@Test
+	void reportsReactiveCommitThatWasRunningWhenLossCanceledTheMethod() {
+		this.reactiveCommit = new CompletableFuture<>();
+		run(new ReactiveManager(), (bean) -> {
+			CompletableFuture<String> result = bean.interruptibleMono().toFuture();
+			this.cluster.time().advance(Duration.ofSeconds(1));
+			lose();
+			assertThat(result).isNotDone();
+			this.reactiveCommit.complete(null);
+			assertThat(loss(Mono.fromFuture(result)).isCommitted()).isTrue();
+		});
+	}
+
+	private void subscribeAndCancel(Publisher<?> publisher) {
+		Disposable subscription = Flux.from(publisher).subscribe();
+		this.cluster.time().advance(Duration.ofSeconds(1));
+		subscription.dispose();
+		this.cluster.time().advance(Duration.ofSeconds(1));
+	}
+
 	private LockLostException loss(Publisher<?> publisher) {
 		CompletableFuture<Throwable> error = Flux.from(publisher)
 			.then()
@@ -305,6 +387,76 @@ class TransactionGuardTests {
 			bean.locked(this::write);
 			lose();
 		})));
+	}
+
+	@Test
+	void rollsBackCallersTransactionIfLockIsLostInBeforeCommitCallback() {
+		run(this.manager, (bean) -> {
+			assertRolledBack(() -> bean.transaction(() -> {
+				bean.locked(this::write);
+				beforeCommit(this::lose);
+			}));
+			assertRolledBack(() -> bean.transaction(() -> beforeCommit(() -> {
+				bean.locked(this::write);
+				lose();
+			})));
+		});
+	}
+
+	private static void beforeCommit(Runnable action) {
+		org.springframework.transaction.support.TransactionSynchronizationManager
+			.registerSynchronization(new TransactionSynchronization() {
+
+				@Override
+				public void beforeCommit(boolean readOnly) {
+					action.run();
+				}
+
+			});
+	}
+
+	@Test
+	void reportsLossThatIsDetectedAfterCallersTransactionHasCommitted() {
+		run(this.manager, (bean) -> {
+			assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> bean.transaction(() -> {
+				bean.locked(this::write);
+				wipe();
+			})).matches(LockLostException::isCommitted);
+			bean.transaction(() -> {
+				bean.logged(this::write);
+				wipe();
+			});
+		});
+		assertThat(rows()).isEqualTo(2);
+	}
+
+	@Test
+	void reportsCommitOfOuterScopeIfInnerLockIsLost() {
+		run(this.manager, (bean) -> {
+			Runnable commitThenLoseInnerLock = () -> {
+				bean.transaction(this::write);
+				bean.lockedKeys(List.of("b"), () -> this.cluster.nodes().forEach((node) -> node.delete("b")));
+			};
+			assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> bean.locked(commitThenLoseInnerLock))
+				.matches(LockLostException::isCommitted);
+			assertThatExceptionOfType(LockLostException.class)
+				.isThrownBy(() -> this.redlock.run("a", (lock) -> commitThenLoseInnerLock.run()))
+				.matches(LockLostException::isCommitted);
+			CompletableFuture<String> async = this.redlock.usingAsync("a", (lock) -> {
+				commitThenLoseInnerLock.run();
+				return CompletableFuture.completedFuture("done");
+			});
+			assertThat(loss(Mono.fromFuture(async)).isCommitted()).isTrue();
+		});
+	}
+
+	@Test
+	void reportsReactiveCommitOfOuterScopeIfInnerLockIsLost() {
+		Flux<String> inner = Flux.error(new LockLostException(List.of("b"), "simulated loss", null));
+		run(new ReactiveManager(),
+				(bean) -> assertThat(
+						loss(bean.lockedFlux(bean.inTransaction(Mono.empty()).thenMany(inner))).isCommitted())
+					.isTrue());
 	}
 
 	@Test
@@ -454,6 +606,24 @@ class TransactionGuardTests {
 			return Mono.fromRunnable(body).thenReturn("done");
 		}
 
+		@DistributedLock(key = "a", onLost = LockLossPolicy.INTERRUPT)
+		@Transactional
+		public Mono<String> interruptibleMono() {
+			return Mono.just("done");
+		}
+
+		@DistributedLock("a")
+		@Transactional
+		public Mono<String> blockingBody(Runnable body) {
+			body.run();
+			return Mono.just("done");
+		}
+
+		@Transactional
+		public Mono<Void> inTransaction(Mono<Void> work) {
+			return work;
+		}
+
 		@DistributedLock("a")
 		public Flux<String> lockedFlux(Flux<String> work) {
 			return work;
@@ -474,6 +644,24 @@ class TransactionGuardTests {
 
 		@DistributedLock(key = "a", mode = LockMode.READ, releaseAfterTransaction = false)
 		public void readAndRelease() {
+		}
+
+	}
+
+	/** Delays a reactive commit before any other synchronization runs. */
+	private record SlowCallback(CompletableFuture<Void> finished)
+			implements
+				org.springframework.transaction.reactive.TransactionSynchronization,
+				Ordered {
+
+		@Override
+		public int getOrder() {
+			return HIGHEST_PRECEDENCE;
+		}
+
+		@Override
+		public Mono<Void> beforeCommit(boolean readOnly) {
+			return Mono.fromFuture(this.finished);
 		}
 
 	}
@@ -503,7 +691,12 @@ class TransactionGuardTests {
 
 		@Override
 		protected Object doGetTransaction(TransactionSynchronizationManager manager) {
-			return new Object();
+			return manager.isActualTransactionActive();
+		}
+
+		@Override
+		protected boolean isExistingTransaction(Object transaction) {
+			return (Boolean) transaction;
 		}
 
 		@Override
@@ -514,7 +707,8 @@ class TransactionGuardTests {
 
 		@Override
 		protected Mono<Void> doCommit(TransactionSynchronizationManager manager, GenericReactiveTransaction status) {
-			return Mono.fromRunnable(() -> TransactionGuardTests.this.trace.add("commit"));
+			return Mono.fromFuture(TransactionGuardTests.this.reactiveCommit)
+				.then(Mono.fromRunnable(() -> TransactionGuardTests.this.trace.add("commit")));
 		}
 
 		@Override
