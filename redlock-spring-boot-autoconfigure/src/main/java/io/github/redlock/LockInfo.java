@@ -30,7 +30,16 @@ import java.util.Optional;
 public record LockInfo(String resource, LockMode mode, int permits, int holders, List<String> owners,
 		Optional<Duration> remainingTtl, int waiters) {
 
-	/** Create a snapshot with an immutable copy of the owners. */
+	/**
+	 * Create a snapshot with an immutable copy of the owners.
+	 * @param resource the resource name
+	 * @param mode the lock mode
+	 * @param permits the number of semaphore permits in use
+	 * @param holders the number of holders
+	 * @param owners the owner of each holder
+	 * @param remainingTtl the time until the last holder expires
+	 * @param waiters the number of callers in the queue on the nodes
+	 */
 	public LockInfo {
 		owners = List.copyOf(owners);
 	}
