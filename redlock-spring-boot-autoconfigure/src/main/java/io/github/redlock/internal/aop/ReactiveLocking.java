@@ -47,7 +47,9 @@ final class ReactiveLocking {
 			LockedCall call = new LockedCall(
 					claims.stream().map((claim) -> claim.withOuter(outer(claim, context))).toList(), invocation,
 					registry, context.getOrDefault(LockObservation.REACTOR_KEY, null));
-			Flux<Object> result = new Subscription(call, adapter, new ReactiveTransactionScope(context)).publisher();
+			Flux<Object> result = new Subscription(call, adapter,
+					new RunningOperations(context.getOrDefault(RunningOperations.class, null)))
+				.publisher();
 			return registry.isNoop() ? result : observed(result, call.observation());
 		});
 		return adapter.fromPublisher(adapter.isMultiValue() ? locked : locked.singleOrEmpty());
@@ -98,21 +100,20 @@ final class ReactiveLocking {
 
 		private final ReactiveAdapter adapter;
 
-		private final ReactiveTransactionScope transactions;
+		private final RunningOperations operations;
 
-		private final Sinks.Empty<Void> cancelled = Sinks.empty();
+		private final Sinks.Empty<Void> cancellation = Sinks.empty();
 
-		private Subscription(LockedCall call, ReactiveAdapter adapter, ReactiveTransactionScope transactions) {
+		private volatile boolean canceled;
+
+		private Subscription(LockedCall call, ReactiveAdapter adapter, RunningOperations operations) {
 			this.call = call;
 			this.adapter = adapter;
-			this.transactions = transactions;
+			this.operations = operations;
 		}
 
 		private Flux<Object> publisher() {
-			return this.transactions.start()
-				.thenMany(Flux.defer(this::advance))
-				.doOnError((error) -> this.call.close())
-				.doOnCancel(this::cancel);
+			return Flux.defer(this::advance).doOnError((error) -> this.call.close()).doOnCancel(this::cancel);
 		}
 
 		/**
@@ -122,9 +123,10 @@ final class ReactiveLocking {
 		 * already be trying to acquire the lock again.
 		 */
 		private void cancel() {
-			CompletionStage<Void> running = this.transactions.end(true);
-			this.cancelled.tryEmitEmpty();
-			running.thenRun(this.call::close);
+			this.canceled = true;
+			this.cancellation.tryEmitEmpty();
+			CompletionStage<Void> finished = this.operations.whenFinished();
+			finished.thenRun(this.call::close);
 		}
 
 		/** Acquire the next lock, or run the method if all locks are held. */
@@ -149,17 +151,29 @@ final class ReactiveLocking {
 		}
 
 		private Flux<Object> work() {
-			Flux<Object> work = Flux.defer(() -> toPublisher(() -> this.transactions.run(this.call::proceed)))
+			Flux<Object> work = Flux.defer(this::invoke)
 				.contextWrite((context) -> context.putNonNull(HeldLock.class,
 						this.call.bind(context.getOrDefault(HeldLock.class, null))))
-				.contextWrite((context) -> context.put(ReactiveTransactionScope.class, this.transactions))
-				.takeUntilOther(this.cancelled.asMono());
+				.contextWrite((context) -> context.put(RunningOperations.class, this.operations))
+				.takeUntilOther(this.cancellation.asMono());
 			List<LockHandle> locks = this.call.locks(LockLossPolicy.INTERRUPT);
 			// Signal a lost lock by completing the Mono, because takeUntilOther does not
 			// cancel the method's publisher on an error signal. The loss is reported
 			// later, when the lock is released.
 			return locks.isEmpty() ? work : work
 				.takeUntilOther(Mono.create((lost) -> lost.onDispose(new LossWatch(locks, lost::success)::end)));
+		}
+
+		/**
+		 * Run the body of the method. The body can contain a blocking transaction, so the
+		 * locks stay held until the body returns.
+		 */
+		private Publisher<Object> invoke() {
+			CompletableFuture<Void> body = new CompletableFuture<>();
+			this.operations.add(body);
+			Publisher<Object> result = this.canceled ? Flux.empty() : toPublisher(this.call::proceed);
+			body.complete(null);
+			return result;
 		}
 
 		private Publisher<Object> toPublisher(Work<@Nullable Object, Throwable> work) {
@@ -173,7 +187,8 @@ final class ReactiveLocking {
 
 		private Mono<Object> release(@Nullable Throwable error) {
 			return Mono
-				.fromFuture(this.transactions.end(false).thenCompose((finished) -> this.call.releaseAsync(error)), true)
+				.fromFuture(this.operations.whenFinished().thenCompose((finished) -> this.call.releaseAsync(error)),
+						true)
 				.flatMap(Mono::error);
 		}
 

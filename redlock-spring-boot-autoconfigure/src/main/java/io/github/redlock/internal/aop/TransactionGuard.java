@@ -2,11 +2,12 @@ package io.github.redlock.internal.aop;
 
 import java.io.Serializable;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.WeakHashMap;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
@@ -17,6 +18,7 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.Advisor;
+import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
@@ -53,9 +55,11 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 
 	/**
 	 * The {@linkplain TransactionBoundLock#requiredLocks() required locks} of each
-	 * transaction that is committing.
+	 * transaction that is committing. The keys are weak, because a transaction that fails
+	 * does not reach {@link #afterCommit}.
 	 */
-	private static final Map<TransactionExecution, List<LockHandle>> COMMITTING = new ConcurrentHashMap<>();
+	private static final Map<TransactionExecution, List<LockHandle>> COMMITTING = Collections
+		.synchronizedMap(new WeakHashMap<>());
 
 	@Override
 	public Object getEarlyBeanReference(Object bean, String beanName) {
@@ -80,6 +84,8 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 				if (advisor instanceof BeanFactoryTransactionAttributeSourceAdvisor transactional) {
 					proxy.addAdvisor(proxy.indexOf(advisor) + 1,
 							new DefaultPointcutAdvisor(transactional.getPointcut(), this));
+					proxy.addAdvisor(proxy.indexOf(advisor),
+							new DefaultPointcutAdvisor(transactional.getPointcut(), new OuterAdvice()));
 				}
 			}
 		}
@@ -121,11 +127,6 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 	}
 
 	@Override
-	public void afterRollback(TransactionExecution transaction, @Nullable Throwable rollbackFailure) {
-		COMMITTING.remove(transaction);
-	}
-
-	@Override
 	public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
 		Object result;
 		Optional<LockLostException> loss;
@@ -141,7 +142,7 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 			throw loss.get();
 		}
 		return (result != null && ResultKind.isPublisher(invocation.getMethod()))
-				? ReactiveTransactionScope.guard(result) : result;
+				? ReactiveTransactionGuard.insideTransaction(invocation, result) : result;
 	}
 
 	/**
@@ -157,6 +158,18 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 		catch (NoTransactionException ex) {
 			return false;
 		}
+	}
+
+	/** The advice directly outside the transaction advice. */
+	private record OuterAdvice() implements MethodInterceptor, Serializable {
+
+		@Override
+		public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
+			return ResultKind.isPublisher(invocation.getMethod())
+					? ReactiveTransactionGuard.aroundTransaction((ProxyMethodInvocation) invocation)
+					: invocation.proceed();
+		}
+
 	}
 
 	/**

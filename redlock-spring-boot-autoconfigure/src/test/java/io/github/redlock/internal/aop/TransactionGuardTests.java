@@ -3,6 +3,7 @@ package io.github.redlock.internal.aop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +27,7 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -283,17 +285,84 @@ class TransactionGuardTests {
 	}
 
 	@Test
-	void rollsBackReactiveTransactionIfSubscriberCancelsJustBeforeCommit() {
+	void holdsLockDuringBeforeCommitCallbackIfLockedMethodCancelsTransaction() {
 		CompletableFuture<Void> callback = new CompletableFuture<>();
-		Mono<Void> registerSlowCallback = TransactionSynchronizationManager.forCurrentTransaction()
-			.doOnNext((manager) -> manager.registerSynchronization(new SlowCallback(callback)))
-			.then();
 		run(new ReactiveManager(), (bean) -> {
-			subscribeAndCancel(bean.lockedFlux(bean.inTransaction(registerSlowCallback).thenMany(Flux.empty())));
-			assertThat(this.cluster.holding("a")).isZero();
+			Sinks.Empty<Void> timeout = Sinks.empty();
+			CompletableFuture<String> result = bean
+				.lockedFlux(bean.inTransaction(beforeReactiveCommit(callback))
+					.takeUntilOther(timeout.asMono())
+					.thenMany(Flux.just("done")))
+				.last()
+				.toFuture();
+			this.cluster.time().advance(Duration.ofSeconds(1));
+			timeout.tryEmitEmpty();
+			this.cluster.time().advance(Duration.ofSeconds(1));
+			assertThat(this.cluster.holding("a")).isEqualTo(3);
 			callback.complete(null);
+			this.cluster.time().advance(Duration.ofSeconds(1));
+			assertThat(result).isCompletedWithValue("done");
+			assertThat(this.cluster.holding("a")).isZero();
+		});
+		assertThat(this.trace).containsExactly("commit");
+	}
+
+	@Test
+	void rollsBackReactiveTransactionIfSubscriberCancelsBeforeCommit() {
+		run(new ReactiveManager(), (bean) -> {
+			subscribeAndCancel(bean.lockedFlux(bean.inTransaction(Mono.never()).thenMany(Flux.empty())));
+			assertThat(this.cluster.holding("a")).isZero();
 		});
 		assertThat(this.trace).containsExactly("rollback");
+	}
+
+	/** Spring does not call {@code afterCompletion} after a checked exception. */
+	@Test
+	void releasesLockIfReactiveCommitFailsWithCheckedException() {
+		this.reactiveCommit = CompletableFuture.failedFuture(new IOException("simulated failure"));
+		run(new ReactiveManager(), (bean) -> {
+			CompletableFuture<String> result = bean.lockedMono(() -> this.trace.add("work")).toFuture();
+			this.cluster.time().advance(Duration.ofSeconds(1));
+			assertThatThrownBy(() -> result.getNow(null)).hasRootCauseMessage("simulated failure");
+			assertThat(this.cluster.holding("a")).isZero();
+		});
+	}
+
+	@Test
+	void guardsRepeatedSubscriptionsToReactiveTransaction() {
+		Iterator<Runnable> steps = List.<Runnable>of(() -> this.trace.add("first"), this::lose).iterator();
+		run(new ReactiveManager(), (bean) -> loss(bean.lockedFlux(bean.flux(() -> steps.next().run()).repeat(1))));
+		assertThat(this.trace).containsExactly("first", "commit", "rollback");
+	}
+
+	@Test
+	void doesNotRepeatBlockingTransactionOfReactiveMethodForEachSubscription() {
+		run(this.manager, (bean) -> {
+			CompletableFuture<Long> result = bean.lockedFlux(bean.blockingTransaction(this::write).repeat(1))
+				.count()
+				.toFuture();
+			this.cluster.time().advance(Duration.ofSeconds(1));
+			assertThat(result).isCompletedWithValue(2L);
+		});
+		assertThat(rows()).isOne();
+	}
+
+	@Test
+	void reactiveTransactionInsideLockHonorsBackpressure() {
+		run(new ReactiveManager(), (bean) -> {
+			Flux<String> items = bean.flux(() -> this.trace.add("item")).repeat(9);
+			CompletableFuture<Long> result = bean.lockedFlux(items).take(2).count().toFuture();
+			this.cluster.time().advance(Duration.ofSeconds(1));
+			assertThat(result).isCompletedWithValue(2L);
+			assertThat(this.cluster.holding("a")).isZero();
+		});
+		assertThat(this.trace).filteredOn("item"::equals).hasSize(2);
+	}
+
+	private static Mono<Void> beforeReactiveCommit(CompletableFuture<Void> callback) {
+		return TransactionSynchronizationManager.forCurrentTransaction()
+			.doOnNext((manager) -> manager.registerSynchronization(new SlowCallback(callback)))
+			.then();
 	}
 
 	@Test
@@ -615,6 +684,12 @@ class TransactionGuardTests {
 		@DistributedLock("a")
 		@Transactional
 		public Mono<String> blockingBody(Runnable body) {
+			body.run();
+			return Mono.just("done");
+		}
+
+		@Transactional
+		public Mono<String> blockingTransaction(Runnable body) {
 			body.run();
 			return Mono.just("done");
 		}
