@@ -272,8 +272,11 @@ class RaceChecks {
 			runConcurrently(() -> fixture.send(LockCommand.ACQUIRE, (vote) -> votes.incrementAndGet()),
 					() -> fixture.time.advance(Fixture.TIMEOUT.plusMillis(1)),
 					() -> fixture.send(LockCommand.EXTEND, (vote) -> votes.incrementAndGet()));
-			fixture.time.advance(Fixture.TIMEOUT.plusMillis(1));
-			fixture.time.advance(Fixture.TIMEOUT.plusMillis(1));
+			// Advance in small steps, because a large step counts as a process pause and
+			// does not use up the timeout.
+			for (int i = 0; i < 8; i++) {
+				fixture.time.advance(Fixture.TIMEOUT.dividedBy(4));
+			}
 			check(votes.get() == 2, votes);
 		});
 	}
