@@ -120,7 +120,8 @@ public final class RedlockBoot3HealthAutoConfiguration {
 			InvocationHandler health = (proxy, method, arguments) -> switch (method.getName()) {
 				case "health" -> health();
 				case "hashCode" -> System.identityHashCode(proxy);
-				case "equals" -> proxy == arguments[0];
+				case "equals" -> proxy.getClass().isInstance(arguments[0])
+						&& Proxy.getInvocationHandler(proxy).equals(Proxy.getInvocationHandler(arguments[0]));
 				case "toString" -> "RedlockHealthIndicator";
 				default -> InvocationHandler.invokeDefault(proxy, method, arguments);
 			};

@@ -3,6 +3,7 @@ package io.github.redlock.internal.aop;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -78,7 +79,8 @@ record FallbackMethod(Method method, int exceptionIndex) {
 	}
 
 	@Nullable Object invoke(MethodInvocation invocation, LockNotAcquiredException error) throws Throwable {
-		List<@Nullable Object> arguments = new ArrayList<>(Arrays.asList(invocation.getArguments()));
+		List<@Nullable Object> arguments = new ArrayList<>();
+		Collections.<@Nullable Object>addAll(arguments, invocation.getArguments());
 		if (this.exceptionIndex >= 0) {
 			arguments.add(this.exceptionIndex, error);
 		}
