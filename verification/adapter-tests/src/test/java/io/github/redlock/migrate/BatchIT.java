@@ -26,6 +26,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.scheduling.annotation.Scheduled;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -99,7 +100,7 @@ class BatchIT extends AbstractMigrationIT {
 					catch (Exception ex) {
 						throw new IllegalStateException(ex);
 					}
-				}));
+				}, new SimpleAsyncTaskExecutor()));
 			}
 			for (CompletableFuture<Void> each : ticks) {
 				each.get(30, TimeUnit.SECONDS);

@@ -30,6 +30,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -103,7 +104,7 @@ class ShedLockIT extends AbstractMigrationIT {
 				ticks.add(CompletableFuture.runAsync(() -> {
 					await(tick);
 					jobs.sendReports();
-				}));
+				}, new SimpleAsyncTaskExecutor()));
 			}
 			for (CompletableFuture<Void> each : ticks) {
 				each.get(30, TimeUnit.SECONDS);
