@@ -18,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Tests the context class loader and the inheritable thread-local values that application
@@ -145,10 +146,12 @@ class CallbackContextTests {
 			}));
 			assertThat(user).isEqualTo("null");
 		}
-		assertThat(Thread.getAllStackTraces().keySet()).filteredOn((thread) -> thread.getName().startsWith("redlock-"))
+		// A thread that is still calling a listener temporarily has another class loader.
+		await().untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
+			.filteredOn((thread) -> thread.getName().startsWith("redlock-"))
 			.isNotEmpty()
 			.allSatisfy((thread) -> assertThat(thread.getContextClassLoader()).as(thread.getName())
-				.isSameAs(DefaultRedlock.class.getClassLoader()));
+				.isSameAs(DefaultRedlock.class.getClassLoader())));
 	}
 
 }
