@@ -102,8 +102,17 @@ final class LockValueGenerator implements Supplier<String> {
 		}
 		this.monotonicTimes = (this.monotonicTimes + this.time.nanoTime()) * MULTIPLIER;
 		this.wallClockTimes = (this.wallClockTimes + this.time.wallClockMicros()) * MULTIPLIER;
-		return this.prefix + HexFormat.of().toHexDigits(this.pool.getLong() ^ this.monotonicTimes)
-				+ HexFormat.of().toHexDigits(this.pool.getLong() ^ this.wallClockTimes);
+		return this.prefix + HexFormat.of().toHexDigits(nextRandom() ^ this.monotonicTimes)
+				+ HexFormat.of().toHexDigits(nextRandom() ^ this.wallClockTimes);
+	}
+
+	/**
+	 * Take 64 random bits from the buffer and erase them.
+	 */
+	private long nextRandom() {
+		long bits = this.pool.getLong(this.pool.position());
+		this.pool.putLong(0);
+		return bits;
 	}
 
 }
