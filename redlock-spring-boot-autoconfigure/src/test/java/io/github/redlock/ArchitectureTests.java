@@ -20,6 +20,7 @@ import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.targetOwner;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -99,8 +100,9 @@ class ArchitectureTests {
 	void algorithmDoesNotDependOnSpringOrRedis() {
 		noClasses().that(INTERNAL.and(resideOutsideOfPackages("..internal.aop..", "..internal.redis..")))
 			.should()
-			.dependOnClassesThat()
-			.resideInAnyPackage("org.springframework..", "redis.clients..", "io.lettuce..", "io.micrometer.core..")
+			.dependOnClassesThat(
+					resideInAnyPackage("org.springframework..", "redis.clients..", "io.lettuce..", "io.micrometer..")
+						.and(resideOutsideOfPackages("io.micrometer.observation..", "io.micrometer.common..")))
 			.check(CLASSES);
 	}
 
