@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A reactive Spring transaction does not call afterCompletion() if afterCommit() or the commit itself fails.
+# A reactive Spring transaction skips afterCompletion() if afterCommit() fails or the commit throws a checked exception.
 #
 # Expected: TransactionSynchronization.afterCompletion() is called after every commit or rollback, so that it can
 #           release resources such as a lock. The caller receives the original error.

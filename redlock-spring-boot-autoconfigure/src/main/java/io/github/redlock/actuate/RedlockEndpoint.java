@@ -128,12 +128,15 @@ public final class RedlockEndpoint {
 	@DeleteOperation
 	public @Nullable List<KeyDescription> free(@Selector String set, String resource) {
 		List<KeyDescription> keys = inspectNodes(set, resource, true);
-		if (keys != null && keys.stream().filter((key) -> key.state() != KeyState.UNKNOWN).count() < Quorum
-			.sizeFor(keys.size())) {
+		if (keys != null && !hasQuorum(keys)) {
 			throw new RedlockException("No quorum confirmed the forced release of '" + resource
 					+ "', so it may still be locked. Restore the nodes and retry: " + keys, null);
 		}
 		return keys;
+	}
+
+	private static boolean hasQuorum(List<KeyDescription> keys) {
+		return keys.stream().filter((key) -> key.state() != KeyState.UNKNOWN).count() >= Quorum.sizeFor(keys.size());
 	}
 
 	private @Nullable List<KeyDescription> inspectNodes(String set, String resource, boolean free) {

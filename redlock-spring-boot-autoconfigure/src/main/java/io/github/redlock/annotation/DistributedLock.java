@@ -63,13 +63,14 @@ import org.springframework.core.annotation.AliasFor;
  * Locks with a wait time of zero, such as {@link ScheduledLock}, are acquired first,
  * followed by all other locks. Within each of these two groups, locks are acquired in the
  * natural order of their resource names, so that {@code transfer(a, b)} and
- * {@code transfer(b, a)} cannot deadlock. An annotation whose keys are all covered by a
- * stronger annotation reenters that lock. Locks are released in reverse order. If one
- * lock cannot be acquired, the earlier locks are released immediately, regardless of
- * {@link #holdAtLeast()}. The failure policy is taken from the annotation whose lock
- * could not be acquired. {@code CurrentLock.get()} returns the lock of the most specific
- * declaration. If several declarations are equally specific, the first one is used.
- * Directly declared annotations take precedence over composed annotations.
+ * {@code transfer(b, a)} cannot deadlock. If a second annotation locks all keys of an
+ * annotation in the same or a more restrictive mode, the first annotation reenters that
+ * lock. Locks are released in reverse order. If one lock cannot be acquired, the earlier
+ * locks are released immediately, regardless of {@link #holdAtLeast()}. The failure
+ * policy is taken from the annotation whose lock could not be acquired.
+ * {@code CurrentLock.get()} returns the lock of the most specific declaration. If several
+ * declarations are equally specific, the first one is used. Directly declared annotations
+ * take precedence over composed annotations.
  *
  * <h2>Reentrancy</h2>
  * <p>

@@ -47,9 +47,8 @@ final class ReactiveLocking {
 			LockedCall call = new LockedCall(
 					claims.stream().map((claim) -> claim.withOuter(outer(claim, context))).toList(), invocation,
 					registry, context.getOrDefault(LockObservation.REACTOR_KEY, null));
-			Flux<Object> result = new Subscription(call, adapter,
-					new RunningOperations(context.getOrDefault(RunningOperations.class, null)))
-				.publisher();
+			RunningOperations operations = new RunningOperations(context.getOrDefault(RunningOperations.class, null));
+			Flux<Object> result = new Subscription(call, adapter, operations).publisher();
 			return registry.isNoop() ? result : observed(result, call.observation());
 		});
 		return adapter.fromPublisher(adapter.isMultiValue() ? locked : locked.singleOrEmpty());
@@ -152,9 +151,8 @@ final class ReactiveLocking {
 
 		private Flux<Object> work() {
 			Flux<Object> work = Flux.defer(this::invoke)
-				.contextWrite((context) -> context.putNonNull(HeldLock.class,
-						this.call.bind(context.getOrDefault(HeldLock.class, null))))
-				.contextWrite((context) -> context.put(RunningOperations.class, this.operations))
+				.contextWrite((context) -> context.put(RunningOperations.class, this.operations)
+					.putNonNull(HeldLock.class, this.call.bind(context.getOrDefault(HeldLock.class, null))))
 				.takeUntilOther(this.cancellation.asMono());
 			List<LockHandle> locks = this.call.locks(LockLossPolicy.INTERRUPT);
 			// Signal a lost lock by completing the Mono, because takeUntilOther does not

@@ -46,7 +46,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * Reactive transaction managers need this advice because their listeners cannot access
  * the Reactor context. By default, the transaction advice has the lowest precedence, so
  * no order value can place the guard inside that advice. The guard is therefore inserted
- * directly into existing proxies.
+ * directly into existing proxies. A second advice directly outside the transaction advice
+ * lets {@link ReactiveTransactionGuard} keep the lock during a reactive commit.
  */
 public final class TransactionGuard implements SmartInstantiationAwareBeanPostProcessor, TransactionExecutionListener,
 		MethodInterceptor, Serializable {

@@ -124,12 +124,7 @@ final class NodeDispatcher {
 	}
 
 	private void dispatch(List<ScriptCall> calls) {
-		// If the server has failed the 'ServerCheck', reconnect before a probe or an
-		// inspection. The quarantine may have ended, or the node's address may now
-		// resolve
-		// to a different server.
-		if (this.connection != null && (this.connection.isStale() || (this.rejection != null && calls.stream()
-			.anyMatch((call) -> call.script == LockScript.PROBE || call.script == LockScript.INSPECT)))) {
+		if (this.connection != null && (this.connection.isStale() || needsNewServerCheck(calls))) {
 			disconnect();
 		}
 		boolean reused = this.connection != null;
@@ -152,6 +147,16 @@ final class NodeDispatcher {
 		batch.complete(this.rejection);
 		queued.forEach((call) -> call.fail(failure));
 		disconnect();
+	}
+
+	/**
+	 * Return whether to reconnect to a server that has failed the {@link ServerCheck}.
+	 * The quarantine may have ended, or the node's address may now resolve to a different
+	 * server.
+	 */
+	private boolean needsNewServerCheck(List<ScriptCall> calls) {
+		return this.rejection != null && calls.stream()
+			.anyMatch((call) -> call.script == LockScript.PROBE || call.script == LockScript.INSPECT);
 	}
 
 	private Batch execute(List<ScriptCall> calls) {

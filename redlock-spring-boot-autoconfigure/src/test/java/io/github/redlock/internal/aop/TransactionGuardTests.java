@@ -348,7 +348,7 @@ class TransactionGuardTests {
 	}
 
 	@Test
-	void reactiveTransactionInsideLockHonorsBackpressure() {
+	void repeatedReactiveTransactionStopsWhenSubscriberCancels() {
 		run(new ReactiveManager(), (bean) -> {
 			Flux<String> items = bean.flux(() -> this.trace.add("item")).repeat(9);
 			CompletableFuture<Long> result = bean.lockedFlux(items).take(2).count().toFuture();
