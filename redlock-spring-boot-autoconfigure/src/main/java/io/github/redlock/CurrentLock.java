@@ -3,7 +3,7 @@ package io.github.redlock;
 import java.util.List;
 import java.util.Optional;
 
-import io.github.redlock.internal.scope.HeldLock;
+import io.github.redlock.internal.scope.ThreadScopes;
 
 /**
  * Provides access to the lock that the current thread holds. The lock may have been
@@ -45,7 +45,7 @@ public final class CurrentLock {
 	 * @return the lock, or empty if the current thread holds no lock
 	 */
 	public static Optional<LockHandle> find() {
-		return Optional.ofNullable(HeldLock.current()).map(HeldLock::lock);
+		return ThreadScopes.get().stack().current();
 	}
 
 	/**
@@ -58,7 +58,22 @@ public final class CurrentLock {
 	 */
 	public static void assertLocked(String... resources) {
 		get();
-		HeldLock.assertLocked(HeldLock.current(), List.of(resources));
+		ThreadScopes.get().stack().assertLocked(List.of(resources));
+	}
+
+	/**
+	 * Run an action whose transactions do not depend on the locks of the current thread.
+	 * Use this method to record a failure, for example in an audit table. A transaction
+	 * that begins inside the action commits even if a lock was lost, is not fenced, and
+	 * does not affect {@link LockLostException#isRolledBack()}. Inside an existing
+	 * transaction, the action must use {@code REQUIRES_NEW} propagation.
+	 * <p>
+	 * The locks stay held, but {@link #get()} does not return them during the action. Do
+	 * not write the data that the locks protect.
+	 * @param action the action, whose exceptions are propagated
+	 */
+	public static void runUnguarded(Runnable action) {
+		ThreadScopes.get().runUnbound(action);
 	}
 
 }

@@ -60,7 +60,8 @@ public interface LockHandle extends AutoCloseable {
 	 * Return the fencing token, which is greater than the token of every earlier holder
 	 * of the same resource. Tokens are not consecutive.
 	 * <p>
-	 * Store the token with the protected data before you read that data:
+	 * With the fencing table, the library checks the token in JDBC and JPA transactions.
+	 * Otherwise, store the token with the protected data before you read that data:
 	 * {@code UPDATE ... SET fencing_token = :token WHERE id = :id AND fencing_token <= :token}.
 	 * Abort if no row was updated, and make each write conditional on
 	 * {@code fencing_token = :token}. If you check the token only when writing, updates
@@ -71,6 +72,23 @@ public interface LockHandle extends AutoCloseable {
 	 * a semaphore permit
 	 */
 	long fencingToken();
+
+	/**
+	 * Store the token of this lock in the fencing table, as part of the current
+	 * transaction. Call this method before the transaction reads the protected data.
+	 * Annotated methods, callbacks and {@code Lock} objects do so automatically. This
+	 * method blocks while the transaction of an earlier holder is still open.
+	 * @throws LockLostException if the lock was lost, or if a later holder has stored a
+	 * higher token. The lock is then lost, and the transaction cannot commit
+	 * @throws IllegalStateException if this lock has no fencing token, if
+	 * {@code redlock.fencing.jdbc.enabled} is not {@code true}, or if the thread is not
+	 * in a read-write transaction on the database of the fencing table; the lock is
+	 * unchanged
+	 * @throws org.springframework.dao.DataAccessException if the statement fails or the
+	 * snapshot of the transaction is stale. The lock is still held, and the transaction
+	 * cannot commit
+	 */
+	void fenceTransaction();
 
 	/**
 	 * Return the mode in which the resource is locked.

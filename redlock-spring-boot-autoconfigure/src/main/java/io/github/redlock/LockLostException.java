@@ -18,7 +18,7 @@ public class LockLostException extends RedlockException {
 
 	private final String[] resources;
 
-	private final boolean committed;
+	private final boolean rolledBack;
 
 	/**
 	 * Create an exception.
@@ -35,11 +35,11 @@ public class LockLostException extends RedlockException {
 	 * @param resources the locked resources
 	 * @param message the detail message
 	 * @param cause the cause, if any
-	 * @param committed whether a transaction has committed under the lock
+	 * @param rolledBack see {@link #isRolledBack()}
 	 */
-	public LockLostException(List<String> resources, String message, @Nullable Throwable cause, boolean committed) {
+	public LockLostException(List<String> resources, String message, @Nullable Throwable cause, boolean rolledBack) {
 		super(message, cause);
-		this.committed = committed;
+		this.rolledBack = rolledBack;
 		this.resources = List.copyOf(resources).toArray(String[]::new);
 	}
 
@@ -52,19 +52,21 @@ public class LockLostException extends RedlockException {
 	}
 
 	/**
-	 * Return whether a transaction is known to have committed before the loss was
-	 * detected. Only transactions inside an annotated method or a {@code using} callback
-	 * are tracked. If a transaction has committed, repeating the call would repeat the
-	 * committed work. Read-only transactions are not counted.
-	 * @return {@code true} if work has been committed
+	 * Return whether the library rolled back a transaction because of the loss, and saw
+	 * no transaction commit under the lock. Only then is it known that a retry does not
+	 * repeat transactional work. {@code false} means that the outcome is unknown.
+	 * <p>
+	 * This flag does not cover auto-commit writes, remote calls, or transactions that the
+	 * library does not guard, such as those on other threads.
+	 * @return {@code true} if the transactional work was rolled back
 	 */
-	public boolean isCommitted() {
-		return this.committed;
+	public boolean isRolledBack() {
+		return this.rolledBack;
 	}
 
 	@Override
 	LockLostException withCause(@Nullable Throwable cause) {
-		return new LockLostException(getResources(), String.valueOf(getMessage()), cause, this.committed);
+		return new LockLostException(getResources(), String.valueOf(getMessage()), cause, this.rolledBack);
 	}
 
 }

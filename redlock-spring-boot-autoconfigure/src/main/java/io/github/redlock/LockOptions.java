@@ -188,6 +188,22 @@ public final class LockOptions {
 	}
 
 	/**
+	 * Return whether a transaction keeps the lock until it completes.
+	 * @return the setting, if set
+	 */
+	public Optional<Boolean> releaseAfterTransaction() {
+		return get(Setting.RELEASE_AFTER_TRANSACTION, Boolean.class);
+	}
+
+	/**
+	 * Return whether transactions under the lock use the fencing table.
+	 * @return the setting, if set
+	 */
+	public Optional<Boolean> fenced() {
+		return get(Setting.FENCED, Boolean.class);
+	}
+
+	/**
 	 * Return whether the other object has the same settings.
 	 */
 	@Override
@@ -207,7 +223,7 @@ public final class LockOptions {
 	private enum Setting {
 
 		NAME, TTL, WAIT_TIME, RETRY_COUNT, RETRY_DELAY, RETRY_JITTER, DRIFT_FACTOR, INTERRUPTIBLE, AUTO_EXTEND,
-		HOLD_AT_LEAST, MAX_HOLD, MODE, PERMITS, ASYNC_RELEASE
+		HOLD_AT_LEAST, MAX_HOLD, MODE, PERMITS, ASYNC_RELEASE, RELEASE_AFTER_TRANSACTION, FENCED
 
 	}
 
@@ -408,6 +424,36 @@ public final class LockOptions {
 		 */
 		public Builder asyncRelease(boolean asyncRelease) {
 			return set(Setting.ASYNC_RELEASE, asyncRelease);
+		}
+
+		/**
+		 * Set whether the lock is kept until the current transaction completes if a
+		 * callback returns or a {@code Lock} is unlocked inside that transaction.
+		 * Otherwise, the next holder can read data before the commit. This setting does
+		 * not apply to semaphore permits, and a {@link LockHandle} is always released
+		 * immediately.
+		 * <p>
+		 * Transactions that keep their locks can deadlock. A caller that would wait
+		 * indefinitely therefore fails with a {@link LockNotAcquiredException} after one
+		 * TTL if its thread keeps a lock, or if it is inside a read-write transaction and
+		 * this setting is {@code true}.
+		 * @param releaseAfterTransaction whether to keep the lock; defaults to
+		 * {@code true}
+		 * @return this builder
+		 */
+		public Builder releaseAfterTransaction(boolean releaseAfterTransaction) {
+			return set(Setting.RELEASE_AFTER_TRANSACTION, releaseAfterTransaction);
+		}
+
+		/**
+		 * Set whether read-write transactions under a callback or a {@code Lock} store
+		 * the lock's token in the fencing table. This setting applies only to exclusive
+		 * locks, and only if {@code redlock.fencing.jdbc.enabled} is {@code true}.
+		 * @param fenced {@code false} to exempt the lock; defaults to {@code true}
+		 * @return this builder
+		 */
+		public Builder fenced(boolean fenced) {
+			return set(Setting.FENCED, fenced);
 		}
 
 		/**

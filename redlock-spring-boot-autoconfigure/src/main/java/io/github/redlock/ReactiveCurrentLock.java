@@ -2,7 +2,7 @@ package io.github.redlock;
 
 import java.util.List;
 
-import io.github.redlock.internal.scope.HeldLock;
+import io.github.redlock.internal.scope.ScopeStack;
 import reactor.core.publisher.Mono;
 
 /**
@@ -32,7 +32,7 @@ public final class ReactiveCurrentLock {
 	 * {@link IllegalStateException} if the chain holds no lock
 	 */
 	public static Mono<LockHandle> get() {
-		return held().map(HeldLock::lock);
+		return held().map((stack) -> stack.current().orElseThrow());
 	}
 
 	/**
@@ -43,12 +43,23 @@ public final class ReactiveCurrentLock {
 	 * resource is not locked or its lock was lost
 	 */
 	public static Mono<Void> assertLocked(String... resources) {
-		return held().doOnNext((held) -> HeldLock.assertLocked(held, List.of(resources))).then();
+		return held().doOnNext((stack) -> stack.assertLocked(List.of(resources))).then();
 	}
 
-	private static Mono<HeldLock> held() {
-		return Mono.deferContextual((context) -> context.hasKey(HeldLock.class) ? Mono.just(context
-			.get(HeldLock.class)) : Mono.error(
+	/**
+	 * Decorate work whose transactions do not depend on the locks of the current reactive
+	 * chain. This is the reactive form of {@link CurrentLock#runUnguarded(Runnable)}.
+	 * @param work the work, which does not see the locks of the chain
+	 * @param <T> the result type
+	 * @return the decorated work
+	 */
+	public static <T> Mono<T> unguarded(Mono<T> work) {
+		return work.contextWrite((context) -> context.delete(ScopeStack.class));
+	}
+
+	private static Mono<ScopeStack> held() {
+		return Mono.deferContextual((context) -> context.hasKey(ScopeStack.class) ? Mono.just(context
+			.get(ScopeStack.class)) : Mono.error(
 					new IllegalStateException("The current reactive chain holds no distributed lock. Possible causes:"
 							+ " self-invocation bypassed the proxy of a @DistributedLock method; the chain was subscribed to separately;"
 							+ " or a test slice lacks @AutoConfigureRedlock")));

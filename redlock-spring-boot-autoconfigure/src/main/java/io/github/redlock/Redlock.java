@@ -362,7 +362,9 @@ public interface Redlock extends AutoCloseable {
 	 * Run a callback on the calling thread under a lock. The lock is renewed while the
 	 * callback runs, is available from {@link CurrentLock}, and is released afterwards.
 	 * If the thread already holds the resources, the callback reenters the existing lock,
-	 * and the TTL and other options of that lock remain in effect.
+	 * and the TTL and other options of that lock remain in effect. Inside a transaction,
+	 * the lock is {@linkplain LockOptions.Builder#releaseAfterTransaction kept} until the
+	 * transaction completes.
 	 * <p>
 	 * The result or exception of the callback is propagated unchanged. If the lock was
 	 * lost, a {@link LockLostException} is thrown instead of returning the result. If the
@@ -433,8 +435,9 @@ public interface Redlock extends AutoCloseable {
 	 * a thread of the callback executor and is allowed to block. The lock is renewed
 	 * until the stage that the callback returns has completed. This method never reenters
 	 * a lock: if the calling thread holds the resource, the callback starts after that
-	 * lock is released. Canceling the returned future cancels the acquisition or, if the
-	 * callback has already started, the callback's stage.
+	 * lock is released. Canceling the returned future cancels the acquisition. A callback
+	 * that has already started finishes under the lock. If it takes more than one further
+	 * TTL, its stage is canceled and the lock is lost.
 	 * @param resources the resources to lock together, at least one
 	 * @param options the settings that differ from the defaults
 	 * @param callback the critical section
@@ -474,6 +477,10 @@ public interface Redlock extends AutoCloseable {
 	 * also holds it through another {@code Lock}, a callback or an annotated method.</li>
 	 * <li>If the thread terminates without unlocking, the lock is reported as lost and
 	 * released at its next renewal.</li>
+	 * <li>A lock that is unlocked inside a transaction is
+	 * {@linkplain LockOptions.Builder#releaseAfterTransaction kept} until the transaction
+	 * completes. Inside a transaction, {@code lock} waits for at most one TTL. A lost
+	 * lock prevents transactions from committing until it is unlocked.</li>
 	 * <li>Conditions are not supported.</li>
 	 * </ul>
 	 * @param name the resource to lock

@@ -71,9 +71,10 @@ class ArchitectureTests {
 	@CsvSource(delimiter = '|', textBlock = """
 			concurrent    |
 			options       |
-			scope         |
 			node          | concurrent
 			event         | node
+			scope         | concurrent options event
+			transaction   | concurrent event scope
 			quorum        | concurrent node event
 			membership    | concurrent node event quorum
 			lock          | concurrent node event quorum membership options scope
@@ -82,7 +83,7 @@ class ArchitectureTests {
 			redis.driver  | concurrent redis.script
 			redis         | concurrent node options redis.script redis.driver
 			aop.key       | options
-			aop           | event options scope aop.key
+			aop           | event options scope transaction aop.key
 			aop.validation| options aop aop.key
 			""")
 	void internalPackageDependsOnlyOnLowerLayers(String name, String allowed) {
@@ -98,7 +99,9 @@ class ArchitectureTests {
 
 	@Test
 	void algorithmDoesNotDependOnSpringOrRedis() {
-		noClasses().that(INTERNAL.and(resideOutsideOfPackages("..internal.aop..", "..internal.redis..")))
+		noClasses()
+			.that(INTERNAL
+				.and(resideOutsideOfPackages("..internal.aop..", "..internal.transaction..", "..internal.redis..")))
 			.should()
 			.dependOnClassesThat(
 					resideInAnyPackage("org.springframework..", "redis.clients..", "io.lettuce..", "io.micrometer..")
@@ -132,7 +135,7 @@ class ArchitectureTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "lock", "quorum", "membership", "redis", "redis.driver", "redis.script", "aop", "aop.key",
-			"aop.validation" })
+			"aop.validation", "transaction" })
 	void typesWithinPackageAreFreeOfCycles(String name) {
 		slices().assignedFrom(new TypesOf(ROOT + ".internal." + name)).should().beFreeOfCycles().check(CLASSES);
 	}

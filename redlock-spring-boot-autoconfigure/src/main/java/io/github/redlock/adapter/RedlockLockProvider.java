@@ -9,8 +9,10 @@ import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.LockReleaseException;
 import io.github.redlock.Redlock;
-import io.github.redlock.internal.scope.Scopable;
-import io.github.redlock.internal.scope.ThreadHold;
+import io.github.redlock.annotation.LockLossPolicy;
+import io.github.redlock.internal.scope.LockClaim;
+import io.github.redlock.internal.scope.LockScope;
+import io.github.redlock.internal.scope.ThreadScopes;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
@@ -52,6 +54,7 @@ public final class RedlockLockProvider implements ExtensibleLockProvider {
 
 	private static final LockOptions NOT_EXTENDED = LockOptions.builder()
 		.autoExtend(false)
+		.releaseAfterTransaction(false)
 		.holdAtLeast(Duration.ZERO)
 		.maxHold(Duration.ofSeconds(Long.MAX_VALUE))
 		.build();
@@ -84,16 +87,19 @@ public final class RedlockLockProvider implements ExtensibleLockProvider {
 	 */
 	private Runnable bind(LockHandle lock) {
 		Object tag = List.of(this.redlock, lock.resources());
-		ThreadHold expired = ThreadHold.findTagged(lock.resources().get(0), tag);
+		ThreadScopes thread = ThreadScopes.get();
+		LockScope expired = thread.findTagged(lock.resources().get(0), tag);
 		if (expired != null) {
 			// This thread still has an earlier lock on the same resource, because
-			// ShedLock allows a lock to expire without being unlocked. Unbind the
-			// expired lock.
-			expired.exit((unused) -> null);
+			// ShedLock allows a lock to expire without being unlocked.
+			expired.forget();
 		}
-		ThreadHold hold = ThreadHold.first(this.redlock, Scopable.mark(lock));
-		hold.bind(tag);
-		return () -> hold.exit((unused) -> null);
+		// As with other providers, a task continues to commit after its lock has expired.
+		LockScope scope = LockScope.acquired(
+				new LockClaim(this.redlock, lock.resources(), NOT_EXTENDED, LockLossPolicy.LOG, null, false), lock);
+		thread.own(scope);
+		thread.bind(scope, tag);
+		return scope::forget;
 	}
 
 	private static Duration ttl(LockConfiguration configuration) {

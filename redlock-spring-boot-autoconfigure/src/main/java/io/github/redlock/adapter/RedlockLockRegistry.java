@@ -8,7 +8,8 @@ import java.util.concurrent.locks.Lock;
 
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
-import io.github.redlock.internal.scope.ThreadHold;
+import io.github.redlock.internal.scope.HeldLock;
+import io.github.redlock.internal.scope.ThreadScopes;
 
 import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.LockRegistry;
@@ -95,7 +96,10 @@ public final class RedlockLockRegistry implements LockRegistry<Lock> {
 		}
 
 		private Lock confirmed() {
-			ThreadHold.find(this.redlock, List.of(this.resource))
+			ThreadScopes.get()
+				.find(this.redlock, List.of(this.resource))
+				.stream()
+				.map(HeldLock::handle)
 				.forEach((lock) -> Extensions.extend(lock, lock.ttl(), CONFIRMATION_TIMEOUT));
 			return this.delegate;
 		}

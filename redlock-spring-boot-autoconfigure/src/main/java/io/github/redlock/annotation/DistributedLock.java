@@ -45,8 +45,14 @@ import org.springframework.core.annotation.AliasFor;
  * {@code @Async} executor if the method is also annotated with {@code @Async}. If the
  * method returns a publisher ({@code Mono}, {@code Flux}, an RxJava type or a Kotlin
  * {@code Flow}) or is a suspending function, each subscription acquires the lock, invokes
- * the method, and releases the lock on completion, error or cancellation. Locking these
- * reactive methods requires Reactor on the classpath.
+ * the method, and releases the lock when the publisher terminates. Locking these reactive
+ * methods requires Reactor on the classpath.
+ * <p>
+ * If the caller cancels a future, a single-valued publisher or a suspending function
+ * after the method has started, the work finishes under the lock and can still commit. If
+ * it takes more than one further TTL, it is canceled and the lock is lost. The
+ * cancellation of a multi-valued publisher, or of a call inside a reactive transaction,
+ * is forwarded immediately.
  *
  * <h2>Multiple locks</h2>
  * <p>
@@ -91,13 +97,10 @@ import org.springframework.core.annotation.AliasFor;
  * <p>
  * The lock surrounds the transaction of the same method, so it is released after the
  * commit or rollback. If the lock is known to be lost before a commit, the transaction is
- * rolled back, unless {@link #onLost()} is {@link LockLossPolicy#LOG LOG}. A lost lock
- * also rolls back transactions that are started inside the method by another
- * {@code @Transactional} method or a {@code TransactionTemplate}. Transactions that are
- * started by a reactive {@code TransactionalOperator} are not rolled back. If the loss is
- * detected after a commit, {@link io.github.redlock.LockLostException#isCommitted()}
- * returns {@code true}. For a transaction that the caller started, see
- * {@link #releaseAfterTransaction()}.
+ * rolled back, unless {@link #onLost()} is {@link LockLossPolicy#LOG LOG}. The same
+ * applies to transactions that begin inside the method. See
+ * {@link io.github.redlock.LockLostException#isRolledBack()} before you retry, and
+ * {@link #releaseAfterTransaction()} for a transaction that the caller started.
  *
  * <h2>Proxies</h2>
  * <p>
@@ -292,11 +295,20 @@ public @interface DistributedLock {
 	 * <p>
 	 * This attribute has no effect, and the lock is released when the method completes,
 	 * if the lock is a semaphore permit ({@link #permits()} above 1, or
-	 * {@link #permitsString()}), if the method is asynchronous or reactive, or if the
-	 * method's transaction propagation is {@code REQUIRES_NEW} or {@code NOT_SUPPORTED}.
+	 * {@link #permitsString()}), if the method returns a future, or if the method's
+	 * transaction propagation is {@code REQUIRES_NEW} or {@code NOT_SUPPORTED}.
 	 * @return {@code true} by default
 	 */
 	boolean releaseAfterTransaction() default true;
+
+	/**
+	 * Whether read-write JDBC and JPA transactions under this lock store its token in the
+	 * fencing table. This attribute applies only if {@code redlock.fencing.jdbc.enabled}
+	 * is {@code true}. Read locks, semaphore permits and locks with the
+	 * {@link LockLossPolicy#LOG LOG} policy are never fenced.
+	 * @return {@code true} by default
+	 */
+	boolean fenced() default true;
 
 	/**
 	 * The lock mode. Any number of callers can hold a {@link LockMode#READ read lock}

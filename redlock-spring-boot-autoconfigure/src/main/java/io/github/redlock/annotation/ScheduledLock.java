@@ -86,4 +86,11 @@ public @interface ScheduledLock {
 	@AliasFor(annotation = DistributedLock.class)
 	LockLossPolicy onLost() default LockLossPolicy.FAIL;
 
+	/**
+	 * Whether the transactions of the task use the fencing table, if it is enabled.
+	 * @return {@code true} by default
+	 */
+	@AliasFor(annotation = DistributedLock.class)
+	boolean fenced() default true;
+
 }

@@ -21,6 +21,7 @@ import io.github.redlock.internal.lock.RedlockAssembler;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.redis.RedisLockNodes;
+import io.github.redlock.internal.transaction.ThreadTransactions;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -226,6 +227,8 @@ final class DefaultRedlockBuilder implements Redlock.Builder {
 		try {
 			redlock = this.core.nodes(lockNodes)
 				.name(this.name)
+				.keyPrefix(this.keyPrefix)
+				.transactions(new ThreadTransactions())
 				.owner((this.owner != null) ? this.owner : ProcessName.of(new StandardEnvironment()))
 				.build(close);
 		}

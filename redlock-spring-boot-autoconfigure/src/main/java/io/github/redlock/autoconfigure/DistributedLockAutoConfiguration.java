@@ -4,7 +4,6 @@ import io.github.redlock.Redlock;
 import io.github.redlock.RedlockListener;
 import io.github.redlock.autoconfigure.RedlockProperties.Annotation;
 import io.github.redlock.internal.aop.DistributedLockAdvisor;
-import io.github.redlock.internal.aop.TransactionGuard;
 import io.github.redlock.internal.aop.validation.DistributedLockValidator;
 import io.github.redlock.internal.aop.validation.ProxyValidator;
 
@@ -39,7 +38,7 @@ import org.springframework.core.type.AnnotationMetadata;
  */
 @AutoConfiguration(after = RedlockAutoConfiguration.class)
 @ConditionalOnBean(Redlock.class)
-@Import(DistributedLockAutoConfiguration.ProxyCreatorRegistrar.class)
+@Import({ DistributedLockAutoConfiguration.ProxyCreatorRegistrar.class, TransactionConfiguration.class })
 public final class DistributedLockAutoConfiguration {
 
 	/**
@@ -56,12 +55,6 @@ public final class DistributedLockAutoConfiguration {
 		DistributedLockAdvisor advisor = new DistributedLockAdvisor(redlock::getObject, beanFactory);
 		advisor.setOrder(annotation(environment).order());
 		return advisor;
-	}
-
-	@Bean(autowireCandidate = false)
-	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-	static TransactionGuard distributedLockTransactionGuard() {
-		return new TransactionGuard();
 	}
 
 	@Bean

@@ -1,12 +1,14 @@
 package io.github.redlock.autoconfigure;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException.Reason;
@@ -40,6 +42,8 @@ final class RedlockMetrics implements RedlockObserver {
 
 	/** The lock names whose counters have been registered. */
 	private final Set<String> lockNames = ConcurrentHashMap.newKeySet();
+
+	private final Map<String, List<Counter>> fencingCounters = new ConcurrentHashMap<>();
 
 	RedlockMetrics(MeterRegistry registry) {
 		this(registry, "");
@@ -136,6 +140,18 @@ final class RedlockMetrics implements RedlockObserver {
 	public void nodeFailed(String node, FailureReason reason) {
 		counter("redlock.node.errors", "Number of failed requests to a node",
 				Tags.of("set", this.set, "node", node, "reason", reason.name().toLowerCase(Locale.ROOT)))
+			.increment();
+	}
+
+	@Override
+	public void fenced(String name, Fencing outcome) {
+		// Register all outcomes together, for the same reason as the failure counters.
+		this.fencingCounters
+			.computeIfAbsent(name, (key) -> Stream.of(Fencing.values())
+				.map((each) -> counter("redlock.fencing", "Number of attempts to store a token in the fencing table",
+						tags(name).and("outcome", each.name().toLowerCase(Locale.ROOT))))
+				.toList())
+			.get(List.of(Fencing.values()).indexOf(outcome))
 			.increment();
 	}
 

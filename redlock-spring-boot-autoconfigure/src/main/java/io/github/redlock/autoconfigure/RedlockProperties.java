@@ -61,6 +61,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param retry Retry settings.
  * @param autoExtend Settings for the automatic extension of locks.
  * @param fencing Fencing token settings.
+ * @param transactions Settings for transactions under a lock.
  * @since 0.1.0
  */
 @ConfigurationProperties("redlock")
@@ -74,7 +75,7 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 		@DefaultValue("fail") OnConflictingNodes onConflictingNodes, @Nullable Duration maxHold,
 		@DefaultValue Map<String, NodeSet> sets, @DefaultValue Map<String, Credentials> credentials,
 		@DefaultValue Annotation annotation, @DefaultValue Metrics metrics, @DefaultValue Retry retry,
-		@DefaultValue AutoExtend autoExtend, @DefaultValue Fencing fencing) {
+		@DefaultValue AutoExtend autoExtend, @DefaultValue Fencing fencing, @DefaultValue Transactions transactions) {
 
 	/**
 	 * Bind the current value of {@code redlock.nodes}. This method runs for each new
@@ -290,8 +291,57 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	 *
 	 * @param enabled Whether to issue fencing tokens for exclusive locks. All application
 	 * instances that lock the same resources must use the same value.
+	 * @param jdbc Settings of the fencing table.
 	 */
-	public record Fencing(@DefaultValue("true") boolean enabled) {
+	public record Fencing(@DefaultValue("true") boolean enabled, @DefaultValue Jdbc jdbc) {
+
+		/**
+		 * Properties of the fencing table.
+		 *
+		 * @param enabled Whether to fence every read-write JDBC or JPA transaction under
+		 * an exclusive lock. Requires the table "redlock_fence" in the database of the
+		 * primary transaction manager.
+		 * @param initializeSchema When to create the table at startup.
+		 * @param retention Time after which the row of a resource that has not been
+		 * locked again is deleted. This is the longest pause of a holder that fencing
+		 * covers. Must be at least one minute.
+		 */
+		public record Jdbc(@DefaultValue("false") boolean enabled,
+				@DefaultValue("embedded") InitializeSchema initializeSchema, @DefaultValue("1d") Duration retention) {
+		}
+
+		/**
+		 * Modes for creating the fencing table.
+		 */
+		public enum InitializeSchema {
+
+			/**
+			 * Always create the table if it does not exist.
+			 */
+			ALWAYS,
+
+			/**
+			 * Create the table only in an in-memory database.
+			 */
+			EMBEDDED,
+
+			/**
+			 * Never create the table.
+			 */
+			NEVER
+
+		}
+
+	}
+
+	/**
+	 * Properties for transactions under a lock.
+	 *
+	 * @param detectStaleReads Whether to reject updates of JPA entities that changed
+	 * between their loading and the acquisition of the lock, and to warn about code that
+	 * reads before it locks.
+	 */
+	public record Transactions(@DefaultValue("true") boolean detectStaleReads) {
 	}
 
 	/**

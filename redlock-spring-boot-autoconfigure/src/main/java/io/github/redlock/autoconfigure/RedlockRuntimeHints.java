@@ -14,6 +14,7 @@ final class RedlockRuntimeHints implements RuntimeHintsRegistrar {
 	@Override
 	public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
 		hints.resources().registerPattern("io/github/redlock/internal/redis/script/*.lua");
+		hints.resources().registerPattern("io/github/redlock/jdbc/*.sql");
 		// The builder and the Jedis connection class are both looked up by name.
 		hints.reflection().registerType(DefaultRedlockBuilder.class, MemberCategory.INVOKE_DECLARED_CONSTRUCTORS);
 		hints.reflection().registerTypeIfPresent(classLoader, DefaultRedlockBuilder.JEDIS, (hint) -> {

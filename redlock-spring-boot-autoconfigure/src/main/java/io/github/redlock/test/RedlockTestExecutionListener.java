@@ -2,7 +2,8 @@ package io.github.redlock.test;
 
 import java.util.List;
 
-import io.github.redlock.internal.scope.ThreadHold;
+import io.github.redlock.internal.scope.LockScope;
+import io.github.redlock.internal.scope.ThreadScopes;
 
 import org.springframework.test.context.TestContext;
 import org.springframework.test.context.support.AbstractTestExecutionListener;
@@ -27,16 +28,17 @@ final class RedlockTestExecutionListener extends AbstractTestExecutionListener {
 	public void beforeTestMethod(TestContext testContext) {
 		if (testContext.hasApplicationContext()) {
 			testContext.getApplicationContext().getBeanProvider(InMemoryLocks.class).ifUnique((locks) -> {
-				List<ThreadHold> before = ThreadHold.all();
+				List<LockScope> before = ThreadScopes.get().all();
 				locks.beforeTest();
 				testContext.setAttribute(CLEANUP, (Runnable) () -> {
 					locks.afterTest();
 					// Unbind the locks that the test left on this thread. Otherwise, the
 					// next test would reenter a Lock that was never unlocked.
-					ThreadHold.all()
+					ThreadScopes.get()
+						.all()
 						.stream()
-						.filter((hold) -> !before.contains(hold))
-						.forEach((hold) -> hold.exit((lock) -> null));
+						.filter((scope) -> !before.contains(scope))
+						.forEach(LockScope::forget);
 				});
 			});
 		}

@@ -33,9 +33,11 @@ class ConfigurationMetadataTests {
 					"redlock.wait-time", "redlock.connect-timeout", "redlock.command-timeout",
 					"redlock.on-conflicting-nodes", "redlock.release-held-on-close", "redlock.restart-quarantine",
 					"redlock.retry.count", "redlock.retry.delay", "redlock.retry.jitter", "redlock.auto-extend.enabled",
-					"redlock.auto-extend.after", "redlock.fencing.enabled", "redlock.client-type",
-					"redlock.owner-in-values", "redlock.lock-events", "redlock.metrics.enabled",
-					"redlock.async-release", "management.health.redlock.enabled", "management.endpoint.redlock.access",
+					"redlock.auto-extend.after", "redlock.fencing.enabled", "redlock.fencing.jdbc.enabled",
+					"redlock.fencing.jdbc.initialize-schema", "redlock.fencing.jdbc.retention",
+					"redlock.transactions.detect-stale-reads", "redlock.client-type", "redlock.owner-in-values",
+					"redlock.lock-events", "redlock.metrics.enabled", "redlock.async-release",
+					"management.health.redlock.enabled", "management.endpoint.redlock.access",
 					"management.endpoint.redlock.cache.time-to-live");
 		for (Map<String, Object> property : properties) {
 			assertThat((String) property.get("description")).as("description of %s", property).isNotBlank();

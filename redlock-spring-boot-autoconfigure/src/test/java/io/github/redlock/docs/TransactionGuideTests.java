@@ -1,6 +1,7 @@
 package io.github.redlock.docs;
 
 import io.github.redlock.CurrentLock;
+import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
@@ -19,6 +20,7 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
+import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
@@ -36,6 +38,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  */
 @SpringJUnitConfig
 @AutoConfigureRedlock
+@TestPropertySource(properties = "redlock.fencing.jdbc.enabled=true")
 class TransactionGuideTests {
 
 	@Autowired
@@ -52,8 +55,8 @@ class TransactionGuideTests {
 
 	@BeforeEach
 	void createTables() {
-		this.jdbc.execute("DROP ALL OBJECTS");
-		this.jdbc.execute("CREATE TABLE message (id VARCHAR(20) PRIMARY KEY)");
+		this.jdbc.execute("DROP TABLE IF EXISTS message, account");
+		this.jdbc.execute("CREATE TABLE message (id VARCHAR(30) PRIMARY KEY)");
 		this.jdbc.execute("CREATE TABLE account (id VARCHAR(20) PRIMARY KEY, balance BIGINT)");
 		this.jdbc.execute("ALTER TABLE account ADD COLUMN fencing_token BIGINT DEFAULT 0 NOT NULL");
 		this.jdbc.update("INSERT INTO account (id, balance) VALUES ('alice', 100)");
@@ -105,6 +108,23 @@ class TransactionGuideTests {
 	}
 
 	@Test
+	void recordsFailureAfterLoss(@Autowired Settlement settlement) {
+		this.accounts.afterNextWrite = this::loseLock;
+		assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> settlement.settle("alice"));
+		assertThat(this.jdbc.queryForList("SELECT id FROM message", String.class))
+			.containsExactly("Failed to settle alice");
+	}
+
+	@Test
+	void fencesTransactionUnderHandle(@Autowired Redlock redlock) {
+		try (LockHandle lock = redlock.acquire("account:alice")) {
+			this.accountService.deposit(lock, "alice", 5);
+			assertThat(this.jdbc.queryForList("SELECT token FROM redlock_fence", Long.class))
+				.contains(lock.fencingToken());
+		}
+	}
+
+	@Test
 	void fencingAcceptsSuccessiveHolders(@Autowired FencedAccounts fenced) {
 		fenced.withdraw("alice", 10);
 		fenced.withdraw("alice", 10);
@@ -153,7 +173,7 @@ class TransactionGuideTests {
 			accountService.withdraw("alice", 10);
 		}
 		catch (LockLostException ex) {
-			if (ex.isCommitted()) {
+			if (!ex.isRolledBack()) {
 				throw ex;
 			}
 			accountService.withdraw("alice", 10);
@@ -162,7 +182,7 @@ class TransactionGuideTests {
 
 	@Configuration(proxyBeanMethods = false)
 	@EnableTransactionManagement(proxyTargetClass = true)
-	@Import({ Accounts.class, AccountService.class, FencedAccounts.class, PaymentConsumer.class })
+	@Import({ Accounts.class, AccountService.class, FencedAccounts.class, Settlement.class, PaymentConsumer.class })
 	static class DatabaseConfiguration {
 
 		@Bean
@@ -232,10 +252,48 @@ class TransactionGuideTests {
 			this.accounts.setBalance(id, this.accounts.getBalance(id) - amount);
 		}
 
+		public void deposit(LockHandle lock, String id, long amount) {
+			this.transactionTemplate.executeWithoutResult((status) -> {
+				lock.fenceTransaction();
+				this.accounts.setBalance(id, this.accounts.getBalance(id) + amount);
+			});
+		}
+
 		public void deposit(String id, long amount) {
 			this.redlock.run("account:" + id, (lock) -> this.transactionTemplate
 				.executeWithoutResult((status) -> this.accounts.setBalance(id, this.accounts.getBalance(id) + amount)));
 		}
+
+	}
+
+	static class Settlement {
+
+		private final AccountService accountService;
+
+		private final AuditLog auditLog;
+
+		Settlement(AccountService accountService, JdbcTemplate jdbc, TransactionTemplate transaction) {
+			this.accountService = accountService;
+			this.auditLog = (text) -> transaction
+				.executeWithoutResult((status) -> jdbc.update("INSERT INTO message VALUES (?)", text));
+		}
+
+		@DistributedLock(name = "account", key = "#id")
+		public void settle(String id) {
+			try {
+				this.accountService.withdraw(id, 10);
+			}
+			catch (RuntimeException ex) {
+				CurrentLock.runUnguarded(() -> this.auditLog.record("Failed to settle " + id));
+				throw ex;
+			}
+		}
+
+	}
+
+	interface AuditLog {
+
+		void record(String text);
 
 	}
 

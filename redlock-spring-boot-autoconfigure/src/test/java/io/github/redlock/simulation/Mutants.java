@@ -2,8 +2,6 @@ package io.github.redlock.simulation;
 
 import java.util.List;
 
-import io.github.redlock.internal.scope.HeldLock;
-
 /**
  * Deliberate bugs that the simulations must detect, including bugs that have occurred in
  * other lock libraries.
@@ -24,7 +22,7 @@ final class Mutants {
 
 	private static final String REDLOCK = "internal/lock/DefaultRedlock.java";
 
-	private static final String CALLBACKS = "internal/lock/ScopedCallbacks.java";
+	private static final String SECTION = "internal/scope/CriticalSection.java";
 
 	private static final String BACKOFF = "internal/lock/Backoff.java";
 
@@ -362,7 +360,7 @@ final class Mutants {
 				.edit(LUA_REQUEST, "tonumber(ARGV[3])", "math.floor(ARGV[3] * 1.3)"),
 			Mutant.of("an asynchronous block never completes")
 				.likelyFoundBy(2)
-				.edit(CALLBACKS, "future.complete(result)", "true"),
+				.edit("internal/scope/FutureSection.java", "future.complete(value);", ""),
 			Mutant.of("the stage of the loss never completes")
 				.edit(HANDLE, "this.caller.execute(() -> this.lost.lose(error));", ""),
 			Mutant.of("an internal error is reported as an outage")
@@ -376,7 +374,8 @@ final class Mutants {
 				.edit(LUA_RELEASE, "\tif locks[i].owned then", "if locks[i].exclusive then"),
 			Mutant.of("an exception in a callback prevents the release")
 				.likelyFoundBy(3)
-				.edit(CALLBACKS, "attach(hold.exit(HeldLock::release), ex);", ""),
+				.edit(SECTION, "if (exit(ex) instanceof",
+						"this.scopes.forEach(LockScope::forget); if (exit(ex) instanceof"),
 			Mutant.of("a key that holds another value is extended")
 				.likelyFoundBy(10)
 				.edit(LUA_EXTEND, "locks[i] = readLock(i)",
@@ -402,10 +401,11 @@ final class Mutants {
 						"Collections.reverse(pending()); Collections.reverse(this.replies.subList(this.firstPending, this.replies.size())); Set<LockScript> loaded"),
 			// Annotation
 			Mutant.of("reentry is shared across threads")
-				.edit("internal/scope/ThreadHold.java", "ThreadLocal.withInitial(HashMap::new);",
-						"ThreadLocal.withInitial(java.util.Optional.of(new HashMap<String, Deque<ThreadHold>>())::get);"),
+				.edit("internal/scope/ThreadScopes.java", "withInitial(ConcurrentHashMap::new);",
+						"withInitial(java.util.Optional.of(new ConcurrentHashMap<String, Deque<LockScope>>())::get);"),
 			Mutant.of("a nested call waits for its own lock")
-				.edit("internal/aop/LockedCall.java", "Hold hold = reenter(claim);", "Hold hold = null;"));
+				.edit("internal/scope/ThreadScopes.java",
+						"LockScope.reenter(claim, find(claim.redlock(), claim.resources()));", "null;"));
 
 	/** Bugs that affect changes to the node list. */
 	static final List<Mutant> CHANGES = List.of(

@@ -22,6 +22,7 @@ import io.github.redlock.event.QuorumRegainedEvent;
 import io.github.redlock.event.RedlockEvent;
 import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.transaction.ThreadTransactions;
 
 /**
  * A set of {@link FakeLockNode fake nodes} that share one {@link VirtualTime}.
@@ -64,6 +65,7 @@ public final class FakeCluster {
 	public DefaultRedlock client(Consumer<RedlockAssembler> customizer) {
 		RedlockAssembler builder = new RedlockAssembler().nodes(this.nodes)
 			.time(this.time)
+			.transactions(new ThreadTransactions())
 			.random(new Random(this.nextSeed++))
 			.commandTimeout(COMMAND_TIMEOUT);
 		customizer.accept(builder);

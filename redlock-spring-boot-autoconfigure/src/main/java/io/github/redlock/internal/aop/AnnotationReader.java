@@ -77,12 +77,16 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 		}
 		boolean semaphore = this.annotation.getInt("permits") != 1 || !text("permitsString").isEmpty();
 		LockExpression permits = readPermits(options, semaphore);
+		boolean suspendsTransaction = hasOwnTransaction();
+		options
+			.releaseAfterTransaction(
+					this.annotation.getBoolean("releaseAfterTransaction") && !semaphore && !suspendsTransaction)
+			.fenced(this.annotation.getBoolean("fenced"));
 		String condition = text("condition");
 		String redlock = text("redlock");
 		return new DistributedLockAttributes(description(), kind, keys, name,
 				condition.isEmpty() ? null : LockExpression.parse("condition", condition, annotated()), permits,
-				duration("ttl", LockRules::ttl).orElse(null), options.build(), policies(kind),
-				this.annotation.getBoolean("releaseAfterTransaction") && !semaphore && !hasOwnTransaction(),
+				duration("ttl", LockRules::ttl).orElse(null), options.build(), policies(kind), suspendsTransaction,
 				SingletonSupplier.of(() -> redlock(redlock, primary)));
 	}
 

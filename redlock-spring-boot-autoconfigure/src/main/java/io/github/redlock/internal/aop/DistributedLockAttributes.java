@@ -18,6 +18,7 @@ import io.github.redlock.internal.aop.key.MethodDescription;
 import io.github.redlock.internal.aop.key.ResourceName;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.options.LockRules.Violation;
+import io.github.redlock.internal.scope.LockClaim;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 
@@ -39,14 +40,13 @@ import org.springframework.beans.factory.BeanFactory;
  * @param ttl the TTL, or {@code null} to use the default
  * @param options the options that the annotation sets
  * @param policies how to handle a failed acquisition or a lost lock
- * @param releaseAfterTransaction whether to keep the lock until the caller's transaction
- * completes
+ * @param suspendsTransaction whether the method suspends the transaction of its caller
  * @param redlock supplies the {@link Redlock} lazily, because advisors are created before
  * regular beans
  */
 public record DistributedLockAttributes(MethodDescription description, ResultKind kind, List<LockKeyExpression> keys,
 		String name, @Nullable LockExpression condition, @Nullable LockExpression permits, @Nullable Duration ttl,
-		LockOptions options, Policies policies, boolean releaseAfterTransaction, Supplier<Redlock> redlock) {
+		LockOptions options, Policies policies, boolean suspendsTransaction, Supplier<Redlock> redlock) {
 
 	public Duration effectiveTtl() {
 		return (this.ttl != null) ? this.ttl : defaults().ttl().orElse(Duration.ofSeconds(30));
@@ -62,10 +62,22 @@ public record DistributedLockAttributes(MethodDescription description, ResultKin
 	}
 
 	/**
+	 * Evaluate the expressions of the annotation for one method call.
+	 * @param enabled whether locking is enabled
+	 */
+	LockClaim claim(MethodInvocation invocation, BeanFactory beanFactory, boolean enabled) {
+		List<String> resources = resources(invocation, beanFactory);
+		LockOptions options = enabled ? effectiveOptions().withTtl(effectiveTtl()) : this.options;
+		return new LockClaim(enabled ? this.redlock.get() : null, resources,
+				withPermits(options, invocation, beanFactory), this.policies.onLost(), this.description,
+				this.suspendsTransaction);
+	}
+
+	/**
 	 * Evaluate the {@code permitsString} expression for one method call, and return the
 	 * given options with the resulting number of permits.
 	 */
-	LockOptions withPermits(LockOptions options, MethodInvocation invocation, BeanFactory beanFactory) {
+	private LockOptions withPermits(LockOptions options, MethodInvocation invocation, BeanFactory beanFactory) {
 		if (this.permits == null) {
 			return options;
 		}
@@ -115,7 +127,7 @@ public record DistributedLockAttributes(MethodDescription description, ResultKin
 	/**
 	 * Evaluate the keys and return the resources to lock.
 	 */
-	List<String> resources(MethodInvocation invocation, BeanFactory beanFactory) {
+	private List<String> resources(MethodInvocation invocation, BeanFactory beanFactory) {
 		if (this.keys.isEmpty()) {
 			return List.of(this.name);
 		}

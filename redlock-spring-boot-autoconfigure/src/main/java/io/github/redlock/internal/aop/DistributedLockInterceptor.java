@@ -15,6 +15,13 @@ import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
 import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.internal.aop.key.MethodDescription;
+import io.github.redlock.internal.event.LockObservation.Work;
+import io.github.redlock.internal.scope.CriticalSection;
+import io.github.redlock.internal.scope.FutureSection;
+import io.github.redlock.internal.scope.FutureSection.Fallback;
+import io.github.redlock.internal.scope.Futures;
+import io.github.redlock.internal.scope.TransactionHook;
+import io.github.redlock.internal.transaction.ThreadTransactions;
 import io.micrometer.observation.ObservationRegistry;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -37,6 +44,8 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 	private final ConfigurableListableBeanFactory beanFactory;
 
 	private final boolean enabled;
+
+	private final TransactionHook transactions = new ThreadTransactions();
 
 	private final Map<MethodClassKey, List<DistributedLockAttributes>> attributes = new ConcurrentHashMap<>();
 
@@ -62,27 +71,28 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 			return invocation.proceed();
 		}
 		try {
-			List<LockClaim> claims = declared.stream()
+			List<DistributedLockAttributes> applicable = declared.stream()
 				.filter((attributes) -> attributes.appliesTo(invocation, this.beanFactory))
-				.map((attributes) -> LockClaim.of(attributes, invocation, this.beanFactory, this.enabled))
 				.toList();
-			if (claims.isEmpty()) {
+			if (applicable.isEmpty()) {
 				return invocation.proceed();
 			}
+			LockedCall call = new LockedCall(invocation, applicable,
+					applicable.stream().map((each) -> each.claim(invocation, this.beanFactory, this.enabled)).toList());
 			ObservationRegistry registry = this.enabled ? this.observationRegistry.get() : ObservationRegistry.NOOP;
 			if (first.kind() == ResultKind.PUBLISHER) {
-				return ReactiveLocking.run(claims, invocation, registry);
+				return ReactiveSection.run(call, registry);
 			}
-			LockedCall call = new LockedCall(claims, invocation, registry, null);
+			CriticalSection section = call.newSection(registry, null);
 			return (first.kind() == ResultKind.FUTURE)
-					? call.observation().<@Nullable Object>observeFuture(() -> FutureLocking.run(call))
-					: call.observation().<@Nullable Object, Throwable>observe(() -> runOnThisThread(call));
+					? section.observation().<@Nullable Object>observeFuture(() -> runAsync(call, section))
+					: section.observation().<@Nullable Object, Throwable>observe(() -> run(call, section));
 		}
 		catch (IllegalArgumentException | IllegalStateException | RedlockException ex) {
 			return switch (first.kind()) {
 				case VALUE, ASYNC -> throw ex;
 				case FUTURE -> CompletableFuture.failedFuture(ex);
-				case PUBLISHER -> ReactiveLocking.failed(first.description().method(), ex);
+				case PUBLISHER -> ReactiveSection.failed(first.description().method(), ex);
 			};
 		}
 	}
@@ -133,48 +143,57 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 				&& !attributes(invocation.getMethod(), AopUtils.getTargetClass(inner)).isEmpty();
 	}
 
-	private static @Nullable Object runOnThisThread(LockedCall call) throws Throwable {
+	private @Nullable Object run(LockedCall call, CriticalSection section) throws Throwable {
 		try {
-			for (LockClaim claim = call.next(); claim != null; claim = call.next()) {
-				try {
-					call.acquired(claim, claim.acquire());
-				}
-				catch (LockNotAcquiredException ex) {
-					return call.notAcquired(claim, ex);
-				}
-			}
-			Object result = null;
-			Throwable error = null;
-			try {
-				result = LossInterrupt.watch(call, () -> finished(call, call.proceed()));
-			}
-			catch (Throwable ex) {
-				error = ex;
-			}
-			Throwable outcome = call.release(error);
-			if (outcome != null) {
-				throw outcome;
-			}
-			return result;
+			return section.<@Nullable Object, Throwable>run(() -> finished(call, section, call.proceed()),
+					this.transactions);
 		}
-		finally {
-			call.close();
+		catch (LockNotAcquiredException ex) {
+			return call.notAcquired(section, ex);
 		}
+	}
+
+	private static CompletableFuture<@Nullable Object> runAsync(LockedCall call, CriticalSection section) {
+		FutureSection<@Nullable Object> futures = new FutureSection<>(section);
+		Work<CompletionStage<@Nullable Object>, Throwable> work = () -> toStage(call, section, futures, call.proceed());
+		Fallback<CompletionStage<@Nullable Object>> fallback = (error) -> toStage(call, section, futures,
+				call.notAcquired(section, error));
+		return futures.run(work, fallback);
+	}
+
+	/**
+	 * Return a stage that completes when the future of a method or its fallback
+	 * completes. A plain {@link Future} does not support callbacks, so the current thread
+	 * waits for it.
+	 */
+	private static CompletionStage<@Nullable Object> toStage(LockedCall call, CriticalSection section,
+			FutureSection<@Nullable Object> futures, @Nullable Object result) throws Throwable {
+		if (result instanceof Future<?> future) {
+			futures.cancelWithWork(future);
+		}
+		if (result instanceof CompletionStage<?> stage) {
+			return stage.<@Nullable Object>thenApply((value) -> value);
+		}
+		if (result instanceof Future<?> future) {
+			return CompletableFuture.completedFuture(Futures.await(future, section.locks(LockLossPolicy.values())));
+		}
+		throw new IllegalStateException(call.method() + " returned null instead of a future");
 	}
 
 	/**
 	 * Return the result of the locked method. If the result is the future of an
 	 * {@code @Async} method, first wait for that future to complete.
 	 */
-	private static @Nullable Object finished(LockedCall call, @Nullable Object result) throws Throwable {
+	private static @Nullable Object finished(LockedCall call, CriticalSection section, @Nullable Object result)
+			throws Throwable {
 		if (result != null && call.kind() == ResultKind.ASYNC) {
 			Future<?> work = (result instanceof CompletionStage<?> stage) ? stage.toCompletableFuture()
 					: (Future<?>) result;
 			try {
-				FutureLocking.await(work, call.locks(LockLossPolicy.values()));
+				Futures.await(work, section.locks(LockLossPolicy.values()));
 			}
 			finally {
-				if (!call.locks(LockLossPolicy.INTERRUPT).isEmpty()) {
+				if (!section.locks(LockLossPolicy.INTERRUPT).isEmpty()) {
 					// Cancel the future in case a lost lock ended the wait early.
 					// Canceling a completed future has no effect.
 					work.cancel(true);

@@ -168,17 +168,6 @@ enum ResultKind {
 				|| Stream.of(type.getGenerics()).anyMatch((generic) -> mayBeUnfinished(generic, visited)));
 	}
 
-	/**
-	 * Return whether the method's result reaches an interceptor as a publisher that the
-	 * interceptor can decorate.
-	 */
-	static boolean isPublisher(Method method) {
-		Class<?> type = method.getReturnType();
-		ReactiveAdapter adapter = (REACTOR && !isFuture(type)) ? adapter(type) : null;
-		return KotlinDetector.isSuspendingFunction(method)
-				|| (adapter != null && type.isAssignableFrom(adapter.getReactiveType()));
-	}
-
 	private static boolean isFuture(Class<?> type) {
 		return Future.class.isAssignableFrom(type) || CompletionStage.class.isAssignableFrom(type);
 	}

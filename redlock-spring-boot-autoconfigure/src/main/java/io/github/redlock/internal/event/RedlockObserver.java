@@ -69,6 +69,33 @@ public interface RedlockObserver {
 	}
 
 	/**
+	 * Record an attempt to store a token in the fencing table.
+	 * @param name the lock name, or an empty string
+	 * @param outcome the result of the attempt
+	 */
+	default void fenced(String name, Fencing outcome) {
+	}
+
+	/**
+	 * The result of storing a token in the fencing table.
+	 */
+	enum Fencing {
+
+		/** The token was stored. */
+		ACCEPTED,
+
+		/** A later holder had stored a higher token. */
+		STALE_TOKEN,
+
+		/** The snapshot of the transaction predates a commit of an earlier holder. */
+		STALE_SNAPSHOT,
+
+		/** The statement failed. */
+		FAILED
+
+	}
+
+	/**
 	 * How a lock ended.
 	 */
 	enum End {

@@ -15,37 +15,42 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.internal.concurrent.StackReserve;
 import io.github.redlock.internal.options.LockRules;
-import io.github.redlock.internal.scope.HeldLock;
-import io.github.redlock.internal.scope.ThreadHold;
+import io.github.redlock.internal.scope.LockClaim;
+import io.github.redlock.internal.scope.LockScope;
+import io.github.redlock.internal.scope.ThreadScopes;
+import io.github.redlock.internal.scope.TransactionHook;
 
 /**
  * Adapts a distributed lock to the {@link Lock} interface. This class has no mutable
- * state. Each successful lock call creates a {@link ThreadHold}, which {@link #unlock()}
+ * state. Each successful lock call creates a {@link LockScope}, which {@link #unlock()}
  * looks up by client, resource name, lock mode and number of permits.
  */
 final class DefaultLock implements Lock {
 
 	private final Id id;
 
-	private final LockOptions options;
+	private final LockClaim claim;
 
-	DefaultLock(Redlock redlock, String name, LockOptions options) {
+	private final TransactionHook transactions;
+
+	DefaultLock(Redlock redlock, String name, LockOptions options, TransactionHook transactions) {
 		if (options.waitTime().isPresent()) {
 			throw new IllegalArgumentException("waitTime = " + LockRules.format(options.waitTime().get())
 					+ " cannot be an option of a Lock; use tryLock(time, unit) to limit the wait");
 		}
 		this.id = new Id(redlock, LockRules.require("name", name, LockRules::resource),
 				options.mode().orElse(LockMode.EXCLUSIVE), options.permits().orElse(1));
-		this.options = LockRules.renewedByDefault(options, redlock);
+		this.claim = LockClaim.of(redlock, List.of(name), options);
+		this.transactions = transactions;
 	}
 
-	static ReadWriteLock readWrite(Redlock redlock, String name, LockOptions options) {
+	static ReadWriteLock readWrite(Redlock redlock, String name, LockOptions options, TransactionHook transactions) {
 		if (options.mode().isPresent() || options.permits().isPresent()) {
 			throw new IllegalArgumentException(
 					"A ReadWriteLock does not support the 'mode' and 'permits' options; remove them");
 		}
-		return new Pair(new DefaultLock(redlock, name, options.toBuilder().mode(LockMode.READ).build()),
-				new DefaultLock(redlock, name, options));
+		return new Pair(new DefaultLock(redlock, name, options.toBuilder().mode(LockMode.READ).build(), transactions),
+				new DefaultLock(redlock, name, options, transactions));
 	}
 
 	@Override
@@ -85,20 +90,15 @@ final class DefaultLock implements Lock {
 
 	private boolean enter(Duration waitTime, boolean interruptible) {
 		StackReserve.check();
-		Redlock redlock = this.id.redlock;
-		ThreadHold hold = ThreadHold.reenter(redlock, List.of(this.id.name), this.options);
-		if (hold == null) {
-			hold = redlock
-				.tryAcquire(this.id.name,
-						this.options.toBuilder().waitTime(waitTime).interruptible(interruptible).build())
-				.map((lock) -> ThreadHold.first(redlock, lock))
-				.orElse(null);
-		}
-		if (hold == null) {
+		LockOptions options = this.claim.options().toBuilder().waitTime(waitTime).interruptible(interruptible).build();
+		ThreadScopes thread = ThreadScopes.get();
+		LockScope scope = thread.enter(this.claim, () -> this.id.redlock.tryAcquire(this.id.name, options).orElse(null),
+				this.transactions);
+		if (scope == null) {
 			return false;
 		}
-		hold.bind(this.id);
-		if (hold.locks().get(0) instanceof DefaultLockHandle lock) {
+		thread.bind(scope, this.id);
+		if (scope.handle() instanceof DefaultLockHandle lock) {
 			lock.ownedBy(Thread.currentThread());
 		}
 		return true;
@@ -106,12 +106,13 @@ final class DefaultLock implements Lock {
 
 	@Override
 	public void unlock() {
-		ThreadHold hold = ThreadHold.findTagged(this.id.name, this.id);
-		if (hold == null) {
+		ThreadScopes thread = ThreadScopes.get();
+		LockScope scope = thread.findTagged(this.id.name, this.id);
+		if (scope == null) {
 			throw new IllegalMonitorStateException(
 					"Thread '" + Thread.currentThread().getName() + "' has not locked " + this);
 		}
-		if (hold.exit(HeldLock::release) instanceof LockLostException loss) {
+		if (thread.exit(scope, this.transactions) instanceof LockLostException loss) {
 			throw loss;
 		}
 	}

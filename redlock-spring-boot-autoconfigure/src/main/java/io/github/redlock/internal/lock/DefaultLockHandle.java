@@ -2,6 +2,7 @@ package io.github.redlock.internal.lock;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,6 +26,7 @@ import io.github.redlock.event.LockReleasedEvent;
 import io.github.redlock.internal.concurrent.CallerContext;
 import io.github.redlock.internal.concurrent.Nanos;
 import io.github.redlock.internal.concurrent.StackReserve;
+import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.event.RedlockObserver;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
@@ -33,7 +35,7 @@ import io.github.redlock.internal.quorum.Lease;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.VotingRound;
 import io.github.redlock.internal.scope.Scopable;
-import io.github.redlock.internal.scope.ThreadHold;
+import io.github.redlock.internal.scope.ThreadScopes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -88,8 +90,6 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	private volatile State state = State.HELD;
 
 	private volatile @Nullable LockLostException loss;
-
-	private volatile boolean committed;
 
 	private volatile boolean downgraded;
 
@@ -277,22 +277,34 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	 * Wrap the exception that first reported the loss in a new exception, so that the
 	 * stack trace shows the caller.
 	 */
-	LockLostException forCaller(LockLostException first) {
-		return new LockLostException(first.getResources(),
-				first.getMessage() + (this.committed
-						? ". A transaction has already committed under this lock, so a retry would repeat its work"
-						: ""),
-				first, this.committed);
+	private static LockLostException forCaller(LockLostException first) {
+		return new LockLostException(first.getResources(), String.valueOf(first.getMessage()), first);
 	}
 
 	@Override
-	public void markCommitted() {
-		this.committed = true;
+	public void fenceTransaction() {
+		long unused = fencingToken();
+		this.client.transactions().fence(this);
 	}
 
 	@Override
-	public LockLostException withCommitState(LockLostException loss) {
-		return (this.committed && !loss.isCommitted()) ? forCaller(loss) : loss;
+	public String namespace() {
+		return this.client.namespace();
+	}
+
+	@Override
+	public void learnToken(long token) {
+		Objects.requireNonNull(this.client.tokens()).learn(token);
+	}
+
+	@Override
+	public void fenced(RedlockObserver.Fencing outcome) {
+		this.nodes.events.observe((observer) -> observer.fenced(this.settings.name(), outcome));
+	}
+
+	@Override
+	public Cancellable schedule(Duration delay, Runnable task) {
+		return this.nodes.time.scheduleForWaiter(Nanos.of(delay), () -> this.caller.execute(task));
 	}
 
 	@Override
@@ -342,7 +354,7 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 			throw new IllegalStateException("Cannot downgrade the lock on " + this.resources
 					+ ": only an exclusive lock on a single resource can become a read lock");
 		}
-		ThreadHold.checkNoOuterScope(this, true);
+		ThreadScopes.get().checkNoOuterScope(this, true);
 		CompletableFuture<Boolean> confirmed;
 		synchronized (this) {
 			ensureValid();
@@ -434,14 +446,14 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 
 	@Override
 	public boolean release(Duration delay) {
-		ThreadHold.checkNoOuterScope(this, false);
+		checkRelease();
 		this.nodes.ttls.warnIfAboveQuarantine("holdAtLeast", LockRules.require("delay", delay, LockRules::holdAtLeast));
 		return wasValidOrThrow(releaseAndWait(delay));
 	}
 
 	@Override
 	public CompletableFuture<Boolean> releaseAsync() {
-		ThreadHold.checkNoOuterScope(this, false);
+		checkRelease();
 		return releaseThen(DefaultLockHandle::wasValidOrThrow);
 	}
 
@@ -451,9 +463,17 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	 */
 	@Override
 	public void close() {
-		ThreadHold.checkNoOuterScope(this, false);
+		checkRelease();
 		if (releaseAndWait(Duration.ZERO) instanceof LockLostException first) {
 			throw forCaller(first);
+		}
+	}
+
+	/** Check a release that the application requests instead of leaving it to a scope. */
+	private void checkRelease() {
+		boolean inScope = ThreadScopes.get().checkNoOuterScope(this, false);
+		if ((inScope || !this.scoped) && permits() == 1 && isValid()) {
+			this.client.transactions().releasing(this, this.settings.name());
 		}
 	}
 

@@ -25,6 +25,7 @@ import io.github.redlock.LockCallback;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockInfo;
 import io.github.redlock.LockMode;
+import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
@@ -43,7 +44,11 @@ import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.options.OptionsValidator;
 import io.github.redlock.internal.quorum.ManagedNode;
 import io.github.redlock.internal.quorum.NodeGroup;
-import io.github.redlock.internal.scope.ThreadHold;
+import io.github.redlock.internal.scope.BoundedWait;
+import io.github.redlock.internal.scope.CriticalSection;
+import io.github.redlock.internal.scope.FutureSection;
+import io.github.redlock.internal.scope.LockClaim;
+import io.github.redlock.internal.scope.ThreadScopes;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -70,7 +75,7 @@ import org.slf4j.LoggerFactory;
  * only on the calling thread or the callback executor, never on a timer or I/O thread.
  * <p>
  * Thread-safe.
- * 
+ *
  * @see <a href=
  * "https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/">Distributed
  * Locks with Redis</a>
@@ -278,15 +283,39 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 
 	@Override
 	public LockHandle acquire(Collection<String> resources, LockOptions options) {
-		return acquireAndWait(resources, ttl(options), settings(options, false), isInterruptible(options))
-			.lockOrThrow();
+		Duration ttl = ttl(options);
+		if (mayDeadlock(options)) {
+			try {
+				return acquire(resources, BoundedWait.limit(options, defaultOptions()));
+			}
+			catch (LockNotAcquiredException ex) {
+				throw BoundedWait.explain(ex);
+			}
+		}
+		return acquireAndWait(resources, ttl, settings(options, false), isInterruptible(options)).lockOrThrow();
+	}
+
+	/**
+	 * Return whether an endless wait could be part of a deadlock between transactions.
+	 */
+	private boolean mayDeadlock(LockOptions options) {
+		if (!BoundedWait.isEndless(options, defaultOptions())) {
+			return false;
+		}
+		boolean keptByOthers = options.permits().orElse(1) == 1
+				&& options.releaseAfterTransaction().or(defaultOptions()::releaseAfterTransaction).orElse(true);
+		return (keptByOthers && this.client.transactions().isWriting()) || ThreadScopes.get().keepsLock();
 	}
 
 	@Override
 	public Optional<LockHandle> tryAcquire(Collection<String> resources, LockOptions options) {
+		Duration ttl = ttl(options);
+		if (options.waitTime().isPresent() && mayDeadlock(options)) {
+			return Optional.of(acquire(resources, options));
+		}
 		// Without a wait time, the call blocks only briefly until the nodes respond, so
 		// it does not need to be interruptible.
-		return acquireAndWait(resources, ttl(options), settingsToTry(options),
+		return acquireAndWait(resources, ttl, settingsToTry(options),
 				options.waitTime().isPresent() && isInterruptible(options))
 			.lockIfFree();
 	}
@@ -449,52 +478,45 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	public <T extends @Nullable Object, X extends Throwable> T using(Collection<String> resources, LockOptions options,
 			LockCallback<T, X> callback) throws X {
 		Objects.requireNonNull(callback, "callback must not be null");
-		StackReserve.check();
-		LockObservation observation = LockObservation.start(this.config.observations.get(), options, null);
-		return observation.<T, X>observe(() -> ScopedCallbacks.<T, X>run((lock) -> {
-			observation.acquired(lock);
-			return callback.call(lock);
-		}, enter(resources, options)));
-	}
-
-	/**
-	 * Reenter the lock if the current thread holds it, and acquire it otherwise.
-	 */
-	private ThreadHold enter(Collection<String> resources, LockOptions options) {
-		Duration ttl = ttl(options);
-		ThreadHold hold = ThreadHold.reenter(this, checkResources(resources), options);
-		return (hold != null) ? hold : ThreadHold.first(this,
-				acquireAndWait(resources, ttl, settings(options, true), isInterruptible(options)).lockOrThrow());
-	}
-
-	@Override
-	public Lock getLock(String name, LockOptions options) {
-		return new DefaultLock(this, name, options);
-	}
-
-	@Override
-	public ReadWriteLock getReadWriteLock(String name, LockOptions options) {
-		return DefaultLock.readWrite(this, name, options);
+		LockObservation observation = startObservation(options);
+		return observation.<T, X>observe(() -> {
+			CriticalSection section = newSection(resources, options, observation);
+			return section.<T, X>run(() -> callback.call(section.handle()), this.client.transactions());
+		});
 	}
 
 	@Override
 	public <T> CompletableFuture<T> usingAsync(Collection<String> resources, LockOptions options,
 			AsyncLockCallback<T> callback) {
 		Objects.requireNonNull(callback, "callback must not be null");
-		StackReserve.check();
-		LockObservation observation = LockObservation.start(this.config.observations.get(), options, null);
-		return observation.observeFuture(() -> start(resources, options, (lock) -> {
-			observation.acquired(lock);
-			return observation.inScope(() -> callback.call(lock));
-		}));
+		LockObservation observation = startObservation(options);
+		return observation.observeFuture(() -> {
+			CriticalSection section = newSection(resources, options, observation);
+			return new FutureSection<T>(section).run(
+					() -> Objects.requireNonNull(callback.call(section.handle()),
+							"The callback must return a CompletionStage, but returned null"),
+					CompletableFuture::failedFuture);
+		});
 	}
 
-	private <T> CompletableFuture<T> start(Collection<String> resources, LockOptions options,
-			AsyncLockCallback<T> callback) {
-		CompletableFuture<T> future = new CompletableFuture<>();
-		begin(prepare(resources, ttl(options), settings(options, true),
-				(ended) -> ScopedCallbacks.start(this, callback, ended, future)), future);
-		return future;
+	private LockObservation startObservation(LockOptions options) {
+		StackReserve.check();
+		return LockObservation.start(this.config.observations.get(),
+				Objects.requireNonNull(options, "options must not be null"), null);
+	}
+
+	private CriticalSection newSection(Collection<String> resources, LockOptions options, LockObservation observation) {
+		return new CriticalSection(List.of(LockClaim.of(this, checkResources(resources), options)), observation);
+	}
+
+	@Override
+	public Lock getLock(String name, LockOptions options) {
+		return new DefaultLock(this, name, options, this.client.transactions());
+	}
+
+	@Override
+	public ReadWriteLock getReadWriteLock(String name, LockOptions options) {
+		return DefaultLock.readWrite(this, name, options, this.client.transactions());
 	}
 
 	/**
@@ -547,7 +569,7 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 
 	/**
 	 * The configuration of a client.
-	 * 
+	 *
 	 * @param name the name of the node set
 	 * @param defaultTtl the TTL for calls that specify none
 	 * @param defaultOptions the default options, as reported to the application

@@ -4,11 +4,12 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 import io.github.redlock.internal.quorum.NodeGroup;
+import io.github.redlock.internal.scope.TransactionHook;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The collaborators that all acquisitions and locks of one client share.
- * 
+ *
  * @param nodes the nodes
  * @param queues the local wait queues
  * @param active the pending acquisitions and held locks
@@ -17,8 +18,11 @@ import org.jspecify.annotations.Nullable;
  * @param tokens the source of fencing tokens, or {@code null} if fencing is disabled
  * @param extendAfter the fraction of the TTL after which automatic extension starts
  * @param callbacks the executor for user code
+ * @param namespace the name of the node set and the key prefix
+ * @param transactions the connection to the transaction of the current thread
  */
 record LockContext(NodeGroup nodes, WaitQueues queues, ActiveLocks active, AdmissionControl admission,
-		Supplier<String> values, @Nullable FencingTokenGenerator tokens, double extendAfter, Executor callbacks) {
+		Supplier<String> values, @Nullable FencingTokenGenerator tokens, double extendAfter, Executor callbacks,
+		String namespace, TransactionHook transactions) {
 
 }

@@ -22,6 +22,7 @@ import io.github.redlock.internal.membership.Membership;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.quorum.NodeGroup;
+import io.github.redlock.internal.scope.TransactionHook;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +44,11 @@ public final class RedlockAssembler {
 
 	private String name = "redlock";
 
+	private String keyPrefix = "";
+
 	private String owner = "";
+
+	private TransactionHook transactions = TransactionHook.NONE;
 
 	private Duration defaultTtl = Duration.ofSeconds(30);
 
@@ -101,6 +106,19 @@ public final class RedlockAssembler {
 
 	public RedlockAssembler name(String name) {
 		this.name = name;
+		return this;
+	}
+
+	/**
+	 * Set the key prefix of the nodes, which distinguishes the rows of the fencing table.
+	 */
+	public RedlockAssembler keyPrefix(String keyPrefix) {
+		this.keyPrefix = keyPrefix;
+		return this;
+	}
+
+	public RedlockAssembler transactions(TransactionHook transactions) {
+		this.transactions = transactions;
 		return this;
 	}
 
@@ -233,7 +251,8 @@ public final class RedlockAssembler {
 		Membership membership = new Membership(this.name, group,
 				new Membership.Settings(this.membershipPeriod, this.failOnConflict, this.fencing), active);
 		LockContext client = new LockContext(group, new WaitQueues(group), active, new AdmissionControl(group), values,
-				this.fencing ? new FencingTokenGenerator(time::wallClockMicros) : null, this.extendAfter, callbacks);
+				this.fencing ? new FencingTokenGenerator(time::wallClockMicros) : null, this.extendAfter, callbacks,
+				this.name + '\n' + this.keyPrefix + '\n', this.transactions);
 		DefaultRedlock redlock = new DefaultRedlock(client, membership,
 				new DefaultRedlock.Config(this.name, this.defaultTtl,
 						defaults.over(this.options).withTtl(this.defaultTtl), defaults, this.observations, onClose,

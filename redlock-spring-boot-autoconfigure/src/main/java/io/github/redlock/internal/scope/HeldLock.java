@@ -1,251 +1,215 @@
 package io.github.redlock.internal.scope;
 
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockMode;
-import io.github.redlock.LockOptions;
 import io.github.redlock.LockReleaseException;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock that the running code can access as its current lock. This object also records
- * which {@link Redlock} acquired the lock. The locks of a thread or of a Reactor context
- * form a chain that leads from the innermost scope to the outermost. A thread cannot
- * necessarily reenter every lock in its chain, because {@link ThreadHold} tracks
- * reentrancy separately.
+ * An acquired lock together with the {@link LockScope scopes} that use it. The scope that
+ * leaves last releases the lock. This class is thread-safe.
  */
 public final class HeldLock {
 
-	private static final ThreadLocal<@Nullable HeldLock> HELD = new ThreadLocal<>();
+	private static final AtomicLong ACQUISITIONS = new AtomicLong();
 
-	/**
-	 * The {@link Redlock} that acquired the lock, or {@code null} if locking is disabled.
-	 */
+	private final long sequence = ACQUISITIONS.incrementAndGet();
+
 	private final @Nullable Redlock redlock;
 
-	private final LockHandle lock;
+	private final LockHandle handle;
 
-	/** The lock of the surrounding scope, if any. */
-	private volatile @Nullable HeldLock outer;
+	/** The scopes that have not ended, oldest first. */
+	@GuardedBy("this")
+	private final List<LockScope> users = new ArrayList<>(2);
 
-	/** Whether losing the lock rolls back transactions inside its scope. */
-	private final boolean guardsCommit;
+	private volatile boolean committed;
 
-	private volatile boolean ended;
-
-	public HeldLock(@Nullable Redlock redlock, LockHandle lock, boolean guardsCommit, @Nullable HeldLock outer) {
-		this.guardsCommit = guardsCommit;
+	HeldLock(@Nullable Redlock redlock, LockHandle handle) {
 		this.redlock = redlock;
-		this.lock = lock;
-		this.outer = outer;
-	}
-
-	public LockHandle lock() {
-		return this.lock;
-	}
-
-	/**
-	 * Return the exception for the innermost lost lock in the given chain that rolls back
-	 * transactions inside its scope.
-	 */
-	public static Optional<LockLostException> findLossBeforeCommit(@Nullable HeldLock innermost) {
-		return all(innermost).stream()
-			.filter((held) -> held.guardsCommit && isLost(held.lock))
-			.findFirst()
-			.map((held) -> loss(held.lock));
-	}
-
-	/** Record that a transaction has committed under the locks in the given chain. */
-	public static void markCommitted(@Nullable HeldLock innermost) {
-		all(innermost).forEach((held) -> Scopable.recordCommit(held.lock));
-	}
-
-	/**
-	 * Return the innermost lock in the given chain, skipping locks whose scope has ended.
-	 */
-	private static @Nullable HeldLock innermost(@Nullable HeldLock first) {
-		HeldLock held = first;
-		while (held != null && held.ended) {
-			held = held.outer;
+		this.handle = handle;
+		if (handle instanceof Scopable scopable) {
+			scopable.markScoped();
 		}
-		return held;
+	}
+
+	/** Return the {@link #sequence()} of the lock that was acquired most recently. */
+	public static long latestSequence() {
+		return ACQUISITIONS.get();
+	}
+
+	/** Return a number that is higher for each later acquisition in this JVM. */
+	public long sequence() {
+		return this.sequence;
+	}
+
+	public LockHandle handle() {
+		return this.handle;
+	}
+
+	/** Return whether this lock covers any resource of the given claim. */
+	public boolean overlaps(LockClaim claim) {
+		return this.redlock != null && isFrom(claim.redlock())
+				&& !Collections.disjoint(claim.resources(), this.handle.resources());
+	}
+
+	boolean isFrom(@Nullable Redlock redlock) {
+		return redlock != null && redlock.equals(this.redlock);
+	}
+
+	/** Return whether only transactions still need this lock. */
+	public boolean isOnlyKept() {
+		return users().stream().noneMatch(LockScope::isRunning);
+	}
+
+	synchronized List<LockScope> users() {
+		return List.copyOf(this.users);
+	}
+
+	synchronized void add(LockScope scope) {
+		this.users.add(scope);
 	}
 
 	/**
-	 * Return the locks of a chain, innermost first.
+	 * Add a scope that reenters this lock.
+	 * @throws IllegalStateException if the scope needs a more restrictive lock
+	 * @throws LockLostException if the lock is no longer valid
 	 */
-	public static List<HeldLock> all(@Nullable HeldLock innermost) {
-		List<HeldLock> all = new ArrayList<>();
-		for (HeldLock held = innermost(innermost); held != null; held = innermost(held.outer)) {
-			all.add(held);
+	synchronized void reenter(LockScope scope) {
+		LockClaim claim = scope.claim();
+		if (!this.users.isEmpty() && !claim.isRead() && (this.handle.mode() == LockMode.READ
+				|| claim.permits() < this.handle.permits() || hasOnlyReaders())) {
+			throw upgrade(claim.permits());
 		}
-		return all;
+		if (this.users.isEmpty() || !this.handle.isValid()) {
+			throw new LockLostException(this.handle.resources(), "Cannot reenter the lock on " + this.handle.resources()
+					+ " because it was lost or released; the nested call was not run", findLoss());
+		}
+		this.users.add(scope);
+	}
+
+	private boolean hasOnlyReaders() {
+		return users().stream().allMatch((user) -> user.claim().isRead());
+	}
+
+	private IllegalStateException upgrade(int permits) {
+		return new IllegalStateException("Cannot upgrade "
+				+ ((this.handle.permits() > 1) ? "one of " + this.handle.permits() + " permits" : "the read lock")
+				+ " on " + this.handle.resources() + " to "
+				+ ((permits > 1) ? "one of " + permits + " permits" : "a write lock")
+				+ ", because the caller would wait for itself. "
+				+ (isOnlyKept()
+						? "The read lock is kept until the current transaction ends. Set"
+								+ " releaseAfterTransaction = false for the read lock, or acquire the write lock first"
+						: "Release the held lock first, or acquire the more restrictive lock in the outer scope"));
+	}
+
+	/** Remove a scope, and return whether the caller must now release the lock. */
+	synchronized boolean remove(LockScope scope) {
+		return this.users.remove(scope) && this.users.isEmpty();
 	}
 
 	/**
-	 * Return the locks that were acquired by the given {@link Redlock} and cover any of
-	 * the given resources.
+	 * Downgrade a write lock if only readers remain. Semaphore permits and locks on
+	 * several resources cannot be downgraded, so they stay unchanged.
+	 * @return the exception that reports a lost lock, if any
 	 */
-	public static List<LockHandle> findAnyOf(Collection<HeldLock> held, Redlock redlock, Collection<String> resources) {
-		return held.stream()
-			.filter((each) -> redlock.equals(each.redlock))
-			.map(HeldLock::lock)
-			.filter((lock) -> lock.resources().stream().anyMatch(resources::contains))
-			.toList();
+	@Nullable LockLostException downgradeIfOnlyRead() {
+		if (hasOnlyReaders() && this.handle.mode() == LockMode.EXCLUSIVE && this.handle.permits() == 1
+				&& this.handle.resources().size() == 1 && this.handle.isValid()) {
+			try {
+				this.handle.downgrade();
+			}
+			catch (LockLostException ex) {
+				return loss();
+			}
+		}
+		return findLoss();
 	}
 
 	/**
-	 * Release a lock.
-	 * @return the exception that reports a lost lock or an unconfirmed release, or
-	 * {@code null} if the release succeeded
+	 * Release the lock.
+	 * @return the exception that reports a lost lock or an unconfirmed release, if any
 	 */
-	public static @Nullable RedlockException release(LockHandle lock) {
+	@Nullable RedlockException release() {
 		try {
-			return lock.release() ? null : loss(lock);
+			return this.handle.release() ? null : loss();
 		}
 		catch (LockReleaseException ex) {
 			return ex;
 		}
 	}
 
-	/**
-	 * Add the given locks to the chain of an outer scope. The first lock in the list
-	 * becomes the innermost lock of the chain.
-	 */
-	public static @Nullable HeldLock stack(@Nullable Redlock redlock, List<LockHandle> locks, boolean guardsCommit,
-			@Nullable HeldLock outer) {
-		HeldLock top = outer;
-		for (int i = locks.size() - 1; i >= 0; i--) {
-			top = new HeldLock(redlock, locks.get(i), guardsCommit, top);
+	/** Release the lock without blocking. See {@link #release()}. */
+	CompletableFuture<@Nullable RedlockException> releaseAsync() {
+		String call = "releaseAsync, after the method was run";
+		return LockClaim.stubbed(this.handle.releaseAsync(), call)
+			.<@Nullable RedlockException>handle((wasValid, failure) -> {
+				if (failure != null) {
+					return (Futures.cause(failure) instanceof LockReleaseException unconfirmed) ? unconfirmed : null;
+				}
+				return LockClaim.stubbed(wasValid, call) ? null : loss();
+			});
+	}
+
+	/** Release the lock in the background, ignoring {@code holdAtLeast}. */
+	void discard() {
+		if (this.handle instanceof Scopable scopable) {
+			scopable.discard();
 		}
-		return top;
+		else {
+			CompletableFuture<Boolean> unused = this.handle.releaseAsync();
+		}
+	}
+
+	/** Record that a transaction has started to commit under this lock. */
+	public void markCommitted() {
+		this.committed = true;
+	}
+
+	public boolean isCommitted() {
+		return this.committed;
 	}
 
 	/**
-	 * Return whether a lock was lost. A lock that was released normally does not count as
-	 * lost.
+	 * Return a new exception that reports the loss of this lock, or {@code null} if the
+	 * lock is valid or was released normally.
 	 */
-	public static boolean isLost(LockHandle lock) {
-		return findLoss(lock) != null;
-	}
-
-	/**
-	 * Return an exception that reports the loss of the given lock. The exception has the
-	 * stack trace of the current thread.
-	 */
-	public static LockLostException loss(LockHandle lock) {
-		LockLostException loss = findLoss(lock);
-		return (loss != null) ? loss : new LockLostException(lock.resources(),
-				"The lock on " + lock.resources() + " was lost or released while it was still in use", null);
-	}
-
-	private static @Nullable LockLostException findLoss(LockHandle lock) {
+	public @Nullable LockLostException findLoss() {
 		try {
-			lock.ensureValid();
+			this.handle.ensureValid();
 			return null;
 		}
-		catch (LockLostException | IllegalStateException ex) {
-			return (ex instanceof LockLostException loss) ? loss : null;
+		catch (LockLostException ex) {
+			return this.committed ? afterCommit(ex) : ex;
+		}
+		catch (IllegalStateException ex) {
+			return null;
 		}
 	}
 
-	/**
-	 * Check that a nested request for the given resources can reenter the given locks.
-	 * @throws IllegalStateException if the locks cover only some of the resources, or
-	 * allow more concurrent holders than the nested request does
-	 * @throws LockLostException if one of the locks is no longer valid
-	 */
-	public static void checkReentry(Collection<String> resources, LockOptions options, List<LockHandle> locks) {
-		List<String> held = locks.stream().flatMap((lock) -> lock.resources().stream()).distinct().toList();
-		if (!held.containsAll(resources)) {
-			throw new IllegalStateException("The caller holds " + held + " and now requests " + resources
-					+ ", so it would hold one lock while waiting for another. Lock them together in the outer scope");
-		}
-		for (LockHandle lock : locks) {
-			if (options.mode().orElse(null) != LockMode.READ
-					&& (lock.mode() == LockMode.READ || options.permits().orElse(1) < lock.permits())) {
-				throw upgrade(lock, options, false);
-			}
-			if (!lock.isValid()) {
-				LockLostException loss = findLoss(lock);
-				throw new LockLostException(lock.resources(),
-						"Cannot reenter the lock on " + lock.resources()
-								+ " because it was lost or released; the nested call was not run",
-						loss, loss != null && loss.isCommitted());
-			}
-		}
+	private LockLostException loss() {
+		LockLostException loss = findLoss();
+		return (loss != null) ? loss : new LockLostException(this.handle.resources(),
+				"The lock on " + this.handle.resources() + " was lost or released while it was still in use", null);
 	}
 
-	static IllegalStateException upgrade(LockHandle held, LockOptions options, boolean keptByTransaction) {
-		int permits = options.permits().orElse(1);
-		return new IllegalStateException("Cannot upgrade "
-				+ ((held.permits() > 1) ? "one of " + held.permits() + " permits" : "the read lock") + " on "
-				+ held.resources() + " to " + ((permits > 1) ? "one of " + permits + " permits" : "a write lock")
-				+ ", because the caller would wait for itself. "
-				+ (keptByTransaction
-						? "An earlier call holds the read lock until the current transaction ends. Set"
-								+ " releaseAfterTransaction = false on the read method, or acquire the write lock first"
-						: "Release the held lock first, or acquire the more restrictive lock in the outer scope"));
-	}
-
-	/** Return the innermost lock of the current thread. */
-	public static @Nullable HeldLock current() {
-		return innermost(HELD.get());
-	}
-
-	/**
-	 * Bind locks to the current thread until the returned action is run. The action may
-	 * be run on any thread.
-	 * @param stack a function that adds the new locks to the thread's current chain of
-	 * locks
-	 */
-	public static Runnable pushAll(UnaryOperator<@Nullable HeldLock> stack) {
-		HeldLock outer = current();
-		HeldLock top = stack.apply(outer);
-		HELD.set(top);
-		List<HeldLock> pushed = new ArrayList<>(1);
-		for (HeldLock held = top; held != null && !held.equals(outer); held = held.outer) {
-			pushed.add(held);
-		}
-		return () -> {
-			pushed.forEach((held) -> held.ended = true);
-			HeldLock innermost = current();
-			HELD.set(innermost);
-			// Scopes can end in any order. Remove ended scopes from the middle of the
-			// chain as well, so that the chain cannot grow indefinitely.
-			for (HeldLock held = innermost; held != null; held = held.outer) {
-				held.outer = innermost(held.outer);
-			}
-		};
-	}
-
-	public static void assertLocked(@Nullable HeldLock innermost, List<String> expected) {
-		List<LockHandle> held = all(innermost).stream().map(HeldLock::lock).toList();
-		List<LockHandle> covering = expected.isEmpty() ? held.subList(0, 1)
-				: held.stream().filter((lock) -> lock.resources().stream().anyMatch(expected::contains)).toList();
-		Set<String> covered = covering.stream()
-			.flatMap((lock) -> lock.resources().stream())
-			.collect(Collectors.toSet());
-		if (!covered.containsAll(expected)) {
-			throw new IllegalStateException("Expected a lock on " + expected + ", but the caller holds "
-					+ held.stream().flatMap((lock) -> lock.resources().stream()).toList()
-					+ ". Self-invocation may have bypassed the proxy");
-		}
-		for (LockHandle lock : covering) {
-			if (!lock.isValid()) {
-				throw new IllegalStateException("The lock on " + lock.resources() + " is no longer valid");
-			}
-		}
+	/** Restate a loss for a caller whose work has already been committed in part. */
+	static LockLostException afterCommit(LockLostException loss) {
+		return new LockLostException(loss.getResources(),
+				loss.getMessage()
+						+ ". A transaction has already committed under the lock, so a retry would repeat its work",
+				loss);
 	}
 
 }

@@ -1,12 +1,15 @@
 package io.github.redlock.internal.scope;
 
-import io.github.redlock.LockHandle;
-import io.github.redlock.LockLostException;
+import java.time.Duration;
+
+import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
+import io.github.redlock.internal.event.RedlockObserver.Fencing;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A lock that can belong to a scope, such as a callback or an annotated method. The lock
- * is released when the scope ends, so the application cannot take over the lock by
- * calling {@code LockHandle.detach()}.
+ * The operations that scopes and transactions need from a lock, in addition to those of
+ * {@code LockHandle}. The handles of custom {@code Redlock} implementations do not offer
+ * these operations.
  */
 public interface Scopable {
 
@@ -22,37 +25,22 @@ public interface Scopable {
 	 */
 	void discard();
 
-	/** Record that a transaction committed while this lock was held. */
-	void markCommitted();
+	/** Report this lock as lost and delete its keys, unless the lock has ended. */
+	void lose(String reason, @Nullable Throwable cause);
+
+	/** Run a task on the callback executor after the given delay. */
+	Cancellable schedule(Duration delay, Runnable task);
 
 	/**
-	 * Return the exception with which this lock's scope reports the loss of a nested
-	 * lock. If a transaction has committed under this lock, the exception says so,
-	 * because retrying the scope would repeat the committed work.
+	 * Return the name of the node set and the key prefix. Locks on the same resource have
+	 * comparable fencing tokens only if this value is the same.
 	 */
-	LockLostException withCommitState(LockLostException loss);
+	String namespace();
 
-	/**
-	 * Call {@link #markCommitted()} if the handle implements {@code Scopable}.
-	 */
-	static void recordCommit(LockHandle lock) {
-		if (lock instanceof Scopable scopable) {
-			scopable.markCommitted();
-		}
-	}
+	/** Ensure that the later fencing tokens of this client exceed the given token. */
+	void learnToken(long token);
 
-	/**
-	 * Mark a lock as belonging to a scope. This method has no effect on handles that do
-	 * not implement {@code Scopable}, such as mocks.
-	 * @param lock the lock handle
-	 * @param <T> the type of the handle
-	 * @return the same handle
-	 */
-	static <T> T mark(T lock) {
-		if (lock instanceof Scopable scopable) {
-			scopable.markScoped();
-		}
-		return lock;
-	}
+	/** Record the outcome of storing this lock's token in the fencing table. */
+	void fenced(Fencing outcome);
 
 }

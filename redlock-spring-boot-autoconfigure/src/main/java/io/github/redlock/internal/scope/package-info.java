@@ -1,7 +1,7 @@
 /**
- * Tracks the locks that a thread or a reactive pipeline holds. Annotated methods,
- * callbacks and {@code Lock} adapters rely on this package for reentrancy and for
- * {@link io.github.redlock.CurrentLock}.
+ * Holds locks around work. Annotated methods, callbacks and {@code Lock} objects all use
+ * a {@link io.github.redlock.internal.scope.LockScope}, which provides reentrancy, the
+ * current lock, and the connection to transactions.
  */
 @NullMarked
 package io.github.redlock.internal.scope;

@@ -128,12 +128,15 @@ class CoroutineMethodTests {
 	}
 
 	@Test
-	void releasesLockWhenCoroutineIsCanceled() {
+	void canceledCoroutineFinishesUnderItsLock() {
 		run((bean) -> {
 			CompletableFuture<String> result = bean.suspending("a", this.work);
 			settle();
 			assertThat(this.cluster.holding("a")).isEqualTo(3);
 			result.cancel(true);
+			settle();
+			assertThat(this.cluster.holding("a")).isEqualTo(3);
+			this.work.getGo().complete("done");
 			assertReleasedOnce();
 		});
 	}

@@ -765,7 +765,7 @@ class DistributedLockTests {
 						if (method.getDeclaringClass() == Api.class) {
 							captureLock();
 						}
-						return null;
+						return method.getName().equals("hashCode") ? System.identityHashCode(proxy) : null;
 					}))
 			.run((context) -> {
 				context.getBean(Repository.class).save();

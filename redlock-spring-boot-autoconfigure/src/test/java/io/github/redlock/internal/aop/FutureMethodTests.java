@@ -22,6 +22,7 @@ import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.internal.lock.RedlockAssembler;
 import io.github.redlock.internal.memory.InMemoryNodes;
+import io.github.redlock.internal.scope.Futures;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeCluster.Recorder;
 import io.github.redlock.testing.FakeLockNode;
@@ -117,10 +118,10 @@ class FutureMethodTests {
 		LockHandle lock = this.cluster.client((builder) -> {
 		}).acquire("a", TTL);
 		Thread.currentThread().interrupt();
-		assertThat(FutureLocking.await(CompletableFuture.completedFuture("done"), List.of(lock))).isEqualTo("done");
+		assertThat(Futures.await(CompletableFuture.completedFuture("done"), List.of(lock))).isEqualTo("done");
 		lock.release();
 		assertThatExceptionOfType(LockLostException.class)
-			.isThrownBy(() -> FutureLocking.await(new CompletableFuture<>(), List.of(lock)));
+			.isThrownBy(() -> Futures.await(new CompletableFuture<>(), List.of(lock)));
 		assertThat(Thread.interrupted()).isTrue();
 	}
 
@@ -290,14 +291,32 @@ class FutureMethodTests {
 	}
 
 	@Test
-	void cancellationCancelsWorkAndReleasesOnce() {
+	void canceledWorkFinishesUnderItsLock() {
 		run((bean) -> {
 			CompletableFuture<String> result = bean.future();
 			settle();
 			result.cancel(true);
+			advance(TTL.minusSeconds(1));
+			assertThat(work).isNotDone();
+			assertThat(this.cluster.holding("a")).isEqualTo(3);
+			work.complete("done");
+			advance(TTL);
+			assertReleased();
+			assertThat(this.recorder.events("lost")).isEmpty();
+		});
+	}
+
+	@Test
+	void canceledWorkLosesItsLockAfterOneFurtherTtl() {
+		run((bean) -> {
+			CompletableFuture<String> result = bean.future();
+			advance(TTL.multipliedBy(2));
+			result.cancel(true);
+			advance(TTL.plusMillis(1));
 			assertThat(work).isCancelled();
-			assertThat(released()).isEqualTo(1);
 			assertThat(this.cluster.holding("a")).isZero();
+			assertThatExceptionOfType(LockLostException.class).isThrownBy(seen.get(0)::ensureValid)
+				.withMessageContaining("did not finish within one further TTL (9s)");
 		});
 	}
 

@@ -7,7 +7,8 @@ import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
-import io.github.redlock.internal.scope.HeldLock;
+import io.github.redlock.internal.scope.ScopeStack;
+import io.github.redlock.internal.scope.ThreadScopes;
 import io.github.redlock.testing.FakeCluster;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
@@ -65,7 +66,9 @@ class LossWatchTests {
 			job.run(items::blocking);
 			// A publisher can only reenter locks that are in its Reactor context, so add
 			// the current lock to that context.
-			job.run(() -> items.publisher().contextWrite(Context.of(HeldLock.class, HeldLock.current())).block());
+			job.run(() -> items.publisher()
+				.contextWrite(Context.of(ScopeStack.class, ThreadScopes.get().stack()))
+				.block());
 		});
 	}
 

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
@@ -21,6 +22,7 @@ import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeCluster.Recorder;
 import io.github.redlock.testing.FakeLockNode;
+import io.github.redlock.testing.LogCapture;
 import io.reactivex.rxjava3.core.Completable;
 import io.reactivex.rxjava3.core.Flowable;
 import io.reactivex.rxjava3.core.Single;
@@ -320,6 +322,9 @@ class ReactiveMethodTests {
 				Disposable subscription = bean.mono().subscribe();
 				this.cluster.time().advance(Duration.ofNanos(after * 1000L));
 				subscription.dispose();
+				if (calls.get() > 0) {
+					one.tryEmitValue("done");
+				}
 				this.cluster.time().advance(Duration.ofSeconds(1));
 				assertThat(this.cluster.holding("a")).as("cancelled after %d us", after).isZero();
 			});
@@ -480,15 +485,63 @@ class ReactiveMethodTests {
 	}
 
 	@Test
-	void nestedWorkFailsWhenItOutlivesCallersLock() {
+	void nestedWorkKeepsLockWhenItOutlivesItsCaller() {
 		this.runner.withBean(Outer.class).run((context) -> {
 			CompletableFuture<DetachedWork> outer = context.getBean(Outer.class).startDetachedWork().toFuture();
 			settle();
 			CompletableFuture<String> result = outer.join().future();
+			assertThat(this.cluster.holding("a")).isEqualTo(3);
 			one.tryEmitValue("done");
+			assertReleasedOnce();
+			assertThat(result).isCompletedWithValue("done");
+		});
+	}
+
+	@Test
+	void canceledSingleValuedWorkFinishesUnderItsLock() {
+		run((bean) -> {
+			List<Supplier<Runnable>> calls = List.of(() -> bean.mono().subscribe()::dispose,
+					() -> bean.single().subscribe()::dispose, () -> bean.completable().subscribe()::dispose);
+			for (Supplier<Runnable> call : calls) {
+				reset();
+				Runnable cancel = call.get();
+				settle();
+				cancel.run();
+				this.cluster.time().advance(TTL.minusSeconds(1));
+				assertThat(one.currentSubscriberCount()).isOne();
+				assertThat(this.cluster.holding("a")).isEqualTo(3);
+				one.tryEmitValue("done");
+				settle();
+				assertThat(this.cluster.holding("a")).isZero();
+			}
+			this.cluster.time().advance(HOUR);
+			assertThat(this.recorder.events("lost")).isEmpty();
+		});
+	}
+
+	@Test
+	void canceledMonoLosesItsLockAfterOneFurtherTtl() {
+		run((bean) -> {
+			Disposable subscription = bean.mono().subscribe();
 			settle();
-			assertThatExceptionOfType(ExecutionException.class).isThrownBy(result::get)
-				.withCauseInstanceOf(LockLostException.class);
+			subscription.dispose();
+			this.cluster.time().advance(TTL.plusMillis(1));
+			assertThat(one.currentSubscriberCount()).isZero();
+			assertThat(this.cluster.holding("a")).isZero();
+			assertThat(this.recorder.events("lost")).hasSize(1);
+		});
+	}
+
+	@Test
+	void logsFailureOfCanceledMono() {
+		run((bean) -> {
+			Disposable subscription = bean.mono().subscribe();
+			settle();
+			subscription.dispose();
+			assertThat(LogCapture.during(() -> {
+				one.tryEmitError(new IllegalStateException("test failure"));
+				settle();
+			})).singleElement().asString().contains("mono()", "failed after its subscriber had canceled");
 		});
 	}
 

@@ -13,7 +13,9 @@ import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.internal.scope.ThreadHold;
+import io.github.redlock.internal.scope.LockClaim;
+import io.github.redlock.internal.scope.LockScope;
+import io.github.redlock.internal.scope.ThreadScopes;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeLockNode;
 import org.junit.jupiter.api.AfterEach;
@@ -70,14 +72,16 @@ class ReentrancyTests {
 		// those locks on every call would be slow.
 		LockHandle other = mock();
 		given(other.resources()).willReturn(List.of("other"));
-		ThreadHold kept = ThreadHold.first(this.redlock, other);
+		LockScope kept = LockScope.acquired(LockClaim.of(this.redlock, List.of("other"), LockOptions.defaults()),
+				other);
+		ThreadScopes.get().own(kept);
 		try {
 			clearInvocations(other);
 			this.service.run(() -> assertThat(isHeld()).isTrue());
 			verifyNoInteractions(other);
 		}
 		finally {
-			kept.exit((held) -> null);
+			kept.forget();
 		}
 	}
 

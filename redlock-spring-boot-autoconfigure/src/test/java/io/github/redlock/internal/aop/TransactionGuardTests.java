@@ -131,7 +131,7 @@ class TransactionGuardTests {
 	}
 
 	private void assertRolledBack(ThrowingCallable call) {
-		assertThatExceptionOfType(LockLostException.class).isThrownBy(call).matches((ex) -> !ex.isCommitted());
+		assertThatExceptionOfType(LockLostException.class).isThrownBy(call).matches(LockLostException::isRolledBack);
 		assertThat(rows()).isZero();
 	}
 
@@ -174,7 +174,7 @@ class TransactionGuardTests {
 			assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> this.redlock.run("a", (lock) -> {
 				bean.transaction(this::write);
 				lose();
-			})).matches(LockLostException::isCommitted);
+			})).matches((ex) -> !ex.isRolledBack());
 		});
 	}
 
@@ -214,15 +214,15 @@ class TransactionGuardTests {
 				wipe();
 			}))
 			.withMessageContaining("has already committed")
-			.matches(LockLostException::isCommitted));
+			.matches((ex) -> !ex.isRolledBack()));
 		assertThat(rows()).isOne();
 	}
 
 	@Test
 	void rollsBackAReactiveTransaction() {
 		run(new ReactiveManager(), (bean) -> {
-			assertThat(loss(bean.lockedMono(this::lose)).isCommitted()).isFalse();
-			assertThat(loss(bean.lockedFlux(bean.flux(this::lose))).isCommitted()).isFalse();
+			assertThat(loss(bean.lockedMono(this::lose)).isRolledBack()).isTrue();
+			assertThat(loss(bean.lockedFlux(bean.flux(this::lose))).isRolledBack()).isTrue();
 		});
 		assertThat(this.trace).containsExactly("rollback", "rollback");
 	}
@@ -238,14 +238,14 @@ class TransactionGuardTests {
 				this.cluster.time().advance(Duration.ofMillis(1));
 				lose();
 				work.getGo().complete("done");
-				assertThat(loss(Mono.fromFuture(result)).isCommitted()).isFalse();
+				assertThat(loss(Mono.fromFuture(result)).isRolledBack()).isTrue();
 			});
 		assertThat(this.trace).containsExactly("rollback");
 	}
 
 	@Test
 	void reportsAReactiveCommitIfTheLossIsDetectedAfterwards() {
-		run(new ReactiveManager(), (bean) -> assertThat(loss(bean.lockedMono(this::wipe)).isCommitted()).isTrue());
+		run(new ReactiveManager(), (bean) -> assertThat(loss(bean.lockedMono(this::wipe)).isRolledBack()).isFalse());
 		assertThat(this.trace).containsExactly("commit");
 	}
 
@@ -322,7 +322,7 @@ class TransactionGuardTests {
 		this.reactiveCommit = CompletableFuture.failedFuture(new IOException("simulated failure"));
 		run(new ReactiveManager(), (bean) -> {
 			CompletableFuture<String> result = bean.lockedMono(() -> this.trace.add("work")).toFuture();
-			this.cluster.time().advance(Duration.ofSeconds(1));
+			this.cluster.time().advance(Duration.ofSeconds(2));
 			assertThatThrownBy(() -> result.getNow(null)).hasRootCauseMessage("simulated failure");
 			assertThat(this.cluster.holding("a")).isZero();
 		});
@@ -379,15 +379,60 @@ class TransactionGuardTests {
 	}
 
 	@Test
-	void reportsReactiveCommitThatWasRunningWhenLossCanceledTheMethod() {
+	void doesNotClaimRollbackIfLossCancelsMethodDuringReactiveCommit() {
 		this.reactiveCommit = new CompletableFuture<>();
 		run(new ReactiveManager(), (bean) -> {
 			CompletableFuture<String> result = bean.interruptibleMono().toFuture();
 			this.cluster.time().advance(Duration.ofSeconds(1));
 			lose();
-			assertThat(result).isNotDone();
+			assertThat(loss(Mono.fromFuture(result)).isRolledBack()).isFalse();
+		});
+	}
+
+	@Test
+	void canceledFluxKeepsLockUntilItsCommitFinishes() {
+		this.reactiveCommit = new CompletableFuture<>();
+		run(new ReactiveManager(), (bean) -> {
+			subscribeAndCancel(bean.lockedFlux(bean.flux(() -> this.trace.add("work"))));
+			this.cluster.time().advance(Duration.ofMinutes(2));
+			assertThat(this.cluster.holding("a")).isEqualTo(3);
 			this.reactiveCommit.complete(null);
-			assertThat(loss(Mono.fromFuture(result)).isCommitted()).isTrue();
+			this.cluster.time().advance(Duration.ofMillis(1));
+			assertThat(this.cluster.holding("a")).isZero();
+		});
+	}
+
+	@Test
+	void releasesKeptLockIfCallersReactiveCommitFailsWithCheckedException() {
+		this.reactiveCommit = new CompletableFuture<>();
+		run(new ReactiveManager(), (bean) -> {
+			CompletableFuture<Void> result = bean.inTransaction(bean.lockedFlux(Flux.empty()).then()).toFuture();
+			this.cluster.time().advance(Duration.ofSeconds(5));
+			assertThat(this.cluster.holding("a")).isEqualTo(3);
+			this.reactiveCommit.completeExceptionally(new IOException("simulated failure"));
+			this.cluster.time().advance(Duration.ofSeconds(2));
+			assertThat(result).isCompletedExceptionally();
+			assertThat(this.cluster.holding("a")).isZero();
+		});
+	}
+
+	@Test
+	void reportsLossThatIsDetectedAfterCallersReactiveCommit() {
+		run(new ReactiveManager(),
+				(bean) -> assertThat(
+						loss(bean.inTransaction(bean.lockedFlux(Flux.empty()).then(Mono.fromRunnable(this::wipe))))
+							.isRolledBack())
+					.isFalse());
+		assertThat(this.trace).containsExactly("commit");
+	}
+
+	@Test
+	void endlessWaitInsideReactiveTransactionEndsAfterOneTtl() {
+		this.cluster.client().acquire("a", Duration.ofHours(1));
+		run(new ReactiveManager(), (bean) -> {
+			CompletableFuture<Void> result = bean.inTransaction(bean.patient()).toFuture();
+			this.cluster.time().advance(Duration.ofSeconds(31));
+			assertThatThrownBy(() -> result.getNow(null)).hasMessageContaining("releaseAfterTransaction");
 		});
 	}
 
@@ -490,7 +535,7 @@ class TransactionGuardTests {
 			assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> bean.transaction(() -> {
 				bean.locked(this::write);
 				wipe();
-			})).matches(LockLostException::isCommitted);
+			})).matches((ex) -> !ex.isRolledBack());
 			bean.transaction(() -> {
 				bean.logged(this::write);
 				wipe();
@@ -507,25 +552,25 @@ class TransactionGuardTests {
 				bean.lockedKeys(List.of("b"), () -> this.cluster.nodes().forEach((node) -> node.delete("b")));
 			};
 			assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> bean.locked(commitThenLoseInnerLock))
-				.matches(LockLostException::isCommitted);
+				.matches((ex) -> !ex.isRolledBack());
 			assertThatExceptionOfType(LockLostException.class)
 				.isThrownBy(() -> this.redlock.run("a", (lock) -> commitThenLoseInnerLock.run()))
-				.matches(LockLostException::isCommitted);
+				.matches((ex) -> !ex.isRolledBack());
 			CompletableFuture<String> async = this.redlock.usingAsync("a", (lock) -> {
 				commitThenLoseInnerLock.run();
 				return CompletableFuture.completedFuture("done");
 			});
-			assertThat(loss(Mono.fromFuture(async)).isCommitted()).isTrue();
+			assertThat(loss(Mono.fromFuture(async)).isRolledBack()).isFalse();
 		});
 	}
 
 	@Test
 	void reportsReactiveCommitOfOuterScopeIfInnerLockIsLost() {
-		Flux<String> inner = Flux.error(new LockLostException(List.of("b"), "simulated loss", null));
+		Flux<String> inner = Flux.error(new LockLostException(List.of("b"), "simulated loss", null, true));
 		run(new ReactiveManager(),
 				(bean) -> assertThat(
-						loss(bean.lockedFlux(bean.inTransaction(Mono.empty()).thenMany(inner))).isCommitted())
-					.isTrue());
+						loss(bean.lockedFlux(bean.inTransaction(Mono.empty()).thenMany(inner))).isRolledBack())
+					.isFalse());
 	}
 
 	@Test
@@ -535,7 +580,7 @@ class TransactionGuardTests {
 					bean.transaction(this::write);
 					lose();
 					bean.locked(this::write);
-				})).matches(LockLostException::isCommitted));
+				})).matches((ex) -> !ex.isRolledBack()));
 		assertThat(rows()).isOne();
 	}
 
@@ -556,7 +601,7 @@ class TransactionGuardTests {
 				org.springframework.transaction.support.TransactionSynchronizationManager
 					.registerSynchronization(callback);
 			}))
-			.matches(LockLostException::isCommitted));
+			.matches((ex) -> !ex.isRolledBack()));
 		assertThat(rows()).isOne();
 	}
 
@@ -697,6 +742,11 @@ class TransactionGuardTests {
 		@Transactional
 		public Mono<Void> inTransaction(Mono<Void> work) {
 			return work;
+		}
+
+		@DistributedLock(key = "a", waitTime = Long.MAX_VALUE)
+		public Mono<Void> patient() {
+			return Mono.empty();
 		}
 
 		@DistributedLock("a")

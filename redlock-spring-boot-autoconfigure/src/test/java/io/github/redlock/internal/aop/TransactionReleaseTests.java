@@ -4,18 +4,24 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.function.Consumer;
 
 import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
-import io.github.redlock.internal.scope.ThreadHold;
+import io.github.redlock.internal.scope.ThreadScopes;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeCluster.Recorder;
 import io.github.redlock.testing.FakeLockNode;
+import io.github.redlock.testing.LogCapture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -24,6 +30,7 @@ import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
@@ -76,7 +83,7 @@ class TransactionReleaseTests {
 	@AfterEach
 	void nothingIsLeftOnTheThread() {
 		assertThat(CurrentLock.find()).isEmpty();
-		assertThat(ThreadHold.find(this.redlock, List.of("a"))).isEmpty();
+		assertThat(ThreadScopes.get().all()).isEmpty();
 	}
 
 	@Test
@@ -220,6 +227,130 @@ class TransactionReleaseTests {
 	void releasesOnReturnWithoutTransaction() {
 		run((bean, transaction) -> bean.run(() -> this.trace.add("body " + held())));
 		assertThat(this.trace).containsExactly("body held", "after free");
+	}
+
+	@Test
+	void callbackAndLockAreKeptUntilCommit() {
+		Lock lock = this.redlock.getLock("a");
+		run((bean, transaction) -> {
+			transaction.executeWithoutResult((status) -> this.redlock.run("a", LockHandle::ensureValid));
+			transaction.executeWithoutResult((status) -> lockAndUnlock(lock));
+			lock.lock();
+			transaction.executeWithoutResult((status) -> {
+				lock.unlock();
+				assertThatExceptionOfType(IllegalMonitorStateException.class).isThrownBy(lock::unlock);
+			});
+		});
+		assertThat(this.trace).containsExactly("begin free", "commit held", "begin free", "commit held", "begin held",
+				"commit held", "after free");
+	}
+
+	private static void lockAndUnlock(Lock lock) {
+		lock.lock();
+		lock.unlock();
+	}
+
+	@Test
+	void keepsLockInTransactionOfManagerThatIsNotABean() {
+		Lock lock = this.redlock.getLock("a");
+		lock.lock();
+		new TransactionTemplate(this.transactions).executeWithoutResult((status) -> lock.unlock());
+		assertThat(this.trace).containsExactly("begin held", "commit held");
+		assertThat(held()).isEqualTo("free");
+	}
+
+	@Test
+	void optionAndPermitsReleaseBeforeCommit() {
+		run((bean, transaction) -> transaction.executeWithoutResult((status) -> {
+			lockAndUnlock(this.redlock.getLock("a", LockOptions.builder().releaseAfterTransaction(false).build()));
+			lockAndUnlock(this.redlock.getLock("a", LockOptions.builder().permits(2).build()));
+			assertThat(this.redlock.status().held()).isEmpty();
+		}));
+	}
+
+	@Test
+	void repeatedCallsDoNotAccumulateScopes() {
+		run((bean, transaction) -> transaction.executeWithoutResult((status) -> {
+			for (int i = 0; i < 100; i++) {
+				lockAndUnlock(this.redlock.getLock("a"));
+			}
+			assertThat(ThreadScopes.get().all()).hasSize(1);
+		}));
+	}
+
+	@Test
+	void writeLockAfterKeptReadLockIsAnUpgrade() {
+		ReadWriteLock lock = this.redlock.getReadWriteLock("a");
+		run((bean, transaction) -> transaction.executeWithoutResult((status) -> {
+			lockAndUnlock(lock.readLock());
+			assertThatIllegalStateException().isThrownBy(lock.writeLock()::lock)
+				.withMessageContaining("releaseAfterTransaction");
+		}));
+	}
+
+	@Test
+	void endlessWaitEndsAfterOneTtlWhileThreadKeepsLock() {
+		this.cluster.client().acquire("b", Duration.ofMinutes(50));
+		LockOptions released = LockOptions.builder().releaseAfterTransaction(false).build();
+		List<Runnable> waits = List.of(this.redlock.getLock("b", released)::lock,
+				this.redlock.getSemaphore("b", 2)::acquire,
+				() -> this.redlock.run("b", LockOptions.builder().retryCount(-1).build(), LockHandle::ensureValid));
+		run((bean, transaction) -> transaction.executeWithoutResult((status) -> {
+			lockAndUnlock(this.redlock.getLock("a"));
+			waits.forEach((wait) -> assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(wait::run)
+				.withMessageContaining("releaseAfterTransaction"));
+		}));
+		assertThat(this.cluster.time().elapsed()).isBetween(Duration.ofSeconds(90), Duration.ofSeconds(95));
+	}
+
+	@Test
+	void lockThatIsNotKeptWaitsIndefinitelyInsideTransaction() {
+		this.cluster.client().acquire("a", Duration.ofMinutes(5));
+		run((bean, transaction) -> transaction.executeWithoutResult((status) -> lockAndUnlock(
+				this.redlock.getLock("a", LockOptions.builder().releaseAfterTransaction(false).build()))));
+	}
+
+	@Test
+	void lostLockPreventsCommitsUntilItIsUnlocked() {
+		Lock lock = this.redlock.getLock("a");
+		run((bean, transaction) -> {
+			lock.lock();
+			lose();
+			assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> transaction.execute((status) -> 1));
+			assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::unlock);
+			transaction.execute((status) -> 1);
+		});
+		assertThat(this.trace).containsExactly("begin free", "rollback free", "begin free", "commit free",
+				"after free");
+	}
+
+	@Test
+	void expiredLeasePreventsOnlyCommitOfTransactionThatItCovered() {
+		Lock lease = this.redlock.getLock("a", LockOptions.builder().autoExtend(false).build());
+		run((bean, transaction) -> {
+			lease.lock();
+			assertThatExceptionOfType(LockLostException.class)
+				.isThrownBy(() -> transaction.executeWithoutResult((status) -> lose()));
+			transaction.execute((status) -> 1);
+			assertThatExceptionOfType(LockLostException.class).isThrownBy(lease::unlock);
+		});
+		assertThat(this.trace).containsExactly("begin held", "rollback free", "begin free", "commit free",
+				"after free");
+	}
+
+	@Test
+	void warnsOncePerNameIfHandleIsReleasedInsideReadWriteTransaction() {
+		LockOptions named = LockOptions.builder().name("orders").build();
+		Consumer<TransactionStatus> release = (status) -> this.redlock.acquire("a", named).release();
+		run((bean, transaction) -> {
+			transaction.setReadOnly(true);
+			assertThat(LogCapture.during(() -> transaction.executeWithoutResult(release))).isEmpty();
+			transaction.setReadOnly(false);
+			assertThat(LogCapture.during(() -> transaction.executeWithoutResult(release.andThen(release))))
+				.singleElement()
+				.asString()
+				.contains("'orders'", "[a]", "released inside a read-write transaction");
+		});
 	}
 
 	@Configuration(proxyBeanMethods = false)

@@ -153,7 +153,7 @@ class UsingObservationTests {
 	}
 
 	@Test
-	void cancellationCancelsWorkAndStopsObservation() {
+	void cancellationStopsObservation() {
 		run((redlock, locks) -> {
 			CompletableFuture<String> work = new CompletableFuture<>();
 			CompletableFuture<String> begun = new CompletableFuture<>();
@@ -163,7 +163,7 @@ class UsingObservationTests {
 			});
 			begun.get(20, TimeUnit.SECONDS);
 			await().until(() -> result.cancel(true));
-			await().until(work::isCancelled);
+			work.complete("done");
 			assertOne("pay", "acquired");
 			assertThat(this.registry).hasObservationWithNameEqualTo(LockObservation.NAME)
 				.that()

@@ -14,6 +14,7 @@ import io.github.redlock.internal.quorum.Lease;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.Quorum;
 import io.github.redlock.internal.quorum.VotingRound;
+import io.github.redlock.internal.scope.TransactionHook;
 
 /** Factory methods for testing the internal components of a client in isolation. */
 public final class LockFixtures {
@@ -42,7 +43,7 @@ public final class LockFixtures {
 				new EventDispatcher("redlock", List.of(listeners), Runnable::run, List.of()));
 		return new LockContext(group, new WaitQueues(group), new ActiveLocks(Runnable::run, false),
 				new AdmissionControl(group), () -> "v", new FencingTokenGenerator(time::wallClockMicros), 0.3,
-				Runnable::run);
+				Runnable::run, "", TransactionHook.NONE);
 	}
 
 }

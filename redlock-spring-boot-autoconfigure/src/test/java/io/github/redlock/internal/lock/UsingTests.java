@@ -280,15 +280,18 @@ class UsingTests {
 	}
 
 	@Test
-	void cancellingUsingAsyncCancelsStageAndReleasesOnce() {
+	void cancellingUsingAsyncCancelsStageAfterOneFurtherTtl() {
 		CompletableFuture<String> work = new CompletableFuture<>();
 		CompletableFuture<String> result = this.redlock.usingAsync("a", TTL, (lock) -> work);
 		advance(Duration.ofMillis(1));
 		result.cancel(true);
 		advance(Duration.ofMillis(1));
+		assertThat(work).isNotDone();
+		assertThat(this.cluster.holding("a")).isEqualTo(3);
+		advance(TTL);
 		assertThat(work).isCancelled();
 		assertThat(this.cluster.holding("a")).isZero();
-		assertThat(this.recorder.events("released")).hasSize(1);
+		assertThat(this.recorder.events("lost")).hasSize(1);
 	}
 
 	@Test

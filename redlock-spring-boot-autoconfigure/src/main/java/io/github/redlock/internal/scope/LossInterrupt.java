@@ -1,4 +1,4 @@
-package io.github.redlock.internal.aop;
+package io.github.redlock.internal.scope;
 
 import java.util.HashMap;
 import java.util.List;
@@ -6,7 +6,6 @@ import java.util.Map;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.redlock.LockHandle;
-import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.internal.event.LockObservation.Work;
 import org.jspecify.annotations.Nullable;
 
@@ -36,11 +35,10 @@ final class LossInterrupt {
 	private boolean interruptedBefore;
 
 	/**
-	 * Run the given work on the current thread, and interrupt the thread if a lock with
-	 * the {@code INTERRUPT} policy is lost.
+	 * Run the given work on the current thread, and interrupt the thread if one of the
+	 * given locks is lost.
 	 */
-	static @Nullable Object watch(LockedCall call, Work<@Nullable Object, Throwable> work) throws Throwable {
-		List<LockHandle> locks = call.locks(LockLossPolicy.INTERRUPT);
+	static <T extends @Nullable Object, X extends Throwable> T watch(List<LockHandle> locks, Work<T, X> work) throws X {
 		if (locks.isEmpty()) {
 			return work.run();
 		}

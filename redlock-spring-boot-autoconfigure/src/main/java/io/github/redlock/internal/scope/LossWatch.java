@@ -1,4 +1,4 @@
-package io.github.redlock.internal.aop;
+package io.github.redlock.internal.scope;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -12,7 +12,7 @@ import io.github.redlock.LockHandle;
  * is called. Ending the watch removes its callbacks from the locks, so a long-lived lock
  * can be reentered many times without leaking memory.
  */
-final class LossWatch {
+public final class LossWatch {
 
 	private final CompletableFuture<Object> ended = new CompletableFuture<>();
 
@@ -21,7 +21,7 @@ final class LossWatch {
 	 * @param action the action to run at most once. If a lock is already lost, the action
 	 * runs immediately.
 	 */
-	LossWatch(List<LockHandle> locks, Runnable action) {
+	public LossWatch(List<LockHandle> locks, Runnable action) {
 		// CompletableFuture has no method to remove a callback. However, anyOf removes
 		// its callbacks from the remaining futures as soon as one future completes
 		// (JDK-8160402), so completing the "ended" future cleans up the locks' futures.
@@ -35,7 +35,7 @@ final class LossWatch {
 		});
 	}
 
-	void end() {
+	public void end() {
 		this.ended.complete(this);
 	}
 

@@ -1,4 +1,4 @@
-package io.github.redlock.internal.aop;
+package io.github.redlock.internal.scope;
 
 import java.time.Duration;
 import java.util.List;
@@ -56,6 +56,10 @@ record DisabledLockHandle(List<String> resources, LockMode mode, int permits, lo
 
 	@Override
 	public void ensureValid() {
+	}
+
+	@Override
+	public void fenceTransaction() {
 	}
 
 	@Override

@@ -1,0 +1,106 @@
+package io.github.redlock.autoconfigure;
+
+import javax.sql.DataSource;
+
+import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.autoconfigure.RedlockProperties.Fencing;
+import io.github.redlock.internal.concurrent.SystemTimeSource;
+import io.github.redlock.internal.transaction.FencingTable;
+import io.github.redlock.internal.transaction.FencingTableCleanup;
+import io.github.redlock.internal.transaction.ManagedDatabase;
+import io.github.redlock.internal.transaction.StaleEntityDetector;
+import io.github.redlock.internal.transaction.TransactionGuard;
+import io.github.redlock.internal.transaction.Warnings;
+import jakarta.persistence.EntityManagerFactory;
+
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Role;
+import org.springframework.core.env.Environment;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Configures the protection of transactions: the transaction guard, the detection of
+ * stale reads, and the fencing table.
+ */
+@Configuration(proxyBeanMethods = false)
+@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+final class TransactionConfiguration {
+
+	private static final String DETECT_STALE_READS = "redlock.transactions.detect-stale-reads";
+
+	private static final String FENCING_TABLE = "redlock.fencing.jdbc.enabled";
+
+	@Bean
+	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+	static TransactionGuard distributedLockTransactionGuard(Environment environment,
+			ObjectProvider<FencingTable> table) {
+		Binder binder = Binder.get(environment);
+		Warnings warnings = new Warnings(binder.bind(DETECT_STALE_READS, Boolean.class).orElseGet(() -> true));
+		return new TransactionGuard(warnings, binder.bind(FENCING_TABLE, Boolean.class).orElseGet(() -> false)
+				? SingletonSupplier.of(table::getObject)::obtain : () -> null);
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(name = { "org.hibernate.SessionFactory", "org.springframework.orm.jpa.JpaTransactionManager" })
+	@ConditionalOnBooleanProperty(name = DETECT_STALE_READS, matchIfMissing = true)
+	static final class HibernateConfiguration {
+
+		@Bean
+		SmartInitializingSingleton distributedLockStaleEntityDetection(ListableBeanFactory beanFactory) {
+			return () -> beanFactory.getBeansOfType(EntityManagerFactory.class, false, true)
+				.values()
+				.forEach(StaleEntityDetector::register);
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnBooleanProperty(FENCING_TABLE)
+	static final class FencingTableConfiguration {
+
+		@Bean
+		@Lazy(false)
+		@DependsOnDatabaseInitialization
+		FencingTable distributedLockFencingTable(Environment environment,
+				ObjectProvider<PlatformTransactionManager> managers) {
+			Fencing fencing = Binder.get(environment).bindOrCreate("redlock.fencing", Fencing.class);
+			RedlockSettingsValidator.check(fencing);
+			PlatformTransactionManager manager = managers.getIfUnique();
+			DataSource dataSource = (manager != null) ? ManagedDatabase.dataSourceOf(manager) : null;
+			if (dataSource == null) {
+				throw new RedlockConfigurationException(
+						FENCING_TABLE + " is true, but there is no single JDBC or JPA transaction manager.",
+						"Add spring-boot-starter-jdbc or spring-boot-starter-data-jpa, and mark one transaction manager"
+								+ " as @Primary if there are several. The fencing table does not support R2DBC.");
+			}
+			return FencingTable.open(dataSource, (embedded) -> switch (fencing.jdbc().initializeSchema()) {
+				case ALWAYS -> true;
+				case EMBEDDED -> embedded;
+				case NEVER -> false;
+			});
+		}
+
+		@Bean
+		@Lazy(false)
+		DisposableBean distributedLockFencingTableCleanup(FencingTable table, Environment environment) {
+			Fencing fencing = Binder.get(environment).bindOrCreate("redlock.fencing", Fencing.class);
+			SystemTimeSource time = new SystemTimeSource();
+			new FencingTableCleanup(table, fencing.jdbc().retention(), time).schedule();
+			return time::close;
+		}
+
+	}
+
+}

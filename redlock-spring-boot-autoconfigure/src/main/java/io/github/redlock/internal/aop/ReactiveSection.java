@@ -1,0 +1,214 @@
+package io.github.redlock.internal.aop;
+
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.annotation.LockLossPolicy;
+import io.github.redlock.internal.event.LockObservation;
+import io.github.redlock.internal.event.LockObservation.Work;
+import io.github.redlock.internal.scope.CriticalSection;
+import io.github.redlock.internal.scope.LockClaim;
+import io.github.redlock.internal.scope.LockScope;
+import io.github.redlock.internal.scope.LossWatch;
+import io.github.redlock.internal.scope.ScopeStack;
+import io.github.redlock.internal.transaction.GuardedReactiveTransaction;
+import io.micrometer.observation.ObservationRegistry;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+import reactor.util.context.Context;
+import reactor.util.context.ContextView;
+
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.MethodParameter;
+import org.springframework.core.ReactiveAdapter;
+
+/**
+ * Runs the {@link CriticalSection} of one subscription to the publisher of a locked
+ * method. Suspending functions are also handled here, because Spring adapts them to
+ * publishers. This code is in a separate class because Reactor is an optional dependency.
+ */
+final class ReactiveSection {
+
+	private static final Logger logger = LoggerFactory.getLogger(ReactiveSection.class);
+
+	private final LockedCall call;
+
+	private final ReactiveAdapter adapter;
+
+	private final CriticalSection section;
+
+	/**
+	 * The scopes of the enclosing locked methods. Locks of the thread are not visible.
+	 */
+	private final ScopeStack outer;
+
+	private final @Nullable GuardedReactiveTransaction transaction;
+
+	/** Completes to cancel the publisher of the method or its fallback. */
+	private final Sinks.Empty<Void> cancellation = Sinks.empty();
+
+	private volatile boolean canceled;
+
+	private ReactiveSection(LockedCall call, ReactiveAdapter adapter, ObservationRegistry registry,
+			ContextView context) {
+		this.call = call;
+		this.adapter = adapter;
+		this.section = call.newSection(registry, context.getOrDefault(LockObservation.REACTOR_KEY, null));
+		this.outer = context.<ScopeStack>getOrEmpty(ScopeStack.class).orElse(ScopeStack.EMPTY);
+		this.transaction = GuardedReactiveTransaction.current(context);
+	}
+
+	/**
+	 * Return a publisher for the locked method. Each subscription acquires the locks and
+	 * then runs the method.
+	 */
+	static Object run(LockedCall call, ObservationRegistry registry) {
+		ReactiveAdapter adapter = adapter(call.method().method());
+		Flux<Object> locked = Flux
+			.deferContextual((context) -> new ReactiveSection(call, adapter, registry, context).publisher());
+		return adapter.fromPublisher(adapter.isMultiValue() ? locked : locked.singleOrEmpty());
+	}
+
+	static Object failed(Method method, RuntimeException error) {
+		ReactiveAdapter adapter = adapter(method);
+		return adapter.fromPublisher(adapter.isMultiValue() ? Flux.error(error) : Mono.error(error));
+	}
+
+	/**
+	 * Return the adapter for the result that an interceptor receives. For a suspending
+	 * function, that result is a {@code Mono} or a {@code Flux}.
+	 */
+	private static ReactiveAdapter adapter(Method method) {
+		Class<?> type = method.getReturnType();
+		if (KotlinDetector.isSuspendingFunction(method)) {
+			String result = new MethodParameter(method, -1).getParameterType().getName();
+			type = result.equals(ResultKind.COROUTINE_FLOW) ? Flux.class : Mono.class;
+		}
+		return Objects.requireNonNull(ResultKind.adapter(type), "No reactive adapter for the return type");
+	}
+
+	private Publisher<Object> publisher() {
+		Flux<Object> locked = observed(Mono.fromFuture(() -> this.section.enterAsync(this::enter), true)
+			.thenMany(Flux.defer(this::work))
+			.onErrorResume(this::recover)
+			.concatWith(Mono.defer(() -> exit(null))));
+		// A subscriber cancels a stream to end it, and a caller's transaction keeps the
+		// locks until it has been rolled back. In both cases, forward the cancellation.
+		return (this.adapter.isMultiValue() || this.transaction != null) ? locked.doOnCancel(this::cancelAndClose)
+				: shielded(locked);
+	}
+
+	private Flux<Object> observed(Flux<Object> result) {
+		LockObservation observation = this.section.observation();
+		return observation.observation().isNoop() ? result
+				: result.doOnError(observation::failed)
+					.doOnTerminate(observation::stop)
+					.doOnCancel(observation::stop)
+					.contextWrite((context) -> context.put(LockObservation.REACTOR_KEY, observation.observation()));
+	}
+
+	/** Let single-valued work finish without its subscriber. */
+	private Mono<Object> shielded(Flux<Object> locked) {
+		return Mono.create((sink) -> {
+			AtomicBoolean abandoned = new AtomicBoolean();
+			sink.onCancel(() -> {
+				abandoned.set(true);
+				this.section.cancel(this::cancelWork);
+			});
+			locked.singleOrEmpty().subscribe(sink::success, (error) -> {
+				if (!abandoned.get()) {
+					sink.error(error);
+				}
+				else if (!this.canceled) {
+					logger.warn("{} failed after its subscriber had canceled", this.call.method(), error);
+				}
+			}, sink::success, Context.of(sink.contextView()));
+		});
+	}
+
+	private CompletableFuture<LockScope> enter(LockClaim claim) {
+		LockScope reentered = LockScope.reenter(claim, this.outer.locks());
+		if (reentered != null) {
+			return CompletableFuture.completedFuture(reentered);
+		}
+		return (this.transaction != null) ? this.transaction.enter(claim) : LockScope.acquireAsync(claim);
+	}
+
+	private Flux<Object> work() {
+		ScopeStack scopes = this.section.stack();
+		if (this.transaction != null) {
+			scopes.scopes().forEach(this.transaction::join);
+		}
+		Flux<Object> work = cancelable(() -> this.section.<@Nullable Object, Throwable>invoke(this.call::proceed))
+			.contextWrite((context) -> context.put(ScopeStack.class, this.outer.push(scopes)));
+		List<LockHandle> locks = this.section.locks(LockLossPolicy.INTERRUPT);
+		// Signal a lost lock by completing the Mono, because takeUntilOther does not
+		// cancel the method's publisher on an error signal. The loss is reported later,
+		// when the lock is released.
+		return locks.isEmpty() ? work
+				: work.takeUntilOther(Mono.create((lost) -> lost.onDispose(new LossWatch(locks, lost::success)::end)));
+	}
+
+	private Publisher<Object> recover(Throwable error) {
+		if (!(error instanceof LockNotAcquiredException notAcquired) || this.section.unacquiredClaim() < 0) {
+			return exit(error);
+		}
+		return cancelable(() -> {
+			Object result = this.call.notAcquired(this.section, notAcquired);
+			boolean suspending = KotlinDetector.isSuspendingFunction(this.call.method().method());
+			// A skipped suspending function produces a plain value, such as an empty
+			// list, which must be wrapped in a Mono.
+			return (result == null || result instanceof Publisher<?> || !suspending) ? result : Mono.just(result);
+		});
+	}
+
+	private Flux<Object> cancelable(Work<@Nullable Object, Throwable> work) {
+		return Flux.defer(() -> {
+			try {
+				Publisher<Object> publisher = this.adapter.toPublisher(work.run());
+				return this.canceled ? Flux.empty() : publisher;
+			}
+			catch (Throwable ex) {
+				return Flux.error(ex);
+			}
+		}).takeUntilOther(this.cancellation.asMono());
+	}
+
+	private Mono<Object> exit(@Nullable Throwable error) {
+		return Mono.fromFuture(this.section.exitAsync(error).whenComplete((outcome, failure) -> close()), true)
+			.flatMap((outcome) -> this.canceled ? Mono.empty() : Mono.error(outcome));
+	}
+
+	private void cancelWork() {
+		this.canceled = true;
+		this.cancellation.tryEmitEmpty();
+	}
+
+	/**
+	 * Cancel the work and send the release request immediately. Waiting for the
+	 * cancellation to propagate through the operators would be too slow, because the
+	 * subscriber may already be trying to acquire the lock again.
+	 */
+	private void cancelAndClose() {
+		cancelWork();
+		close();
+	}
+
+	private void close() {
+		this.section.close();
+		if (this.transaction != null) {
+			this.transaction.exited();
+		}
+	}
+
+}

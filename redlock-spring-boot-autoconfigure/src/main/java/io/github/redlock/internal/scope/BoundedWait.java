@@ -1,0 +1,57 @@
+package io.github.redlock.internal.scope;
+
+import java.util.concurrent.CompletableFuture;
+
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockNotAcquiredException.Reason;
+import io.github.redlock.LockOptions;
+import io.github.redlock.internal.concurrent.Nanos;
+
+/**
+ * Limits an otherwise endless wait inside a transaction to one TTL. A transaction keeps
+ * its locks until it completes, so it can deadlock with another transaction. The cycle
+ * can consist of two locks, or of a lock and a database row, and neither Redis nor the
+ * database can detect it.
+ */
+public final class BoundedWait {
+
+	private BoundedWait() {
+	}
+
+	/** Return whether a caller with the given options would wait indefinitely. */
+	public static boolean isEndless(LockOptions options, LockOptions defaults) {
+		return options.waitTime()
+			.or(defaults::waitTime)
+			.map((waitTime) -> Nanos.of(waitTime) >= Nanos.FOREVER)
+			.orElseGet(() -> options.retryCount().or(defaults::retryCount).orElse(0) < 0);
+	}
+
+	/** Return the given options with a wait time of one TTL. */
+	public static LockOptions limit(LockOptions options, LockOptions defaults) {
+		return options.toBuilder().waitTime(options.ttl().or(defaults::ttl).orElseThrow()).build();
+	}
+
+	/**
+	 * Acquire the lock of a reactive call inside a transaction.
+	 * @param keepsLock whether that transaction already keeps a lock
+	 */
+	public static CompletableFuture<LockScope> acquireAsync(LockClaim claim, boolean keepsLock) {
+		LockOptions defaults = claim.defaults();
+		return (isEndless(claim.options(), defaults) && (keepsLock || claim.isKeptByTransaction()))
+				? LockScope.acquireAsync(claim, limit(claim.options(), defaults), BoundedWait::explain)
+				: LockScope.acquireAsync(claim);
+	}
+
+	/** Add the reason for the limit to the exception of a wait that has reached it. */
+	public static LockNotAcquiredException explain(LockNotAcquiredException error) {
+		if (error.getReason() == Reason.INTERRUPTED || error.getReason() == Reason.CLOSED) {
+			return error;
+		}
+		return new LockNotAcquiredException(error.getResources(), error.getReason(), error.getAttempts(),
+				error.getMessage() + ". Inside a transaction, a caller waits for at most one TTL, because transactions"
+						+ " keep their locks and can deadlock. Acquire the locks before the transaction or in a fixed"
+						+ " order, set a wait time, or set releaseAfterTransaction = false",
+				error.getOwner().orElse(null), error.getCause());
+	}
+
+}

@@ -1,0 +1,328 @@
+package io.github.redlock.internal.scope;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.annotation.LockLossPolicy;
+import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
+import io.github.redlock.internal.event.LockObservation;
+import io.github.redlock.internal.event.LockObservation.Work;
+import io.github.redlock.internal.options.LockRules;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One execution of a callback or an annotated method. A section enters a
+ * {@link LockScope} for each of its claims, runs the work, and exits the scopes in
+ * reverse order. Blocking work uses {@link #run}. Asynchronous work uses
+ * {@link #enterAsync}, {@link #invoke} and {@link #exitAsync}. This class is thread-safe.
+ */
+public final class CriticalSection {
+
+	/** The claims in declaration order. The first claim provides the current lock. */
+	private final List<LockClaim> claims;
+
+	private final LockObservation observation;
+
+	/** The scopes that were entered and not yet exited, most recent first. */
+	@GuardedBy("this")
+	private final Deque<LockScope> scopes = new ArrayDeque<>(2);
+
+	@GuardedBy("this")
+	private @Nullable CompletableFuture<LockScope> entering;
+
+	@GuardedBy("this")
+	private @Nullable Cancellable deadline;
+
+	@GuardedBy("this")
+	private boolean started;
+
+	@GuardedBy("this")
+	private boolean closed;
+
+	private volatile @Nullable LockClaim unacquired;
+
+	public CriticalSection(List<LockClaim> claims, LockObservation observation) {
+		this.claims = claims;
+		this.observation = observation;
+	}
+
+	public LockObservation observation() {
+		return this.observation;
+	}
+
+	/**
+	 * Return the position of the claim whose lock could not be acquired, or -1 if no
+	 * acquisition has failed with a {@link LockNotAcquiredException}.
+	 */
+	public int unacquiredClaim() {
+		LockClaim claim = this.unacquired;
+		return (claim != null) ? this.claims.indexOf(claim) : -1;
+	}
+
+	/** Return the scopes of this section, ordered like their claims. */
+	public synchronized ScopeStack stack() {
+		List<LockScope> ordered = new ArrayList<>(this.scopes);
+		ordered.sort(Comparator.comparingInt((scope) -> this.claims.indexOf(scope.claim())));
+		return new ScopeStack(ordered);
+	}
+
+	/** Return the handle of a section that has one claim and is running. */
+	public synchronized LockHandle handle() {
+		return this.scopes.getFirst().handle();
+	}
+
+	/** Return the held locks whose loss policy is one of the given policies. */
+	public synchronized List<LockHandle> locks(LockLossPolicy... policies) {
+		List<LockHandle> locks = new ArrayList<>();
+		for (LockScope scope : this.scopes) {
+			if (List.of(policies).contains(scope.claim().onLost())) {
+				scope.locks().forEach((lock) -> locks.add(lock.handle()));
+			}
+		}
+		return locks;
+	}
+
+	/**
+	 * Run blocking work on the current thread.
+	 * @throws LockNotAcquiredException if a lock was not acquired; the work did not run
+	 * @throws LockLostException if a lock was lost
+	 */
+	public <T extends @Nullable Object, X extends Throwable> T run(Work<T, X> work, TransactionHook hook) throws X {
+		ThreadScopes thread = ThreadScopes.get();
+		try {
+			for (LockClaim claim : LockClaim.inAcquisitionOrder(this.claims)) {
+				try {
+					add(Objects.requireNonNull(thread.enter(claim, claim::acquire, hook)));
+				}
+				catch (LockNotAcquiredException ex) {
+					notAcquired(claim, ex);
+					throw ex;
+				}
+			}
+			T result;
+			try {
+				result = LossInterrupt.<T, X>watch(locks(LockLossPolicy.INTERRUPT), () -> this.<T, X>invoke(work));
+			}
+			catch (Throwable ex) {
+				if (exit(ex) instanceof LockLostException loss) {
+					throw loss;
+				}
+				throw ex;
+			}
+			if (exit(null) instanceof LockLostException loss) {
+				throw loss;
+			}
+			return result;
+		}
+		finally {
+			close();
+		}
+	}
+
+	private @Nullable Throwable exit(@Nullable Throwable error) {
+		Throwable outcome = error;
+		for (LockScope scope = nextToExit(); scope != null; scope = nextToExit()) {
+			outcome = scope.outcome(outcome, scope.exit());
+		}
+		return outcome;
+	}
+
+	private synchronized @Nullable LockScope nextToExit() {
+		return this.started ? this.scopes.poll() : null;
+	}
+
+	/**
+	 * Enter all scopes without blocking.
+	 * @param entry reenters or acquires the lock of a claim, unless an earlier scope of
+	 * this section covers the claim
+	 * @return a future that completes when all locks are held. Its default executor is
+	 * the callback executor
+	 */
+	public CompletableFuture<?> enterAsync(Function<LockClaim, CompletableFuture<LockScope>> entry) {
+		List<LockClaim> ordered = LockClaim.inAcquisitionOrder(this.claims);
+		CompletableFuture<?> entered = enterAsync(ordered.get(0), entry);
+		for (LockClaim claim : ordered.subList(1, ordered.size())) {
+			entered = entered.thenCompose((previous) -> enterAsync(claim, entry));
+		}
+		return entered;
+	}
+
+	private CompletableFuture<?> enterAsync(LockClaim claim, Function<LockClaim, CompletableFuture<LockScope>> entry) {
+		LockScope reentered = LockScope.reenter(claim, stack().locks());
+		CompletableFuture<LockScope> scope = (reentered != null) ? CompletableFuture.completedFuture(reentered)
+				: entry.apply(claim);
+		if (!await(scope)) {
+			scope.cancel(false);
+		}
+		return scope.whenComplete((entered, error) -> {
+			if (error == null) {
+				add(entered);
+			}
+			else if (Futures.cause(error) instanceof LockNotAcquiredException ex) {
+				notAcquired(claim, ex);
+			}
+		});
+	}
+
+	/** Remember an entry so that it can be canceled, unless this section is closed. */
+	private synchronized boolean await(CompletableFuture<LockScope> scope) {
+		this.entering = scope;
+		return !this.closed;
+	}
+
+	private void add(LockScope scope) {
+		if (scope.isReentered()) {
+			this.observation.reentered();
+		}
+		else {
+			this.observation.acquired(scope.handle());
+		}
+		synchronized (this) {
+			if (!this.closed) {
+				this.scopes.push(scope);
+				return;
+			}
+		}
+		scope.discard();
+		throw new CancellationException();
+	}
+
+	private void notAcquired(LockClaim claim, LockNotAcquiredException error) {
+		this.unacquired = claim;
+		close();
+		this.observation.notAcquired(error);
+	}
+
+	/**
+	 * Run the work, or the synchronous part of asynchronous work, with the scopes bound
+	 * to the current thread. The locks stay held until the work returns, even if this
+	 * section is closed in the meantime.
+	 * @throws CancellationException if this section is closed
+	 */
+	public <T extends @Nullable Object, X extends Throwable> T invoke(Work<T, X> work) throws X {
+		ThreadScopes thread = ThreadScopes.get();
+		List<LockScope> bound = start();
+		for (int i = bound.size() - 1; i >= 0; i--) {
+			thread.bind(bound.get(i));
+		}
+		try {
+			return this.observation.<T, X>inScope(work);
+		}
+		finally {
+			for (LockScope scope : bound) {
+				thread.unbind(scope);
+				CompletableFuture<?> unused = scope.releaseAsync();
+			}
+		}
+	}
+
+	private synchronized List<LockScope> start() {
+		if (this.closed) {
+			throw new CancellationException();
+		}
+		if (this.claims.size() > 1) {
+			// An earlier lock may have been lost during the wait for a later lock.
+			locks(LockLossPolicy.FAIL, LockLossPolicy.INTERRUPT).forEach(LockHandle::ensureValid);
+		}
+		this.started = true;
+		this.scopes.forEach(LockScope::retain);
+		return stack().scopes();
+	}
+
+	/**
+	 * Exit all scopes without blocking.
+	 * @param error the exception that the work failed with, if any
+	 * @return a future that completes with the exception to report, or with {@code null}
+	 * if the caller should receive the result of the work
+	 */
+	public synchronized CompletableFuture<@Nullable Throwable> exitAsync(@Nullable Throwable error) {
+		// This method is synchronized so that a concurrent close() cannot return before
+		// the release request has been sent.
+		LockScope scope = nextToExit();
+		if (scope == null) {
+			close();
+			return CompletableFuture.completedFuture(error);
+		}
+		return scope.exitAsync()
+			.<@Nullable Throwable>thenCompose((problem) -> exitAsync(scope.outcome(error, problem)));
+	}
+
+	/**
+	 * Handle the caller's cancellation of single-valued work. Cancellation cannot stop a
+	 * statement or a commit that is in flight, so work that has started finishes under
+	 * its locks. If it takes more than one further TTL, the locks are reported as lost.
+	 * @param cancelWork cancels the work if it has not started or exceeds that limit
+	 */
+	public void cancel(Runnable cancelWork) {
+		closeUnlessStarted();
+		if (!scheduleDeadline(cancelWork)) {
+			cancelWork.run();
+		}
+	}
+
+	private synchronized boolean scheduleDeadline(Runnable cancelWork) {
+		List<LockScope> running = List.copyOf(this.scopes);
+		if (running.isEmpty() || !(running.get(0).handle() instanceof Scopable timer)) {
+			return false;
+		}
+		Duration ttl = Collections.min(running.stream().map((scope) -> scope.handle().ttl()).toList());
+		this.deadline = timer.schedule(ttl, () -> {
+			running.forEach((scope) -> scope.lose("the call was canceled, and its work did not finish within one"
+					+ " further TTL (" + LockRules.format(ttl) + ")"));
+			cancelWork.run();
+		});
+		return true;
+	}
+
+	/** Close this section unless its work has started. */
+	void closeUnlessStarted() {
+		synchronized (this) {
+			if (this.started) {
+				return;
+			}
+			this.closed = true;
+		}
+		close();
+	}
+
+	/**
+	 * Abandon a pending acquisition, and exit the remaining scopes in the background. If
+	 * the work has not run, {@code holdAtLeast} is ignored.
+	 */
+	public void close() {
+		CompletableFuture<LockScope> entering;
+		synchronized (this) {
+			this.closed = true;
+			entering = this.entering;
+			if (this.deadline != null) {
+				this.deadline.cancel();
+			}
+			for (LockScope scope = this.scopes.poll(); scope != null; scope = this.scopes.poll()) {
+				if (this.started) {
+					// The lock itself logs a failed release and publishes an event.
+					CompletableFuture<?> unused = scope.exitAsync();
+				}
+				else {
+					scope.discard();
+				}
+			}
+		}
+		if (entering != null) {
+			entering.cancel(false);
+		}
+	}
+
+}

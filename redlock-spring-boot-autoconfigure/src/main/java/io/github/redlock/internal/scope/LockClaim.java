@@ -1,0 +1,157 @@
+package io.github.redlock.internal.scope;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
+import io.github.redlock.LockMode;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockException;
+import io.github.redlock.annotation.LockLossPolicy;
+import io.github.redlock.internal.concurrent.CallbackFuture;
+import io.github.redlock.internal.options.LockRules;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request to hold a lock around some work.
+ *
+ * @param redlock the {@link Redlock} that acquires the lock, or {@code null} if locking
+ * is disabled
+ * @param resources the names of the resources to lock
+ * @param options the lock options
+ * @param onLost the policy to apply if the lock is lost
+ * @param method the annotated method, or {@code null} for a programmatic call. Its string
+ * form appears in warnings
+ * @param suspendsTransaction whether the work runs outside the caller's transaction
+ */
+public record LockClaim(@Nullable Redlock redlock, List<String> resources, LockOptions options, LockLossPolicy onLost,
+		@Nullable Object method, boolean suspendsTransaction) {
+
+	/**
+	 * Create the claim of a programmatic call. The lock is renewed unless the given
+	 * options or the defaults of the {@link Redlock} disable renewal.
+	 */
+	public static LockClaim of(Redlock redlock, List<String> resources, LockOptions options) {
+		return new LockClaim(redlock, resources, LockRules.renewedByDefault(options, redlock), LockLossPolicy.FAIL,
+				null, false);
+	}
+
+	/**
+	 * Sort the claims of one call into the order in which their locks are acquired. Locks
+	 * with a wait time of zero come first, so that a call does not wait for one lock only
+	 * to be skipped or rejected because another lock is unavailable. A claim that a
+	 * stronger claim covers comes last, so that it reenters the stronger lock.
+	 */
+	static List<LockClaim> inAcquisitionOrder(List<LockClaim> claims) {
+		Comparator<LockClaim> order = Comparator.comparing(
+				(LockClaim claim) -> claims.stream().anyMatch((other) -> other.covers(claim) && !claim.covers(other)))
+			.thenComparing((claim) -> !claim.options.waitTime().equals(Optional.of(Duration.ZERO)))
+			.thenComparing((claim) -> Collections.min(claim.resources));
+		return (claims.size() == 1) ? claims : claims.stream().sorted(order).toList();
+	}
+
+	private boolean covers(LockClaim other) {
+		return Objects.equals(this.redlock, other.redlock) && maxHolders() <= other.maxHolders()
+				&& Set.copyOf(this.resources).containsAll(other.resources);
+	}
+
+	private int maxHolders() {
+		return isRead() ? Integer.MAX_VALUE : permits();
+	}
+
+	int permits() {
+		return this.options.permits().orElse(1);
+	}
+
+	public boolean isRead() {
+		return this.options.mode().orElse(null) == LockMode.READ;
+	}
+
+	public boolean isExclusive() {
+		return this.redlock != null && maxHolders() == 1;
+	}
+
+	/** Return whether losing the lock prevents transactions from committing. */
+	public boolean guardsCommit() {
+		return this.onLost != LockLossPolicy.LOG;
+	}
+
+	/** Return whether an open transaction keeps the lock after the work has ended. */
+	public boolean isKeptByTransaction() {
+		return this.redlock != null && permits() == 1 && isEnabled(LockOptions::releaseAfterTransaction);
+	}
+
+	/** Return whether transactions store the lock's token in the fencing table. */
+	public boolean isFenced() {
+		return isExclusive() && guardsCommit() && isEnabled(LockOptions::fenced);
+	}
+
+	private boolean isEnabled(Function<LockOptions, Optional<Boolean>> option) {
+		return option.apply(this.options).or(() -> option.apply(defaults())).orElse(true);
+	}
+
+	/** Return the default options, which are absent if the {@link Redlock} is a mock. */
+	LockOptions defaults() {
+		LockOptions defaults = (this.redlock != null) ? this.redlock.defaultOptions() : null;
+		return (defaults != null) ? defaults : LockOptions.defaults();
+	}
+
+	LockHandle acquire() {
+		return (this.redlock == null) ? new DisabledLockHandle(this.resources, this.options)
+				: stubbed(this.redlock.acquire(this.resources, this.options), "acquire; the method was not run");
+	}
+
+	CompletableFuture<LockHandle> acquireAsync(LockOptions options) {
+		return (this.redlock == null) ? new CallbackFuture<LockHandle>(Runnable::run).completeAsync(this::acquire)
+				: stubbed(this.redlock.acquireAsync(this.resources, options), "acquireAsync; the method was not run");
+	}
+
+	/**
+	 * Return the given result, or throw a descriptive exception if the result is
+	 * {@code null}. A {@code null} result occurs when the {@link Redlock} is an unstubbed
+	 * mock.
+	 * @param call text for the exception message. The text names the method that returned
+	 * {@code null} and states whether the locked method has run
+	 */
+	static <T> T stubbed(@Nullable T result, String call) {
+		if (result == null) {
+			throw new IllegalStateException("The Redlock bean or its lock returned null from " + call
+					+ ". If it is a mock, stub that method, or test with redlock.mode=in-memory instead");
+		}
+		return result;
+	}
+
+	/**
+	 * Decide which exception the caller receives, based on how the work ended and on
+	 * whether its lock was released successfully.
+	 * @param error the exception that the work threw, if any
+	 * @param problem the exception that reports a lost lock or an unconfirmed release, if
+	 * any
+	 * @return the exception to throw, or {@code null} if the caller should receive the
+	 * result of the work
+	 */
+	@Nullable Throwable outcome(@Nullable Throwable error, @Nullable RedlockException problem) {
+		boolean lost = problem instanceof LockLostException;
+		if (error == null) {
+			return (lost && guardsCommit()) ? problem : null;
+		}
+		if (problem == null || (problem instanceof LockLostException loss && error instanceof LockLostException thrown
+				&& thrown.getResources().equals(loss.getResources()))) {
+			return error;
+		}
+		boolean replaces = lost && this.onLost == LockLossPolicy.INTERRUPT && !(error instanceof LockLostException);
+		Throwable first = replaces ? problem : error;
+		first.addSuppressed(replaces ? error : problem);
+		return first;
+	}
+
+}

@@ -1,0 +1,291 @@
+package io.github.redlock.internal.scope;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockOptions;
+import io.github.redlock.RedlockException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds a lock around some work, such as a callback, an annotated method or the code
+ * between {@code lock()} and {@code unlock()}. A scope either acquires a lock or reenters
+ * the locks of other scopes.
+ * <p>
+ * A scope is reference-counted. Its work has the first reference, and each transaction
+ * that depends on the lock {@linkplain #retain() retains} another one. The scope ends
+ * when the last reference is released, and a lock is released when its last scope ends.
+ * Scopes can end in any order and on any thread. This class is thread-safe.
+ */
+public final class LockScope {
+
+	private final LockClaim claim;
+
+	private final List<HeldLock> locks;
+
+	private final boolean reentered;
+
+	private final AtomicInteger references = new AtomicInteger(1);
+
+	private volatile boolean running = true;
+
+	private volatile @Nullable Object tag;
+
+	/** Removes this scope from the thread that owns it. */
+	private volatile @Nullable Runnable onEnd;
+
+	private LockScope(LockClaim claim, List<HeldLock> locks, boolean reentered) {
+		this.claim = claim;
+		this.locks = locks;
+		this.reentered = reentered;
+	}
+
+	/** Create the scope of a lock that has just been acquired. */
+	public static LockScope acquired(LockClaim claim, LockHandle handle) {
+		HeldLock lock = new HeldLock(claim.redlock(), handle);
+		LockScope scope = new LockScope(claim, List.of(lock), false);
+		lock.add(scope);
+		return scope;
+	}
+
+	/**
+	 * Acquire a lock without blocking. If the returned future is canceled or completed by
+	 * its caller, the acquisition is abandoned and leaves nothing locked.
+	 */
+	public static CompletableFuture<LockScope> acquireAsync(LockClaim claim) {
+		return acquireAsync(claim, claim.options(), UnaryOperator.identity());
+	}
+
+	static CompletableFuture<LockScope> acquireAsync(LockClaim claim, LockOptions options,
+			UnaryOperator<LockNotAcquiredException> explain) {
+		CompletableFuture<LockHandle> acquisition = claim.acquireAsync(options);
+		CompletableFuture<LockScope> result = acquisition.newIncompleteFuture();
+		CompletionStage<LockScope> unused = acquisition
+			.thenApply((handle) -> acquired(claim, LockClaim.stubbed(handle, "acquireAsync; the method was not run")))
+			.whenComplete((scope, error) -> {
+				if (error != null) {
+					Throwable cause = Futures.cause(error);
+					result.completeExceptionally(
+							(cause instanceof LockNotAcquiredException failure) ? explain.apply(failure) : cause);
+				}
+				else if (!result.complete(scope)) {
+					scope.discard();
+				}
+			});
+		unused = result.whenComplete((scope, error) -> acquisition.cancel(false));
+		return result;
+	}
+
+	/**
+	 * Reenter those of the given locks that cover a resource of the claim.
+	 * @return the new scope, or {@code null} if the caller must acquire the lock
+	 * @throws IllegalStateException if the locks cover only some of the resources, or
+	 * allow more concurrent holders than the claim does
+	 * @throws LockLostException if one of the locks is no longer valid
+	 */
+	public static @Nullable LockScope reenter(LockClaim claim, List<HeldLock> candidates) {
+		List<HeldLock> locks = candidates.isEmpty() ? candidates
+				: candidates.stream()
+					.filter((lock) -> lock.overlaps(claim))
+					.distinct()
+					.sorted(Comparator.comparingLong(HeldLock::sequence).reversed())
+					.toList();
+		if (locks.isEmpty()) {
+			return null;
+		}
+		List<String> held = locks.stream().flatMap((lock) -> lock.handle().resources().stream()).distinct().toList();
+		if (!held.containsAll(claim.resources())) {
+			throw new IllegalStateException("The caller holds " + held + " and now requests " + claim.resources()
+					+ ", so it would hold one lock while waiting for another. Lock them together in the outer scope"
+					+ (locks.stream().allMatch(HeldLock::isOnlyKept)
+							? ", or set releaseAfterTransaction = false for the lock that the transaction keeps" : ""));
+		}
+		LockScope scope = new LockScope(claim, locks, true);
+		try {
+			locks.forEach((lock) -> lock.reenter(scope));
+		}
+		catch (RuntimeException ex) {
+			scope.discard();
+			throw ex;
+		}
+		return scope;
+	}
+
+	public LockClaim claim() {
+		return this.claim;
+	}
+
+	/** Return the acquired lock, or the reentered locks, most recent first. */
+	public List<HeldLock> locks() {
+		return this.locks;
+	}
+
+	/** Return the handle that the work of this scope receives. */
+	public LockHandle handle() {
+		return this.locks.get(0).handle();
+	}
+
+	public boolean isReentered() {
+		return this.reentered;
+	}
+
+	/** Return whether the work of this scope has not ended yet. */
+	public boolean isRunning() {
+		return this.running;
+	}
+
+	/**
+	 * Return the highest {@linkplain HeldLock#sequence() sequence number} of its locks.
+	 */
+	public long sequence() {
+		return this.locks.get(0).sequence();
+	}
+
+	/**
+	 * Return whether this is the scope of a {@code Lock} that was not renewed and has
+	 * expired. Applications often let such a lock expire instead of unlocking it.
+	 */
+	public boolean isExpiredLease() {
+		return this.tag != null && !this.claim.options().autoExtend().orElse(true) && !handle().isValid();
+	}
+
+	/** Set the object by which {@code unlock()} finds this scope. */
+	void tag(Object tag) {
+		this.tag = tag;
+	}
+
+	boolean hasTag(Object tag) {
+		return tag.equals(this.tag);
+	}
+
+	void onEnd(Runnable action) {
+		this.onEnd = action;
+	}
+
+	/** Return a new exception for the first lost lock of this scope, if any. */
+	public @Nullable LockLostException findLoss() {
+		return this.locks.stream().map(HeldLock::findLoss).filter(Objects::nonNull).findFirst().orElse(null);
+	}
+
+	/**
+	 * Prevent this scope from ending until {@link #release()} or {@link #releaseAsync()}
+	 * is called.
+	 * @return {@code false} if the scope has already ended
+	 */
+	public boolean retain() {
+		return this.references.getAndUpdate((count) -> (count > 0) ? count + 1 : 0) > 0;
+	}
+
+	/**
+	 * End the work of this scope and release its reference.
+	 * @return the exception for a lost lock or, if no lock was lost, for an unconfirmed
+	 * release, or {@code null} if there was no problem
+	 */
+	@Nullable RedlockException exit() {
+		this.running = false;
+		return orLoss(release());
+	}
+
+	/** End the work of this scope without blocking. See {@link #exit()}. */
+	CompletableFuture<@Nullable RedlockException> exitAsync() {
+		this.running = false;
+		return releaseAsync().<@Nullable RedlockException>thenApply(this::orLoss);
+	}
+
+	private @Nullable RedlockException orLoss(@Nullable RedlockException problem) {
+		return (problem == null && (this.reentered || this.references.get() > 0)) ? findLoss() : problem;
+	}
+
+	/**
+	 * Release one reference. If it was the last one, release each lock that no other
+	 * scope needs, and downgrade each write lock that is now needed only for reading.
+	 * @return the problem as described for {@link #exit()}, or {@code null} if the scope
+	 * has not ended
+	 */
+	public @Nullable RedlockException release() {
+		RedlockException result = null;
+		for (HeldLock lock : dropReference()) {
+			result = worse(result, lock.remove(this) ? lock.release() : lock.downgradeIfOnlyRead());
+		}
+		return result;
+	}
+
+	/**
+	 * Release one reference without blocking. Unlike {@link #release()}, this method does
+	 * not downgrade locks.
+	 */
+	public CompletableFuture<@Nullable RedlockException> releaseAsync() {
+		CompletableFuture<@Nullable RedlockException> result = CompletableFuture.completedFuture(null);
+		for (HeldLock lock : dropReference()) {
+			result = lock.remove(this)
+					? result.<@Nullable RedlockException, @Nullable RedlockException>thenCombine(lock.releaseAsync(),
+							LockScope::worse)
+					: result.<@Nullable RedlockException>thenApply((problem) -> worse(problem, lock.findLoss()));
+		}
+		return result;
+	}
+
+	private static @Nullable RedlockException worse(@Nullable RedlockException first,
+			@Nullable RedlockException second) {
+		return (first instanceof LockLostException || second == null) ? first : second;
+	}
+
+	/** End this scope because its work never ran. This method does not block. */
+	public void discard() {
+		this.running = false;
+		dropReference().stream().filter((lock) -> lock.remove(this)).forEach(HeldLock::discard);
+	}
+
+	/** End this scope and leave the release of its locks to the caller. */
+	public void forget() {
+		this.running = false;
+		if (this.references.getAndSet(0) > 0) {
+			end().forEach((lock) -> lock.remove(this));
+		}
+	}
+
+	/** Return the locks that this scope must leave, or none if it is still referenced. */
+	private List<HeldLock> dropReference() {
+		return (this.references.getAndUpdate((count) -> Math.max(count - 1, 0)) == 1) ? end() : List.of();
+	}
+
+	private List<HeldLock> end() {
+		Runnable onEnd = this.onEnd;
+		if (onEnd != null) {
+			onEnd.run();
+		}
+		return this.locks;
+	}
+
+	/**
+	 * Report the locks of this scope as lost, except for locks that an older scope still
+	 * uses.
+	 */
+	void lose(String reason) {
+		for (HeldLock lock : this.locks) {
+			if (lock.users().indexOf(this) == 0 && lock.handle() instanceof Scopable scopable) {
+				scopable.lose(reason, null);
+			}
+		}
+	}
+
+	/**
+	 * Decide which exception the caller of this scope receives.
+	 * @see LockClaim#outcome
+	 */
+	@Nullable Throwable outcome(@Nullable Throwable error, @Nullable RedlockException problem) {
+		Throwable outcome = this.claim.outcome(error, problem);
+		// The rollback of a nested transaction does not undo an earlier commit.
+		return (outcome instanceof LockLostException loss && loss.isRolledBack()
+				&& this.locks.stream().anyMatch(HeldLock::isCommitted)) ? HeldLock.afterCommit(loss) : outcome;
+	}
+
+}

@@ -1,0 +1,62 @@
+package io.github.redlock.internal.scope;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import io.github.redlock.LockHandle;
+
+/**
+ * The scopes that enclose the running code. A reactive pipeline stores an instance in its
+ * Reactor context, with this class as the key.
+ *
+ * @param scopes the scopes, innermost first
+ */
+public record ScopeStack(List<LockScope> scopes) {
+
+	public static final ScopeStack EMPTY = new ScopeStack(List.of());
+
+	/** Return a stack in which the given scopes are nested inside those of this stack. */
+	public ScopeStack push(ScopeStack inner) {
+		List<LockScope> all = new ArrayList<>(inner.scopes);
+		all.addAll(this.scopes);
+		return new ScopeStack(all);
+	}
+
+	/** Return the locks of all scopes, innermost first. */
+	public List<HeldLock> locks() {
+		return this.scopes.isEmpty() ? List.of()
+				: this.scopes.stream().flatMap((scope) -> scope.locks().stream()).toList();
+	}
+
+	/** Return the lock of the innermost scope, if any. */
+	public Optional<LockHandle> current() {
+		return this.scopes.isEmpty() ? Optional.empty() : Optional.of(this.scopes.get(0).handle());
+	}
+
+	/**
+	 * Check that this stack has valid locks on the given resources, or that the innermost
+	 * lock is valid if no resources are given.
+	 */
+	public void assertLocked(List<String> expected) {
+		List<LockHandle> held = locks().stream().map(HeldLock::handle).toList();
+		List<LockHandle> covering = expected.isEmpty() ? held.subList(0, 1)
+				: held.stream().filter((lock) -> lock.resources().stream().anyMatch(expected::contains)).toList();
+		Set<String> covered = covering.stream()
+			.flatMap((lock) -> lock.resources().stream())
+			.collect(Collectors.toSet());
+		if (!covered.containsAll(expected)) {
+			throw new IllegalStateException("Expected a lock on " + expected + ", but the caller holds "
+					+ held.stream().flatMap((lock) -> lock.resources().stream()).toList()
+					+ ". Self-invocation may have bypassed the proxy");
+		}
+		for (LockHandle lock : covering) {
+			if (!lock.isValid()) {
+				throw new IllegalStateException("The lock on " + lock.resources() + " is no longer valid");
+			}
+		}
+	}
+
+}

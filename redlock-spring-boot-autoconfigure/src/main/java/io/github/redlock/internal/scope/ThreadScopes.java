@@ -1,0 +1,209 @@
+package io.github.redlock.internal.scope;
+
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.Supplier;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link LockScope scopes} of one thread. A blocking scope is <em>owned</em> by its
+ * thread until the scope ends, so that the thread can reenter its locks. Any scope is
+ * <em>bound</em> to a thread while its work runs there, so that the work sees it as the
+ * current lock. This class is thread-safe, because a scope can end on another thread.
+ */
+public final class ThreadScopes {
+
+	/**
+	 * The owned scopes, most recent first. They are indexed by resource because a single
+	 * transaction can keep thousands of locks. The thread locals contain only JDK
+	 * collections, so that an idle thread does not retain this library's class loader.
+	 */
+	private static final ThreadLocal<Map<String, Deque<LockScope>>> OWNED = ThreadLocal
+		.withInitial(ConcurrentHashMap::new);
+
+	/** The bound scopes, innermost first. */
+	private static final ThreadLocal<Deque<LockScope>> BOUND = ThreadLocal.withInitial(ConcurrentLinkedDeque::new);
+
+	private final Map<String, Deque<LockScope>> owned = OWNED.get();
+
+	private final Deque<LockScope> bound = BOUND.get();
+
+	private ThreadScopes() {
+	}
+
+	/** Return the scopes of the current thread. */
+	public static ThreadScopes get() {
+		return new ThreadScopes();
+	}
+
+	/** Return the scopes whose work is running on this thread. */
+	public ScopeStack stack() {
+		return this.bound.isEmpty() ? ScopeStack.EMPTY : new ScopeStack(List.copyOf(this.bound));
+	}
+
+	/**
+	 * Reenter the locks that this thread owns for the given claim, or acquire a new lock.
+	 * The returned scope is not bound yet.
+	 * @param acquire acquires the lock, or returns {@code null} if it is not available
+	 * @return the scope, or {@code null} if the lock is not available
+	 * @throws IllegalStateException if the thread would wait for a lock that it holds
+	 * @throws LockLostException if a lock that the thread holds is no longer valid
+	 */
+	public @Nullable LockScope enter(LockClaim claim, Supplier<@Nullable LockHandle> acquire, TransactionHook hook) {
+		LockScope scope = LockScope.reenter(claim, find(claim.redlock(), claim.resources()));
+		if (scope == null) {
+			rejectAsyncScope(claim);
+			LockHandle handle = acquire.get();
+			if (handle == null) {
+				return null;
+			}
+			scope = LockScope.acquired(claim, handle);
+		}
+		own(scope);
+		try {
+			hook.entered(scope);
+		}
+		catch (RuntimeException | Error ex) {
+			scope.discard();
+			throw ex;
+		}
+		return scope;
+	}
+
+	/**
+	 * Reject a blocking call if a surrounding asynchronous scope has locked the same
+	 * resource. Such a scope is bound to the thread, but the thread does not own it.
+	 */
+	private void rejectAsyncScope(LockClaim claim) {
+		for (HeldLock lock : stack().locks()) {
+			if (lock.overlaps(claim)) {
+				throw new IllegalStateException("Cannot lock " + claim.resources() + " in a blocking call, because the"
+						+ " surrounding asynchronous scope holds the lock and cannot be reentered by thread. Call code"
+						+ " that does not lock the resource again");
+			}
+		}
+	}
+
+	/** Let this thread reenter the locks of the given scope until the scope ends. */
+	public void own(LockScope scope) {
+		List<String> resources = new ArrayList<>();
+		scope.locks().forEach((lock) -> resources.addAll(lock.handle().resources()));
+		resources.forEach((resource) -> this.owned.compute(resource, (key, existing) -> {
+			Deque<LockScope> scopes = (existing != null) ? existing : new ConcurrentLinkedDeque<>();
+			scopes.push(scope);
+			return scopes;
+		}));
+		scope.onEnd(() -> disown(scope, resources));
+	}
+
+	private void disown(LockScope scope, List<String> resources) {
+		this.bound.remove(scope);
+		resources.forEach((resource) -> this.owned.computeIfPresent(resource,
+				(key, scopes) -> (scopes.remove(scope) && scopes.isEmpty()) ? null : scopes));
+	}
+
+	/**
+	 * Bind the scope of a {@code Lock} until it is {@linkplain #exit exited}.
+	 * @param tag the object by which {@link #findTagged} finds the scope
+	 */
+	public void bind(LockScope scope, Object tag) {
+		scope.tag(tag);
+		bind(scope);
+	}
+
+	/** Return the most recent running scope on a resource with the given tag, if any. */
+	public @Nullable LockScope findTagged(String resource, Object tag) {
+		return scopesOn(resource).stream()
+			.filter((scope) -> scope.isRunning() && scope.hasTag(tag))
+			.findFirst()
+			.orElse(null);
+	}
+
+	/** Make the given scope the innermost one. */
+	void bind(LockScope scope) {
+		this.bound.push(scope);
+	}
+
+	void unbind(LockScope scope) {
+		this.bound.remove(scope);
+	}
+
+	/**
+	 * End the work of a {@linkplain #bind bound} scope. Its locks are released unless
+	 * another scope or a transaction still needs them.
+	 * @return the exception for a lost lock or an unconfirmed release, if any
+	 */
+	public @Nullable RedlockException exit(LockScope scope, TransactionHook hook) {
+		hook.exiting();
+		unbind(scope);
+		return scope.exit();
+	}
+
+	/** Run an action that does not see the scopes that are currently bound. */
+	public void runUnbound(Runnable action) {
+		List<LockScope> outer = stack().scopes();
+		this.bound.clear();
+		try {
+			action.run();
+		}
+		finally {
+			// The action may have unlocked a Lock.
+			outer.stream().filter(LockScope::isRunning).forEach(this.bound::addLast);
+		}
+	}
+
+	/** Return the scopes that this thread owns on a resource, most recent first. */
+	private List<LockScope> scopesOn(String resource) {
+		Deque<LockScope> scopes = this.owned.get(resource);
+		return (scopes != null) ? List.copyOf(scopes) : List.of();
+	}
+
+	/** Return all scopes that this thread owns. */
+	public List<LockScope> all() {
+		return this.owned.values().stream().flatMap(Deque::stream).distinct().toList();
+	}
+
+	/** Return the locks that this thread owns on any of the given resources. */
+	public List<HeldLock> find(@Nullable Redlock redlock, List<String> resources) {
+		return this.owned.isEmpty() ? List.of()
+				: resources.stream()
+					.flatMap((resource) -> scopesOn(resource).stream()
+						.flatMap((scope) -> scope.locks().stream())
+						.filter((lock) -> lock.isFrom(redlock) && lock.handle().resources().contains(resource)))
+					.distinct()
+					.toList();
+	}
+
+	/** Return whether a transaction keeps a lock whose work on this thread has ended. */
+	public boolean keepsLock() {
+		return all().stream().anyMatch((scope) -> !scope.isRunning());
+	}
+
+	/**
+	 * Reject the release or downgrade of a lock if an outer scope of this thread still
+	 * relies on the lock. Otherwise, the outer scope would continue unprotected.
+	 * @return whether any scope of this thread uses the lock
+	 */
+	public boolean checkNoOuterScope(LockHandle handle, boolean downgrade) {
+		int users = 0;
+		for (LockScope scope : scopesOn(handle.resources().get(0))) {
+			if (scope.locks().stream().anyMatch((lock) -> lock.handle().equals(handle)) && users++ > 0
+					&& handle.isValid() && !(downgrade && scope.claim().isRead())) {
+				throw new IllegalStateException("Cannot " + (downgrade ? "downgrade" : "release") + " the lock on "
+						+ handle.resources() + " because another scope of this thread, or its transaction, still needs"
+						+ " it. Do so in the outermost scope instead");
+			}
+		}
+		return users > 0;
+	}
+
+}

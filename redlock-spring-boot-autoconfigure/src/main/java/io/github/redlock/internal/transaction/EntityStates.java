@@ -1,0 +1,190 @@
+package io.github.redlock.internal.transaction;
+
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoField;
+import java.time.temporal.Temporal;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Date;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.FlushModeType;
+import jakarta.persistence.Tuple;
+import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
+import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.event.spi.EventSource;
+import org.hibernate.metamodel.mapping.EmbeddableMappingType;
+import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.BasicType;
+import org.hibernate.type.ComponentType;
+import org.hibernate.type.ManyToOneType;
+import org.hibernate.type.Type;
+import org.jspecify.annotations.Nullable;
+
+/** Copies the state of Hibernate entities and compares it with their rows. */
+final class EntityStates {
+
+	/** Stands for an attribute whose value is not known, and which is not compared. */
+	private static final Object UNKNOWN = LazyPropertyInitializer.UNFETCHED_PROPERTY;
+
+	/** The precisions of SQL time types, in nanoseconds, from seconds to microseconds. */
+	private static final int[] PRECISIONS = { 1_000_000_000, 100_000_000, 10_000_000, 1_000_000, 100_000, 10_000,
+			1_000 };
+
+	private EntityStates() {
+	}
+
+	/**
+	 * Return the immutable basic values of a state, including those of embeddables. Other
+	 * values can change later, or can refer to the entity and prevent its collection.
+	 */
+	static @Nullable Object[] immutablePart(Type[] types, @Nullable Object[] values) {
+		@Nullable Object[] part = new Object[types.length];
+		for (int i = 0; i < types.length; i++) {
+			Object value = values[i];
+			if (types[i] instanceof ComponentType embeddable && !UNKNOWN.equals(value)) {
+				part[i] = (value != null) ? immutablePart(embeddable.getSubtypes(), embeddable.getPropertyValues(value))
+						: null;
+			}
+			else {
+				part[i] = (types[i] instanceof BasicType<?> && !types[i].isMutable()) ? value : UNKNOWN;
+			}
+		}
+		return part;
+	}
+
+	/**
+	 * Return the name of an updatable attribute in which the row differs from the given
+	 * state, or {@code null} if there is none.
+	 */
+	static @Nullable String findChange(@Nullable Object @Nullable [] state, EntityEntry entry, EventSource session) {
+		if (state == null) {
+			return null;
+		}
+		EntityPersister persister = entry.getPersister();
+		List<Attribute> attributes = new ArrayList<>();
+		for (int i = 0; i < state.length; i++) {
+			if (persister.getPropertyUpdateability()[i]) {
+				flatten(persister.getPropertyNames()[i], persister.getPropertyTypes()[i], state[i], attributes);
+			}
+		}
+		Map<String, @Nullable Object> row = readRow(attributes, entry, session);
+		for (Attribute attribute : attributes) {
+			Object stored = row.get(attribute.path);
+			// A deleted row has no values. Hibernate itself rejects its update.
+			if (row.containsKey(attribute.path) && attribute.differs(stored, attribute.value, session)) {
+				// A type without equals() differs even between two reads of the same row.
+				if (attribute.type.isEntityType() || !attribute.differs(stored,
+						readRow(attributes, entry, session).get(attribute.path), session)) {
+					return attribute.path;
+				}
+			}
+		}
+		return null;
+	}
+
+	private static void flatten(String path, Type type, @Nullable Object value, List<Attribute> attributes) {
+		if (UNKNOWN.equals(value)) {
+			return;
+		}
+		if (type instanceof ComponentType embeddable) {
+			EmbeddableMappingType mapping = embeddable.getMappingModelPart().getEmbeddableTypeDescriptor();
+			// The attributes of these embeddables cannot always be selected separately.
+			if (!mapping.isPolymorphic() && mapping.getAggregateMapping() == null) {
+				for (int i = 0; i < embeddable.getSubtypes().length; i++) {
+					flatten(path + "." + embeddable.getPropertyNames()[i], embeddable.getSubtypes()[i],
+							(value != null) ? embeddable.getPropertyValue(value, i) : null, attributes);
+				}
+			}
+		}
+		else if (type instanceof BasicType<?> || (type instanceof ManyToOneType && !path.contains("."))) {
+			attributes.add(new Attribute(path, type, value));
+		}
+	}
+
+	/** Return the current values of a row by path, or none if the row was deleted. */
+	private static Map<String, @Nullable Object> readRow(List<Attribute> attributes, EntityEntry entry,
+			EventSource session) {
+		EntityPersister persister = entry.getPersister();
+		Map<String, @Nullable Object> values = new HashMap<>();
+		Object[] snapshot = persister.getDatabaseSnapshot(entry.getId(), session);
+		for (int i = 0; snapshot != null && i < snapshot.length; i++) {
+			values.put(persister.getPropertyNames()[i], snapshot[i]);
+		}
+		// The snapshot contains null for each embeddable, so select their attributes.
+		List<String> embedded = attributes.stream().map(Attribute::path).filter((path) -> path.contains(".")).toList();
+		if (!embedded.isEmpty()) {
+			EntityManager entities = session;
+			for (Tuple tuple : entities
+				.createQuery("select e." + String.join(", e.", embedded) + " from " + persister.getEntityName()
+						+ " e where id(e) = :id", Tuple.class)
+				.setParameter("id", entry.getId())
+				.setFlushMode(FlushModeType.COMMIT)
+				.getResultList()) {
+				for (int i = 0; i < embedded.size(); i++) {
+					values.put(embedded.get(i), tuple.get(i));
+				}
+			}
+		}
+		return values;
+	}
+
+	/**
+	 * Return whether the database can have turned a written value into the stored one.
+	 * The known state is the written one if the entity has already been saved.
+	 */
+	private static boolean isRoundingOf(@Nullable Object stored, @Nullable Object written) {
+		if (stored instanceof BigDecimal rounded && written instanceof BigDecimal exact) {
+			return exact.setScale(rounded.scale(), RoundingMode.HALF_UP).compareTo(rounded) == 0;
+		}
+		if (stored instanceof Double rounded && written instanceof Double exact) {
+			return rounded == exact.floatValue() || (Double.isFinite(rounded) && Double.isFinite(exact)
+					&& isRoundingOf(BigDecimal.valueOf(rounded), BigDecimal.valueOf(exact)));
+		}
+		if (stored instanceof String padded && written instanceof String text) {
+			return padded.stripTrailing().equals(text.stripTrailing());
+		}
+		Instant rounded = toInstant(stored);
+		Instant exact = toInstant(written);
+		return rounded != null && exact != null
+				&& Arrays.stream(PRECISIONS)
+					.anyMatch((unit) -> rounded.get(ChronoField.NANO_OF_SECOND) % unit == 0
+							&& Duration.between(rounded, exact).abs().compareTo(Duration.ofNanos(unit)) < 0);
+	}
+
+	private static @Nullable Instant toInstant(@Nullable Object value) {
+		if (value instanceof Date date && !(value instanceof java.sql.Date || value instanceof java.sql.Time)) {
+			return date.toInstant();
+		}
+		if (value instanceof LocalTime time) {
+			return time.atDate(LocalDate.EPOCH).toInstant(ZoneOffset.UTC);
+		}
+		if (value instanceof LocalDateTime time) {
+			return time.toInstant(ZoneOffset.UTC);
+		}
+		return (value instanceof Instant || value instanceof OffsetDateTime || value instanceof ZonedDateTime)
+				? Instant.from((Temporal) value) : null;
+	}
+
+	/** The known value of a basic attribute or of a reference to another entity. */
+	private record Attribute(String path, Type type, @Nullable Object value) {
+
+		private boolean differs(@Nullable Object stored, @Nullable Object known, EventSource session) {
+			return this.type.isModified(stored, known, new boolean[] { true }, session) && !isRoundingOf(stored, known);
+		}
+
+	}
+
+}

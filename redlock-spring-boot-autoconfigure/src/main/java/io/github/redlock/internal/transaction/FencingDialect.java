@@ -1,0 +1,50 @@
+package io.github.redlock.internal.transaction;
+
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * The databases that can contain the {@link FencingTable}. Each database uses its own
+ * upsert, because an {@code UPDATE} followed by an {@code INSERT} deadlocks on the gap
+ * locks of MySQL and MariaDB.
+ */
+enum FencingDialect {
+
+	POSTGRESQL("""
+			INSERT INTO redlock_fence AS f (resource_key, token, version) VALUES (?, ?, 1)
+			ON CONFLICT (resource_key) DO UPDATE SET token = GREATEST(f.token, ?), version = f.version + 1
+			RETURNING token, version"""),
+
+	MYSQL("""
+			INSERT INTO redlock_fence (resource_key, token, version) VALUES (?, ?, 1)
+			ON DUPLICATE KEY UPDATE token = GREATEST(token, ?), version = version + 1"""),
+
+	H2("""
+			MERGE INTO redlock_fence f USING (VALUES (CAST(? AS VARCHAR(64)), CAST(? AS BIGINT))) n (resource_key, token)
+			ON f.resource_key = n.resource_key
+			WHEN MATCHED THEN UPDATE SET token = GREATEST(f.token, ?), version = f.version + 1
+			WHEN NOT MATCHED THEN INSERT (resource_key, token, version) VALUES (n.resource_key, n.token, 1)""");
+
+	/** The statement that locks a row. Its parameters are the key and twice the token. */
+	final String upsert;
+
+	FencingDialect(String upsert) {
+		this.upsert = upsert;
+	}
+
+	/** Return the dialect for the product name that a JDBC driver reports. */
+	static Optional<FencingDialect> of(String product) {
+		return Optional.ofNullable(switch (product) {
+			case "PostgreSQL" -> POSTGRESQL;
+			case "MySQL", "MariaDB" -> MYSQL;
+			case "H2" -> H2;
+			default -> null;
+		});
+	}
+
+	/** Return the classpath location of the script that creates the table. */
+	String schema() {
+		return "io/github/redlock/jdbc/schema-" + name().toLowerCase(Locale.ROOT) + ".sql";
+	}
+
+}

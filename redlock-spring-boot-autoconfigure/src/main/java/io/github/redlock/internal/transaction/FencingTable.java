@@ -1,0 +1,214 @@
+package io.github.redlock.internal.transaction;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+
+import javax.sql.DataSource;
+
+import io.github.redlock.RedlockConfigurationException;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.dao.DuplicateKeyException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.RowMapper;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.init.ScriptException;
+import org.springframework.jdbc.datasource.init.ScriptUtils;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/**
+ * The table {@code redlock_fence}, which stores the highest fencing token of each
+ * resource. A fenced transaction updates its row before it reads, and the row stays
+ * locked until the transaction ends. A former holder therefore either commits before its
+ * successor reads, or finds a higher token and is rolled back.
+ * <p>
+ * Each row also counts its updates. The token alone cannot reveal a stale snapshot,
+ * because one holder can commit several transactions. This class is thread-safe.
+ *
+ * @see <a href=
+ * "https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html"> How to do
+ * distributed locking</a>
+ */
+public final class FencingTable {
+
+	/** The number of rows that one transaction of the cleanup locks. */
+	private static final int CLEANUP_BATCH_SIZE = 100;
+
+	private static final RowMapper<Row> ROW = (row, number) -> new Row(row.getLong(1), row.getLong(2));
+
+	private final DataSource dataSource;
+
+	private final JdbcTemplate jdbc;
+
+	private final FencingDialect dialect;
+
+	private FencingTable(DataSource dataSource, FencingDialect dialect) {
+		this.dataSource = dataSource;
+		this.jdbc = new JdbcTemplate(dataSource);
+		this.dialect = dialect;
+	}
+
+	/**
+	 * Open the table in the given database.
+	 * @param initialize decides whether to create a missing table. Its argument tells
+	 * whether the database is embedded
+	 * @throws RedlockConfigurationException if the database is not supported or the table
+	 * is not usable
+	 */
+	public static FencingTable open(DataSource dataSource, Predicate<Boolean> initialize) {
+		try (Connection connection = dataSource.getConnection()) {
+			DatabaseMetaData metadata = connection.getMetaData();
+			String product = metadata.getDatabaseProductName();
+			FencingDialect dialect = FencingDialect.of(product)
+				.orElseThrow(() -> new RedlockConfigurationException(
+						"The fencing table does not support the database " + product + ".",
+						"Use PostgreSQL, MySQL, MariaDB or H2, or set redlock.fencing.jdbc.enabled=false and check"
+								+ " fencing tokens in your own statements."));
+			connection.setAutoCommit(true);
+			boolean embedded = dialect == FencingDialect.H2 && metadata.getURL().contains(":mem:");
+			check(connection, dialect, initialize.test(embedded) ? create(connection, dialect) : null);
+			return new FencingTable(dataSource, dialect);
+		}
+		catch (SQLException ex) {
+			throw new RedlockConfigurationException("Cannot connect to the database of the fencing table.",
+					"Check the data source, or set redlock.fencing.jdbc.enabled=false.", ex);
+		}
+	}
+
+	/**
+	 * Create the table. A failure is only returned, because another instance may be
+	 * creating the table concurrently.
+	 */
+	private static @Nullable ScriptException create(Connection connection, FencingDialect dialect) {
+		try {
+			ScriptUtils.executeSqlScript(connection,
+					new ClassPathResource(dialect.schema(), FencingTable.class.getClassLoader()));
+			return null;
+		}
+		catch (ScriptException ex) {
+			return ex;
+		}
+	}
+
+	private static void check(Connection connection, FencingDialect dialect, @Nullable ScriptException creation) {
+		try (Statement statement = connection.createStatement()) {
+			statement
+				.executeUpdate("UPDATE redlock_fence SET token = token, version = version WHERE resource_key = ''");
+		}
+		catch (SQLException ex) {
+			throw new RedlockConfigurationException(
+					"The fencing table redlock_fence is missing or not writable: " + ex.getMessage(),
+					"Create the table with the script classpath:" + dialect.schema()
+							+ ((creation == null) ? ", or set redlock.fencing.jdbc.initialize-schema=always" : "")
+							+ ". The application needs SELECT, INSERT, UPDATE and DELETE privileges on the table.",
+					(creation != null) ? creation : ex);
+		}
+	}
+
+	/**
+	 * Return the key of a resource's row. The key is a digest, because resource names can
+	 * be long and collations can treat different names as equal.
+	 */
+	static String key(String namespace, String resource) {
+		try {
+			return HexFormat.of()
+				.formatHex(MessageDigest.getInstance("SHA-256")
+					.digest((namespace + resource).getBytes(StandardCharsets.UTF_8)));
+		}
+		catch (NoSuchAlgorithmException ex) {
+			throw new IllegalStateException(ex);
+		}
+	}
+
+	boolean isIn(DataSource dataSource) {
+		return this.dataSource.equals(dataSource);
+	}
+
+	/**
+	 * Return whether the database lets a repeatable-read transaction update a row that
+	 * has changed since its snapshot.
+	 */
+	boolean hidesStaleSnapshots() {
+		return this.dialect == FencingDialect.MYSQL;
+	}
+
+	/**
+	 * Return the version of a row in the transaction's snapshot, or 0 if it is absent.
+	 */
+	long versionInSnapshot(String key) {
+		List<Row> rows = this.jdbc.query("SELECT token, version FROM redlock_fence WHERE resource_key = ?", ROW, key);
+		return rows.isEmpty() ? 0 : rows.get(0).version();
+	}
+
+	/** Lock a row, raise its token to the given one, and return its current state. */
+	Row store(String key, long token) {
+		if (this.dialect == FencingDialect.POSTGRESQL) {
+			return this.jdbc.query(this.dialect.upsert, ROW, key, token, token).get(0);
+		}
+		try {
+			this.jdbc.update(this.dialect.upsert, key, token, token);
+		}
+		catch (DuplicateKeyException ex) {
+			// The MERGE statement of H2 fails if another transaction inserts the row.
+			this.jdbc.update(this.dialect.upsert, key, token, token);
+		}
+		// A locking read does not create a snapshot, which would predate further rows.
+		return this.jdbc.query("SELECT token, version FROM redlock_fence WHERE resource_key = ? FOR UPDATE", ROW, key)
+			.get(0);
+	}
+
+	/**
+	 * Delete the rows whose token is lower than the given one, in small transactions.
+	 * @return the number of deleted rows
+	 */
+	int deleteBelow(long token) {
+		TransactionTemplate transaction = new TransactionTemplate(new DataSourceTransactionManager(this.dataSource));
+		transaction.setIsolationLevel(TransactionDefinition.ISOLATION_READ_COMMITTED);
+		int deleted = 0;
+		String after = "";
+		while (true) {
+			List<String> keys = this.jdbc.query(
+					"SELECT resource_key FROM redlock_fence WHERE resource_key > ? AND token < ? ORDER BY resource_key LIMIT "
+							+ CLEANUP_BATCH_SIZE,
+					(row, number) -> row.getString(1), after, token);
+			if (keys.isEmpty()) {
+				return deleted;
+			}
+			deleted += Objects.requireNonNull(transaction.execute((status) -> deleteUnlocked(keys, token)));
+			after = keys.get(keys.size() - 1);
+		}
+	}
+
+	/** Skip locked rows, so that the cleanup never waits while it blocks other rows. */
+	private int deleteUnlocked(List<String> keys, long token) {
+		List<String> locked = this.jdbc.query(
+				"SELECT resource_key FROM redlock_fence WHERE token < " + token + " AND resource_key IN ("
+						+ String.join(", ", Collections.nCopies(keys.size(), "?")) + ") FOR UPDATE SKIP LOCKED",
+				(row, number) -> row.getString(1), keys.toArray());
+		this.jdbc.batchUpdate("DELETE FROM redlock_fence WHERE resource_key = ?",
+				locked.stream().map((key) -> new Object[] { key }).toList());
+		return locked.size();
+	}
+
+	/**
+	 * The state of a row.
+	 *
+	 * @param token the highest token that has been stored
+	 * @param version the number of transactions that have updated the row
+	 */
+	record Row(long token, long version) {
+	}
+
+}

@@ -1,0 +1,299 @@
+package io.github.redlock.internal.transaction;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
+import io.github.redlock.internal.scope.LockScope;
+import io.github.redlock.internal.scope.ThreadScopes;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * The locks that protect one blocking transaction. They are the locks of the scopes that
+ * were running when the transaction began, and of the scopes that were entered since. The
+ * transaction keeps these locks until it completes, stores their tokens in the fencing
+ * table, and does not commit if one of them is lost.
+ * <p>
+ * An instance is a synchronization of its transaction, and is used only by the thread of
+ * that transaction.
+ */
+final class GuardedTransaction implements TransactionSynchronization {
+
+	/** The transaction that began most recently on this thread and has not completed. */
+	private static final ThreadLocal<@Nullable GuardedTransaction> INNERMOST = new ThreadLocal<>();
+
+	/**
+	 * The prefix of the transaction names of Spring Batch's job repository. These
+	 * transactions must be able to record that a job failed because its lock was lost.
+	 */
+	private static final String JOB_REPOSITORY = "org.springframework.batch.core.repository.";
+
+	private final @Nullable GuardedTransaction outer = INNERMOST.get();
+
+	private final boolean readOnly = TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+
+	private final boolean exempt = Objects.toString(TransactionSynchronizationManager.getCurrentTransactionName())
+		.startsWith(JOB_REPOSITORY);
+
+	private final TransactionLocks locks = new TransactionLocks();
+
+	private final TransactionSynchronization release = new Release();
+
+	/** The database of the transaction, if it is known. */
+	private final @Nullable ManagedDatabase database;
+
+	private final TransactionFence fence;
+
+	/** The exclusive scopes that this transaction retained first and last. */
+	private final List<LockScope> firstAndLast = new ArrayList<>(2);
+
+	private boolean suspended;
+
+	private boolean completing;
+
+	private volatile boolean completed;
+
+	/** A loss that was revealed by releasing the locks after the commit. */
+	private @Nullable LockLostException lateLoss;
+
+	private GuardedTransaction(@Nullable ManagedDatabase database) {
+		this.database = database;
+		this.fence = new TransactionFence((this.readOnly || this.exempt) ? null : database,
+				(this.outer != null) ? this.outer.fence : null);
+	}
+
+	/** Return whether the current thread has a transaction that can be guarded. */
+	static boolean isActive() {
+		return TransactionSynchronizationManager.isActualTransactionActive()
+				&& TransactionSynchronizationManager.isSynchronizationActive();
+	}
+
+	/** Start guarding the transaction that has just begun on the current thread. */
+	static GuardedTransaction begin(@Nullable ManagedDatabase database) {
+		GuardedTransaction transaction = new GuardedTransaction(database);
+		TransactionSynchronizationManager.registerSynchronization(transaction);
+		INNERMOST.set(transaction);
+		List<LockScope> running = transaction.runningScopes();
+		for (int i = running.size() - 1; i >= 0; i--) {
+			transaction.retain(running.get(i));
+		}
+		transaction.fence.store(running, false);
+		return transaction;
+	}
+
+	/** Return the guard of the current transaction, even if it is already completing. */
+	static @Nullable GuardedTransaction find() {
+		GuardedTransaction innermost = INNERMOST.get();
+		return (innermost != null && !innermost.suspended && !innermost.completed && isActive()) ? innermost : null;
+	}
+
+	/**
+	 * Return the guard of the current transaction, or {@code null} if there is no
+	 * transaction. The guard is created if the transaction manager has not reported the
+	 * transaction to the {@link TransactionGuard}.
+	 */
+	static @Nullable GuardedTransaction current() {
+		GuardedTransaction found = find();
+		if (found != null && !found.completing) {
+			return found;
+		}
+		return isActive() ? begin(null) : null;
+	}
+
+	/**
+	 * Return the scopes whose work is running on this thread. A lease that has expired no
+	 * longer counts, because the application may never unlock it.
+	 */
+	private List<LockScope> runningScopes() {
+		List<LockScope> scopes = this.exempt ? List.of() : ThreadScopes.get().stack().scopes();
+		return scopes.isEmpty() ? scopes : scopes.stream().filter((scope) -> !scope.isExpiredLease()).toList();
+	}
+
+	private List<LockScope> scopes() {
+		List<LockScope> scopes = new ArrayList<>(runningScopes());
+		scopes.addAll(this.locks.scopes());
+		return scopes;
+	}
+
+	boolean isLocked() {
+		return !scopes().isEmpty();
+	}
+
+	/** Add a scope that was entered inside this transaction. */
+	void join(LockScope scope) {
+		if (this.database != null && !this.readOnly && !scope.isReentered() && scope.claim().isExclusive()) {
+			Warnings warnings = this.database.warnings();
+			if (scope.claim().suspendsTransaction()) {
+				warnings.suspendedTransaction(scope);
+			}
+			else if (warnings.isEnabled()
+					&& this.database.isolation() >= TransactionDefinition.ISOLATION_REPEATABLE_READ) {
+				warnings.staleSnapshot(scope);
+			}
+		}
+		if (!scope.claim().suspendsTransaction()) {
+			retain(scope);
+			this.fence.store(List.of(scope), true);
+			throwIfPresent(this.fence.failure());
+			if (scope.claim().guardsCommit() && !scope.handle().isValid()) {
+				throwIfPresent(scope.findLoss());
+			}
+		}
+	}
+
+	/** Store the token of a lock that has no scope. */
+	void fence(LockHandle lock) {
+		this.fence.store(lock);
+	}
+
+	/**
+	 * Return whether releasing a lock now lets the next holder read data that this
+	 * transaction has yet to commit.
+	 */
+	boolean isExposedByReleaseOf(LockHandle lock) {
+		return !this.completing && !this.fence.hasStored(lock);
+	}
+
+	private void retain(LockScope scope) {
+		if (!scope.claim().isKeptByTransaction()) {
+			return;
+		}
+		this.locks.retain(scope);
+		TransactionSynchronizationManager.registerSynchronization(this.release);
+		if (scope.claim().isExclusive() && !scope.isReentered()) {
+			if (this.firstAndLast.size() == 2) {
+				this.firstAndLast.remove(1);
+			}
+			this.firstAndLast.add(scope);
+		}
+	}
+
+	/**
+	 * Return exclusive scopes of this transaction in the order of their acquisition. The
+	 * list includes the first and the last one, but can omit those in between.
+	 */
+	List<LockScope> exclusiveScopes() {
+		return Stream.concat(this.firstAndLast.stream(), runningScopes().stream())
+			.filter((scope) -> scope.claim().isExclusive())
+			.sorted(Comparator.comparingLong(LockScope::sequence))
+			.toList();
+	}
+
+	/**
+	 * Return the reason why this transaction must be rolled back, or {@code null} if it
+	 * may commit.
+	 */
+	@Nullable RuntimeException findObstacle() {
+		RuntimeException failure = this.fence.failure();
+		return (failure != null) ? failure : TransactionLocks.findLoss(scopes());
+	}
+
+	/** Like {@link #findObstacle()}, but ignore the locks that are only kept. */
+	@Nullable RuntimeException findRunningObstacle() {
+		return (this.fence.failure() != null || TransactionLocks.findLoss(runningScopes()) != null) ? findObstacle()
+				: null;
+	}
+
+	/** Make the last check, directly before the commit is sent. */
+	void checkAndCommit() {
+		throwIfPresent(findObstacle());
+		markCommitted();
+	}
+
+	private void markCommitted() {
+		if (!this.readOnly) {
+			TransactionLocks.markCommitted(scopes());
+		}
+	}
+
+	/** Report a loss that was detected only after the commit. */
+	void throwLateLoss() {
+		throwIfPresent(this.lateLoss);
+	}
+
+	static void throwIfPresent(@Nullable RuntimeException error) {
+		if (error != null) {
+			throw error;
+		}
+	}
+
+	/** Run before the callbacks of the application, which may start transactions. */
+	@Override
+	public int getOrder() {
+		return HIGHEST_PRECEDENCE;
+	}
+
+	@Override
+	public void suspend() {
+		this.suspended = true;
+	}
+
+	@Override
+	public void resume() {
+		this.suspended = false;
+	}
+
+	@Override
+	public void savepoint(Object savepoint) {
+		this.fence.savepoint(savepoint);
+	}
+
+	@Override
+	public void savepointRollback(Object savepoint) {
+		this.fence.rollBackTo(savepoint);
+	}
+
+	@Override
+	public void beforeCommit(boolean readOnly) {
+		// Store the tokens again if the rollback to a savepoint has removed them.
+		this.fence.store(runningScopes(), true);
+		throwIfPresent(findObstacle());
+	}
+
+	@Override
+	public void beforeCompletion() {
+		this.completing = true;
+	}
+
+	@Override
+	public void afterCommit() {
+		markCommitted();
+		this.fence.end();
+	}
+
+	@Override
+	public void afterCompletion(int status) {
+		this.completed = true;
+		this.fence.end();
+		GuardedTransaction innermost = INNERMOST.get();
+		while (innermost != null && innermost.completed) {
+			innermost = innermost.outer;
+		}
+		INNERMOST.set(innermost);
+	}
+
+	/** Releases the locks, by default after the callbacks of the application. */
+	private final class Release implements TransactionSynchronization {
+
+		@Override
+		public void afterCompletion(int status) {
+			for (LockScope scope : GuardedTransaction.this.locks.drain()) {
+				// Spring ignores exceptions from this callback, so the transaction guard
+				// reports a loss to the caller instead.
+				if (scope.release() instanceof LockLostException loss && scope.claim().guardsCommit()) {
+					GuardedTransaction.this.lateLoss = loss;
+				}
+			}
+		}
+
+	}
+
+}

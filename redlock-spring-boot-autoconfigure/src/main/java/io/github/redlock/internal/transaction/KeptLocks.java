@@ -1,0 +1,94 @@
+package io.github.redlock.internal.transaction;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.github.redlock.internal.scope.BoundedWait;
+import io.github.redlock.internal.scope.HeldLock;
+import io.github.redlock.internal.scope.LockClaim;
+import io.github.redlock.internal.scope.LockScope;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The locks that a reactive transaction and its suspended transactions keep. A later call
+ * in the transaction must reenter such a lock, because it would otherwise wait for its
+ * own transaction. However, calls in one transaction can run concurrently and must still
+ * exclude each other. A call therefore reenters a lock only while no other call uses it.
+ * Until then, the call waits on the nodes as usual, so that its wait time applies. This
+ * class is thread-safe.
+ */
+final class KeptLocks {
+
+	@GuardedBy("this")
+	private final Set<TransactionLocks> transactions = new LinkedHashSet<>();
+
+	/** The calls that wait for a lock, in order of arrival. */
+	@GuardedBy("this")
+	private final List<Waiter> waiting = new ArrayList<>();
+
+	synchronized void add(TransactionLocks transaction) {
+		this.transactions.add(transaction);
+	}
+
+	synchronized void remove(TransactionLocks transaction) {
+		this.transactions.remove(transaction);
+	}
+
+	private synchronized Stream<HeldLock> locks() {
+		return this.transactions.stream()
+			.flatMap((transaction) -> transaction.scopes().stream())
+			.flatMap((scope) -> scope.locks().stream());
+	}
+
+	/** Reenter a kept lock as soon as it is unused, or acquire the lock. */
+	synchronized CompletableFuture<LockScope> enter(LockClaim claim) {
+		LockScope reentered = reenter(claim);
+		if (reentered != null) {
+			return CompletableFuture.completedFuture(reentered);
+		}
+		CompletableFuture<LockScope> entry = BoundedWait.acquireAsync(claim, locks().anyMatch(HeldLock::isOnlyKept));
+		this.waiting.add(new Waiter(claim, entry));
+		return entry;
+	}
+
+	private synchronized @Nullable LockScope reenter(LockClaim claim) {
+		List<HeldLock> locks = locks().filter((lock) -> lock.overlaps(claim)).toList();
+		return locks.stream().allMatch(HeldLock::isOnlyKept) ? LockScope.reenter(claim, locks) : null;
+	}
+
+	/** Let each waiting call reenter its lock if that lock is now unused. */
+	synchronized void resumeWaiters() {
+		this.waiting.removeIf((waiter) -> waiter.entry.isDone() || resume(waiter.claim, waiter.entry));
+	}
+
+	private boolean resume(LockClaim claim, CompletableFuture<LockScope> entry) {
+		// The waiter continues on the callback executor, without this monitor.
+		try {
+			LockScope scope = reenter(claim);
+			if (scope != null) {
+				entry.defaultExecutor().execute(() -> handOff(scope, entry));
+			}
+			return scope != null;
+		}
+		catch (RuntimeException ex) {
+			entry.defaultExecutor().execute(() -> entry.completeExceptionally(ex));
+			return true;
+		}
+	}
+
+	private void handOff(LockScope scope, CompletableFuture<LockScope> entry) {
+		if (!entry.complete(scope)) {
+			scope.discard();
+			resumeWaiters();
+		}
+	}
+
+	private record Waiter(LockClaim claim, CompletableFuture<LockScope> entry) {
+	}
+
+}

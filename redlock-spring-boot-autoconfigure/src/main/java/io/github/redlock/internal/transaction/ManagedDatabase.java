@@ -1,0 +1,73 @@
+package io.github.redlock.internal.transaction;
+
+import java.sql.Connection;
+import java.util.function.Supplier;
+
+import javax.sql.DataSource;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.ResourceTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
+
+/**
+ * The JDBC database behind a transaction manager, and the checks that apply to it. This
+ * class is thread-safe.
+ */
+public final class ManagedDatabase {
+
+	private static final boolean JPA = ClassUtils.isPresent("org.springframework.orm.jpa.JpaTransactionManager",
+			ManagedDatabase.class.getClassLoader());
+
+	private final DataSource dataSource;
+
+	private final Warnings warnings;
+
+	private final Supplier<@Nullable FencingTable> table;
+
+	/** The default isolation level, which is cached because reading it costs a query. */
+	private volatile @Nullable Integer defaultIsolation;
+
+	ManagedDatabase(DataSource dataSource, Warnings warnings, Supplier<@Nullable FencingTable> table) {
+		this.dataSource = dataSource;
+		this.warnings = warnings;
+		this.table = table;
+	}
+
+	/** Return the data source of a JDBC or JPA transaction manager, if any. */
+	public static @Nullable DataSource dataSourceOf(PlatformTransactionManager manager) {
+		if (JPA && manager instanceof JpaTransactionManager jpa) {
+			return jpa.getDataSource();
+		}
+		return (manager instanceof ResourceTransactionManager owner
+				&& owner.getResourceFactory() instanceof DataSource dataSource) ? dataSource : null;
+	}
+
+	Warnings warnings() {
+		return this.warnings;
+	}
+
+	/** Return the fencing table, or {@code null} if this database does not have one. */
+	@Nullable FencingTable fencingTable() {
+		FencingTable table = this.table.get();
+		return (table != null && table.isIn(this.dataSource)) ? table : null;
+	}
+
+	/** Return the isolation level of the current transaction. */
+	int isolation() {
+		Integer level = TransactionSynchronizationManager.getCurrentTransactionIsolationLevel();
+		if (level == null) {
+			level = this.defaultIsolation;
+		}
+		if (level == null) {
+			level = new JdbcTemplate(this.dataSource).<Integer>execute(Connection::getTransactionIsolation);
+			this.defaultIsolation = level;
+		}
+		return level;
+	}
+
+}

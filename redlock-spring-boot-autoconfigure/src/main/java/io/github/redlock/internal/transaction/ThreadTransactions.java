@@ -1,0 +1,55 @@
+package io.github.redlock.internal.transaction;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.internal.scope.LockScope;
+import io.github.redlock.internal.scope.TransactionHook;
+
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * The {@link TransactionHook} for Spring's thread-bound transactions. It needs no
+ * application context, so locks are kept in transactions of any transaction manager.
+ */
+public final class ThreadTransactions implements TransactionHook {
+
+	private final Warnings warnings = new Warnings(true);
+
+	@Override
+	public void entered(LockScope scope) {
+		GuardedTransaction transaction = GuardedTransaction.current();
+		if (transaction != null) {
+			transaction.join(scope);
+		}
+	}
+
+	@Override
+	public void exiting() {
+		GuardedTransaction.current();
+	}
+
+	@Override
+	public boolean isWriting() {
+		return GuardedTransaction.isActive() && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+	}
+
+	@Override
+	public void releasing(LockHandle lock, String name) {
+		if (isWriting()) {
+			GuardedTransaction transaction = GuardedTransaction.find();
+			if (transaction == null || transaction.isExposedByReleaseOf(lock)) {
+				this.warnings.earlyRelease(lock, name);
+			}
+		}
+	}
+
+	@Override
+	public void fence(LockHandle lock) {
+		GuardedTransaction transaction = GuardedTransaction.current();
+		if (transaction == null) {
+			throw new IllegalStateException("Cannot fence " + lock.resources()
+					+ ": no transaction is active. Call fenceTransaction() as the first step of the transaction");
+		}
+		transaction.fence(lock);
+	}
+
+}

@@ -1,0 +1,181 @@
+package io.github.redlock.internal.transaction;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockMode;
+import io.github.redlock.internal.event.RedlockObserver.Fencing;
+import io.github.redlock.internal.scope.HeldLock;
+import io.github.redlock.internal.scope.LockScope;
+import io.github.redlock.internal.scope.Scopable;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.transaction.TransactionDefinition;
+
+/**
+ * The rows of the {@link FencingTable} that one transaction has locked. A stale token is
+ * reported by marking its lock as lost. Any other problem is recorded as the
+ * {@link #failure()} of the transaction. Nothing is thrown at first, because Spring does
+ * not clean up a transaction whose {@code afterBegin} listener fails. Not thread-safe.
+ */
+final class TransactionFence {
+
+	private static final Logger logger = LoggerFactory.getLogger(TransactionFence.class);
+
+	private final @Nullable ManagedDatabase database;
+
+	/** The fence of the suspended transaction, if any. */
+	private final @Nullable TransactionFence outer;
+
+	/** The keys of the locked rows, with the order in which they were locked. */
+	private final Map<String, Integer> rows = new HashMap<>();
+
+	/** The number of rows that were locked when each savepoint was created. */
+	private final Map<Object, Integer> savepoints = new HashMap<>();
+
+	private @Nullable RuntimeException failure;
+
+	/**
+	 * Create a fence.
+	 * @param database the database, or {@code null} if the transaction is not fenced
+	 */
+	TransactionFence(@Nullable ManagedDatabase database, @Nullable TransactionFence outer) {
+		this.database = database;
+		this.outer = outer;
+	}
+
+	@Nullable RuntimeException failure() {
+		return this.failure;
+	}
+
+	/**
+	 * Store the tokens of the given scopes, if they are fenced.
+	 * @param late whether the transaction may already have read data
+	 */
+	void store(List<LockScope> scopes, boolean late) {
+		if (this.database == null || this.failure != null || scopes.isEmpty()) {
+			return;
+		}
+		List<LockHandle> locks = scopes.stream()
+			.filter((scope) -> scope.claim().isFenced())
+			.flatMap((scope) -> scope.locks().stream())
+			.map(HeldLock::handle)
+			.filter((lock) -> lock instanceof Scopable && lock.isValid() && lock.mode() == LockMode.EXCLUSIVE)
+			.toList();
+		try {
+			FencingTable table = locks.isEmpty() ? null : this.database.fencingTable();
+			if (table != null) {
+				store(this.database, table, locks, late);
+			}
+		}
+		catch (RuntimeException ex) {
+			// Log the cause now. Some databases reject all further statements of the
+			// transaction, so the caller can get a different exception.
+			logger.warn("Failed to fence a transaction, which will be rolled back: {}", ex.toString());
+			this.failure = ex;
+		}
+	}
+
+	/** Implement {@link LockHandle#fenceTransaction()}. */
+	void store(LockHandle lock) {
+		FencingTable table = (this.database != null) ? this.database.fencingTable() : null;
+		if (this.database == null || table == null) {
+			throw new IllegalStateException("Cannot fence " + lock.resources() + ": the current transaction is"
+					+ " read-only, or its database has no fencing table. Set redlock.fencing.jdbc.enabled=true, and use"
+					+ " a read-write transaction of the primary transaction manager");
+		}
+		try {
+			lock.ensureValid();
+			store(this.database, table, List.of(lock), true);
+			lock.ensureValid();
+		}
+		catch (RuntimeException ex) {
+			this.failure = ex;
+			throw ex;
+		}
+	}
+
+	private void store(ManagedDatabase database, FencingTable table, List<LockHandle> locks, boolean late) {
+		// Lock the rows in a fixed order, so that transactions cannot deadlock on them.
+		SortedMap<String, LockHandle> missing = new TreeMap<>();
+		for (LockHandle lock : locks) {
+			keys(lock).stream().filter((key) -> !holds(key)).forEach((key) -> missing.put(key, lock));
+		}
+		for (Map.Entry<String, LockHandle> row : missing.entrySet()) {
+			boolean snapshot = late && table.hidesStaleSnapshots()
+					&& database.isolation() == TransactionDefinition.ISOLATION_REPEATABLE_READ;
+			store(table, row.getKey(), row.getValue(), snapshot);
+		}
+	}
+
+	private void store(FencingTable table, String key, LockHandle lock, boolean checkSnapshot) {
+		Scopable scopable = (Scopable) lock;
+		long token = lock.fencingToken();
+		Fencing outcome = Fencing.FAILED;
+		try {
+			long expectedVersion = checkSnapshot ? table.versionInSnapshot(key) + 1 : 0;
+			FencingTable.Row row = table.store(key, token);
+			this.rows.put(key, this.rows.size());
+			if (row.token() > token) {
+				outcome = Fencing.STALE_TOKEN;
+				scopable.learnToken(row.token());
+				scopable.lose("the fencing table contains a higher token (" + row.token() + ") than the token of this"
+						+ " lock (" + token + ")", null);
+			}
+			else if (checkSnapshot && row.version() != expectedVersion) {
+				outcome = Fencing.STALE_SNAPSHOT;
+				throw new OptimisticLockingFailureException("The snapshot of this transaction predates the last commit"
+						+ " under the lock on " + lock.resources() + ". Retry the transaction. To avoid this failure,"
+						+ " acquire the lock before the transaction begins, or use READ_COMMITTED isolation");
+			}
+			else {
+				outcome = Fencing.ACCEPTED;
+			}
+		}
+		finally {
+			scopable.fenced(outcome);
+		}
+	}
+
+	private static List<String> keys(LockHandle lock) {
+		String namespace = ((Scopable) lock).namespace();
+		return lock.resources().stream().map((resource) -> FencingTable.key(namespace, resource)).toList();
+	}
+
+	/**
+	 * Return whether this transaction or a suspended one has locked a row. An inner
+	 * transaction would wait forever for a row of a suspended transaction, and that row
+	 * already keeps other holders out.
+	 */
+	private boolean holds(String key) {
+		return this.rows.containsKey(key) || (this.outer != null && this.outer.holds(key));
+	}
+
+	boolean hasStored(LockHandle lock) {
+		return !this.rows.isEmpty() && this.rows.keySet().containsAll(keys(lock));
+	}
+
+	void savepoint(Object savepoint) {
+		if (!this.rows.isEmpty()) {
+			this.savepoints.put(savepoint, this.rows.size());
+		}
+	}
+
+	void rollBackTo(Object savepoint) {
+		int count = this.savepoints.getOrDefault(savepoint, 0);
+		this.rows.values().removeIf((position) -> position >= count);
+	}
+
+	/** Record that the database has unlocked all rows. */
+	void end() {
+		this.rows.clear();
+	}
+
+}

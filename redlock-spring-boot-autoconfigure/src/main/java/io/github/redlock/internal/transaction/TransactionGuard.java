@@ -1,0 +1,211 @@
+package io.github.redlock.internal.transaction;
+
+import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.function.Supplier;
+
+import javax.sql.DataSource;
+
+import io.github.redlock.LockLostException;
+import io.github.redlock.internal.scope.LockScope;
+import io.github.redlock.internal.scope.ThreadScopes;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.aop.Advisor;
+import org.springframework.aop.PointcutAdvisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.scope.ScopedObject;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
+import org.springframework.transaction.ConfigurableTransactionManager;
+import org.springframework.transaction.NoTransactionException;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.ResourceTransactionManager;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Reports the transactions of an application context to {@link GuardedTransaction} and
+ * {@link ReactiveTransactionGuard}.
+ * <p>
+ * The guard adds a listener to every blocking transaction manager that accepts one. The
+ * listener covers both declarative and programmatic transactions. The guard also adds
+ * advice directly inside the transaction advice of every proxy, including Spring Data
+ * repositories. That advice stops a method from running in a transaction that cannot
+ * commit, and it covers managers that do not accept listeners. By default, the
+ * transaction advice has the lowest precedence, so no order value can achieve this
+ * position. The advice is therefore inserted into existing proxies.
+ */
+public final class TransactionGuard implements SmartInstantiationAwareBeanPostProcessor {
+
+	private static final boolean REACTOR = ClassUtils.isPresent("reactor.core.publisher.Flux",
+			TransactionGuard.class.getClassLoader());
+
+	private final Warnings warnings;
+
+	private final Supplier<@Nullable FencingTable> fencingTable;
+
+	/**
+	 * Create a guard.
+	 * @param fencingTable supplies the fencing table lazily, or {@code null} if it is
+	 * disabled
+	 */
+	public TransactionGuard(Warnings warnings, Supplier<@Nullable FencingTable> fencingTable) {
+		this.warnings = warnings;
+		this.fencingTable = fencingTable;
+	}
+
+	@Override
+	public Object getEarlyBeanReference(Object bean, String beanName) {
+		// If a bean is part of a circular reference, its proxy is passed only to this
+		// callback and not to postProcessAfterInitialization.
+		return (bean instanceof Advised) ? postProcessAfterInitialization(bean, beanName) : bean;
+	}
+
+	@Override
+	public Object postProcessAfterInitialization(Object bean, String beanName) {
+		// Skip scoped proxies. The transaction manager behind a scoped proxy is processed
+		// separately when it is created.
+		if (bean instanceof PlatformTransactionManager manager && bean instanceof ConfigurableTransactionManager owner
+				&& !(bean instanceof ScopedObject)) {
+			// Copy the listeners, because the existing collection may be unmodifiable.
+			List<TransactionExecutionListener> listeners = new ArrayList<>(owner.getTransactionExecutionListeners());
+			listeners.add(new Listener(manager));
+			owner.setTransactionExecutionListeners(listeners);
+		}
+		if (bean instanceof Advised proxy && !proxy.isFrozen()) {
+			for (Advisor advisor : proxy.getAdvisors()) {
+				if (advisor instanceof PointcutAdvisor transactional
+						&& advisor.getAdvice() instanceof TransactionInterceptor) {
+					proxy.addAdvisor(proxy.indexOf(advisor) + 1,
+							new DefaultPointcutAdvisor(transactional.getPointcut(), new Advice()));
+					if (REACTOR) {
+						ReactiveTransactionGuard.advise(proxy, transactional, this.warnings);
+					}
+				}
+			}
+		}
+		return REACTOR ? ReactiveTransactionGuard.decorateOperator(bean, this.warnings) : bean;
+	}
+
+	/** Follows the transactions of one blocking transaction manager. */
+	private final class Listener implements TransactionExecutionListener {
+
+		/** The keys are weak, because an earlier listener can prevent the removal. */
+		private final Map<TransactionExecution, GuardedTransaction> committing = Collections
+			.synchronizedMap(new WeakHashMap<>());
+
+		private final @Nullable ManagedDatabase database;
+
+		/** Whether the manager sends pending writes only when it commits, as JPA does. */
+		private final boolean writesBehind;
+
+		private Listener(PlatformTransactionManager manager) {
+			DataSource dataSource = ManagedDatabase.dataSourceOf(manager);
+			this.database = (dataSource != null) ? new ManagedDatabase(dataSource, TransactionGuard.this.warnings,
+					TransactionGuard.this.fencingTable) : null;
+			this.writesBehind = dataSource != null && manager instanceof ResourceTransactionManager owner
+					&& !(owner.getResourceFactory() instanceof DataSource);
+		}
+
+		@Override
+		public void afterBegin(TransactionExecution transaction, @Nullable Throwable beginFailure) {
+			if (beginFailure == null && isSynchronized(transaction)) {
+				GuardedTransaction.begin(this.database);
+			}
+		}
+
+		private static boolean isSynchronized(TransactionExecution transaction) {
+			return transaction instanceof DefaultTransactionStatus status && status.isNewSynchronization();
+		}
+
+		@Override
+		public void beforeCommit(TransactionExecution transaction) {
+			if (!transaction.isNewTransaction()) {
+				return;
+			}
+			GuardedTransaction guarded = isSynchronized(transaction) ? GuardedTransaction.find() : null;
+			if (guarded == null) {
+				List<LockScope> scopes = ThreadScopes.get().stack().scopes();
+				GuardedTransaction.throwIfPresent(TransactionLocks.findLoss(scopes));
+				TransactionLocks.markCommitted(scopes);
+			}
+			else if (guarded.isLocked()) {
+				// The flush can wait for a long time, so it must precede the last check.
+				if (this.writesBehind && !transaction.isReadOnly() && !transaction.isRollbackOnly()) {
+					((TransactionStatus) transaction).flush();
+				}
+				guarded.checkAndCommit();
+				this.committing.put(transaction, guarded);
+			}
+		}
+
+		@Override
+		public void afterCommit(TransactionExecution transaction, @Nullable Throwable commitFailure) {
+			GuardedTransaction guarded = this.committing.remove(transaction);
+			if (guarded != null && commitFailure == null) {
+				guarded.throwLateLoss();
+			}
+		}
+
+		@Override
+		public void afterRollback(TransactionExecution transaction, @Nullable Throwable rollbackFailure) {
+			this.committing.remove(transaction);
+		}
+
+	}
+
+	/** The advice directly inside the transaction advice. */
+	private record Advice() implements MethodInterceptor, Serializable {
+
+		@Override
+		public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
+			GuardedTransaction found = GuardedTransaction.find();
+			GuardedTransaction transaction = (found != null) ? found : GuardedTransaction.current();
+			if (transaction == null) {
+				return invocation.proceed();
+			}
+			GuardedTransaction.throwIfPresent(rollBackIfNecessary(transaction));
+			Object result;
+			try {
+				result = invocation.proceed();
+			}
+			catch (Throwable ex) {
+				// The rollback rules may allow a commit for this exception.
+				RuntimeException obstacle = rollBackIfNecessary(transaction);
+				throw (obstacle != null && ex instanceof LockLostException) ? obstacle : ex;
+			}
+			GuardedTransaction.throwIfPresent(rollBackIfNecessary(transaction));
+			return result;
+		}
+
+		/** Mark the transaction as rollback-only if it cannot commit, and return why. */
+		private static @Nullable RuntimeException rollBackIfNecessary(GuardedTransaction transaction) {
+			RuntimeException obstacle = transaction.findRunningObstacle();
+			if (obstacle == null) {
+				return null;
+			}
+			try {
+				TransactionAspectSupport.currentTransactionStatus().setRollbackOnly();
+				return obstacle;
+			}
+			catch (NoTransactionException ex) {
+				// The method is not transactional, so the commit fails later instead.
+				return null;
+			}
+		}
+
+	}
+
+}

@@ -1,0 +1,77 @@
+package io.github.redlock.internal.transaction;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.github.redlock.LockLostException;
+import io.github.redlock.internal.scope.HeldLock;
+import io.github.redlock.internal.scope.LockScope;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The scopes that one blocking or reactive transaction retains until it completes. This
+ * class is thread-safe.
+ */
+final class TransactionLocks {
+
+	private final Map<Use, LockScope> retained = new LinkedHashMap<>();
+
+	private boolean drained;
+
+	/**
+	 * Retain a scope. A transaction can reenter a lock any number of times, so a scope is
+	 * skipped if an equivalent one is already retained.
+	 */
+	synchronized void retain(LockScope scope) {
+		Use use = new Use(scope.locks(), scope.claim().isRead(), scope.claim().guardsCommit());
+		if (!this.drained && !this.retained.containsKey(use) && scope.retain()) {
+			this.retained.put(use, scope);
+		}
+	}
+
+	synchronized List<LockScope> scopes() {
+		return List.copyOf(this.retained.values());
+	}
+
+	/**
+	 * Return the retained scopes, most recent first. The caller must release each of
+	 * them. Later calls return an empty list.
+	 */
+	synchronized List<LockScope> drain() {
+		List<LockScope> scopes = new ArrayList<>(this.retained.values());
+		Collections.reverse(scopes);
+		this.retained.clear();
+		this.drained = true;
+		return scopes;
+	}
+
+	/**
+	 * Return the exception with which to roll back a transaction that runs under the
+	 * given scopes, or {@code null} if none of the required locks is lost.
+	 */
+	static @Nullable LockLostException findLoss(List<LockScope> scopes) {
+		for (LockScope scope : scopes) {
+			LockLostException loss = scope.claim().guardsCommit() ? scope.findLoss() : null;
+			if (loss != null) {
+				boolean committed = scopes.stream()
+					.flatMap((each) -> each.locks().stream())
+					.anyMatch(HeldLock::isCommitted);
+				return new LockLostException(loss.getResources(),
+						loss.getMessage() + ". The current transaction was rolled back", loss.getCause(), !committed);
+			}
+		}
+		return null;
+	}
+
+	/** Record that a transaction under the given scopes is about to commit. */
+	static void markCommitted(List<LockScope> scopes) {
+		scopes.forEach((scope) -> scope.locks().forEach(HeldLock::markCommitted));
+	}
+
+	private record Use(List<HeldLock> locks, boolean read, boolean guardsCommit) {
+	}
+
+}

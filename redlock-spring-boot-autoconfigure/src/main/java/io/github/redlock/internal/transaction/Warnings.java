@@ -1,0 +1,106 @@
+package io.github.redlock.internal.transaction;
+
+import java.io.Serializable;
+import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.internal.scope.LockScope;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Warns about code that can lose updates or stall under contention. Each warning is
+ * logged once per method, so that developers see it before the first conflict occurs.
+ * This class is thread-safe.
+ */
+public final class Warnings implements Serializable {
+
+	private static final long serialVersionUID = 1L;
+
+	private static final Logger logger = LoggerFactory.getLogger(Warnings.class);
+
+	private static final List<String> FRAMEWORKS = List.of("java.", "jdk.", "org.springframework.", "org.hibernate.");
+
+	/** The fix for an entity that was loaded before the lock. */
+	static final String RELOAD = "Load the entity only after the lock is acquired, for example by passing its ID and"
+			+ " setting spring.jpa.open-in-view=false, or call EntityManager.refresh() under the lock";
+
+	private final ConcurrentHashMap.KeySetView<String, Boolean> logged = ConcurrentHashMap.newKeySet();
+
+	private final boolean enabled;
+
+	public Warnings(boolean enabled) {
+		this.enabled = enabled;
+	}
+
+	boolean isEnabled() {
+		return this.enabled;
+	}
+
+	/** Report a lock that was first acquired inside a repeatable-read transaction. */
+	void staleSnapshot(LockScope scope) {
+		warn(scope, "snapshot", "{} acquired the lock on {} inside a transaction with repeatable reads. If the"
+				+ " transaction has already read data, it does not see the changes of the previous holder and can"
+				+ " overwrite them. Acquire the lock before the transaction begins, or use READ_COMMITTED isolation");
+	}
+
+	/** Report a lock whose method suspends the caller's transaction. */
+	void suspendedTransaction(LockScope scope) {
+		warn(scope, "suspended", "{} acquires the lock on {} while its caller's transaction holds a database"
+				+ " connection, and then needs a second connection. Waiting callers can exhaust the connection pool and"
+				+ " block the holder. Call the method outside a transaction");
+	}
+
+	/** Report the update of an entity that was loaded before the lock was acquired. */
+	void staleEntity(LockScope scope, String entity) {
+		warn(scope, entity, "{} updates a " + entity + " entity that was loaded before the lock on {} was acquired."
+				+ " The call fails whenever the row has changed in between. " + RELOAD
+				+ ". With open-in-view, a request that has loaded an entity also keeps its database connection while it"
+				+ " waits for the lock, which can exhaust the connection pool");
+	}
+
+	/**
+	 * Report a handle that is released before its transaction commits.
+	 * @param name the lock name, or an empty string to warn once per calling method
+	 */
+	void earlyRelease(LockHandle lock, String name) {
+		String subject = name.isEmpty() ? caller() : "Lock '" + name + "'";
+		if (this.logged.add("release " + subject)) {
+			logger.warn("The lock on {} is released inside a read-write transaction ({}), so the next holder can read"
+					+ " data before the commit and overwrite it. Release the lock after the transaction, or use run(),"
+					+ " getLock() or @DistributedLock, which keep the lock until the transaction completes",
+					lock.resources(), subject);
+		}
+	}
+
+	private void warn(LockScope scope, String kind, String message) {
+		if (this.enabled) {
+			String method = method(scope);
+			if (this.logged.add(kind + " " + method)) {
+				logger.warn(message, method, scope.handle().resources());
+			}
+		}
+	}
+
+	private static String method(LockScope scope) {
+		Object method = scope.claim().method();
+		return (method != null) ? method.toString() : caller();
+	}
+
+	/** Return the innermost application method on the stack of the current thread. */
+	private static String caller() {
+		return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+			.walk((frames) -> frames.filter((frame) -> isApplication(frame.getDeclaringClass()))
+				.map((frame) -> frame.getClassName() + "." + frame.getMethodName())
+				.findFirst()
+				.orElse("A method"));
+	}
+
+	private static boolean isApplication(Class<?> type) {
+		boolean library = type.getName().startsWith("io.github.redlock.")
+				&& type.getProtectionDomain().equals(Warnings.class.getProtectionDomain());
+		return !library && !type.getName().contains("$$") && FRAMEWORKS.stream().noneMatch(type.getName()::startsWith);
+	}
+
+}

@@ -1,0 +1,9 @@
+/**
+ * Connects locks to Spring transactions. A transaction keeps the locks that protect it,
+ * and rolls back if one of them is lost. This package also detects stale reads and
+ * implements the fencing table.
+ */
+@NullMarked
+package io.github.redlock.internal.transaction;
+
+import org.jspecify.annotations.NullMarked;
