@@ -16,6 +16,10 @@ server:
   address: 127.0.0.1
 redlock:
   lock-events: ${sample.demo.enabled}
+  fencing:
+    jdbc:
+      enabled: true
+      initialize-schema: always
   retry:
     delay: 20ms
     jitter: 20ms

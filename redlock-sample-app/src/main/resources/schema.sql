@@ -1,8 +1,7 @@
 CREATE TABLE show (
 	name VARCHAR(100) PRIMARY KEY,
 	capacity INT NOT NULL,
-	available INT NOT NULL,
-	fencing_token BIGINT DEFAULT 0 NOT NULL
+	available INT NOT NULL
 );
 
 CREATE TABLE ticket (

@@ -44,21 +44,19 @@ class SeatTransferService {
 		Assert.isTrue(count > 0, () -> "'count' must be positive, but was " + count);
 		Assert.isTrue(!from.equals(to), () -> "'to' must differ from the source show '" + from + "'");
 		return this.redlock.using(List.of("show:" + from, "show:" + to), OPTIONS, (lock) -> {
-			Integer transferred = this.transaction.execute((status) -> transfer(from, to, count, lock.fencingToken()));
+			Integer transferred = this.transaction.execute((status) -> moveSeats(from, to, count));
 			return (transferred != null) ? transferred : 0;
 		});
 	}
 
-	private int transfer(String from, String to, int count, long token) {
-		this.shows.registerToken(from, token);
-		this.shows.registerToken(to, token);
+	private int moveSeats(String from, String to, int count) {
 		Show source = this.shows.find(from);
 		Show target = this.shows.find(to);
 		int transferred = Math.min(count, source.available());
-		this.shows.setAvailable(from, source.available() - transferred, token);
-		this.shows.setCapacity(from, source.capacity() - transferred, token);
-		this.shows.setAvailable(to, target.available() + transferred, token);
-		this.shows.setCapacity(to, target.capacity() + transferred, token);
+		this.shows.setAvailable(from, source.available() - transferred);
+		this.shows.setCapacity(from, source.capacity() - transferred);
+		this.shows.setAvailable(to, target.available() + transferred);
+		this.shows.setCapacity(to, target.capacity() + transferred);
 		return transferred;
 	}
 

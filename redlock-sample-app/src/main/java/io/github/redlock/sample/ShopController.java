@@ -85,8 +85,7 @@ class ShopController {
 		catch (TicketService.SoldOutException ex) {
 			return "soldOut";
 		}
-		catch (RedlockException | ShowRepository.StaleTokenException | DuplicateKeyException
-				| ConcurrencyFailureException ex) {
+		catch (RedlockException | DuplicateKeyException | ConcurrencyFailureException ex) {
 			return "failed";
 		}
 	}

@@ -20,8 +20,7 @@ class ShopExceptionHandler {
 
 	private static final Logger logger = LoggerFactory.getLogger(ShopExceptionHandler.class);
 
-	@ExceptionHandler({ ShowRepository.StaleTokenException.class, DuplicateKeyException.class,
-			ConcurrencyFailureException.class })
+	@ExceptionHandler({ DuplicateKeyException.class, ConcurrencyFailureException.class })
 	ProblemDetail handleConcurrentUpdate(RuntimeException ex) {
 		logger.info("Rolled back request: {}", ex.getMessage());
 		return ProblemDetail.forStatusAndDetail(HttpStatus.SERVICE_UNAVAILABLE,

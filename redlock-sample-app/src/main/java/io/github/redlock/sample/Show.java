@@ -7,9 +7,8 @@ package io.github.redlock.sample;
  * @param capacity the total number of seats
  * @param available the number of unsold seats
  * @param sold the number of tickets issued
- * @param fencingToken the highest fencing token registered for the show
  */
-public record Show(String name, int capacity, int available, int sold, long fencingToken) {
+public record Show(String name, int capacity, int available, int sold) {
 
 	/**
 	 * Return whether the sold and available seats add up to the capacity.

@@ -9,19 +9,13 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Repository;
 
 /**
- * Repository for shows, tickets, and reports. The repository uses fencing tokens to
- * reject stale writes.
- * <p>
- * A lock holder {@linkplain #registerToken registers its token} before reading a show. An
- * update succeeds only if no other token has been registered since then. Checking the
- * token only on write is not sufficient. A previous holder could write between the
- * current holder's read and write, and that update would be lost.
+ * Repository for shows, tickets, and reports.
  */
 @Repository
 public class ShowRepository {
 
 	private static final String SELECT_SHOWS = """
-			SELECT name, capacity, available, fencing_token,
+			SELECT name, capacity, available,
 			       (SELECT COUNT(*) FROM ticket WHERE ticket.show_name = show.name) AS sold
 			FROM show""";
 
@@ -45,53 +39,18 @@ public class ShowRepository {
 			.orElseThrow(() -> new UnknownShowException(name));
 	}
 
-	/**
-	 * Register a fencing token so that writes from previous lock holders are rejected.
-	 * Call this method before reading any data on which an update depends.
-	 * @throws UnknownShowException if the show does not exist
-	 * @throws StaleTokenException if a higher token is already registered
-	 */
-	public void registerToken(String name, long token) {
-		int updated = this.jdbc
-			.sql("UPDATE show SET fencing_token = :token WHERE name = :name AND fencing_token <= :token")
-			.param("token", token)
-			.param("name", name)
-			.update();
-		if (updated == 0) {
-			throw new StaleTokenException(find(name), token);
-		}
-	}
-
-	/**
-	 * Set the number of available seats.
-	 * @throws StaleTokenException if {@code token} is not the currently registered token
-	 */
-	public void setAvailable(String name, int available, long token) {
-		int updated = this.jdbc
-			.sql("UPDATE show SET available = :available WHERE name = :name AND fencing_token = :token")
+	public void setAvailable(String name, int available) {
+		this.jdbc.sql("UPDATE show SET available = :available WHERE name = :name")
 			.param("available", available)
 			.param("name", name)
-			.param("token", token)
 			.update();
-		if (updated == 0) {
-			throw new StaleTokenException(find(name), token);
-		}
 	}
 
-	/**
-	 * Set the total number of seats.
-	 * @throws StaleTokenException if {@code token} is not the currently registered token
-	 */
-	void setCapacity(String name, int capacity, long token) {
-		int updated = this.jdbc
-			.sql("UPDATE show SET capacity = :capacity WHERE name = :name AND fencing_token = :token")
+	void setCapacity(String name, int capacity) {
+		this.jdbc.sql("UPDATE show SET capacity = :capacity WHERE name = :name")
 			.param("capacity", capacity)
 			.param("name", name)
-			.param("token", token)
 			.update();
-		if (updated == 0) {
-			throw new StaleTokenException(find(name), token);
-		}
 	}
 
 	/**
@@ -130,20 +89,6 @@ public class ShowRepository {
 
 		UnknownShowException(String name) {
 			super("Show '" + name + "' does not exist");
-		}
-
-	}
-
-	/**
-	 * Thrown when a write is rejected because its fencing token is out of date.
-	 */
-	public static final class StaleTokenException extends RuntimeException {
-
-		private static final long serialVersionUID = 1L;
-
-		StaleTokenException(Show show, long token) {
-			super("Update of show '" + show.name() + "' rejected: fencing token " + token + " is stale (current token: "
-					+ show.fencingToken() + ")");
 		}
 
 	}

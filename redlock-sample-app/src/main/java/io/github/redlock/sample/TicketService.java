@@ -1,6 +1,5 @@
 package io.github.redlock.sample;
 
-import io.github.redlock.CurrentLock;
 import io.github.redlock.annotation.DistributedLock;
 
 import org.springframework.stereotype.Service;
@@ -8,8 +7,9 @@ import org.springframework.transaction.annotation.Transactional;
 
 /**
  * Sells tickets using a read-modify-write sequence. The lock serializes purchases for
- * each show across all instances. The fencing token lets the database reject writes from
- * a holder whose lock has expired. The transaction commits before the lock is released.
+ * each show across all instances. The fencing table, which is enabled in
+ * {@code application.yml}, rejects the transaction of a former holder. The transaction
+ * commits before the lock is released.
  */
 @Service
 class TicketService {
@@ -28,14 +28,12 @@ class TicketService {
 	@DistributedLock(name = "show", key = "#show", ttl = 10_000, waitTimeString = "${shop.lock-wait-time:30s}")
 	@Transactional
 	public int buy(String show, String buyer) {
-		long token = CurrentLock.get().fencingToken();
-		this.shows.registerToken(show, token);
 		Show current = this.shows.find(show);
 		if (current.available() == 0) {
 			throw new SoldOutException(show);
 		}
 		int seat = current.sold() + 1;
-		this.shows.setAvailable(show, current.available() - 1, token);
+		this.shows.setAvailable(show, current.available() - 1);
 		this.shows.addTicket(show, seat, buyer);
 		return seat;
 	}

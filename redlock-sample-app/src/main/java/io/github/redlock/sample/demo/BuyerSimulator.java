@@ -2,8 +2,8 @@ package io.github.redlock.sample.demo;
 
 import java.util.concurrent.CountDownLatch;
 
+import io.github.redlock.LockLostException;
 import io.github.redlock.RedlockException;
-import io.github.redlock.sample.ShowRepository;
 import io.github.redlock.sample.demo.DemoRepository.Allocation;
 import io.github.redlock.sample.demo.DemoRepository.Sale;
 import org.slf4j.Logger;
@@ -76,9 +76,14 @@ class BuyerSimulator {
 				counters.recordSoldOut();
 			}
 		}
-		catch (ShowRepository.StaleTokenException ex) {
-			logger.info("Rejected stale write from buyer {}: {}", buyer, ex.getMessage());
-			counters.recordRejected();
+		catch (LockLostException ex) {
+			logger.info("Buyer {} lost the lock: {}", buyer, ex.getMessage());
+			if (ex.isRolledBack()) {
+				counters.recordRejected();
+			}
+			else {
+				counters.recordFailed();
+			}
 		}
 		catch (RedlockException | DataAccessException | TransactionException ex) {
 			logger.info("Purchase by buyer {} failed: {}", buyer, ex.getMessage());

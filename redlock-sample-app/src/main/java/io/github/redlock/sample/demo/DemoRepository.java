@@ -148,16 +148,6 @@ class DemoRepository {
 	}
 
 	/**
-	 * Set the number of available seats without checking a fencing token.
-	 */
-	void setAvailableUnfenced(String show, int available) {
-		this.jdbc.sql("UPDATE show SET available = :available WHERE name = :show")
-			.param("available", available)
-			.param("show", show)
-			.update();
-	}
-
-	/**
 	 * An entry in the event log.
 	 *
 	 * @param id the ID, which increases with each entry
@@ -184,7 +174,7 @@ class DemoRepository {
 	 * @param instance the instance ID
 	 * @param buyers the number of buyers
 	 * @param soldOut the number of buyers that found the show sold out
-	 * @param rejected the number of writes rejected because of a stale fencing token
+	 * @param rejected the number of writes rejected because the lock was lost
 	 * @param failed the number of purchases that failed with a lock or database error
 	 * @param finished whether all buyers have finished
 	 */

@@ -2,8 +2,7 @@ package io.github.redlock.sample.demo;
 
 import java.time.Duration;
 
-import io.github.redlock.CurrentLock;
-import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
@@ -28,8 +27,6 @@ class DemoTicketService {
 
 	private static final Duration SHORT_TTL = Duration.ofMillis(700);
 
-	private static final Duration MAX_PAUSE = Duration.ofSeconds(3);
-
 	private static final int POLL_MILLIS = 20;
 
 	private static final LockOptions NO_RENEWAL = LockOptions.builder()
@@ -42,15 +39,11 @@ class DemoTicketService {
 
 	private final ShowRepository shows;
 
-	private final DemoRepository repository;
-
 	private final TransactionTemplate transaction;
 
-	DemoTicketService(Redlock redlock, ShowRepository shows, DemoRepository repository,
-			TransactionTemplate transaction) {
+	DemoTicketService(Redlock redlock, ShowRepository shows, TransactionTemplate transaction) {
 		this.redlock = redlock;
 		this.shows = shows;
-		this.repository = repository;
 		this.transaction = transaction;
 	}
 
@@ -61,14 +54,12 @@ class DemoTicketService {
 	@DistributedLock(name = "show", key = "#show", ttl = 10_000, waitTime = 60_000)
 	@Transactional
 	public boolean sell(String show, int buyer) throws InterruptedException {
-		long token = CurrentLock.get().fencingToken();
-		this.shows.registerToken(show, token);
 		Show current = this.shows.find(show);
 		if (current.available() <= 0) {
 			return false;
 		}
 		Thread.sleep(PAYMENT_TIME.toMillis());
-		this.shows.setAvailable(show, current.available() - 1, token);
+		this.shows.setAvailable(show, current.available() - 1);
 		this.shows.addTicket(show, buyer, "buyer " + buyer);
 		return true;
 	}
@@ -83,46 +74,33 @@ class DemoTicketService {
 			return false;
 		}
 		Thread.sleep(PAYMENT_TIME.toMillis());
-		this.repository.setAvailableUnfenced(show, current.available() - 1);
+		this.shows.setAvailable(show, current.available() - 1);
 		this.shows.addTicket(show, buyer, "buyer " + buyer);
 		return true;
 	}
 
 	/**
-	 * Sell a ticket, but pause before the write until the lock has expired and another
-	 * buyer has acquired the lock. The read runs outside a transaction because an open
-	 * transaction would hold a row lock and block the other buyers.
-	 * @return {@code true} if a ticket was sold, or {@code false} if the show is sold out
-	 * @throws ShowRepository.StaleTokenException if another buyer registered a higher
-	 * token during the pause
+	 * Sell a ticket, but pause before the write until the lock has expired. The read runs
+	 * outside the transaction, because the other buyers would otherwise wait for that
+	 * transaction.
+	 * @return {@code false} if the show is sold out
+	 * @throws LockLostException if the show is not sold out
 	 */
 	public boolean sellWithPause(String show, int buyer) throws InterruptedException {
-		LockHandle lock = this.redlock.acquire("show:" + show, NO_RENEWAL);
-		try {
-			long token = lock.fencingToken();
-			this.shows.registerToken(show, token);
+		return this.redlock.using("show:" + show, NO_RENEWAL, (lock) -> {
 			Show current = this.shows.find(show);
 			if (current.available() <= 0) {
 				return false;
 			}
-			pauseUntilTokenIsStale(lock, show);
+			while (lock.isValid()) {
+				Thread.sleep(POLL_MILLIS);
+			}
 			this.transaction.executeWithoutResult((status) -> {
-				this.shows.setAvailable(show, current.available() - 1, token);
+				this.shows.setAvailable(show, current.available() - 1);
 				this.shows.addTicket(show, buyer, "buyer " + buyer);
 			});
 			return true;
-		}
-		finally {
-			lock.release();
-		}
-	}
-
-	private void pauseUntilTokenIsStale(LockHandle lock, String show) throws InterruptedException {
-		long start = System.nanoTime();
-		while (lock.isValid() || (this.shows.find(show).fencingToken() == lock.fencingToken()
-				&& System.nanoTime() - start < MAX_PAUSE.toNanos())) {
-			Thread.sleep(POLL_MILLIS);
-		}
+		});
 	}
 
 	/**
@@ -136,7 +114,7 @@ class DemoTicketService {
 			return false;
 		}
 		Thread.sleep(SHORT_TTL.toMillis() + PAYMENT_TIME.toMillis());
-		this.repository.setAvailableUnfenced(show, current.available() - 1);
+		this.shows.setAvailable(show, current.available() - 1);
 		this.shows.addTicket(show, buyer, "buyer " + buyer);
 		return true;
 	}

@@ -3,16 +3,14 @@ package io.github.redlock.sample.demo;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 
 import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
+import io.github.redlock.actuate.RedlockEndpoint;
 import io.github.redlock.sample.Show;
 import io.github.redlock.sample.ShowRepository;
 import io.github.redlock.sample.demo.EventLog.Level;
@@ -23,9 +21,9 @@ import org.springframework.stereotype.Component;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Demonstrates step by step why fencing tokens are needed. Client A pauses for longer
- * than the TTL of its lock, client B acquires the lock, and the database then rejects the
- * stale write from client A.
+ * Demonstrates the fencing table step by step. Redis loses the lock of client A, and
+ * client B acquires the lock. Client A still considers its lock valid, so only the
+ * database can reject its transaction.
  */
 @Component
 @ConditionalOnDemo
@@ -37,13 +35,11 @@ class FencingScenario {
 
 	private static final String SCENARIO_RESOURCE = "demo:fencing";
 
-	private static final Duration TTL = Duration.ofSeconds(4);
+	private static final Duration TTL = Duration.ofSeconds(30);
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
 	private static final int STEP_DELAY_MILLIS = 700;
-
-	private static final int POLL_MILLIS = 50;
 
 	private static final LockOptions NO_RENEWAL = LockOptions.builder()
 		.ttl(TTL)
@@ -52,10 +48,12 @@ class FencingScenario {
 		.build();
 
 	private static final List<String> STEPS = List.of("Client A acquires the lock", "Client A reads the inventory",
-			"Client A pauses", "The lock expires", "Client B acquires the lock and sells a seat",
-			"Client A resumes and attempts to write", "The database rejects the stale write");
+			"Client A pauses", "Redis loses the lock", "Client B acquires the lock and sells a seat",
+			"Client A resumes and attempts to write", "The fencing table rejects the transaction");
 
 	private final Redlock redlock;
+
+	private final RedlockEndpoint endpoint;
 
 	private final ScenarioGuard guard;
 
@@ -73,9 +71,10 @@ class FencingScenario {
 
 	private volatile ScenarioProgress progress = ScenarioProgress.pending(STEPS);
 
-	FencingScenario(Redlock redlock, ScenarioGuard guard, ShowRepository shows, DemoRepository repository,
-			TransactionTemplate transaction, DemoExecutor executor, EventLog log) {
+	FencingScenario(Redlock redlock, RedlockEndpoint endpoint, ScenarioGuard guard, ShowRepository shows,
+			DemoRepository repository, TransactionTemplate transaction, DemoExecutor executor, EventLog log) {
 		this.redlock = redlock;
+		this.endpoint = endpoint;
 		this.guard = guard;
 		this.shows = shows;
 		this.repository = repository;
@@ -101,10 +100,7 @@ class FencingScenario {
 
 	private void run(LockHandle scenarioLock) {
 		try (scenarioLock) {
-			this.redlock.run(RESOURCE, TTL, (lock) -> {
-				this.shows.registerToken(SHOW, lock.fencingToken());
-				this.repository.reset(SHOW);
-			});
+			this.redlock.run(RESOURCE, TTL, (lock) -> this.repository.reset(SHOW));
 			runSteps();
 			update(ScenarioProgress::finish);
 		}
@@ -112,94 +108,66 @@ class FencingScenario {
 			Thread.currentThread().interrupt();
 			update((current) -> current.fail("Interrupted by application shutdown."));
 		}
-		catch (RedlockException | DataAccessException | ShowRepository.StaleTokenException ex) {
+		catch (RedlockException | DataAccessException ex) {
 			update((current) -> current.fail("Scenario failed: " + ex.getMessage()));
-		}
-		catch (ExecutionException | TimeoutException ex) {
-			Throwable cause = (ex.getCause() != null) ? ex.getCause() : ex;
-			update((current) -> current.fail("Client B failed: " + cause.getMessage()));
 		}
 	}
 
-	private void runSteps() throws InterruptedException, ExecutionException, TimeoutException {
+	private void runSteps() throws InterruptedException {
 		startStep(0);
 		LockHandle lock = this.redlock.acquire(RESOURCE, NO_RENEWAL);
 		try {
-			long token = lock.fencingToken();
-			completeStep(0, "The lock has fencing token " + token + " and a TTL of " + TTL.toSeconds()
-					+ "s. Automatic renewal is disabled.");
+			completeStep(0, "The lock has fencing token " + lock.fencingToken() + ".");
 			startStep(1);
-			this.shows.registerToken(SHOW, token);
-			Show show = this.shows.find(SHOW);
-			completeStep(1,
-					"Client A registers its token in the database and reads " + show.available() + " available seats.");
+			int available = this.shows.find(SHOW).available();
+			completeStep(1, "Client A reads " + available + " available seats.");
 			startStep(2);
-			CompletableFuture<String> clientB = new CompletableFuture<>();
-			this.executor.run("client-b", () -> runClientB(clientB));
-			completeStep(2, "This simulates a long garbage collection pause. Client B waits for the lock.");
+			completeStep(2, "This simulates a slow remote call.");
 			startStep(3);
-			while (lock.isValid()) {
-				Thread.sleep(POLL_MILLIS);
-			}
-			completeStep(3, "Client A cannot detect the expiration while it is paused.");
+			this.endpoint.free("redlock", RESOURCE);
+			completeStep(3, "The keys disappear, as in a failover. Client A is not notified.");
 			startStep(4);
-			completeStep(4, clientB.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+			completeStep(4, sellAsClientB());
 			startStep(5);
-			completeStep(5, "Client A tries to set the available seats to " + (show.available() - 1)
-					+ ", which would overwrite the update from client B.");
+			completeStep(5,
+					"Client A considers its lock " + (lock.isValid() ? "valid" : "lost")
+							+ " and tries to set the available seats to " + (available - 1)
+							+ ", which would overwrite the update from client B.");
 			startStep(6);
-			attemptStaleWrite(show.available() - 1, token);
+			attemptStaleWrite(lock, available - 1);
 		}
 		finally {
 			lock.release();
 		}
 	}
 
-	private void attemptStaleWrite(int available, long token) {
+	private void attemptStaleWrite(LockHandle lock, int available) {
 		try {
-			this.shows.setAvailable(SHOW, available, token);
+			this.transaction.executeWithoutResult((status) -> {
+				// Callbacks and annotated methods make this call automatically.
+				lock.fenceTransaction();
+				this.shows.setAvailable(SHOW, available);
+			});
 			update((current) -> current.fail("The database unexpectedly accepted the stale write."));
 			this.log.add(Level.ERROR, "The database unexpectedly accepted the stale write from client A");
 		}
-		catch (ShowRepository.StaleTokenException ex) {
+		catch (LockLostException ex) {
 			Show show = this.shows.find(SHOW);
 			update((current) -> current.withStep(STEPS.size() - 1, ex.getMessage() + ". The inventory is consistent: "
 					+ show.sold() + " sold, " + show.available() + " available.", StepState.REJECTED));
-			this.log.add(Level.SUCCESS,
-					"Rejected stale write from client A: token " + token + " is lower than " + show.fencingToken());
+			this.log.add(Level.SUCCESS, "Rejected stale write from client A, token " + lock.fencingToken());
 		}
 	}
 
-	private void runClientB(CompletableFuture<String> result) {
-		try {
-			result.complete(sellAsClientB());
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-			result.completeExceptionally(ex);
-		}
-		catch (RuntimeException ex) {
-			result.completeExceptionally(ex);
-		}
-	}
-
-	private String sellAsClientB() throws InterruptedException {
-		LockHandle lock = this.redlock.acquire(RESOURCE, NO_RENEWAL);
-		try {
-			long token = lock.fencingToken();
-			this.shows.registerToken(SHOW, token);
-			Show show = this.shows.find(SHOW);
-			Thread.sleep(STEP_DELAY_MILLIS);
+	private String sellAsClientB() {
+		return this.redlock.using(RESOURCE, NO_RENEWAL, (lock) -> {
 			this.transaction.executeWithoutResult((status) -> {
-				this.shows.setAvailable(SHOW, show.available() - 1, token);
+				this.shows.setAvailable(SHOW, this.shows.find(SHOW).available() - 1);
 				this.shows.addTicket(SHOW, 1, "client B");
 			});
-			return "Client B registers the higher token " + token + " and reduces the available seats from "
-					+ show.available() + " to " + (show.available() - 1) + ".";
-		}
-		finally {
-			lock.release();
-		}
+			return "The transaction of client B stores the higher token " + lock.fencingToken()
+					+ " in the fencing table and commits.";
+		});
 	}
 
 	private void startStep(int step) {

@@ -67,10 +67,7 @@ class SaleScenario {
 		LockHandle lock = this.guard.acquire(RESOURCE, "A sale is already running. Wait for it to finish.");
 		boolean started = false;
 		try {
-			this.redlock.run("show:" + SHOW, TTL, (showLock) -> {
-				this.shows.registerToken(SHOW, showLock.fencingToken());
-				this.repository.reset(SHOW);
-			});
+			this.redlock.run("show:" + SHOW, TTL, (showLock) -> this.repository.reset(SHOW));
 			long sale = this.repository.addSale(locked, allocate(buyers));
 			this.log.add(Level.INFO, "Sale " + sale + " started " + (locked ? "with the lock: " : "without the lock: ")
 					+ buyers + " buyers");

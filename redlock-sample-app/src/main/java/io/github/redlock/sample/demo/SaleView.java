@@ -14,7 +14,7 @@ import java.util.List;
  * @param sold the number of tickets issued
  * @param oversold the number of tickets issued in excess of the capacity
  * @param soldOut the number of buyers that found the show sold out
- * @param rejected the number of writes rejected because of a stale fencing token
+ * @param rejected the number of writes rejected because the lock was lost
  * @param failed the number of purchases that failed with a lock or database error
  * @param elapsedMillis the duration of the sale so far
  * @param points the chart data as pairs of elapsed milliseconds and tickets sold

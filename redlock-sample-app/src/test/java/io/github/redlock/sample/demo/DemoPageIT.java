@@ -159,7 +159,7 @@ class DemoPageIT {
 		this.page.click("#fencing-start");
 		waitFor(this.page, "document.querySelector('#steps li[aria-current]')");
 		waitFor(this.page, "document.querySelector('#steps li:last-child').className === 'rejected'");
-		assertThat(this.page.text("#steps li:last-child")).contains("is stale", "1 sold, 49 available");
+		assertThat(this.page.text("#steps li:last-child")).contains("contains a higher token", "1 sold, 49 available");
 		assertThat(this.page.evaluate("document.querySelectorAll('#steps li.done').length").asInt()).isEqualTo(6);
 		waitFor(this.page, containsText("#log", "Rejected stale write"));
 		assertThat(shops.first().getBean(ShowRepository.class).find(FencingScenario.SHOW).isConsistent()).isTrue();
