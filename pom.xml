@@ -35,6 +35,7 @@
 		<module>redlock-spring-boot-starter</module>
 		<module>redlock-sample-app</module>
 		<module>verification/adapter-tests</module>
+		<module>verification/database-tests</module>
 		<module>verification/chaos</module>
 	</modules>
 

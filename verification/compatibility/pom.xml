@@ -137,7 +137,28 @@
 					<groupId>org.springframework.integration</groupId>
 					<artifactId>spring-integration-core</artifactId>
 				</dependency>
+				<!-- Not the JPA starter, which would configure a database for all tests. -->
+				<dependency>
+					<groupId>org.springframework</groupId>
+					<artifactId>spring-orm</artifactId>
+					<scope>test</scope>
+				</dependency>
+				<dependency>
+					<groupId>org.hibernate.orm</groupId>
+					<artifactId>hibernate-core</artifactId>
+					<scope>test</scope>
+				</dependency>
+				<dependency>
+					<groupId>com.h2database</groupId>
+					<artifactId>h2</artifactId>
+					<scope>test</scope>
+				</dependency>
 				<!-- Needed only so that LinkageTests can resolve the classes that the library references. -->
+				<dependency>
+					<groupId>org.springframework</groupId>
+					<artifactId>spring-r2dbc</artifactId>
+					<scope>test</scope>
+				</dependency>
 				<dependency>
 					<groupId>org.springframework.boot</groupId>
 					<artifactId>spring-boot-docker-compose</artifactId>

@@ -14,6 +14,7 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 
+import io.github.redlock.Redlock;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.asm.ClassReader;
@@ -26,8 +27,6 @@ import org.springframework.asm.Type;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.util.ClassUtils;
 
-import io.github.redlock.Redlock;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -39,7 +38,7 @@ class LinkageTests {
 
 	/** The package prefixes of the libraries on this application's classpath. */
 	private static final List<String> LIBRARIES = List.of("org/springframework/", "redis/clients/", "io/lettuce/",
-			"io/micrometer/common/", "io/micrometer/core/", "io/micrometer/observation/", "reactor/");
+			"io/micrometer/common/", "io/micrometer/core/", "io/micrometer/observation/", "reactor/", "org/hibernate/");
 
 	private final Set<String> missing = new TreeSet<>();
 

@@ -1,0 +1,87 @@
+package com.example.shop;
+
+import javax.sql.DataSource;
+
+import io.github.redlock.Redlock;
+import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
+import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import jakarta.persistence.Entity;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.Id;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.support.TransactionTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** Tests the detection of stale entities and the fencing table with each Hibernate version. */
+class JpaTests {
+
+	private final DataSource dataSource = new DriverManagerDataSource("jdbc:h2:mem:jpa;DB_CLOSE_DELAY=-1");
+
+	private final JdbcTemplate jdbc = new JdbcTemplate(this.dataSource);
+
+	@Test
+	void rejectsStaleEntitiesAndFencesTransactions() {
+		this.jdbc.batchUpdate("CREATE TABLE item (id BIGINT PRIMARY KEY, sold BIGINT)", "INSERT INTO item VALUES (1, 0)");
+		new ApplicationContextRunner()
+			.withConfiguration(
+					AutoConfigurations.of(RedlockAutoConfiguration.class, DistributedLockAutoConfiguration.class))
+			.withPropertyValues("redlock.mode=in-memory", "redlock.fencing.jdbc.enabled=true")
+			.withBean("entityManagerFactory", LocalContainerEntityManagerFactoryBean.class, this::entityManagerFactory)
+			.withBean(JpaTransactionManager.class, () -> new JpaTransactionManager())
+			.run((context) -> test(context.getBean(Redlock.class),
+					new TransactionTemplate(context.getBean(JpaTransactionManager.class)),
+					SharedEntityManagerCreator.createSharedEntityManager(context.getBean(EntityManagerFactory.class))));
+	}
+
+	private void test(Redlock redlock, TransactionTemplate transaction, EntityManager entities) {
+		Item detached = entities.find(Item.class, 1L);
+		redlock.run("item", (lock) -> transaction.execute((status) -> entities.find(Item.class, 1L).sold += 5));
+		assertThat(this.jdbc.queryForList("SELECT token FROM redlock_fence")).hasSize(1);
+		detached.sold++;
+		assertThatExceptionOfType(OptimisticLockingFailureException.class)
+			.isThrownBy(() -> redlock.run("item", (lock) -> transaction.execute((status) -> entities.merge(detached))));
+		assertThatExceptionOfType(OptimisticLockingFailureException.class)
+			.isThrownBy(() -> transaction.executeWithoutResult((status) -> {
+				Item managed = entities.find(Item.class, 1L);
+				this.jdbc.update("UPDATE item SET sold = 9");
+				redlock.run("item", (lock) -> managed.sold++);
+			}));
+		Item current = entities.find(Item.class, 1L);
+		current.sold++;
+		redlock.run("item", (lock) -> transaction.execute((status) -> entities.merge(current)));
+		assertThat(this.jdbc.queryForObject("SELECT sold FROM item", Long.class)).isEqualTo(6);
+	}
+
+	private LocalContainerEntityManagerFactoryBean entityManagerFactory() {
+		LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
+		factory.setDataSource(this.dataSource);
+		factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+		factory.setManagedTypes(PersistenceManagedTypes.of(Item.class.getName()));
+		return factory;
+	}
+
+	@Entity(name = "item")
+	static class Item {
+
+		@Id
+		long id;
+
+		long sold;
+
+	}
+
+}

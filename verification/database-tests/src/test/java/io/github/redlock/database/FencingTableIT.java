@@ -1,0 +1,349 @@
+package io.github.redlock.database;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+
+import io.github.redlock.CurrentLock;
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
+import io.github.redlock.LockMode;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import io.github.redlock.internal.transaction.FencingTable;
+import io.github.redlock.internal.transaction.FencingTableCleanup;
+import io.github.redlock.testing.DatabaseServer;
+import io.github.redlock.testing.LogCapture;
+import io.github.redlock.testing.VirtualTime;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.annotation.Import;
+import org.springframework.dao.ConcurrencyFailureException;
+import org.springframework.dao.DataAccessException;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.awaitility.Awaitility.await;
+
+/** Tests the fencing table with a JDBC transaction manager. */
+class FencingTableIT {
+
+	@EnableAutoConfiguration
+	@Import(Stock.class)
+	static class Application {
+
+	}
+
+	abstract static class Contract extends AbstractDatabaseContract {
+
+		/** Another instance, which does not queue behind this one's holders. */
+		private Redlock rival;
+
+		@Override
+		SpringApplicationBuilder application() {
+			return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
+				.properties(WITHOUT_JPA, "redlock.fencing.jdbc.enabled=true",
+						"redlock.fencing.jdbc.initialize-schema=always");
+		}
+
+		@BeforeEach
+		void startRival() {
+			this.admin.execute("DELETE FROM redlock_fence");
+			this.rival = Redlock.builder()
+				.node("redis://127.0.0.1:" + this.redis.server(0).port())
+				.commandTimeout(Duration.ofSeconds(5))
+				.defaultOptions(WAIT)
+				.build();
+		}
+
+		@AfterEach
+		void stopRival() {
+			this.rival.close();
+		}
+
+		private Stock stock() {
+			return this.context.getBean(Stock.class);
+		}
+
+		private TransactionTemplate transaction(int propagation, int isolation) {
+			TransactionTemplate template = new TransactionTemplate(
+					this.context.getBean(PlatformTransactionManager.class));
+			template.setPropagationBehavior(propagation);
+			template.setIsolationLevel(isolation);
+			return template;
+		}
+
+		private List<Long> tokens() {
+			return this.admin.queryForList("SELECT token FROM redlock_fence", Long.class);
+		}
+
+		private void sellAsRival() {
+			this.rival.run("item", (lock) -> stock().transaction(stock()::sell));
+		}
+
+		private double count(String outcome) {
+			return this.context.getBean(MeterRegistry.class)
+				.find("redlock.fencing")
+				.tag("outcome", outcome)
+				.counters()
+				.stream()
+				.mapToDouble(Counter::count)
+				.sum();
+		}
+
+		@Test
+		void storesTokenOncePerTransaction() {
+			double before = count("accepted");
+			long token = this.redlock.using("item", (lock) -> {
+				stock().locked(() -> stock().locked(stock()::sell));
+				return lock.fencingToken();
+			});
+			assertThat(tokens()).containsExactly(token);
+			assertThat(count("accepted")).isEqualTo(before + 1);
+		}
+
+		@Test
+		void rejectsFormerHolderThatDoesNotKnowOfItsLoss() {
+			double before = count("stale_token");
+			assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> this.redlock.run("item", (lock) -> {
+				this.redis.flushAll();
+				inBackground(this::sellAsRival).join();
+				assertThat(lock.isValid()).isTrue();
+				stock().transaction(() -> {
+					throw new AssertionError("ran with a stale token");
+				});
+			})).withMessageContaining("higher token").matches(LockLostException::isRolledBack);
+			assertThat(count("stale_token")).isEqualTo(before + 1);
+			stock().locked(stock()::sell);
+			assertThat(sold()).isEqualTo(2);
+		}
+
+		@Test
+		void rejectedProgrammaticTransactionIsCleanedUp() {
+			TransactionTemplate inner = transaction(TransactionDefinition.PROPAGATION_REQUIRES_NEW, -1);
+			assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> this.redlock.run("item", (lock) -> {
+				this.redis.flushAll();
+				inBackground(this::sellAsRival).join();
+				inner.executeWithoutResult((status) -> stock().write(100));
+			}));
+			assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
+			assertThat(sold()).isOne();
+		}
+
+		@Test
+		void successorWaitsForOpenTransactionOfFormerHolder() {
+			CompletableFuture<Void> successorHasLock = new CompletableFuture<>();
+			CompletableFuture<CompletableFuture<Void>> successor = new CompletableFuture<>();
+			assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> stock().locked(() -> {
+				long sold = stock().read();
+				this.redis.flushAll();
+				successor.complete(inBackground(() -> this.rival.run("item", (lock) -> {
+					successorHasLock.complete(null);
+					stock().transaction(stock()::sell);
+				})));
+				successorHasLock.join();
+				assertThat(successor.join()).failsWithin(Duration.ofMillis(300));
+				stock().write(sold + 1);
+			})).matches((ex) -> !ex.isRolledBack());
+			await().untilAsserted(() -> assertThat(sold()).isEqualTo(2));
+		}
+
+		@Test
+		void losesNoUpdateWhileRedisKeepsLosingItsKeys() {
+			AtomicInteger commits = new AtomicInteger();
+			AtomicInteger calls = new AtomicInteger();
+			LogCapture.during(() -> callConcurrently(
+					() -> ((calls.incrementAndGet() % 2 == 0) ? this.redlock : this.rival).run("item", (lock) -> {
+						stock().transaction(() -> {
+							long sold = stock().read();
+							this.redis.flushAll();
+							stock().write(sold + 1);
+						});
+						commits.incrementAndGet();
+					}), LockLostException.class));
+			assertThat(sold()).isPositive().isEqualTo(commits.get());
+		}
+
+		@Test
+		void nextTokenExceedsStoredTokenAfterRejection() {
+			sellAsRival();
+			this.admin.update("UPDATE redlock_fence SET token = token + ?", Duration.ofHours(1).toNanos() / 1000);
+			assertThatExceptionOfType(LockLostException.class).isThrownBy(this::sellAsRival);
+			sellAsRival();
+			assertThat(sold()).isEqualTo(2);
+			this.redis.flushAll();
+		}
+
+		@Test
+		void rejectsSnapshotThatPredatesLastCommitOfPreviousHolder() {
+			TransactionTemplate repeatable = transaction(TransactionDefinition.PROPAGATION_REQUIRED,
+					TransactionDefinition.ISOLATION_REPEATABLE_READ);
+			LockHandle previous = this.rival.acquire("item");
+			Runnable sellAsPrevious = () -> stock().transaction(() -> {
+				previous.fenceTransaction();
+				stock().sell();
+			});
+			sellAsPrevious.run();
+			LogCapture.during(() -> assertThatExceptionOfType(ConcurrencyFailureException.class)
+				.isThrownBy(() -> repeatable.executeWithoutResult((status) -> {
+					stock().read();
+					// The second transaction stores the same token as the first one.
+					inBackground(sellAsPrevious).thenRun(previous::release).join();
+					stock().locked(stock()::sell);
+				})));
+			assertThat(sold()).isEqualTo(2);
+			LogCapture.during(() -> repeatable.executeWithoutResult((status) -> {
+				stock().read();
+				stock().locked(stock()::sell);
+			}));
+			assertThat(sold()).isEqualTo(3);
+		}
+
+		@Test
+		void innerTransactionDoesNotWaitForRowOfSuspendedTransaction() {
+			stock().locked(() -> {
+				stock().audit("inner");
+				stock().sell();
+			});
+			assertThat(audit()).containsExactly("inner");
+		}
+
+		@Test
+		void storesTokenAgainAfterRollbackToSavepoint() {
+			TransactionTemplate nested = transaction(TransactionDefinition.PROPAGATION_NESTED, -1);
+			LogCapture.during(() -> stock().transaction(() -> {
+				nested.executeWithoutResult((status) -> {
+					stock().locked(stock()::sell);
+					status.setRollbackOnly();
+				});
+				stock().locked(stock()::sell);
+			}));
+			assertThat(tokens()).hasSize(1);
+			assertThat(sold()).isOne();
+		}
+
+		@Test
+		void doesNotFenceExemptLocksOrReadOnlyTransactions() {
+			Runnable sell = () -> stock().transaction(stock()::sell);
+			stock().exempt(stock()::sell);
+			stock().tolerant(stock()::sell);
+			stock().readOnly(stock()::read);
+			this.redlock.run("item", LockOptions.builder().fenced(false).build(), (lock) -> sell.run());
+			this.redlock.run("item", LockOptions.builder().mode(LockMode.READ).build(), (lock) -> sell.run());
+			this.redlock.run("item", LockOptions.builder().permits(2).build(), (lock) -> sell.run());
+			this.redlock.run("item", (lock) -> CurrentLock.runUnguarded(sell));
+			assertThat(tokens()).isEmpty();
+		}
+
+		@Test
+		void usesOneRowForEachResourceRegardlessOfCollationAndLength() {
+			List<String> resources = List.of("a", "A", "x".repeat(2000), "x".repeat(2001));
+			this.redlock.run(resources, WAIT, (lock) -> stock().transaction(stock()::sell));
+			assertThat(tokens()).hasSize(4);
+		}
+
+		@Test
+		void newResourcesDoNotDeadlock() {
+			AtomicInteger resource = new AtomicInteger();
+			assertThat(callConcurrently(
+					() -> this.redlock.run("order:" + resource.incrementAndGet(), (lock) -> stock().audit("created")),
+					LockLostException.class))
+				.isEqualTo(60);
+			assertThat(tokens()).hasSize(60);
+		}
+
+		@Test
+		void bareHandleIsFencedExplicitly() {
+			LockHandle lock = this.redlock.acquire("item");
+			assertThatIllegalStateException().isThrownBy(lock::fenceTransaction)
+				.withMessageContaining("no transaction");
+			this.redis.flushAll();
+			sellAsRival();
+			stock().transaction(() -> stock().audit("unrelated"));
+			assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> stock().transaction(() -> {
+				assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::fenceTransaction);
+				stock().sell();
+			}));
+			assertThat(sold()).isOne();
+		}
+
+		@Test
+		void transactionIsRolledBackIfFencingStatementFails() {
+			this.admin.execute("ALTER TABLE redlock_fence RENAME TO renamed");
+			try {
+				LogCapture.during(() -> assertThatExceptionOfType(DataAccessException.class)
+					.isThrownBy(() -> stock().locked(stock()::sell)));
+			}
+			finally {
+				this.admin.execute("ALTER TABLE renamed RENAME TO redlock_fence");
+			}
+			assertThat(sold()).isZero();
+		}
+
+		@Test
+		void cleanupDeletesOnlyOldRowsThatAreNotLocked() {
+			VirtualTime time = new VirtualTime();
+			stock().locked(stock()::sell);
+			this.admin.execute("UPDATE redlock_fence SET token = 1");
+			this.admin.batchUpdate("INSERT INTO redlock_fence VALUES (?, ?, 1)",
+					IntStream.range(0, 251)
+						.mapToObj((i) -> new Object[] { "row" + i, (i == 0) ? time.wallClockMicros() : i })
+						.toList());
+			new FencingTableCleanup(this.context.getBean(FencingTable.class), Duration.ofDays(1), time).schedule();
+			stock().locked(() -> inBackground(() -> time.advance(Duration.ofHours(1))).join());
+			assertThat(tokens()).hasSize(2);
+			time.advance(Duration.ofHours(25));
+			assertThat(tokens()).as("the row whose token is not from the virtual past").hasSize(1);
+		}
+
+	}
+
+	@Nested
+	class H2 extends Contract {
+
+		@Override
+		DatabaseServer startDatabase() {
+			return DatabaseServer.h2();
+		}
+
+	}
+
+	@Nested
+	@Tag("long")
+	class PostgreSql extends Contract {
+
+		@Override
+		DatabaseServer startDatabase() {
+			return DatabaseServer.postgresql();
+		}
+
+	}
+
+	@Nested
+	@Tag("long")
+	class MariaDb extends Contract {
+
+		@Override
+		DatabaseServer startDatabase() {
+			return DatabaseServer.mariadb();
+		}
+
+	}
+
+}

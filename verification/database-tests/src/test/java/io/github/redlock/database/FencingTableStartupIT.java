@@ -1,0 +1,91 @@
+package io.github.redlock.database;
+
+import java.nio.file.Path;
+import java.sql.SQLException;
+
+import javax.sql.DataSource;
+
+import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
+import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.internal.transaction.FencingTable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceInitializationAutoConfiguration;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
+import static org.mockito.Mockito.mock;
+
+/** Tests the startup checks of the fencing table. */
+class FencingTableStartupIT {
+
+	private final ApplicationContextRunner withoutDatabase = new ApplicationContextRunner()
+		.withConfiguration(
+				AutoConfigurations.of(RedlockAutoConfiguration.class, DistributedLockAutoConfiguration.class))
+		.withPropertyValues("redlock.mode=in-memory", "redlock.fencing.jdbc.enabled=true");
+
+	private final ApplicationContextRunner runner = this.withoutDatabase
+		.withConfiguration(AutoConfigurations.of(DataSourceAutoConfiguration.class,
+				DataSourceInitializationAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class));
+
+	private static void assertFails(ApplicationContextRunner runner, String... parts) {
+		runner.run((context) -> {
+			Throwable failure = context.getStartupFailure();
+			while (failure != null && !(failure instanceof RedlockConfigurationException)) {
+				failure = failure.getCause();
+			}
+			assertThat(failure).extracting(Throwable::getLocalizedMessage).asString().contains(parts);
+		});
+	}
+
+	@Test
+	void createsTableInEmbeddedDatabaseByDefault() {
+		this.runner.run((context) -> assertThat(
+				new JdbcTemplate(context.getBean(DataSource.class)).queryForList("SELECT * FROM redlock_fence"))
+			.isEmpty());
+	}
+
+	@Test
+	void doesNotCreateTableInOtherDatabaseByDefault(@TempDir Path directory) {
+		assertFails(this.runner.withPropertyValues("spring.datasource.url=jdbc:h2:" + directory.resolve("shop")),
+				"redlock_fence is missing", "classpath:io/github/redlock/jdbc/schema-h2.sql",
+				"initialize-schema=always");
+	}
+
+	@Test
+	void checksTableAfterMigrationsOfApplication() {
+		ApplicationContextRunner never = this.runner.withPropertyValues("redlock.fencing.jdbc.initialize-schema=never");
+		assertFails(never, "redlock_fence is missing");
+		never.withPropertyValues("spring.sql.init.schema-locations=classpath:io/github/redlock/jdbc/schema-h2.sql")
+			.run((context) -> assertThat(context).hasSingleBean(FencingTable.class));
+	}
+
+	@Test
+	void rejectsUnsupportedDatabase() throws SQLException {
+		DataSource oracle = mock(DataSource.class, RETURNS_DEEP_STUBS);
+		given(oracle.getConnection().getMetaData().getDatabaseProductName()).willReturn("Oracle");
+		assertFails(this.withoutDatabase.withBean(DataSourceTransactionManager.class, oracle), "Oracle", "PostgreSQL");
+	}
+
+	@Test
+	void rejectsApplicationWithoutTransactionManager() {
+		assertFails(this.withoutDatabase, "no single JDBC or JPA transaction manager", "R2DBC");
+	}
+
+	@Test
+	void rejectsInvalidSettings() {
+		assertFails(this.runner.withPropertyValues("redlock.fencing.enabled=false"), "requires fencing tokens");
+		assertFails(this.runner.withPropertyValues("redlock.fencing.jdbc.retention=3600"),
+				"redlock.fencing.jdbc.retention", "shorter than one minute");
+	}
+
+}

@@ -1,0 +1,190 @@
+package io.github.redlock.database;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.Lock;
+
+import io.github.redlock.CurrentLock;
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockOptions;
+import io.github.redlock.testing.DatabaseServer;
+import io.github.redlock.testing.LogCapture;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.annotation.Import;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** Tests locks in JDBC transactions, without the fencing table. */
+class JdbcIT {
+
+	@EnableAutoConfiguration
+	@Import(Stock.class)
+	static class Application {
+
+	}
+
+	abstract static class Contract extends AbstractDatabaseContract {
+
+		@Override
+		SpringApplicationBuilder application() {
+			return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE).properties(WITHOUT_JPA);
+		}
+
+		Stock stock() {
+			return this.context.getBean(Stock.class);
+		}
+
+		private void locked(String api, Runnable body) {
+			switch (api) {
+				case "annotation" -> stock().locked(body);
+				case "run" -> this.redlock.run("item", (lock) -> body.run());
+				default -> withLock(this.redlock.getLock("item"), body);
+			}
+		}
+
+		private static void withLock(Lock lock, Runnable body) {
+			lock.lock();
+			try {
+				body.run();
+			}
+			finally {
+				lock.unlock();
+			}
+		}
+
+		@ParameterizedTest
+		@ValueSource(strings = { "annotation", "run", "Lock" })
+		void lockInsideTransactionLosesNoUpdate(String api) {
+			LogCapture.during(() -> assertThat(callConcurrently(() -> stock().transaction(() -> {
+				locked(api, stock()::sell);
+				// Give the next holder time to read before the commit.
+				this.admin.execute("SELECT 1");
+			}), LockLostException.class)).isEqualTo(60));
+			assertThat(sold()).isEqualTo(60);
+		}
+
+		@ParameterizedTest
+		@ValueSource(strings = { "annotation", "run", "Lock" })
+		void transactionInsideLostLockIsRolledBack(String api) {
+			assertThatExceptionOfType(LockLostException.class)
+				.isThrownBy(() -> locked(api, () -> stock().transaction(() -> {
+					stock().sell();
+					lose(CurrentLock.get());
+				})));
+			assertThat(sold()).isZero();
+		}
+
+		@Test
+		void auditRecordIsCommittedOnlyIfUnguarded() {
+			assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> stock().locked(() -> {
+				stock().sell();
+				lose(CurrentLock.get());
+				assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> stock().audit("guarded"));
+				CurrentLock.runUnguarded(() -> stock().audit("unguarded"));
+			})).matches(LockLostException::isRolledBack);
+			assertThat(audit()).containsExactly("unguarded");
+			assertThat(sold()).isZero();
+		}
+
+		@Test
+		void deadlockBetweenKeptLockAndRowEndsAfterOneTtl() {
+			Lock lock = this.redlock.getLock("item", LockOptions.defaults().withTtl(Duration.ofSeconds(2)));
+			CompletableFuture<Void> kept = new CompletableFuture<>();
+			CompletableFuture<Void> written = new CompletableFuture<>();
+			CompletableFuture<Void> keeper = inBackground(() -> stock().transaction(() -> {
+				this.redlock.run("item", LockHandle::ensureValid);
+				kept.complete(null);
+				written.join();
+				stock().write(1);
+			}));
+			assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> stock().transaction(() -> {
+				stock().write(2);
+				written.complete(null);
+				kept.join();
+				lock.lock();
+			})).withMessageContaining("releaseAfterTransaction");
+			assertThat(keeper).succeedsWithin(TIMEOUT);
+			assertThat(sold()).isOne();
+		}
+
+		@Test
+		void warnsOncePerMethodAboutLockInsideRepeatableReadTransaction() {
+			TransactionTemplate repeatable = new TransactionTemplate(
+					this.context.getBean(PlatformTransactionManager.class));
+			repeatable.setIsolationLevel(TransactionDefinition.ISOLATION_REPEATABLE_READ);
+			Runnable call = () -> repeatable.executeWithoutResult((status) -> stock().exempt(stock()::sell));
+			assertThat(LogCapture.during(call)).singleElement()
+				.asString()
+				.contains("Stock.exempt(Runnable)", "[item]", "repeatable reads", "before the transaction begins");
+			assertThat(LogCapture.during(call)).isEmpty();
+			assertThat(LogCapture.during(() -> this.redlock.run("item",
+					(lock) -> repeatable.executeWithoutResult((status) -> stock().locked(stock()::sell)))))
+				.as("warnings about a lock that precedes the transaction")
+				.isEmpty();
+		}
+
+		@Test
+		void warnsAboutLockInsideTransactionOnlyIfDefaultIsolationIsRepeatableRead() {
+			List<String> warnings = LogCapture.during(() -> stock().transaction(() -> stock().tolerant(stock()::sell)));
+			assertThat(warnings).hasSize(this.database.url().contains("mariadb") ? 1 : 0);
+		}
+
+		@Test
+		void warnsAboutLockedMethodThatNeedsSecondConnection() {
+			assertThat(
+					LogCapture.during(() -> stock().transaction(() -> stock().lockedInNewTransaction(stock()::sell))))
+				.singleElement()
+				.asString()
+				.contains("lockedInNewTransaction", "connection pool");
+		}
+
+	}
+
+	@Nested
+	class H2 extends Contract {
+
+		@Override
+		DatabaseServer startDatabase() {
+			return DatabaseServer.h2();
+		}
+
+	}
+
+	@Nested
+	@Tag("long")
+	class PostgreSql extends Contract {
+
+		@Override
+		DatabaseServer startDatabase() {
+			return DatabaseServer.postgresql();
+		}
+
+	}
+
+	@Nested
+	@Tag("long")
+	class MariaDb extends Contract {
+
+		@Override
+		DatabaseServer startDatabase() {
+			return DatabaseServer.mariadb();
+		}
+
+	}
+
+}

@@ -1,0 +1,72 @@
+package io.github.redlock.database;
+
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.annotation.LockLossPolicy;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
+
+/** Runs test code under various locks and transactions. */
+class Stock {
+
+	private final JdbcTemplate jdbc;
+
+	Stock(JdbcTemplate jdbc) {
+		this.jdbc = jdbc;
+	}
+
+	public long read() {
+		return this.jdbc.queryForObject("SELECT sold FROM item WHERE id = 1", Long.class);
+	}
+
+	public void write(long sold) {
+		this.jdbc.update("UPDATE item SET sold = ? WHERE id = 1", sold);
+	}
+
+	/** Count a sale in a way that loses updates without mutual exclusion. */
+	public void sell() {
+		write(read() + 1);
+	}
+
+	@Transactional(propagation = Propagation.REQUIRES_NEW)
+	public void audit(String message) {
+		this.jdbc.update("INSERT INTO audit VALUES (?)", message);
+	}
+
+	@Transactional
+	public void transaction(Runnable body) {
+		body.run();
+	}
+
+	@DistributedLock("item")
+	@Transactional
+	public void locked(Runnable body) {
+		body.run();
+	}
+
+	@DistributedLock("item")
+	@Transactional(propagation = Propagation.REQUIRES_NEW)
+	public void lockedInNewTransaction(Runnable body) {
+		body.run();
+	}
+
+	@DistributedLock(key = "item", fenced = false)
+	@Transactional
+	public void exempt(Runnable body) {
+		body.run();
+	}
+
+	@DistributedLock(key = "item", onLost = LockLossPolicy.LOG)
+	@Transactional
+	public void tolerant(Runnable body) {
+		body.run();
+	}
+
+	@DistributedLock("item")
+	@Transactional(readOnly = true)
+	public void readOnly(Runnable body) {
+		body.run();
+	}
+
+}
