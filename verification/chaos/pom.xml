@@ -29,6 +29,16 @@
 			<scope>test</scope>
 		</dependency>
 		<dependency>
+			<groupId>org.springframework.boot</groupId>
+			<artifactId>spring-boot-starter-jdbc</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.postgresql</groupId>
+			<artifactId>postgresql</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
 			<groupId>org.signal</groupId>
 			<artifactId>embedded-redis</artifactId>
 			<scope>test</scope>
@@ -70,6 +80,7 @@
 						<testInclude>io/github/redlock/chaos/**</testInclude>
 						<testInclude>io/github/redlock/testing/RedisServer*.java</testInclude>
 						<testInclude>io/github/redlock/testing/TlsServers.java</testInclude>
+						<testInclude>io/github/redlock/testing/DatabaseServer.java</testInclude>
 						<testInclude>io/github/redlock/testing/Jvm.java</testInclude>
 						<testInclude>io/github/redlock/testing/Permits.java</testInclude>
 						<testInclude>io/github/redlock/testing/TcpProxy.java</testInclude>

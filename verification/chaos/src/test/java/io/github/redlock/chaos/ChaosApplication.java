@@ -2,6 +2,7 @@ package io.github.redlock.chaos;
 
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -13,6 +14,7 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.LockReleaseException;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockListener;
+import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.chaos.Event.Type;
 import io.github.redlock.event.NodeListConflictEvent;
@@ -22,7 +24,12 @@ import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.testing.Permits;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * An application that uses locks through the public API and records what it observes. The
@@ -56,10 +63,14 @@ final class ChaosApplication implements RedlockListener {
 	 */
 	public static void main(String[] args) throws Exception {
 		ChaosApplication application = new ChaosApplication(args[0], new PrintStream(args[1]));
-		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
+		new ApplicationContextRunner()
+			.withConfiguration(
+					AutoConfigurations.of(RedlockAutoConfiguration.class, DistributedLockAutoConfiguration.class,
+							DataSourceAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class))
 			.withPropertyValues(Arrays.copyOfRange(args, 3, args.length))
 			.withBean(RedlockListener.class, () -> application)
-			.run((context) -> application.run(context.getBean(Redlock.class), new Random(Long.parseLong(args[2]))));
+			.run((context) -> application.run(context.getBean(Redlock.class),
+					context.getBean(DataSourceTransactionManager.class), new Random(Long.parseLong(args[2]))));
 		ChaosRun
 			.remaining(() -> Thread.getAllStackTraces()
 				.keySet()
@@ -71,10 +82,10 @@ final class ChaosApplication implements RedlockListener {
 		System.exit(0);
 	}
 
-	private void run(Redlock redlock, Random seeds) throws Exception {
-		List<Thread> workers = seeds.longs(6)
-			.mapToObj((seed) -> new Thread(() -> work(redlock, new Random(seed))))
-			.toList();
+	private void run(Redlock redlock, DataSourceTransactionManager manager, Random seeds) throws Exception {
+		List<Thread> workers = new ArrayList<>();
+		seeds.longs(6).forEach((seed) -> workers.add(new Thread(() -> work(redlock, new Random(seed)))));
+		seeds.longs(2).forEach((seed) -> workers.add(new Thread(() -> book(redlock, manager, new Random(seed)))));
 		workers.forEach(Thread::start);
 		System.in.read();
 		this.running = false;
@@ -102,6 +113,22 @@ final class ChaosApplication implements RedlockListener {
 				record(Type.ERROR, call, 0, ex.toString());
 			}
 			ChaosRun.sleep(Duration.ofMillis(random.nextInt(60)));
+		}
+	}
+
+	private void book(Redlock redlock, DataSourceTransactionManager manager, Random random) {
+		Ledger ledger = new Ledger(new JdbcTemplate(manager.getDataSource()));
+		while (this.running) {
+			long call = this.calls.incrementAndGet();
+			try {
+				Ledger.Outcome outcome = ledger.book(redlock, new TransactionTemplate(manager), TTL,
+						this.name + ":" + call, () -> ChaosRun.sleep(Duration.ofMillis(random.nextInt(30))));
+				record(Type.BOOKED, call, 0, outcome.name());
+			}
+			catch (RuntimeException ex) {
+				record(Type.ERROR, 0, 0, ex.toString());
+			}
+			ChaosRun.sleep(Duration.ofMillis(random.nextInt(200)));
 		}
 	}
 

@@ -1,12 +1,17 @@
 package io.github.redlock.chaos;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 
 import io.github.redlock.chaos.Event.Type;
+import io.github.redlock.testing.DatabaseServer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -25,22 +30,68 @@ import static org.assertj.core.api.Assertions.assertThat;
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Pausing a process requires signals")
 class ChaosIT {
 
+	private static final long SEED = Long.getLong("chaos.seed", 1);
+
+	private static final int SECONDS = Integer.getInteger("chaos.seconds", 60);
+
+	private final DatabaseServer database = DatabaseServer.postgresql();
+
+	private final Ledger ledger = new Ledger(this.database.jdbc());
+
+	@TempDir(cleanup = CleanupMode.ON_SUCCESS)
+	private Path directory;
+
+	@BeforeEach
+	void createLedger() {
+		this.ledger.create();
+	}
+
+	@AfterEach
+	void stopDatabase() {
+		this.database.close();
+	}
+
 	@Test
-	void locksStaySafeAndAvailableUnderFaults(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
-			throws Exception {
-		long seed = Long.getLong("chaos.seed", 1);
-		int seconds = Integer.getInteger("chaos.seconds", 60);
-		try (ChaosRun run = new ChaosRun(directory, seed)) {
-			List<Event> history = run.run(Duration.ofSeconds(seconds));
-			Files.write(directory.resolve("history"),
-					history.stream().sorted(Comparator.comparingLong(Event::time)).map(Event::toString).toList());
+	void locksStaySafeAndAvailableUnderFaults() throws Exception {
+		try (ChaosRun run = new ChaosRun(this.directory, SEED, this.database, true)) {
+			List<Event> history = save(run.run(Duration.ofSeconds(SECONDS)));
 			HistoryChecker checker = new HistoryChecker(history);
 			List<String> violations = checker.check();
-			System.out.println("Chaos seed " + seed + ": " + checker.summary());
-			assertThat(violations.stream().limit(20)).as("%d violations; see %s", violations.size(), directory)
+			System.out.println("Chaos seed " + SEED + ": " + checker.summary());
+			assertThat(violations.stream().limit(20)).as("%d violations; see %s", violations.size(), this.directory)
 				.isEmpty();
-			assertThat(checker.all(Type.GRANTED).size()).as("granted locks").isGreaterThan(10 * seconds);
+			assertThat(checker.all(Type.GRANTED).size()).as("granted locks").isGreaterThan(10 * SECONDS);
+			assertThat(this.ledger.check(history)).isEmpty();
 		}
+	}
+
+	@Test
+	void fencingTableLosesNoUpdateWhenAssumptionsAreBroken() throws Exception {
+		try (ChaosRun run = new ChaosRun(this.directory, SEED, this.database, true)) {
+			List<Event> history = save(run.runBeyondAssumptions(Duration.ofSeconds(SECONDS)));
+			assertThat(this.ledger.check(history)).isEmpty();
+			assertThat(history).filteredOn((event) -> event.type() == Type.ERROR).isEmpty();
+			assertThat(this.ledger.balance()).isGreaterThan(SECONDS);
+		}
+	}
+
+	@Test
+	void updatesAreLostWithoutFencingTableWhenAssumptionsAreBroken() throws Exception {
+		try (ChaosRun run = new ChaosRun(this.directory, SEED, this.database, false)) {
+			List<String> violations = this.ledger.check(save(run.runBeyondAssumptions(Duration.ofSeconds(40))));
+			System.out.println("Without fencing: " + violations);
+			assertThat(violations).singleElement().asString().endsWith("updates were lost");
+		}
+	}
+
+	private List<Event> save(List<Event> history) throws IOException {
+		Files.write(this.directory.resolve("history"),
+				history.stream().sorted(Comparator.comparingLong(Event::time)).map(Event::toString).toList());
+		System.out.println("Ledger: balance " + this.ledger.balance() + ", calls "
+				+ history.stream()
+					.filter((event) -> event.type() == Type.BOOKED)
+					.collect(Collectors.groupingBy(Event::text, Collectors.counting())));
+		return history;
 	}
 
 }

@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.github.redlock.chaos.Event.Type;
+import io.github.redlock.testing.DatabaseServer;
 import io.github.redlock.testing.Jvm;
 import io.github.redlock.testing.RedisServer;
 import io.github.redlock.testing.TcpProxy;
@@ -48,21 +49,24 @@ final class ChaosRun implements AutoCloseable {
 
 	private final List<Event> events = new ArrayList<>();
 
-	ChaosRun(Path directory, long seed) {
+	private final List<String> properties;
+
+	/**
+	 * Create a run.
+	 * @param database the database of the {@link Ledger}
+	 * @param fenced whether the applications use the fencing table
+	 */
+	ChaosRun(Path directory, long seed, DatabaseServer database, boolean fenced) {
 		this.directory = directory;
 		this.random = new Random(seed);
+		this.properties = new ArrayList<>(List.of(database.properties()));
+		this.properties.addAll(List.of("spring.datasource.hikari.maximum-pool-size=3",
+				"redlock.fencing.jdbc.enabled=" + fenced, "redlock.fencing.jdbc.initialize-schema=always"));
 	}
 
+	/** Inject faults that the lock must tolerate, and return the history. */
 	List<Event> run(Duration duration) throws Exception {
-		for (int i = 0; i < HistoryChecker.NODES; i++) {
-			Path data = Files.createDirectory(this.directory.resolve("node" + i));
-			this.servers
-				.add(new RedisServer("--appendonly", "yes", "--appendfsync", "always", "--dir", data.toString()));
-			this.proxies.add(new TcpProxy(this.servers.get(i).port()));
-		}
-		for (int i = 0; i < this.applications.length; i++) {
-			start(i);
-		}
+		startAll();
 		long end = System.nanoTime() + duration.toNanos();
 		// Start every run by restarting a Redis server and then immediately replacing an
 		// application, as a deployment would.
@@ -72,6 +76,43 @@ final class ChaosRun implements AutoCloseable {
 		while (end - System.nanoTime() > 0) {
 			runEpisode();
 		}
+		return stopAll();
+	}
+
+	/**
+	 * Break the assumptions of the lock, and return the history. All nodes lose their
+	 * keys several times per second, and applications are paused for longer than the TTL.
+	 */
+	List<Event> runBeyondAssumptions(Duration duration) throws Exception {
+		startAll();
+		long end = System.nanoTime() + duration.toNanos();
+		while (end - System.nanoTime() > 0) {
+			for (int i = 0; i < 50; i++) {
+				for (RedisServer server : this.servers) {
+					try (Jedis jedis = server.connect()) {
+						jedis.flushAll();
+					}
+				}
+				sleep(Duration.ofMillis(this.random.nextInt(200)));
+			}
+			pause(anyOf(this.applications), ChaosApplication.TTL.plusMillis(this.random.nextInt(1500)));
+		}
+		return stopAll();
+	}
+
+	private void startAll() throws IOException {
+		for (int i = 0; i < HistoryChecker.NODES; i++) {
+			Path data = Files.createDirectory(this.directory.resolve("node" + i));
+			this.servers
+				.add(new RedisServer("--appendonly", "yes", "--appendfsync", "always", "--dir", data.toString()));
+			this.proxies.add(new TcpProxy(this.servers.get(i).port()));
+		}
+		for (int i = 0; i < this.applications.length; i++) {
+			start(i);
+		}
+	}
+
+	private List<Event> stopAll() throws Exception {
 		stop();
 		for (Path history : this.histories) {
 			String text = Files.readString(history);
@@ -146,10 +187,7 @@ final class ChaosRun implements AutoCloseable {
 		Application application = this.applications[index];
 		long start = System.nanoTime();
 		if (fault == ApplicationFault.PAUSE) {
-			application.signal("STOP");
-			sleep(Duration.ofMillis(this.random.nextLong(ChaosApplication.TTL.toMillis() * 3 / 2)));
-			application.signal("CONT");
-			record(start, Type.PAUSED, application.name, "");
+			pause(application, Duration.ofMillis(this.random.nextLong(ChaosApplication.TTL.toMillis() * 3 / 2)));
 		}
 		else if (fault == ApplicationFault.KILL) {
 			application.process.destroyForcibly().waitFor();
@@ -157,6 +195,14 @@ final class ChaosRun implements AutoCloseable {
 			this.killed.add(application.name);
 			start(index);
 		}
+	}
+
+	private void pause(Application application, Duration duration) throws Exception {
+		long start = System.nanoTime();
+		application.signal("STOP");
+		sleep(duration);
+		application.signal("CONT");
+		record(start, Type.PAUSED, application.name, "");
 	}
 
 	private void start(int index) throws IOException {
@@ -171,6 +217,7 @@ final class ChaosRun implements AutoCloseable {
 				"redlock.nodes=" + this.proxies.stream()
 					.map((proxy) -> "127.0.0.1:" + proxy.port())
 					.collect(Collectors.joining(","))));
+		command.addAll(this.properties);
 		this.applications[index] = new Application(name,
 				new ProcessBuilder(command).redirectErrorStream(true)
 					.redirectOutput(this.directory.resolve(name + ".log").toFile())

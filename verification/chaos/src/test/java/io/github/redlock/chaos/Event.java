@@ -56,6 +56,9 @@ record Event(long time, Type type, String source, long call, long number, String
 		/** The release returned. {@code text} is the result. */
 		RELEASED,
 
+		/** A call to the {@link Ledger} ended. {@code text} is its outcome. */
+		BOOKED,
+
 		/** The application reported that too few nodes are available. */
 		QUORUM_ALARM,
 

@@ -73,6 +73,7 @@ final class HistoryChecker {
 		Map<String, Call> calls = new LinkedHashMap<>();
 		history.stream()
 			.filter((event) -> event.call() != 0)
+			.filter((event) -> event.type() != Type.BOOKED)
 			.forEach((event) -> calls.computeIfAbsent(event.source() + "/" + event.call(),
 					(key) -> new Call(new EnumMap<>(Type.class))).events
 				.put(event.type(), event));
