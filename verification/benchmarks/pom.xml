@@ -24,6 +24,8 @@
 		<!-- Microseconds added to each round trip, and the appendfsync policy or "off". -->
 		<benchmarks.rtt>500</benchmarks.rtt>
 		<benchmarks.fsync>always</benchmarks.fsync>
+		<!-- The JDBC URL of a local PostgreSQL database for the fencing benchmark. -->
+		<benchmarks.postgresql/>
 		<benchmarks.skip>false</benchmarks.skip>
 		<!-- The Java executable that runs the benchmarks. -->
 		<benchmarks.java>${java.home}/bin/java</benchmarks.java>
@@ -51,6 +53,10 @@
 					<groupId>com.google.errorprone</groupId>
 					<artifactId>error_prone_annotations</artifactId>
 				</exclusion>
+				<exclusion>
+					<groupId>org.checkerframework</groupId>
+					<artifactId>checker-qual</artifactId>
+				</exclusion>
 			</exclusions>
 		</dependency>
 		<dependency>
@@ -74,6 +80,18 @@
 			<groupId>net.javacrumbs.shedlock</groupId>
 			<artifactId>shedlock-provider-redis-spring</artifactId>
 			<version>${shedlock.version}</version>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework</groupId>
+			<artifactId>spring-jdbc</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>com.zaxxer</groupId>
+			<artifactId>HikariCP</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>org.postgresql</groupId>
+			<artifactId>postgresql</artifactId>
 		</dependency>
 	</dependencies>
 
@@ -109,6 +127,7 @@
 							<arguments>
 								<argument>-Dbenchmarks.rtt=${benchmarks.rtt}</argument>
 								<argument>-Dbenchmarks.fsync=${benchmarks.fsync}</argument>
+								<argument>-Dbenchmarks.postgresql=${benchmarks.postgresql}</argument>
 								<argument>-classpath</argument>
 								<classpath/>
 								<argument>io.github.redlock.benchmarks.Benchmarks</argument>

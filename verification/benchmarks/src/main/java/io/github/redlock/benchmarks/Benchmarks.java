@@ -22,6 +22,7 @@ import org.openjdk.jmh.runner.RunnerException;
 import org.openjdk.jmh.runner.options.ChainedOptionsBuilder;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
+
 import org.springframework.boot.SpringBootVersion;
 
 /**
@@ -138,6 +139,10 @@ final class Benchmarks {
 					"Renewal of 20,000 locks, TTL 6s", List.of("redlock", "redisson-rlock"), 1);
 			new KeepAlive(100_000, Duration.ofSeconds(30), Duration.ofSeconds(60)).run(this.report,
 					"Renewal of 100,000 locks, TTL 30s", List.of("redlock"), 1);
+			write();
+		}
+		if (isSelected("fencing")) {
+			FencingCost.run(this.report, this.rounds);
 			write();
 		}
 		if (isSelected("startup")) {

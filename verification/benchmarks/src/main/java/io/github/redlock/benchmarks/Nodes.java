@@ -25,7 +25,7 @@ final class Nodes implements AutoCloseable {
 
 	static final String HOST = "127.0.0.1";
 
-	private static final int DELAY_MICROS = Integer.getInteger("benchmarks.rtt", 500);
+	static final int DELAY_MICROS = Integer.getInteger("benchmarks.rtt", 500);
 
 	private static final String FSYNC = System.getProperty("benchmarks.fsync", "always");
 	static final String CONDITIONS = DELAY_MICROS + " us added to each round trip, appendfsync " + FSYNC;
