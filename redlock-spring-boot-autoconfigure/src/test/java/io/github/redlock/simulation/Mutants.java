@@ -405,7 +405,8 @@ final class Mutants {
 						"withInitial(java.util.Optional.of(new ConcurrentHashMap<String, Deque<LockScope>>())::get);"),
 			Mutant.of("a nested call waits for its own lock")
 				.edit("internal/scope/ThreadScopes.java",
-						"LockScope.reenter(claim, find(claim.redlock(), claim.resources()));", "null;"));
+						"LockScope.reenter(claim, find(claim.redlock(), claim.resources()));", "null;")
+				.edit("internal/scope/ThreadScopes.java", "rejectAsyncScope(claim);", ""));
 
 	/** Bugs that affect changes to the node list. */
 	static final List<Mutant> CHANGES = List.of(
