@@ -59,9 +59,8 @@ final class TransactionConfiguration {
 
 		@Bean
 		SmartInitializingSingleton distributedLockStaleEntityDetection(ListableBeanFactory beanFactory) {
-			return () -> beanFactory.getBeansOfType(EntityManagerFactory.class, false, true)
-				.values()
-				.forEach(StaleEntityDetector::register);
+			return () -> StaleEntityDetector
+				.register(beanFactory.getBeansOfType(EntityManagerFactory.class, false, true).values());
 		}
 
 	}

@@ -8,6 +8,7 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.time.OffsetTime;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.temporal.ChronoField;
@@ -18,20 +19,25 @@ import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.FlushModeType;
 import jakarta.persistence.Tuple;
+import org.hibernate.annotations.DynamicInsert;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.event.spi.EventSource;
 import org.hibernate.metamodel.mapping.EmbeddableMappingType;
+import org.hibernate.metamodel.mapping.SelectableMapping;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.BasicType;
 import org.hibernate.type.ComponentType;
 import org.hibernate.type.ManyToOneType;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
+
+import org.springframework.core.annotation.AnnotationUtils;
 
 /** Copies the state of Hibernate entities and compares it with their rows. */
 final class EntityStates {
@@ -47,19 +53,25 @@ final class EntityStates {
 	}
 
 	/**
-	 * Return the immutable basic values of a state, including those of embeddables. Other
-	 * values can change later, or can refer to the entity and prevent its collection.
+	 * Return the immutable basic values of an entity, including those of embeddables.
+	 * Other values can change later, or can refer to the entity and prevent its
+	 * collection. Their getters are not called, because they can trigger lazy loading.
 	 */
-	static @Nullable Object[] immutablePart(Type[] types, @Nullable Object[] values) {
+	static @Nullable Object[] immutableState(Object entity, EntityPersister persister) {
+		boolean[] lazy = persister.getPropertyLaziness();
+		return immutablePart(persister.getPropertyTypes(), (i) -> lazy[i] ? UNKNOWN : persister.getValue(entity, i));
+	}
+
+	private static @Nullable Object[] immutablePart(Type[] types, IntFunction<@Nullable Object> values) {
 		@Nullable Object[] part = new Object[types.length];
 		for (int i = 0; i < types.length; i++) {
-			Object value = values[i];
-			if (types[i] instanceof ComponentType embeddable && !UNKNOWN.equals(value)) {
-				part[i] = (value != null) ? immutablePart(embeddable.getSubtypes(), embeddable.getPropertyValues(value))
-						: null;
+			if (types[i] instanceof ComponentType embeddable) {
+				Object value = values.apply(i);
+				part[i] = (value == null || UNKNOWN.equals(value)) ? value
+						: immutablePart(embeddable.getSubtypes(), (j) -> embeddable.getPropertyValue(value, j));
 			}
 			else {
-				part[i] = (types[i] instanceof BasicType<?> && !types[i].isMutable()) ? value : UNKNOWN;
+				part[i] = (types[i] instanceof BasicType<?> && !types[i].isMutable()) ? values.apply(i) : UNKNOWN;
 			}
 		}
 		return part;
@@ -68,23 +80,30 @@ final class EntityStates {
 	/**
 	 * Return the name of an updatable attribute in which the row differs from the given
 	 * state, or {@code null} if there is none.
+	 * @param written whether the state was written to the row instead of read from it
 	 */
-	static @Nullable String findChange(@Nullable Object @Nullable [] state, EntityEntry entry, EventSource session) {
+	static @Nullable String findChange(@Nullable Object @Nullable [] state, boolean written, EntityEntry entry,
+			EventSource session) {
 		if (state == null) {
 			return null;
 		}
 		EntityPersister persister = entry.getPersister();
+		// The database supplies defaults for the columns that an insert omits.
+		boolean omitsNulls = AnnotationUtils.findAnnotation(persister.getMappedClass(), DynamicInsert.class) != null;
 		List<Attribute> attributes = new ArrayList<>();
 		for (int i = 0; i < state.length; i++) {
-			if (persister.getPropertyUpdateability()[i]) {
+			if (persister.getPropertyUpdateability()[i] && (!written || persister.getPropertyInsertability()[i])) {
 				flatten(persister.getPropertyNames()[i], persister.getPropertyTypes()[i], state[i], attributes);
 			}
 		}
+		attributes.removeIf((attribute) -> attribute.hasCompositeKey(session)
+				|| (written && (attribute.isRewritten() || (omitsNulls && attribute.value == null))));
 		Map<String, @Nullable Object> row = readRow(attributes, entry, session);
 		for (Attribute attribute : attributes) {
 			Object stored = row.get(attribute.path);
 			// A deleted row has no values. Hibernate itself rejects its update.
-			if (row.containsKey(attribute.path) && attribute.differs(stored, attribute.value, session)) {
+			if (row.containsKey(attribute.path) && attribute.differs(stored, attribute.value, session)
+					&& !(written && isRoundingOf(stored, attribute.value))) {
 				// A type without equals() differs even between two reads of the same row.
 				if (attribute.type.isEntityType() || !attribute.differs(stored,
 						readRow(attributes, entry, session).get(attribute.path), session)) {
@@ -104,8 +123,12 @@ final class EntityStates {
 			// The attributes of these embeddables cannot always be selected separately.
 			if (!mapping.isPolymorphic() && mapping.getAggregateMapping() == null) {
 				for (int i = 0; i < embeddable.getSubtypes().length; i++) {
-					flatten(path + "." + embeddable.getPropertyNames()[i], embeddable.getSubtypes()[i],
-							(value != null) ? embeddable.getPropertyValue(value, i) : null, attributes);
+					String name = embeddable.getPropertyNames()[i];
+					if (!(mapping.findAttributeMapping(name) instanceof SelectableMapping column)
+							|| column.isUpdateable()) {
+						flatten(path + "." + name, embeddable.getSubtypes()[i],
+								(value != null) ? embeddable.getPropertyValue(value, i) : null, attributes);
+					}
 				}
 			}
 		}
@@ -143,7 +166,6 @@ final class EntityStates {
 
 	/**
 	 * Return whether the database can have turned a written value into the stored one.
-	 * The known state is the written one if the entity has already been saved.
 	 */
 	private static boolean isRoundingOf(@Nullable Object stored, @Nullable Object written) {
 		if (stored instanceof BigDecimal rounded && written instanceof BigDecimal exact) {
@@ -182,7 +204,21 @@ final class EntityStates {
 	private record Attribute(String path, Type type, @Nullable Object value) {
 
 		private boolean differs(@Nullable Object stored, @Nullable Object known, EventSource session) {
-			return this.type.isModified(stored, known, new boolean[] { true }, session) && !isRoundingOf(stored, known);
+			return this.type.isModified(stored, known, new boolean[] { true }, session);
+		}
+
+		/** Return whether this is a reference whose key a database snapshot omits. */
+		private boolean hasCompositeKey(EventSource session) {
+			return this.type instanceof ManyToOneType reference && session.getFactory()
+				.getMappingMetamodel()
+				.getEntityDescriptor(reference.getAssociatedEntityName())
+				.getIdentifierType() instanceof ComponentType;
+		}
+
+		/** Return whether databases store the value in a different form, as with JSON. */
+		private boolean isRewritten() {
+			return this.value instanceof OffsetTime || (this.value instanceof String
+					&& this.type instanceof BasicType<?> basic && !basic.getJdbcType().isString());
 		}
 
 	}

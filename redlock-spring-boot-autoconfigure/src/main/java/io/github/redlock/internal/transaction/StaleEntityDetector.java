@@ -1,6 +1,10 @@
 package io.github.redlock.internal.transaction;
 
+import java.lang.ref.WeakReference;
+import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.github.redlock.internal.scope.HeldLock;
 import io.github.redlock.internal.scope.LockScope;
@@ -28,6 +32,8 @@ import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.orm.ObjectOptimisticLockingFailureException;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Prevents an update under a lock from overwriting a row that changed before the lock was
@@ -52,15 +58,23 @@ public final class StaleEntityDetector implements PostLoadEventListener, PostIns
 	private StaleEntityDetector() {
 	}
 
-	/** Add the detector to a persistence unit, unless its provider is not Hibernate. */
-	public static void register(EntityManagerFactory factory) {
-		EventListenerRegistry registry;
+	/** Add a detector to each persistence unit whose provider is Hibernate. */
+	public static void register(Collection<EntityManagerFactory> factories) {
+		// Several beans can expose the same persistence unit.
+		factories.stream().flatMap(StaleEntityDetector::listeners).distinct().forEach(StaleEntityDetector::register);
+	}
+
+	private static Stream<EventListenerRegistry> listeners(EntityManagerFactory factory) {
 		try {
-			registry = factory.unwrap(SessionFactoryImplementor.class).getEventEngine().getListenerRegistry();
+			return Stream.ofNullable(factory.unwrap(SessionFactoryImplementor.class))
+				.map((sessions) -> sessions.getEventEngine().getListenerRegistry());
 		}
 		catch (PersistenceException ex) {
-			return;
+			return Stream.empty();
 		}
+	}
+
+	private static void register(EventListenerRegistry registry) {
 		StaleEntityDetector detector = new StaleEntityDetector();
 		// Record the state before the application's @PostLoad methods change it.
 		registry.prependListeners(EventType.POST_LOAD, detector);
@@ -72,17 +86,20 @@ public final class StaleEntityDetector implements PostLoadEventListener, PostIns
 
 	@Override
 	public void onPostLoad(PostLoadEvent event) {
-		record(event.getEntity(), event.getPersister());
+		if (isTracked(event.getPersister())) {
+			this.reads.put(event.getEntity(), new Read().set(HeldLock.latestSequence(),
+					EntityStates.immutableState(event.getEntity(), event.getPersister()), false));
+		}
 	}
 
 	@Override
 	public void onPostInsert(PostInsertEvent event) {
-		record(event.getEntity(), event.getPersister());
+		recordWrite(event.getEntity(), event.getPersister());
 	}
 
 	@Override
 	public void onPostUpdate(PostUpdateEvent event) {
-		record(event.getEntity(), event.getPersister());
+		recordWrite(event.getEntity(), event.getPersister());
 	}
 
 	@Override
@@ -90,29 +107,59 @@ public final class StaleEntityDetector implements PostLoadEventListener, PostIns
 		return false;
 	}
 
-	private void record(Object entity, EntityPersister persister) {
-		if (persister.isMutable() && !persister.isVersioned()) {
-			Read read = this.reads.get(entity);
-			if (read == null) {
-				read = new Read();
-				this.reads.put(entity, read);
+	private static boolean isTracked(EntityPersister persister) {
+		return persister.isMutable() && !persister.isVersioned();
+	}
+
+	private void recordWrite(Object entity, EntityPersister persister) {
+		if (isTracked(persister)) {
+			long sequence = HeldLock.latestSequence();
+			Read previous = this.reads.get(entity);
+			Origin origin = (previous != null) ? previous.origin : null;
+			Read read = new Read().set(sequence, EntityStates.immutableState(entity, persister), true);
+			read.origin = origin;
+			this.reads.put(entity, read);
+			Read detached = (origin != null) ? origin.get() : null;
+			if (origin != null && detached != null) {
+				// The application may merge the same detached entity again.
+				afterCommit(() -> detached.set(sequence, origin.mergedState, true));
 			}
-			read.state = EntityStates.immutablePart(persister.getPropertyTypes(), persister.getValues(entity));
-			read.sequence = HeldLock.latestSequence();
-			read.merged = false;
 		}
+	}
+
+	private static void afterCommit(Runnable action) {
+		if (!TransactionSynchronizationManager.isSynchronizationActive()) {
+			action.run();
+			return;
+		}
+		TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+			@Override
+			public void afterCommit() {
+				action.run();
+			}
+		});
 	}
 
 	/** Let the managed copy of a detached entity take over the age of its state. */
 	@Override
 	public void onMerge(MergeEvent event) {
-		Object original = event.getOriginal();
-		Read read = Hibernate.isInitialized(original) ? this.reads.get(Hibernate.unproxy(original)) : null;
-		Object copy = (read != null) ? Hibernate.unproxy(event.getResult()) : null;
-		if (read != null && copy != null && !read.equals(this.reads.get(copy))) {
+		Object original = Hibernate.isInitialized(event.getOriginal()) ? Hibernate.unproxy(event.getOriginal()) : null;
+		Read detached = (original != null) ? this.reads.get(original) : null;
+		if (original == null || detached == null) {
+			return;
+		}
+		Object copy = Hibernate.unproxy(event.getResult());
+		Read read = this.reads.get(copy);
+		if (detached.equals(read)) {
+			return;
+		}
+		if (read == null || read.origin == null || !read.origin.refersTo(detached)) {
+			read = new Read().set(detached.sequence, detached.state, detached.written);
 			read.merged = true;
 			this.reads.put(copy, read);
 		}
+		read.origin = new Origin(detached,
+				EntityStates.immutableState(original, event.getSession().getEntityPersister(null, original)));
 	}
 
 	@Override
@@ -122,40 +169,51 @@ public final class StaleEntityDetector implements PostLoadEventListener, PostIns
 
 	@Override
 	public void onFlushEntity(FlushEntityEvent event) {
-		int[] dirty = event.getDirtyProperties();
+		GuardedTransaction transaction = GuardedTransaction.find();
+		List<LockScope> scopes = (transaction != null) ? transaction.exclusiveScopes() : List.of();
+		Read read = scopes.isEmpty() ? null : this.reads.get(event.getEntity());
+		if (read == null || read.sequence >= scopes.get(scopes.size() - 1).sequence() || !isUpdated(event, read)) {
+			return;
+		}
 		EntityEntry entry = event.getEntityEntry();
-		GuardedTransaction transaction = (dirty != null && dirty.length > 0 && entry.getStatus() == Status.MANAGED)
-				? GuardedTransaction.find() : null;
-		Read read = (transaction != null) ? this.reads.get(event.getEntity()) : null;
-		// A row that this transaction has written is locked, so it cannot have changed.
-		if (transaction == null || read == null || (!read.merged && entry.getLockMode() == LockMode.WRITE)) {
-			return;
-		}
-		List<LockScope> scopes = transaction.exclusiveScopes();
-		if (scopes.isEmpty() || read.sequence >= scopes.get(scopes.size() - 1).sequence()) {
-			return;
-		}
 		LockScope latest = scopes.get(scopes.size() - 1);
 		EntityPersister persister = entry.getPersister();
-		// An entity that was loaded under an earlier lock may be protected by that lock.
-		if (read.sequence < scopes.get(0).sequence()) {
-			this.warnings.staleEntity(latest, persister.getEntityName());
+		// An earlier lock, or an earlier write in this transaction, may protect the
+		// entity.
+		if (read.sequence < scopes.get(0).sequence() && (read.merged || entry.getLockMode() != LockMode.WRITE)) {
+			this.warnings.staleEntity(latest, persister.getEntityName(), read.merged);
 		}
-		String changed = EntityStates.findChange(read.merged ? read.state : entry.getLoadedState(), entry,
+		String changed = EntityStates.findChange(read.merged ? read.state : entry.getLoadedState(), read.written, entry,
 				event.getSession());
 		if (changed != null) {
 			throw new ObjectOptimisticLockingFailureException(persister.getEntityName(), entry.getId(),
 					"The " + persister.getEntityName() + " entity with ID " + entry.getId()
 							+ " was loaded before the lock on " + latest.handle().resources()
 							+ " was acquired, and its attribute '" + changed + "' has changed since. "
-							+ Warnings.RELOAD,
+							+ Warnings.staleEntityFix(read.merged),
 					null);
 		}
 		read.sequence = latest.sequence();
 	}
 
+	/** Return whether the application has changed an entity whose row can be stale. */
+	private static boolean isUpdated(FlushEntityEvent event, Read read) {
+		EntityEntry entry = event.getEntityEntry();
+		if (entry.getStatus() != Status.MANAGED) {
+			return false;
+		}
+		boolean dirty = event.getDirtyProperties() != null && event.getDirtyProperties().length > 0;
+		// A merged entity is not dirty if another holder has made the same change, for
+		// example by incrementing the same counter.
+		return dirty || (read.merged && !Arrays.deepEquals(read.state,
+				EntityStates.immutableState(event.getEntity(), entry.getPersister())));
+	}
+
 	/** The most recent time at which an entity is known to have matched its row. */
 	private static final class Read {
+
+		/** The detached entity that was merged into this one, if any. */
+		private volatile @Nullable Origin origin;
 
 		/** The {@linkplain HeldLock#latestSequence() latest lock} at that time. */
 		private volatile long sequence;
@@ -163,8 +221,33 @@ public final class StaleEntityDetector implements PostLoadEventListener, PostIns
 		/** The state at that time, for use after the entity has been detached. */
 		private volatile @Nullable Object[] state = {};
 
-		/** Whether that state was since merged into a more recently loaded entity. */
+		/** Whether the state was written, so that the database may have adjusted it. */
+		private volatile boolean written;
+
+		/** Whether the state is that of the origin instead of the loaded state. */
 		private volatile boolean merged;
+
+		private Read set(long sequence, @Nullable Object[] state, boolean written) {
+			this.sequence = sequence;
+			this.state = state;
+			this.written = written;
+			return this;
+		}
+
+	}
+
+	/**
+	 * Refers to the read of a detached entity. The reference is weak, because the result
+	 * of one merge is often the argument of the next, which would form an endless chain.
+	 */
+	private static final class Origin extends WeakReference<Read> {
+
+		private final @Nullable Object[] mergedState;
+
+		private Origin(Read read, @Nullable Object[] mergedState) {
+			super(read);
+			this.mergedState = mergedState;
+		}
 
 	}
 

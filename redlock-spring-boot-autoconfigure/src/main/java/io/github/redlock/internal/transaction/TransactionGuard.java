@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
@@ -51,6 +52,10 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 
 	private static final boolean REACTOR = ClassUtils.isPresent("reactor.core.publisher.Flux",
 			TransactionGuard.class.getClassLoader());
+
+	private static final boolean HIBERNATE = Stream
+		.of("org.hibernate.Session", "org.springframework.orm.jpa.EntityManagerHolder")
+		.allMatch((name) -> ClassUtils.isPresent(name, TransactionGuard.class.getClassLoader()));
 
 	private final Warnings warnings;
 
@@ -108,15 +113,18 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 
 		private final @Nullable ManagedDatabase database;
 
-		/** Whether the manager sends pending writes only when it commits, as JPA does. */
-		private final boolean writesBehind;
+		/**
+		 * The factory of the sessions that send their writes only at the commit, as in
+		 * JPA.
+		 */
+		private final @Nullable Object sessionFactory;
 
 		private Listener(PlatformTransactionManager manager) {
 			DataSource dataSource = ManagedDatabase.dataSourceOf(manager);
 			this.database = (dataSource != null) ? new ManagedDatabase(dataSource, TransactionGuard.this.warnings,
 					TransactionGuard.this.fencingTable) : null;
-			this.writesBehind = dataSource != null && manager instanceof ResourceTransactionManager owner
-					&& !(owner.getResourceFactory() instanceof DataSource);
+			this.sessionFactory = (dataSource != null && manager instanceof ResourceTransactionManager owner
+					&& !(owner.getResourceFactory() instanceof DataSource)) ? owner.getResourceFactory() : null;
 		}
 
 		@Override
@@ -143,12 +151,17 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 			}
 			else if (guarded.isLocked()) {
 				// The flush can wait for a long time, so it must precede the last check.
-				if (this.writesBehind && !transaction.isReadOnly() && !transaction.isRollbackOnly()) {
+				if (!transaction.isReadOnly() && !transaction.isRollbackOnly() && flushesOnCommit()) {
 					((TransactionStatus) transaction).flush();
 				}
 				guarded.checkAndCommit();
 				this.committing.put(transaction, guarded);
 			}
+		}
+
+		private boolean flushesOnCommit() {
+			return this.sessionFactory != null
+					&& !(HIBERNATE && HibernateSessions.isFlushedManually(this.sessionFactory));
 		}
 
 		@Override

@@ -22,10 +22,6 @@ public final class Warnings implements Serializable {
 
 	private static final List<String> FRAMEWORKS = List.of("java.", "jdk.", "org.springframework.", "org.hibernate.");
 
-	/** The fix for an entity that was loaded before the lock. */
-	static final String RELOAD = "Load the entity only after the lock is acquired, for example by passing its ID and"
-			+ " setting spring.jpa.open-in-view=false, or call EntityManager.refresh() under the lock";
-
 	private final ConcurrentHashMap.KeySetView<String, Boolean> logged = ConcurrentHashMap.newKeySet();
 
 	private final boolean enabled;
@@ -53,11 +49,17 @@ public final class Warnings implements Serializable {
 	}
 
 	/** Report the update of an entity that was loaded before the lock was acquired. */
-	void staleEntity(LockScope scope, String entity) {
-		warn(scope, entity, "{} updates a " + entity + " entity that was loaded before the lock on {} was acquired."
-				+ " The call fails whenever the row has changed in between. " + RELOAD
-				+ ". With open-in-view, a request that has loaded an entity also keeps its database connection while it"
-				+ " waits for the lock, which can exhaust the connection pool");
+	void staleEntity(LockScope scope, String entity, boolean detached) {
+		warn(scope, entity,
+				"{} updates a " + entity + " entity that was loaded before the lock on {} was acquired,"
+						+ " so the call fails whenever the row has changed in between. " + staleEntityFix(detached)
+						+ (detached ? "" : ". Requests that wait for the lock can also exhaust the connection pool"));
+	}
+
+	static String staleEntityFix(boolean detached) {
+		return detached ? "Pass the ID instead of the detached entity, and load the entity under the lock"
+				: "Acquire the lock before the transaction begins and make sure that spring.jpa.open-in-view=false, or"
+						+ " call EntityManager.refresh() under the lock";
 	}
 
 	/**

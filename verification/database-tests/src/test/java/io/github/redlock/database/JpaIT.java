@@ -2,6 +2,7 @@ package io.github.redlock.database;
 
 import java.math.BigDecimal;
 import java.time.Instant;
+import java.time.OffsetTime;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -12,6 +13,8 @@ import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.testing.DatabaseServer;
 import io.github.redlock.testing.LogCapture;
 import jakarta.persistence.AttributeConverter;
+import jakarta.persistence.CascadeType;
+import jakarta.persistence.Column;
 import jakarta.persistence.Convert;
 import jakarta.persistence.Embeddable;
 import jakarta.persistence.Embedded;
@@ -24,7 +27,11 @@ import jakarta.persistence.IdClass;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.PostUpdate;
 import jakarta.persistence.Transient;
+import org.hibernate.FlushMode;
+import org.hibernate.Session;
 import org.hibernate.SessionFactory;
+import org.hibernate.annotations.DynamicInsert;
+import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.stat.Statistics;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
@@ -37,6 +44,7 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.data.jpa.repository.JpaRepository;
@@ -54,6 +62,7 @@ import org.springframework.web.client.RestClient;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /** Tests locks with JPA and Spring Boot's defaults, which include open-in-view. */
 class JpaIT {
@@ -62,6 +71,16 @@ class JpaIT {
 	@EnableJpaRepositories(considerNestedRepositories = true)
 	@Import({ Stock.class, Shop.class, ShopController.class })
 	static class Application {
+
+	}
+
+	/** Hides the bean type, which would disable the auto-configured persistence unit. */
+	static class SessionFactoryBean {
+
+		@Bean(defaultCandidate = false)
+		Object sessionFactory(EntityManagerFactory entityManagerFactory) {
+			return entityManagerFactory.unwrap(SessionFactory.class);
+		}
 
 	}
 
@@ -127,6 +146,41 @@ class JpaIT {
 	}
 
 	record LineId(long invoice, long number) {
+	}
+
+	/** Has attributes that the database completes or rewrites. */
+	@Entity(name = "shipment")
+	@DynamicInsert
+	@DynamicUpdate
+	static class Shipment {
+
+		@Id
+		long id = 1;
+
+		long parcels;
+
+		double weight = 10.25;
+
+		String status;
+
+		OffsetTime pickup = OffsetTime.parse("10:15:30.123456789+02:00");
+
+		@Embedded
+		Label label = new Label();
+
+		@ManyToOne(cascade = CascadeType.ALL)
+		Line line = new Line();
+
+	}
+
+	@Embeddable
+	static class Label {
+
+		String carrier = "post";
+
+		@Column(insertable = false, updatable = false)
+		Integer copies;
+
 	}
 
 	@Embeddable
@@ -217,8 +271,12 @@ class JpaIT {
 		}
 
 		@BeforeEach
-		void createInvoiceTable() {
-			this.admin.batchUpdate("DROP TABLE IF EXISTS invoice",
+		void createTables() {
+			this.admin.batchUpdate("DROP TABLE IF EXISTS invoice", "DROP TABLE IF EXISTS line",
+					"DROP TABLE IF EXISTS shipment",
+					"CREATE TABLE line (invoice INT, number INT, quantity INT, amount DECIMAL(10, 2))",
+					"CREATE TABLE shipment (id INT, parcels INT, weight DOUBLE PRECISION, status VARCHAR(9) DEFAULT 'new',"
+							+ " pickup TIME, carrier VARCHAR(9), copies INT DEFAULT 2, line_invoice INT, line_number INT)",
 					"CREATE TABLE invoice (id BIGINT PRIMARY KEY, reminders BIGINT, created TIMESTAMP(3), code CHAR(3),"
 							+ " amount DECIMAL(10, 2), note VARCHAR(9), item_id BIGINT)");
 		}
@@ -253,7 +311,7 @@ class JpaIT {
 
 		private static void assertConflict(Runnable call) {
 			assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(call::run)
-				.withMessageContainingAll("JpaIT$", "[item]", "open-in-view=false");
+				.withMessageContainingAll("JpaIT$", "[item]", "under the lock");
 		}
 
 		@Test
@@ -286,14 +344,16 @@ class JpaIT {
 			assertThat(sold()).isOne();
 		}
 
-		@Test
-		void rejectsMergeOfDetachedEntityThatChangedBeforeLock() {
+		/** After one other sale, the merged state equals the row, so it is not dirty. */
+		@ParameterizedTest
+		@ValueSource(ints = { 1, 5 })
+		void rejectsMergeOfDetachedEntityThatChangedBeforeLock(int otherSales) {
 			Item stale = item();
-			this.admin.execute("UPDATE item SET sold = 5");
+			this.admin.update("UPDATE item SET sold = ?", otherSales);
 			LogCapture.during(() -> assertConflict(() -> shop().buy(stale)));
 			Item current = item();
 			LogCapture.during(() -> shop().buy(current));
-			assertThat(sold()).isEqualTo(6);
+			assertThat(sold()).isEqualTo(otherSales + 1);
 		}
 
 		@Test
@@ -385,7 +445,6 @@ class JpaIT {
 
 		@Test
 		void supportsCompositeIdentifiers() {
-			this.admin.execute("CREATE TABLE line (invoice INT, number INT, quantity INT, amount DECIMAL(10, 2))");
 			inView((entities) -> {
 				Line line = new Line();
 				stock().transaction(() -> entities.persist(line));
@@ -393,6 +452,93 @@ class JpaIT {
 				this.admin.execute("UPDATE line SET amount = 2");
 				assertConflict(() -> stock().locked(() -> line.quantity++));
 			});
+		}
+
+		@Test
+		void defaultValuesAndCompositeReferencesAreNotConflicts() {
+			inView((entities) -> {
+				Shipment shipment = new Shipment();
+				stock().transaction(() -> entities.persist(shipment));
+				stock().locked(() -> shipment.parcels++);
+				entities.refresh(shipment);
+				stock().locked(() -> shipment.parcels++);
+			});
+			assertThat(this.admin.queryForObject("SELECT parcels FROM shipment", Long.class)).isEqualTo(2);
+		}
+
+		@Test
+		void changeOfLoadedValueIsNotMistakenForRounding() {
+			inView((entities) -> stock().transaction(() -> entities.persist(new Shipment())));
+			inView((entities) -> {
+				Shipment shipment = entities.find(Shipment.class, 1L);
+				this.admin.execute("UPDATE shipment SET weight = 10.3");
+				assertConflict(() -> stock().locked(() -> shipment.weight++));
+			});
+		}
+
+		@Test
+		void detachedEntityCanBeMergedAgainAfterRollbackAndAfterCommit() {
+			Items items = this.context.getBean(Items.class);
+			Item detached = item();
+			detached.sold++;
+			LogCapture.during(() -> {
+				assertThatIllegalStateException().isThrownBy(() -> stock().locked(() -> {
+					items.saveAndFlush(detached);
+					throw new IllegalStateException();
+				}));
+				stock().locked(() -> items.save(detached));
+				shop().buy(detached);
+			});
+			assertThat(sold()).isEqualTo(2);
+		}
+
+		@Test
+		void detachedEntityStaysStaleIfItsCopyIsRefreshed() {
+			Item stale = item();
+			inView((entities) -> stock().locked(() -> {
+				Item copy = entities.merge(stale);
+				entities.refresh(copy);
+				copy.sold++;
+			}));
+			LogCapture.during(() -> assertConflict(() -> shop().buy(stale)));
+		}
+
+		@Test
+		void detachedEntityBecomesStaleIfOnlyItsCopyIsChanged() {
+			Item detached = item();
+			Runnable sell = () -> stock().locked(() -> this.context.getBean(Items.class).save(detached).sold++);
+			LogCapture.during(() -> {
+				sell.run();
+				assertConflict(sell);
+			});
+		}
+
+		@Test
+		void checksEntityAfterPartialUpdateBeforeLock() {
+			inView((entities) -> {
+				Shipment shipment = new Shipment();
+				stock().transaction(() -> entities.persist(shipment));
+				this.admin.execute("UPDATE shipment SET parcels = 1");
+				assertConflict(() -> stock().transaction(() -> {
+					shipment.status = "packed";
+					entities.flush();
+					stock().locked(() -> shipment.parcels++);
+				}));
+			});
+		}
+
+		@Test
+		void doesNotFlushSessionWithManualFlushMode() {
+			inView((entities) -> stock().locked(() -> {
+				entities.unwrap(Session.class).setHibernateFlushMode(FlushMode.MANUAL);
+				item().sold++;
+			}));
+			assertThat(sold()).isZero();
+		}
+
+		@Test
+		void startsIfPersistenceUnitIsExposedAsTwoBeans() {
+			run(application().web(WebApplicationType.NONE).sources(SessionFactoryBean.class)).close();
 		}
 
 		@Test
