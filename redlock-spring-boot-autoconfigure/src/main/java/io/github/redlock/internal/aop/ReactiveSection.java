@@ -12,11 +12,13 @@ import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.internal.event.LockObservation;
 import io.github.redlock.internal.event.LockObservation.Work;
 import io.github.redlock.internal.scope.CriticalSection;
+import io.github.redlock.internal.scope.HeldLock;
 import io.github.redlock.internal.scope.LockClaim;
 import io.github.redlock.internal.scope.LockScope;
 import io.github.redlock.internal.scope.LossWatch;
 import io.github.redlock.internal.scope.ScopeStack;
 import io.github.redlock.internal.transaction.GuardedReactiveTransaction;
+import io.github.redlock.internal.transaction.KeptLocks;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -54,6 +56,8 @@ final class ReactiveSection {
 
 	private final @Nullable GuardedReactiveTransaction transaction;
 
+	private final @Nullable KeptLocks kept;
+
 	/** Completes to cancel the publisher of the method or its fallback. */
 	private final Sinks.Empty<Void> cancellation = Sinks.empty();
 
@@ -66,6 +70,7 @@ final class ReactiveSection {
 		this.section = call.newSection(registry, context.getOrDefault(LockObservation.REACTOR_KEY, null));
 		this.outer = context.<ScopeStack>getOrEmpty(ScopeStack.class).orElse(ScopeStack.EMPTY);
 		this.transaction = GuardedReactiveTransaction.current(context);
+		this.kept = KeptLocks.find(context);
 	}
 
 	/**
@@ -141,7 +146,7 @@ final class ReactiveSection {
 		if (reentered != null) {
 			return CompletableFuture.completedFuture(reentered);
 		}
-		return (this.transaction != null) ? this.transaction.enter(claim) : LockScope.acquireAsync(claim);
+		return (this.kept != null) ? this.kept.enter(claim) : LockScope.acquireAsync(claim);
 	}
 
 	private Flux<Object> work() {
@@ -200,14 +205,15 @@ final class ReactiveSection {
 	 * subscriber may already be trying to acquire the lock again.
 	 */
 	private void cancelAndClose() {
+		this.section.stack().locks().forEach(HeldLock::markCanceled);
 		cancelWork();
 		close();
 	}
 
 	private void close() {
 		this.section.close();
-		if (this.transaction != null) {
-			this.transaction.exited();
+		if (this.kept != null) {
+			this.kept.resumeWaiters();
 		}
 	}
 

@@ -35,6 +35,8 @@ public final class HeldLock {
 
 	private volatile boolean committed;
 
+	private volatile boolean canceled;
+
 	HeldLock(@Nullable Redlock redlock, LockHandle handle) {
 		this.redlock = redlock;
 		this.handle = handle;
@@ -179,6 +181,15 @@ public final class HeldLock {
 
 	public boolean isCommitted() {
 		return this.committed;
+	}
+
+	/** Record that work under this lock was canceled before it had finished. */
+	public void markCanceled() {
+		this.canceled = true;
+	}
+
+	public boolean isCanceled() {
+		return this.canceled;
 	}
 
 	/**

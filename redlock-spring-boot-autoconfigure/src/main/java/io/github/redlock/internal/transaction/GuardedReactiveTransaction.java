@@ -4,17 +4,19 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.redlock.LockLostException;
 import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
-import io.github.redlock.internal.scope.LockClaim;
+import io.github.redlock.internal.scope.HeldLock;
 import io.github.redlock.internal.scope.LockScope;
 import io.github.redlock.internal.scope.Scopable;
 import io.github.redlock.internal.scope.ScopeStack;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
@@ -40,6 +42,14 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 	/** How often to check for a transaction that has ended without a callback. */
 	private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
+	/**
+	 * How long to wait for canceled work, which needs microseconds unless it is
+	 * preempted.
+	 */
+	private static final Duration CANCELLATION_GRACE = Duration.ofMillis(100);
+
+	private static final Logger logger = LoggerFactory.getLogger(GuardedReactiveTransaction.class);
+
 	private final TransactionContext context;
 
 	private final Warnings warnings;
@@ -48,7 +58,7 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 
 	private final KeptLocks kept;
 
-	private final LateLoss lateLoss;
+	private final Owner owner;
 
 	@GuardedBy("this")
 	private boolean suspended;
@@ -59,12 +69,13 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 	@GuardedBy("this")
 	private @Nullable Cancellable check;
 
-	private GuardedReactiveTransaction(TransactionContext context, Warnings warnings, KeptLocks kept,
-			LateLoss lateLoss) {
+	private volatile boolean committing;
+
+	private GuardedReactiveTransaction(TransactionContext context, Warnings warnings, KeptLocks kept, Owner owner) {
 		this.context = context;
 		this.warnings = warnings;
 		this.kept = kept;
-		this.lateLoss = lateLoss;
+		this.owner = owner;
 	}
 
 	/** Return the guard of the transaction in a Reactor context, if there is one. */
@@ -92,18 +103,13 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 			KeptLocks kept = (KeptLocks) context.getResources()
 				.computeIfAbsent(KeptLocks.class, (key) -> new KeptLocks());
 			GuardedReactiveTransaction transaction = new GuardedReactiveTransaction(context, warnings, kept,
-					view.<LateLoss>getOrEmpty(LateLoss.class).orElseGet(LateLoss::new));
+					view.<Owner>getOrEmpty(Owner.class).orElseGet(Owner::new));
 			synchronizations.add(transaction);
 			kept.add(transaction.locks);
 			view.<ScopeStack>getOrEmpty(ScopeStack.class)
 				.ifPresent((stack) -> stack.scopes().forEach(transaction::retain));
 			return transaction;
 		}
-	}
-
-	/** Reenter a lock that this transaction keeps, or acquire it. */
-	public CompletableFuture<LockScope> enter(LockClaim claim) {
-		return this.kept.enter(claim);
 	}
 
 	/** Add a scope that was entered inside this transaction. */
@@ -115,11 +121,6 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 		if (scope.claim().isKeptByTransaction()) {
 			retain(scope);
 		}
-	}
-
-	/** Pass locks whose work has ended to the calls of this transaction that wait. */
-	public void exited() {
-		this.kept.resumeWaiters();
 	}
 
 	private boolean hasRepeatableReads() {
@@ -137,27 +138,41 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 	private synchronized void retain(LockScope scope) {
 		this.locks.retain(scope);
 		if (this.check == null && scope.handle() instanceof Scopable timer) {
-			scheduleCheck(timer);
+			scheduleCheck(timer, scope.handle().ttl());
 		}
 	}
 
 	/**
 	 * Spring skips {@link #afterCompletion} after some failures of a commit or of its
-	 * callbacks. Without this check, the locks would then be renewed forever.
+	 * callbacks, and if an inner transaction is canceled. Without this check, the locks
+	 * would then be renewed forever.
+	 * @param remaining how long the transaction may outlast its subscription
 	 */
-	private synchronized void scheduleCheck(Scopable timer) {
+	private synchronized void scheduleCheck(Scopable timer, Duration remaining) {
 		if (!this.ended) {
 			this.check = timer.schedule(CHECK_INTERVAL, () -> {
-				if (hasCompleted()) {
+				if (remaining.isNegative()) {
+					logger.warn(
+							"Releasing the locks on {}, because their transaction has not completed within one TTL"
+									+ " after its subscription ended",
+							heldLocks().map((lock) -> lock.handle().resources()).toList());
+				}
+				if (remaining.isNegative() || hasCompleted()) {
 					release().onErrorComplete().subscribe();
 				}
-				scheduleCheck(timer);
+				boolean overdue = this.owner.terminated || (this.owner.canceled && !this.committing);
+				scheduleCheck(timer, overdue ? remaining.minus(CHECK_INTERVAL) : remaining);
 			});
 		}
 	}
 
 	private synchronized boolean hasCompleted() {
-		return !this.suspended && !this.context.isActualTransactionActive();
+		return (this.owner.terminated && !this.committing)
+				|| (!this.suspended && !this.context.isActualTransactionActive());
+	}
+
+	private Stream<HeldLock> heldLocks() {
+		return this.locks.scopes().stream().flatMap((scope) -> scope.locks().stream());
 	}
 
 	@Override
@@ -174,35 +189,61 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 
 	@Override
 	public Mono<Void> beforeCommit(boolean readOnly) {
-		return Mono.fromRunnable(() -> {
+		this.committing = true;
+		return awaitCanceledWork().then(Mono.fromRunnable(() -> {
 			List<LockScope> scopes = this.locks.scopes();
 			GuardedTransaction.throwIfPresent(TransactionLocks.findLoss(scopes));
 			if (!readOnly) {
 				TransactionLocks.markCommitted(scopes);
+				this.kept.markCommitted();
 			}
-		});
+		}));
+	}
+
+	@Override
+	public Mono<Void> beforeCompletion() {
+		return this.committing ? Mono.empty() : awaitCanceledWork();
+	}
+
+	/**
+	 * Canceled work can still be sending a statement on another thread. If that statement
+	 * followed the end of the transaction, it would be committed without the lock.
+	 */
+	private Mono<Void> awaitCanceledWork() {
+		HeldLock canceled = heldLocks().filter(HeldLock::isCanceled).findAny().orElse(null);
+		if (canceled == null || !(canceled.handle() instanceof Scopable timer)) {
+			return Mono.empty();
+		}
+		// The timer discards its tasks when the application shuts down.
+		return Mono.<Void>create((sink) -> timer.schedule(CANCELLATION_GRACE, sink::success))
+			.timeout(CHECK_INTERVAL, Mono.empty());
 	}
 
 	@Override
 	public Mono<Void> afterCompletion(int status) {
 		return Mono.defer(this::release).onErrorResume((loss) -> {
 			if (status == STATUS_COMMITTED) {
-				this.lateLoss.error = loss;
+				this.owner.lateLoss = loss;
 			}
 			return Mono.empty();
 		});
 	}
 
 	/**
-	 * Decorate a transactional publisher so that it fails if the release after its commit
-	 * reveals a lost lock. A synchronization cannot report that to the subscriber.
+	 * Decorate a transactional publisher so that its transaction knows when it has ended,
+	 * and so that it fails if the release after the commit reveals a lost lock. A
+	 * synchronization cannot report that to the subscriber.
 	 */
-	static <T> Flux<T> reportingLateLoss(Publisher<T> transaction) {
-		return Flux.defer(() -> {
-			LateLoss loss = new LateLoss();
+	static <T> Flux<T> owning(Publisher<T> transaction, Warnings warnings) {
+		return Flux.deferContextual((view) -> {
+			// Guard an existing transaction first, so that it does not adopt this owner.
+			current(view, warnings);
+			Owner owner = new Owner();
 			return Flux.from(transaction)
-				.contextWrite((context) -> context.put(LateLoss.class, loss))
-				.concatWith(Mono.defer(() -> Mono.justOrEmpty(loss.error).flatMap(Mono::error)));
+				.contextWrite((context) -> context.put(Owner.class, owner))
+				.concatWith(Mono.defer(() -> Mono.justOrEmpty(owner.lateLoss).flatMap(Mono::error)))
+				.doOnTerminate(() -> owner.terminated = true)
+				.doOnCancel(() -> owner.canceled = true);
 		});
 	}
 
@@ -224,9 +265,14 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 		return Mono.when(releases);
 	}
 
-	private static final class LateLoss {
+	/** The subscription that began a transaction. */
+	private static final class Owner {
 
-		private volatile @Nullable Throwable error;
+		private volatile @Nullable Throwable lateLoss;
+
+		private volatile boolean terminated;
+
+		private volatile boolean canceled;
 
 	}
 

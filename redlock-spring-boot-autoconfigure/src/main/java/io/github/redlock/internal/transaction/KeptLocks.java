@@ -13,6 +13,9 @@ import io.github.redlock.internal.scope.HeldLock;
 import io.github.redlock.internal.scope.LockClaim;
 import io.github.redlock.internal.scope.LockScope;
 import org.jspecify.annotations.Nullable;
+import reactor.util.context.ContextView;
+
+import org.springframework.transaction.reactive.TransactionContext;
 
 /**
  * The locks that a reactive transaction and its suspended transactions keep. A later call
@@ -22,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Until then, the call waits on the nodes as usual, so that its wait time applies. This
  * class is thread-safe.
  */
-final class KeptLocks {
+public final class KeptLocks {
 
 	@GuardedBy("this")
 	private final Set<TransactionLocks> transactions = new LinkedHashSet<>();
@@ -30,6 +33,22 @@ final class KeptLocks {
 	/** The calls that wait for a lock, in order of arrival. */
 	@GuardedBy("this")
 	private final List<Waiter> waiting = new ArrayList<>();
+
+	KeptLocks() {
+	}
+
+	/**
+	 * Return the kept locks in a Reactor context, even if its transaction is suspended.
+	 */
+	public static @Nullable KeptLocks find(ContextView view) {
+		TransactionContext context = view.getOrDefault(TransactionContext.class, null);
+		if (context == null) {
+			return null;
+		}
+		synchronized (context) {
+			return (KeptLocks) context.getResources().get(KeptLocks.class);
+		}
+	}
 
 	synchronized void add(TransactionLocks transaction) {
 		this.transactions.add(transaction);
@@ -45,8 +64,13 @@ final class KeptLocks {
 			.flatMap((scope) -> scope.locks().stream());
 	}
 
+	/** Record that a transaction is about to commit while these locks are kept. */
+	synchronized void markCommitted() {
+		this.transactions.forEach(TransactionLocks::markKeptCommitted);
+	}
+
 	/** Reenter a kept lock as soon as it is unused, or acquire the lock. */
-	synchronized CompletableFuture<LockScope> enter(LockClaim claim) {
+	public synchronized CompletableFuture<LockScope> enter(LockClaim claim) {
 		LockScope reentered = reenter(claim);
 		if (reentered != null) {
 			return CompletableFuture.completedFuture(reentered);
@@ -62,7 +86,7 @@ final class KeptLocks {
 	}
 
 	/** Let each waiting call reenter its lock if that lock is now unused. */
-	synchronized void resumeWaiters() {
+	public synchronized void resumeWaiters() {
 		this.waiting.removeIf((waiter) -> waiter.entry.isDone() || resume(waiter.claim, waiter.entry));
 	}
 

@@ -44,7 +44,7 @@ final class ReactiveTransactionGuard {
 		Pointcut pointcut = new ComposablePointcut(transactional.getPointcut()).intersection(new PublisherMethods());
 		proxy.addAdvisor(proxy.indexOf(transactional) + 1,
 				new DefaultPointcutAdvisor(pointcut, new InnerAdvice(warnings)));
-		proxy.addAdvisor(proxy.indexOf(transactional), new DefaultPointcutAdvisor(pointcut, new OuterAdvice()));
+		proxy.addAdvisor(proxy.indexOf(transactional), new DefaultPointcutAdvisor(pointcut, new OuterAdvice(warnings)));
 	}
 
 	/** Decorate a bean if it is Spring's own {@link TransactionalOperator}. */
@@ -93,7 +93,7 @@ final class ReactiveTransactionGuard {
 	 * Runs the transaction advice again for each subscription under a lock. On a second
 	 * subscription to the same publisher, Spring would skip the {@link InnerAdvice}.
 	 */
-	private record OuterAdvice() implements MethodInterceptor, Serializable {
+	private record OuterAdvice(Warnings warnings) implements MethodInterceptor, Serializable {
 
 		@Override
 		public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
@@ -104,8 +104,11 @@ final class ReactiveTransactionGuard {
 			if (call.getUserAttribute(INVOKED) != null) {
 				return result;
 			}
-			return transform(result, (first) -> GuardedReactiveTransaction.reportingLateLoss(
-					Flux.deferContextual((context) -> context.hasKey(ScopeStack.class) ? proceedAgain(call) : first)));
+			return transform(result,
+					(first) -> GuardedReactiveTransaction.owning(
+							Flux.deferContextual(
+									(context) -> context.hasKey(ScopeStack.class) ? proceedAgain(call) : first),
+							this.warnings));
 		}
 
 		private static Publisher<Object> proceedAgain(ProxyMethodInvocation call) {
@@ -134,8 +137,9 @@ final class ReactiveTransactionGuard {
 
 		@Override
 		public <T> Flux<T> execute(TransactionCallback<T> action) {
-			return GuardedReactiveTransaction.reportingLateLoss(
-					this.delegate.execute((transaction) -> guard(action.doInTransaction(transaction), this.warnings)));
+			return GuardedReactiveTransaction.owning(
+					this.delegate.execute((transaction) -> guard(action.doInTransaction(transaction), this.warnings)),
+					this.warnings);
 		}
 
 	}

@@ -32,6 +32,10 @@ final class TransactionLocks {
 		}
 	}
 
+	synchronized boolean isEmpty() {
+		return this.retained.isEmpty();
+	}
+
 	synchronized List<LockScope> scopes() {
 		return List.copyOf(this.retained.values());
 	}
@@ -69,6 +73,14 @@ final class TransactionLocks {
 	/** Record that a transaction under the given scopes is about to commit. */
 	static void markCommitted(List<LockScope> scopes) {
 		scopes.forEach((scope) -> scope.locks().forEach(HeldLock::markCommitted));
+	}
+
+	/**
+	 * Record the commit of an inner transaction for the locks that are only kept. Running
+	 * scopes guard the inner transaction themselves, unless it is deliberately unguarded.
+	 */
+	void markKeptCommitted() {
+		markCommitted(scopes().stream().filter((scope) -> !scope.isRunning()).toList());
 	}
 
 	private record Use(List<HeldLock> locks, boolean read, boolean guardsCommit) {

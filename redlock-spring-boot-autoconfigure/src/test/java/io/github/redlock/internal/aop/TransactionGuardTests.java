@@ -316,6 +316,19 @@ class TransactionGuardTests {
 		assertThat(this.trace).containsExactly("rollback");
 	}
 
+	@Test
+	void rollbackWaitsForStatementThatCanceledWorkIsStillSending() {
+		run(new ReactiveManager(), (bean) -> {
+			Disposable subscription = bean.inTransaction(bean.lockedFlux(Flux.never()).then()).subscribe();
+			this.cluster.time().advance(Duration.ofSeconds(1));
+			subscription.dispose();
+			this.trace.add("statement");
+			this.cluster.time().advance(Duration.ofSeconds(1));
+			assertThat(this.cluster.holding("a")).isZero();
+		});
+		assertThat(this.trace).containsExactly("statement", "rollback");
+	}
+
 	/** Spring does not call {@code afterCompletion} after a checked exception. */
 	@Test
 	void releasesLockIfReactiveCommitFailsWithCheckedException() {

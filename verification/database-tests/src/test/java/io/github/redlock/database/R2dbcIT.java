@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
 
 import org.springframework.boot.WebApplicationType;
@@ -29,6 +30,7 @@ import org.springframework.data.annotation.Id;
 import org.springframework.data.r2dbc.repository.R2dbcRepository;
 import org.springframework.data.r2dbc.repository.config.EnableR2dbcRepositories;
 import org.springframework.r2dbc.core.DatabaseClient;
+import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
@@ -36,6 +38,7 @@ import org.springframework.transaction.reactive.TransactionalOperator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 
 /** Tests locks in reactive transactions. */
 class R2dbcIT {
@@ -84,6 +87,11 @@ class R2dbcIT {
 
 		@Transactional(propagation = Propagation.REQUIRES_NEW)
 		public Mono<Void> newTransaction(Mono<?> work) {
+			return work.then();
+		}
+
+		@Transactional(propagation = Propagation.NOT_SUPPORTED)
+		public Mono<Void> withoutTransaction(Mono<?> work) {
 			return work.then();
 		}
 
@@ -152,6 +160,44 @@ class R2dbcIT {
 			shop().transaction(shop().locked(Mono.empty()).then(shop().newTransaction(shop().locked(sell()))))
 				.block(TIMEOUT);
 			assertThat(sold()).isOne();
+		}
+
+		@Test
+		void callOutsideTransactionReentersLockOfSuspendedTransaction() {
+			shop().transaction(shop().locked(Mono.empty()).then(shop().withoutTransaction(shop().locked(sell()))))
+				.block(Duration.ofSeconds(10));
+			assertThat(sold()).isOne();
+		}
+
+		@Test
+		void keptLockIsReleasedIfInnerTransactionIsCanceled() {
+			Sinks.Empty<Void> begun = Sinks.empty();
+			Mono<?> canceled = shop().newTransaction(Mono.fromRunnable(begun::tryEmitEmpty).then(Mono.never()))
+				.takeUntilOther(begun.asMono());
+			// The commit races with the inner rollback, so Spring can fail it.
+			shop().transaction(shop().locked(Mono.empty()).then(canceled)).onErrorComplete().block(TIMEOUT);
+			await().untilAsserted(() -> assertThat(this.redlock.status().held()).isEmpty());
+		}
+
+		@Test
+		void transactionOfUnguardedOperatorKeepsLockAfterParticipantHasEnded() {
+			Mono<?> work = shop().transaction(Mono.empty())
+				.then(shop().locked(sell()))
+				.then(Mono.fromFuture(() -> inBackground(() -> await().during(Duration.ofMillis(1500))
+					.untilAsserted(() -> assertThat(this.redlock.status().held()).hasSize(1)))));
+			TransactionalOperator.create(this.context.getBean(ReactiveTransactionManager.class))
+				.transactional(work)
+				.block(TIMEOUT);
+		}
+
+		@Test
+		void doesNotClaimRollbackAfterCommitUnderKeptLock() {
+			CompletableFuture<LockHandle> lock = new CompletableFuture<>();
+			Mono<?> work = shop().locked(ReactiveCurrentLock.get().map(lock::complete))
+				.then(shop().newTransaction(sell()))
+				.then(Mono.fromFuture(lock).publishOn(Schedulers.boundedElastic()).doOnNext(this::lose));
+			assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> shop().transaction(work).block(TIMEOUT))
+				.matches((ex) -> !ex.isRolledBack());
 		}
 
 		@ParameterizedTest
