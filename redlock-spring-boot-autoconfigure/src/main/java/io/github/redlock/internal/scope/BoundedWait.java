@@ -50,7 +50,7 @@ public final class BoundedWait {
 		return new LockNotAcquiredException(error.getResources(), error.getReason(), error.getAttempts(),
 				error.getMessage() + ". Inside a transaction, a caller waits for at most one TTL, because transactions"
 						+ " keep their locks and can deadlock. Acquire the locks before the transaction or in a fixed"
-						+ " order, set a wait time, or set releaseAfterTransaction = false",
+						+ " order, set a wait time, or set releaseAfterTransaction and fenced to false",
 				error.getOwner().orElse(null), error.getCause());
 	}
 

@@ -17,16 +17,24 @@ import javax.sql.DataSource;
 
 import io.github.redlock.RedlockConfigurationException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.core.io.ClassPathResource;
+import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DuplicateKeyException;
+import org.springframework.dao.support.DataAccessUtils;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.RowMapper;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.init.ScriptException;
 import org.springframework.jdbc.datasource.init.ScriptUtils;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.Assert;
 
 /**
  * The table {@code redlock_fence}, which stores the highest fencing token of each
@@ -43,8 +51,15 @@ import org.springframework.transaction.support.TransactionTemplate;
  */
 public final class FencingTable {
 
+	private static final Logger logger = LoggerFactory.getLogger(FencingTable.class);
+
 	/** The number of rows that one transaction of the cleanup locks. */
 	private static final int CLEANUP_BATCH_SIZE = 100;
+
+	/** The error ER_CHECKREAD, which MariaDB reports with innodb_snapshot_isolation. */
+	private static final int MARIADB_RECORD_CHANGED = 1020;
+
+	private static final String SELECT = "SELECT token, version FROM redlock_fence WHERE resource_key = ?";
 
 	private static final RowMapper<Row> ROW = (row, number) -> new Row(row.getLong(1), row.getLong(2));
 
@@ -79,6 +94,7 @@ public final class FencingTable {
 			connection.setAutoCommit(true);
 			boolean embedded = dialect == FencingDialect.H2 && metadata.getURL().contains(":mem:");
 			check(connection, dialect, initialize.test(embedded) ? create(connection, dialect) : null);
+			logger.info("Transactions under exclusive locks are fenced in the table redlock_fence ({})", product);
 			return new FencingTable(dataSource, dialect);
 		}
 		catch (SQLException ex) {
@@ -109,7 +125,8 @@ public final class FencingTable {
 		}
 		catch (SQLException ex) {
 			throw new RedlockConfigurationException(
-					"The fencing table redlock_fence is missing or not writable: " + ex.getMessage(),
+					"The fencing table redlock_fence is missing or not writable: "
+							+ String.valueOf(ex.getMessage()).lines().findFirst().orElse(""),
 					"Create the table with the script classpath:" + dialect.schema()
 							+ ((creation == null) ? ", or set redlock.fencing.jdbc.initialize-schema=always" : "")
 							+ ". The application needs SELECT, INSERT, UPDATE and DELETE privileges on the table.",
@@ -148,12 +165,38 @@ public final class FencingTable {
 	 * Return the version of a row in the transaction's snapshot, or 0 if it is absent.
 	 */
 	long versionInSnapshot(String key) {
-		List<Row> rows = this.jdbc.query("SELECT token, version FROM redlock_fence WHERE resource_key = ?", ROW, key);
+		List<Row> rows = this.jdbc.query(SELECT, ROW, key);
 		return rows.isEmpty() ? 0 : rows.get(0).version();
+	}
+
+	/** Return the connection of the current transaction. */
+	Connection currentConnection() {
+		return ((ConnectionHolder) Objects
+			.requireNonNull(TransactionSynchronizationManager.getResource(this.dataSource))).getConnection();
+	}
+
+	/** Read a row in the transaction of the given connection. */
+	static @Nullable Row read(Connection connection, String key) {
+		return read(new JdbcTemplate(new SingleConnectionDataSource(connection, true)), key);
+	}
+
+	/** A locking read does not create a snapshot, which would hide later commits. */
+	private static @Nullable Row read(JdbcTemplate jdbc, String key) {
+		return DataAccessUtils.singleResult(jdbc.query(SELECT + " FOR UPDATE", ROW, key));
+	}
+
+	/**
+	 * Return whether the database itself has rejected an update from a stale snapshot.
+	 */
+	boolean isSerializationFailure(DataAccessException error) {
+		return error.getCause() instanceof SQLException cause && ((this.dialect == FencingDialect.MYSQL)
+				? cause.getErrorCode() == MARIADB_RECORD_CHANGED : "40001".equals(cause.getSQLState()));
 	}
 
 	/** Lock a row, raise its token to the given one, and return its current state. */
 	Row store(String key, long token) {
+		Assert.state(TransactionSynchronizationManager.hasResource(this.dataSource),
+				"The transaction manager does not expose its JDBC connection. Configure a JpaDialect that supports it");
 		if (this.dialect == FencingDialect.POSTGRESQL) {
 			return this.jdbc.query(this.dialect.upsert, ROW, key, token, token).get(0);
 		}
@@ -164,9 +207,7 @@ public final class FencingTable {
 			// The MERGE statement of H2 fails if another transaction inserts the row.
 			this.jdbc.update(this.dialect.upsert, key, token, token);
 		}
-		// A locking read does not create a snapshot, which would predate further rows.
-		return this.jdbc.query("SELECT token, version FROM redlock_fence WHERE resource_key = ? FOR UPDATE", ROW, key)
-			.get(0);
+		return Objects.requireNonNull(read(this.jdbc, key));
 	}
 
 	/**

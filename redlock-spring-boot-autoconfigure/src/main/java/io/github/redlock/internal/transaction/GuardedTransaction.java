@@ -50,6 +50,8 @@ final class GuardedTransaction implements TransactionSynchronization {
 	/** The database of the transaction, if it is known. */
 	private final @Nullable ManagedDatabase database;
 
+	private final @Nullable Object connection;
+
 	private final TransactionFence fence;
 
 	/** The exclusive scopes that this transaction retained first and last. */
@@ -66,6 +68,7 @@ final class GuardedTransaction implements TransactionSynchronization {
 
 	private GuardedTransaction(@Nullable ManagedDatabase database) {
 		this.database = database;
+		this.connection = (database != null) ? database.boundConnection() : null;
 		this.fence = new TransactionFence((this.readOnly || this.exempt) ? null : database,
 				(this.outer != null) ? this.outer.fence : null);
 	}
@@ -134,19 +137,37 @@ final class GuardedTransaction implements TransactionSynchronization {
 			if (scope.claim().suspendsTransaction()) {
 				warnings.suspendedTransaction(scope);
 			}
-			else if (warnings.isEnabled()
-					&& this.database.isolation() >= TransactionDefinition.ISOLATION_REPEATABLE_READ) {
+			else if (warnings.isEnabled() && this.database.isolation(TransactionSynchronizationManager
+				.getCurrentTransactionIsolationLevel()) >= TransactionDefinition.ISOLATION_REPEATABLE_READ) {
 				warnings.staleSnapshot(scope);
 			}
 		}
 		if (!scope.claim().suspendsTransaction()) {
-			retain(scope);
-			this.fence.store(List.of(scope), true);
-			throwIfPresent(this.fence.failure());
+			keep(scope);
+			for (GuardedTransaction each = this.outer; each != null; each = each.outer) {
+				if (each.isJoinable()) {
+					each.keep(scope);
+				}
+			}
 			if (scope.claim().guardsCommit() && !scope.handle().isValid()) {
 				throwIfPresent(scope.findLoss());
 			}
 		}
+	}
+
+	/**
+	 * Return whether code can still write in this outer transaction. The transaction of
+	 * another manager suspends its synchronizations, but not its connection.
+	 */
+	private boolean isJoinable() {
+		return !this.completing && this.database != null && this.connection != null
+				&& this.connection.equals(this.database.boundConnection());
+	}
+
+	private void keep(LockScope scope) {
+		retain(scope);
+		this.fence.store(List.of(scope), true);
+		throwIfPresent(this.fence.failure());
 	}
 
 	/** Store the token of a lock that has no scope. */
@@ -167,12 +188,18 @@ final class GuardedTransaction implements TransactionSynchronization {
 			return;
 		}
 		this.locks.retain(scope);
-		TransactionSynchronizationManager.registerSynchronization(this.release);
+		registerRelease();
 		if (scope.claim().isExclusive() && !scope.isReentered()) {
 			if (this.firstAndLast.size() == 2) {
 				this.firstAndLast.remove(1);
 			}
 			this.firstAndLast.add(scope);
+		}
+	}
+
+	private void registerRelease() {
+		if (!this.suspended && !this.locks.isEmpty()) {
+			TransactionSynchronizationManager.registerSynchronization(this.release);
 		}
 	}
 
@@ -204,6 +231,7 @@ final class GuardedTransaction implements TransactionSynchronization {
 
 	/** Make the last check, directly before the commit is sent. */
 	void checkAndCommit() {
+		this.fence.verifyOuterRows();
 		throwIfPresent(findObstacle());
 		markCommitted();
 	}
@@ -211,6 +239,9 @@ final class GuardedTransaction implements TransactionSynchronization {
 	private void markCommitted() {
 		if (!this.readOnly) {
 			TransactionLocks.markCommitted(scopes());
+			for (GuardedTransaction each = this.outer; each != null; each = each.outer) {
+				each.locks.markKeptCommitted();
+			}
 		}
 	}
 
@@ -239,6 +270,7 @@ final class GuardedTransaction implements TransactionSynchronization {
 	@Override
 	public void resume() {
 		this.suspended = false;
+		registerRelease();
 	}
 
 	@Override

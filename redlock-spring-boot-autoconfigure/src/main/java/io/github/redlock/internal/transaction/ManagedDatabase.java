@@ -47,6 +47,11 @@ public final class ManagedDatabase {
 				&& owner.getResourceFactory() instanceof DataSource dataSource) ? dataSource : null;
 	}
 
+	/** Return the holder of the connection that is bound to this thread, if any. */
+	@Nullable Object boundConnection() {
+		return TransactionSynchronizationManager.getResource(this.dataSource);
+	}
+
 	Warnings warnings() {
 		return this.warnings;
 	}
@@ -57,12 +62,12 @@ public final class ManagedDatabase {
 		return (table != null && table.isIn(this.dataSource)) ? table : null;
 	}
 
-	/** Return the isolation level of the current transaction. */
-	int isolation() {
-		Integer level = TransactionSynchronizationManager.getCurrentTransactionIsolationLevel();
-		if (level == null) {
-			level = this.defaultIsolation;
-		}
+	/**
+	 * Return the isolation level of the open transaction in this database.
+	 * @param declared the level that the transaction declares, if any
+	 */
+	int isolation(@Nullable Integer declared) {
+		Integer level = (declared != null) ? declared : this.defaultIsolation;
 		if (level == null) {
 			level = new JdbcTemplate(this.dataSource).<Integer>execute(Connection::getTransactionIsolation);
 			this.defaultIsolation = level;

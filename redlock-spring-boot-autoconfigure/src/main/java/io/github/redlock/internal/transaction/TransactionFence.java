@@ -1,5 +1,6 @@
 package io.github.redlock.internal.transaction;
 
+import java.sql.Connection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +17,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.dao.DataAccessException;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * The rows of the {@link FencingTable} that one transaction has locked. A stale token is
@@ -34,8 +37,14 @@ final class TransactionFence {
 	/** The fence of the suspended transaction, if any. */
 	private final @Nullable TransactionFence outer;
 
-	/** The keys of the locked rows, with the order in which they were locked. */
-	private final Map<String, Integer> rows = new HashMap<>();
+	private final @Nullable Integer declaredIsolation = TransactionSynchronizationManager
+		.getCurrentTransactionIsolationLevel();
+
+	/** The locked rows by key. */
+	private final Map<String, LockedRow> rows = new HashMap<>();
+
+	/** The rows of suspended transactions on which this transaction relies, by key. */
+	private final Map<String, LockedRow> outerRows = new HashMap<>();
 
 	/** The number of rows that were locked when each savepoint was created. */
 	private final Map<Object, Integer> savepoints = new HashMap<>();
@@ -43,7 +52,7 @@ final class TransactionFence {
 	private @Nullable RuntimeException failure;
 
 	/**
-	 * Create a fence.
+	 * Create the fence of the transaction that has just begun.
 	 * @param database the database, or {@code null} if the transaction is not fenced
 	 */
 	TransactionFence(@Nullable ManagedDatabase database, @Nullable TransactionFence outer) {
@@ -85,11 +94,16 @@ final class TransactionFence {
 
 	/** Implement {@link LockHandle#fenceTransaction()}. */
 	void store(LockHandle lock) {
-		FencingTable table = (this.database != null) ? this.database.fencingTable() : null;
-		if (this.database == null || table == null) {
-			throw new IllegalStateException("Cannot fence " + lock.resources() + ": the current transaction is"
-					+ " read-only, or its database has no fencing table. Set redlock.fencing.jdbc.enabled=true, and use"
-					+ " a read-write transaction of the primary transaction manager");
+		if (this.database == null) {
+			throw new IllegalStateException("Cannot fence " + lock.resources()
+					+ ": the current transaction is read-only"
+					+ " or does not belong to a JDBC or JPA transaction manager bean. Use a read-write transaction");
+		}
+		FencingTable table = this.database.fencingTable();
+		if (table == null) {
+			throw new IllegalStateException("Cannot fence " + lock.resources() + ": the database of the current"
+					+ " transaction has no fencing table. Set redlock.fencing.jdbc.enabled=true, and use the primary"
+					+ " transaction manager");
 		}
 		try {
 			lock.ensureValid();
@@ -106,11 +120,19 @@ final class TransactionFence {
 		// Lock the rows in a fixed order, so that transactions cannot deadlock on them.
 		SortedMap<String, LockHandle> missing = new TreeMap<>();
 		for (LockHandle lock : locks) {
-			keys(lock).stream().filter((key) -> !holds(key)).forEach((key) -> missing.put(key, lock));
+			for (String key : keys(lock)) {
+				LockedRow row = find(key);
+				if (row == null) {
+					missing.put(key, lock);
+				}
+				else if (!this.rows.containsKey(key)) {
+					this.outerRows.put(key, row);
+				}
+			}
 		}
 		for (Map.Entry<String, LockHandle> row : missing.entrySet()) {
 			boolean snapshot = late && table.hidesStaleSnapshots()
-					&& database.isolation() == TransactionDefinition.ISOLATION_REPEATABLE_READ;
+					&& database.isolation(this.declaredIsolation) == TransactionDefinition.ISOLATION_REPEATABLE_READ;
 			store(table, row.getKey(), row.getValue(), snapshot);
 		}
 	}
@@ -122,7 +144,7 @@ final class TransactionFence {
 		try {
 			long expectedVersion = checkSnapshot ? table.versionInSnapshot(key) + 1 : 0;
 			FencingTable.Row row = table.store(key, token);
-			this.rows.put(key, this.rows.size());
+			this.rows.put(key, new LockedRow(this.rows.size(), row, table.currentConnection()));
 			if (row.token() > token) {
 				outcome = Fencing.STALE_TOKEN;
 				scopable.learnToken(row.token());
@@ -131,17 +153,30 @@ final class TransactionFence {
 			}
 			else if (checkSnapshot && row.version() != expectedVersion) {
 				outcome = Fencing.STALE_SNAPSHOT;
-				throw new OptimisticLockingFailureException("The snapshot of this transaction predates the last commit"
-						+ " under the lock on " + lock.resources() + ". Retry the transaction. To avoid this failure,"
-						+ " acquire the lock before the transaction begins, or use READ_COMMITTED isolation");
+				throw staleSnapshot(lock, null);
 			}
 			else {
 				outcome = Fencing.ACCEPTED;
 			}
 		}
+		catch (DataAccessException ex) {
+			if (table.isSerializationFailure(ex)) {
+				outcome = Fencing.STALE_SNAPSHOT;
+				throw staleSnapshot(lock, ex);
+			}
+			throw ex;
+		}
 		finally {
 			scopable.fenced(outcome);
 		}
+	}
+
+	private static DataAccessException staleSnapshot(LockHandle lock, @Nullable Throwable cause) {
+		return new OptimisticLockingFailureException(
+				"The snapshot of this transaction predates the last commit under" + " the lock on " + lock.resources()
+						+ ". Retry the transaction. To avoid this failure, acquire the lock"
+						+ " before the transaction begins, or use READ_COMMITTED isolation",
+				cause);
 	}
 
 	private static List<String> keys(LockHandle lock) {
@@ -150,12 +185,26 @@ final class TransactionFence {
 	}
 
 	/**
-	 * Return whether this transaction or a suspended one has locked a row. An inner
+	 * Return a row that this transaction or a suspended one has locked. An inner
 	 * transaction would wait forever for a row of a suspended transaction, and that row
 	 * already keeps other holders out.
 	 */
-	private boolean holds(String key) {
-		return this.rows.containsKey(key) || (this.outer != null && this.outer.holds(key));
+	private @Nullable LockedRow find(String key) {
+		LockedRow row = this.rows.get(key);
+		return (row == null && this.outer != null) ? this.outer.find(key) : row;
+	}
+
+	/**
+	 * Fail if a suspended transaction no longer locks a row on which this one relies. The
+	 * database can end that transaction, for example because it is idle.
+	 */
+	void verifyOuterRows() {
+		this.outerRows.forEach((key, row) -> {
+			if (!row.state.equals(FencingTable.read(row.connection, key))) {
+				throw new OptimisticLockingFailureException("The database has ended the suspended transaction that"
+						+ " fences this one. Retry both transactions");
+			}
+		});
 	}
 
 	boolean hasStored(LockHandle lock) {
@@ -170,12 +219,22 @@ final class TransactionFence {
 
 	void rollBackTo(Object savepoint) {
 		int count = this.savepoints.getOrDefault(savepoint, 0);
-		this.rows.values().removeIf((position) -> position >= count);
+		this.rows.values().removeIf((row) -> row.position >= count);
 	}
 
 	/** Record that the database has unlocked all rows. */
 	void end() {
 		this.rows.clear();
+	}
+
+	/**
+	 * A row that a transaction has updated.
+	 *
+	 * @param position the number of rows that the transaction had locked before
+	 * @param state the state after the update
+	 * @param connection the connection of the transaction
+	 */
+	private record LockedRow(int position, FencingTable.Row state, Connection connection) {
 	}
 
 }

@@ -1,10 +1,13 @@
 package io.github.redlock.database;
 
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+
+import javax.sql.DataSource;
 
 import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
@@ -31,6 +34,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Import;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -39,6 +43,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the fencing table with a JDBC transaction manager. */
@@ -218,10 +224,27 @@ class FencingTableIT {
 		@Test
 		void innerTransactionDoesNotWaitForRowOfSuspendedTransaction() {
 			stock().locked(() -> {
-				stock().audit("inner");
+				transaction(TransactionDefinition.PROPAGATION_REQUIRES_NEW, -1)
+					.executeWithoutResult((status) -> stock().sell());
 				stock().sell();
 			});
-			assertThat(audit()).containsExactly("inner");
+			assertThat(sold()).isEqualTo(2);
+		}
+
+		@Test
+		void innerTransactionIsRolledBackIfSuspendedTransactionHasLostItsRow() {
+			TransactionTemplate inner = transaction(TransactionDefinition.PROPAGATION_REQUIRES_NEW, -1);
+			LogCapture.during(() -> assertThatRuntimeException().isThrownBy(() -> stock().locked(() -> {
+				Connection outer = DataSourceUtils.getConnection(this.context.getBean(DataSource.class));
+				inner.executeWithoutResult((status) -> {
+					long sold = stock().read();
+					assertThatNoException().isThrownBy(() -> outer.unwrap(Connection.class).rollback());
+					this.redis.flushAll();
+					inBackground(this::sellAsRival).join();
+					stock().write(sold + 100);
+				});
+			})));
+			assertThat(sold()).isOne();
 		}
 
 		@Test

@@ -22,6 +22,7 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -99,6 +100,27 @@ class JdbcIT {
 			})).matches(LockLostException::isRolledBack);
 			assertThat(audit()).containsExactly("unguarded");
 			assertThat(sold()).isZero();
+		}
+
+		@Test
+		void doesNotClaimRollbackAfterCommitUnderKeptLock() {
+			LogCapture.during(() -> assertThatExceptionOfType(LockLostException.class)
+				.isThrownBy(() -> stock().transaction(() -> {
+					LockHandle kept = this.redlock.using("item", (lock) -> lock);
+					stock().audit("committed");
+					lose(kept);
+				}))
+				.matches((ex) -> !ex.isRolledBack()));
+		}
+
+		@Test
+		void lockIsKeptByOpenTransactionOfEachManager() {
+			TransactionTemplate other = new TransactionTemplate(
+					new DataSourceTransactionManager(this.admin.getDataSource()));
+			LogCapture.during(() -> stock().transaction(() -> {
+				other.executeWithoutResult((status) -> stock().locked(stock()::sell));
+				assertThat(this.redlock.status().held()).hasSize(1);
+			}));
 		}
 
 		@Test
