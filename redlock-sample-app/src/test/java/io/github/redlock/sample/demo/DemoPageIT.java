@@ -212,6 +212,8 @@ class DemoPageIT {
 		waitFor(this.page, containsText(node(0) + " .badge", "Down"));
 		this.page.click(button(1, "kill"));
 		waitFor(this.page, containsText("#quorum", "quorum lost"));
+		// Callers from an earlier test can still be waiting for the default resource.
+		this.page.evaluate("document.getElementById('hold-resource').value = 'order:2'");
 		this.page.click("#hold-start");
 		waitFor(this.page, "!document.getElementById('locks-error').hidden && "
 				+ containsText("#locks", "1 waiting on this instance"));
