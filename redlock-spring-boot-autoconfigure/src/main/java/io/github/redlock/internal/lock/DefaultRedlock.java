@@ -302,8 +302,7 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 		if (!BoundedWait.isEndless(options, defaultOptions())) {
 			return false;
 		}
-		boolean keptByOthers = options.permits().orElse(1) == 1
-				&& options.releaseAfterTransaction().or(defaultOptions()::releaseAfterTransaction).orElse(true);
+		boolean keptByOthers = LockClaim.isKeptByTransaction(options, defaultOptions());
 		return (keptByOthers && this.client.transactions().isWriting()) || ThreadScopes.get().keepsLock();
 	}
 

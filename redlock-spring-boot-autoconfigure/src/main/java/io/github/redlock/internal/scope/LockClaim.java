@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
@@ -87,16 +86,18 @@ public record LockClaim(@Nullable Redlock redlock, List<String> resources, LockO
 
 	/** Return whether an open transaction keeps the lock after the work has ended. */
 	public boolean isKeptByTransaction() {
-		return this.redlock != null && permits() == 1 && isEnabled(LockOptions::releaseAfterTransaction);
+		return this.redlock != null && isKeptByTransaction(this.options, defaults());
+	}
+
+	/** Return whether an open transaction keeps a lock with the given options. */
+	public static boolean isKeptByTransaction(LockOptions options, LockOptions defaults) {
+		return options.permits().orElse(1) == 1
+				&& options.releaseAfterTransaction().or(defaults::releaseAfterTransaction).orElse(true);
 	}
 
 	/** Return whether transactions store the lock's token in the fencing table. */
 	public boolean isFenced() {
-		return isExclusive() && guardsCommit() && isEnabled(LockOptions::fenced);
-	}
-
-	private boolean isEnabled(Function<LockOptions, Optional<Boolean>> option) {
-		return option.apply(this.options).or(() -> option.apply(defaults())).orElse(true);
+		return isExclusive() && guardsCommit() && this.options.fenced().or(() -> defaults().fenced()).orElse(true);
 	}
 
 	/** Return the default options, which are absent if the {@link Redlock} is a mock. */
