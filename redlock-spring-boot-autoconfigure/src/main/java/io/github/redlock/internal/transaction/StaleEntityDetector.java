@@ -170,9 +170,12 @@ public final class StaleEntityDetector implements PostLoadEventListener, PostIns
 	@Override
 	public void onFlushEntity(FlushEntityEvent event) {
 		GuardedTransaction transaction = GuardedTransaction.find();
-		List<LockScope> scopes = (transaction != null) ? transaction.exclusiveScopes() : List.of();
-		Read read = scopes.isEmpty() ? null : this.reads.get(event.getEntity());
-		if (read == null || read.sequence >= scopes.get(scopes.size() - 1).sequence() || !isUpdated(event, read)) {
+		Read read = (transaction != null) ? this.reads.get(event.getEntity()) : null;
+		if (transaction == null || read == null || !isUpdated(event, read)) {
+			return;
+		}
+		List<LockScope> scopes = transaction.exclusiveScopes();
+		if (scopes.isEmpty() || read.sequence >= scopes.get(scopes.size() - 1).sequence()) {
 			return;
 		}
 		EntityEntry entry = event.getEntityEntry();

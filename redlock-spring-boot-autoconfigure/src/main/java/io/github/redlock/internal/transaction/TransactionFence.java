@@ -173,7 +173,7 @@ final class TransactionFence {
 
 	private static DataAccessException staleSnapshot(LockHandle lock, @Nullable Throwable cause) {
 		return new OptimisticLockingFailureException(
-				"The snapshot of this transaction predates the last commit under" + " the lock on " + lock.resources()
+				"The snapshot of this transaction predates the last commit under the lock on " + lock.resources()
 						+ ". Retry the transaction. To avoid this failure, acquire the lock"
 						+ " before the transaction begins, or use READ_COMMITTED isolation",
 				cause);
