@@ -74,7 +74,8 @@ public record RedlockStatus(String name, int quorum, List<NodeStatus> nodes, Lis
 	 * @param error the description of that failure
 	 * @param roundTrip the duration of the last successful health probe, if any
 	 * @param server the product name and version of the server, if known
-	 * @param warnings the unsafe server settings found when connecting
+	 * @param warnings the unsafe server settings found when connecting, and the
+	 * unavailable shards of a Redis Cluster
 	 */
 	public record NodeStatus(String name, boolean available, Duration timeInState, Optional<FailureReason> reason,
 			Optional<String> error, Optional<Duration> roundTrip, Optional<String> server, List<String> warnings) {
@@ -139,7 +140,10 @@ public record RedlockStatus(String name, int quorum, List<NodeStatus> nodes, Lis
 		 */
 		QUARANTINED,
 
-		/** The request was not sent because the node is already unavailable. */
+		/**
+		 * The request was not sent, usually because the node or its shard is already
+		 * unavailable.
+		 */
 		DOWN
 
 	}

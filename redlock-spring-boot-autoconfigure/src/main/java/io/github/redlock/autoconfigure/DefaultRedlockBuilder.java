@@ -271,7 +271,8 @@ final class DefaultRedlockBuilder implements Redlock.Builder {
 				Node node = each.initial();
 				String address = RedlockSettingsValidator.address(node)
 						+ ((node.database() != 0) ? "/" + node.database() : "");
-				result.add(node.name(), address, () -> driver.apply(each.current().get()));
+				result.add(node.name(), address, node.topology() instanceof RedlockConnectionDetails.Cluster,
+						() -> driver.apply(each.current().get()));
 			}
 		}
 		this.factories.forEach((each) -> result.add(each.getKey(), each.getValue()));

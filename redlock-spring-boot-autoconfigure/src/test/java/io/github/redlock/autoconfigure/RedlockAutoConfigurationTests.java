@@ -261,9 +261,9 @@ class RedlockAutoConfigurationTests {
 				lock.release();
 				redlock.using("b", redlock.defaultOptions().ttl().orElseThrow(), (used) -> {
 					cluster.clearLogs();
-					cluster.time().advance(Duration.ofMillis(4999));
+					cluster.time().advance(Duration.ofMillis(5000 - 5000 / 32));
 					assertThat(cluster.node(0).log()).isEmpty();
-					cluster.time().advance(Duration.ofMillis(1));
+					cluster.time().advance(Duration.ofMillis(5000 / 32));
 					assertThat(cluster.node(0).log()).containsExactly("extend [b]");
 					return "";
 				});

@@ -23,8 +23,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("long")
 class ErrorInjectionIT {
 
-	private static final Set<String> TRANSPORT = Set.of("NodeDispatcher", "RedisLockNode", "ScriptLockNode",
-			"ScriptCall", "VoteCall");
+	private static final Set<String> TRANSPORT = Set.of("ServerDispatcher", "Pipeline", "RedisLockNode",
+			"ScriptLockNode", "ScriptCall", "VoteCall");
 
 	private static final int MAX_RUNS_WITHOUT_NEW_SITE = 5;
 

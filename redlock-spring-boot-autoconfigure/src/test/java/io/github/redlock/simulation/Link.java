@@ -2,17 +2,18 @@ package io.github.redlock.simulation;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.function.Consumer;
 
 import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.NotificationSource;
-import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.node.VoteCallback;
 import io.github.redlock.internal.redis.BatchingLockNode;
 import io.github.redlock.internal.redis.ImmediateLockNode;
 
@@ -81,13 +82,16 @@ class Link extends BatchingLockNode implements NotificationSource {
 	}
 
 	@Override
-	public void send(LockCommand command, LockRequest request, Consumer<Vote> callback) {
+	public void send(LockCommand command, LockRequest request, VoteCallback callback) {
 		switch (command) {
 			case ACQUIRE, EXTEND -> {
 				this.oracle.recordRequest(request.value(), request.ttl());
 				checkNotReleased(command.name(), request);
 			}
-			case REPAIR -> checkNotReleased(command.name(), request);
+			case REPAIR -> {
+				this.oracle.recordRepair(request.value(), request.ttl());
+				checkNotReleased(command.name(), request);
+			}
 			case SWAP -> {
 				this.oracle.recordRequest(request.value(), request.ttl());
 				this.server.allowSwap(request.previousValue(), request.value());
@@ -100,6 +104,7 @@ class Link extends BatchingLockNode implements NotificationSource {
 			case RELEASE_LATER, PROBE -> {
 			}
 		}
+		this.process.maybePause();
 		super.send(command, request, callback);
 	}
 
@@ -150,20 +155,21 @@ class Link extends BatchingLockNode implements NotificationSource {
 	}
 
 	@Override
-	protected void send(Flight flight) {
-		this.process.maybePause();
-		if (!flight.isWaiting()) {
-			return;
-		}
-		if (this.closed || this.server.isDown()) {
-			this.process.execute(() -> flight.lost(unreachable("connection rejected")));
-			return;
-		}
+	protected boolean sendsAhead() {
+		return this.random.nextBoolean();
+	}
+
+	@Override
+	protected void send(Batch batch) {
 		if (this.connection == null) {
 			this.connection = new Connection();
 			this.server.opened(this.connection);
+			if (this.closed || this.server.isDown()) {
+				this.connection.reject();
+			}
 		}
-		this.connection.send(flight);
+		this.oracle.batchSent(batch.isMerged(), batch.overlapping());
+		this.connection.send(batch);
 	}
 
 	private static RuntimeException unreachable(String message) {
@@ -172,7 +178,7 @@ class Link extends BatchingLockNode implements NotificationSource {
 
 	void breakConnection() {
 		if (this.connection != null) {
-			this.connection.reset("connection reset");
+			this.connection.reset(unreachable("connection reset"));
 		}
 	}
 
@@ -207,7 +213,7 @@ class Link extends BatchingLockNode implements NotificationSource {
 	void processEnded() {
 		this.closed = true;
 		if (this.connection != null) {
-			this.connection.leave();
+			this.connection.close();
 		}
 	}
 
@@ -217,7 +223,18 @@ class Link extends BatchingLockNode implements NotificationSource {
 		breakConnection();
 	}
 
+	/**
+	 * A connection. After it has broken, the process keeps writing to it until the
+	 * process detects the failure.
+	 */
 	final class Connection {
+
+		private final Set<Batch> unanswered = Collections.newSetFromMap(new IdentityHashMap<>());
+
+		/**
+		 * Whether this connection replaces one whose unanswered batches are sent again.
+		 */
+		private final boolean repeating = Link.this.repeating;
 
 		private boolean open = true;
 
@@ -225,114 +242,97 @@ class Link extends BatchingLockNode implements NotificationSource {
 
 		private long lastReply;
 
-		/**
-		 * Whether the first request on this connection is a driver retry. If so, the
-		 * server may already have executed the request.
-		 */
-		private boolean repeating = Link.this.repeating;
-
-		private Flight flight;
-
 		private boolean lateDeliveryAllowed;
 
 		private long lateDeliveryDelay;
 
-		private void send(Flight flight) {
-			this.flight = flight;
-			Message message = flight.message();
+		private void send(Batch batch) {
+			if (!this.open) {
+				return;
+			}
+			this.unanswered.add(batch);
 			World world = Link.this.world;
 			this.lastRequest = Math.max(this.lastRequest, world.now() + latency());
-			world.schedule(this.lastRequest - world.now(), () -> pass(() -> arrive(flight, message)));
+			world.schedule(this.lastRequest - world.now(), () -> pass(() -> arrive(batch)));
 			Link.this.process.schedule(Link.this.readTimeoutNanos, () -> {
-				if (this.open && this.flight == flight && flight.isWaiting() && flight.message() == message) {
-					reset("read timed out");
+				if (this.unanswered.contains(batch)) {
+					reset(unreachable("read timed out"));
 				}
 			});
 		}
 
-		private void arrive(Flight flight, Message message) {
+		private void arrive(Batch batch) {
 			if (this.open) {
-				Link.this.server.receive(this, () -> execute(flight, message));
+				Link.this.server.receive(this, () -> execute(batch));
 			}
 			else if (this.lateDeliveryAllowed) {
 				// A request that was sent before the connection broke can still be in a
 				// network buffer, so deliver the request late.
 				Link.this.world.schedule(this.lateDeliveryDelay,
-						() -> Link.this.server.receive(this, () -> execute(flight, message)));
+						() -> Link.this.server.receive(this, () -> execute(batch)));
 			}
 		}
 
-		private void execute(Flight flight, Message message) {
+		private void execute(Batch batch) {
 			SimulatedServer server = Link.this.server;
 			if (!this.open) {
 				if (this.lateDeliveryAllowed) {
-					server.executeOutOfOrder(() -> message.executeOn(server.redis()));
+					server.executeOutOfOrder(() -> batch.executeOn(server.redis()));
 				}
 				return;
 			}
 			List<Object> answers = new ArrayList<>();
-			if (this.repeating) {
-				this.repeating = false;
-				server.executeOutOfOrder(() -> answers.addAll(message.executeOn(server.redis())));
+			if (this.repeating && batch.replay()) {
+				server.executeOutOfOrder(() -> answers.addAll(batch.executeOn(server.redis())));
 			}
 			else {
-				answers.addAll(message.executeOn(server.redis()));
+				answers.addAll(batch.executeOn(server.redis()));
 			}
-			reply(flight, message, answers);
+			reply(batch, answers);
 		}
 
-		private void reply(Flight flight, Message message, List<Object> answers) {
+		private void reply(Batch batch, List<Object> answers) {
 			World world = Link.this.world;
 			this.lastReply = Math.max(this.lastReply, world.now() + latency());
 			world.schedule(this.lastReply - world.now(), () -> pass(() -> Link.this.process.run(() -> {
 				if (this.open) {
-					flight.arrived(message, answers);
+					this.unanswered.remove(batch);
+					receive(answers, this::reset);
 				}
 			})));
 		}
 
 		/** Handle a server crash, which discards all unread requests. */
 		void resetByServer() {
-			close();
+			reset(unreachable("connection reset by peer"));
 			this.lateDeliveryAllowed = false;
-			Link.this.process.execute(() -> lose("connection reset by peer"));
 		}
 
-		private void leave() {
+		private void reject() {
 			close();
+			Link.this.process.execute(() -> lose(unreachable("connection rejected"), false));
 		}
 
 		private void close() {
 			this.open = false;
-			if (Link.this.connection == this) {
-				Link.this.connection = null;
-			}
 			Link.this.server.closed(this);
 			this.lateDeliveryAllowed = Link.this.random.nextDouble() < Link.this.lateness;
 			this.lateDeliveryDelay = (long) (MAX_LATE_NANOS * Math.pow(Link.this.random.nextDouble(), 3));
 		}
 
-		private void reset(String message) {
+		private void reset(Throwable error) {
 			if (this.open) {
 				close();
-				Link.this.process.execute(() -> lose(message));
+				boolean replay = Link.this.random.nextDouble() < Link.this.duplicates;
+				Link.this.process.execute(() -> lose(error, replay && !Link.this.closed));
 			}
 		}
 
-		private void lose(String message) {
-			Flight lost = this.flight;
-			if (lost == null || !lost.isWaiting()) {
-				return;
-			}
-			if (!Link.this.closed && Link.this.random.nextDouble() < Link.this.duplicates) {
-				// Simulate an automatic retry by the driver.
-				Link.this.repeating = true;
-				Link.this.send(lost);
-				Link.this.repeating = false;
-			}
-			else {
-				lost.lost(unreachable(message));
-			}
+		private void lose(Throwable error, boolean replay) {
+			Link.this.connection = null;
+			Link.this.repeating = replay;
+			connectionLost(error, replay);
+			Link.this.repeating = false;
 		}
 
 	}

@@ -29,7 +29,7 @@ class MutantTests {
 	private static final String CHANGE = "ChangeFailure";
 
 	/** The number of seeds to try for each mutant. */
-	private static final int SEEDS = 3000;
+	private static final int SEEDS = Integer.getInteger("simulation.mutant-seeds", 3000);
 
 	private static final Logger logger = LoggerFactory.getLogger(MutantTests.class);
 

@@ -44,13 +44,17 @@ final class Mutants {
 
 	private static final String LUA_ACQUIRE = "internal/redis/script/acquire.lua";
 
-	private static final String LUA_UNCONTENDED = "internal/redis/script/acquire-uncontended.lua";
+	private static final String LUA_UNCONTENDED = "internal/redis/script/uncontended.lua";
 
 	private static final String LUA_HOLDERS = "internal/redis/script/holders.lua";
 
 	private static final String LUA_QUEUE = "internal/redis/script/queue.lua";
 
-	private static final String LUA_REQUEST = "internal/redis/script/request.lua";
+	private static final String VOTE_CALL = "internal/redis/script/VoteCall.java";
+
+	private static final String PIPELINE = "internal/redis/Pipeline.java";
+
+	private static final String SHARED_LEASE = "internal/lock/SharedLease.java";
 
 	private static final String LUA_EXTEND = "internal/redis/script/extend.lua";
 
@@ -72,7 +76,7 @@ final class Mutants {
 	 */
 	private static final String ALL_WANTED = "farAhead ? 1 : wanted";
 
-	private static final String STALE = "if firstToken and counter >= tonumber(firstToken) then";
+	private static final String STALE = "if firstToken and counter >= firstToken then";
 
 	private Mutants() {
 	}
@@ -90,7 +94,8 @@ final class Mutants {
 				.edit(LUA_HOLDERS, "if redis.call('PTTL', lock.key) < ttl then",
 						"if permits > 1 or redis.call('PTTL', lock.key) < ttl then"),
 			Mutant.of("a release removes all holders")
-				.edit(LUA_HOLDERS, "if #redis.call('ZRANGE', lock.key, '1', '1') == 0 then", "if true then"),
+				.edit(LUA_HOLDERS, "if lock.taken == 0 and #redis.call('ZRANGE', lock.key, '1', '1') == 0 then",
+						"if true then"),
 			Mutant.of("a permit expires early")
 				.likelyFoundBy(0)
 				.edit(LUA_HOLDERS, "math.max(lock.now + ttl, lock.expiry or 0)",
@@ -100,8 +105,12 @@ final class Mutants {
 				.edit(LUA_HOLDERS, "math.max(lock.now + ttl, lock.expiry or 0)", "lock.now + ttl"),
 			Mutant.of("an extension uses another permit index")
 				.likelyFoundBy(4)
-				.edit("internal/redis/script/VoteCall.java", "Integer.toString(request.index())",
-						"Integer.toString(request.index() + ((this.command == LockCommand.EXTEND) ? 1 : 0))"),
+				.edit(VOTE_CALL, "+ request.index()",
+						"+ (request.index() + ((this.command == LockCommand.EXTEND) ? 1 : 0))"),
+			Mutant.of("the first reader to leave releases a shared lease")
+				.edit(SHARED_LEASE, "--this.readers == 0", "true"),
+			Mutant.of("the last reader does not release a shared lease")
+				.edit(SHARED_LEASE, "this.readers++;", "this.readers += 2;"),
 			Mutant.of("a permit is handed off to a writer")
 				.likelyFoundBy(13)
 				.edit(HANDOFF, "next.permits() == this.settings.permits()", "true"));
@@ -117,7 +126,8 @@ final class Mutants {
 			Mutant.of("permits are not reserved for the waiters ahead")
 				.likelyFoundBy(2)
 				.edit(LUA_QUEUE, "ahead >= wanted - lock.taken", "(wanted == 1 and ahead or 0) >= wanted - lock.taken"),
-			Mutant.of("a free lock is granted regardless of its queue").edit(LUA_UNCONTENDED, "== -2", "~= 0"),
+			Mutant.of("a free lock is granted regardless of its queue")
+				.edit(LUA_UNCONTENDED, "options.tokens > 1 or redis.call('PTTL', KEYS[at + 1]) ~= -2", "false"),
 			Mutant.of("a slow clock is not corrected")
 				.likelyFoundBy(1)
 				.edit(ACQUISITION, "this.client.queues().observeTicket(vote.highestTicket());", ""),
@@ -172,12 +182,12 @@ final class Mutants {
 				.edit(TOKENS, LEARN_CLOCK, ""),
 			Mutant.of("the nodes check the last token of a block")
 				.likelyFoundBy(8)
-				.edit(LUA_ACQUIRE, "tonumber(firstToken)", "tonumber(lastToken)")
+				.edit(LUA_ACQUIRE, "counter >= firstToken", "counter >= tonumber(lastToken)")
 				.edit(TOKENS, ALL_WANTED, "wanted")
 				.edit(TOKENS, LEARN_CLOCK, ""),
 			Mutant.of("the nodes keep the first token of a block")
 				.likelyFoundBy(8)
-				.edit("internal/redis/script/VoteCall.java", "request.token()", "request.firstToken()")
+				.edit(LUA_ACQUIRE, "keys[i], lastToken", "keys[i], firstToken")
 				.edit(TOKENS, ALL_WANTED, "wanted")
 				.edit(TOKENS, LEARN_CLOCK, ""),
 			Mutant.of("nodes count the holders instead of checking permit indexes")
@@ -191,13 +201,13 @@ final class Mutants {
 				.likelyFoundBy(154)
 				.edit(ROUND, "final long start;", "long start;")
 				.edit(GROUP, "member.send(round));", "member.send(round)); round.start = this.time.nanoTime();")
-				.edit(ACQUISITION, "succeed(round, round.start);",
-						"round.lease.confirm(round.start); succeed(round, round.start);"),
+				.edit(ACQUISITION, "succeed(round, round.start,",
+						"round.lease.confirm(round.start); succeed(round, round.start,"),
 			Mutant.of("validity counts from the decision")
 				.likelyFoundBy(5)
-				.edit(ACQUISITION, "succeed(round, round.start);", "round.lease.confirm(now); succeed(round, now);"),
+				.edit(ACQUISITION, "succeed(round, round.start,", "round.lease.confirm(now); succeed(round, now,"),
 			Mutant.of("an extension counts from its decision")
-				.edit(RENEWAL, "confirm(won.start);", "confirm(this.nodes.time.nanoTime());"),
+				.edit(RENEWAL, "confirmedAt = won.start;", "confirmedAt = this.nodes.time.nanoTime();"),
 			Mutant.of("a lock is granted without remaining validity")
 				.likelyFoundBy(1)
 				.edit(ACQUISITION, "driftFactor()) - now > 0", "driftFactor()) - now != 0"),
@@ -281,7 +291,8 @@ final class Mutants {
 						": null; this.state = (successors != null) ? State.HELD : State.RELEASING;"),
 			Mutant.of("a handoff restarts the validity")
 				.likelyFoundBy(3)
-				.edit(ACQUISITION, "succeed(votes, now);", "votes.lease.confirm(now); succeed(votes, now);"),
+				.edit(ACQUISITION, "succeed(votes, now, null);",
+						"votes.lease.confirm(now); succeed(votes, now, null);"),
 			Mutant.of("a handoff reuses the fencing token")
 				.likelyFoundBy(4)
 				.edit(ACQUISITION, "votes.lease.recordHandoff();", ""),
@@ -293,14 +304,14 @@ final class Mutants {
 				.edit(HANDOFF, "this.ttl.equals(wantedTtl)", "true"),
 			// Tokens
 			Mutant.of("the fencing counter is not raised")
-				.edit(LUA_ACQUIRE, "redis.call('ZADD', KEYS[i], lastToken, 't')", "")
-				.edit(LUA_UNCONTENDED, "redis.call('ZADD', KEYS[FIRST_COUNTER], lastToken, 't')", ""),
+				.edit(LUA_ACQUIRE, "redis.call('ZADD', keys[i], lastToken, 't')", "")
+				.edit(LUA_UNCONTENDED, "redis.pcall('ZADD', KEYS[at + 2], 'GT', 'CH', token, 't') == 1", "true"),
 			Mutant.of("a free resource is granted with a stale token")
-				.edit(LUA_UNCONTENDED, "< tonumber(firstToken)", "< 2 ^ 53"),
+				.edit(LUA_UNCONTENDED, "token, 't') == 1", "token, 't') >= 0"),
 			Mutant.of("the fencing counter is not checked").edit(LUA_ACQUIRE, STALE, "if false then"),
 			Mutant.of("a token equal to the fencing counter is accepted")
 				.likelyFoundBy(16)
-				.edit(LUA_ACQUIRE, STALE, "if firstToken and counter > tonumber(firstToken) then")
+				.edit(LUA_ACQUIRE, STALE, "if firstToken and counter > firstToken then")
 				.edit(TOKENS, LEARN_CLOCK, ""),
 			Mutant.of("the counter in a STALE reply is ignored")
 				.edit(ACQUISITION, ".learn(attempt.highestToken());", ";")
@@ -357,7 +368,7 @@ final class Mutants {
 				.likelyFoundBy(6)
 				.edit(HANDLE, "return problem == null;", "return true;"),
 			Mutant.of("a key gets a longer TTL than requested")
-				.edit(LUA_REQUEST, "tonumber(ARGV[3])", "math.floor(ARGV[3] * 1.3)"),
+				.edit(VOTE_CALL, "request.ttl().toMillis()", "request.ttl().toMillis() * 13 / 10"),
 			Mutant.of("an asynchronous block never completes")
 				.likelyFoundBy(2)
 				.edit("internal/scope/FutureSection.java", "future.complete(value);", ""),
@@ -371,7 +382,7 @@ final class Mutants {
 				.edit("internal/lock/ActiveLocks.java", "		this.held.remove(lock);\n", ""),
 			Mutant.of("the timer survives the release").likelyFoundBy(2).edit(RENEWAL, "this.timer.cancel();", ""),
 			Mutant.of("a release deletes the key of another holder")
-				.edit(LUA_RELEASE, "\tif locks[i].owned then", "if locks[i].exclusive then"),
+				.edit(LUA_RELEASE, "\t\tif locks[i].owned then", "if locks[i].exclusive then"),
 			Mutant.of("an exception in a callback prevents the release")
 				.likelyFoundBy(3)
 				.edit(SECTION, "if (exit(ex) instanceof",
@@ -391,14 +402,22 @@ final class Mutants {
 			Mutant.of("an unavailable node never recovers")
 				.likelyFoundBy(4)
 				.edit(HEALTH, "if (this.available.compareAndSet(false, true)) {", "if (false) {"),
-			Mutant.of("releases after a NOSCRIPT reply are not resent")
-				.likelyFoundBy(795)
-				.edit("internal/redis/Batch.java", "this.calls.size());",
-						"this.calls.size()).stream().map((call) -> (call.script == LockScript.RELEASE && !NodeErrors.isNoScript(this.replies.get(this.calls.indexOf(call)))) ? this.calls.get(this.firstPending) : call).toList();"),
+			Mutant.of("a fast extension does not check the lock value")
+				.edit(LUA_UNCONTENDED, "token ~= '' or redis.pcall('GET', KEYS[at]) ~= value",
+						"token ~= '' or not redis.pcall('GET', KEYS[at])"),
+			// Batches
+			Mutant.of("merged requests receive the reply to the first one")
+				.edit(PIPELINE, "parts.get(i)", "parts.get(0)"),
+			Mutant.of("merged requests use the keys of the first one")
+				.edit("internal/redis/script/batch.lua", "nextKey + options.keys",
+						"ARGV[nextArgument + 4] and nextKey or 0"),
+			Mutant.of("a request is dropped after a NOSCRIPT reply")
+				.edit(PIPELINE, "&& this.repeated.add(invocation)", ""),
+			Mutant.of("a new request overtakes one that must be sent again")
+				.edit(PIPELINE, "&& this.repeated.isEmpty()", "")
+				.edit(PIPELINE, "(uncached || !this.repeated.isEmpty())", "uncached"),
 			Mutant.of("a release overtakes an acquisition that is sent again")
-				.likelyFoundBy(103)
-				.edit("internal/redis/Batch.java", "Set<LockScript> loaded",
-						"Collections.reverse(pending()); Collections.reverse(this.replies.subList(this.firstPending, this.replies.size())); Set<LockScript> loaded"),
+				.edit(PIPELINE, "this.replays.addFirst(", "this.replays.addLast("),
 			// Annotation
 			Mutant.of("reentry is shared across threads")
 				.edit("internal/scope/ThreadScopes.java", "withInitial(ConcurrentHashMap::new);",

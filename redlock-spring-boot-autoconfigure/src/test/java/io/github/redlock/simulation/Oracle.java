@@ -109,6 +109,13 @@ final class Oracle {
 		this.lastRequestedAt.put(value, this.world.now());
 	}
 
+	/** Record a repair, which is the first request for the copy of a shared read lock. */
+	void recordRepair(String value, Duration ttl) {
+		if (!this.longestTtl.containsKey(value)) {
+			recordRequest(value, ttl);
+		}
+	}
+
 	/** Check that a key does not get a longer TTL than was requested. */
 	void checkTtl(String value, long millis, String where) {
 		if (millis > this.longestTtl.getOrDefault(value, 0L)) {
@@ -225,6 +232,10 @@ final class Oracle {
 	}
 
 	/** Record a delivered notification. */
+	void batchSent(boolean merged, boolean overlapping) {
+		this.statistics.batchSent(merged, overlapping);
+	}
+
 	void notified() {
 		this.statistics.notified();
 	}

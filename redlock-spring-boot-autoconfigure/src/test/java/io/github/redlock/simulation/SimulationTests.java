@@ -35,6 +35,8 @@ class SimulationTests {
 		Statistics statistics = new Statistics();
 		LongStream.range(0, FEW_SEEDS).parallel().forEach((seed) -> run(seed, statistics));
 		assertThat(statistics.grants()).as("granted locks").isGreaterThan(5L * FEW_SEEDS);
+		assertThat(statistics.mergedBatches()).as("merged batches").isGreaterThan(5L * FEW_SEEDS);
+		assertThat(statistics.overlappingBatches()).as("overlapping batches").isGreaterThan(5L * FEW_SEEDS);
 	}
 
 	@Test

@@ -27,6 +27,10 @@ final class Statistics {
 
 	private long notified;
 
+	private long mergedBatches;
+
+	private long overlappingBatches;
+
 	private long longestWaitNanos;
 
 	void ran(long steps) {
@@ -56,6 +60,19 @@ final class Statistics {
 
 	void notified() {
 		this.notified++;
+	}
+
+	void batchSent(boolean merged, boolean overlapping) {
+		this.mergedBatches += merged ? 1 : 0;
+		this.overlappingBatches += overlapping ? 1 : 0;
+	}
+
+	long mergedBatches() {
+		return this.mergedBatches;
+	}
+
+	long overlappingBatches() {
+		return this.overlappingBatches;
 	}
 
 	void waited(long nanos) {
@@ -95,6 +112,8 @@ final class Statistics {
 		this.lost += other.lost;
 		this.handedOff += other.handedOff;
 		this.notified += other.notified;
+		this.mergedBatches += other.mergedBatches;
+		this.overlappingBatches += other.overlappingBatches;
 		this.longestWaitNanos = Math.max(this.longestWaitNanos, other.longestWaitNanos);
 		other.faults.forEach(this::happened);
 	}

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.github.redlock.RedlockStatus.FailureReason;
@@ -19,6 +18,7 @@ import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.NotificationSource;
 import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.node.VoteCallback;
 import io.github.redlock.internal.redis.ImmediateLockNode;
 import io.github.redlock.internal.redis.ScriptedRedis;
 
@@ -294,7 +294,7 @@ public class FakeLockNode implements LockNode, NotificationSource {
 	}
 
 	@Override
-	public void send(LockCommand command, LockRequest request, Consumer<Vote> callback) {
+	public void send(LockCommand command, LockRequest request, VoteCallback callback) {
 		CompletionStage<Vote> vote = switch (command) {
 			case ACQUIRE -> acquire(request);
 			case EXTEND -> extend(request);
@@ -304,7 +304,7 @@ public class FakeLockNode implements LockNode, NotificationSource {
 			case SWAP -> submit("swap " + request.resources(), command, request);
 			case PROBE -> submit("probe", command, request);
 		};
-		vote.thenAccept(callback);
+		vote.thenAccept(callback::accept);
 	}
 
 	private CompletionStage<Vote> acquire(LockRequest request) {

@@ -69,6 +69,11 @@ public final class TcpProxy implements AutoCloseable {
 		this.links.forEach((link) -> link.dropping = true);
 	}
 
+	/** Silently drop the replies on the current connections, but forward the requests. */
+	public void swallowReplies() {
+		this.links.forEach((link) -> link.droppingReplies = true);
+	}
+
 	/**
 	 * Set whether all traffic on current and new connections is dropped. A connection
 	 * that has started dropping traffic continues to do so after this setting is
@@ -144,6 +149,8 @@ public final class TcpProxy implements AutoCloseable {
 
 		private volatile boolean dropping;
 
+		private volatile boolean droppingReplies;
+
 		private Link(Socket client, Socket server) {
 			this.client = client;
 			this.server = server;
@@ -166,7 +173,7 @@ public final class TcpProxy implements AutoCloseable {
 				OutputStream out = to.getOutputStream();
 				for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
 					LockSupport.parkNanos(TcpProxy.this.delayNanos);
-					if (!this.dropping) {
+					if (!this.dropping && !(this.droppingReplies && from == this.server)) {
 						out.write(buffer, 0, n);
 					}
 				}

@@ -54,9 +54,14 @@ public final class SystemTimeSource implements TimeSource, AutoCloseable {
 		}
 	}
 
+	/** Return the monotonic time for code that performs real I/O and needs no timers. */
+	public static long systemNanoTime() {
+		return System.nanoTime();
+	}
+
 	@Override
 	public long nanoTime() {
-		return System.nanoTime();
+		return systemNanoTime();
 	}
 
 	@Override

@@ -10,10 +10,11 @@ import io.github.redlock.internal.quorum.NodeGroup;
 
 /**
  * Prevents lock attempts from overloading the nodes. A node is busy if
- * {@value #MAX_PENDING_REQUESTS} requests from this client are waiting for its response.
- * While too many nodes are busy to form a quorum, new attempts wait here in FIFO order.
- * Extensions and releases therefore never wait behind a long backlog of attempts,
- * regardless of the number of callers.
+ * {@value #MAX_PENDING_REQUESTS} acquisition requests from this client are waiting for
+ * its response. While too many nodes are busy to form a quorum, new attempts wait here in
+ * FIFO order. Extensions and releases therefore never wait behind a long backlog of
+ * attempts, regardless of the number of callers. Extensions and releases do not count
+ * toward the limit, so a burst of them delays an attempt but does not make it fail.
  * <p>
  * The limit applies to pending requests rather than to attempts. Every request ends with
  * a response or a timeout, even if its attempt is abandoned, so the count cannot leak.
@@ -62,28 +63,15 @@ final class AdmissionControl {
 	 * fails quickly instead of waiting.
 	 */
 	private boolean isQuorumReady() {
-		return hasCapacity(this.nodes, MAX_PENDING_REQUESTS);
-	}
-
-	/**
-	 * Return whether a quorum of nodes has capacity for an automatic extension.
-	 * Extensions may have twice as many pending requests as attempts, so that attempts
-	 * cannot starve extensions.
-	 */
-	static boolean hasCapacityForExtension(NodeGroup nodes) {
-		return hasCapacity(nodes, 2 * MAX_PENDING_REQUESTS);
-	}
-
-	private static boolean hasCapacity(NodeGroup nodes, int limit) {
 		int available = 0;
 		int ready = 0;
-		for (ManagedNode member : nodes.members) {
+		for (ManagedNode member : this.nodes.members) {
 			if (member.health.isAvailable()) {
 				available++;
-				ready += (member.timeouts.size() < limit) ? 1 : 0;
+				ready += (member.pendingAttempts() < MAX_PENDING_REQUESTS) ? 1 : 0;
 			}
 		}
-		return ready >= nodes.quorum.size || available < nodes.quorum.size;
+		return ready >= this.nodes.quorum.size || available < this.nodes.quorum.size;
 	}
 
 	/**

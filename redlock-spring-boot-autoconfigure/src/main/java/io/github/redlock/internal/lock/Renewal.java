@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import io.github.redlock.internal.concurrent.Nanos;
 import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.quorum.Lease;
@@ -27,8 +28,8 @@ import org.slf4j.LoggerFactory;
  */
 final class Renewal implements VotingRound.Owner, Runnable {
 
-	/** How long an extension is postponed while the nodes are busy. */
-	private static final long BUSY_DELAY_NANOS = Duration.ofMillis(100).toNanos();
+	/** An automatic extension is sent early by at most this fraction of its interval. */
+	private static final int STEPS_PER_PERIOD = 32;
 
 	private static final long MIN_RETRY_NANOS = Duration.ofMillis(10).toNanos();
 
@@ -88,6 +89,9 @@ final class Renewal implements VotingRound.Owner, Runnable {
 
 	private boolean stopped;
 
+	/** The start of the voting round that confirmed {@link #ttl}. */
+	private long confirmedAt;
+
 	/**
 	 * The thread that must unlock this lock, or {@code null} if the lock is not bound to
 	 * a thread.
@@ -100,6 +104,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 		this.extendAfter = client.extendAfter();
 		this.lease = lease;
 		this.ttl = ttl;
+		this.confirmedAt = lease.confirmedAt();
 		this.heldSince = heldSince;
 		this.settings = settings;
 		this.repair = new LockRepair(lock, this.nodes, lease, this::remainingTtlMillis);
@@ -107,7 +112,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	}
 
 	private long computeDeadline() {
-		long end = Validity.deadline(this.lease.confirmedAt(), this.ttl, this.settings.driftFactor());
+		long end = Validity.deadline(this.confirmedAt, this.ttl, this.settings.driftFactor());
 		Duration maxHold = this.settings.maxHold();
 		return (maxHold != null) ? this.heldSince + Math.min(end - this.heldSince, Nanos.of(maxHold)) : end;
 	}
@@ -161,7 +166,11 @@ final class Renewal implements VotingRound.Owner, Runnable {
 			delay = Math.min(delay, this.roundDueAt - now);
 		}
 		else if (renewsNext()) {
-			this.roundDueAt = this.lease.confirmedAt() + periodNanos();
+			// Round down to a grid, so that extensions that are due at similar times
+			// share a batch.
+			long period = periodNanos();
+			long step = Long.highestOneBit(Math.max(period / STEPS_PER_PERIOD, 1));
+			this.roundDueAt = Math.floorDiv(this.confirmedAt + period, step) * step;
 			delay = this.roundDueAt - now;
 		}
 		Cancellable previous = this.timer;
@@ -182,7 +191,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	 */
 	private long periodNanos() {
 		long period = (long) (this.ttl.toNanos() * this.extendAfter);
-		long validity = this.deadline - this.lease.confirmedAt();
+		long validity = this.deadline - this.confirmedAt;
 		return (period < validity) ? period : (long) (validity * this.extendAfter);
 	}
 
@@ -194,26 +203,11 @@ final class Renewal implements VotingRound.Owner, Runnable {
 				this.lock.lose("thread '" + thread.getName() + "' terminated without calling unlock()", null);
 			}
 			if (checkHeld() && (this.retrying || renewsNext()) && this.nodes.time.nanoTime() - this.roundDueAt >= 0) {
-				if (shouldPostpone()) {
-					this.timer = this.nodes.time.schedule(BUSY_DELAY_NANOS, this);
-					return;
-				}
 				VotingRound failed = this.round;
 				sendRound((failed != null) ? failed.request.ttl() : this.ttl);
 			}
 			schedule();
 		}
-	}
-
-	/**
-	 * Return whether to postpone the extension because the nodes are busy. Locks that
-	 * were acquired together are also due for extension together, and such a burst could
-	 * cause timeouts on healthy nodes. An extension is postponed only while more than a
-	 * third of the TTL remains.
-	 */
-	private boolean shouldPostpone() {
-		return !AdmissionControl.hasCapacityForExtension(this.nodes)
-				&& remainingNanos() - BUSY_DELAY_NANOS > this.ttl.toNanos() / 3;
 	}
 
 	/**
@@ -238,7 +232,11 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	}
 
 	private void sendRound(Duration wanted) {
-		VotingRound next = this.nodes.open(LockCommand.EXTEND, this.lease.request().withTtl(wanted), this.lease, this);
+		// Only the first extension raises the fencing counters. If a node loses its
+		// counter later, it also loses the key, and the repair restores both.
+		LockRequest request = this.lease.request().withTtl(wanted);
+		VotingRound next = this.nodes.open(LockCommand.EXTEND,
+				(this.extensions == 0) ? request : request.withTokens(LockRequest.NO_TOKEN, 1), this.lease, this);
 		this.round = next;
 		this.nodes.sendToAll(next);
 		this.retrying = false;
@@ -271,7 +269,11 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	}
 
 	private void confirm(VotingRound won) {
-		this.lease.confirm(won.start);
+		this.confirmedAt = won.start;
+		// Readers that share a lease can extend it with different TTLs.
+		if (this.settings.permits() != LockRequest.SHARED) {
+			this.lease.confirm(this.confirmedAt);
+		}
 		this.ttl = won.request.ttl();
 		this.deadline = computeDeadline();
 		this.extensions++;
@@ -298,7 +300,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 
 	private long remainingTtlMillis() {
 		return (this.stopped || remainingNanos() <= 0) ? 0
-				: this.ttl.minusNanos(this.nodes.time.nanoTime() - this.lease.confirmedAt()).toMillis();
+				: this.ttl.minusNanos(this.nodes.time.nanoTime() - this.confirmedAt).toMillis();
 	}
 
 	private void complete(boolean extended) {

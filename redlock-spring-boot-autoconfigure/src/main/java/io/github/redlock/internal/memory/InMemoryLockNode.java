@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -26,6 +25,7 @@ import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.NotificationSource;
 import io.github.redlock.internal.node.Ticket;
 import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.node.VoteCallback;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,7 +79,7 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 	}
 
 	@Override
-	public void send(LockCommand command, LockRequest request, Consumer<Vote> callback) {
+	public void send(LockCommand command, LockRequest request, VoteCallback callback) {
 		callback.accept(execute(command, request));
 	}
 

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 
 /**
  * One independent voter in the quorum: a Redis server, a Sentinel-managed master or an
@@ -33,7 +32,7 @@ public interface LockNode extends AutoCloseable {
 	 * this method returns. An exception thrown by the callback must not affect other
 	 * requests
 	 */
-	void send(LockCommand command, LockRequest request, Consumer<Vote> callback);
+	void send(LockCommand command, LockRequest request, VoteCallback callback);
 
 	/**
 	 * Indicate that no caller will wait for the response to the next request. The node
@@ -76,8 +75,16 @@ public interface LockNode extends AutoCloseable {
 	}
 
 	/**
-	 * Register a listener that is called whenever the node starts to send queued
-	 * requests. The command timeout of those requests is measured from that moment.
+	 * Return whether the node consists of shards that fail independently. A failed
+	 * request then does not show that the whole node is unavailable.
+	 */
+	default boolean isSharded() {
+		return false;
+	}
+
+	/**
+	 * Register a listener that is called when the node has connected, or when it sends
+	 * requests again. The command timeout of those requests is measured from that moment.
 	 * @param listener the listener, which can be called on any thread and must not block
 	 * or throw an exception
 	 */

@@ -5,7 +5,7 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.RedlockStatus.NodeStatus;
@@ -15,6 +15,7 @@ import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.node.VoteCallback;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,11 +43,13 @@ public final class ManagedNode {
 
 	public final LockNode node;
 
-	public final RequestTimeouts timeouts;
+	private final RequestTimeouts timeouts;
 
 	public final NodeHealth health;
 
 	private final PendingReleases releases;
+
+	private final AtomicInteger pendingAttempts = new AtomicInteger();
 
 	private final int index;
 
@@ -100,13 +103,21 @@ public final class ManagedNode {
 		return this.health.isAvailable();
 	}
 
+	/** Return the number of acquisition requests that await a response. */
+	public int pendingAttempts() {
+		return this.pendingAttempts.get();
+	}
+
 	private void dispatch(VotingRound round) {
 		Call call = new Call(round);
 		this.timeouts.add(call);
+		if (round.command == LockCommand.ACQUIRE) {
+			this.pendingAttempts.incrementAndGet();
+		}
 		sendToNode(round.command, round.request, call);
 	}
 
-	private void sendToNode(LockCommand command, LockRequest request, Consumer<Vote> callback) {
+	private void sendToNode(LockCommand command, LockRequest request, VoteCallback callback) {
 		try {
 			this.node.send(command, request, callback);
 		}
@@ -118,7 +129,13 @@ public final class ManagedNode {
 	}
 
 	private void failed(VotingRound round, Vote.Failed failure) {
-		this.health.failed(failure, round.command == LockCommand.PROBE);
+		boolean probe = round.command == LockCommand.PROBE;
+		if (this.node.isSharded() && !probe) {
+			this.health.failedOnShard(failure);
+		}
+		else {
+			this.health.failed(failure, probe);
+		}
 		if (RELEASING.contains(round.command)) {
 			this.releases.add(round);
 		}
@@ -137,7 +154,7 @@ public final class ManagedNode {
 		return response;
 	}
 
-	private void sendProbe(Consumer<Vote> onVote) {
+	private void sendProbe(VoteCallback onVote) {
 		Lease none = new Lease(LockRequest.NOTHING, 0, 0);
 		dispatch(new VotingRound(this.quorum, LockCommand.PROBE, none.request(), none, 0,
 				(round, index, vote) -> onVote.accept(vote)));
@@ -210,7 +227,7 @@ public final class ManagedNode {
 	}
 
 	/** The request that one voting round has sent to this node. */
-	private final class Call extends RequestTimeouts.Request implements Consumer<Vote> {
+	private final class Call extends RequestTimeouts.Request implements VoteCallback {
 
 		private final VotingRound round;
 
@@ -230,8 +247,18 @@ public final class ManagedNode {
 			ManagedNode.this.timeouts.settle(this, response);
 		}
 
+		/** An acquisition is useless after its timeout, or after its TTL has elapsed. */
+		@Override
+		public boolean isExpired() {
+			return this.round.command == LockCommand.ACQUIRE && (isSettled()
+					|| ManagedNode.this.time.nanoTime() - this.round.start > this.round.request.ttl().toNanos());
+		}
+
 		@Override
 		void deliver(Vote vote) {
+			if (this.round.command == LockCommand.ACQUIRE) {
+				ManagedNode.this.pendingAttempts.decrementAndGet();
+			}
 			try {
 				if (vote instanceof Vote.Failed failure) {
 					failed(this.round, failure);

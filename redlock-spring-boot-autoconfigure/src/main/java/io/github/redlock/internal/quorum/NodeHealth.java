@@ -183,13 +183,9 @@ public final class NodeHealth {
 	 * Record that a request or probe timed out or failed with an error.
 	 */
 	void failed(Vote.Failed failure, boolean probe) {
-		this.failing = true;
-		if (this.closed) {
+		if (!record(failure)) {
 			return;
 		}
-		this.lastFailure = failure;
-		this.events.fire(NodeErrorEvent.class, (set) -> new NodeErrorEvent(set, this.node, failure.error()));
-		this.events.observe((observer) -> observer.nodeFailed(this.node, failure.reason()));
 		switch (failure.reason()) {
 			case UNREACHABLE, UNHEALTHY, QUARANTINED -> markUnavailable(failure);
 			case TIMEOUT -> {
@@ -215,6 +211,31 @@ public final class NodeHealth {
 			case DOWN -> {
 			}
 		}
+	}
+
+	/**
+	 * Record that a request failed on one shard of the node. Only a probe can show that
+	 * the other shards have failed too.
+	 */
+	void failedOnShard(Vote.Failed failure) {
+		if (record(failure) && isAvailable()) {
+			if (!failure.isUnanswered()) {
+				logRejection(failure);
+			}
+			probeNow();
+		}
+	}
+
+	/** Report a failure, unless the node is closed or the request was never sent. */
+	private boolean record(Vote.Failed failure) {
+		if (this.closed || failure.reason() == FailureReason.DOWN) {
+			return false;
+		}
+		this.failing = true;
+		this.lastFailure = failure;
+		this.events.fire(NodeErrorEvent.class, (set) -> new NodeErrorEvent(set, this.node, failure.error()));
+		this.events.observe((observer) -> observer.nodeFailed(this.node, failure.reason()));
+		return true;
 	}
 
 	private void markUnavailable(Vote.Failed failure) {

@@ -16,11 +16,12 @@ import org.jspecify.annotations.Nullable;
  * Tracks the unanswered requests of one node and fails those that exceed the command
  * timeout.
  * <p>
- * The timeout is meant to detect a slow node rather than delays in this process, so it
- * excludes the time that a request waits for the connection. It also excludes process
- * pauses, such as garbage collection: a periodic timer checks the requests, and time
- * stops counting while that timer is overdue. A pause of any length therefore uses up at
- * most one timer interval of the timeout.
+ * The timeout is meant to detect a slow node rather than delays in this process. It
+ * therefore excludes the time that a request waits for the connection, or behind earlier
+ * requests that the node is answering. It also excludes process pauses, such as garbage
+ * collection: a periodic timer checks the requests, and time stops counting while that
+ * timer is overdue. A pause of any length therefore uses up at most one timer interval of
+ * the timeout.
  * <p>
  * Thread-safe. Votes are delivered without holding this object's monitor.
  */
@@ -40,12 +41,10 @@ public final class RequestTimeouts {
 
 	private final LockNode node;
 
-	private final long maxQueuedNanos;
+	private final long maxConnectNanos;
 
+	/** The requests from the oldest unanswered one onward. Later ones may be settled. */
 	private final Deque<Request> unanswered = new ArrayDeque<>();
-
-	/** The number of unanswered requests. */
-	private volatile int size;
 
 	private boolean ticking;
 
@@ -54,17 +53,21 @@ public final class RequestTimeouts {
 	private long pausedNanos;
 
 	/**
-	 * The last time at which the connection to the node was being established or was
-	 * sending data, according to {@link #clock()}.
+	 * The last time at which the node was connecting or started to send requests again,
+	 * according to {@link #clock()}.
 	 */
 	private long progressAt;
+
+	/** The last time at which the node answered its oldest request. */
+	private long answeredAt;
 
 	RequestTimeouts(LockNode node, TimeSource time, Duration timeout) {
 		this.time = time;
 		this.timeoutNanos = Nanos.of(timeout);
 		this.node = node;
-		this.maxQueuedNanos = Nanos.of(node.connectTime());
+		this.maxConnectNanos = Nanos.of(node.connectTime());
 		this.progressAt = time.nanoTime();
+		this.answeredAt = this.progressAt;
 		node.onProgress(this::recordProgress);
 	}
 
@@ -78,14 +81,9 @@ public final class RequestTimeouts {
 		this.progressAt = clock();
 	}
 
-	public int size() {
-		return this.size;
-	}
-
 	synchronized void add(Request request) {
 		request.sentAt = clock();
 		this.unanswered.add(request);
-		this.size = this.unanswered.size();
 		if (!this.ticking) {
 			scheduleTick();
 		}
@@ -98,8 +96,12 @@ public final class RequestTimeouts {
 				return;
 			}
 			request.settled = true;
-			this.unanswered.remove(request);
-			this.size = this.unanswered.size();
+			if (request == this.unanswered.peek() && !(vote instanceof Vote.Failed failed && failed.isUnanswered())) {
+				this.answeredAt = clock();
+			}
+			while (!this.unanswered.isEmpty() && this.unanswered.element().settled) {
+				this.unanswered.remove();
+			}
 		}
 		request.deliver(vote);
 	}
@@ -140,8 +142,9 @@ public final class RequestTimeouts {
 	}
 
 	private long dueAt(Request request) {
-		long queued = Math.max(this.progressAt - request.sentAt, 0);
-		return request.sentAt + Math.min(queued, this.maxQueuedNanos) + this.timeoutNanos;
+		long start = request.sentAt + Math.max(this.answeredAt - request.sentAt, 0);
+		long connecting = Math.min(Math.max(this.progressAt - start, 0), this.maxConnectNanos);
+		return start + connecting + this.timeoutNanos;
 	}
 
 	/** A request that awaits its response. */
@@ -149,7 +152,12 @@ public final class RequestTimeouts {
 
 		private long sentAt;
 
-		private boolean settled;
+		private volatile boolean settled;
+
+		/** Return whether the request has been answered or has timed out. */
+		boolean isSettled() {
+			return this.settled;
+		}
 
 		abstract void deliver(Vote vote);
 

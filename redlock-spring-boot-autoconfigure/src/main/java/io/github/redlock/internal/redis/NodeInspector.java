@@ -30,15 +30,15 @@ final class NodeInspector implements Inspectable {
 
 	private final LockKeys keys;
 
-	private final Supplier<NodeDispatcher> dispatchers;
+	private final Supplier<Dispatcher> dispatchers;
 
 	private final Duration timeout;
 
-	private volatile @Nullable NodeDispatcher dispatcher;
+	private volatile @Nullable Dispatcher dispatcher;
 
 	private boolean closed;
 
-	NodeInspector(LockKeys keys, Supplier<NodeDispatcher> dispatchers, Duration timeout) {
+	NodeInspector(LockKeys keys, Supplier<Dispatcher> dispatchers, Duration timeout) {
 		this.keys = keys;
 		this.dispatchers = dispatchers;
 		this.timeout = timeout;
@@ -77,7 +77,7 @@ final class NodeInspector implements Inspectable {
 	 * one shard of a cluster, so only that shard is scanned.
 	 */
 	private CompletableFuture<List<Shard>> findShards() {
-		if (!Objects.requireNonNull(this.dispatcher).cluster || this.keys.prefix.contains("{")) {
+		if (!Objects.requireNonNull(this.dispatcher).isCluster() || this.keys.prefix.contains("{")) {
 			return CompletableFuture.completedFuture(List.of(new Shard("", this.keys.probeKey())));
 		}
 		return query(this::send, new QueryCall(LockScript.MASTERS, List.of(this.keys.probeKey())))
@@ -121,13 +121,13 @@ final class NodeInspector implements Inspectable {
 			call.fail(NodeErrors.unreachable(new IllegalStateException("The node is closed")));
 			return;
 		}
-		NodeDispatcher open = Objects.requireNonNullElseGet(this.dispatcher, this.dispatchers);
+		Dispatcher open = Objects.requireNonNullElseGet(this.dispatcher, this.dispatchers);
 		this.dispatcher = open;
 		open.send(call);
 	}
 
 	void disconnect() {
-		Optional.ofNullable(this.dispatcher).ifPresent(NodeDispatcher::disconnectWhenIdle);
+		Optional.ofNullable(this.dispatcher).ifPresent(Dispatcher::disconnectWhenIdle);
 	}
 
 	void close(Duration wait) {

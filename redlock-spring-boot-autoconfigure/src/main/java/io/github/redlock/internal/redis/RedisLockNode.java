@@ -5,10 +5,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
+import io.github.redlock.internal.concurrent.SystemTimeSource;
 import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.node.Inspectable;
 import io.github.redlock.internal.node.Inspectable.Holder;
@@ -17,6 +21,7 @@ import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.MembershipStore;
 import io.github.redlock.internal.node.NotificationSource;
+import io.github.redlock.internal.redis.driver.ClusterConnector;
 import io.github.redlock.internal.redis.driver.NodeConnector;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.internal.redis.script.ScriptCall;
@@ -31,7 +36,9 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 
 	private volatile @Nullable Cancellable subscription;
 
-	private final NodeDispatcher dispatcher;
+	private final List<Runnable> progressListeners = new CopyOnWriteArrayList<>();
+
+	private final Dispatcher dispatcher;
 
 	private final NodeInspector inspector;
 
@@ -41,13 +48,20 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 
 	private final String address;
 
-	RedisLockNode(NodeConnector connector, String address, LockKeys keys, ServerCheck check, Duration connectTime) {
+	RedisLockNode(NodeConnector connector, boolean cluster, String address, LockKeys keys, ServerCheck check,
+			Duration connectTime) {
 		super(connector.node(), keys);
 		this.connector = connector;
-		Supplier<NodeDispatcher> dispatchers = () -> new NodeDispatcher(connector.node(), keys.probeKey(),
-				connector::openForScripts, check);
-		this.dispatcher = dispatchers.get();
-		this.inspector = new NodeInspector(keys, dispatchers, connectTime.plus(connector.readTimeout()));
+		String name = connector.node();
+		LongSupplier clock = SystemTimeSource::systemNanoTime;
+		Function<Runnable, Dispatcher> dispatchers = (onProgress) -> cluster
+				? new ClusterDispatcher(new ClusterConnector(connector), keys, check, clock, onProgress)
+				: new ServerDispatcher(name,
+						() -> ServerSession.open(name, connector::openForScripts, check, keys.probeKey(), false), clock,
+						onProgress::run);
+		this.dispatcher = dispatchers.apply(() -> this.progressListeners.forEach(Runnable::run));
+		this.inspector = new NodeInspector(keys, () -> dispatchers.apply(() -> {
+		}), connectTime.plus(connector.readTimeout()));
 		this.check = check;
 		this.connectTime = connectTime;
 		this.address = address;
@@ -60,7 +74,7 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 
 	@Override
 	public void linger() {
-		this.dispatcher.linger = true;
+		this.dispatcher.linger();
 	}
 
 	@Override
@@ -73,12 +87,17 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 
 	@Override
 	public boolean isConnecting() {
-		return this.dispatcher.connecting;
+		return this.dispatcher.isConnecting();
+	}
+
+	@Override
+	public boolean isSharded() {
+		return this.dispatcher instanceof ClusterDispatcher;
 	}
 
 	@Override
 	public void onProgress(Runnable listener) {
-		this.dispatcher.progressListeners.add(listener);
+		this.progressListeners.add(listener);
 	}
 
 	@Override
@@ -93,7 +112,8 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 
 	@Override
 	public List<String> warnings() {
-		return this.check.identities().warnings(name());
+		return Stream.concat(this.check.identities().warnings(name()).stream(), this.dispatcher.warnings().stream())
+			.toList();
 	}
 
 	@Override

@@ -13,12 +13,11 @@ import io.github.redlock.internal.concurrent.DaemonThreads;
 import io.github.redlock.internal.node.Inspectable.State;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.options.LockRules;
-import io.github.redlock.internal.redis.driver.LettuceDriverConnection;
+import io.github.redlock.internal.redis.driver.ClusterConnector;
 import io.github.redlock.internal.redis.driver.NodeConnector;
 import io.github.redlock.internal.redis.script.LockKeys;
 
 import org.springframework.data.redis.connection.RedisConnectionFactory;
-import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 /**
  * The Redis nodes of one client. The connection factories of these nodes are deliberately
@@ -83,18 +82,14 @@ public final class RedisLockNodes implements AutoCloseable {
 
 	/**
 	 * Add a node that uses an existing connection factory. The caller remains responsible
-	 * for destroying the factory. For Lettuce with Sentinel, the node opens dedicated
-	 * connections with the factory's settings so that it can follow a failover.
+	 * for destroying the factory. For Sentinel and Redis Cluster, the node opens
+	 * dedicated connections with the factory's settings.
 	 * @param name the unique node name
 	 * @param connectionFactory a started factory for any driver and topology
 	 */
 	public void add(String name, RedisConnectionFactory connectionFactory) {
-		if (connectionFactory instanceof LettuceConnectionFactory lettuce && lettuce.isRedisSentinelAware()) {
-			add(name, () -> LettuceDriverConnection.dedicatedCopy(lettuce, this.connectTimeout));
-		}
-		else {
-			add(new NodeConnector(name, () -> connectionFactory, false, this.readTimeout), name, this.check);
-		}
+		NodeConnector connector = NodeConnector.of(name, connectionFactory, this.connectTimeout, this.readTimeout);
+		add(connector, ClusterConnector.supports(connectionFactory), name, this.check);
 	}
 
 	/**
@@ -106,7 +101,7 @@ public final class RedisLockNodes implements AutoCloseable {
 	 * thread-safe and may block. If it throws an exception, the connection attempt fails
 	 */
 	public void add(String name, Supplier<? extends RedisConnectionFactory> connectionFactories) {
-		add(name, name, connectionFactories);
+		add(name, name, false, connectionFactories);
 	}
 
 	/**
@@ -115,15 +110,18 @@ public final class RedisLockNodes implements AutoCloseable {
 	 * @param name the unique node name
 	 * @param address identifies the server when node lists are compared; instances must
 	 * not use the same address for different servers
+	 * @param cluster whether the factories connect to a Redis Cluster
 	 * @param connectionFactories creates a started factory for each connection
 	 */
-	public void add(String name, String address, Supplier<? extends RedisConnectionFactory> connectionFactories) {
-		add(new NodeConnector(name, connectionFactories, true, this.readTimeout), address, this.standaloneCheck);
+	public void add(String name, String address, boolean cluster,
+			Supplier<? extends RedisConnectionFactory> connectionFactories) {
+		add(new NodeConnector(name, connectionFactories, true, this.connectTimeout, this.readTimeout), cluster, address,
+				this.standaloneCheck);
 	}
 
-	private void add(NodeConnector connector, String address, ServerCheck check) {
+	private void add(NodeConnector connector, boolean cluster, String address, ServerCheck check) {
 		this.identities.expect(connector.node());
-		this.nodes.add(new RedisLockNode(connector, address, this.keys, check,
+		this.nodes.add(new RedisLockNode(connector, cluster, address, this.keys, check,
 				this.connectTimeout.multipliedBy(CONNECT_PHASES)));
 	}
 

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -13,6 +12,7 @@ import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.NotificationSource;
 import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.node.VoteCallback;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.internal.redis.script.LockScript;
 import io.github.redlock.internal.redis.script.QueryCall;
@@ -53,7 +53,7 @@ public abstract class ScriptLockNode implements LockNode {
 	abstract void send(ScriptCall call);
 
 	@Override
-	public void send(LockCommand command, LockRequest request, Consumer<Vote> callback) {
+	public void send(LockCommand command, LockRequest request, VoteCallback callback) {
 		send(new VoteCall(this.keys, command, request, callback));
 	}
 

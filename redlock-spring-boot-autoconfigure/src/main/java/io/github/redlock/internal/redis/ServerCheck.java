@@ -82,7 +82,7 @@ record ServerCheck(Duration quarantine, ServerIdentities identities, boolean sta
 	 * to configure the node for such a server. Otherwise, return {@code null}.
 	 */
 	private static @Nullable String checkMode(ServerInfo info) {
-		return switch (info.get("redis_mode").or(() -> info.get("server_mode")).orElse("")) {
+		return switch (info.mode()) {
 			case "cluster" -> "is part of a Redis Cluster; set cluster.nodes instead of host and port";
 			case "sentinel" -> "is a Sentinel; set sentinel.master and sentinel.nodes instead of host and port";
 			default -> null;

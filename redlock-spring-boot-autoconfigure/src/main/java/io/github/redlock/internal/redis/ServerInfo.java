@@ -31,6 +31,19 @@ record ServerInfo(Map<String, String> fields) {
 		return Optional.ofNullable(this.fields.get(field)).filter((value) -> !value.isEmpty());
 	}
 
+	/** Return {@code standalone}, {@code cluster} or {@code sentinel}, if known. */
+	String mode() {
+		return get("redis_mode").or(() -> get("server_mode")).orElse("");
+	}
+
+	/**
+	 * Return whether the server is known to store all keys itself. A proxy could route a
+	 * script by its first key, and run the other requests on the wrong shard.
+	 */
+	boolean isStandalone() {
+		return mode().equals("standalone") && get("run_id").isPresent();
+	}
+
 	/**
 	 * Return the product name and version of the server. Kvrocks and Valkey are checked
 	 * first, because they also report a {@code redis_version} field.

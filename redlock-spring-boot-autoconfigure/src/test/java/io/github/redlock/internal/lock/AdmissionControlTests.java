@@ -124,7 +124,7 @@ class AdmissionControlTests {
 	}
 
 	@Test
-	void limitsInFlightExtensionsThatAreDueSimultaneously() {
+	void waveOfExtensionsDoesNotHoldBackNewLock() {
 		LockOptions extended = LockOptions.builder().autoExtend(true).build();
 		List<LockHandle> locks = IntStream.range(0, BURST_SIZE)
 			.mapToObj((i) -> this.redlock.acquire("a" + i, extended.withTtl(TTL)))
@@ -132,7 +132,10 @@ class AdmissionControlTests {
 		this.cluster.nodes().forEach((node) -> node.latency(LATENCY, LATENCY));
 		this.cluster.clearLogs();
 		advance(TTL.dividedBy(3).plus(LATENCY));
-		assertThat(this.cluster.node(0).log()).hasSize(2 * AdmissionControl.MAX_PENDING_REQUESTS);
+		assertThat(this.cluster.node(0).log()).hasSize(BURST_SIZE);
+		CompletableFuture<?> late = this.redlock.tryAcquireAsync("late", TTL);
+		advance(LATENCY.multipliedBy(2));
+		assertThat(late).isCompleted();
 		advance(Duration.ofMillis(200));
 		assertThat(locks).allMatch((lock) -> lock.remainingValidity().compareTo(TTL.minusSeconds(1)) > 0);
 	}

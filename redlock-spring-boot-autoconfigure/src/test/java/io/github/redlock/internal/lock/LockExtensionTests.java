@@ -2,7 +2,9 @@ package io.github.redlock.internal.lock;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +15,7 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
 import io.github.redlock.RedlockStatus.FailureReason;
+import io.github.redlock.event.LockExtendedEvent;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.testing.FakeCluster;
@@ -252,11 +255,13 @@ class LockExtensionTests {
 		List<Duration> lostAt = new ArrayList<>();
 		lock.lost().thenAccept((error) -> lostAt.add(this.cluster.time().elapsed()));
 		advance(ms(3100));
+		Duration validUntil = ms(3100).plus(lock.remainingValidity());
+		assertThat(validUntil.minus(VALIDITY)).isBetween(ms(3000 - 3000 / 32), ms(3000));
 		this.cluster.nodes().forEach((node) -> node.refuse(true));
 		advance(Duration.ofMinutes(1));
-		// The last successful extension was sent at 3s. The loss must be reported when
-		// the validity of that extension ends. The keys expire only after that point.
-		assertThat(lostAt).containsExactly(ms(3000).plus(VALIDITY));
+		// The loss must be reported when the validity of the last successful extension
+		// ends. The keys expire only after that point.
+		assertThat(lostAt).containsExactly(validUntil);
 		assertThat(this.recorder.events("lost")).containsExactly("lost [a]");
 		assertThat(lock.isValid()).isFalse();
 		assertThat(lock.remainingValidity()).isZero();
@@ -352,12 +357,28 @@ class LockExtensionTests {
 	void autoExtensionBeginsAfterAThirdOfTheTtl() {
 		this.redlock.acquire("a", AUTO.withTtl(TTL));
 		this.cluster.clearLogs();
-		advance(ms(2999));
+		advance(ms(3000 - 3000 / 32));
 		assertThat(this.cluster.node(0).log()).isEmpty();
-		advance(ms(1));
+		advance(ms(3000 / 32));
 		assertThat(this.cluster.node(0).log()).containsExactly("extend [a]");
 		advance(ms(3000));
 		assertThat(this.cluster.node(0).log()).containsExactly("extend [a]", "extend [a]");
+	}
+
+	@Test
+	void extensionsThatAreDueAtSimilarTimesAreSentTogether() {
+		Set<Duration> sentAt = new HashSet<>();
+		Redlock observed = this.cluster.client((builder) -> builder.listener((event) -> {
+			if (event instanceof LockExtendedEvent) {
+				sentAt.add(this.cluster.time().elapsed());
+			}
+		}));
+		for (int i = 0; i < 50; i++) {
+			observed.acquire("r" + i, AUTO.withTtl(TTL));
+			advance(ms(1));
+		}
+		advance(ms(3000));
+		assertThat(sentAt).hasSizeBetween(1, 2);
 	}
 
 	@Test
@@ -365,9 +386,9 @@ class LockExtensionTests {
 		Redlock late = this.cluster.client((builder) -> builder.extendAfter(0.5));
 		late.acquire("a", AUTO.withTtl(TTL));
 		this.cluster.clearLogs();
-		advance(ms(4499));
+		advance(ms(4500 - 4500 / 32));
 		assertThat(this.cluster.node(0).log()).isEmpty();
-		advance(ms(1));
+		advance(ms(4500 / 32));
 		assertThat(this.cluster.node(0).log()).containsExactly("extend [a]");
 	}
 

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.github.redlock.RedlockStatus.FailureReason;
@@ -15,6 +14,7 @@ import io.github.redlock.internal.lock.LockFixtures;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.node.VoteCallback;
 import io.github.redlock.testing.FakeCluster.Recorder;
 import io.github.redlock.testing.FakeLockNode;
 import io.github.redlock.testing.LogCapture;
@@ -50,7 +50,17 @@ class ManagedNodeTests {
 				new EventDispatcher("redlock", List.of(this.recorder), this.time, List.of()));
 	}
 
-	private void send(ManagedNode managedNode, LockCommand command, LockRequest request, Consumer<Vote> onVote) {
+	/** Manage a node that only collects the callbacks of its requests. */
+	private ManagedNode manageQueue(List<VoteCallback> queued) {
+		return manage(new FakeLockNode("queue", this.time) {
+			@Override
+			public void send(LockCommand command, LockRequest request, VoteCallback callback) {
+				queued.add(callback);
+			}
+		}, this.time);
+	}
+
+	private void send(ManagedNode managedNode, LockCommand command, LockRequest request, VoteCallback onVote) {
 		long now = this.time.nanoTime();
 		Lease lease = this.leases.computeIfAbsent(request.value(), (value) -> new Lease(request, now, 3));
 		managedNode.send(new VotingRound(LockFixtures.quorum(3), command, request, lease, now,
@@ -71,6 +81,33 @@ class ManagedNodeTests {
 
 	private Vote.Failed failure(int index) {
 		return (Vote.Failed) this.votes.get(index);
+	}
+
+	@Test
+	void waitingBehindAnsweredRequestsIsNotATimeout() {
+		List<VoteCallback> queued = new ArrayList<>();
+		ManagedNode slow = manageQueue(queued);
+		for (int i = 0; i < 50; i++) {
+			send(slow, LockCommand.RELEASE, request("a", "v" + i), this.votes::add);
+		}
+		for (int i = 0; i < 50; i++) {
+			this.time.advance(TIMEOUT.minusMillis(1));
+			queued.get(i).accept(Vote.Granted.INSTANCE);
+		}
+		assertThat(this.votes).hasSize(50).doesNotHaveAnyElementsOfTypes(Vote.Failed.class);
+	}
+
+	@Test
+	void onlyAcquisitionsExpire() {
+		List<VoteCallback> queued = new ArrayList<>();
+		ManagedNode stalled = manageQueue(queued);
+		send(stalled, LockCommand.ACQUIRE, request("a", "short").withTtl(ms(50)), this.votes::add);
+		send(stalled, LockCommand.ACQUIRE, request("a", "long"), this.votes::add);
+		send(stalled, LockCommand.RELEASE, request("a", "long"), this.votes::add);
+		this.time.advance(ms(51));
+		assertThat(queued).map(VoteCallback::isExpired).containsExactly(true, false, false);
+		this.time.advance(TIMEOUT);
+		assertThat(queued).map(VoteCallback::isExpired).startsWith(true, true, false);
 	}
 
 	@Test
@@ -338,7 +375,7 @@ class ManagedNodeTests {
 		return new FakeLockNode("node", this.time) {
 
 			@Override
-			public void send(LockCommand command, LockRequest request, Consumer<Vote> callback) {
+			public void send(LockCommand command, LockRequest request, VoteCallback callback) {
 				if (command == stubbedCommand) {
 					callback.accept(response.get());
 				}

@@ -5,13 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.lock.LockFixtures;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.node.VoteCallback;
 import io.github.redlock.testing.VirtualTime;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -86,7 +86,7 @@ class PendingReleasesTests {
 		assertThat(this.time.scheduled()).as("timers after all releases are confirmed").isZero();
 	}
 
-	private record SentRelease(Lease lease, Consumer<Vote> callback) {
+	private record SentRelease(Lease lease, VoteCallback callback) {
 	}
 
 }

@@ -223,15 +223,19 @@ class BadReplyTests {
 				List<Object> result = name.equals("EVALSHA")
 						? this.redis.evalSha(command.get(1), ReturnType.MULTI, keys, arguments)
 						: this.redis.eval(command.get(1), ReturnType.MULTI, keys, arguments);
-				return "*" + result.size() + "\r\n"
-						+ result.stream()
-							.map((each) -> (each instanceof byte[] text)
-									? "$" + text.length + "\r\n" + QueryCall.text(text) : ":" + each)
-							.collect(Collectors.joining("\r\n", "", "\r\n"));
+				return encode(result);
 			}
 			catch (RuntimeException ex) {
 				return "-" + ex.getMessage() + "\r\n";
 			}
+		}
+
+		private static String encode(Object reply) {
+			if (reply instanceof List<?> list) {
+				return "*" + list.size() + "\r\n" + list.stream().map(Server::encode).collect(Collectors.joining());
+			}
+			return ((reply instanceof byte[] text) ? "$" + text.length + "\r\n" + QueryCall.text(text) : ":" + reply)
+					+ "\r\n";
 		}
 
 		private static List<byte[]> read(InputStream in) throws IOException {

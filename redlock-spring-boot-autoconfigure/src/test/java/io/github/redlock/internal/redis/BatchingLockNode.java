@@ -2,24 +2,26 @@ package io.github.redlock.internal.redis;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
+import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockKeys;
+import io.github.redlock.internal.redis.script.NodeErrors;
 import io.github.redlock.internal.redis.script.ScriptCall;
 
 import org.springframework.data.redis.connection.ClusterSlotHashUtil;
 
 /**
- * A node that batches calls as {@link NodeDispatcher} does, but lets a simulated network
- * deliver the batches.
+ * A node that merges and pipelines calls as {@link ServerDispatcher} does, but lets a
+ * simulated network deliver the batches.
  */
 public abstract class BatchingLockNode extends ScriptLockNode {
 
-	private List<ScriptCall> queued = new ArrayList<>();
-
-	private Flight flight;
+	private final Pipeline pipeline = new Pipeline();
 
 	protected BatchingLockNode(String name, String keyPrefix) {
 		super(name, new LockKeys(keyPrefix));
+		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS);
 	}
 
 	/** Return the index of the given resource's fencing counter. */
@@ -28,91 +30,75 @@ public abstract class BatchingLockNode extends ScriptLockNode {
 	}
 
 	/**
-	 * Send a batch. The implementation must later call either {@link Flight#arrived} or
-	 * {@link Flight#lost}.
+	 * Send a batch. The implementation must later call {@link #receive} for each batch in
+	 * order, or call {@link #connectionLost}.
 	 */
-	protected abstract void send(Flight flight);
+	protected abstract void send(Batch batch);
+
+	/** Decide whether to send the queued calls although a batch is in flight. */
+	protected abstract boolean sendsAhead();
 
 	@Override
 	void send(ScriptCall call) {
-		this.queued.add(call);
+		this.pipeline.add(call);
 		sendNext();
 	}
 
 	private void sendNext() {
-		if (this.flight == null && !this.queued.isEmpty()) {
-			this.flight = new Flight(this.queued);
-			this.queued = new ArrayList<>();
-			send(this.flight);
+		while (this.pipeline.canSend() && (!this.pipeline.hasInFlight() || sendsAhead())) {
+			List<Pipeline.Outcome> unsent = new ArrayList<>();
+			boolean replay = this.pipeline.hasReplays();
+			boolean overlapping = this.pipeline.hasInFlight();
+			List<Invocation> invocations = this.pipeline.nextBatch(null, unsent);
+			if (!invocations.isEmpty()) {
+				send(new Batch(invocations, replay, overlapping));
+			}
+			unsent.forEach(Pipeline.Outcome::deliver);
 		}
 	}
 
-	/** A batch that has been sent and is waiting for its replies. */
-	public final class Flight {
-
-		private final List<ScriptCall> calls;
-
-		private final Batch batch;
-
-		private Message message;
-
-		private Flight(List<ScriptCall> calls) {
-			this.calls = calls;
-			this.batch = new Batch(calls);
-			this.message = new Message(calls);
+	/**
+	 * Process the replies to the oldest batch.
+	 * @param onError called if a reply requires a new connection
+	 */
+	protected final void receive(List<Object> replies, Consumer<Throwable> onError) {
+		List<Pipeline.Outcome> outcomes = new ArrayList<>();
+		Throwable error = this.pipeline.accept(replies, null, outcomes);
+		if (error != null) {
+			onError.accept(error);
 		}
-
-		public Message message() {
-			return this.message;
-		}
-
-		public boolean isWaiting() {
-			return this.message != null;
-		}
-
-		public void arrived(Message answered, List<Object> replies) {
-			if (answered != this.message) {
-				return;
-			}
-			this.batch.accept(replies, false);
-			if (this.batch.pending().isEmpty()) {
-				end(this.batch);
-			}
-			else {
-				this.message = new Message(this.batch.pending());
-				send(this);
-			}
-		}
-
-		public void lost(RuntimeException error) {
-			if (isWaiting()) {
-				List<ScriptCall> failed = new ArrayList<>(this.calls);
-				failed.addAll(BatchingLockNode.this.queued);
-				BatchingLockNode.this.queued.clear();
-				end(Batch.failed(failed, error));
-			}
-		}
-
-		private void end(Batch outcome) {
-			this.message = null;
-			outcome.complete(null);
-			BatchingLockNode.this.flight = null;
-			sendNext();
-		}
-
+		outcomes.forEach(Pipeline.Outcome::deliver);
+		sendNext();
 	}
 
-	/** The commands that are sent to the server in a single write. */
-	public static final class Message {
+	/** Send the unanswered batches again on a new connection, or fail all calls. */
+	protected final void connectionLost(Throwable error, boolean replay) {
+		List<Pipeline.Outcome> outcomes = new ArrayList<>();
+		if (replay) {
+			this.pipeline.replayAll();
+		}
+		else {
+			this.pipeline.failAll(NodeErrors.unreachable(error), outcomes);
+		}
+		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS);
+		outcomes.forEach(Pipeline.Outcome::deliver);
+		sendNext();
+	}
 
-		private final List<ScriptCall> calls;
+	/**
+	 * The commands that are sent to the server in a single write.
+	 *
+	 * @param replay whether the server may already have executed some of the commands
+	 * @param overlapping whether an earlier batch is still in flight
+	 */
+	public record Batch(List<Invocation> invocations, boolean replay, boolean overlapping) {
 
-		private Message(List<ScriptCall> calls) {
-			this.calls = calls;
+		public boolean isMerged() {
+			return this.invocations.stream().anyMatch((invocation) -> invocation.calls.size() > 1);
 		}
 
 		public List<Object> executeOn(ScriptedRedis server) {
-			return this.calls.stream().map((call) -> ImmediateLockNode.execute(call, server)).toList();
+			return this.invocations.stream().map((each) -> ImmediateLockNode.execute(each, server)).toList();
 		}
 
 	}

@@ -1,6 +1,7 @@
 package io.github.redlock.internal.redis;
 
 import io.github.redlock.internal.node.NotificationSource;
+import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.internal.redis.script.ScriptCall;
 
@@ -9,15 +10,17 @@ public class ImmediateLockNode extends ScriptLockNode {
 
 	private final ScriptedRedis server;
 
+	private long invocations;
+
 	public ImmediateLockNode(String name, ScriptedRedis server) {
 		super(name, new LockKeys(""));
 		this.server = server;
 	}
 
-	/** Run a call and return its reply, or the exception if it fails. */
-	static Object execute(ScriptCall call, ScriptedRedis server) {
+	/** Run an invocation and return its reply, or the exception if it fails. */
+	static Object execute(Invocation invocation, ScriptedRedis server) {
 		try {
-			return call.execute(server);
+			return invocation.execute(server);
 		}
 		catch (RuntimeException ex) {
 			return ex;
@@ -43,8 +46,9 @@ public class ImmediateLockNode extends ScriptLockNode {
 
 	@Override
 	void send(ScriptCall call) {
-		call.withSource = true;
-		call.complete(execute(call, this.server));
+		Invocation invocation = new Invocation(call, ++this.invocations);
+		invocation.withSource = true;
+		call.complete(invocation.split(execute(invocation, this.server)).get(0));
 	}
 
 	@Override

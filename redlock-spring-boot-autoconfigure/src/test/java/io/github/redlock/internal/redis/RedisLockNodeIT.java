@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Runs the {@code LockNodeContract} tests against a node with a dedicated Jedis
@@ -119,7 +120,7 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "garbage", "-5", "9007199254740992", "1e300" })
+	@ValueSource(strings = { "garbage", "9007199254740992", "1e300" })
 	void failsAcquisitionIfFencingCounterIsInvalid(String fence) {
 		String key = new LockKeys("redlock:").fenceKey("a");
 		if (fence.equals("garbage")) {
@@ -132,6 +133,15 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 		assertThat(vote).isInstanceOf(Vote.Failed.class);
 		assertThat(((Vote.Failed) vote).error()).hasStackTraceContaining(key);
 		assertThat(valueOf("a")).isNull();
+	}
+
+	@Test
+	void raisesNegativeFencingCounter() {
+		String key = new LockKeys("redlock:").fenceKey("a");
+		this.jedis.zadd(key, -5, "t");
+		LockRequest request = request("v1", "a");
+		assertThat(await(node().ask(LockCommand.ACQUIRE, request))).isEqualTo(Vote.Granted.INSTANCE);
+		assertThat(this.jedis.zscore(key, "t")).isEqualTo(request.token());
 	}
 
 	@Test

@@ -35,6 +35,7 @@ import org.luaj.vm2.lib.BaseLib;
 import org.luaj.vm2.lib.MathLib;
 import org.luaj.vm2.lib.OneArgFunction;
 import org.luaj.vm2.lib.StringLib;
+import org.luaj.vm2.lib.TableLib;
 import org.luaj.vm2.lib.TwoArgFunction;
 import org.luaj.vm2.lib.VarArgFunction;
 
@@ -93,6 +94,7 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 		this.lua.load(new PackageTable());
 		this.lua.load(new MathLib());
 		this.lua.load(new StringLib());
+		this.lua.load(new TableLib());
 		LoadState.install(this.lua);
 		LuaC.install(this.lua);
 		LuaTable redis = new LuaTable();
@@ -126,6 +128,15 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 			}
 		});
 		this.lua.set("redis", redis);
+		// The lock script runs each request with 'pcall', passing the lock value first.
+		LuaValue pcall = this.lua.get("pcall");
+		this.lua.set("pcall", new VarArgFunction() {
+			@Override
+			public Varargs invoke(Varargs args) {
+				ScriptedRedis.this.caller = text(args.arg(2));
+				return pcall.invoke(args);
+			}
+		});
 	}
 
 	/** Set the observer of script executions, writes and published messages. */
@@ -270,7 +281,7 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 		}
 		this.lua.set("KEYS", keys);
 		this.lua.set("ARGV", args);
-		this.caller = (args.length() > 1) ? text(args.get(2)) : "";
+		this.caller = "";
 		// Read the clock only once per script, so that keys do not expire while the
 		// script runs. Redis behaves in the same way.
 		this.now = this.clock.getAsLong();
@@ -372,6 +383,12 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 				return set.scores.containsKey(member) ? LuaValue.valueOf(set.members.headSet(member).size())
 						: LuaValue.FALSE;
 			case "ZADD":
+				if (member.equals("GT")) {
+					// The scripts use this option only as "GT CH <score> <member>".
+					boolean higher = args.checklong(5) > set.scores.getOrDefault(binary(args.arg(6)), Long.MIN_VALUE);
+					return !higher ? LuaValue.ZERO : executeOnSortedSet(command, key, set,
+							LuaValue.varargsOf(args.arg(1), args.arg(2), args.subargs(5)));
+				}
 				for (int i = 3; i < args.narg(); i += 2) {
 					String added = binary(args.arg(i + 1));
 					long score = args.checklong(i);

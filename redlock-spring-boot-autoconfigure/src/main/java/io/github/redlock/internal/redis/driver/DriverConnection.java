@@ -4,10 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.function.Supplier;
 
+import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.internal.redis.script.NodeErrors;
-import io.github.redlock.internal.redis.script.ScriptCall;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,9 +20,9 @@ import org.springframework.data.redis.connection.RedisConnection;
 import org.springframework.data.redis.connection.SubscriptionListener;
 
 /**
- * A connection to one node. This class works with any Spring Data Redis driver;
- * subclasses add pipelining. Each connection is used by a single thread, either for
- * scripts or for a subscription. A connection that has failed is discarded.
+ * A connection to one server. This class works with any Spring Data Redis driver;
+ * subclasses add pipelining. Each connection is used either for scripts or for a
+ * subscription. A connection that has failed is discarded.
  */
 public class DriverConnection implements AutoCloseable {
 
@@ -37,27 +38,35 @@ public class DriverConnection implements AutoCloseable {
 	}
 
 	/**
-	 * Run scripts and wait for the replies. Calls for the same key run in order.
-	 * @return one reply per call, with each error reply represented by an exception
+	 * Send scripts in order. Only one thread at a time may call this method.
+	 * @return a function that waits for one reply per script, with each error reply
+	 * represented by an exception. These functions must be called in order
 	 */
-	public List<?> execute(List<ScriptCall> calls) {
+	public Supplier<List<?>> send(List<Invocation> batch) {
 		List<@Nullable Object> replies = new ArrayList<>();
 		Object reply = null;
-		for (ScriptCall call : calls) {
-			reply = executeAfter(reply, call);
+		for (Invocation invocation : batch) {
+			reply = NodeErrors.endsConnection(reply) ? reply : execute(invocation);
 			replies.add(reply);
 		}
-		return replies;
+		return () -> replies;
 	}
 
-	/** Run one script, unless the previous reply shows that the connection has failed. */
-	final @Nullable Object executeAfter(@Nullable Object previous, ScriptCall call) {
+	private @Nullable Object execute(Invocation invocation) {
 		try {
-			return NodeErrors.endsConnection(previous) ? previous : call.execute(this.connection.scriptingCommands());
+			return invocation.execute(this.connection.scriptingCommands());
 		}
 		catch (DataAccessException ex) {
 			return ex;
 		}
+	}
+
+	/**
+	 * Return whether {@link #send} may be called while another thread waits for the
+	 * replies to earlier scripts. This method does not block.
+	 */
+	public boolean canSendAhead() {
+		return false;
 	}
 
 	/**

@@ -2,243 +2,201 @@ package io.github.redlock.internal.redis.driver;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
-import io.github.redlock.internal.concurrent.DaemonThreads;
-import io.github.redlock.internal.redis.script.LockKeys;
-import io.github.redlock.internal.redis.script.ScriptCall;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.github.redlock.internal.redis.script.Invocation;
 import org.jspecify.annotations.Nullable;
-import redis.clients.jedis.BinaryJedisPubSub;
 import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.Connection;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
-import redis.clients.jedis.UnifiedJedis;
-import redis.clients.jedis.exceptions.JedisException;
+import redis.clients.jedis.RedisClient;
+import redis.clients.jedis.exceptions.JedisDataException;
 
-import org.springframework.data.redis.connection.DefaultMessage;
+import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.RedisConnection;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
-import org.springframework.data.redis.connection.RedisPipelineException;
+import org.springframework.data.redis.connection.RedisSentinelConfiguration;
+import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 
-/** A connection that uses Jedis. This class is loaded only if Jedis is in use. */
-final class JedisDriverConnection extends DriverConnection {
+/**
+ * Pipelines scripts directly on a Jedis socket. One thread can write to the socket while
+ * another thread reads from it, as in a Jedis subscriber. This class is loaded only if
+ * Jedis is in use.
+ * <p>
+ * With Sentinel or {@link RedisClient}, the socket is borrowed from a pool for as long as
+ * replies are outstanding.
+ */
+public final class JedisDriverConnection extends DriverConnection {
 
 	/**
-	 * The maximum number of calls that run in parallel on a cluster. This number matches
-	 * the default size of the Jedis connection pool for each server.
+	 * The number of batches after which a borrowed socket is returned even under load.
+	 * After a Sentinel failover, the pool provides sockets to the new master, but a
+	 * borrowed socket stays on the former master.
 	 */
-	private static final int CLUSTER_LANES = 8;
+	private static final int MAX_BATCHES_PER_LOAN = 64;
 
-	private final String node;
+	private final Supplier<Loan> lender;
 
-	private final RedisConnectionFactory factory;
+	private final boolean pooled;
 
-	private final ExecutorService lanes;
+	@GuardedBy("this")
+	private @Nullable Loan loan;
 
-	private @Nullable Subscriber subscriber;
+	@GuardedBy("this")
+	private int unreadBatches;
 
-	JedisDriverConnection(String node, RedisConnectionFactory factory, RedisConnection connection, Runnable onClose) {
+	private final AtomicInteger batchesOfLoan = new AtomicInteger();
+
+	private JedisDriverConnection(RedisConnection connection, Runnable onClose, boolean pooled, Supplier<Loan> lender) {
 		super(connection, onClose);
-		this.node = node;
-		this.factory = factory;
-		this.lanes = DaemonThreads.cachedPool("redlock-node-" + node + "-");
+		this.lender = lender;
+		this.pooled = pooled;
 	}
 
 	/**
-	 * Set the read timeout for commands, replacing the timeout that was used for the
-	 * connection handshake.
+	 * Wrap a connection, with pipelining if the Jedis client exposes its sockets.
+	 * @param readTimeout replaces the timeout of the connection handshake, or
+	 * {@code null} to keep the application's timeout
 	 */
-	void setReadTimeout(Duration timeout) {
-		if (this.connection.getNativeConnection() instanceof Jedis jedis) {
-			jedis.getConnection().setSoTimeout(Math.toIntExact(timeout.toMillis()));
+	static DriverConnection of(RedisConnectionFactory factory, RedisConnection connection,
+			@Nullable Duration readTimeout, Runnable onClose) {
+		Object client = connection.getNativeConnection();
+		if (client instanceof Jedis jedis) {
+			if (factory instanceof JedisConnectionFactory known && known.isRedisSentinelAware()) {
+				return new JedisDriverConnection(connection, onClose, true, () -> Loan.from(factory));
+			}
+			if (readTimeout != null) {
+				jedis.getConnection().setSoTimeout(Math.toIntExact(readTimeout.toMillis()));
+			}
+			Loan permanent = new Loan(jedis.getConnection(), () -> {
+			});
+			return new JedisDriverConnection(connection, onClose, false, () -> permanent);
 		}
+		// Compare the class name, because RedisClient was added in Jedis 7.2.
+		if (client.getClass().getName().equals("redis.clients.jedis.RedisClient")) {
+			return new JedisDriverConnection(connection, onClose, true, () -> Loan.from((RedisClient) client));
+		}
+		return new DriverConnection(connection, onClose);
 	}
 
-	private boolean usesSentinel() {
-		return this.factory instanceof JedisConnectionFactory jedis && jedis.isRedisSentinelAware();
+	/**
+	 * Create and start a connection factory whose connections expose their sockets.
+	 * Starting the factory may contact the servers.
+	 * @param servers a standalone or Sentinel configuration
+	 */
+	public static RedisConnectionFactory createFactory(RedisConfiguration servers, JedisClientConfiguration client) {
+		JedisConnectionFactory factory = (servers instanceof RedisSentinelConfiguration sentinel)
+				? new SingleSocketFactory(sentinel, client)
+				: new SingleSocketFactory((RedisStandaloneConfiguration) servers, client);
+		factory.afterPropertiesSet();
+		return factory;
 	}
 
 	@Override
 	public boolean reconnectsSilently() {
-		return usesSentinel() || !(this.connection.getNativeConnection() instanceof Jedis);
+		return this.pooled;
 	}
 
 	@Override
-	public List<?> execute(List<ScriptCall> calls) {
-		if (isCluster()) {
-			return (calls.size() == 1) ? super.execute(calls) : executeInLanes(calls);
-		}
-		if (!usesSentinel()) {
-			return executePipelined(this.connection, calls);
-		}
-		// Borrow a connection for each batch. After a Sentinel failover, the pool
-		// provides connections to the new master, but a borrowed connection stays on the
-		// old master.
-		try (RedisConnection master = this.factory.getConnection()) {
-			return executePipelined(master, calls);
-		}
-	}
-
-	private static List<?> executePipelined(RedisConnection connection, List<ScriptCall> calls) {
-		if (connection.getNativeConnection() instanceof Jedis jedis) {
-			return executePipelined(jedis.getConnection(), calls);
-		}
-		connection.openPipeline();
-		calls.forEach((call) -> call.execute(connection.scriptingCommands()));
-		try {
-			return connection.closePipeline();
-		}
-		catch (RedisPipelineException ex) {
-			if (ex.getPipelineResult().size() != calls.size()) {
-				throw ex;
-			}
-			return ex.getPipelineResult();
-		}
-	}
-
-	/**
-	 * Send the calls directly on the Jedis connection. A Spring Data Redis pipeline would
-	 * increase the client's CPU time by about a third.
-	 */
-	private static List<?> executePipelined(Connection connection, List<ScriptCall> calls) {
-		for (ScriptCall call : calls) {
-			CommandArguments command = call.withSource
-					? new CommandArguments(Protocol.Command.EVAL).add(call.script.text())
-					: new CommandArguments(Protocol.Command.EVALSHA).add(call.script.sha());
-			List<String> keys = call.keys();
-			connection.sendCommand(command.add(keys.size()).addObjects(keys).addObjects(call.arguments()));
-		}
-		return connection.getMany(calls.size());
-	}
-
-	/**
-	 * Run the calls on several threads, keeping calls for the same hash slot in order. A
-	 * pipeline cannot be used, because Jedis pipelines do not follow cluster redirects.
-	 */
-	private List<?> executeInLanes(List<ScriptCall> calls) {
-		CompletableFuture<?>[] last = new CompletableFuture<?>[CLUSTER_LANES];
-		Arrays.fill(last, CompletableFuture.completedFuture(true));
-		List<CompletableFuture<?>> replies = new ArrayList<>();
-		for (ScriptCall call : calls) {
-			int lane = call.slot() % CLUSTER_LANES;
-			last[lane] = last[lane].thenApplyAsync((previous) -> executeAfter(previous, call), this.lanes);
-			replies.add(last[lane]);
-		}
-		return replies.stream().map(CompletableFuture::join).toList();
+	public boolean canSendAhead() {
+		return !this.pooled || this.batchesOfLoan.get() < MAX_BATCHES_PER_LOAN;
 	}
 
 	@Override
-	public void listen(String channel, Listener listener) {
-		Subscriber started = new Subscriber(this.connection.getNativeConnection(), listener);
-		this.subscriber = started;
-		DaemonThreads.create("redlock-notices-" + this.node, () -> {
-			started.read(channel);
-			super.close();
-		}).start();
+	public Supplier<List<?>> send(List<Invocation> batch) {
+		Connection socket = beginBatch();
+		for (Invocation invocation : batch) {
+			CommandArguments command = invocation.withSource
+					? new CommandArguments(Protocol.Command.EVAL).add(invocation.script.text())
+					: new CommandArguments(Protocol.Command.EVALSHA).add(invocation.script.sha());
+			List<String> keys = invocation.keys();
+			command.add(keys.size());
+			keys.forEach(command::add);
+			invocation.arguments().forEach(command::add);
+			socket.sendCommand(command);
+		}
+		// Read zero replies, because Jedis has no public method that only flushes.
+		socket.getMany(0);
+		return () -> read(socket, batch.size());
 	}
 
-	@Override
-	public void resubscribe(String channel) {
-		Objects.requireNonNull(this.subscriber).write((open) -> open.subscribe(LockKeys.bytes(channel)));
-	}
-
-	@Override
-	public void close() {
-		this.lanes.shutdown();
-		if (this.subscriber != null) {
-			this.subscriber.stop();
-		}
-		else {
-			super.close();
-		}
-	}
-
-	/**
-	 * A Jedis subscriber that sends no commands once its subscription has ended. If the
-	 * subscriber sent a command at that point, Jedis would either reopen the socket
-	 * without authenticating or write to a connection that has been returned to the pool.
-	 */
-	private static final class Subscriber extends BinaryJedisPubSub {
-
-		private final Object client;
-
-		private final Listener listener;
-
-		private boolean writable;
-
-		private boolean confirmed;
-
-		private boolean stopped;
-
-		private Subscriber(Object client, Listener listener) {
-			this.client = client;
-			this.listener = listener;
-		}
-
-		private void read(String channel) {
+	private List<?> read(Connection socket, int count) {
+		List<@Nullable Object> replies = new ArrayList<>(count);
+		while (replies.size() < count) {
 			try {
-				if (this.client instanceof Jedis jedis) {
-					jedis.subscribe(this, LockKeys.bytes(channel));
-				}
-				else {
-					((UnifiedJedis) this.client).subscribe(this, LockKeys.bytes(channel));
-				}
+				replies.add(socket.getUnflushedObject());
 			}
-			catch (RuntimeException ex) {
-				synchronized (this) {
-					this.writable = false;
-				}
-				this.listener.onFailure(ex);
-			}
-			stop();
-		}
-
-		private synchronized void write(Consumer<Subscriber> command) {
-			if (this.writable) {
-				command.accept(this);
+			catch (JedisDataException ex) {
+				replies.add(ex);
 			}
 		}
+		endBatch();
+		return replies;
+	}
 
-		private synchronized void stop() {
-			try {
-				if (this.client instanceof Jedis jedis) {
-					jedis.disconnect();
-				}
-				else {
-					write(Subscriber::unsubscribe);
-				}
-			}
-			catch (JedisException ex) {
-				this.listener.onFailure(ex);
-			}
-			this.writable = false;
-			this.stopped = true;
+	private synchronized Connection beginBatch() {
+		if (this.loan == null) {
+			this.loan = this.lender.get();
+			this.batchesOfLoan.set(0);
+		}
+		this.unreadBatches++;
+		this.batchesOfLoan.incrementAndGet();
+		return this.loan.socket;
+	}
+
+	private synchronized void endBatch() {
+		if (--this.unreadBatches == 0 && this.loan != null) {
+			this.loan.giveBack.run();
+			this.loan = null;
+		}
+	}
+
+	@Override
+	public synchronized void close() {
+		if (this.loan != null) {
+			// Replies are outstanding, so no pool may reuse the socket.
+			this.loan.socket.setBroken();
+			this.loan.giveBack.run();
+		}
+		super.close();
+	}
+
+	/** A socket, and the action that returns the socket to its pool. */
+	private record Loan(Connection socket, Runnable giveBack) {
+
+		static Loan from(RedisConnectionFactory factory) {
+			RedisConnection connection = factory.getConnection();
+			return new Loan(((Jedis) connection.getNativeConnection()).getConnection(), connection::close);
 		}
 
+		static Loan from(RedisClient client) {
+			Connection socket = client.getPool().getResource();
+			return new Loan(socket, socket::close);
+		}
+
+	}
+
+	/** A factory that creates one {@link Jedis} instance for each connection. */
+	private static final class SingleSocketFactory extends JedisConnectionFactory {
+
+		SingleSocketFactory(RedisStandaloneConfiguration server, JedisClientConfiguration client) {
+			super(server, client);
+		}
+
+		SingleSocketFactory(RedisSentinelConfiguration sentinel, JedisClientConfiguration client) {
+			super(sentinel, client);
+		}
+
+		/** Override the getter, because Spring Data Redis 3.5 has no such setter. */
 		@Override
-		public void onSubscribe(byte[] channel, int count) {
-			if (!this.confirmed) {
-				this.confirmed = true;
-				synchronized (this) {
-					this.writable = true;
-					if (this.stopped) {
-						stop();
-					}
-				}
-			}
-			this.listener.onChannelSubscribed(channel, count);
-		}
-
-		@Override
-		public void onMessage(byte[] channel, byte[] message) {
-			this.listener.onMessage(new DefaultMessage(channel, message), null);
+		public boolean isUseUnifiedJedis() {
+			return false;
 		}
 
 	}

@@ -2,24 +2,28 @@ package io.github.redlock.internal.redis.driver;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 import io.github.redlock.internal.concurrent.DaemonThreads;
+import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockKeys;
-import io.github.redlock.internal.redis.script.ScriptCall;
 import io.lettuce.core.AbstractRedisAsyncCommands;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.TimeoutOptions;
+import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.api.async.RedisClusterAsyncCommands;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration.LettuceClientConfigurationBuilder;
@@ -31,7 +35,7 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
  * pipeline is unsuitable, because it discards all replies if any reply is an error. This
  * class is loaded only if Lettuce is in use.
  */
-public final class LettuceDriverConnection extends DriverConnection {
+final class LettuceDriverConnection extends DriverConnection {
 
 	/**
 	 * The number of shorter waits into which the read timeout is divided. A long process
@@ -45,6 +49,9 @@ public final class LettuceDriverConnection extends DriverConnection {
 	private final Duration timeout;
 
 	private final @Nullable SentinelWatcher watcher;
+
+	/** The batches whose replies have not been read, oldest first. */
+	private final Queue<List<CompletableFuture<Object>>> unread = new ConcurrentLinkedQueue<>();
 
 	LettuceDriverConnection(String node, RedisConnectionFactory factory, LettuceConnection connection, Duration timeout,
 			Runnable onClose) {
@@ -60,11 +67,11 @@ public final class LettuceDriverConnection extends DriverConnection {
 	}
 
 	/**
-	 * Create a dedicated copy of the application's Sentinel connection factory. The
-	 * application's factory is unsuitable, because its shared connection stays on the
-	 * former master after a failover and cannot be replaced.
+	 * Create a factory for dedicated connections that has the client settings of another
+	 * factory, but does not reconnect automatically.
 	 */
-	public static RedisConnectionFactory dedicatedCopy(LettuceConnectionFactory original, Duration connectTimeout) {
+	static RedisConnectionFactory dedicatedCopy(LettuceConnectionFactory original, RedisConfiguration servers,
+			Duration connectTimeout) {
 		LettuceClientConfiguration client = original.getClientConfiguration();
 		ClientOptions options = client.getClientOptions().orElseGet(ClientOptions::create);
 		LettuceClientConfigurationBuilder builder = LettuceClientConfiguration.builder()
@@ -81,8 +88,7 @@ public final class LettuceDriverConnection extends DriverConnection {
 		if (client.isUseSsl()) {
 			builder.useSsl().verifyPeer(client.getVerifyMode());
 		}
-		LettuceConnectionFactory copy = new LettuceConnectionFactory(
-				Objects.requireNonNull(original.getSentinelConfiguration()), builder.build());
+		LettuceConnectionFactory copy = new LettuceConnectionFactory(servers, builder.build());
 		copy.setShareNativeConnection(false);
 		copy.afterPropertiesSet();
 		return copy;
@@ -100,19 +106,33 @@ public final class LettuceDriverConnection extends DriverConnection {
 				|| (this.commands instanceof AbstractRedisAsyncCommands<?, ?> known && !known.getConnection().isOpen());
 	}
 
-	@Override
-	public List<?> execute(List<ScriptCall> calls) {
-		List<CompletableFuture<Object>> sent = calls.stream().map((call) -> send(call).toCompletableFuture()).toList();
-		await(CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new)));
-		return sent.stream().map(this::replyOf).toList();
+	/** Make Lettuce reload the topology that it has cached for a cluster. */
+	static void refreshTopology(LettuceConnectionFactory factory) {
+		((RedisClusterClient) factory.getRequiredNativeClient()).refreshPartitions();
 	}
 
-	private CompletionStage<Object> send(ScriptCall call) {
-		byte[][] keys = LockKeys.bytes(call.keys());
-		byte[][] arguments = LockKeys.bytes(call.arguments());
-		ScriptOutputType type = ScriptOutputType.valueOf(call.script.returnType().name());
-		return call.withSource ? this.commands.eval(call.script.text(), type, keys, arguments)
-				: this.commands.evalsha(call.script.sha(), type, keys, arguments);
+	@Override
+	public boolean canSendAhead() {
+		return !isStale();
+	}
+
+	@Override
+	public Supplier<List<?>> send(List<Invocation> batch) {
+		List<CompletableFuture<Object>> sent = batch.stream().map((each) -> send(each).toCompletableFuture()).toList();
+		this.unread.add(sent);
+		return () -> {
+			await(CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new)));
+			this.unread.remove();
+			return sent.stream().map(this::replyOf).toList();
+		};
+	}
+
+	private CompletionStage<Object> send(Invocation invocation) {
+		byte[][] keys = LockKeys.bytes(invocation.keys());
+		byte[][] arguments = LockKeys.bytes(invocation.arguments());
+		ScriptOutputType type = ScriptOutputType.valueOf(invocation.script.returnType().name());
+		return invocation.withSource ? this.commands.eval(invocation.script.text(), type, keys, arguments)
+				: this.commands.evalsha(invocation.script.sha(), type, keys, arguments);
 	}
 
 	private void await(Future<?> all) {
@@ -141,6 +161,7 @@ public final class LettuceDriverConnection extends DriverConnection {
 
 	@Override
 	public void close() {
+		this.unread.forEach((batch) -> batch.forEach((command) -> command.cancel(false)));
 		if (this.watcher != null) {
 			this.watcher.stop();
 		}

@@ -1,15 +1,19 @@
 package io.github.redlock.internal.redis.driver;
 
 import java.time.Duration;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.RedisConnection;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceConnection;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 /**
  * Opens connections to one node.
@@ -19,12 +23,47 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnection;
  * @param dedicated whether a new factory is created for each connection and destroyed
  * when that connection is closed. This lets each new connection use the current address
  * and credentials
+ * @param connectTimeout the timeout for opening a socket, and for the handshake
  * @param readTimeout how long to wait for a reply before closing the connection
  */
 public record NodeConnector(String node, Supplier<? extends RedisConnectionFactory> factories, boolean dedicated,
-		Duration readTimeout) {
+		Duration connectTimeout, Duration readTimeout) {
 
 	private static final Logger logger = LoggerFactory.getLogger(NodeConnector.class);
+
+	/**
+	 * Create a connector for a connection factory of the application. With Sentinel, the
+	 * connector uses dedicated copies of the factory. A shared Lettuce connection would
+	 * stay on the former master after a failover, and a shared Jedis client does not
+	 * always support pipelining.
+	 */
+	public static NodeConnector of(String node, RedisConnectionFactory factory, Duration connectTimeout,
+			Duration readTimeout) {
+		RedisConfiguration sentinel = (factory instanceof LettuceConnectionFactory lettuce)
+				? lettuce.getSentinelConfiguration()
+				: (factory instanceof JedisConnectionFactory jedis) ? jedis.getSentinelConfiguration() : null;
+		return new NodeConnector(node, () -> (sentinel != null) ? copy(factory, sentinel, connectTimeout) : factory,
+				sentinel != null, connectTimeout, readTimeout);
+	}
+
+	/** Create a factory for other servers that has the same driver and settings. */
+	static RedisConnectionFactory copy(RedisConnectionFactory original, RedisConfiguration servers,
+			Duration connectTimeout) {
+		return (original instanceof LettuceConnectionFactory lettuce)
+				? LettuceDriverConnection.dedicatedCopy(lettuce, servers, connectTimeout) : JedisDriverConnection
+					.createFactory(servers, ((JedisConnectionFactory) original).getClientConfiguration());
+	}
+
+	/** Apply a function to a factory that has the node's current settings. */
+	<T> T withFactory(Function<RedisConnectionFactory, T> action) {
+		RedisConnectionFactory factory = this.factories.get();
+		try {
+			return action.apply(factory);
+		}
+		finally {
+			destroy(factory);
+		}
+	}
 
 	public DriverConnection openForScripts() {
 		return open(true);
@@ -48,11 +87,9 @@ public record NodeConnector(String node, Supplier<? extends RedisConnectionFacto
 					|| !connection.getNativeConnection().getClass().getName().startsWith("redis.clients.")) {
 				return new DriverConnection(connection, onClose);
 			}
-			JedisDriverConnection jedis = new JedisDriverConnection(this.node, factory, connection, onClose);
-			if (this.dedicated) {
-				jedis.setReadTimeout(this.readTimeout);
-			}
-			return jedis;
+			return forScripts
+					? JedisDriverConnection.of(factory, connection, this.dedicated ? this.readTimeout : null, onClose)
+					: new JedisSubscription(this.node, connection, onClose);
 		}
 		catch (RuntimeException ex) {
 			onClose.run();

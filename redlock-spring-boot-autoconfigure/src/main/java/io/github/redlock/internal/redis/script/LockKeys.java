@@ -1,6 +1,7 @@
 package io.github.redlock.internal.redis.script;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -48,7 +49,11 @@ public final class LockKeys {
 	 * resource's lock key.
 	 */
 	public String queueKey(String resource) {
-		return this.prefix + "lock-queue:{" + Tags.BY_SLOT[slot(resource)] + "}:" + resource;
+		return queueKey(resource, slot(resource));
+	}
+
+	private String queueKey(String resource, int slot) {
+		return this.prefix + "lock-queue:{" + Tags.BY_SLOT[slot] + "}:" + resource;
 	}
 
 	/**
@@ -57,6 +62,11 @@ public final class LockKeys {
 	 */
 	public String probeKey() {
 		return lockKey(PROBE);
+	}
+
+	/** Return a key for the probe script that is in the given hash slot. */
+	public String probeKey(int slot) {
+		return fenceKey(slot) + ":probe";
 	}
 
 	/**
@@ -71,9 +81,29 @@ public final class LockKeys {
 		return ClusterSlotHashUtil.calculateSlot(bytes((this.prefix.indexOf('{') >= 0) ? resource : lockKey(resource)));
 	}
 
-	List<String> fenceKeys(List<String> resources) {
-		return (resources.size() == 1) ? List.of(fenceKey(resources.get(0)))
-				: resources.stream().map(this::fenceKey).distinct().toList();
+	/** Return the keys of a lock request in the order that {@code batch.lua} expects. */
+	List<String> requestKeys(List<String> resources, boolean fenced) {
+		if (resources.size() == 1) {
+			String resource = resources.get(0);
+			int slot = slot(resource);
+			return fenced ? List.of(lockKey(resource), queueKey(resource, slot), fenceKey(slot))
+					: List.of(lockKey(resource), queueKey(resource, slot));
+		}
+		List<String> keys = new ArrayList<>();
+		resources.forEach((resource) -> keys.add(lockKey(resource)));
+		resources.forEach((resource) -> keys.add(queueKey(resource)));
+		if (fenced) {
+			resources.stream().map(this::fenceKey).distinct().forEach(keys::add);
+		}
+		return keys;
+	}
+
+	/**
+	 * Return the key of a receipt for released locks. The key is in the same hash slot as
+	 * the lock key of the given resource.
+	 */
+	String receiptKey(String resource, String id) {
+		return fenceKey(resource) + ":receipt:" + id;
 	}
 
 	/** Return the key of the fencing counter for a hash slot. */

@@ -13,15 +13,9 @@ import org.springframework.data.redis.core.script.DigestUtils;
 /** The Lua scripts. Each script is the concatenation of one or more files. */
 public enum LockScript {
 
-	ACQUIRE("request.lua", "acquire-uncontended.lua", "holders.lua", "queue.lua", "owner.lua", "acquire.lua"),
-
-	EXTEND("request.lua", "holders.lua", "queue.lua", "extend.lua"),
-
-	REPAIR("request.lua", "holders.lua", "queue.lua", "repair.lua"),
-
-	SWAP("request.lua", "holders.lua", "swap.lua"),
-
-	RELEASE("request.lua", "release-uncontended.lua", "holders.lua", "queue.lua", "release.lua"),
+	/** Runs one or more lock requests, as described in {@code batch.lua}. */
+	LOCK("uncontended.lua", "batch.lua", "request.lua", "holders.lua", "queue.lua", "owner.lua", "acquire.lua",
+			"extend.lua", "repair.lua", "swap.lua", "release.lua", "commands.lua"),
 
 	INFO("info.lua"),
 

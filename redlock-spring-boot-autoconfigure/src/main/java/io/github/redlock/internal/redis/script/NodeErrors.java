@@ -42,6 +42,15 @@ public final class NodeErrors {
 		return reply instanceof Throwable error && matches(error, NO_SCRIPT);
 	}
 
+	/**
+	 * Return whether a reply rejects a command because of its keys: the Redis user may
+	 * not access one of them, or they are on different shards.
+	 */
+	public static boolean rejectsKeys(@Nullable Object reply) {
+		return reply instanceof Throwable error
+				&& (matches(error, CROSS_SLOT) || ServerError.of(error) == ServerError.NOPERM);
+	}
+
 	/** Return whether a reply shows that the connection must be replaced. */
 	public static boolean endsConnection(@Nullable Object reply) {
 		return reply instanceof Throwable error && (isConnectionLost(error) || requiresReconnect(error));

@@ -2,17 +2,16 @@ package io.github.redlock.internal.redis.script;
 
 import java.math.BigInteger;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Ticket;
 import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.node.VoteCallback;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +20,7 @@ import org.springframework.dao.DataAccessResourceFailureException;
 
 /**
  * Converts a lock request into a script call, and the reply into a vote. The keys,
- * arguments and replies are documented in {@code request.lua}.
+ * arguments and replies are documented in {@code batch.lua}.
  */
 public final class VoteCall extends ScriptCall {
 
@@ -30,6 +29,9 @@ public final class VoteCall extends ScriptCall {
 	 * of waiters as strings puts them in ticket order.
 	 */
 	private static final int TICKET_DIGITS = 16;
+
+	/** The short form of a grant, as defined in {@code uncontended.lua}. */
+	private static final Long GRANTED = 1L;
 
 	private static final Set<ServerError> REQUEST_SPECIFIC = EnumSet.of(ServerError.NOPERM, ServerError.UNKNOWN_COMMAND,
 			ServerError.CLUSTERDOWN, ServerError.MOVED);
@@ -42,39 +44,56 @@ public final class VoteCall extends ScriptCall {
 
 	private final LockRequest request;
 
-	private final Consumer<Vote> callback;
+	private final VoteCallback callback;
 
-	public VoteCall(LockKeys keys, LockCommand command, LockRequest request, Consumer<Vote> callback) {
-		super(scriptFor(command));
+	public VoteCall(LockKeys keys, LockCommand command, LockRequest request, VoteCallback callback) {
+		super((command == LockCommand.PROBE) ? LockScript.PROBE : LockScript.LOCK);
 		this.keys = keys;
 		this.command = command;
 		this.request = request;
 		this.callback = callback;
 	}
 
-	private static LockScript scriptFor(LockCommand command) {
-		return switch (command) {
-			case ACQUIRE -> LockScript.ACQUIRE;
-			case EXTEND -> LockScript.EXTEND;
-			case REPAIR -> LockScript.REPAIR;
-			case SWAP -> LockScript.SWAP;
-			case RELEASE, RELEASE_LATER, ROLLBACK -> LockScript.RELEASE;
-			case PROBE -> LockScript.PROBE;
-		};
+	private boolean isRelease() {
+		return this.command == LockCommand.RELEASE || this.command == LockCommand.RELEASE_LATER
+				|| this.command == LockCommand.ROLLBACK;
+	}
+
+	@Override
+	public boolean requiresServerCheck() {
+		return !isRelease();
+	}
+
+	@Override
+	public boolean isExpired() {
+		return this.callback.isExpired();
+	}
+
+	/**
+	 * Estimate the server's work for this request, in units of one exclusive lock. A read
+	 * lock or a permit has no fast path.
+	 */
+	int cost() {
+		return this.request.isExclusive() ? this.request.resources().size() : 2;
+	}
+
+	/**
+	 * Return the key for the receipt of an invocation, or {@code null} if this request
+	 * needs no receipt. The hash of the random lock value separates the receipts of
+	 * different clients.
+	 */
+	@Nullable String receiptKey(String invocation) {
+		if (!isRelease() || this.command == LockCommand.ROLLBACK) {
+			return null;
+		}
+		return this.keys.receiptKey(this.request.resources().get(0),
+				invocation + '-' + Integer.toHexString(this.request.value().hashCode()));
 	}
 
 	@Override
 	public List<String> keys() {
-		if (this.script == LockScript.PROBE) {
-			return List.of(this.keys.probeKey());
-		}
-		List<String> keys = new ArrayList<>();
-		this.request.resources().forEach((resource) -> keys.add(this.keys.lockKey(resource)));
-		this.request.resources().forEach((resource) -> keys.add(this.keys.queueKey(resource)));
-		if (usesFencingCounters()) {
-			keys.addAll(this.keys.fenceKeys(this.request.resources()));
-		}
-		return keys;
+		return (this.script == LockScript.PROBE) ? List.of(this.keys.probeKey())
+				: this.keys.requestKeys(this.request.resources(), usesFencingCounters());
 	}
 
 	@Override
@@ -82,41 +101,34 @@ public final class VoteCall extends ScriptCall {
 		if (this.script == LockScript.PROBE) {
 			return List.of();
 		}
+		Ticket ticket = this.request.ticket();
+		String token = usesFencingCounters() ? Long.toString(this.request.token()) : "";
+		return List.of(options(), this.request.value(), (ticket != null) ? padded(ticket.number()) : "",
+				(this.command == LockCommand.SWAP) ? this.request.previousValue() : token);
+	}
+
+	private String options() {
 		LockRequest request = this.request;
 		Ticket ticket = request.ticket();
 		boolean deletes = this.command == LockCommand.RELEASE || this.command == LockCommand.ROLLBACK;
 		boolean waits = this.command == LockCommand.ACQUIRE || this.command == LockCommand.ROLLBACK;
-		List<String> arguments = new ArrayList<>();
-		arguments.add(Integer.toString(request.resources().size()));
-		arguments.add(request.value());
-		arguments.add(deletes ? "0" : Long.toString(request.ttl().toMillis()));
-		arguments.add(Integer.toString(request.permits()));
-		arguments.add(Integer.toString(request.index()));
-		arguments.add((ticket != null) ? waiterName(ticket) : "");
-		arguments.add((ticket != null && waits) ? Long.toString(ticket.lifetime().toMillis()) : "0");
-		if (usesFencingCounters()) {
-			arguments.add(Long.toString(request.firstToken()));
-			arguments.add(Long.toString(request.token()));
-		}
-		if (this.command == LockCommand.SWAP) {
-			arguments.add(request.previousValue());
-		}
-		return arguments;
+		int resources = request.resources().size();
+		int keyCount = (resources > 1) ? keys().size() : usesFencingCounters() ? 3 : 2;
+		long ttl = deletes ? 0 : request.ttl().toMillis();
+		long lifetime = (ticket != null && waits) ? ticket.lifetime().toMillis() : 0;
+		String waiterSuffix = (ticket != null) ? ":" + ticket.permits() + ':' + this.keys.channel(ticket.client()) : "";
+		return (isRelease() ? LockCommand.RELEASE : this.command).name() + ' ' + resources + ' ' + keyCount + ' ' + ttl
+				+ ' ' + request.permits() + ' ' + request.index() + ' ' + request.block() + ' ' + lifetime + ' '
+				+ waiterSuffix;
 	}
 
-	private String waiterName(Ticket ticket) {
-		String number = Long.toString(ticket.number());
-		return "0".repeat(Math.max(TICKET_DIGITS - number.length(), 0)) + number + ':' + ticket.permits() + ':'
-				+ this.keys.channel(ticket.client());
+	private static String padded(long ticket) {
+		String number = Long.toString(ticket);
+		return "0".repeat(Math.max(TICKET_DIGITS - number.length(), 0)).concat(number);
 	}
 
 	private boolean usesFencingCounters() {
-		return this.request.isFenced() && this.script != LockScript.RELEASE && this.script != LockScript.SWAP;
-	}
-
-	@Override
-	public boolean isFinal(@Nullable Object reply) {
-		return scriptVote(reply) instanceof Vote.Granted;
+		return this.request.isFenced() && !isRelease() && this.command != LockCommand.SWAP;
 	}
 
 	@Override
@@ -146,9 +158,12 @@ public final class VoteCall extends ScriptCall {
 
 	/**
 	 * Convert a reply to a vote, or return {@code null} if the reply is not valid for
-	 * this call's script.
+	 * this call's command.
 	 */
 	private @Nullable Vote scriptVote(@Nullable Object reply) {
+		if (this.script == LockScript.LOCK && GRANTED.equals(reply)) {
+			return Vote.Granted.INSTANCE;
+		}
 		if (!(reply instanceof List<?> fields) || fields.isEmpty()) {
 			return null;
 		}
@@ -157,13 +172,13 @@ public final class VoteCall extends ScriptCall {
 		long number = (detail instanceof Long value) ? value : -1;
 		String holder = (fields.size() > 3) ? QueryCall.text(fields.get(3)) : "";
 		String owner = (fields.size() > 4) ? QueryCall.text(fields.get(4)) : "";
-		boolean locks = this.script == LockScript.ACQUIRE || this.script == LockScript.REPAIR;
+		boolean locks = this.command == LockCommand.ACQUIRE || this.command == LockCommand.REPAIR;
 		return switch (QueryCall.text(fields.get(0))) {
 			case "GRANTED" -> new Vote.Granted(ticket);
 			case "MISSING" -> (locks || this.script == LockScript.PROBE) ? null : Vote.Missing.INSTANCE;
-			case "HELD" -> (number >= 0 && (locks || this.script == LockScript.EXTEND))
+			case "HELD" -> (number >= 0 && (locks || this.command == LockCommand.EXTEND))
 					? new Vote.Held(Duration.ofMillis(number), ticket, holder, owner) : null;
-			case "STALE" -> (number >= 0 && this.script == LockScript.ACQUIRE && usesFencingCounters())
+			case "STALE" -> (number >= 0 && this.command == LockCommand.ACQUIRE && usesFencingCounters())
 					? new Vote.Stale(number) : null;
 			case "TAKEN" -> (locks && this.request.index() > 0 && detail instanceof byte[] bitmap)
 					? new Vote.Taken(new BigInteger(1, bitmap), ticket) : null;

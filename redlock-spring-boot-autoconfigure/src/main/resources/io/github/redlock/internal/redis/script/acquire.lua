@@ -22,53 +22,55 @@ local function timeUntilRetry(lock, queue)
 	return math.max(earliest[2] - queue.now, 1)
 end
 
-local counter = -1
-for i = FIRST_COUNTER, #KEYS do
-	local stored = callIfTypeMatches('ZSCORE', KEYS[i], 't')
-	local token = stored == false and 0 or tonumber(stored or -1)
-	if not token or token < 0 or token >= 2 ^ 53 then
-		return redis.error_reply('REDLOCK fence key ' .. KEYS[i] .. ' does not hold a fencing token')
+function commands.ACQUIRE()
+	local counter = -1
+	for i = firstCounter, #keys do
+		local stored = callIfTypeMatches('ZSCORE', keys[i], 't')
+		local token = stored == false and 0 or tonumber(stored or '')
+		if not token or token >= 2 ^ 53 then
+			return { 'ERROR', 'REDLOCK fence key ' .. keys[i] .. ' does not hold a fencing token' }
+		end
+		counter = math.max(counter, token)
 	end
-	counter = math.max(counter, token)
-end
 
-local locks, queues, status, detail, holder, owner = {}, {}, 'GRANTED', nil, nil, nil
-for i = 1, resources do
-	local lock, queue = readLock(i), readQueue(i)
-	locks[i], queues[i] = lock, queue
-	if not lock.owned and not isEligible(lock, queue, waiter, permits) then
-		lock.rejected, status, detail = true, 'HELD', math.max(detail or 0, timeUntilRetry(lock, queue))
-		holder = lock.holder and redis.sha1hex(lock.holder) or holder or ''
-		local current = lock.holder or (lock.exclusive and callIfTypeMatches('GET', lock.key))
-		owner = current and redis.call('PTTL', lock.key) >= 0 and ownerOf(current) or owner
-	elseif isIndexTaken(lock) then
-		lock.rejected, status, detail = true, 'TAKEN', lock.bitmap
-	end
-end
-
-if status == 'GRANTED' then
+	local locks, queues, status, detail, holder, owner = {}, {}, 'GRANTED', nil, nil, nil
 	for i = 1, resources do
-		hold(locks[i])
-	end
-	if firstToken and counter >= tonumber(firstToken) then
-		status, detail = 'STALE', counter
-	else
-		for i = FIRST_COUNTER, #KEYS do
-			redis.call('ZADD', KEYS[i], lastToken, 't')
+		local lock, queue = readLock(i), readQueue(i)
+		locks[i], queues[i] = lock, queue
+		if not lock.owned and not isEligible(lock, queue, waiter, permits) then
+			lock.rejected, status, detail = true, 'HELD', math.max(detail or 0, timeUntilRetry(lock, queue))
+			holder = lock.holder and redis.sha1hex(lock.holder) or holder or ''
+			local current = lock.holder or (lock.exclusive and callIfTypeMatches('GET', lock.key))
+			owner = current and redis.call('PTTL', lock.key) >= 0 and ownerOf(current) or owner
+		elseif isIndexTaken(lock) then
+			lock.rejected, status, detail = true, 'TAKEN', lock.bitmap
 		end
 	end
-end
 
--- Queue the caller only for the resources that it could not acquire. A current holder might need one of the free
--- resources for a nested lock. If the caller were queued for that resource too, the caller and the holder would wait
--- for each other.
-local highestTicket = 0
-for i = 1, resources do
-	if locks[i].rejected then
-		enqueue(queues[i], status == 'TAKEN')
-	else
-		dequeue(queues[i], waiter)
+	if status == 'GRANTED' then
+		for i = 1, resources do
+			hold(locks[i])
+		end
+		if firstToken and counter >= firstToken then
+			status, detail = 'STALE', counter
+		else
+			for i = firstCounter, #keys do
+				redis.call('ZADD', keys[i], lastToken, 't')
+			end
+		end
 	end
-	highestTicket = math.max(highestTicket, advanceQueue(locks[i], queues[i]))
+
+	-- Queue the caller only for the resources that it could not acquire. A current holder might need one of the free
+	-- resources for a nested lock. If the caller were queued for that resource too, the caller and the holder would
+	-- wait for each other.
+	local highestTicket = 0
+	for i = 1, resources do
+		if locks[i].rejected then
+			enqueue(queues[i], status == 'TAKEN')
+		else
+			dequeue(queues[i], waiter)
+		end
+		highestTicket = math.max(highestTicket, advanceQueue(locks[i], queues[i]))
+	end
+	return { status, highestTicket, detail, holder, owner }
 end
-return { status, highestTicket, detail, holder, owner }

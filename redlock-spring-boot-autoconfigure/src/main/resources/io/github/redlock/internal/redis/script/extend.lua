@@ -1,29 +1,31 @@
 -- If the caller holds all of the requested resources, extend the locks and raise the fencing counters to the caller's
 -- fencing token. Otherwise, change nothing. If the caller requests a read lock on a resource that the caller already
--- holds exclusively, this script also downgrades the exclusive lock to a read lock.
+-- holds exclusively, this command also downgrades the exclusive lock to a read lock.
 --
 -- The reply has one of the following statuses:
 --   GRANTED  The locks were extended.
 --   HELD     Another client holds one of the resources. The detail is the remaining TTL of that lock in milliseconds.
 --   MISSING  At least one of the resources is not held by the caller.
-local locks, held, missing = {}, nil, false
-for i = 1, resources do
-	locks[i] = readLock(i)
-	if conflicts(locks[i]) then
-		held = math.max(held or 0, remainingTtl(locks[i]))
+function commands.EXTEND()
+	local locks, held, missing = {}, nil, false
+	for i = 1, resources do
+		locks[i] = readLock(i)
+		if conflicts(locks[i]) then
+			held = math.max(held or 0, remainingTtl(locks[i]))
+		end
+		missing = missing or not locks[i].owned
 	end
-	missing = missing or not locks[i].owned
-end
-if held then
-	return { 'HELD', 0, held }
-elseif missing then
-	return { 'MISSING' }
-end
-for i = 1, resources do
-	hold(locks[i])
-	if locks[i].downgraded then
-		advanceQueue(locks[i], readQueue(i))
+	if held then
+		return { 'HELD', 0, held }
+	elseif missing then
+		return { 'MISSING' }
 	end
+	for i = 1, resources do
+		hold(locks[i])
+		if locks[i].downgraded then
+			advanceQueue(locks[i], readQueue(i))
+		end
+	end
+	raiseCounters()
+	return GRANTED
 end
-raiseCounters()
-return { 'GRANTED' }

@@ -15,10 +15,9 @@
 
 local HEADER = 'shared'
 local NO_EXPIRY = 2 ^ 40
--- A script removes at most this many expired holders or waiters from a key. Leaving the rest for later scripts is safe,
+-- A request removes at most this many expired holders or waiters from a key. Leaving the rest for later is safe,
 -- because an expired entry can cause a request to be rejected but never to be granted.
 local MAX_EXPIRED = 50
-local member = permits > 1 and index .. ':' .. value
 
 -- Run a command as redis.call does, but return nil instead of failing if the key has the wrong type for the command.
 local function callIfTypeMatches(...)
@@ -55,14 +54,20 @@ local function removeHolder(lock, holder)
 		changePermit(lock, permit, -1)
 		lock.freedPermit = permit
 	end
-	if #redis.call('ZRANGE', lock.key, '1', '1') == 0 then
+	if lock.taken == 0 and #redis.call('ZRANGE', lock.key, '1', '1') == 0 then
 		redis.call('DEL', lock.key)
 		lock.shared = false
 	end
 end
 
+local cleanedKeys = {} -- the keys that have no expired holders, so that later requests can skip the search
+
 local function removeExpiredHolders(lock)
+	if cleanedKeys[lock.key] then
+		return
+	end
 	local expired = redis.call('ZRANGEBYSCORE', lock.key, '1', lock.now, 'LIMIT', '0', MAX_EXPIRED)
+	cleanedKeys[lock.key] = #expired < MAX_EXPIRED
 	if #expired == MAX_EXPIRED and tonumber(redis.call('ZRANGE', lock.key, -1, -1, 'WITHSCORES')[2]) <= lock.now then
 		redis.call('DEL', lock.key)
 		lock.shared, lock.bitmap, lock.taken = false, '', 0
@@ -73,16 +78,21 @@ local function removeExpiredHolders(lock)
 	end
 end
 
+local startTime -- the server time is read only once, and applies to all requests of an invocation
+
 -- Return the server time in milliseconds. If the server does not allow scripts to call TIME, return 0 for an exclusive
 -- lock request instead of failing. Exclusive locks must also work on such servers.
 local function currentTime()
-	local time = permits > 1 and redis.call('TIME') or redis.pcall('TIME')
-	return time.err and 0 or time[1] * 1000 + math.floor(time[2] / 1000)
+	if not startTime then
+		local time = permits > 1 and redis.call('TIME') or redis.pcall('TIME')
+		startTime = not time.err and time[1] * 1000 + math.floor(time[2] / 1000)
+	end
+	return startTime or 0
 end
 
 -- Read the lock key of a resource, remove its expired holders, and return a table that describes the lock.
 local function readLock(resource)
-	local lock = { key = KEYS[resource], exclusive = false, shared = false, owned = false, bitmap = '', taken = 0 }
+	local lock = { key = keys[resource], exclusive = false, shared = false, owned = false, bitmap = '', taken = 0 }
 	if permits == 1 then
 		local current = callIfTypeMatches('GET', lock.key)
 		if current ~= nil then
@@ -153,9 +163,9 @@ local function hold(lock)
 end
 
 local function raiseCounters()
-	for i = FIRST_COUNTER, #KEYS do
-		if tonumber(redis.call('ZSCORE', KEYS[i], 't') or 0) < tonumber(lastToken) then
-			redis.call('ZADD', KEYS[i], lastToken, 't')
+	for i = firstCounter, #keys do
+		if tonumber(redis.call('ZSCORE', keys[i], 't') or 0) < tonumber(lastToken) then
+			redis.call('ZADD', keys[i], lastToken, 't')
 		end
 	end
 end

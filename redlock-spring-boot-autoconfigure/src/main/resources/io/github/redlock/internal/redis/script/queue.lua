@@ -57,7 +57,7 @@ end
 
 -- Read the queue of a resource, remove its expired waiters, and return a table that describes the queue.
 local function readQueue(resource)
-	local queue = { key = KEYS[resources + resource], exists = false, now = 0, expiry = 0 }
+	local queue = { key = keys[resources + resource], exists = false, now = 0, expiry = 0 }
 	local remaining = redis.call('PTTL', queue.key)
 	if remaining == -1 then
 		-- Discard a queue that has no TTL. Such a queue is left behind if a script fails before setting the TTL.

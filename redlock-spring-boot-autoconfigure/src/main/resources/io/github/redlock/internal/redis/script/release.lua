@@ -24,22 +24,24 @@ local function release(lock)
 	lock.expiryChanged = ttl > 0
 end
 
-local locks, status = {}, 'GRANTED'
-for i = 1, resources do
-	locks[i] = readLock(i)
-	if locks[i].owned then
-		release(locks[i])
-	else
-		status = 'MISSING'
+function commands.RELEASE()
+	local locks, reply = {}, GRANTED
+	for i = 1, resources do
+		locks[i] = readLock(i)
+		if locks[i].owned then
+			release(locks[i])
+		else
+			reply = { 'MISSING' }
+		end
 	end
-end
-for i = 1, resources do
-	local queue = readQueue(i)
-	if lifetime == 0 then
-		dequeue(queue, waiter)
-	elseif locks[i].owned and resources == 1 then
-		enqueue(queue, isEligible(locks[i], queue, waiter, permits))
+	for i = 1, resources do
+		local queue = readQueue(i)
+		if lifetime == 0 then
+			dequeue(queue, waiter)
+		elseif locks[i].owned and resources == 1 then
+			enqueue(queue, isEligible(locks[i], queue, waiter, permits))
+		end
+		advanceQueue(locks[i], queue)
 	end
-	advanceQueue(locks[i], queue)
+	return reply
 end
-return { status }

@@ -1,17 +1,15 @@
--- This file reads the keys and arguments that acquire.lua, extend.lua, repair.lua, swap.lua and release.lua have in
--- common. Each script is built by concatenating several files. The Java enum LockScript lists the files of each script.
---
--- KEYS: the lock key of each resource, then the queue key of each resource, then the distinct keys of their fencing
---       counters if the request uses fencing tokens
--- Reply: { status, highest ticket number in the queues, status-specific detail }. Only the status is always present.
+-- This file declares the variables that describe the current request on the general path. They are set in commands.lua.
+local keys -- the lock key of each resource, then the queue key of each resource, then the fencing counters
+local firstCounter -- the position of the first fencing counter in "keys"
+local resources -- the number of resources
+local value -- the caller's lock value
+local ttl -- the TTL of the lock in milliseconds
+local permits -- the maximum number of holders: 1 for an exclusive lock, 2^31 - 1 for a read lock
+local index -- the index of a semaphore permit, starting at 1, or 0 for exclusive and read locks
+local member -- the caller's member in the sorted set of a read lock or semaphore (see holders.lua), or false
+local waiter -- the caller's name in the queue (see queue.lua), or empty if the caller does not wait
+local lifetime -- how long to keep the caller in the queue, in milliseconds
+local firstToken, lastToken -- the range of fencing tokens that the caller wants to reserve, if any
+local previous -- the lock value that SWAP replaces
 
-local resources = tonumber(ARGV[1]) -- the number of resources
-local value = ARGV[2] -- the caller's lock value, a random secret that proves ownership of the lock
-local ttl = tonumber(ARGV[3]) -- the TTL of the lock in milliseconds
-local permits = tonumber(ARGV[4]) -- the maximum number of holders: 1 for an exclusive lock, 2^31 - 1 for a read lock
-local index = tonumber(ARGV[5]) -- the index of a semaphore permit, starting at 1, or 0 for exclusive and read locks
-local waiter = ARGV[6] -- the caller's name in the queue (see queue.lua), or empty if the caller does not wait
-local lifetime = tonumber(ARGV[7]) -- how long to keep the caller in the queue, in milliseconds
-local firstToken, lastToken = ARGV[8], ARGV[9] -- the range of fencing tokens that the caller wants to reserve, if any
-
-local FIRST_COUNTER = 2 * resources + 1
+local commands = {} -- the function of each command, by name

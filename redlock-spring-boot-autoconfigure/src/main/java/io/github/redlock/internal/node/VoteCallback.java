@@ -1,0 +1,17 @@
+package io.github.redlock.internal.node;
+
+/** Receives the vote of one node on one request. */
+@FunctionalInterface
+public interface VoteCallback {
+
+	void accept(Vote vote);
+
+	/**
+	 * Return whether the request has become useless. A node that has not yet sent such a
+	 * request may fail it instead. This method must not block.
+	 */
+	default boolean isExpired() {
+		return false;
+	}
+
+}

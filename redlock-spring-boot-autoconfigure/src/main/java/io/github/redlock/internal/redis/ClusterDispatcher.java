@@ -1,0 +1,362 @@
+package io.github.redlock.internal.redis;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+import io.github.redlock.RedlockStatus.FailureReason;
+import io.github.redlock.internal.concurrent.DaemonThreads;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.redis.driver.ClusterConnector;
+import io.github.redlock.internal.redis.driver.ClusterConnector.Address;
+import io.github.redlock.internal.redis.script.LockKeys;
+import io.github.redlock.internal.redis.script.LockScript;
+import io.github.redlock.internal.redis.script.NodeErrors;
+import io.github.redlock.internal.redis.script.QueryCall;
+import io.github.redlock.internal.redis.script.ScriptCall;
+import io.github.redlock.internal.redis.script.ServerError;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.data.redis.RedisConnectionFailureException;
+import org.springframework.data.redis.connection.ClusterSlotHashUtil;
+
+/**
+ * Routes each call to the {@link ServerDispatcher} of a Redis Cluster shard. Every shard
+ * has its own connection, queue and health, so a failed shard does not delay the others.
+ * <p>
+ * Calls for a shard that has lost its connection fail immediately. A background thread
+ * then reloads the topology and probes the shard, until the shard responds or another
+ * server has taken over its slots. The topology is also reloaded after a redirect.
+ * <p>
+ * Only {@code MOVED} redirects are followed. Following {@code ASK} would be useless for a
+ * lock request, because a server that imports a slot runs a script with several keys only
+ * if all of them exist. The caller retries such a request after the slot has moved.
+ */
+final class ClusterDispatcher implements Dispatcher {
+
+	private static final long REFRESH_INTERVAL_MILLIS = 200;
+
+	private static final int MAX_REDIRECTS = 5;
+
+	private static final Pattern MOVED = Pattern.compile("MOVED (\\d{1,5}) (.*):(\\d{1,5})");
+
+	private static final Logger logger = LoggerFactory.getLogger(ClusterDispatcher.class);
+
+	private final String node;
+
+	private final ClusterConnector connector;
+
+	private final LockKeys keys;
+
+	private final ServerCheck check;
+
+	private final LongSupplier clock;
+
+	private final Runnable onProgress;
+
+	private final Map<Address, Shard> shards = new ConcurrentHashMap<>();
+
+	private final AtomicReferenceArray<@Nullable Shard> slots = new AtomicReferenceArray<>(
+			ClusterSlotHashUtil.SLOT_COUNT);
+
+	/** The calls that wait until the topology has been loaded for the first time. */
+	private final Queue<ScriptCall> early = new ArrayDeque<>();
+
+	private final Semaphore refreshRequests = new Semaphore(0);
+
+	private final CountDownLatch closed = new CountDownLatch(1);
+
+	private volatile boolean loaded;
+
+	private volatile boolean refreshRequested;
+
+	ClusterDispatcher(ClusterConnector connector, LockKeys keys, ServerCheck check, LongSupplier clock,
+			Runnable onProgress) {
+		this.node = connector.cluster().node();
+		this.connector = connector;
+		this.keys = keys;
+		this.check = check;
+		this.clock = clock;
+		this.onProgress = onProgress;
+		DaemonThreads.create("redlock-cluster-" + this.node, this::maintainTopology).start();
+	}
+
+	@Override
+	public void send(ScriptCall call) {
+		if (this.loaded || !awaitTopology(call)) {
+			route(call);
+		}
+	}
+
+	private synchronized boolean awaitTopology(ScriptCall call) {
+		requestRefresh();
+		return !this.loaded && !isClosed() && this.early.size() < Pipeline.MAX_QUEUED && this.early.add(call);
+	}
+
+	private void route(ScriptCall call) {
+		if (call.script == LockScript.PROBE) {
+			probeAllShards(call);
+		}
+		else {
+			sendToShard(call);
+		}
+	}
+
+	private void sendToShard(ScriptCall call) {
+		Shard shard = this.slots.get(call.slot());
+		Throwable error = (shard != null) ? shard.error
+				: new IllegalStateException("No known shard of node " + this.node + " serves hash slot " + call.slot());
+		if (shard != null && error == null) {
+			shard.dispatcher.send(call);
+			return;
+		}
+		requestRefresh();
+		call.fail(new Vote.Failed(FailureReason.DOWN, Objects.requireNonNull(error)));
+	}
+
+	/** Probe each shard. The cluster is available if any shard passes its probe. */
+	private void probeAllShards(ScriptCall call) {
+		int[] targets = IntStream
+			.concat(IntStream.of(call.slot()), this.shards.values().stream().mapToInt((shard) -> shard.anySlot))
+			.toArray();
+		AtomicInteger remaining = new AtomicInteger(targets.length);
+		for (int slot : targets) {
+			QueryCall probe = new QueryCall(LockScript.PROBE, List.of(this.keys.probeKey(slot)));
+			CompletionStage<Object> result = probe.result;
+			result.thenAccept((reply) -> {
+				if (!(reply instanceof Vote.Failed failure)) {
+					if (remaining.getAndSet(0) > 0) {
+						call.complete(reply);
+					}
+				}
+				else if (remaining.decrementAndGet() == 0) {
+					call.fail((failure.reason() == FailureReason.DOWN) ? NodeErrors.unreachable(failure.error())
+							: failure);
+				}
+			});
+			sendToShard(probe);
+		}
+	}
+
+	private void requestRefresh() {
+		if (!this.refreshRequested) {
+			this.refreshRequested = true;
+			this.refreshRequests.release();
+		}
+	}
+
+	private void maintainTopology() {
+		try {
+			while (!isClosed()) {
+				this.refreshRequests.acquire();
+				this.refreshRequested = false;
+				List<Shard> removed = isClosed() ? List.of() : refresh();
+				this.shards.values().forEach(Shard::probeIfFailed);
+				// Close removed shards only after the pause, because a caller may just
+				// have looked one up.
+				boolean unused = this.closed.await(REFRESH_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+				removed.forEach((shard) -> shard.dispatcher.close(Duration.ZERO));
+			}
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+		this.shards.values().forEach((shard) -> shard.dispatcher.close(Duration.ZERO));
+		failEarlyCalls(new IllegalStateException("Node " + this.node + " is closed"));
+	}
+
+	/** Reload the topology, and return the shards that no longer serve any slot. */
+	private List<Shard> refresh() {
+		try {
+			Map<Address, int[]> topology = this.connector.readTopology();
+			List<Shard> removed = replaceShards(topology);
+			for (ScriptCall call = nextEarlyCall(true); call != null; call = nextEarlyCall(true)) {
+				route(call);
+			}
+			return removed;
+		}
+		catch (RuntimeException | Error ex) {
+			logger.debug("Failed to read the cluster topology of Redis node {}", this.node, ex);
+			this.check.identities().recordAttempt(this.node);
+			failEarlyCalls(ex);
+			return List.of();
+		}
+	}
+
+	private synchronized List<Shard> replaceShards(Map<Address, int[]> topology) {
+		topology.forEach((address, served) -> Arrays.stream(served).forEach((slot) -> assign(slot, address)));
+		List<Shard> removed = this.shards.values()
+			.stream()
+			.filter((shard) -> !topology.containsKey(shard.address))
+			.toList();
+		this.shards.values().removeAll(removed);
+		for (int slot = 0; !removed.isEmpty() && slot < this.slots.length(); slot++) {
+			this.slots.updateAndGet(slot, (shard) -> (shard != null && removed.contains(shard)) ? null : shard);
+		}
+		return removed;
+	}
+
+	private synchronized void assign(int slot, Address address) {
+		Shard shard = this.shards.computeIfAbsent(address, Shard::new);
+		shard.anySlot = slot;
+		this.slots.set(slot, shard);
+	}
+
+	private synchronized @Nullable ScriptCall nextEarlyCall(boolean topologyKnown) {
+		this.loaded |= topologyKnown && this.early.isEmpty();
+		return this.early.poll();
+	}
+
+	private void failEarlyCalls(Throwable error) {
+		for (ScriptCall call = nextEarlyCall(false); call != null; call = nextEarlyCall(false)) {
+			call.fail(NodeErrors.unreachable(error));
+		}
+	}
+
+	private boolean isClosed() {
+		return this.closed.getCount() == 0;
+	}
+
+	@Override
+	public void linger() {
+		// The shard of the next request is unknown.
+	}
+
+	@Override
+	public boolean isConnecting() {
+		return !this.loaded || this.shards.values()
+			.stream()
+			.anyMatch((shard) -> shard.error == null && shard.dispatcher.isConnecting());
+	}
+
+	@Override
+	public boolean isCluster() {
+		return true;
+	}
+
+	@Override
+	public List<String> warnings() {
+		return this.shards.values()
+			.stream()
+			.map((shard) -> shard.error)
+			.filter(Objects::nonNull)
+			.map((error) -> String.valueOf(error.getMessage()))
+			.toList();
+	}
+
+	@Override
+	public void disconnectWhenIdle() {
+		for (Shard shard : this.shards.values()) {
+			shard.error = null;
+			shard.dispatcher.disconnectWhenIdle();
+		}
+	}
+
+	@Override
+	public void close(Duration timeout) {
+		long deadline = this.clock.getAsLong() + timeout.toNanos();
+		this.shards.values()
+			.forEach((shard) -> shard.dispatcher.close(Duration.ofNanos(deadline - this.clock.getAsLong())));
+		this.closed.countDown();
+		this.refreshRequests.release();
+	}
+
+	/** One master of the cluster. */
+	private final class Shard implements ServerDispatcher.Listener {
+
+		private final Address address;
+
+		private final ServerDispatcher dispatcher;
+
+		private final AtomicBoolean probing = new AtomicBoolean();
+
+		/** One of the slots that the shard serves. */
+		private volatile int anySlot;
+
+		/** Why the shard is unavailable, or {@code null} if it is available. */
+		private volatile @Nullable Throwable error;
+
+		private Shard(Address address) {
+			ClusterDispatcher cluster = ClusterDispatcher.this;
+			this.address = address;
+			this.dispatcher = new ServerDispatcher(
+					cluster.node + "-" + address, () -> ServerSession.open(cluster.node,
+							() -> cluster.connector.openShard(address), cluster.check, cluster.keys.probeKey(), true),
+					cluster.clock, this);
+		}
+
+		@Override
+		public void onProgress() {
+			ClusterDispatcher.this.onProgress.run();
+		}
+
+		@Override
+		public void onConnectionFailure(Vote.Failed failure) {
+			String message = "shard " + this.address
+					+ " is unavailable, so its resources cannot be locked on this node: "
+					+ failure.error().getMessage();
+			if (this.error == null) {
+				logger.warn("Redis node {}: {}", ClusterDispatcher.this.node, message);
+			}
+			this.error = new RedisConnectionFailureException(message, failure.error());
+			requestRefresh();
+		}
+
+		@Override
+		public boolean redirect(ScriptCall call, Throwable error) {
+			ServerError known = ServerError.of(error);
+			if (known == ServerError.MOVED || known == ServerError.CLUSTERDOWN) {
+				requestRefresh();
+			}
+			Matcher moved = MOVED.matcher(String.valueOf(error.getMessage()));
+			if (!moved.matches() || call.redirects++ >= MAX_REDIRECTS || isClosed()) {
+				return false;
+			}
+			// A server omits the host if the client must keep using the same one.
+			String host = moved.group(2).isEmpty() ? this.address.host() : moved.group(2);
+			assign(call.slot(), new Address(host, Integer.parseInt(moved.group(3))));
+			sendToShard(call);
+			return true;
+		}
+
+		private void probeIfFailed() {
+			Throwable before = this.error;
+			if (before == null || !this.probing.compareAndSet(false, true)) {
+				return;
+			}
+			QueryCall probe = new QueryCall(LockScript.INFO, List.of(), "server");
+			CompletionStage<Object> result = probe.result;
+			result.thenRun(() -> {
+				// Any reply shows that the connection works. A failed connection has
+				// replaced the error.
+				if (this.error == before) {
+					this.error = null;
+					logger.info("Redis node {}: shard {} is available again", ClusterDispatcher.this.node,
+							this.address);
+				}
+				this.probing.set(false);
+			});
+			this.dispatcher.send(probe);
+		}
+
+	}
+
+}

@@ -1,0 +1,36 @@
+package io.github.redlock.internal.redis;
+
+import java.time.Duration;
+import java.util.List;
+
+import io.github.redlock.internal.node.LockNode;
+import io.github.redlock.internal.redis.script.ScriptCall;
+
+/** Sends script calls to one node. Implementations are thread-safe. */
+interface Dispatcher {
+
+	/** Queue a call without blocking. Calls for the same keys are sent in order. */
+	void send(ScriptCall call);
+
+	/** See {@link LockNode#linger()}. */
+	void linger();
+
+	/** Return whether calls are waiting for a connection to be opened. */
+	boolean isConnecting();
+
+	/** Return whether the node is known to be a Redis Cluster. */
+	boolean isCluster();
+
+	/** Describe the problems that the node's availability does not show. */
+	List<String> warnings();
+
+	/**
+	 * Close the connections as soon as no calls are pending. The next call opens a new
+	 * connection.
+	 */
+	void disconnectWhenIdle();
+
+	/** Reject new calls, and wait up to the timeout for the pending calls to complete. */
+	void close(Duration timeout);
+
+}

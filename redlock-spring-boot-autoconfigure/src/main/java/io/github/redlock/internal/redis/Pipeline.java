@@ -1,0 +1,245 @@
+package io.github.redlock.internal.redis;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+import io.github.redlock.RedlockStatus.FailureReason;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.redis.script.Invocation;
+import io.github.redlock.internal.redis.script.LockScript;
+import io.github.redlock.internal.redis.script.NodeErrors;
+import io.github.redlock.internal.redis.script.ScriptCall;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The calls to one server, from the queue until their replies have arrived. This class
+ * decides what to send and performs no I/O.
+ * <p>
+ * Queued calls are merged into {@linkplain Invocation invocations} and sent in batches.
+ * Several batches can be in flight. If an invocation must be sent again, all later
+ * invocations are sent again too, so that the calls still run in their original order.
+ * For example, a release must not overtake the acquisition that it undoes.
+ * <p>
+ * This class is not thread-safe. It collects {@linkplain Outcome outcomes} instead of
+ * completing the calls, so that they can be delivered without holding a lock.
+ */
+final class Pipeline {
+
+	static final int MAX_QUEUED = 100_000;
+
+	/**
+	 * The maximum number of calls in a batch. A batch must fit into the socket's send
+	 * buffer, because a write that blocks has no timeout.
+	 */
+	static final int MAX_BATCH = 256;
+
+	/** The number of calls in flight at which no further batch is sent. */
+	static final int MAX_IN_FLIGHT = 8 * MAX_BATCH;
+
+	private static final Vote.Failed EXPIRED = new Vote.Failed(FailureReason.DOWN,
+			new IllegalStateException("The request expired before it could be sent"));
+
+	private final Deque<ScriptCall> queued = new ArrayDeque<>();
+
+	/** The invocations to send again, before any queued call. */
+	private final Deque<Invocation> replays = new ArrayDeque<>();
+
+	/** The invocations that await their replies, oldest first. */
+	private final Deque<Invocation> inFlight = new ArrayDeque<>();
+
+	/** The answered invocations that are sent again when no others are in flight. */
+	private final List<Invocation> repeated = new ArrayList<>();
+
+	/** The scripts whose source has been sent to the server. */
+	private final Set<LockScript> loaded = EnumSet.noneOf(LockScript.class);
+
+	private int callsInFlight;
+
+	private long invocations;
+
+	private Target target = Target.SINGLE_REQUESTS;
+
+	/** Add a call to the queue, and return {@code false} if the queue is full. */
+	boolean add(ScriptCall call) {
+		return this.queued.size() < MAX_QUEUED && this.queued.add(call);
+	}
+
+	int queueLength() {
+		return this.queued.size();
+	}
+
+	boolean hasQueued(Predicate<ScriptCall> condition) {
+		return this.queued.stream().anyMatch(condition);
+	}
+
+	boolean hasInFlight() {
+		return !this.inFlight.isEmpty();
+	}
+
+	boolean hasReplays() {
+		return !this.replays.isEmpty();
+	}
+
+	/** Return whether calls are waiting, and another batch may be sent. */
+	boolean canSend() {
+		return (hasReplays() || !this.queued.isEmpty()) && this.repeated.isEmpty()
+				&& this.callsInFlight < MAX_IN_FLIGHT;
+	}
+
+	/** Prepare for a new connection. */
+	void connected(Target target) {
+		this.target = target;
+		this.loaded.clear();
+	}
+
+	/**
+	 * Return the next batch, which counts as in flight from now on. The batch is empty if
+	 * none of the waiting calls may be sent.
+	 * @param rejection the failure for calls that require a usable server, or
+	 * {@code null} if the server is usable
+	 */
+	List<Invocation> nextBatch(Vote.@Nullable Failed rejection, List<Outcome> outcomes) {
+		if (rejection != null) {
+			requeueReplays();
+		}
+		List<Invocation> batch = new ArrayList<>();
+		int limit = this.callsInFlight + MAX_BATCH;
+		while (hasReplays() && this.callsInFlight < limit) {
+			this.callsInFlight += this.replays.element().calls.size();
+			batch.add(this.replays.remove());
+		}
+		Invocation last = null;
+		while (!this.queued.isEmpty() && this.callsInFlight < limit) {
+			ScriptCall call = this.queued.remove();
+			Vote.Failed failure = call.isExpired() ? EXPIRED : call.requiresServerCheck() ? rejection : null;
+			if (failure != null) {
+				outcomes.add(new Outcome(call, failure));
+				continue;
+			}
+			this.callsInFlight++;
+			if (last == null || this.target != Target.MERGED_REQUESTS || !last.merge(call)) {
+				last = new Invocation(call, ++this.invocations);
+				batch.add(last);
+			}
+		}
+		batch.forEach((each) -> each.withSource = this.loaded.add(each.script) || this.target == Target.ANY_SERVER);
+		this.inFlight.addAll(batch);
+		return batch;
+	}
+
+	private void requeueReplays() {
+		while (hasReplays()) {
+			List<ScriptCall> calls = this.replays.removeLast().calls;
+			for (int i = calls.size() - 1; i >= 0; i--) {
+				this.queued.addFirst(calls.get(i));
+			}
+		}
+	}
+
+	/**
+	 * Process the replies to the oldest batch in flight.
+	 * @param rejection the failure to deliver instead of the server's votes, or
+	 * {@code null} if the server is usable
+	 * @return an error that ends the connection, or {@code null}. After such an error,
+	 * the caller must call either {@link #replayAll} or {@link #failAll}
+	 */
+	@Nullable Throwable accept(List<?> replies, Vote.@Nullable Failed rejection, List<Outcome> outcomes) {
+		for (Object reply : replies) {
+			Invocation invocation = this.inFlight.element();
+			List<?> parts = invocation.split(reply);
+			for (Object part : parts) {
+				if (NodeErrors.endsConnection(part)) {
+					return (Throwable) part;
+				}
+			}
+			this.callsInFlight -= this.inFlight.remove().calls.size();
+			if (!repeatIfNecessary(invocation, reply)) {
+				for (int i = 0; i < parts.size(); i++) {
+					ScriptCall call = invocation.calls.get(i);
+					outcomes.add(new Outcome(call,
+							(rejection != null && call.requiresServerCheck()) ? rejection : parts.get(i)));
+				}
+			}
+		}
+		if (!hasInFlight()) {
+			replayAll();
+		}
+		return null;
+	}
+
+	private boolean repeatIfNecessary(Invocation invocation, @Nullable Object reply) {
+		if (invocation.calls.size() > 1 && NodeErrors.rejectsKeys(reply)) {
+			// One key has failed the whole invocation. Stop merging on this connection,
+			// so that only the request with that key fails.
+			this.target = Target.SINGLE_REQUESTS;
+			invocation.calls.forEach((call) -> this.repeated.add(new Invocation(call, ++this.invocations)));
+			return true;
+		}
+		boolean uncached = !invocation.withSource && NodeErrors.isNoScript(reply);
+		if (uncached) {
+			this.loaded.clear();
+		}
+		return (uncached || !this.repeated.isEmpty()) && this.repeated.add(invocation);
+	}
+
+	/** Send all unanswered invocations again, in their original order. */
+	void replayAll() {
+		this.repeated.addAll(this.inFlight);
+		for (int i = this.repeated.size() - 1; i >= 0; i--) {
+			this.replays.addFirst(this.repeated.get(i));
+		}
+		this.repeated.clear();
+		this.inFlight.clear();
+		this.callsInFlight = 0;
+	}
+
+	/**
+	 * Fail all calls, including the queued ones. They would otherwise be sent after their
+	 * callers have timed out.
+	 */
+	void failAll(Vote.Failed failure, List<Outcome> outcomes) {
+		replayAll();
+		requeueReplays();
+		this.queued.forEach((call) -> outcomes.add(new Outcome(call, failure)));
+		this.queued.clear();
+	}
+
+	/** What a connection leads to. */
+	enum Target {
+
+		/** A server that accepts the keys of unrelated locks in one invocation. */
+		MERGED_REQUESTS,
+
+		/** A server that needs a separate invocation for each request. */
+		SINGLE_REQUESTS,
+
+		/** A cluster in which the driver selects a server for each invocation. */
+		ANY_SERVER
+
+	}
+
+	/**
+	 * The result of a call.
+	 *
+	 * @param reply the server's reply, an exception for an error reply, or a
+	 * {@link Vote.Failed}
+	 */
+	record Outcome(ScriptCall call, @Nullable Object reply) {
+
+		void deliver() {
+			if (this.reply instanceof Vote.Failed failure) {
+				this.call.fail(failure);
+			}
+			else {
+				this.call.complete(this.reply);
+			}
+		}
+
+	}
+
+}

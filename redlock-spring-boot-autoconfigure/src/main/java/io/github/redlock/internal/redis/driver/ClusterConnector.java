@@ -1,0 +1,99 @@
+package io.github.redlock.internal.redis.driver;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.data.redis.connection.RedisClusterConfiguration;
+import org.springframework.data.redis.connection.RedisClusterConnection;
+import org.springframework.data.redis.connection.RedisClusterNode;
+import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.data.redis.connection.RedisNode;
+import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.util.StringUtils;
+
+/**
+ * Reads the topology of a Redis Cluster through the driver, and connects to its shards.
+ *
+ * @param cluster the connector for the cluster as a whole
+ */
+public record ClusterConnector(NodeConnector cluster) {
+
+	/** Return whether a factory is a Jedis or Lettuce factory for a Redis Cluster. */
+	public static boolean supports(RedisConnectionFactory factory) {
+		return configurationOf(factory) != null;
+	}
+
+	private static @Nullable RedisClusterConfiguration configurationOf(RedisConnectionFactory factory) {
+		return (factory instanceof LettuceConnectionFactory lettuce) ? lettuce.getClusterConfiguration()
+				: (factory instanceof JedisConnectionFactory jedis) ? jedis.getClusterConfiguration() : null;
+	}
+
+	/** Return the hash slots of each master that serves any. This method blocks. */
+	public Map<Address, int[]> readTopology() {
+		return this.cluster.withFactory((factory) -> {
+			if (factory instanceof LettuceConnectionFactory lettuce) {
+				LettuceDriverConnection.refreshTopology(lettuce);
+			}
+			Map<Address, int[]> masters = new HashMap<>();
+			try (RedisClusterConnection connection = factory.getClusterConnection()) {
+				for (RedisClusterNode server : connection.clusterGetNodes()) {
+					int[] slots = server.getSlotRange().getSlotsArray();
+					if (slots.length > 0) {
+						masters.put(addressOf(server, factory), slots);
+					}
+				}
+			}
+			return masters;
+		});
+	}
+
+	/**
+	 * Return the address of a server. With TLS, Jedis connects to the announced host
+	 * name, if any, because the certificate is issued for that name. The only server of a
+	 * cluster may not know its own address.
+	 */
+	private static Address addressOf(RedisClusterNode server, RedisConnectionFactory factory) {
+		boolean byName = factory instanceof JedisConnectionFactory jedis && jedis.isUseSsl();
+		RedisNode seed = Objects.requireNonNull(configurationOf(factory)).getClusterNodes().iterator().next();
+		String host = Stream.of(byName ? server.getName() : null, server.getHost(), seed.getHost())
+			.filter(StringUtils::hasText)
+			.findFirst()
+			.orElseThrow();
+		return new Address(host, Objects.requireNonNull(server.getPort()));
+	}
+
+	/**
+	 * Open a connection to one shard. The connection has the cluster's current settings,
+	 * but does not follow redirects.
+	 */
+	public DriverConnection openShard(Address address) {
+		Duration connectTimeout = this.cluster.connectTimeout();
+		RedisConnectionFactory shard = this.cluster.withFactory((factory) -> {
+			RedisClusterConfiguration credentials = Objects.requireNonNull(configurationOf(factory));
+			RedisStandaloneConfiguration server = new RedisStandaloneConfiguration(address.host, address.port);
+			server.setUsername(credentials.getUsername());
+			server.setPassword(credentials.getPassword());
+			return NodeConnector.copy(factory, server, connectTimeout);
+		});
+		return new NodeConnector(this.cluster.node(), () -> shard, true, connectTimeout, this.cluster.readTimeout())
+			.openForScripts();
+	}
+
+	/** The address of one server in the cluster. */
+	public record Address(String host, int port) {
+
+		@Override
+		public String toString() {
+			return this.host + ":" + this.port;
+		}
+
+	}
+
+}

@@ -1,0 +1,130 @@
+package io.github.redlock.internal.redis.script;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.dao.InvalidDataAccessApiUsageException;
+import org.springframework.data.redis.RedisConnectionFailureException;
+import org.springframework.data.redis.connection.RedisScriptingCommands;
+
+/**
+ * One {@code EVAL} or {@code EVALSHA} command. An invocation runs either a single call,
+ * or several consecutive lock requests that share the server's cost of starting a script.
+ * Sending an invocation twice is safe. This class is not thread-safe.
+ */
+public final class Invocation {
+
+	/**
+	 * The limit for the total {@linkplain VoteCall#cost() cost} of the requests, which
+	 * keeps an invocation from blocking the server for more than about a millisecond.
+	 */
+	private static final int MAX_COST = 32;
+
+	public final LockScript script;
+
+	public final List<ScriptCall> calls = new ArrayList<>();
+
+	private final String id;
+
+	private int cost;
+
+	/**
+	 * Whether to send the script's source with {@code EVAL} instead of its digest with
+	 * {@code EVALSHA}.
+	 */
+	public boolean withSource;
+
+	/**
+	 * Create an invocation for a call.
+	 * @param number distinguishes the invocations that a client sends to one server
+	 */
+	public Invocation(ScriptCall call, long number) {
+		this.script = call.script;
+		this.id = Long.toHexString(number);
+		this.calls.add(call);
+		this.cost = costOf(call);
+	}
+
+	/** Create an invocation that does not depend on the server's script cache. */
+	public static Invocation withSource(ScriptCall call) {
+		Invocation invocation = new Invocation(call, 0);
+		invocation.withSource = true;
+		return invocation;
+	}
+
+	private static int costOf(ScriptCall call) {
+		return (call.script == LockScript.LOCK) ? ((VoteCall) call).cost() : MAX_COST;
+	}
+
+	/** Add a call if this invocation has room for it, and return whether it was added. */
+	public boolean merge(ScriptCall call) {
+		int total = this.cost + costOf(call);
+		if (total > MAX_COST) {
+			return false;
+		}
+		this.cost = total;
+		return this.calls.add(call);
+	}
+
+	public List<String> keys() {
+		List<String> keys = new ArrayList<>();
+		String receipt = null;
+		for (ScriptCall call : this.calls) {
+			keys.addAll(call.keys());
+			if (receipt == null && call instanceof VoteCall vote) {
+				receipt = vote.receiptKey(this.id);
+			}
+		}
+		if (receipt != null) {
+			keys.add(receipt);
+		}
+		return keys;
+	}
+
+	public List<String> arguments() {
+		List<String> arguments = new ArrayList<>();
+		if (this.script == LockScript.LOCK) {
+			arguments.add(this.id);
+		}
+		this.calls.forEach((call) -> arguments.addAll(call.arguments()));
+		return arguments;
+	}
+
+	/**
+	 * Return the reply to each call, with each error represented by an exception.
+	 * @param reply the server's reply to this invocation
+	 */
+	public List<?> split(@Nullable Object reply) {
+		if (this.script != LockScript.LOCK || reply instanceof Throwable) {
+			return Collections.nCopies(this.calls.size(), reply);
+		}
+		// Check the ID, because Jedis can discard part of a reply after a failed write.
+		// The reply to a later invocation must not be mistaken for this one.
+		if (reply instanceof List<?> parts && parts.size() == this.calls.size() + 1
+				&& this.id.equals(QueryCall.text(parts.get(0)))) {
+			List<@Nullable Object> replies = new ArrayList<>(this.calls.size());
+			parts.subList(1, parts.size()).forEach((part) -> replies.add(errorOrValue(part)));
+			return replies;
+		}
+		return split(new RedisConnectionFailureException("Unexpected reply from Redis: " + reply));
+	}
+
+	private static @Nullable Object errorOrValue(@Nullable Object reply) {
+		return (reply instanceof List<?> fields && fields.size() == 2 && QueryCall.text(fields.get(0)).equals("ERROR"))
+				? new InvalidDataAccessApiUsageException(QueryCall.text(fields.get(1))) : reply;
+	}
+
+	/** Run the script through Spring Data Redis and return the reply. */
+	public @Nullable Object execute(RedisScriptingCommands commands) {
+		List<String> all = keys();
+		int keys = all.size();
+		all.addAll(arguments());
+		return this.withSource
+				? commands.eval(LockKeys.bytes(this.script.text()), this.script.returnType(), keys, LockKeys.bytes(all))
+				: commands.evalSha(this.script.sha(), this.script.returnType(), keys, LockKeys.bytes(all));
+	}
+
+}

@@ -1,0 +1,14 @@
+-- This is the last file of the lock script. It runs the remaining requests (see batch.lua) with the general path, which
+-- sets the variables of request.lua and calls the function of the request's command.
+return runRequests(function(lockValue, options, at, token, ticket)
+	keys = {}
+	for i = 1, options.keys do
+		keys[i] = KEYS[at + i - 1]
+	end
+	resources, ttl, permits = tonumber(options.resources), tonumber(options.ttl), tonumber(options.permits)
+	index, lifetime, firstCounter = tonumber(options.index), tonumber(options.lifetime), 2 * resources + 1
+	value, waiter = lockValue, ticket .. options.waiterSuffix
+	member = permits > 1 and options.index .. ':' .. lockValue
+	firstToken, lastToken, previous = keys[firstCounter] and token - options.tokens + 1, token, token
+	return commands[options.command]()
+end)

@@ -1,0 +1,144 @@
+package io.github.redlock.integration;
+
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockNotAcquiredException.Reason;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockListener;
+import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
+import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.testing.FakeCluster;
+import io.github.redlock.testing.RedisCluster;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.util.JedisClusterCRC16;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+/** Tests for a Redis Cluster that is the only node. */
+@Tag("long")
+@Timeout(120)
+class ClusterShardIT {
+
+	private static final LockOptions RENEWED = LockOptions.builder()
+		.ttl(Duration.ofSeconds(3))
+		.autoExtend(true)
+		.waitTime(Duration.ofSeconds(10))
+		.build();
+
+	private final RedisCluster cluster = new RedisCluster();
+
+	private final FakeCluster.Recorder events = new FakeCluster.Recorder();
+
+	@AfterEach
+	void stop() {
+		this.cluster.close();
+	}
+
+	private static int slot(String resource) {
+		return JedisClusterCRC16.getSlot("redlock:" + resource);
+	}
+
+	private static Stream<String> resourcesOfShard(int shard, String prefix) {
+		return IntStream.iterate(0, (i) -> i + 1)
+			.mapToObj((i) -> prefix + i)
+			.filter((each) -> slot(each) / 8192 == shard);
+	}
+
+	private ApplicationContextRunner runner(ClientType client) {
+		return new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
+			.withBean(RedlockListener.class, () -> this.events)
+			.withPropertyValues("redlock.client-type=" + client, "redlock.command-timeout=500ms",
+					"redlock.nodes[0].cluster.nodes=127.0.0.1:" + this.cluster.server(1).port());
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void frozenShardDoesNotAffectOtherShard(ClientType client) {
+		// One of two masters is not a majority, so it must not detect the other's
+		// failure.
+		try (Jedis healthy = this.cluster.server(1).connect()) {
+			healthy.configSet("cluster-node-timeout", "60000");
+		}
+		runner(client).run((context) -> {
+			Redlock redlock = context.getBean(Redlock.class);
+			String unlucky = resourcesOfShard(0, "unlucky").findFirst().orElseThrow();
+			redlock.acquire(unlucky, RENEWED).release();
+			List<LockHandle> held = resourcesOfShard(1, "held").limit(20)
+				.map((each) -> redlock.acquire(each, RENEWED))
+				.toList();
+			Iterator<String> fresh = resourcesOfShard(1, "fresh").iterator();
+			this.cluster.server(0).freeze();
+			await().during(Duration.ofSeconds(6)).atMost(Duration.ofSeconds(30)).until(() -> {
+				CompletableFuture<?> failing = redlock.tryAcquireAsync(List.of(unlucky), LockOptions.defaults());
+				boolean acquired = redlock.tryAcquire(List.of(fresh.next()), LockOptions.defaults())
+					.orElseThrow()
+					.release();
+				assertThatThrownBy(failing::join).cause().extracting("reason").isEqualTo(Reason.NO_QUORUM);
+				return acquired;
+			});
+			assertThat(held).allMatch(LockHandle::release);
+			assertThat(this.events.events("nodeDown")).isEmpty();
+			assertThat(redlock.status().nodes().get(0).warnings()).anyMatch((warning) -> warning
+				.startsWith("shard 127.0.0.1:" + this.cluster.server(0).port() + " is unavailable"));
+			this.cluster.server(0).thaw();
+			assertThat(redlock.acquire(unlucky, RENEWED).release()).isTrue();
+			assertThat(redlock.status().nodes().get(0).warnings()).noneMatch((warning) -> warning.startsWith("shard"));
+		});
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void nodeIsUnavailableOnlyWhileAllShardsAre(ClientType client) {
+		runner(client).run((context) -> {
+			DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
+			redlock.acquire("a", RENEWED).release();
+			IntStream.range(0, 3).forEach((i) -> this.cluster.server(i).freeze());
+			await().until(() -> redlock.probe().join().availableNodes() == 0);
+			IntStream.range(0, 3).forEach((i) -> this.cluster.server(i).thaw());
+			await().atMost(Duration.ofSeconds(30)).until(() -> redlock.status().availableNodes() == 1);
+		});
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void reshardingUnderLoadLosesNoLock(ClientType client) {
+		runner(client).run((context) -> {
+			Redlock redlock = context.getBean(Redlock.class);
+			List<String> resources = resourcesOfShard(0, "held").limit(100).toList();
+			List<LockHandle> held = resources.stream().map((each) -> redlock.acquire(each, RENEWED)).toList();
+			CompletableFuture<Void> migration = CompletableFuture.runAsync(() -> resources.stream()
+				.map(ClusterShardIT::slot)
+				.distinct()
+				.forEach((slot) -> this.cluster.migrateSlot(slot, () -> {
+				})));
+			// The hash tag puts each new lock into a slot that is being moved.
+			for (int i = 0; !migration.isDone(); i++) {
+				String neighbor = "{redlock:" + resources.get(i % resources.size()) + "}" + i;
+				redlock.run(neighbor, RENEWED, LockHandle::ensureValid);
+			}
+			migration.join();
+			await().during(Duration.ofSeconds(4)).until(() -> held.stream().allMatch(LockHandle::isValid));
+			assertThat(held).allMatch(LockHandle::release);
+			assertThat(this.events.events("lost")).isEmpty();
+		});
+	}
+
+}

@@ -1,0 +1,167 @@
+package io.github.redlock.internal.redis;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+import io.github.redlock.RedlockStatus.FailureReason;
+import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.node.VoteCallback;
+import io.github.redlock.internal.redis.script.Invocation;
+import io.github.redlock.internal.redis.script.LockKeys;
+import io.github.redlock.internal.redis.script.ScriptCall;
+import io.github.redlock.internal.redis.script.VoteCall;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests for {@link Pipeline}, with the production scripts on a simulated server. */
+class PipelineTests {
+
+	private static final Vote GRANTED = Vote.Granted.INSTANCE;
+
+	private final ScriptedRedis server = new ScriptedRedis(() -> 1_000_000);
+
+	private final Pipeline pipeline = new Pipeline();
+
+	private final List<Pipeline.Outcome> outcomes = new ArrayList<>();
+
+	private final List<Vote> votes = new ArrayList<>();
+
+	private long token;
+
+	@BeforeEach
+	void connect() {
+		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS);
+	}
+
+	@Test
+	void mergesRequestsIntoInvocationsOfLimitedSize() {
+		IntStream.range(0, 40).forEach((i) -> add(LockCommand.ACQUIRE, "r" + i));
+		List<Invocation> batch = nextBatch();
+		assertThat(batch).map((invocation) -> invocation.calls.size()).containsExactly(32, 8);
+		answer(batch);
+		assertThat(this.votes).hasSize(40).containsOnly(GRANTED);
+	}
+
+	@Test
+	void invalidFencingCounterFailsOnlyItsRequest() {
+		this.server.set(ImmediateLockNode.fenceKey("b"), "text", 1000);
+		List.of("a", "b", "c").forEach((resource) -> add(LockCommand.ACQUIRE, resource));
+		answer(nextBatch());
+		assertThat(this.votes.remove(1)).isInstanceOf(Vote.Failed.class);
+		assertThat(this.votes).containsExactly(GRANTED, GRANTED);
+		assertThat(this.server.get("b")).isNull();
+	}
+
+	@Test
+	void laterBatchIsRepeatedAfterUncachedScript() {
+		add(LockCommand.EXTEND, "other");
+		answer(nextBatch());
+		this.server.scriptFlush();
+		add(LockCommand.ACQUIRE, "a");
+		List<Invocation> acquisition = nextBatch();
+		add(LockCommand.RELEASE, "a");
+		List<Invocation> release = nextBatch();
+		answer(acquisition);
+		add(LockCommand.EXTEND, "a");
+		assertThat(this.pipeline.canSend()).isFalse();
+		new ImmediateLockNode("another client", this.server).ask(LockCommand.EXTEND, request("other"));
+		answer(release);
+		answer(nextBatch());
+		assertThat(this.votes).containsExactly(Vote.Missing.INSTANCE, GRANTED, GRANTED, Vote.Missing.INSTANCE);
+	}
+
+	@Test
+	void repeatedReleaseReportsResultOfFirstExecution() {
+		add(LockCommand.ACQUIRE, "held");
+		answer(nextBatch());
+		add(LockCommand.RELEASE, "lost");
+		add(LockCommand.RELEASE, "held");
+		execute(nextBatch());
+		this.pipeline.replayAll();
+		answer(nextBatch());
+		assertThat(this.votes).containsExactly(GRANTED, Vote.Missing.INSTANCE, GRANTED);
+	}
+
+	@Test
+	void repeatedReleaseReportsLossIfFirstOneNeverArrived() {
+		add(LockCommand.ACQUIRE, "a");
+		answer(nextBatch());
+		this.server.delete("a");
+		add(LockCommand.RELEASE, "a");
+		nextBatch();
+		this.pipeline.replayAll();
+		answer(nextBatch());
+		assertThat(this.votes).containsExactly(GRANTED, Vote.Missing.INSTANCE);
+	}
+
+	@Test
+	void replyToAnotherInvocationEndsTheConnection() {
+		add(LockCommand.ACQUIRE, "a");
+		List<Invocation> first = nextBatch();
+		add(LockCommand.ACQUIRE, "b");
+		List<Invocation> second = nextBatch();
+		execute(first);
+		assertThat(this.pipeline.accept(execute(second), null, this.outcomes)).hasMessageContaining("Unexpected reply");
+		assertThat(this.outcomes).isEmpty();
+	}
+
+	@Test
+	void expiredRequestIsNotSent() {
+		this.pipeline.add(new VoteCall(new LockKeys(""), LockCommand.ACQUIRE, request("a"), new VoteCallback() {
+
+			@Override
+			public void accept(Vote vote) {
+				PipelineTests.this.votes.add(vote);
+			}
+
+			@Override
+			public boolean isExpired() {
+				return true;
+			}
+
+		}));
+		assertThat(nextBatch()).isEmpty();
+		this.outcomes.forEach(Pipeline.Outcome::deliver);
+		assertThat(this.votes).singleElement().extracting("reason").isEqualTo(FailureReason.DOWN);
+	}
+
+	@Test
+	void limitsQueuedCallsAndCallsInFlight() {
+		ScriptCall call = new VoteCall(new LockKeys(""), LockCommand.EXTEND, request("a"), this.votes::add);
+		IntStream.range(0, Pipeline.MAX_QUEUED).forEach((i) -> this.pipeline.add(call));
+		assertThat(this.pipeline.add(call)).isFalse();
+		while (this.pipeline.canSend()) {
+			nextBatch();
+		}
+		assertThat(this.pipeline.queueLength()).isEqualTo(Pipeline.MAX_QUEUED - Pipeline.MAX_IN_FLIGHT);
+	}
+
+	private LockRequest request(String resource) {
+		return new LockRequest(List.of(resource), "value of " + resource, Duration.ofSeconds(1), ++this.token);
+	}
+
+	private void add(LockCommand command, String resource) {
+		this.pipeline.add(new VoteCall(new LockKeys(""), command, request(resource), this.votes::add));
+	}
+
+	private List<Invocation> nextBatch() {
+		return this.pipeline.nextBatch(null, this.outcomes);
+	}
+
+	private List<Object> execute(List<Invocation> batch) {
+		return batch.stream().map((invocation) -> ImmediateLockNode.execute(invocation, this.server)).toList();
+	}
+
+	private void answer(List<Invocation> batch) {
+		assertThat(this.pipeline.accept(execute(batch), null, this.outcomes)).isNull();
+		this.outcomes.forEach(Pipeline.Outcome::deliver);
+		this.outcomes.clear();
+	}
+
+}

@@ -1,0 +1,154 @@
+package io.github.redlock.internal.redis;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockNode;
+import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.redis.driver.JedisDriverConnection;
+import io.github.redlock.testing.AutoCloseExtension;
+import io.github.redlock.testing.RedisServer;
+import io.github.redlock.testing.TcpProxy;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import redis.clients.jedis.Jedis;
+
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Tests for merged, overlapping and repeated batches with each kind of connection. */
+@Timeout(120)
+class PipelinedNodeIT {
+
+	private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+	@RegisterExtension
+	private final AutoCloseExtension opened = new AutoCloseExtension();
+
+	private RedisServer server;
+
+	private TcpProxy proxy;
+
+	private Jedis administrator;
+
+	private LockNode connect(Driver driver) {
+		this.server = this.opened.add(new RedisServer());
+		this.proxy = this.opened.add(new TcpProxy(this.server.port()));
+		this.administrator = this.opened.add(this.server.connect());
+		RedisConnectionFactory factory = driver
+			.connect(new RedisStandaloneConfiguration("127.0.0.1", this.proxy.port()));
+		this.opened.add(((DisposableBean) factory)::destroy);
+		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", Duration.ZERO, TIMEOUT, TIMEOUT));
+		nodes.add("node", factory);
+		LockNode node = nodes.nodes().get(0);
+		assertThat(node.ask(LockCommand.RELEASE, request("unused")).join()).isEqualTo(Vote.Missing.INSTANCE);
+		return node;
+	}
+
+	private static LockRequest request(String resource) {
+		return new LockRequest(List.of(resource), "value of " + resource, Duration.ofMinutes(5), LockRequest.NO_TOKEN);
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void overlappingReleasesAreConfirmedAlthoughTheirRepliesAreLost(Driver driver) {
+		LockNode node = connect(driver);
+		List<String> resources = List.of("a", "b", "c");
+		resources.forEach((resource) -> node.ask(LockCommand.ACQUIRE, request(resource)).join());
+		this.proxy.swallowReplies();
+		List<CompletableFuture<Vote>> votes = new ArrayList<>();
+		for (String resource : resources) {
+			votes.add(node.ask(LockCommand.RELEASE, request(resource)));
+			await().until(() -> !this.administrator.exists("redlock:" + resource));
+		}
+		assertThat(votes).noneMatch(CompletableFuture::isDone);
+		this.proxy.cut();
+		assertThat(votes).map(CompletableFuture::join).containsOnly(Vote.Granted.INSTANCE);
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void repeatedReleaseStillReportsDeletedKey(Driver driver) {
+		LockNode node = connect(driver);
+		node.ask(LockCommand.ACQUIRE, request("a")).join();
+		this.administrator.del("redlock:a");
+		this.proxy.swallow();
+		CompletableFuture<Vote> vote = node.ask(LockCommand.RELEASE, request("a"));
+		this.proxy.cut();
+		assertThat(vote.join()).isEqualTo(Vote.Missing.INSTANCE);
+	}
+
+	/** Reads and writes one connection concurrently, with replies that differ. */
+	@ParameterizedTest
+	@EnumSource
+	void eachRequestReceivesItsOwnVoteFromSharedInvocations(Driver driver) {
+		LockNode node = connect(driver);
+		int requests = 20_000;
+		List<CompletableFuture<Vote>> votes = IntStream.range(0, requests)
+			.mapToObj((i) -> node.ask((i % 3 == 0) ? LockCommand.ACQUIRE : LockCommand.EXTEND, request("r" + i / 2)))
+			.toList();
+		for (int i = 0; i < requests; i++) {
+			boolean held = i % 3 == 0 || i % 6 == 1;
+			assertThat(votes.get(i).join()).isEqualTo(held ? Vote.Granted.INSTANCE : Vote.Missing.INSTANCE);
+		}
+		String calls = this.administrator.info("commandstats").replaceAll("(?s).*cmdstat_evalsha:calls=(\\d+).*", "$1");
+		assertThat(Integer.parseInt(calls)).isLessThan(requests / 2);
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void forbiddenKeyFailsOnlyItsRequest(Driver driver) {
+		LockNode node = connect(driver);
+		this.server.permit("resetkeys", "~redlock:[^x]*");
+		List<CompletableFuture<Vote>> votes = IntStream.range(0, 1000)
+			.mapToObj((i) -> node.ask(LockCommand.ACQUIRE, request(((i % 10 == 5) ? "x" : "r") + i)))
+			.toList();
+		for (int i = 0; i < votes.size(); i++) {
+			assertThat(votes.get(i).join()).isInstanceOf((i % 10 == 5) ? Vote.Failed.class : Vote.Granted.class);
+		}
+		this.administrator.aclLogReset();
+	}
+
+	enum Driver {
+
+		/** A Jedis connection with its own socket. */
+		JEDIS_SOCKET,
+
+		/** A Jedis factory with default settings, which pools in newer versions. */
+		JEDIS,
+
+		/** A Lettuce factory with default settings, which repeats commands by itself. */
+		LETTUCE;
+
+		private RedisConnectionFactory connect(RedisStandaloneConfiguration server) {
+			if (this == LETTUCE) {
+				LettuceConnectionFactory factory = new LettuceConnectionFactory(server);
+				factory.afterPropertiesSet();
+				return factory;
+			}
+			JedisClientConfiguration client = JedisClientConfiguration.builder().readTimeout(TIMEOUT).build();
+			if (this == JEDIS_SOCKET) {
+				return JedisDriverConnection.createFactory(server, client);
+			}
+			JedisConnectionFactory factory = new JedisConnectionFactory(server, client);
+			factory.afterPropertiesSet();
+			return factory;
+		}
+
+	}
+
+}

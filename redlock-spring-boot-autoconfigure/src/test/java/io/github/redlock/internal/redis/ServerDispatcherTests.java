@@ -1,0 +1,189 @@
+package io.github.redlock.internal.redis;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+import io.github.redlock.RedlockStatus.FailureReason;
+import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.redis.driver.DriverConnection;
+import io.github.redlock.internal.redis.script.Invocation;
+import io.github.redlock.internal.redis.script.LockKeys;
+import io.github.redlock.internal.redis.script.VoteCall;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.mockito.Mockito;
+
+import org.springframework.data.redis.connection.RedisConnection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.mockito.Mockito.mock;
+
+/** Tests for the threads of {@link ServerDispatcher}, with a scripted connection. */
+@Timeout(60)
+class ServerDispatcherTests {
+
+	private static final Vote GRANTED = Vote.Granted.INSTANCE;
+
+	private final BlockingQueue<SentBatch> sent = new LinkedBlockingQueue<>();
+
+	private final AtomicInteger closedConnections = new AtomicInteger();
+
+	private final AtomicLong clock = new AtomicLong();
+
+	private volatile CompletableFuture<Void> writable = CompletableFuture.completedFuture(null);
+
+	private final ServerDispatcher dispatcher = new ServerDispatcher(
+			"node", () -> ServerSession.open("node", this::open,
+					new ServerCheck(Duration.ZERO, new ServerIdentities(), false), "probe", false),
+			this.clock::get, () -> {
+			});
+
+	@AfterEach
+	void close() {
+		this.dispatcher.close(Duration.ZERO);
+	}
+
+	@Test
+	void sendsNextBatchBeforeEarlierOneIsAnswered() throws Exception {
+		CompletableFuture<Vote> first = send(LockCommand.ACQUIRE);
+		SentBatch firstBatch = this.sent.take();
+		CompletableFuture<Vote> second = send(LockCommand.ACQUIRE);
+		SentBatch secondBatch = takeOverlapping();
+		firstBatch.grant();
+		assertThat(first.join()).isEqualTo(GRANTED);
+		assertThat(second).isNotDone();
+		secondBatch.grant();
+		assertThat(second.join()).isEqualTo(GRANTED);
+	}
+
+	@Test
+	void repeatsAllBatchesInFlightOnNewConnection() throws Exception {
+		establishConnection();
+		CompletableFuture<Vote> acquired = send(LockCommand.ACQUIRE);
+		SentBatch first = this.sent.take();
+		CompletableFuture<Vote> released = send(LockCommand.RELEASE);
+		SentBatch second = takeOverlapping();
+		first.replies.complete(List.of(new IOException("Connection reset")));
+		SentBatch replay = this.sent.take();
+		assertThat(replay.invocations).containsExactly(first.invocations.get(0), second.invocations.get(0));
+		replay.grant();
+		assertThat(List.of(acquired.join(), released.join())).containsOnly(GRANTED);
+	}
+
+	@Test
+	void doesNotRetryAfterTimeout() throws Exception {
+		establishConnection();
+		CompletableFuture<Vote> vote = send(LockCommand.ACQUIRE);
+		this.sent.take().replies.complete(List.of(new TimeoutException()));
+		assertUnreachable(vote);
+		await().until(() -> this.closedConnections.get() == 1);
+	}
+
+	@Test
+	void driverErrorFailsQueuedCallsButNotLaterCalls() throws Exception {
+		send(LockCommand.ACQUIRE);
+		SentBatch first = this.sent.take();
+		CompletableFuture<Vote> queued = send(LockCommand.ACQUIRE);
+		first.replies.completeExceptionally(new LinkageError("simulated"));
+		assertUnreachable(queued);
+		establishConnection();
+	}
+
+	@Test
+	void blockedWriteDoesNotPreventNewConnection() throws Exception {
+		send(LockCommand.ACQUIRE);
+		SentBatch first = this.sent.take();
+		CompletableFuture<Void> blocked = new CompletableFuture<>();
+		this.writable = blocked;
+		CompletableFuture<Vote> stuck = send(LockCommand.ACQUIRE);
+		takeOverlapping();
+		this.writable = CompletableFuture.completedFuture(null);
+		first.replies.complete(List.of(new TimeoutException()));
+		assertUnreachable(stuck);
+		establishConnection();
+		assertThat(this.closedConnections).hasValue(0);
+		blocked.complete(null);
+		await().until(() -> this.closedConnections.get() == 1);
+	}
+
+	@Test
+	void closeRejectsNewCallsAndStillSendsQueuedCalls() throws Exception {
+		send(LockCommand.ACQUIRE);
+		SentBatch first = this.sent.take();
+		CompletableFuture<Vote> queued = send(LockCommand.RELEASE);
+		close();
+		assertUnreachable(send(LockCommand.ACQUIRE));
+		first.grant();
+		this.sent.take().grant();
+		assertThat(queued.join()).isEqualTo(GRANTED);
+		await().until(() -> this.closedConnections.get() == 1);
+	}
+
+	private void establishConnection() throws InterruptedException {
+		CompletableFuture<Vote> vote = send(LockCommand.EXTEND);
+		this.sent.take().grant();
+		assertThat(vote.join()).isEqualTo(GRANTED);
+	}
+
+	/** Let the interval between batches elapse, and return the next batch. */
+	private SentBatch takeOverlapping() throws InterruptedException {
+		this.clock.addAndGet(Duration.ofSeconds(1).toNanos());
+		return this.sent.take();
+	}
+
+	private CompletableFuture<Vote> send(LockCommand command) {
+		LockRequest request = new LockRequest(List.of("a"), "v", Duration.ofSeconds(1), 1);
+		CompletableFuture<Vote> vote = new CompletableFuture<>();
+		this.dispatcher.send(new VoteCall(new LockKeys(""), command, request, vote::complete));
+		return vote.orTimeout(20, TimeUnit.SECONDS);
+	}
+
+	private static void assertUnreachable(CompletableFuture<Vote> vote) {
+		assertThat(vote.join()).isInstanceOfSatisfying(Vote.Failed.class,
+				(failed) -> assertThat(failed.reason()).isEqualTo(FailureReason.UNREACHABLE));
+	}
+
+	private DriverConnection open() {
+		return new DriverConnection(mock(RedisConnection.class, Mockito.RETURNS_MOCKS),
+				this.closedConnections::incrementAndGet) {
+
+			@Override
+			public boolean canSendAhead() {
+				return true;
+			}
+
+			@Override
+			public Supplier<List<?>> send(List<Invocation> invocations) {
+				CompletableFuture<Void> written = ServerDispatcherTests.this.writable;
+				SentBatch batch = new SentBatch(invocations, new CompletableFuture<>());
+				ServerDispatcherTests.this.sent.add(batch);
+				written.join();
+				return batch.replies::join;
+			}
+
+		};
+	}
+
+	private record SentBatch(List<Invocation> invocations, CompletableFuture<List<?>> replies) {
+
+		void grant() {
+			this.replies
+				.complete(this.invocations.stream().map((each) -> List.of(each.arguments().get(0), 1L)).toList());
+		}
+
+	}
+
+}
