@@ -29,7 +29,8 @@ public interface LockHandle extends AutoCloseable {
 	/**
 	 * Return the random value that is stored on the nodes to prove ownership of the lock.
 	 * The value is a secret and must not be logged. Do not use the value as a fencing
-	 * token, because successive holders in one JVM can have the same value.
+	 * token, because successive holders in one JVM can have the same value, as can
+	 * concurrent readers.
 	 * @return 128 random bits in hexadecimal, optionally prefixed with the owner name
 	 */
 	String value();

@@ -36,6 +36,7 @@ import org.slf4j.LoggerFactory;
  * free:     NEW, QUEUED, ATTEMPTING, ENDED
  * held:     NEW, QUEUED, ATTEMPTING, PAUSING, ATTEMPTING, ... ENDED
  * handoff:  NEW, QUEUED, ENDED
+ * reader:   NEW, QUEUED, FOLLOWING, ENDED
  * </pre>
  *
  * {@link #advance} never blocks, so blocking and asynchronous calls can share this class.
@@ -166,6 +167,7 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 		switch (this.state) {
 			case NEW -> begin();
 			case QUEUED -> waitUntilActive();
+			case FOLLOWING -> joinReadersOrAttempt(Objects.requireNonNull(this.queue));
 			case AWAITING_ADMISSION -> failIfNotAdmittedInTime();
 			case ATTEMPTING -> countVotes(Objects.requireNonNull(this.attempt));
 			case PAUSING -> retryWhenDue(Objects.requireNonNull(this.attempt));
@@ -187,7 +189,13 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 
 	private void waitUntilActive() {
 		if (this.queue == null || this.queue.isActive(this)) {
-			startAttempt();
+			if (this.queue != null && sharesLease()) {
+				this.queue.addReader(this);
+				this.state = State.FOLLOWING;
+			}
+			else {
+				startAttempt();
+			}
 			return;
 		}
 		long now = this.nodes.time.nanoTime();
@@ -201,6 +209,32 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 		}
 		else {
 			fail(Reason.NO_QUORUM, "no quorum of nodes is available", null);
+		}
+	}
+
+	private boolean sharesLease() {
+		return permits() == LockRequest.SHARED && this.settings.autoExtend() && this.settings.mayWait();
+	}
+
+	/**
+	 * Join the lease of another local reader, waiting for that lease if it has been
+	 * requested. A reader never gives up without an attempt of its own.
+	 */
+	private void joinReadersOrAttempt(WaitQueue queue) {
+		// Check the queue first. A reader offers its lease before it leaves the queue.
+		boolean following = queue.isFollowing(this);
+		SharedLease joined = this.client.queues().joinReaders(this.resources, this.ttl, this.settings);
+		long now = this.nodes.time.nanoTime();
+		if (joined != null) {
+			remember(joined.votes);
+			succeed(joined.votes, now, joined);
+		}
+		else if (following && this.backoff.remainingNanos(now) > 0) {
+			this.backoff.boundByTime();
+			setTimer(now + this.backoff.remainingNanos(now));
+		}
+		else {
+			startAttempt();
 		}
 	}
 
@@ -303,7 +337,7 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 		boolean won = round.isWon();
 		long now = this.nodes.time.nanoTime();
 		if (won && Validity.deadline(round.start, this.ttl, this.settings.driftFactor()) - now > 0) {
-			succeed(round, round.start);
+			succeed(round, round.start, sharesLease() ? this.client.queues().share(round, this.settings) : null);
 		}
 		else if (won) {
 			pauseOrFail(attempt, Reason.EXPIRED,
@@ -463,15 +497,16 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 		handoff.onTaken().run();
 		votes.lease.recordHandoff();
 		remember(votes);
-		succeed(votes, now);
+		succeed(votes, now, null);
 		return true;
 	}
 
 	/**
 	 * Create the lock handle and pass it to the caller.
 	 * @param votes the voting round in which a quorum granted the lock
+	 * @param shared the lease that the caller shares with other readers, or {@code null}
 	 */
-	private void succeed(VotingRound votes, long heldSince) {
+	private void succeed(VotingRound votes, long heldSince, @Nullable SharedLease shared) {
 		// Leave the local queue first, so that the next waiter is at the head of the
 		// queue before this lock can be released.
 		this.client.queues().unregister(this.ticket);
@@ -481,7 +516,7 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 			this.queue.leave(this, expectHandoff ? votes.lease : null);
 		}
 		DefaultLockHandle handle = new DefaultLockHandle(this.client, votes, this.resources, this.ttl, heldSince,
-				this.settings, this.history, this.caller);
+				this.settings, this.history, this.caller, shared);
 		Attempt last = this.attempt;
 		if (last != null) {
 			last.detach();
@@ -680,6 +715,9 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 
 		/** The caller is waiting for its turn in the local {@link WaitQueue}. */
 		QUEUED,
+
+		/** The caller is a reader that may be able to join a {@link SharedLease}. */
+		FOLLOWING,
 
 		/**
 		 * The nodes are busy, so {@link AdmissionControl} is delaying the next attempt.

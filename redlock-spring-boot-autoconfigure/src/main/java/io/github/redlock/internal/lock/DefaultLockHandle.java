@@ -79,6 +79,9 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 
 	private final Renewal renewal;
 
+	/** The lease that this read lock shares with other local readers, if any. */
+	private final @Nullable SharedLease shared;
+
 	private final LossFuture lost = new LossFuture();
 
 	/**
@@ -98,7 +101,8 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	private volatile boolean scoped;
 
 	DefaultLockHandle(LockContext client, VotingRound votes, List<String> resources, Duration ttl, long heldSince,
-			LockSettings settings, List<VotingRound> attempts, CallerContext caller) {
+			LockSettings settings, List<VotingRound> attempts, CallerContext caller, @Nullable SharedLease shared) {
+		this.shared = shared;
 		this.client = client;
 		this.nodes = client.nodes();
 		this.votes = votes;
@@ -225,8 +229,11 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 		try {
 			this.renewal.stop();
 			reportLoss(error);
+			if (this.shared != null) {
+				this.shared.close();
+			}
 			if (release) {
-				this.nodes.releaseInBackground(this.votes.lease);
+				releaseOnNodes(Duration.ZERO, null);
 			}
 			resumeWaiters();
 		}
@@ -396,6 +403,12 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 			throw new IllegalStateException("Cannot detach the lock on " + this.resources
 					+ " because it is released when its scope ends. Obtain the lock with acquire() or tryAcquire() instead");
 		}
+		boolean copy = this.shared != null && isValid() && !this.shared.close();
+		if (copy) {
+			// Confirm the lock first, because a copy must not restore a lost lock.
+			CompletableFuture<Boolean> confirmed = this.renewal.extend(ttl());
+			this.nodes.time.join(confirmed);
+		}
 		Duration keep;
 		String reference;
 		synchronized (this) {
@@ -407,14 +420,34 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 			this.client.active().keyListener.keysRemain(keep, true);
 			this.renewal.stop();
 		}
-		VotingRound round = ValueSwap.run(this.nodes, this.votes.lease, LockReference.valueOf(reference), keep, true);
-		if (!round.isWon()) {
+		Lease lease = copy ? copyReadLock() : this.votes.lease;
+		VotingRound round = ValueSwap.run(this.nodes, lease, LockReference.valueOf(reference), keep, true);
+		if (!round.isWon() || (copy && this.renewal.remainingNanos() <= 0)) {
+			if (copy) {
+				this.nodes.releaseInBackground(lease);
+				this.nodes.releaseInBackground(round.lease);
+			}
 			endAsLost("no quorum of nodes confirmed that it was detached (" + round + ")", round.lastError(), true);
 			throw ended();
+		}
+		if (copy) {
+			releaseOnNodes(Duration.ZERO, null);
 		}
 		resumeWaiters();
 		endRelease(null);
 		return reference;
+	}
+
+	/**
+	 * Add a reader with a new lock value on the nodes. That reader can be detached
+	 * without affecting the other readers of the shared lease.
+	 */
+	private Lease copyReadLock() {
+		LockRequest request = new LockRequest(this.resources, this.client.values().get(), ttl(), LockRequest.NO_TOKEN,
+				1, LockRequest.SHARED, 0, null);
+		Lease lease = new Lease(request, this.nodes.time.nanoTime(), this.nodes.members.size());
+		this.nodes.sendToAll(this.nodes.open(LockCommand.REPAIR, request, lease, null));
+		return lease;
 	}
 
 	/**
@@ -603,13 +636,23 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 				&& ((this.settings.permits() == 1) ? queue.hasWaiters() : queue.hasInactiveWaiters()))) {
 			this.nodes.members.forEach((member) -> member.node.linger());
 		}
-		Lease lease = this.votes.lease;
-		this.nodes.sendToAll(this.nodes.open(keep.isZero() ? LockCommand.RELEASE : LockCommand.RELEASE_LATER,
-				keep.isZero() ? lease.request() : lease.request().withTtl(keep), lease, (round, node, vote) -> {
-					if (round.isSettled()) {
-						endRelease(round);
-					}
-				}));
+		boolean sent = releaseOnNodes(keep, (round, node, vote) -> {
+			if (round.isSettled()) {
+				endRelease(round);
+			}
+		});
+		if (!sent) {
+			endRelease(null);
+		}
+	}
+
+	/** Give up this lock's claim to the keys, and return whether a request was sent. */
+	private boolean releaseOnNodes(Duration keep, VotingRound.@Nullable Owner owner) {
+		if (this.shared != null) {
+			return this.shared.leave(keep, owner);
+		}
+		this.nodes.release(this.votes.lease, keep, owner);
+		return true;
 	}
 
 	private void resumeWaiters() {
@@ -622,7 +665,7 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 	/**
 	 * Report the outcome of the release. Only the first call has an effect.
 	 * @param round the votes on the release, or {@code null} if the lock was handed off
-	 * to a local waiter or detached with {@link #detach()}
+	 * to a local waiter, left to other readers, or detached with {@link #detach()}
 	 */
 	private synchronized void endRelease(@Nullable VotingRound round) {
 		if (this.state == State.RELEASING) {

@@ -41,8 +41,12 @@ record Handoff(VotingRound votes, Duration ttl, long deadline, LockSettings sett
 	static boolean isAllowed(Lease lease, long now) {
 		LockRequest request = lease.request();
 		boolean tokenLeft = !request.isFenced() || lease.token() < request.token();
-		long maxAge = (lease.handoffs() + 1 < MAX_HOLDERS) ? MAX_NANOS : MIN_NANOS;
-		return request.permits() != LockRequest.SHARED && tokenLeft && now - lease.requestedAt < maxAge;
+		return request.permits() != LockRequest.SHARED && tokenLeft && isWithinLimits(lease, now);
+	}
+
+	/** Return whether the lease is young enough, and has had few enough holders. */
+	static boolean isWithinLimits(Lease lease, long now) {
+		return now - lease.requestedAt < ((lease.handoffs() + 1 < MAX_HOLDERS) ? MAX_NANOS : MIN_NANOS);
 	}
 
 	/**

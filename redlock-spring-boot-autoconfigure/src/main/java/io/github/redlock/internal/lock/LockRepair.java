@@ -37,7 +37,7 @@ final class LockRepair {
 	 * The TTL for an extension that only checks whether the keys exist. An extension
 	 * never shortens a TTL, so this short duration leaves the keys unchanged.
 	 */
-	private static final Duration CHECK_ONLY = Duration.ofMillis(1);
+	static final Duration CHECK_ONLY = Duration.ofMillis(1);
 
 	private final Object monitor;
 

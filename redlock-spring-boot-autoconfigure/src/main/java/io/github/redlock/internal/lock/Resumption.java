@@ -45,7 +45,7 @@ final class Resumption {
 		}
 		DefaultLockHandle lock = new DefaultLockHandle(this.client, round, request.resources(), ttl,
 				detached.requestedAt - TimeUnit.MICROSECONDS.toNanos(heldMicros), this.settings, List.of(round),
-				new CallerContext(this.client.callbacks()));
+				new CallerContext(this.client.callbacks()), null);
 		if (!lock.isValid()) {
 			this.nodes.releaseInBackground(round.lease);
 			throw fail(round, Reason.EXPIRED, "its TTL or maximum hold time has elapsed, so it was released");

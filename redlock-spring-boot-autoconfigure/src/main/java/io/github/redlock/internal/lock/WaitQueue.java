@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * active waiter. The next waiter therefore stays inactive and usually receives the lock
  * without sending any request.
  * <p>
+ * Active readers that could use a {@link SharedLease} <em>follow</em> the first of them:
+ * they wait until that reader has left the queue, and then try to join its lease.
+ * <p>
  * Thread-safe. The queue does not hold its monitor when it wakes a waiter or offers it a
  * lock.
  */
@@ -64,6 +67,10 @@ final class WaitQueue {
 	@GuardedBy("this")
 	private final Deque<Integer> freedIndexes = new ArrayDeque<>(0);
 
+	/** The reader that requests a lease for the others, followed by those others. */
+	@GuardedBy("this")
+	private final List<Waiter> readers = new ArrayList<>(0);
+
 	@GuardedBy("this")
 	private boolean removed;
 
@@ -86,6 +93,20 @@ final class WaitQueue {
 
 	synchronized boolean isActive(Waiter waiter) {
 		return this.active.contains(waiter);
+	}
+
+	/**
+	 * Add an active reader to those that can share the next lease, if there is room.
+	 */
+	synchronized void addReader(Waiter reader) {
+		if (this.readers.size() < Handoff.MAX_HOLDERS) {
+			this.readers.add(reader);
+		}
+	}
+
+	/** Return whether a reader is waiting for the lease of an earlier reader. */
+	synchronized boolean isFollowing(Waiter reader) {
+		return this.readers.indexOf(reader) > 0;
 	}
 
 	synchronized boolean hasWaiters() {
@@ -119,6 +140,12 @@ final class WaitQueue {
 						this.time.scheduleForWaiter(Handoff.MAX_NANOS, () -> forget(won).forEach(Waiter::wake)));
 			}
 			activated = activateSuccessors();
+			int position = this.readers.indexOf(waiter);
+			this.readers.remove(waiter);
+			if (position == 0) {
+				activated.addAll(this.readers);
+				this.readers.clear();
+			}
 		}
 		activated.forEach(Waiter::wake);
 	}

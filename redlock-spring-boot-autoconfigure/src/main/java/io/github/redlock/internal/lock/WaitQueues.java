@@ -14,6 +14,7 @@ import io.github.redlock.internal.lock.WaitQueue.Waiter;
 import io.github.redlock.internal.node.NotificationSource;
 import io.github.redlock.internal.node.Ticket;
 import io.github.redlock.internal.quorum.NodeGroup;
+import io.github.redlock.internal.quorum.VotingRound;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,9 @@ final class WaitQueues {
 
 	/** The waiters that have sent their ticket to the nodes, by ticket number. */
 	private final Map<Long, Waiter> registered = new ConcurrentHashMap<>();
+
+	/** The read locks that local readers may be able to join, by resource. */
+	private final Map<List<String>, SharedLease> sharedLeases = new ConcurrentHashMap<>();
 
 	private final AtomicLong lastTicket = new AtomicLong();
 
@@ -71,6 +75,23 @@ final class WaitQueues {
 	WaitQueue findOrCreate(List<String> resources) {
 		return this.queues.computeIfAbsent(key(resources),
 				(key) -> new WaitQueue(this.nodes.time, (empty) -> this.queues.remove(key, empty)));
+	}
+
+	/** Let other local readers join a read lock that a quorum has just granted. */
+	SharedLease share(VotingRound votes, LockSettings settings) {
+		List<String> resources = votes.request.resources();
+		SharedLease lease = new SharedLease(this.nodes, votes, settings,
+				(closed) -> this.sharedLeases.remove(resources, closed));
+		this.sharedLeases.put(resources, lease);
+		return lease;
+	}
+
+	/**
+	 * Join the read lock of a local reader, or return {@code null} if none is suitable.
+	 */
+	@Nullable SharedLease joinReaders(List<String> resources, Duration ttl, LockSettings settings) {
+		SharedLease lease = this.sharedLeases.get(resources);
+		return (lease != null && lease.join(ttl, settings)) ? lease : null;
 	}
 
 	/**

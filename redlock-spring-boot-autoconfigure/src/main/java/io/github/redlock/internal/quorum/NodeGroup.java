@@ -72,7 +72,17 @@ public final class NodeGroup {
 	 * Release a lease on all nodes without waiting for their votes.
 	 */
 	public void releaseInBackground(Lease lease) {
-		sendToAll(open(LockCommand.RELEASE, lease.request(), lease, null));
+		release(lease, Duration.ZERO, null);
+	}
+
+	/**
+	 * Release a lease on all nodes.
+	 * @param keep how long the nodes keep the keys, or zero to delete them immediately
+	 * @param owner the object to notify of each vote, or {@code null} to ignore the votes
+	 */
+	public void release(Lease lease, Duration keep, VotingRound.@Nullable Owner owner) {
+		sendToAll(keep.isZero() ? open(LockCommand.RELEASE, lease.request(), lease, owner)
+				: open(LockCommand.RELEASE_LATER, lease.request().withTtl(keep), lease, owner));
 	}
 
 }

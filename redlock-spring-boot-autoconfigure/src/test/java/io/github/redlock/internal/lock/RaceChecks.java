@@ -8,7 +8,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException.Reason;
@@ -27,6 +26,7 @@ import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.node.VoteCallback;
 import io.github.redlock.internal.quorum.Lease;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.VotingRound;
@@ -314,7 +314,7 @@ class RaceChecks {
 			this.lease = new Lease(REQUEST, 0, size);
 		}
 
-		private void send(LockCommand command, Consumer<Vote> onVote) {
+		private void send(LockCommand command, VoteCallback onVote) {
 			NodeGroup group = this.client.nodes();
 			group.sendTo(0, group.open(command, REQUEST, this.lease, (round, node, vote) -> onVote.accept(vote)));
 		}
@@ -322,7 +322,7 @@ class RaceChecks {
 		private DefaultLockHandle hold() {
 			VotingRound round = this.client.nodes().open(LockCommand.ACQUIRE, REQUEST, this.lease, null);
 			DefaultLockHandle lock = new DefaultLockHandle(this.client, round, REQUEST.resources(), REQUEST.ttl(),
-					round.start, this.settings, List.of(round), new CallerContext(Runnable::run));
+					round.start, this.settings, List.of(round), new CallerContext(Runnable::run), null);
 			lock.start();
 			return lock;
 		}
@@ -407,7 +407,7 @@ class RaceChecks {
 		}
 
 		@Override
-		public void send(LockCommand command, LockRequest request, Consumer<Vote> callback) {
+		public void send(LockCommand command, LockRequest request, VoteCallback callback) {
 			String name = switch (command) {
 				case ACQUIRE -> "acquire";
 				case RELEASE, ROLLBACK -> "release";
@@ -421,7 +421,7 @@ class RaceChecks {
 		public void close() {
 		}
 
-		private record PendingRequest(String command, Consumer<Vote> callback) {
+		private record PendingRequest(String command, VoteCallback callback) {
 		}
 
 	}
