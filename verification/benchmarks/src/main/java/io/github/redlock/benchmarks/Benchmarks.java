@@ -90,6 +90,10 @@ final class Benchmarks {
 		if (isSelected("threads")) {
 			measureLocks("64 threads, 3 nodes, distinct resources", 64, 3, UNCONTENDED);
 		}
+		if (isSelected("cluster")) {
+			measureLocks("64 threads, one Redis Cluster with 3 shards, distinct resources", 64, 3,
+					List.of("redlock-cluster-jedis", "redlock-cluster-lettuce", "redisson-cluster"));
+		}
 		if (isSelected("shared")) {
 			measureLocks("64 threads, 3 nodes, exclusive locks on distinct resources and read locks on one resource",
 					64, 3, List.of("redlock", "redlock-read"));

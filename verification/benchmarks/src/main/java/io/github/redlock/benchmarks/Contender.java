@@ -40,6 +40,9 @@ interface Contender extends AutoCloseable {
 			case "redlock-without-tokens" -> new RedlockContender(ports, ttl, false);
 			case "redlock-read" -> new RedlockContender(ports, ttl, LockRequest.SHARED);
 			case "redlock-tls" -> new RedlockContender(RedlockContender.nodes(ports, true), ttl, true, 1);
+			case "redlock-cluster-jedis" -> new RedlockContender(RedlockContender.cluster(ports, false), ttl, true, 1);
+			case "redlock-cluster-lettuce" -> new RedlockContender(RedlockContender.cluster(ports, true), ttl, true, 1);
+			case "redisson-cluster" -> RedissonContender.cluster(ports, ttl);
 			case "redisson-redlock" -> new RedissonContender(ports, ttl);
 			case "redisson-rlock" -> new RedissonContender(ports.subList(0, 1), ttl);
 			case "spring-integration-spin" -> new SpringIntegrationContender(ports.get(0), false, ttl);

@@ -10,12 +10,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToLongFunction;
 
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Protocol;
 import redis.embedded.RedisServer;
 import redis.embedded.RedisServerBuilder;
 
+import org.springframework.util.Assert;
 import org.springframework.util.FileSystemUtils;
 
 /**
@@ -26,6 +29,8 @@ final class Nodes implements AutoCloseable {
 	static final String HOST = "127.0.0.1";
 
 	static final int DELAY_MICROS = Integer.getInteger("benchmarks.rtt", 500);
+
+	private static final int SLOTS = 16_384;
 
 	private static final String FSYNC = System.getProperty("benchmarks.fsync", "always");
 	static final String CONDITIONS = DELAY_MICROS + " us added to each round trip, appendfsync " + FSYNC;
@@ -43,19 +48,31 @@ final class Nodes implements AutoCloseable {
 	private final List<Long> pids = new ArrayList<>();
 
 	Nodes(int count) {
-		this(count, false);
+		this(count, false, false);
 	}
 
 	/**
 	 * Start the servers.
 	 * @param tls whether each server also listens on a TLS port
+	 * @param cluster whether the servers are the shards of one Redis Cluster
 	 */
-	Nodes(int count, boolean tls) {
+	Nodes(int count, boolean tls, boolean cluster) {
+		List<Integer> busPorts = new ArrayList<>();
 		for (int i = 0; i < count; i++) {
 			int port = freePort();
 			RedisServerBuilder builder = RedisServer.builder().port(port).setting("save \"\"");
 			if (!FSYNC.equals("off")) {
-				builder.setting("appendonly yes").setting("appendfsync " + FSYNC).setting("dir " + newDirectory());
+				builder.setting("appendonly yes").setting("appendfsync " + FSYNC);
+			}
+			builder.setting("dir " + newDirectory());
+			int publicPort = delayed(port);
+			if (cluster) {
+				// Announce the port of the proxy, so that clients cannot bypass the
+				// delay.
+				busPorts.add(freePort());
+				builder.setting("cluster-enabled yes")
+					.setting("cluster-port " + busPorts.get(i))
+					.setting("cluster-announce-port " + publicPort);
 			}
 			if (tls) {
 				int tlsPort = freePort();
@@ -65,10 +82,29 @@ final class Nodes implements AutoCloseable {
 			RedisServer server = builder.build();
 			server.start();
 			this.servers.add(server);
-			this.ports.add(delayed(port));
+			this.ports.add(publicPort);
 			try (Jedis jedis = connect(i)) {
 				this.pids.add(Long.valueOf(field(jedis.info("server"), "process_id")));
 			}
+		}
+		if (cluster) {
+			formCluster(busPorts);
+		}
+	}
+
+	private void formCluster(List<Integer> busPorts) {
+		int count = this.ports.size();
+		for (int i = 0; i < count; i++) {
+			try (Jedis jedis = connect(i)) {
+				jedis.clusterAddSlotsRange(i * SLOTS / count, (i + 1) * SLOTS / count - 1);
+				jedis.sendCommand(Protocol.Command.CLUSTER, "MEET", HOST, this.ports.get(0).toString(),
+						busPorts.get(0).toString());
+			}
+		}
+		long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+		while (sum((jedis) -> field(jedis.clusterInfo(), "cluster_state").equals("ok") ? 1 : 0) < count) {
+			Assert.state(System.nanoTime() - deadline < 0, "The cluster did not form within a minute");
+			LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
 		}
 	}
 

@@ -20,7 +20,19 @@ final class RedissonContender implements Contender {
 	private final List<RedissonClient> clients;
 
 	RedissonContender(List<Integer> ports, Duration ttl) {
-		this.clients = ports.stream().map((port) -> client(port, ttl)).toList();
+		this(ports.stream().map((port) -> client(port, ttl)).toList());
+	}
+
+	private RedissonContender(List<RedissonClient> clients) {
+		this.clients = clients;
+	}
+
+	/** Create an {@code RLock} implementation for a Redis Cluster. */
+	static RedissonContender cluster(List<Integer> ports, Duration ttl) {
+		Config config = new Config();
+		config.setLockWatchdogTimeout(ttl.toMillis());
+		config.useClusterServers().addNodeAddress("redis://" + Nodes.HOST + ":" + ports.get(0));
+		return new RedissonContender(List.of(Redisson.create(config)));
 	}
 
 	private static RedissonClient client(int port, Duration ttl) {

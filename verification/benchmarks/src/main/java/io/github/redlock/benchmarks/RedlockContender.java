@@ -13,9 +13,11 @@ import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.redis.RedisLockNodes;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.data.redis.connection.RedisClusterConfiguration;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 /**
  * The lock implementation of this library. Locks are renewed automatically, as they are
@@ -70,6 +72,24 @@ final class RedlockContender implements Contender {
 				return factory;
 			});
 		}
+		return nodes;
+	}
+
+	/** Create one node for a Redis Cluster. */
+	static RedisLockNodes cluster(List<Integer> ports, boolean lettuce) {
+		RedisClusterConfiguration servers = new RedisClusterConfiguration(
+				ports.stream().map((port) -> Nodes.HOST + ":" + port).toList());
+		RedisLockNodes nodes = new RedisLockNodes("redlock:");
+		nodes.add("cluster", "cluster", true, () -> {
+			if (lettuce) {
+				LettuceConnectionFactory factory = new LettuceConnectionFactory(servers);
+				factory.afterPropertiesSet();
+				return factory;
+			}
+			JedisConnectionFactory factory = new JedisConnectionFactory(servers);
+			factory.afterPropertiesSet();
+			return factory;
+		});
 		return nodes;
 	}
 
