@@ -106,6 +106,19 @@ class ClusterShardIT {
 
 	@ParameterizedTest
 	@EnumSource
+	void findsPromotedReplicaAlthoughTheOnlySeedIsDown(ClientType client) {
+		runner(client).run((context) -> {
+			Redlock redlock = context.getBean(Redlock.class);
+			Iterator<String> resources = resourcesOfShard(1, "r").iterator();
+			redlock.acquire(resources.next(), RENEWED).release();
+			this.cluster.server(1).kill();
+			this.cluster.takeOver();
+			assertThat(redlock.acquire(resources.next(), RENEWED).release()).isTrue();
+		});
+	}
+
+	@ParameterizedTest
+	@EnumSource
 	void nodeIsUnavailableOnlyWhileAllShardsAre(ClientType client) {
 		runner(client).run((context) -> {
 			DefaultRedlock redlock = context.getBean(DefaultRedlock.class);

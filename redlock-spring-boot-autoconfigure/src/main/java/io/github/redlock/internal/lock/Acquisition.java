@@ -190,7 +190,9 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	private void waitUntilActive() {
 		if (this.queue == null || this.queue.isActive(this)) {
 			if (this.queue != null && sharesLease()) {
-				this.queue.addReader(this);
+				long now = this.nodes.time.nanoTime();
+				this.queue.addReader(this, this.ttl);
+				this.dueAt = now + Math.min(this.backoff.remainingNanos(now), Handoff.MAX_NANOS);
 				this.state = State.FOLLOWING;
 			}
 			else {
@@ -217,8 +219,8 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	}
 
 	/**
-	 * Join the lease of another local reader, waiting for that lease if it has been
-	 * requested. A reader never gives up without an attempt of its own.
+	 * Join the lease of another local reader, waiting briefly for that lease if it has
+	 * been requested. A reader never gives up without an attempt of its own.
 	 */
 	private void joinReadersOrAttempt(WaitQueue queue) {
 		// Check the queue first. A reader offers its lease before it leaves the queue.
@@ -229,9 +231,8 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 			remember(joined.votes);
 			succeed(joined.votes, now, joined);
 		}
-		else if (following && this.backoff.remainingNanos(now) > 0) {
-			this.backoff.boundByTime();
-			setTimer(now + this.backoff.remainingNanos(now));
+		else if (following && this.dueAt - now > 0) {
+			setTimer(this.dueAt);
 		}
 		else {
 			startAttempt();

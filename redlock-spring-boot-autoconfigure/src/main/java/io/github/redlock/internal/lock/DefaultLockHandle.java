@@ -403,7 +403,8 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 			throw new IllegalStateException("Cannot detach the lock on " + this.resources
 					+ " because it is released when its scope ends. Obtain the lock with acquire() or tryAcquire() instead");
 		}
-		boolean copy = this.shared != null && isValid() && !this.shared.close();
+		ensureValid();
+		boolean copy = this.shared != null && !this.shared.close();
 		if (copy) {
 			// Confirm the lock first, because a copy must not restore a lost lock.
 			CompletableFuture<Boolean> confirmed = this.renewal.extend(ttl());

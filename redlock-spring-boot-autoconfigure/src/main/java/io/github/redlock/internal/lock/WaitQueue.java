@@ -1,5 +1,6 @@
 package io.github.redlock.internal.lock;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -72,6 +73,9 @@ final class WaitQueue {
 	private final List<Waiter> readers = new ArrayList<>(0);
 
 	@GuardedBy("this")
+	private Duration readerTtl = Duration.ZERO;
+
+	@GuardedBy("this")
 	private boolean removed;
 
 	WaitQueue(TimeSource time, Consumer<WaitQueue> onEmpty) {
@@ -96,10 +100,12 @@ final class WaitQueue {
 	}
 
 	/**
-	 * Add an active reader to those that can share the next lease, if there is room.
+	 * Add an active reader to those that can share the next lease, if there is room and
+	 * its TTL matches.
 	 */
-	synchronized void addReader(Waiter reader) {
-		if (this.readers.size() < Handoff.MAX_HOLDERS) {
+	synchronized void addReader(Waiter reader, Duration ttl) {
+		if (this.readers.isEmpty() || (this.readers.size() < Handoff.MAX_HOLDERS && ttl.equals(this.readerTtl))) {
+			this.readerTtl = ttl;
 			this.readers.add(reader);
 		}
 	}

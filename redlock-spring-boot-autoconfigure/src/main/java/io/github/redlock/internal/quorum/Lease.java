@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * node has confirmed the release. If the lock is handed off within this process, several
  * consecutive holders share one lease.
  * <p>
- * Only the current holder modifies the volatile fields.
+ * Only the current holders modify the volatile fields.
  */
 public final class Lease {
 
@@ -36,6 +36,9 @@ public final class Lease {
 
 	/** The longest time for which a node may have been asked to keep the keys. */
 	volatile Duration longestTtl;
+
+	/** Whether a request to delete the keys has been sent. */
+	volatile boolean released;
 
 	/**
 	 * For each node, the reason why the node may have keys with this lock value, or

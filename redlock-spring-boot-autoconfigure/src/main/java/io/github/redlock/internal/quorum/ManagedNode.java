@@ -80,6 +80,9 @@ public final class ManagedNode {
 		if (round.request.ttl().compareTo(round.lease.longestTtl) > 0) {
 			round.lease.longestTtl = round.request.ttl();
 		}
+		if (round.command == LockCommand.RELEASE || round.command == LockCommand.ROLLBACK) {
+			round.lease.released = true;
+		}
 		if (!this.health.isActive() && !resume()) {
 			if (RELEASING.contains(round.command)) {
 				this.releases.add(round);
@@ -247,11 +250,17 @@ public final class ManagedNode {
 			ManagedNode.this.timeouts.settle(this, response);
 		}
 
-		/** An acquisition is useless after its timeout, or after its TTL has elapsed. */
+		/**
+		 * A request that creates keys is useless after its timeout or its TTL has
+		 * elapsed. It must not be sent after the release, which can overtake it if a
+		 * cluster redirects it.
+		 */
 		@Override
 		public boolean isExpired() {
-			return this.round.command == LockCommand.ACQUIRE && (isSettled()
-					|| ManagedNode.this.time.nanoTime() - this.round.start > this.round.request.ttl().toNanos());
+			VotingRound round = this.round;
+			return (round.command == LockCommand.ACQUIRE || round.command == LockCommand.REPAIR)
+					&& (isSettled() || round.lease.released
+							|| ManagedNode.this.time.nanoTime() - round.start > round.request.ttl().toNanos());
 		}
 
 		@Override

@@ -128,6 +128,10 @@ final class ClusterDispatcher implements Dispatcher {
 			shard.dispatcher.send(call);
 			return;
 		}
+		if (shard != null) {
+			// Do not rely on the background thread, which another hung shard can delay.
+			shard.probeIfFailed();
+		}
 		requestRefresh();
 		call.fail(new Vote.Failed(FailureReason.DOWN, Objects.requireNonNull(error)));
 	}
@@ -169,11 +173,11 @@ final class ClusterDispatcher implements Dispatcher {
 				this.refreshRequests.acquire();
 				this.refreshRequested = false;
 				List<Shard> removed = isClosed() ? List.of() : refresh();
-				this.shards.values().forEach(Shard::probeIfFailed);
 				// Close removed shards only after the pause, because a caller may just
 				// have looked one up.
 				boolean unused = this.closed.await(REFRESH_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
 				removed.forEach((shard) -> shard.dispatcher.close(Duration.ZERO));
+				this.shards.values().forEach(Shard::probeIfFailed);
 			}
 		}
 		catch (InterruptedException ex) {
@@ -186,7 +190,7 @@ final class ClusterDispatcher implements Dispatcher {
 	/** Reload the topology, and return the shards that no longer serve any slot. */
 	private List<Shard> refresh() {
 		try {
-			Map<Address, int[]> topology = this.connector.readTopology();
+			Map<Address, int[]> topology = this.connector.readTopology(this.shards.keySet());
 			List<Shard> removed = replaceShards(topology);
 			for (ScriptCall call = nextEarlyCall(true); call != null; call = nextEarlyCall(true)) {
 				route(call);
@@ -288,6 +292,8 @@ final class ClusterDispatcher implements Dispatcher {
 
 		private final AtomicBoolean probing = new AtomicBoolean();
 
+		private volatile long nextProbeAt = ClusterDispatcher.this.clock.getAsLong();
+
 		/** One of the slots that the shard serves. */
 		private volatile int anySlot;
 
@@ -339,9 +345,11 @@ final class ClusterDispatcher implements Dispatcher {
 
 		private void probeIfFailed() {
 			Throwable before = this.error;
-			if (before == null || !this.probing.compareAndSet(false, true)) {
+			long now = ClusterDispatcher.this.clock.getAsLong();
+			if (before == null || now - this.nextProbeAt < 0 || !this.probing.compareAndSet(false, true)) {
 				return;
 			}
+			this.nextProbeAt = now + TimeUnit.MILLISECONDS.toNanos(REFRESH_INTERVAL_MILLIS);
 			QueryCall probe = new QueryCall(LockScript.INFO, List.of(), "server");
 			CompletionStage<Object> result = probe.result;
 			result.thenRun(() -> {

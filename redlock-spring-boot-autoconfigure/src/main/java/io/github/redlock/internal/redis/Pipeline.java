@@ -33,8 +33,8 @@ final class Pipeline {
 	static final int MAX_QUEUED = 100_000;
 
 	/**
-	 * The maximum number of calls in a batch. A batch must fit into the socket's send
-	 * buffer, because a write that blocks has no timeout.
+	 * The maximum number of calls in a batch. The first batch in flight must fit into the
+	 * socket's send buffer, because a write has no timeout and no thread is reading yet.
 	 */
 	static final int MAX_BATCH = 256;
 

@@ -103,11 +103,12 @@ class ManagedNodeTests {
 		ManagedNode stalled = manageQueue(queued);
 		send(stalled, LockCommand.ACQUIRE, request("a", "short").withTtl(ms(50)), this.votes::add);
 		send(stalled, LockCommand.ACQUIRE, request("a", "long"), this.votes::add);
-		send(stalled, LockCommand.RELEASE, request("a", "long"), this.votes::add);
+		send(stalled, LockCommand.ACQUIRE, request("a", "released"), this.votes::add);
+		send(stalled, LockCommand.RELEASE, request("a", "released"), this.votes::add);
 		this.time.advance(ms(51));
-		assertThat(queued).map(VoteCallback::isExpired).containsExactly(true, false, false);
+		assertThat(queued).map(VoteCallback::isExpired).containsExactly(true, false, true, false);
 		this.time.advance(TIMEOUT);
-		assertThat(queued).map(VoteCallback::isExpired).startsWith(true, true, false);
+		assertThat(queued).map(VoteCallback::isExpired).startsWith(true, true, true, false);
 	}
 
 	@Test

@@ -89,6 +89,24 @@ class PipelineTests {
 	}
 
 	@Test
+	void repeatedExtensionOfReaderIsNotDeniedBecauseOfLaterRelease() {
+		LockRequest reader = request("a").downgraded();
+		for (LockCommand command : List.of(LockCommand.ACQUIRE, LockCommand.EXTEND, LockCommand.RELEASE)) {
+			this.pipeline.add(new VoteCall(new LockKeys(""), command, reader, this.votes::add));
+			List<Invocation> batch = nextBatch();
+			if (command == LockCommand.ACQUIRE) {
+				answer(batch);
+			}
+			else {
+				execute(batch);
+			}
+		}
+		this.pipeline.replayAll();
+		answer(nextBatch());
+		assertThat(this.votes).containsExactly(GRANTED, GRANTED, GRANTED);
+	}
+
+	@Test
 	void repeatedReleaseReportsLossIfFirstOneNeverArrived() {
 		add(LockCommand.ACQUIRE, "a");
 		answer(nextBatch());

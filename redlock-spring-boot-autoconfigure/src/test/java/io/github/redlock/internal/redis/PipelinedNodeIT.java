@@ -92,6 +92,20 @@ class PipelinedNodeIT {
 		assertThat(vote.join()).isEqualTo(Vote.Missing.INSTANCE);
 	}
 
+	@ParameterizedTest
+	@EnumSource(names = { "JEDIS_SOCKET", "JEDIS" })
+	void recoversFromOutageThatBreaksItsSocket(Driver driver) {
+		LockNode node = connect(driver);
+		this.proxy.swallowReplies();
+		CompletableFuture<Vote> vote = node.ask(LockCommand.ACQUIRE, request("a"));
+		await().until(() -> this.administrator.exists("redlock:a"));
+		this.server.kill();
+		assertThat(vote).succeedsWithin(TIMEOUT).isInstanceOf(Vote.Failed.class);
+		this.server.start();
+		assertThat(node.ask(LockCommand.ACQUIRE, request("a"))).succeedsWithin(TIMEOUT)
+			.isEqualTo(Vote.Granted.INSTANCE);
+	}
+
 	/** Reads and writes one connection concurrently, with replies that differ. */
 	@ParameterizedTest
 	@EnumSource

@@ -1,9 +1,11 @@
 package io.github.redlock.internal.redis.driver;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
@@ -11,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
 import org.springframework.data.redis.connection.RedisClusterConnection;
 import org.springframework.data.redis.connection.RedisClusterNode;
+import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.RedisNode;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
@@ -35,14 +38,21 @@ public record ClusterConnector(NodeConnector cluster) {
 				: (factory instanceof JedisConnectionFactory jedis) ? jedis.getClusterConfiguration() : null;
 	}
 
-	/** Return the hash slots of each master that serves any. This method blocks. */
-	public Map<Address, int[]> readTopology() {
-		return this.cluster.withFactory((factory) -> {
-			if (factory instanceof LettuceConnectionFactory lettuce) {
-				LettuceDriverConnection.refreshTopology(lettuce);
-			}
+	/**
+	 * Return the hash slots of each master that serves any. This method blocks. It uses a
+	 * new client, because an existing client can have an outdated topology.
+	 * @param known the servers to ask in addition to the configured seeds
+	 */
+	public Map<Address, int[]> readTopology(Collection<Address> known) {
+		NodeConnector connector = connectorFor((configured) -> {
+			RedisClusterConfiguration servers = new RedisClusterConfiguration();
+			servers.setClusterNodes(configured.getClusterNodes());
+			known.forEach((address) -> servers.clusterNode(address.host, address.port));
+			return servers;
+		});
+		return connector.withFactory((factory) -> {
 			Map<Address, int[]> masters = new HashMap<>();
-			try (RedisClusterConnection connection = factory.getClusterConnection()) {
+			try (RedisClusterConnection connection = (RedisClusterConnection) connector.connect(factory)) {
 				for (RedisClusterNode server : connection.clusterGetNodes()) {
 					int[] slots = server.getSlotRange().getSlotsArray();
 					if (slots.length > 0) {
@@ -74,16 +84,21 @@ public record ClusterConnector(NodeConnector cluster) {
 	 * but does not follow redirects.
 	 */
 	public DriverConnection openShard(Address address) {
-		Duration connectTimeout = this.cluster.connectTimeout();
-		RedisConnectionFactory shard = this.cluster.withFactory((factory) -> {
-			RedisClusterConfiguration credentials = Objects.requireNonNull(configurationOf(factory));
-			RedisStandaloneConfiguration server = new RedisStandaloneConfiguration(address.host, address.port);
-			server.setUsername(credentials.getUsername());
-			server.setPassword(credentials.getPassword());
-			return NodeConnector.copy(factory, server, connectTimeout);
-		});
-		return new NodeConnector(this.cluster.node(), () -> shard, true, connectTimeout, this.cluster.readTimeout())
+		return connectorFor((configured) -> new RedisStandaloneConfiguration(address.host, address.port))
 			.openForScripts();
+	}
+
+	/** Create a connector for other addresses that has the cluster's current settings. */
+	private <T extends RedisConfiguration & RedisConfiguration.WithAuthentication> NodeConnector connectorFor(
+			Function<RedisClusterConfiguration, T> addresses) {
+		Duration connectTimeout = this.cluster.connectTimeout();
+		return new NodeConnector(this.cluster.node(), () -> this.cluster.withFactory((factory) -> {
+			RedisClusterConfiguration configured = Objects.requireNonNull(configurationOf(factory));
+			T servers = addresses.apply(configured);
+			servers.setUsername(configured.getUsername());
+			servers.setPassword(configured.getPassword());
+			return NodeConnector.copy(factory, servers, connectTimeout);
+		}), true, connectTimeout, this.cluster.readTimeout());
 	}
 
 	/** The address of one server in the cluster. */

@@ -3,12 +3,15 @@ package io.github.redlock.internal.redis.driver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.redlock.internal.redis.script.Invocation;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.Connection;
 import redis.clients.jedis.Jedis;
@@ -16,6 +19,7 @@ import redis.clients.jedis.Protocol;
 import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.exceptions.JedisDataException;
 
+import org.springframework.data.redis.connection.RedisClusterConfiguration;
 import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.RedisConnection;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
@@ -40,6 +44,8 @@ public final class JedisDriverConnection extends DriverConnection {
 	 * borrowed socket stays on the former master.
 	 */
 	private static final int MAX_BATCHES_PER_LOAN = 64;
+
+	private static final Logger logger = LoggerFactory.getLogger(JedisDriverConnection.class);
 
 	private final Supplier<Loan> lender;
 
@@ -86,14 +92,22 @@ public final class JedisDriverConnection extends DriverConnection {
 	}
 
 	/**
-	 * Create and start a connection factory whose connections expose their sockets.
-	 * Starting the factory may contact the servers.
-	 * @param servers a standalone or Sentinel configuration
+	 * Create a connection factory whose connections expose their sockets. This method may
+	 * contact the servers. A factory for a Redis Cluster is not started yet.
 	 */
 	public static RedisConnectionFactory createFactory(RedisConfiguration servers, JedisClientConfiguration client) {
-		JedisConnectionFactory factory = (servers instanceof RedisSentinelConfiguration sentinel)
-				? new SingleSocketFactory(sentinel, client)
-				: new SingleSocketFactory((RedisStandaloneConfiguration) servers, client);
+		JedisConnectionFactory factory;
+		if (servers instanceof RedisClusterConfiguration cluster) {
+			factory = new JedisConnectionFactory(cluster, client);
+			// Starting would contact the seeds, although often only the settings are
+			// needed.
+			factory.setEarlyStartup(false);
+		}
+		else {
+			factory = (servers instanceof RedisSentinelConfiguration sentinel)
+					? new SingleSocketFactory(sentinel, client)
+					: new SingleSocketFactory((RedisStandaloneConfiguration) servers, client);
+		}
 		factory.afterPropertiesSet();
 		return factory;
 	}
@@ -151,9 +165,20 @@ public final class JedisDriverConnection extends DriverConnection {
 	}
 
 	private synchronized void endBatch() {
-		if (--this.unreadBatches == 0 && this.loan != null) {
-			this.loan.giveBack.run();
-			this.loan = null;
+		if (--this.unreadBatches == 0) {
+			endLoan();
+		}
+	}
+
+	private synchronized void endLoan() {
+		Loan ended = Objects.requireNonNull(this.loan);
+		this.loan = null;
+		try {
+			ended.giveBack.run();
+		}
+		catch (RuntimeException ex) {
+			// A pool replaces a broken socket immediately, which fails during an outage.
+			logger.debug("Failed to return a Jedis connection to its pool", ex);
 		}
 	}
 
@@ -162,7 +187,7 @@ public final class JedisDriverConnection extends DriverConnection {
 		if (this.loan != null) {
 			// Replies are outstanding, so no pool may reuse the socket.
 			this.loan.socket.setBroken();
-			this.loan.giveBack.run();
+			endLoan();
 		}
 		super.close();
 	}

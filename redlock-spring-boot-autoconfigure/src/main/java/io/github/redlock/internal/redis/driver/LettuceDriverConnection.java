@@ -19,7 +19,6 @@ import io.lettuce.core.AbstractRedisAsyncCommands;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.TimeoutOptions;
-import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.api.async.RedisClusterAsyncCommands;
 import org.jspecify.annotations.Nullable;
 
@@ -104,11 +103,6 @@ final class LettuceDriverConnection extends DriverConnection {
 	public boolean isStale() {
 		return (this.watcher != null && this.watcher.hasMasterChanged())
 				|| (this.commands instanceof AbstractRedisAsyncCommands<?, ?> known && !known.getConnection().isOpen());
-	}
-
-	/** Make Lettuce reload the topology that it has cached for a cluster. */
-	static void refreshTopology(LettuceConnectionFactory factory) {
-		((RedisClusterClient) factory.getRequiredNativeClient()).refreshPartitions();
 	}
 
 	@Override

@@ -8,6 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.context.Lifecycle;
 import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.RedisConnection;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
@@ -19,7 +20,7 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
  * Opens connections to one node.
  *
  * @param node the node name
- * @param factories supplies a started factory for each connection
+ * @param factories supplies a factory for each connection
  * @param dedicated whether a new factory is created for each connection and destroyed
  * when that connection is closed. This lets each new connection use the current address
  * and credentials
@@ -77,7 +78,7 @@ public record NodeConnector(String node, Supplier<? extends RedisConnectionFacto
 		RedisConnectionFactory factory = this.factories.get();
 		Runnable onClose = () -> destroy(factory);
 		try {
-			RedisConnection connection = factory.getConnection();
+			RedisConnection connection = connect(factory);
 			if (connection instanceof LettuceConnection lettuce && forScripts) {
 				return new LettuceDriverConnection(this.node, factory, lettuce, this.readTimeout, onClose);
 			}
@@ -95,6 +96,14 @@ public record NodeConnector(String node, Supplier<? extends RedisConnectionFacto
 			onClose.run();
 			throw ex;
 		}
+	}
+
+	/** Open a connection, and start the factory first if it is a dedicated one. */
+	RedisConnection connect(RedisConnectionFactory factory) {
+		if (this.dedicated && factory instanceof Lifecycle lifecycle && !lifecycle.isRunning()) {
+			lifecycle.start();
+		}
+		return factory.getConnection();
 	}
 
 	private void destroy(RedisConnectionFactory factory) {

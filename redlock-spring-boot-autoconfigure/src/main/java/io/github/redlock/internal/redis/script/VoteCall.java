@@ -83,7 +83,10 @@ public final class VoteCall extends ScriptCall {
 	 * different clients.
 	 */
 	@Nullable String receiptKey(String invocation) {
-		if (!isRelease() || this.command == LockCommand.ROLLBACK) {
+		// A reader that shares its lease releases with an extension.
+		boolean awaited = (this.command == LockCommand.EXTEND) ? this.request.permits() == LockRequest.SHARED
+				: isRelease() && this.command != LockCommand.ROLLBACK;
+		if (!awaited) {
 			return null;
 		}
 		return this.keys.receiptKey(this.request.resources().get(0),

@@ -11,7 +11,7 @@
 -- Reply: the ID of this invocation, and then for each request GRANTED, { 'ERROR', message }, or
 --        { status, highest ticket number in the queues, status-specific detail }. The last two elements are optional.
 local RECEIPT_TTL = 5000
-local replies, released, parsedOptions = { ARGV[1] }, {}, {}
+local replies, confirmed, parsedOptions = { ARGV[1] }, {}, {}
 local nextArgument, nextKey = 2, 1
 
 -- Parse the options of a request. Most requests have the same options, so the result is cached.
@@ -26,11 +26,12 @@ local function parseOptions(text)
 	return parsedOptions[text]
 end
 
--- If a reply is lost, the client or its driver repeats the invocation. A repeated release finds no key, which would
--- look like a lost lock. The first invocation therefore stores the positions of its successful releases in a receipt,
--- and a repeated invocation reports those releases as successful again. A full server can reject the receipt.
+-- If a reply is lost, the client or its driver repeats the invocation. A repeated release, or an extension before it,
+-- finds no key, which would look like a lost lock. The first invocation therefore stores the positions of its successful
+-- releases and extensions in a receipt, and a repeated invocation reports them as successful again. A full server can
+-- reject the receipt.
 local function applyReceipt(key)
-	if not redis.pcall('SET', key, table.concat(released, ' '), 'PX', RECEIPT_TTL, 'NX') then
+	if not redis.pcall('SET', key, table.concat(confirmed, ' '), 'PX', RECEIPT_TTL, 'NX') then
 		for position in string.gmatch(redis.call('GET', key), '%d+') do
 			replies[tonumber(position)] = GRANTED
 		end
@@ -54,8 +55,8 @@ local function runRequests(generalPath)
 		end
 		-- Depending on the server version, the error of a command is either a table or a string.
 		replies[#replies + 1] = succeeded and reply or { 'ERROR', type(reply) == 'table' and reply.err or reply }
-		if reply == GRANTED and options.command == 'RELEASE' then
-			released[#released + 1] = #replies
+		if reply == GRANTED and (options.command == 'RELEASE' or options.command == 'EXTEND') then
+			confirmed[#confirmed + 1] = #replies
 		end
 		nextArgument, nextKey = nextArgument + 4, nextKey + options.keys
 	end
