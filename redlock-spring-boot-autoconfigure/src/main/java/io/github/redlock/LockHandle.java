@@ -10,6 +10,10 @@ import java.util.concurrent.CompletionStage;
  * because extending the lock updates the existing handle (whereas node-redlock returns a
  * new lock object).
  * <p>
+ * Keep a reference to the handle until the lock is released. If the handle of a renewed
+ * lock is garbage collected, a leak is logged. A leaked semaphore permit is then lost,
+ * whereas any other lock is renewed until the {@link Redlock} is closed.
+ * <p>
  * Handles are thread-safe. Any thread can extend or release the lock. <pre>{@code
  * try (LockHandle lock = redlock.acquire("order:42", Duration.ofSeconds(10))) {
  *     orders.pay(42, lock.fencingToken());

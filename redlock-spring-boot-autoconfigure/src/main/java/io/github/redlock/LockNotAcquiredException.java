@@ -112,8 +112,9 @@ public class LockNotAcquiredException extends RedlockException {
 		NO_QUORUM,
 
 		/**
-		 * A quorum granted the lock so late that it had already expired, or a detached
-		 * lock expired before it was {@link Redlock#resume(String) resumed}.
+		 * The lock had ended before a quorum granted it or before a callback thread was
+		 * free to deliver it, or a detached lock expired before it was
+		 * {@link Redlock#resume(String) resumed}.
 		 */
 		EXPIRED,
 

@@ -565,8 +565,9 @@ public interface Redlock extends AutoCloseable {
 	 * set another mode or number of permits; the detached lock is unchanged
 	 * @throws LockNotAcquiredException with reason {@code NOT_FOUND} if the reference has
 	 * been used or matches no lock, {@code EXPIRED} if the lock has expired, or
-	 * {@code NO_QUORUM} if too few nodes confirmed the request. After {@code NO_QUORUM}
-	 * it is safe to retry, but the failed call may have released the lock
+	 * {@code NO_QUORUM} if too few nodes confirmed the request. A failed call does not
+	 * release the lock, unless its {@code maxHold} time has elapsed. After
+	 * {@code NO_QUORUM}, retry with the same reference
 	 */
 	LockHandle resume(String reference, LockOptions options);
 
@@ -778,6 +779,16 @@ public interface Redlock extends AutoCloseable {
 		 * @return this builder
 		 */
 		Builder restartQuarantine(Duration restartQuarantine);
+
+		/**
+		 * Set the number of replicas that must acknowledge a lock before the vote of a
+		 * node counts. By default, the replicas that are online must acknowledge it.
+		 * @param replicas a fixed number for all nodes, or zero to accept that a failover
+		 * can lose locks
+		 * @return this builder
+		 * @throws IllegalArgumentException if the number is negative
+		 */
+		Builder waitForReplicas(int replicas);
 
 		/**
 		 * Set the fraction of the TTL after which a lock is extended automatically.

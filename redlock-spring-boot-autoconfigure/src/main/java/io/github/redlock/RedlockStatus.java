@@ -74,8 +74,8 @@ public record RedlockStatus(String name, int quorum, List<NodeStatus> nodes, Lis
 	 * @param error the description of that failure
 	 * @param roundTrip the duration of the last successful health probe, if any
 	 * @param server the product name and version of the server, if known
-	 * @param warnings the unsafe server settings found when connecting, and the
-	 * unavailable shards of a Redis Cluster
+	 * @param warnings the unsafe server settings found when connecting, and the current
+	 * problems of replicas and Redis Cluster shards
 	 */
 	public record NodeStatus(String name, boolean available, Duration timeInState, Optional<FailureReason> reason,
 			Optional<String> error, Optional<Duration> roundTrip, Optional<String> server, List<String> warnings) {
@@ -139,6 +139,11 @@ public record RedlockStatus(String name, int quorum, List<NodeStatus> nodes, Lis
 		 * {@code redlock.restart-quarantine} requires.
 		 */
 		QUARANTINED,
+
+		/**
+		 * Too few replicas acknowledged the request, so a failover could lose the lock.
+		 */
+		UNREPLICATED,
 
 		/**
 		 * The request was not sent, usually because the node or its shard is already

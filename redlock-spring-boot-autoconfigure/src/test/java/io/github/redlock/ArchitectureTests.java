@@ -72,14 +72,14 @@ class ArchitectureTests {
 			concurrent    |
 			options       |
 			node          | concurrent
-			event         | node
+			event         | concurrent node
 			scope         | concurrent options event
 			transaction   | concurrent event scope
 			quorum        | concurrent node event
 			membership    | concurrent node event quorum
 			lock          | concurrent node event quorum membership options scope
 			memory        | concurrent node lock
-			redis.script  | node
+			redis.script  | concurrent node
 			redis.driver  | concurrent redis.script
 			redis         | concurrent node options redis.script redis.driver
 			aop.key       | options

@@ -83,17 +83,11 @@ public final class RedlockLockProvider implements ExtensibleLockProvider {
 
 	/**
 	 * Bind the lock to this thread so that nested calls can reenter it. The returned
-	 * action removes the binding.
+	 * action removes the binding, as does the expiry of the lock.
 	 */
 	private Runnable bind(LockHandle lock) {
 		Object tag = List.of(this.redlock, lock.resources());
 		ThreadScopes thread = ThreadScopes.get();
-		LockScope expired = thread.findTagged(lock.resources().get(0), tag);
-		if (expired != null) {
-			// This thread still has an earlier lock on the same resource, because
-			// ShedLock allows a lock to expire without being unlocked.
-			expired.forget();
-		}
 		// As with other providers, a task continues to commit after its lock has expired.
 		LockScope scope = LockScope.acquired(
 				new LockClaim(this.redlock, lock.resources(), NOT_EXTENDED, LockLossPolicy.LOG, null, false), lock);

@@ -96,6 +96,8 @@ public final class RedlockLockRegistry implements LockRegistry<Lock> {
 		}
 
 		private Lock confirmed() {
+			// A leader reenters its lock as a heartbeat, which must fail after an expiry.
+			ThreadScopes.get().reportExpiry(this.resource);
 			ThreadScopes.get()
 				.find(this.redlock, List.of(this.resource))
 				.stream()

@@ -10,9 +10,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
+import io.github.redlock.internal.concurrent.BackgroundLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads the settings of a node from the connection details each time a connection is
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 final class CurrentNodeSettings {
 
-	private static final Logger logger = LoggerFactory.getLogger(CurrentNodeSettings.class);
+	private static final Logger logger = BackgroundLogger.of(CurrentNodeSettings.class);
 
 	private final String property;
 

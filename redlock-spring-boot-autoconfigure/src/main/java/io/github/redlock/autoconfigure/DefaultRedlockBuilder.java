@@ -20,6 +20,7 @@ import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.internal.lock.RedlockAssembler;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.options.LockRules;
+import io.github.redlock.internal.redis.NodeSettings;
 import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.internal.transaction.ThreadTransactions;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +79,8 @@ final class DefaultRedlockBuilder implements Redlock.Builder {
 	private Duration commandTimeout = Duration.ofMillis(200);
 
 	private Duration restartQuarantine = Duration.ZERO;
+
+	private @Nullable Integer waitForReplicas;
 
 	@Override
 	public Redlock.Builder node(String url) {
@@ -158,6 +161,12 @@ final class DefaultRedlockBuilder implements Redlock.Builder {
 	@Override
 	public Redlock.Builder restartQuarantine(Duration quarantine) {
 		this.restartQuarantine = LockRules.require("restartQuarantine", quarantine, LockRules::restartQuarantine);
+		return this;
+	}
+
+	@Override
+	public Redlock.Builder waitForReplicas(int replicas) {
+		this.waitForReplicas = LockRules.require("waitForReplicas", replicas, LockRules::waitForReplicas);
 		return this;
 	}
 
@@ -271,11 +280,12 @@ final class DefaultRedlockBuilder implements Redlock.Builder {
 				Node node = each.initial();
 				String address = RedlockSettingsValidator.address(node)
 						+ ((node.database() != 0) ? "/" + node.database() : "");
-				result.add(node.name(), address, node.topology() instanceof RedlockConnectionDetails.Cluster,
-						() -> driver.apply(each.current().get()));
+				Integer replicas = (node.waitForReplicas() != null) ? node.waitForReplicas() : this.waitForReplicas;
+				result.add(new NodeSettings(node.name(), address, node.topology() instanceof Cluster, replicas),
+						() -> driver.apply(HostNames.withCurrentAddress(each.current().get())));
 			}
 		}
-		this.factories.forEach((each) -> result.add(each.getKey(), each.getValue()));
+		this.factories.forEach((each) -> result.add(each.getKey(), each.getValue(), this.waitForReplicas));
 		return result;
 	}
 

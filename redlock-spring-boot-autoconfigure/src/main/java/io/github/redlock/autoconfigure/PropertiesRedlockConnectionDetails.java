@@ -88,10 +88,14 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 		Integer database = merge(property + ".database", node.database(), address.database());
 		rejectIf(database != null && database < 0, property + ".database = " + database + " is negative.",
 				"Use a database index of 0 or greater.");
+		Integer replicas = node.waitForReplicas();
+		rejectIf(replicas != null && replicas < 0, property + ".wait-for-replicas = " + replicas + " is negative.",
+				"Use zero or more, or remove the property.");
 		return new Node(name, address.host(), address.port(),
 				merge("redlock.credentials." + name + ".username", separate.username(), username),
 				merge("redlock.credentials." + name + ".password", separate.password(), password),
-				(database != null) ? database : 0, sslBundle(property, node.ssl(), address.tls(), bundles), topology);
+				(database != null) ? database : 0, sslBundle(property, node.ssl(), address.tls(), bundles), topology,
+				replicas);
 	}
 
 	private static Topology topology(String property, RedlockProperties.Node node) {

@@ -21,7 +21,7 @@ public interface RedlockConnectionDetails extends ConnectionDetails {
 	 * Return the nodes. This method is called at startup and again before each connection
 	 * is opened, so changes to the username, password, host, port and SSL bundle apply to
 	 * the next connection. You must restart the application to add, remove or rename a
-	 * node, to change its database, or to enable or disable TLS.
+	 * node, to change its database or number of replicas, or to enable or disable TLS.
 	 * <p>
 	 * Implementations must be thread-safe. This method may block, but the node that needs
 	 * the new connection is unavailable until the method returns. If a call after startup
@@ -43,9 +43,27 @@ public interface RedlockConnectionDetails extends ConnectionDetails {
 	 * @param sslBundle the SSL bundle, or {@code null} to connect without TLS
 	 * @param topology whether the node is a standalone server, a Sentinel-managed master
 	 * or a cluster
+	 * @param waitForReplicas the number of replicas that must acknowledge a lock, zero or
+	 * more, or {@code null} to use {@code redlock.wait-for-replicas}
 	 */
 	record Node(String name, String host, int port, @Nullable String username, @Nullable String password, int database,
-			@Nullable SslBundle sslBundle, Topology topology) {
+			@Nullable SslBundle sslBundle, Topology topology, @Nullable Integer waitForReplicas) {
+
+		/**
+		 * Create the settings for a node that waits for the default number of replicas.
+		 * @param name the unique name of the node in logs, events and metrics
+		 * @param host the host name or IP address
+		 * @param port the port
+		 * @param username the ACL username, or {@code null} for the default user
+		 * @param password the password, or {@code null} if none is required
+		 * @param database the database index
+		 * @param sslBundle the SSL bundle, or {@code null} to connect without TLS
+		 * @param topology the kind of deployment
+		 */
+		public Node(String name, String host, int port, @Nullable String username, @Nullable String password,
+				int database, @Nullable SslBundle sslBundle, Topology topology) {
+			this(name, host, port, username, password, database, sslBundle, topology, null);
+		}
 
 		/**
 		 * Create the settings for a standalone server.

@@ -166,6 +166,7 @@ final class RedlockFactory {
 			.releaseHeldOnClose(this.properties.releaseHeldOnClose())
 			.closeTimeout((this.inMemoryNodes != null) ? Duration.ZERO : closeTimeout())
 			.failOnConflictingNodes(this.properties.onConflictingNodes() == OnConflictingNodes.FAIL);
+		Optional.ofNullable(this.properties.waitForReplicas()).ifPresent(builder::waitForReplicas);
 		builder.core.observations(SingletonSupplier.of(this::observations));
 		beans(RedlockObserver.class).forEach(builder.core::observer);
 		beans(RedlockListener.class).forEach(builder::listener);

@@ -36,6 +36,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * quorum. A server can lose its data in a restart, and this delay prevents it from
  * granting a lock that is still held. Must be at least the longest TTL in use. Set to 0
  * to disable the quarantine.
+ * @param waitForReplicas Number of replicas that must acknowledge a lock before a node's
+ * vote counts. By default, the replicas that are online must do so. Set to 0 to accept
+ * that a failover can lose locks.
  * @param clientType Type of Redis client to use. By default, Jedis is used if it is on
  * the classpath, and Lettuce otherwise.
  * @param ownerInValues Whether to include the application name, host name and process ID
@@ -69,13 +72,14 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 		@DefaultValue List<Node> nodes, @DefaultValue("redlock:") String keyPrefix, @DefaultValue("30s") Duration ttl,
 		@DefaultValue("0.01") double driftFactor, @Nullable Duration waitTime,
 		@DefaultValue("1s") Duration connectTimeout, @DefaultValue("200ms") Duration commandTimeout,
-		@DefaultValue("0s") Duration restartQuarantine, @Nullable ClientType clientType,
-		@DefaultValue("true") boolean ownerInValues, @DefaultValue("false") boolean lockEvents,
-		@DefaultValue("false") boolean asyncRelease, @DefaultValue("false") boolean releaseHeldOnClose,
-		@DefaultValue("fail") OnConflictingNodes onConflictingNodes, @Nullable Duration maxHold,
-		@DefaultValue Map<String, NodeSet> sets, @DefaultValue Map<String, Credentials> credentials,
-		@DefaultValue Annotation annotation, @DefaultValue Metrics metrics, @DefaultValue Retry retry,
-		@DefaultValue AutoExtend autoExtend, @DefaultValue Fencing fencing, @DefaultValue Transactions transactions) {
+		@DefaultValue("0s") Duration restartQuarantine, @Nullable Integer waitForReplicas,
+		@Nullable ClientType clientType, @DefaultValue("true") boolean ownerInValues,
+		@DefaultValue("false") boolean lockEvents, @DefaultValue("false") boolean asyncRelease,
+		@DefaultValue("false") boolean releaseHeldOnClose, @DefaultValue("fail") OnConflictingNodes onConflictingNodes,
+		@Nullable Duration maxHold, @DefaultValue Map<String, NodeSet> sets,
+		@DefaultValue Map<String, Credentials> credentials, @DefaultValue Annotation annotation,
+		@DefaultValue Metrics metrics, @DefaultValue Retry retry, @DefaultValue AutoExtend autoExtend,
+		@DefaultValue Fencing fencing, @DefaultValue Transactions transactions) {
 
 	/**
 	 * Bind the current value of {@code redlock.nodes}. This method runs for each new
@@ -204,13 +208,16 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	 * @param username ACL username. When not set, the default user is used.
 	 * @param password Password of the Redis user.
 	 * @param database Database index. Defaults to 0.
+	 * @param waitForReplicas Number of replicas that must acknowledge a lock on this
+	 * node. Defaults to "redlock.wait-for-replicas".
 	 * @param ssl TLS settings.
 	 * @param sentinel Redis Sentinel settings.
 	 * @param cluster Redis Cluster settings.
 	 */
 	public record Node(@Nullable String name, @Nullable String host, @Nullable Integer port, @Nullable String url,
-			@Nullable String username, @Nullable String password, @Nullable Integer database, @DefaultValue Ssl ssl,
-			@DefaultValue Sentinel sentinel, @DefaultValue Cluster cluster) {
+			@Nullable String username, @Nullable String password, @Nullable Integer database,
+			@Nullable Integer waitForReplicas, @DefaultValue Ssl ssl, @DefaultValue Sentinel sentinel,
+			@DefaultValue Cluster cluster) {
 
 		/**
 		 * Matches {@code host:port}. An IPv6 address must be enclosed in brackets.
@@ -243,7 +250,7 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 		}
 
 		static Node at(@Nullable String host, @Nullable Integer port, @Nullable String url) {
-			return new Node(null, host, port, url, null, null, null, new Ssl(null, null),
+			return new Node(null, host, port, url, null, null, null, null, new Ssl(null, null),
 					new Sentinel(null, List.of(), null, null), new Cluster(List.of()));
 		}
 

@@ -92,6 +92,9 @@ final class RedlockSettingsValidator {
 		require("redlock.connect-timeout", properties.connectTimeout(), LockRules::timeout);
 		require("redlock.command-timeout", properties.commandTimeout(), LockRules::timeout);
 		require("redlock.restart-quarantine", properties.restartQuarantine(), LockRules::restartQuarantine);
+		if (properties.waitForReplicas() != null) {
+			require("redlock.wait-for-replicas", properties.waitForReplicas(), LockRules::waitForReplicas);
+		}
 		require("redlock.retry.count", properties.retry().count(), LockRules::retryCount);
 		require("redlock.retry.delay", properties.retry().delay(), LockRules::retryPause);
 		require("redlock.retry.jitter", properties.retry().jitter(), LockRules::retryPause);

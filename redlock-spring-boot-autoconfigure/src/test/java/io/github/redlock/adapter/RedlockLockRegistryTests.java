@@ -1,13 +1,16 @@
 package io.github.redlock.adapter;
 
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
 import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.internal.lock.RedlockAssembler;
 import io.github.redlock.internal.memory.InMemoryNodes;
+import io.github.redlock.testing.FakeCluster;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +18,19 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Tests for {@link RedlockLockRegistry}. */
 class RedlockLockRegistryTests {
+
+	@Test
+	void reentryFailsOnceAfterExpiry() {
+		FakeCluster cluster = new FakeCluster(3);
+		Redlock redlock = cluster
+			.client((builder) -> builder.defaults(LockOptions.builder().autoExtend(false).build()));
+		Lock lock = new RedlockLockRegistry(redlock, "shop").obtain("expiring");
+		lock.lock();
+		cluster.time().advance(Duration.ofMinutes(1));
+		assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::tryLock);
+		assertThat(lock.tryLock()).isTrue();
+		lock.unlock();
+	}
 
 	@Test
 	void reentryExtendsLockAndDetectsDeletedKeys() {

@@ -56,7 +56,7 @@ class ClusterShardIT {
 		return JedisClusterCRC16.getSlot("redlock:" + resource);
 	}
 
-	private static Stream<String> resourcesOfShard(int shard, String prefix) {
+	static Stream<String> resourcesOfShard(int shard, String prefix) {
 		return IntStream.iterate(0, (i) -> i + 1)
 			.mapToObj((i) -> prefix + i)
 			.filter((each) -> slot(each) / 8192 == shard);

@@ -16,6 +16,7 @@ import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.NodeResult;
 import io.github.redlock.autoconfigure.TestConnections;
+import io.github.redlock.internal.concurrent.BackgroundLogger;
 import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.internal.lock.RedlockAssembler;
 import io.github.redlock.internal.redis.RedisLockNodes;
@@ -69,6 +70,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 	}
 
 	private List<String> logged(Level level) {
+		BackgroundLogger.flush(Duration.ofMinutes(1));
 		return List.copyOf(this.log.list)
 			.stream()
 			.filter((event) -> event.getLevel() == level)

@@ -95,7 +95,11 @@ class Link extends BatchingLockNode implements NotificationSource {
 			case SWAP -> {
 				this.oracle.recordRequest(request.value(), request.ttl());
 				this.server.allowSwap(request.previousValue(), request.value());
-				checkNotReleased(command.name(), request);
+				// A failed resume restores a value that a successful one may have
+				// released.
+				if (!request.value().startsWith("detached:")) {
+					checkNotReleased(command.name(), request);
+				}
 			}
 			case RELEASE, ROLLBACK -> {
 				this.released.add(request.value());

@@ -58,6 +58,11 @@ class MutantTests {
 		return find(Mutants.TRANSFERS, "TransferSimulation", 0);
 	}
 
+	@TestFactory
+	Stream<DynamicTest> detectsEveryRestartMutant() {
+		return find(Mutants.RESTARTS, "RestartSimulation", 0);
+	}
+
 	private static Stream<DynamicTest> find(List<Mutant> mutants, String simulation, long firstSeed) {
 		// Use a fixed thread pool, because CompletableFuture starts a new thread for
 		// each task by default on machines with few processors.

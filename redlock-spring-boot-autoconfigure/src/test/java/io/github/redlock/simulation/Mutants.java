@@ -18,7 +18,7 @@ final class Mutants {
 
 	private static final String TIMEOUTS = "internal/quorum/RequestTimeouts.java";
 
-	private static final String HANDLE = "internal/lock/DefaultLockHandle.java";
+	private static final String HANDLE = "internal/lock/LockState.java";
 
 	private static final String REDLOCK = "internal/lock/DefaultRedlock.java";
 
@@ -91,8 +91,8 @@ final class Mutants {
 				.edit(LUA_EXTEND, "missing or not locks[i].owned", "missing or (permits == 1 and not locks[i].owned)"),
 			Mutant.of("the key expires with the holder that joined last")
 				.likelyFoundBy(5)
-				.edit(LUA_HOLDERS, "if redis.call('PTTL', lock.key) < ttl then",
-						"if permits > 1 or redis.call('PTTL', lock.key) < ttl then"),
+				.edit(LUA_HOLDERS, "math.max(redis.call('PTTL', lock.key), ttl)",
+						"permits > 1 and ttl or math.max(redis.call('PTTL', lock.key), ttl)"),
 			Mutant.of("a release removes all holders")
 				.edit(LUA_HOLDERS, "if lock.taken == 0 and #redis.call('ZRANGE', lock.key, '1', '1') == 0 then",
 						"if true then"),
@@ -226,7 +226,7 @@ final class Mutants {
 						"this.state == State.HELD"),
 			Mutant.of("a late extension shortens the TTL")
 				.likelyFoundBy(0)
-				.edit(LUA_HOLDERS, "if redis.call('PTTL', lock.key) < ttl then", "if true then"),
+				.edit(LUA_HOLDERS, "math.max(redis.call('PTTL', lock.key), ttl)", "ttl"),
 			// Quorum
 			Mutant.of("the quorum is N / 2")
 				.edit("internal/quorum/Quorum.java", "return nodes / 2 + 1;", "return Math.max(nodes / 2, 1);"),
@@ -366,14 +366,13 @@ final class Mutants {
 						"this.state != State.LOST && !this.released.isDone() && this.renewal.remainingNanos() > 0"),
 			Mutant.of("a release never reports a loss")
 				.likelyFoundBy(6)
-				.edit(HANDLE, "return problem == null;", "return true;"),
+				.edit("internal/lock/DefaultLockHandle.java", "return problem == null;", "return true;"),
 			Mutant.of("a key gets a longer TTL than requested")
 				.edit(VOTE_CALL, "request.ttl().toMillis()", "request.ttl().toMillis() * 13 / 10"),
 			Mutant.of("an asynchronous block never completes")
 				.likelyFoundBy(2)
 				.edit("internal/scope/FutureSection.java", "future.complete(value);", ""),
-			Mutant.of("the stage of the loss never completes")
-				.edit(HANDLE, "this.caller.execute(() -> this.lost.lose(error));", ""),
+			Mutant.of("the stage of the loss never completes").edit(HANDLE, "this.lost.lose(error)", "{ }"),
 			Mutant.of("an internal error is reported as an outage")
 				.likelyFoundBy(6)
 				.edit(ACQUISITION, "else if (round.isUnreachable()) {",
@@ -457,6 +456,13 @@ final class Mutants {
 				.likelyFoundBy(7)
 				.edit(MEMBERSHIP, "peer.heartbeat().state() == State.RUNNING", "true"));
 
+	/** Bugs that affect the repair of a lock during a rolling restart. */
+	static final List<Mutant> RESTARTS = List.of(
+			Mutant.of("a lock is repaired only after a successful extension")
+				.edit(RENEWAL, "this.repair.watchFailed(failed);", ""),
+			Mutant.of("a repair ignores a forced release")
+				.edit("internal/redis/script/repair.lua", "if revoked and", "if false and"));
+
 	/** Bugs that affect downgrading, detaching, and resuming a lock. */
 	static final List<Mutant> TRANSFERS = List.of(
 			Mutant.of("a reader downgrades the key of another holder")
@@ -473,8 +479,7 @@ final class Mutants {
 				.edit("internal/lock/Resumption.java", "if (!round.isWon())",
 						"if (round.votesOf(Vote.Granted.class).isEmpty())"),
 			Mutant.of("a detached lock is released")
-				.edit("internal/lock/ValueSwap.java", "if (!round.isWon())",
-						"if (!round.isWon() || value.startsWith(\"detached\"))"),
+				.edit(HANDLE, "this.nodes.releaseInBackground(lease);", "this.nodes.releaseInBackground(swap.lease);"),
 			Mutant.of("a detached handle stays valid")
 				.likelyFoundBy(4)
 				.edit(HANDLE, "this.state == State.HELD && this.renewal.remainingNanos() > 0",

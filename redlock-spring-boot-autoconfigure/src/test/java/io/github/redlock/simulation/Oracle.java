@@ -391,7 +391,8 @@ final class Oracle {
 	}
 
 	private static long idOf(LockHandle lock) {
-		return (Long) Objects.requireNonNull(ReflectionTestUtils.getField(lock, "id"));
+		return (Long) Objects
+			.requireNonNull(ReflectionTestUtils.getField(ReflectionTestUtils.getField(lock, "state"), "id"));
 	}
 
 	/** Record an event that a process has received. */

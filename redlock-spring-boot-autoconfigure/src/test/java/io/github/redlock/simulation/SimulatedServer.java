@@ -14,6 +14,12 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 import io.github.redlock.internal.redis.ScriptedRedis;
+import io.github.redlock.internal.redis.script.Invocation;
+import io.github.redlock.internal.redis.script.LockKeys;
+import io.github.redlock.internal.redis.script.LockScript;
+import io.github.redlock.internal.redis.script.QueryCall;
+
+import org.springframework.data.redis.core.script.DigestUtils;
 
 /**
  * A simulated Redis server that has its own clock and can freeze, crash, and restart.
@@ -148,6 +154,17 @@ final class SimulatedServer implements ScriptedRedis.Witness {
 			this.down = false;
 			this.redis.scriptFlush();
 		});
+	}
+
+	/** Run the script with which the actuator endpoint forces a release. */
+	void forceRelease(String resource, String value, Duration revokedFor) {
+		LockKeys keys = new LockKeys("");
+		allowSwap(value, "");
+		Invocation
+			.withSource(new QueryCall(LockScript.INSPECT,
+					List.of(resource, keys.queueKey(resource), keys.revocationKey(resource)),
+					DigestUtils.sha1DigestAsHex(value), Long.toString(revokedFor.toMillis())))
+			.execute(this.redis);
 	}
 
 	void failFor(RuntimeException error, long nanos) {

@@ -1,11 +1,13 @@
 package io.github.redlock.testing;
 
+import java.time.Duration;
 import java.util.List;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.github.redlock.internal.concurrent.BackgroundLogger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -34,6 +36,7 @@ public final class LogCapture {
 	 * while the action runs.
 	 */
 	public static List<String> during(String loggerName, Level level, Runnable action) {
+		BackgroundLogger.flush(Duration.ofMinutes(1));
 		Logger logger = (Logger) LoggerFactory.getLogger(loggerName);
 		ListAppender<ILoggingEvent> appender = new ListAppender<>();
 		appender.start();
@@ -42,6 +45,7 @@ public final class LogCapture {
 		logger.setAdditive(false);
 		try {
 			action.run();
+			BackgroundLogger.flush(Duration.ofMinutes(1));
 			return appender.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
 		}
 		finally {

@@ -13,6 +13,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -52,6 +53,8 @@ public final class RedisServer implements AutoCloseable {
 	private final int port;
 
 	private final List<String> arguments;
+
+	private final String snapshot = UUID.randomUUID() + ".rdb";
 
 	private Process process;
 
@@ -103,6 +106,8 @@ public final class RedisServer implements AutoCloseable {
 	public RedisServer start() {
 		List<String> command = new ArrayList<>(List.of(EXECUTABLE.toString(), "--port", String.valueOf(this.port),
 				"--bind", "127.0.0.1", "--save", "", "--appendonly", "no", "--dir", EXECUTABLE.getParent().toString()));
+		// A replica stores the snapshot of its master, which no other server may load.
+		command.addAll(List.of("--dbfilename", this.snapshot));
 		command.addAll(this.arguments);
 		command.addAll(List.of("--masteruser", ADMINISTRATOR, "--masterauth", ADMINISTRATOR, "--user", ADMINISTRATOR,
 				"on", ">" + ADMINISTRATOR, "~*", "&*", "+@all", "--user", "default"));
@@ -215,6 +220,7 @@ public final class RedisServer implements AutoCloseable {
 			}
 			finally {
 				kill();
+				EXECUTABLE.resolveSibling(this.snapshot).toFile().delete();
 			}
 		}
 	}

@@ -23,7 +23,12 @@ public final class CallerContext implements Executor {
 
 	@Override
 	public void execute(Runnable task) {
-		this.callbacks.execute(() -> {
+		execute(this.callbacks, task);
+	}
+
+	/** Run a task on another executor, with the class loader of the caller. */
+	public void execute(Executor executor, Runnable task) {
+		executor.execute(() -> {
 			Thread thread = Thread.currentThread();
 			ClassLoader before = thread.getContextClassLoader();
 			thread.setContextClassLoader(this.classLoader);

@@ -1,14 +1,14 @@
 package io.github.redlock.internal.concurrent;
 
+import java.lang.ref.WeakReference;
 import java.time.Instant;
 import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The default {@link TimeSource}. It uses the JVM clocks, one timer thread for lock
@@ -17,20 +17,30 @@ import org.slf4j.LoggerFactory;
  */
 public final class SystemTimeSource implements TimeSource, AutoCloseable {
 
-	private static final long GROWTH_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+	/** The default size of the request thread pools of Tomcat and Jetty. */
+	static final int CALLBACK_THREADS = 200;
 
-	private static final long MAX_CALLBACK_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+	private static final int LOSS_THREADS = 32;
 
-	private static final Logger logger = LoggerFactory.getLogger(SystemTimeSource.class);
+	private static final Logger logger = BackgroundLogger.of(SystemTimeSource.class);
 
 	private final ScheduledThreadPoolExecutor timer = thread("redlock-timer");
 
 	private final ScheduledThreadPoolExecutor waiters = thread("redlock-waiters");
 
-	private final ThreadPoolExecutor callbacks = DaemonThreads.cachedPool("redlock-callback-");
+	private final CallbackPool callbacks = new CallbackPool("redlock-callback", CALLBACK_THREADS, this);
 
-	private final ThreadPoolExecutor overflow = new ThreadPoolExecutor(0, 1, 10, TimeUnit.SECONDS,
-			new LinkedBlockingQueue<>(), (task) -> DaemonThreads.create("redlock-overflow", task));
+	private final CallbackPool lossCallbacks = new CallbackPool("redlock-callback-loss", LOSS_THREADS, this);
+
+	/**
+	 * Start the threads that locks depend on, so that they also work if the process later
+	 * reaches its thread limit.
+	 */
+	public void reserveThreads() {
+		this.timer.prestartCoreThread();
+		this.waiters.prestartCoreThread();
+		this.lossCallbacks.reserveThread();
+	}
 
 	private static ScheduledThreadPoolExecutor thread(String name) {
 		ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1,
@@ -75,29 +85,20 @@ public final class SystemTimeSource implements TimeSource, AutoCloseable {
 		return schedule(this.timer, delayNanos, task);
 	}
 
-	/**
-	 * {@inheritDoc} If no pool thread is idle, the task waits briefly for an idle thread
-	 * before a new thread is started. Otherwise, a burst of short tasks would start
-	 * hundreds of threads.
-	 */
 	@Override
 	public void execute(Runnable task) {
-		if (!this.callbacks.getQueue().offer(task)) {
-			long deadline = nanoTime() + MAX_CALLBACK_DELAY_NANOS;
-			this.overflow.execute(() -> handOff(task, Math.min(deadline - nanoTime(), GROWTH_INTERVAL_NANOS)));
-		}
+		this.callbacks.execute(task);
 	}
 
-	private void handOff(Runnable task, long waitNanos) {
-		try {
-			if (this.callbacks.getQueue().offer(task, waitNanos, TimeUnit.NANOSECONDS)) {
-				return;
-			}
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-		}
-		this.callbacks.execute(task);
+	@Override
+	public void notifyOfLoss(Runnable task) {
+		this.lossCallbacks.execute(task);
+	}
+
+	@Override
+	public BooleanSupplier watchReachability(Object object) {
+		WeakReference<Object> reference = new WeakReference<>(object);
+		return () -> reference.refersTo(null);
 	}
 
 	@Override
@@ -116,8 +117,8 @@ public final class SystemTimeSource implements TimeSource, AutoCloseable {
 		// Do not shut down the callback pools, because lost locks and failed
 		// acquisitions must still be reported. Let their idle threads end quickly
 		// instead.
-		this.overflow.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
-		this.callbacks.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
+		this.callbacks.close();
+		this.lossCallbacks.close();
 	}
 
 }

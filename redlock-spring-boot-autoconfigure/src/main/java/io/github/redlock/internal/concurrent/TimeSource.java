@@ -2,6 +2,7 @@ package io.github.redlock.internal.concurrent;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /**
  * Provides the clocks, the timers and the default callback executor, so that tests can
@@ -46,6 +47,22 @@ public interface TimeSource extends Awaiter, Executor {
 	 */
 	@Override
 	void execute(Runnable task);
+
+	/**
+	 * Run user code that reacts to a lost lock. Implementations should not let the tasks
+	 * passed to {@link #execute} delay it.
+	 */
+	default void notifyOfLoss(Runnable task) {
+		execute(task);
+	}
+
+	/**
+	 * Return a check of whether an object has been garbage collected. By default, the
+	 * check never succeeds, so that virtual time stays deterministic.
+	 */
+	default BooleanSupplier watchReachability(Object object) {
+		return () -> false;
+	}
 
 	@Override
 	default void await(Operation operation) throws InterruptedException {

@@ -26,9 +26,9 @@ import io.github.redlock.event.NodeUpEvent;
 import io.github.redlock.event.QuorumLostEvent;
 import io.github.redlock.event.QuorumRegainedEvent;
 import io.github.redlock.event.RedlockEvent;
+import io.github.redlock.internal.concurrent.BackgroundLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Notifies listeners and observers. Each listener receives its events in order on the
@@ -54,7 +54,7 @@ public final class EventDispatcher {
 			NodeErrorEvent.class, NodeDownEvent.class, NodeUpEvent.class, QuorumLostEvent.class,
 			QuorumRegainedEvent.class, NodeListConflictEvent.class);
 
-	private static final Logger logger = LoggerFactory.getLogger(EventDispatcher.class);
+	private static final Logger logger = BackgroundLogger.of(EventDispatcher.class);
 
 	private final Map<Class<?>, List<Recipient>> recipients = new HashMap<>();
 

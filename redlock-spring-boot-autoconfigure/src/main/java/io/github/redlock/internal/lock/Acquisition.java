@@ -13,6 +13,7 @@ import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.RedlockStatus.WaiterStatus;
 import io.github.redlock.event.LockNotAcquiredEvent;
 import io.github.redlock.internal.concurrent.Awaiter;
+import io.github.redlock.internal.concurrent.BackgroundLogger;
 import io.github.redlock.internal.concurrent.CallerContext;
 import io.github.redlock.internal.concurrent.Nanos;
 import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
@@ -22,7 +23,6 @@ import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.VotingRound;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The state machine of one call to {@code acquire}. An acquisition joins the local
@@ -56,7 +56,7 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	 */
 	static final int MAX_HISTORY = 6;
 
-	private static final Logger logger = LoggerFactory.getLogger(Acquisition.class);
+	private static final Logger logger = BackgroundLogger.of(Acquisition.class);
 
 	private final LockContext client;
 
@@ -120,7 +120,7 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 
 	private @Nullable Cancellable timer;
 
-	private @Nullable DefaultLockHandle lock;
+	private @Nullable LockState lock;
 
 	private @Nullable Failure failure;
 
@@ -390,7 +390,12 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 			startAttempt();
 		}
 		else if (this.backoff.isExhausted(now) || (correctable && attempt.highestToken() > 0)) {
-			pauseOrFail(attempt, Reason.HELD, "another caller holds it or is ahead in the queue");
+			if (attempt.sawContention()) {
+				pauseOrFail(attempt, Reason.HELD, "another caller holds it or is ahead in the queue");
+			}
+			else {
+				pauseOrFail(attempt, Reason.NO_QUORUM, "it is free, but no quorum of nodes accepted a fencing token");
+			}
 		}
 		else if (this.ticket == 0) {
 			rollBack(attempt, now);
@@ -503,7 +508,7 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	}
 
 	/**
-	 * Create the lock handle and pass it to the caller.
+	 * Start holding the lock and notify the caller.
 	 * @param votes the voting round in which a quorum granted the lock
 	 * @param shared the lease that the caller shares with other readers, or {@code null}
 	 */
@@ -516,14 +521,15 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 					&& (this.contended || this.queue.hasInactiveWaiters());
 			this.queue.leave(this, expectHandoff ? votes.lease : null);
 		}
-		DefaultLockHandle handle = new DefaultLockHandle(this.client, votes, this.resources, this.ttl, heldSince,
-				this.settings, this.history, this.caller, shared);
+		LockState acquired = new LockState(this.client, votes, this.resources, this.ttl, heldSince, this.settings,
+				this.history, this.caller, shared);
 		Attempt last = this.attempt;
 		if (last != null) {
 			last.detach();
 		}
-		handle.start();
-		this.lock = handle;
+		acquired.renewal.undelivered = this.callback != null;
+		acquired.start();
+		this.lock = acquired;
 		end();
 		observe();
 	}
@@ -604,10 +610,11 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 			Duration took = elapsed();
 			Duration queued = this.contended ? took.minusNanos(this.contendedAt - this.backoff.startedAt)
 					: Duration.ZERO;
-			DefaultLockHandle won = this.lock;
-			this.nodes.events.observe(
-					(won != null) ? (observer) -> observer.acquired(name, won, took, queued) : (observer) -> observer
-						.notAcquired(name, Objects.requireNonNull(this.failure).reason, took, queued));
+			LockState won = this.lock;
+			this.nodes.events
+				.observe((won != null) ? (observer) -> observer.acquired(name, new DefaultLockHandle(won), took, queued)
+						: (observer) -> observer.notAcquired(name, Objects.requireNonNull(this.failure).reason, took,
+								queued));
 		}
 	}
 
@@ -619,7 +626,14 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 		if (this.failure != null) {
 			throw this.failure.exception();
 		}
-		return Objects.requireNonNull(this.lock);
+		LockState won = Objects.requireNonNull(this.lock);
+		if (this.callback != null && !won.isValid()) {
+			won.discard();
+			throw new Failure(this.resources, Reason.EXPIRED, this.history,
+					describe("it was lost before a callback thread was free"), null, null)
+				.exception();
+		}
+		return DefaultLockHandle.deliver(won);
 	}
 
 	/**

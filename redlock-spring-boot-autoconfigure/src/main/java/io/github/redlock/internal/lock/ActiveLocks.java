@@ -1,6 +1,7 @@
 package io.github.redlock.internal.lock;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
@@ -14,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
-import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.RedlockStatus.LockStatus;
 import io.github.redlock.RedlockStatus.WaiterStatus;
@@ -100,7 +100,11 @@ final class ActiveLocks implements LocalLocks {
 	}
 
 	@Override
-	public List<LockHandle> held() {
+	public Duration longestValidity() {
+		return this.held.stream().map(Holder::remainingValidity).max(Comparator.naturalOrder()).orElse(Duration.ZERO);
+	}
+
+	List<Holder> held() {
 		return List.copyOf(this.held);
 	}
 
@@ -245,7 +249,9 @@ final class ActiveLocks implements LocalLocks {
 	/**
 	 * A held lock.
 	 */
-	interface Holder extends LockHandle {
+	interface Holder {
+
+		Duration remainingValidity();
 
 		LockStatus status();
 

@@ -140,6 +140,11 @@ final class Attempt {
 		return count(Vote.Granted.class) + count(Vote.Stale.class) + count(Vote.Taken.class);
 	}
 
+	/** Return whether any node has reported another holder or an earlier waiter. */
+	boolean sawContention() {
+		return count(Vote.Held.class) + count(Vote.Taken.class) > 0;
+	}
+
 	private int count(Class<? extends Vote> kind) {
 		return this.firstRound.votesOf(kind).size();
 	}

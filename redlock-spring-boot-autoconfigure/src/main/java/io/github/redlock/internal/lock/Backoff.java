@@ -31,10 +31,11 @@ final class Backoff {
 	static final long MIN_GRACE_NANOS = Duration.ofMillis(50).toNanos();
 
 	/**
-	 * The length of the grace period in round trips: one for the split vote, two for
-	 * attempts with a queue ticket, and one to spare.
+	 * The length of the grace period in round trips. A split vote is usually resolved
+	 * after five: one for the split, one to queue, one for the rollbacks and their
+	 * notification, and up to two for the attempt that wins.
 	 */
-	private static final int GRACE_ROUND_TRIPS = 4;
+	private static final int GRACE_ROUND_TRIPS = 8;
 
 	/**
 	 * The minimum pause between attempts. This minimum prevents a busy loop if the retry
@@ -112,8 +113,9 @@ final class Backoff {
 	 */
 	long graceEnd(long roundTripNanos, Duration commandTimeout) {
 		if (this.graceNanos == 0) {
-			this.graceNanos = Math.max(Math.min(GRACE_ROUND_TRIPS * roundTripNanos, Nanos.of(commandTimeout)),
-					MIN_GRACE_NANOS);
+			// A longer time than the command timeout includes the time to connect.
+			long roundTrip = Math.min(roundTripNanos, Nanos.of(commandTimeout));
+			this.graceNanos = Math.max(GRACE_ROUND_TRIPS * roundTrip, MIN_GRACE_NANOS);
 		}
 		return this.startedAt + this.graceNanos;
 	}

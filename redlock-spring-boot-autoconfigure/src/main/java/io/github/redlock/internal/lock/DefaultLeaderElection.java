@@ -48,6 +48,9 @@ final class DefaultLeaderElection implements LeaderElection {
 
 	private final Thread thread;
 
+	/** The timer thread uses this monitor, so the application must not be able to. */
+	private final Object monitor = new Object();
+
 	private final CountDownLatch closed = new CountDownLatch(1);
 
 	private volatile long closeDeadline;
@@ -58,10 +61,10 @@ final class DefaultLeaderElection implements LeaderElection {
 
 	private volatile @Nullable DefaultLockHandle lock;
 
-	@GuardedBy("this")
+	@GuardedBy("this.monitor")
 	private boolean started;
 
-	@GuardedBy("this")
+	@GuardedBy("this.monitor")
 	private boolean interruptible;
 
 	DefaultLeaderElection(String name, Duration ttl, TimeSource time, Supplier<DefaultLockHandle> acquire,
@@ -101,18 +104,22 @@ final class DefaultLeaderElection implements LeaderElection {
 	}
 
 	@Override
-	public synchronized LeaderElection onElected(LockRunnable<Exception> callback) {
-		this.onElected = checkCallback("onElected", this.onElected, callback);
-		return this;
+	public LeaderElection onElected(LockRunnable<Exception> callback) {
+		synchronized (this.monitor) {
+			this.onElected = checkCallback("onElected", this.onElected, callback);
+			return this;
+		}
 	}
 
 	@Override
-	public synchronized LeaderElection onRevoked(Runnable callback) {
-		this.onRevoked = checkCallback("onRevoked", this.onRevoked, callback);
-		return this;
+	public LeaderElection onRevoked(Runnable callback) {
+		synchronized (this.monitor) {
+			this.onRevoked = checkCallback("onRevoked", this.onRevoked, callback);
+			return this;
+		}
 	}
 
-	@GuardedBy("this")
+	@GuardedBy("this.monitor")
 	private <T> T checkCallback(String method, @Nullable T current, T callback) {
 		if (current != null || this.started || isClosed()) {
 			throw new IllegalStateException(
@@ -122,14 +129,16 @@ final class DefaultLeaderElection implements LeaderElection {
 	}
 
 	@Override
-	public synchronized void start() {
-		if (isClosed()) {
-			throw new IllegalStateException("Leader election '" + this.name + "' is closed; create a new one");
-		}
-		if (!this.started) {
-			this.onStart.accept(this);
-			this.thread.start();
-			this.started = true;
+	public void start() {
+		synchronized (this.monitor) {
+			if (isClosed()) {
+				throw new IllegalStateException("Leader election '" + this.name + "' is closed; create a new one");
+			}
+			if (!this.started) {
+				this.onStart.accept(this);
+				this.thread.start();
+				this.started = true;
+			}
 		}
 	}
 
@@ -181,7 +190,7 @@ final class DefaultLeaderElection implements LeaderElection {
 		try {
 			held.markScoped();
 			this.lock = held;
-			held.whenEnded(() -> interruptTerm(held));
+			held.state.whenEnded(() -> interruptTerm(held));
 			if (isLeader()) {
 				logger.info("Elected leader of '{}'", this.name);
 				boolean succeeded = invoke("onElected", this.onElected, held);
@@ -200,7 +209,7 @@ final class DefaultLeaderElection implements LeaderElection {
 		}
 		finally {
 			this.lock = null;
-			held.releaseAndWait(Duration.ZERO);
+			held.state.releaseAndWait(Duration.ZERO);
 		}
 		return this.time.nanoTime() - start;
 	}
@@ -224,19 +233,23 @@ final class DefaultLeaderElection implements LeaderElection {
 	 * Set whether the election thread may be interrupted, clear any pending interrupt,
 	 * and return whether the election is still open.
 	 */
-	private synchronized boolean setInterruptible(boolean interruptible) {
-		this.interruptible = interruptible;
-		Thread.interrupted();
-		return !isClosed();
-	}
-
-	private synchronized void interruptTerm(DefaultLockHandle held) {
-		if (held.equals(this.lock)) {
-			interrupt();
+	private boolean setInterruptible(boolean interruptible) {
+		synchronized (this.monitor) {
+			this.interruptible = interruptible;
+			Thread.interrupted();
+			return !isClosed();
 		}
 	}
 
-	@GuardedBy("this")
+	private void interruptTerm(DefaultLockHandle held) {
+		synchronized (this.monitor) {
+			if (held.equals(this.lock)) {
+				interrupt();
+			}
+		}
+	}
+
+	@GuardedBy("this.monitor")
 	private void interrupt() {
 		if (this.interruptible && !this.thread.equals(Thread.currentThread())) {
 			this.thread.interrupt();
@@ -246,11 +259,13 @@ final class DefaultLeaderElection implements LeaderElection {
 	/**
 	 * Close the election without waiting for its callbacks.
 	 */
-	synchronized void withdraw() {
-		if (!isClosed()) {
-			this.closeDeadline = this.time.nanoTime() + this.ttl.toNanos();
-			this.closed.countDown();
-			interrupt();
+	void withdraw() {
+		synchronized (this.monitor) {
+			if (!isClosed()) {
+				this.closeDeadline = this.time.nanoTime() + this.ttl.toNanos();
+				this.closed.countDown();
+				interrupt();
+			}
 		}
 	}
 

@@ -7,7 +7,6 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 
-import io.github.redlock.LockLostException;
 import io.github.redlock.LockMode;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
@@ -99,21 +98,16 @@ final class DefaultLock implements Lock {
 		}
 		thread.bind(scope, this.id);
 		if (scope.handle() instanceof DefaultLockHandle lock) {
-			lock.ownedBy(Thread.currentThread());
+			lock.state.ownedBy(Thread.currentThread());
 		}
 		return true;
 	}
 
 	@Override
 	public void unlock() {
-		ThreadScopes thread = ThreadScopes.get();
-		LockScope scope = thread.findTagged(this.id.name, this.id);
-		if (scope == null) {
+		if (!ThreadScopes.get().unlock(this.id.name, this.id, this.transactions)) {
 			throw new IllegalMonitorStateException(
 					"Thread '" + Thread.currentThread().getName() + "' has not locked " + this);
-		}
-		if (thread.exit(scope, this.transactions) instanceof LockLostException loss) {
-			throw loss;
 		}
 	}
 

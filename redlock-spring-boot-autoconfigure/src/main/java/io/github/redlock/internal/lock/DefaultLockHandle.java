@@ -1,297 +1,255 @@
 package io.github.redlock.internal.lock;
 
+import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.redlock.LockAttempt;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockMode;
 import io.github.redlock.LockReleaseException;
 import io.github.redlock.RedlockException;
-import io.github.redlock.RedlockStatus.LockStatus;
-import io.github.redlock.event.LockAcquiredEvent;
-import io.github.redlock.event.LockExtendedEvent;
-import io.github.redlock.event.LockLostEvent;
-import io.github.redlock.event.LockReleaseFailedEvent;
-import io.github.redlock.event.LockReleasedEvent;
-import io.github.redlock.internal.concurrent.CallerContext;
 import io.github.redlock.internal.concurrent.Nanos;
 import io.github.redlock.internal.concurrent.StackReserve;
 import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.event.RedlockObserver;
-import io.github.redlock.internal.node.LockCommand;
-import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.options.LockRules;
-import io.github.redlock.internal.quorum.Lease;
-import io.github.redlock.internal.quorum.NodeGroup;
-import io.github.redlock.internal.quorum.VotingRound;
 import io.github.redlock.internal.scope.Scopable;
 import io.github.redlock.internal.scope.ThreadScopes;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Default {@link LockHandle} implementation. A lock starts as held and ends as either
- * lost or released. {@link Renewal} extends the lock and tracks when it expires.
- * <p>
- * State changes are guarded by this object's monitor. {@link #isValid()} reads the clock
- * without locking, so that its result is correct even if no background thread is running.
+ * Default {@link LockHandle} implementation. It checks the calls of the application and
+ * passes them to the {@link LockState}. The library's threads use only that object, so
+ * the application cannot block them by synchronizing on a handle, and a handle that the
+ * application has dropped becomes unreachable. Thread-safe.
  */
-final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, ActiveLocks.Holder {
+final class DefaultLockHandle implements LockHandle, Scopable {
 
-	private static final Logger logger = LoggerFactory.getLogger(DefaultLockHandle.class);
-
-	private static final AtomicLong ids = new AtomicLong();
-
-	/**
-	 * Runs the holder's callbacks with the context class loader of the thread that
-	 * requested the lock.
-	 */
-	final CallerContext caller;
-
-	/** Identifies this lock in events without revealing the secret lock value. */
-	private final long id = ids.incrementAndGet();
+	final LockState state;
 
 	private final LockContext client;
 
-	private final NodeGroup nodes;
-
-	/** The voting round in which a quorum granted the lock. */
-	private final VotingRound votes;
-
-	private final List<String> resources;
-
-	private final long token;
-
-	private final LockSettings settings;
-
-	private final List<VotingRound> attempts;
-
-	private final Renewal renewal;
-
-	/** The lease that this read lock shares with other local readers, if any. */
-	private final @Nullable SharedLease shared;
-
-	private final LossFuture lost = new LossFuture();
-
-	/**
-	 * Completes when the lock has been released or lost. The result is the exception to
-	 * report to the holder, or {@code null} after a successful release.
-	 */
-	private final CompletableFuture<@Nullable RedlockException> released = new CompletableFuture<>();
-
-	private volatile State state = State.HELD;
-
-	private volatile @Nullable LockLostException loss;
-
-	private volatile boolean downgraded;
-
-	private volatile boolean detached;
-
-	private volatile boolean scoped;
-
-	DefaultLockHandle(LockContext client, VotingRound votes, List<String> resources, Duration ttl, long heldSince,
-			LockSettings settings, List<VotingRound> attempts, CallerContext caller, @Nullable SharedLease shared) {
-		this.shared = shared;
-		this.client = client;
-		this.nodes = client.nodes();
-		this.votes = votes;
-		this.resources = resources;
-		this.token = votes.lease.token();
-		this.settings = settings;
-		this.attempts = attempts;
-		this.caller = caller;
-		this.renewal = new Renewal(this, client, votes.lease, ttl, heldSince, settings);
+	/** Create an additional view of a lock. Use {@link #deliver} for its holder. */
+	DefaultLockHandle(LockState state) {
+		this.state = state;
+		this.client = state.client;
 	}
 
-	/**
-	 * Publish the {@link LockAcquiredEvent}, register the lock with the client, and start
-	 * the renewal timer. The timer starts last, so that it cannot report a loss before
-	 * that event has been published.
-	 */
-	void start() {
-		this.nodes.events.fire(LockAcquiredEvent.class,
-				(set) -> new LockAcquiredEvent(set, this.id, this.resources, optionalToken()));
-		this.client.active().began(this);
-		synchronized (this) {
-			this.renewal.schedule();
-			this.renewal.repair.start(this.votes);
+	/** Create the handle of the lock's holder. */
+	static DefaultLockHandle deliver(LockState state) {
+		DefaultLockHandle handle = new DefaultLockHandle(state);
+		if (state.isAutoExtended()) {
+			state.renewal.delivered(state.client.nodes().time.watchReachability(handle));
 		}
-		logger.debug("Locked {}: {}", this.resources, this.votes);
+		return handle;
 	}
 
 	@Override
 	public List<String> resources() {
-		return this.resources;
+		return this.state.resources();
 	}
 
 	@Override
 	public String value() {
-		return this.votes.request.value();
+		return this.state.value();
 	}
 
 	@Override
 	public Duration ttl() {
-		return this.renewal.ttl;
+		return this.state.ttl();
 	}
 
 	@Override
 	public int permits() {
-		return (mode() == LockMode.READ) ? 1 : this.settings.permits();
+		return this.state.permits();
 	}
 
 	@Override
 	public LockMode mode() {
-		return (this.downgraded || this.settings.permits() == LockRequest.SHARED) ? LockMode.READ : LockMode.EXCLUSIVE;
+		return this.state.mode();
 	}
 
 	@Override
 	public List<LockAttempt> attempts() {
-		return this.attempts.stream().map(VotingRound::snapshot).toList();
+		return this.state.attempts();
 	}
 
 	@Override
 	public boolean isValid() {
-		return this.state == State.HELD && this.renewal.remainingNanos() > 0;
+		return this.state.isValid();
 	}
 
 	@Override
 	public Duration remainingValidity() {
-		long nanos = this.renewal.remainingNanos();
-		return (this.state == State.HELD && nanos > 0) ? Duration.ofNanos(nanos) : Duration.ZERO;
+		return this.state.remainingValidity();
 	}
 
 	@Override
 	public long fencingToken() {
-		if (this.downgraded || this.settings.permits() != 1) {
-			throw new IllegalStateException("The lock on " + this.resources
-					+ " has no fencing token because it is a read lock or a semaphore permit. Use an exclusive lock instead");
-		}
-		if (!this.votes.request.isFenced()) {
-			throw new IllegalStateException(
-					"Fencing tokens are disabled (redlock.fencing.enabled=false). Enable them to call fencingToken()");
-		}
-		return this.token;
+		return this.state.fencingToken();
 	}
 
 	@Override
 	public CompletionStage<LockLostException> lost() {
-		return this.lost;
+		return this.state.lost;
 	}
 
 	@Override
 	public void ensureValid() {
-		if (isValid()) {
-			return;
-		}
-		StackReserve.check();
-		synchronized (this) {
-			if (this.state == State.HELD && this.renewal.checkHeld()) {
-				return;
-			}
-		}
-		throw ended();
-	}
-
-	/**
-	 * Return the exception to throw if a caller uses this lock after it was lost,
-	 * released or detached.
-	 */
-	private RuntimeException ended() {
-		LockLostException first = this.loss;
-		return (first != null) ? forCaller(first)
-				: new IllegalStateException("The lock on " + this.resources + (this.detached
-						? " was detached; resume it with its reference" : " was already released; acquire it again"));
-	}
-
-	@Override
-	public synchronized void lose(String reason, @Nullable Throwable cause) {
-		if (this.state == State.HELD) {
-			endAsLost(reason, cause, true);
-		}
-	}
-
-	private synchronized void endAsLost(String reason, @Nullable Throwable cause, boolean release) {
-		// Record the loss before changing the state, so that a thread that sees the state
-		// 'LOST' also sees the cause.
-		LockLostException error = recordLoss(reason, cause);
-		this.state = State.LOST;
-		try {
-			this.renewal.stop();
-			reportLoss(error);
-			if (this.shared != null) {
-				this.shared.close();
-			}
-			if (release) {
-				releaseOnNodes(Duration.ZERO, null);
-			}
-			resumeWaiters();
-		}
-		finally {
-			this.client.active().ended(this);
-			this.released.complete(error);
-		}
-	}
-
-	@Override
-	public boolean isAutoExtended() {
-		return this.settings.autoExtend();
-	}
-
-	@Override
-	public void revoke() {
-		lose("it was still held when the test ended", null);
-	}
-
-	@Override
-	public synchronized void abandon(boolean release) {
-		if (this.state == State.HELD) {
-			endAsLost("the Redlock was closed; "
-					+ (release ? "the keys are being deleted although the holder may still be running"
-							: "the keys remain until they expire"),
-					null, release);
-		}
-	}
-
-	private LockLostException recordLoss(String reason, @Nullable Throwable cause) {
-		LockLostException error = new LockLostException(this.resources,
-				"Lost the lock on " + this.resources + ": " + reason, cause);
-		this.loss = error;
-		return error;
-	}
-
-	private void reportLoss(LockLostException error) {
-		// Notify the holder first, so that logging and listeners cannot delay the
-		// notification.
-		this.caller.execute(() -> this.lost.lose(error));
-		logger.warn("{}", error.getMessage());
-		this.nodes.events.fire(LockLostEvent.class,
-				(set) -> new LockLostEvent(set, this.id, this.resources, optionalToken(), error));
-		observeEnd(RedlockObserver.End.LOST);
-	}
-
-	/**
-	 * Wrap the exception that first reported the loss in a new exception, so that the
-	 * stack trace shows the caller.
-	 */
-	private static LockLostException forCaller(LockLostException first) {
-		return new LockLostException(first.getResources(), String.valueOf(first.getMessage()), first);
+		this.state.ensureValid();
 	}
 
 	@Override
 	public void fenceTransaction() {
 		long unused = fencingToken();
 		this.client.transactions().fence(this);
+	}
+
+	@Override
+	public LockHandle extend(Duration ttl) {
+		checkExtension(ttl);
+		try {
+			return awaitExtension(this.state.renewal.extend(ttl));
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			throw new RedlockException("Interrupted while extending the lock on " + resources(), ex);
+		}
+	}
+
+	@Override
+	public CompletableFuture<LockHandle> extendAsync(Duration ttl) {
+		checkExtension(ttl);
+		return this.state.renewal.extend(ttl).thenApplyAsync(this::extendedOrThrow, this.state.caller);
+	}
+
+	private void checkExtension(Duration ttl) {
+		StackReserve.check();
+		Validity.check(ttl, this.state.settings.driftFactor());
+		this.client.nodes().ttls.warnIfAboveQuarantine("TTL", ttl);
+	}
+
+	private LockHandle awaitExtension(CompletableFuture<Boolean> confirmed) throws InterruptedException {
+		try {
+			return extendedOrThrow(this.client.nodes().time.await(confirmed));
+		}
+		catch (ExecutionException ex) {
+			throw new IllegalStateException(ex.getCause());
+		}
+	}
+
+	private LockHandle extendedOrThrow(boolean extended) {
+		if (extended) {
+			return this;
+		}
+		ensureValid();
+		throw this.state.ended();
+	}
+
+	@Override
+	public LockHandle downgrade() {
+		StackReserve.check();
+		if (permits() != 1 || resources().size() > 1) {
+			throw new IllegalStateException("Cannot downgrade the lock on " + resources()
+					+ ": only an exclusive lock on a single resource can become a read lock");
+		}
+		ThreadScopes.get().checkNoOuterScope(this, true);
+		try {
+			return awaitExtension(this.state.downgrade());
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			return this;
+		}
+	}
+
+	@Override
+	public String detach() {
+		return keepReachableUntil(this.state.detach());
+	}
+
+	@Override
+	public boolean release(Duration delay) {
+		checkRelease();
+		this.client.nodes().ttls.warnIfAboveQuarantine("holdAtLeast",
+				LockRules.require("delay", delay, LockRules::holdAtLeast));
+		return wasValidOrThrow(keepReachableUntil(this.state.releaseAndWait(delay)));
+	}
+
+	@Override
+	public CompletableFuture<Boolean> releaseAsync() {
+		checkRelease();
+		return keepReachableUntil(this.state.releaseThen(DefaultLockHandle::wasValidOrThrow));
+	}
+
+	/**
+	 * Release the lock. If no quorum confirms the release, the failure is logged and
+	 * published as an event, but no exception is thrown.
+	 */
+	@Override
+	public void close() {
+		checkRelease();
+		if (keepReachableUntil(this.state.releaseAndWait(Duration.ZERO)) instanceof LockLostException first) {
+			throw LockState.forCaller(first);
+		}
+	}
+
+	/** Keep this handle from being reported as a leak during its last call. */
+	private <T extends @Nullable Object> T keepReachableUntil(T result) {
+		try {
+			return result;
+		}
+		finally {
+			Reference.reachabilityFence(this);
+		}
+	}
+
+	/** Check a release that the application requests instead of leaving it to a scope. */
+	private void checkRelease() {
+		boolean inScope = ThreadScopes.get().checkNoOuterScope(this, false);
+		if ((inScope || !this.state.isScoped()) && permits() == 1 && isValid()) {
+			this.client.transactions().releasing(this, this.state.settings.name());
+		}
+	}
+
+	private static boolean wasValidOrThrow(@Nullable RedlockException problem) {
+		if (problem instanceof LockReleaseException first) {
+			throw new LockReleaseException(first.getResources(), first.getAttempt(), String.valueOf(first.getMessage()),
+					first);
+		}
+		return problem == null;
+	}
+
+	@Override
+	public void markScoped() {
+		this.state.markScoped();
+	}
+
+	@Override
+	public void discard() {
+		this.state.discard();
+	}
+
+	@Override
+	public void lose(String reason, @Nullable Throwable cause) {
+		this.state.lose(reason, cause);
+	}
+
+	@Override
+	public boolean hasExpired() {
+		Renewal renewal = this.state.renewal;
+		return renewal.remainingNanos() <= 0 && (!this.state.isAutoExtended() || renewal.endsByMaxHold());
+	}
+
+	@Override
+	public Cancellable schedule(Duration delay, Runnable task) {
+		return this.client.nodes().time.scheduleForWaiter(Nanos.of(delay), () -> this.state.caller.execute(task));
 	}
 
 	@Override
@@ -306,449 +264,22 @@ final class DefaultLockHandle implements LockHandle, Scopable, Renewal.Lock, Act
 
 	@Override
 	public void fenced(RedlockObserver.Fencing outcome) {
-		this.nodes.events.observe((observer) -> observer.fenced(this.settings.name(), outcome));
-	}
-
-	@Override
-	public Cancellable schedule(Duration delay, Runnable task) {
-		return this.nodes.time.scheduleForWaiter(Nanos.of(delay), () -> this.caller.execute(task));
-	}
-
-	@Override
-	public LockHandle extend(Duration ttl) {
-		checkExtension(ttl);
-		try {
-			return extendedOrThrow(this.nodes.time.await(this.renewal.extend(ttl)));
-		}
-		catch (ExecutionException ex) {
-			throw new IllegalStateException(ex.getCause());
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-			throw new RedlockException("Interrupted while extending the lock on " + this.resources, ex);
-		}
-	}
-
-	@Override
-	public CompletableFuture<LockHandle> extendAsync(Duration ttl) {
-		checkExtension(ttl);
-		return this.renewal.extend(ttl).thenApplyAsync(this::extendedOrThrow, this.caller);
-	}
-
-	private void checkExtension(Duration ttl) {
-		StackReserve.check();
-		Validity.check(ttl, this.settings.driftFactor());
-		this.nodes.ttls.warnIfAboveQuarantine("TTL", ttl);
-	}
-
-	private LockHandle extendedOrThrow(boolean extended) {
-		if (extended) {
-			return this;
-		}
-		ensureValid();
-		throw ended();
-	}
-
-	/**
-	 * Convert this lock to a read lock by sending an extension request for a read lock.
-	 * The lock stays valid during the conversion, because a node that still has the
-	 * exclusive key also keeps writers out.
-	 */
-	@Override
-	public LockHandle downgrade() {
-		StackReserve.check();
-		if (permits() != 1 || this.resources.size() > 1) {
-			throw new IllegalStateException("Cannot downgrade the lock on " + this.resources
-					+ ": only an exclusive lock on a single resource can become a read lock");
-		}
-		ThreadScopes.get().checkNoOuterScope(this, true);
-		CompletableFuture<Boolean> confirmed;
-		synchronized (this) {
-			ensureValid();
-			this.downgraded = true;
-			this.votes.lease.replaceRequest(this.votes.lease.request().downgraded());
-			confirmed = this.renewal.extend(ttl());
-		}
-		resumeWaiters();
-		try {
-			return extendedOrThrow(this.nodes.time.await(confirmed));
-		}
-		catch (ExecutionException ex) {
-			throw new IllegalStateException(ex.getCause());
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-			return this;
-		}
-	}
-
-	@Override
-	public void markScoped() {
-		this.scoped = true;
-	}
-
-	/**
-	 * Bind this lock to the given thread. If the thread terminates without unlocking, the
-	 * lock is reported as lost and its keys are deleted.
-	 */
-	void ownedBy(Thread thread) {
-		markScoped();
-		this.renewal.owner = thread;
-	}
-
-	@Override
-	public String detach() {
-		StackReserve.check();
-		if (this.scoped) {
-			throw new IllegalStateException("Cannot detach the lock on " + this.resources
-					+ " because it is released when its scope ends. Obtain the lock with acquire() or tryAcquire() instead");
-		}
-		ensureValid();
-		boolean copy = this.shared != null && !this.shared.close();
-		if (copy) {
-			// Confirm the lock first, because a copy must not restore a lost lock.
-			CompletableFuture<Boolean> confirmed = this.renewal.extend(ttl());
-			this.nodes.time.join(confirmed);
-		}
-		Duration keep;
-		String reference;
-		synchronized (this) {
-			ensureValid();
-			keep = timeToStayDetached();
-			reference = describe(keep).format(this.client.values().get());
-			this.detached = true;
-			this.state = State.RELEASING;
-			this.client.active().keyListener.keysRemain(keep, true);
-			this.renewal.stop();
-		}
-		Lease lease = copy ? copyReadLock() : this.votes.lease;
-		VotingRound round = ValueSwap.run(this.nodes, lease, LockReference.valueOf(reference), keep, true);
-		if (!round.isWon() || (copy && this.renewal.remainingNanos() <= 0)) {
-			if (copy) {
-				this.nodes.releaseInBackground(lease);
-				this.nodes.releaseInBackground(round.lease);
-			}
-			endAsLost("no quorum of nodes confirmed that it was detached (" + round + ")", round.lastError(), true);
-			throw ended();
-		}
-		if (copy) {
-			releaseOnNodes(Duration.ZERO, null);
-		}
-		resumeWaiters();
-		endRelease(null);
-		return reference;
-	}
-
-	/**
-	 * Add a reader with a new lock value on the nodes. That reader can be detached
-	 * without affecting the other readers of the shared lease.
-	 */
-	private Lease copyReadLock() {
-		LockRequest request = new LockRequest(this.resources, this.client.values().get(), ttl(), LockRequest.NO_TOKEN,
-				1, LockRequest.SHARED, 0, null);
-		Lease lease = new Lease(request, this.nodes.time.nanoTime(), this.nodes.members.size());
-		this.nodes.sendToAll(this.nodes.open(LockCommand.REPAIR, request, lease, null));
-		return lease;
-	}
-
-	/**
-	 * Return how long the nodes keep the lock after {@link #detach()}. The result is the
-	 * TTL, capped at the remainder of {@code maxHold}. However, the result is never less
-	 * than the remainder of {@code holdAtLeast}.
-	 */
-	private Duration timeToStayDetached() {
-		Duration maxHold = this.settings.maxHold();
-		long nanos = Math.min(ttl().toNanos(), (maxHold != null) ? Nanos.of(maxHold.minus(heldFor())) : Nanos.FOREVER);
-		return Duration.ofMillis(Math.max(Math.max(nanos / 1_000_000, 1), timeToKeep(Duration.ZERO).toMillis()));
-	}
-
-	private LockReference describe(Duration keep) {
-		LockRequest request = this.votes.lease.request().withTtl(ttl());
-		long now = this.nodes.time.wallClockMicros();
-		return new LockReference(request.isFenced() ? request.withTokens(this.token, 1) : request,
-				Math.max(now - heldFor().toNanos() / 1000, 0), now + keep.toMillis() * 1000,
-				this.settings.holdAtLeast(), this.settings.maxHold());
-	}
-
-	@Override
-	public void extended() {
-		Duration remaining = remainingValidity();
-		this.client.active().keyListener.keysRemain(remaining, false);
-		this.nodes.events.fire(LockExtendedEvent.class,
-				(set) -> new LockExtendedEvent(set, this.id, this.resources, optionalToken(), remaining));
-	}
-
-	@Override
-	public boolean release(Duration delay) {
-		checkRelease();
-		this.nodes.ttls.warnIfAboveQuarantine("holdAtLeast", LockRules.require("delay", delay, LockRules::holdAtLeast));
-		return wasValidOrThrow(releaseAndWait(delay));
-	}
-
-	@Override
-	public CompletableFuture<Boolean> releaseAsync() {
-		checkRelease();
-		return releaseThen(DefaultLockHandle::wasValidOrThrow);
-	}
-
-	/**
-	 * Release the lock. If no quorum confirms the release, the failure is logged and
-	 * published as an event, but no exception is thrown.
-	 */
-	@Override
-	public void close() {
-		checkRelease();
-		if (releaseAndWait(Duration.ZERO) instanceof LockLostException first) {
-			throw forCaller(first);
-		}
-	}
-
-	/** Check a release that the application requests instead of leaving it to a scope. */
-	private void checkRelease() {
-		boolean inScope = ThreadScopes.get().checkNoOuterScope(this, false);
-		if ((inScope || !this.scoped) && permits() == 1 && isValid()) {
-			this.client.transactions().releasing(this, this.settings.name());
-		}
-	}
-
-	private static boolean wasValidOrThrow(@Nullable RedlockException problem) {
-		if (problem instanceof LockReleaseException first) {
-			throw new LockReleaseException(first.getResources(), first.getAttempt(), String.valueOf(first.getMessage()),
-					first);
-		}
-		return problem == null;
-	}
-
-	/**
-	 * Release the lock and, unless the release is asynchronous, wait for the nodes to
-	 * respond.
-	 * @return the exception to report if the lock was lost or the release was not
-	 * confirmed, or {@code null} otherwise
-	 */
-	@Nullable RedlockException releaseAndWait(Duration keep) {
-		try {
-			StackReserve.check();
-		}
-		catch (StackOverflowError ex) {
-			// This thread has too little stack space left, so release the lock on
-			// another thread. Otherwise, the lock would be renewed forever.
-			this.caller.execute(() -> beginRelease(timeToKeep(keep)));
-			throw ex;
-		}
-		beginRelease(timeToKeep(keep));
-		if (this.settings.asyncRelease()) {
-			return this.loss;
-		}
-		this.nodes.time.join(this.released);
-		return this.released.join();
-	}
-
-	/**
-	 * Release the lock without blocking.
-	 * @param next called on the callback executor with the result that
-	 * {@link #releaseAndWait} would return
-	 */
-	<T> CompletableFuture<T> releaseThen(Function<@Nullable RedlockException, T> next) {
-		try {
-			StackReserve.check();
-			beginRelease(timeToKeep(Duration.ZERO));
-			if (this.settings.asyncRelease()) {
-				LockLostException known = this.loss;
-				return CompletableFuture.supplyAsync(() -> next.apply(known), this.caller);
-			}
-		}
-		catch (StackOverflowError ex) {
-			this.caller.execute(() -> beginRelease(timeToKeep(Duration.ZERO)));
-		}
-		return this.released.thenApplyAsync(next, this.caller);
-	}
-
-	/** Run a non-blocking action when the lock has been released or lost. */
-	void whenEnded(Runnable action) {
-		CompletionStage<@Nullable RedlockException> ended = this.released;
-		ended.thenRun(action);
-	}
-
-	@Override
-	public void discard() {
-		beginRelease(Duration.ZERO);
-	}
-
-	/**
-	 * Return how long the nodes must keep the keys after the release. The result is the
-	 * requested time or the remainder of {@code holdAtLeast}, whichever is longer. A
-	 * positive result also includes the drift allowance and is rounded down to whole
-	 * milliseconds.
-	 */
-	private Duration timeToKeep(Duration wanted) {
-		long left = Math.max(
-				this.renewal.heldSince + Nanos.of(this.settings.holdAtLeast()) - this.nodes.time.nanoTime(),
-				Nanos.of(wanted));
-		if (left <= 0) {
-			return Duration.ZERO;
-		}
-		long drift = Validity.driftNanos(Duration.ofNanos(left), this.settings.driftFactor());
-		return Duration.ofMillis(Duration.ofNanos(left + drift).toMillis());
-	}
-
-	/**
-	 * Invalidate the lock, then hand it off to a local waiter or release it on the nodes.
-	 * Has no effect if the lock was already released or lost.
-	 */
-	private void beginRelease(Duration keep) {
-		WaitQueue queue = this.client.queues().find(this.resources);
-		WaitQueue successors;
-		synchronized (this) {
-			if (this.state != State.HELD || !this.renewal.checkHeld()) {
-				return;
-			}
-			successors = (keep.isZero() && !this.renewal.isExtending()
-					&& Handoff.isAllowed(this.votes.lease, this.nodes.time.nanoTime())) ? queue : null;
-			this.state = State.RELEASING;
-			if (!keep.isZero()) {
-				this.client.active().keyListener.keysRemain(keep, true);
-			}
-			this.renewal.stop();
-			if (successors == null) {
-				// Send the release while holding the monitor, so that a concurrent
-				// release call cannot return before the request has been sent.
-				sendRelease(keep, queue);
-			}
-		}
-		// The calls below acquire the monitor of a waiter. To avoid a deadlock, they
-		// must be made without holding the monitor of this lock.
-		if (successors != null) {
-			if (successors.handOff(
-					new Handoff(this.votes, ttl(), this.renewal.deadline, this.settings, () -> endRelease(null)))) {
-				return;
-			}
-			sendRelease(keep, queue);
-		}
-		// Wake the local waiters even if the keys stay on the nodes, so that the first
-		// waiter learns when the keys expire.
-		resumeWaiters();
-	}
-
-	private void sendRelease(Duration keep, @Nullable WaitQueue queue) {
-		// Ask the connections to delay the release briefly, so that it is sent together
-		// with the next local lock attempt. Another instance then cannot take the lock
-		// between the two requests.
-		if (this.settings.asyncRelease() || (queue != null
-				&& ((this.settings.permits() == 1) ? queue.hasWaiters() : queue.hasInactiveWaiters()))) {
-			this.nodes.members.forEach((member) -> member.node.linger());
-		}
-		boolean sent = releaseOnNodes(keep, (round, node, vote) -> {
-			if (round.isSettled()) {
-				endRelease(round);
-			}
-		});
-		if (!sent) {
-			endRelease(null);
-		}
-	}
-
-	/** Give up this lock's claim to the keys, and return whether a request was sent. */
-	private boolean releaseOnNodes(Duration keep, VotingRound.@Nullable Owner owner) {
-		if (this.shared != null) {
-			return this.shared.leave(keep, owner);
-		}
-		this.nodes.release(this.votes.lease, keep, owner);
-		return true;
-	}
-
-	private void resumeWaiters() {
-		WaitQueue queue = this.client.queues().find(this.resources);
-		if (queue != null) {
-			queue.released(this.votes.lease);
-		}
-	}
-
-	/**
-	 * Report the outcome of the release. Only the first call has an effect.
-	 * @param round the votes on the release, or {@code null} if the lock was handed off
-	 * to a local waiter, left to other readers, or detached with {@link #detach()}
-	 */
-	private synchronized void endRelease(@Nullable VotingRound round) {
-		if (this.state == State.RELEASING) {
-			this.state = State.RELEASED;
-			RedlockException problem = reportRelease(round);
-			this.client.active().ended(this);
-			this.released.complete(problem);
-		}
-	}
-
-	@GuardedBy("this")
-	private @Nullable RedlockException reportRelease(@Nullable VotingRound round) {
-		if (round != null && round.isUnreachable()) {
-			LockReleaseException error = new LockReleaseException(this.resources, round.snapshot(), "The release of "
-					+ this.resources
-					+ " was not confirmed by a quorum. It is retried when the nodes recover; otherwise the keys expire within "
-					+ LockRules.format(ttl()) + " (" + round + ")", round.lastError());
-			logger.warn("{}", error.getMessage());
-			this.nodes.events.fire(LockReleaseFailedEvent.class,
-					(set) -> new LockReleaseFailedEvent(set, this.id, this.resources, optionalToken(), error));
-			observeEnd(RedlockObserver.End.UNCONFIRMED);
-			return error;
-		}
-		boolean wasValid = round == null || !round.isDenied();
-		if (wasValid) {
-			observeEnd(RedlockObserver.End.RELEASED);
-		}
-		else {
-			reportLoss(
-					recordLoss("its keys were missing from too many nodes when it was released (" + round + ")", null));
-		}
-		logger.debug("Released {}: {}", this.resources, (round != null) ? round : "handed off or detached");
-		this.nodes.events.fire(LockReleasedEvent.class,
-				(set) -> new LockReleasedEvent(set, this.id, this.resources, optionalToken(), wasValid));
-		return this.loss;
-	}
-
-	private OptionalLong optionalToken() {
-		return this.votes.request.isFenced() ? OptionalLong.of(this.token) : OptionalLong.empty();
-	}
-
-	private void observeEnd(RedlockObserver.End end) {
-		if (this.nodes.events.isObserved()) {
-			Duration held = heldFor();
-			this.nodes.events.observe((observer) -> observer.ended(this.settings.name(), end, held));
-		}
-	}
-
-	private Duration heldFor() {
-		return Duration.ofNanos(this.nodes.time.nanoTime() - this.renewal.heldSince);
-	}
-
-	@Override
-	public LockStatus status() {
-		return new LockStatus(this.resources, this.settings.name(), heldFor(), remainingValidity(),
-				this.renewal.extensions, optionalToken(), this.caller.threadName);
-	}
-
-	/**
-	 * Return a hash code that does not depend on object identity, so that simulation
-	 * tests are reproducible.
-	 */
-	@Override
-	public int hashCode() {
-		return value().hashCode();
+		this.client.nodes().events.observe((observer) -> observer.fenced(this.state.settings.name(), outcome));
 	}
 
 	@Override
 	public boolean equals(@Nullable Object other) {
-		return this == other;
+		return other instanceof DefaultLockHandle handle && this.state.equals(handle.state);
+	}
+
+	@Override
+	public int hashCode() {
+		return this.state.hashCode();
 	}
 
 	@Override
 	public String toString() {
-		return "LockHandle[resources=" + this.resources + ", state=" + this.state + ", remainingValidity="
-				+ remainingValidity() + "]";
-	}
-
-	private enum State {
-
-		HELD, LOST, RELEASING, RELEASED
-
+		return this.state.toString();
 	}
 
 }

@@ -33,6 +33,7 @@ import io.github.redlock.RedlockException;
 import io.github.redlock.RedlockStatus;
 import io.github.redlock.RedlockStatus.NodeStatus;
 import io.github.redlock.internal.concurrent.Awaiter;
+import io.github.redlock.internal.concurrent.BackgroundLogger;
 import io.github.redlock.internal.concurrent.CallbackFuture;
 import io.github.redlock.internal.concurrent.CallerContext;
 import io.github.redlock.internal.concurrent.StackReserve;
@@ -52,7 +53,6 @@ import io.github.redlock.internal.scope.ThreadScopes;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Default {@link Redlock} implementation, which runs the Redlock algorithm on independent
@@ -66,8 +66,8 @@ import org.slf4j.LoggerFactory;
  * only if the token exceeds the node's fencing counter.</li>
  * <li>{@link Renewal} extends a held lock, and reports it as lost when its deadline
  * passes or its keys are missing from too many nodes.</li>
- * <li>{@link DefaultLockHandle} invalidates the lock locally before it releases the lock
- * on the nodes or hands it off to a local waiter.</li>
+ * <li>{@link LockState} invalidates the lock locally before it releases the lock on the
+ * nodes or hands it off to a local waiter.</li>
  * </ul>
  * <p>
  * Blocking and asynchronous calls share one non-blocking state machine. The state machine
@@ -82,7 +82,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DefaultRedlock implements Redlock, OptionsValidator {
 
-	private static final Logger logger = LoggerFactory.getLogger(DefaultRedlock.class);
+	private static final Logger logger = BackgroundLogger.of(DefaultRedlock.class);
 
 	private final LockContext client;
 
@@ -522,7 +522,7 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	 * Return an unordered snapshot of the locks that this client holds.
 	 */
 	public List<LockHandle> held() {
-		return this.active.held();
+		return this.active.held().stream().<LockHandle>map((lock) -> new DefaultLockHandle((LockState) lock)).toList();
 	}
 
 	/**
@@ -563,6 +563,7 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 			this.client.queues().unsubscribe();
 			this.nodes.members.forEach(ManagedNode::close);
 			this.config.onClose.forEach(Runnable::run);
+			BackgroundLogger.flush(Duration.ofSeconds(1));
 		}
 	}
 

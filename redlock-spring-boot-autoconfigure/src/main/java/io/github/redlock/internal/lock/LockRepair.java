@@ -1,7 +1,12 @@
 package io.github.redlock.internal.lock;
 
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 
 import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.node.LockCommand;
@@ -16,12 +21,20 @@ import org.jspecify.annotations.Nullable;
  * wins a contended lock often holds it on only the minimum number of nodes, and would
  * lose the lock if one of those nodes failed.
  * <p>
- * Missing keys are set only after a quorum has confirmed that the lock is still held.
- * Otherwise, a repair could restore a lock that was lost and hide the fact that another
- * client held it in the meantime.
+ * A repair must not restore a lock that was lost, because that would hide the fact that
+ * another client held it in the meantime. Missing keys are therefore set only while the
+ * lock is valid, and only if one of the following shows that it is still held:
+ * <ul>
+ * <li>A quorum has just confirmed the lock.</li>
+ * <li>A quorum is still possible, and no node has lost a key that should still exist.
+ * This is the case in a rolling restart, when one node returns and the next one
+ * leaves.</li>
+ * </ul>
+ * In the second case, a forced release may have deleted the keys on the unavailable
+ * nodes. The nodes that such a release has reached therefore reject the repair.
  * <p>
- * All work is done while holding the monitor of the lock handle, so that no repair
- * request is sent after the release.
+ * All work is done while holding the monitor of the lock, so that no repair request is
+ * sent after the release.
  */
 final class LockRepair {
 
@@ -52,6 +65,12 @@ final class LockRepair {
 
 	private @Nullable Cancellable timer;
 
+	/** The voting round from which the current validity of the lock is measured. */
+	private @Nullable VotingRound lastRenewal;
+
+	/** The latest repair of each node since {@link #lastRenewal}. */
+	private final Map<Integer, VotingRound> repairs = new HashMap<>(0);
+
 	LockRepair(Object monitor, NodeGroup nodes, Lease lease, LongSupplier remainingMillis) {
 		this.monitor = monitor;
 		this.nodes = nodes;
@@ -65,6 +84,7 @@ final class LockRepair {
 	 * round, a separate check is scheduled to find those nodes.
 	 */
 	void start(VotingRound won) {
+		this.lastRenewal = won;
 		if (won.command == LockCommand.ACQUIRE) {
 			watch(won);
 		}
@@ -73,11 +93,46 @@ final class LockRepair {
 		}
 	}
 
+	/** Examine the votes of a successful extension. */
+	void renewed(VotingRound won) {
+		this.lastRenewal = won;
+		this.repairs.clear();
+		watch(won);
+	}
+
+	/** Examine the votes of a failed extension when all nodes have voted. */
+	void watchFailed(VotingRound failed) {
+		Runnable examine = () -> {
+			if (failed.isComplete()) {
+				later(0, () -> repairableNodes(failed).forEach(this::repair));
+			}
+		};
+		failed.attach((round, node, vote) -> examine.run());
+		examine.run();
+	}
+
+	/** Return the nodes on which a round found no keys, if it is safe to set them. */
+	List<Integer> repairableNodes(VotingRound round) {
+		VotingRound renewal = Objects.requireNonNull(this.lastRenewal);
+		if (!round.isComplete() || round.isDenied()) {
+			return List.of();
+		}
+		boolean keyVanished = nodeIndexes()
+			.anyMatch((node) -> this.repairs.getOrDefault(node, renewal).voteOf(node) instanceof Vote.Granted
+					&& !(round.voteOf(node) instanceof Vote.Granted || round.voteOf(node) instanceof Vote.Failed));
+		return (keyVanished && !round.isWon()) ? List.of()
+				: nodeIndexes().filter((node) -> round.voteOf(node) instanceof Vote.Missing).boxed().toList();
+	}
+
+	private IntStream nodeIndexes() {
+		return IntStream.range(0, this.nodes.members.size());
+	}
+
 	/**
 	 * Examine the votes of a successful voting round to find the nodes that lack the
 	 * keys. Votes that arrive later are examined too.
 	 */
-	void watch(VotingRound won) {
+	private void watch(VotingRound won) {
 		won.attach(this::react);
 		for (int node = 0; node < this.nodes.members.size(); node++) {
 			react(won, node, won.voteOf(node));
@@ -113,8 +168,10 @@ final class LockRepair {
 
 	private void repair(int node) {
 		Duration ttl = Duration.ofMillis(Math.max(this.remainingMillis.getAsLong(), 1));
-		this.nodes.sendTo(node,
-				this.nodes.open(LockCommand.REPAIR, this.lease.request().withTtl(ttl), this.lease, this::react));
+		VotingRound round = this.nodes.open(LockCommand.REPAIR, this.lease.request().withTtl(ttl), this.lease,
+				this::react);
+		this.repairs.put(node, round);
+		this.nodes.sendTo(node, round);
 	}
 
 	private Cancellable later(long delay, Runnable task) {

@@ -3,7 +3,9 @@ package io.github.redlock.internal.lock;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
+import io.github.redlock.internal.concurrent.BackgroundLogger;
 import io.github.redlock.internal.concurrent.Nanos;
 import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.node.LockCommand;
@@ -15,7 +17,6 @@ import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.VotingRound;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Extends one lock and tracks the deadline at which it expires. The deadline moves
@@ -23,8 +24,8 @@ import org.slf4j.LoggerFactory;
  * deadline passes or when too many nodes no longer have its keys. A single timer fires at
  * the next extension, the next retry or the deadline, whichever comes first.
  * <p>
- * The state of this class is guarded by the monitor of the lock handle. Requests are sent
- * while holding that monitor, so no extension is sent after the release.
+ * The state of this class is guarded by the monitor of the lock. Requests are sent while
+ * holding that monitor, so no extension is sent after the release.
  */
 final class Renewal implements VotingRound.Owner, Runnable {
 
@@ -35,7 +36,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 
 	private static final int TRIES_PER_REMAINING_VALIDITY = 4;
 
-	private static final Logger logger = LoggerFactory.getLogger(Renewal.class);
+	private static final Logger logger = BackgroundLogger.of(Renewal.class);
 
 	private final Lock lock;
 
@@ -98,6 +99,15 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	 */
 	volatile @Nullable Thread owner;
 
+	/**
+	 * Whether the lock is waiting for a callback thread. Such a lock is not renewed,
+	 * because no one could release it if it were never delivered.
+	 */
+	volatile boolean undelivered;
+
+	/** Checks whether the holder has dropped its handle, until that has been reported. */
+	private volatile @Nullable BooleanSupplier leakCheck;
+
 	Renewal(Lock lock, LockContext client, Lease lease, Duration ttl, long heldSince, LockSettings settings) {
 		this.lock = lock;
 		this.nodes = client.nodes();
@@ -111,13 +121,24 @@ final class Renewal implements VotingRound.Owner, Runnable {
 		this.deadline = computeDeadline();
 	}
 
+	/** Record that the holder of a renewed lock has received its handle. */
+	void delivered(BooleanSupplier handleUnreachable) {
+		this.leakCheck = handleUnreachable;
+		if (this.undelivered) {
+			synchronized (this.lock) {
+				this.undelivered = false;
+				schedule();
+			}
+		}
+	}
+
 	private long computeDeadline() {
 		long end = Validity.deadline(this.confirmedAt, this.ttl, this.settings.driftFactor());
 		Duration maxHold = this.settings.maxHold();
 		return (maxHold != null) ? this.heldSince + Math.min(end - this.heldSince, Nanos.of(maxHold)) : end;
 	}
 
-	private boolean endsByMaxHold() {
+	boolean endsByMaxHold() {
 		Duration maxHold = this.settings.maxHold();
 		return maxHold != null && this.deadline - this.heldSince >= Nanos.of(maxHold);
 	}
@@ -145,6 +166,10 @@ final class Renewal implements VotingRound.Owner, Runnable {
 		}
 		else if (last != null) {
 			this.lock.lose("its validity ended before an extension was confirmed (" + last + ")", last.lastError());
+		}
+		else if (this.undelivered && this.settings.autoExtend()) {
+			this.lock.lose("its validity ended before a callback thread was free to deliver it; limit the number of"
+					+ " asynchronous calls whose callbacks block", null);
 		}
 		else {
 			this.lock.lose("its validity ended before it was released"
@@ -181,7 +206,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	}
 
 	private boolean renewsNext() {
-		return this.settings.autoExtend() && this.round == null && !endsByMaxHold();
+		return this.settings.autoExtend() && !this.undelivered && this.round == null && !endsByMaxHold();
 	}
 
 	/**
@@ -201,6 +226,11 @@ final class Renewal implements VotingRound.Owner, Runnable {
 			Thread thread = this.owner;
 			if (thread != null && !thread.isAlive()) {
 				this.lock.lose("thread '" + thread.getName() + "' terminated without calling unlock()", null);
+			}
+			BooleanSupplier leaked = this.leakCheck;
+			if (leaked != null && leaked.getAsBoolean() && !this.stopped) {
+				this.leakCheck = null;
+				this.lock.leaked();
 			}
 			if (checkHeld() && (this.retrying || renewsNext()) && this.nodes.time.nanoTime() - this.roundDueAt >= 0) {
 				VotingRound failed = this.round;
@@ -244,7 +274,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 
 	/**
 	 * Schedule the evaluation of the votes on the timer thread. This method runs on an
-	 * I/O thread, which must not wait for the monitor of the lock handle.
+	 * I/O thread, which must not wait for the monitor of the lock.
 	 */
 	@Override
 	public void voted(VotingRound votes, int node, Vote vote) {
@@ -279,7 +309,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 		this.extensions++;
 		if (checkHeld()) {
 			this.round = null;
-			this.repair.watch(won);
+			this.repair.renewed(won);
 			this.lock.extended();
 			complete(true);
 		}
@@ -291,6 +321,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 			this.lock.lose("its keys are missing from too many nodes (" + failed + ")", failed.lastError());
 			return;
 		}
+		this.repair.watchFailed(failed);
 		long pause = Math.min(Backoff.jitteredDelayNanos(this.settings, this.nodes.random),
 				remainingNanos() / TRIES_PER_REMAINING_VALIDITY);
 		this.roundDueAt = this.nodes.time.nanoTime() + Math.max(pause, MIN_RETRY_NANOS);
@@ -330,6 +361,8 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	interface Lock {
 
 		void extended();
+
+		void leaked();
 
 		void lose(String reason, @Nullable Throwable cause);
 

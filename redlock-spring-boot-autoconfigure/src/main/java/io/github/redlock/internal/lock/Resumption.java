@@ -9,14 +9,14 @@ import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.event.LockNotAcquiredEvent;
 import io.github.redlock.internal.concurrent.CallerContext;
 import io.github.redlock.internal.node.LockRequest;
-import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.quorum.Lease;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.VotingRound;
 
 /**
  * Implements {@code Redlock.resume}, which takes over a detached lock by replacing its
- * lock value in a {@link ValueSwap}.
+ * lock value in a {@link ValueSwap}. A call that fails restores the previous value, so
+ * the reference stays usable.
  */
 final class Resumption {
 
@@ -39,36 +39,58 @@ final class Resumption {
 		LockRequest request = this.reference.request();
 		Lease detached = Lease.existing(request, this.nodes.time.nanoTime(), this.nodes.members.size());
 		long heldMicros = Math.max(this.nodes.time.wallClockMicros() - this.reference.acquiredAtMicros(), 0);
-		VotingRound round = ValueSwap.run(this.nodes, detached, this.client.values().get(), ttl, false);
+		ValueSwap swap = new ValueSwap(this.nodes, detached, this.client.values().get(), timeToKeep(ttl));
+		VotingRound round = swap.run(false);
 		if (!round.isWon()) {
+			swap.undo();
 			throw explain(round);
 		}
-		DefaultLockHandle lock = new DefaultLockHandle(this.client, round, request.resources(), ttl,
+		LockState lock = new LockState(this.client, round, request.resources(), ttl,
 				detached.requestedAt - TimeUnit.MICROSECONDS.toNanos(heldMicros), this.settings, List.of(round),
 				new CallerContext(this.client.callbacks()), null);
-		if (!lock.isValid()) {
+		if (lock.renewal.endsByMaxHold() && !lock.isValid()) {
 			this.nodes.releaseInBackground(round.lease);
-			throw fail(round, Reason.EXPIRED, "its TTL or maximum hold time has elapsed, so it was released");
+			this.nodes.releaseInBackground(detached);
+			throw fail(round, Reason.EXPIRED, "its maximum hold time has elapsed, so it was released");
 		}
+		if (!lock.isValid()) {
+			swap.undo();
+			throw fail(round, Reason.EXPIRED,
+					"a quorum confirmed it only after its validity had ended; use a longer TTL");
+		}
+		// Delete the previous value from nodes that missed the swap. Do so again at the
+		// end, because a simultaneous call may have restored that value on a node.
+		this.nodes.releaseInBackground(detached);
+		lock.whenEnded(() -> this.nodes
+			.releaseInBackground(Lease.existing(request, this.nodes.time.nanoTime(), this.nodes.members.size())));
 		lock.start();
+		DefaultLockHandle handle = DefaultLockHandle.deliver(lock);
 		this.nodes.events
-			.observe((observer) -> observer.acquired(this.settings.name(), lock, elapsed(round), Duration.ZERO));
-		return lock;
+			.observe((observer) -> observer.acquired(this.settings.name(), handle, elapsed(round), Duration.ZERO));
+		return handle;
+	}
+
+	/**
+	 * Return the TTL for the keys. It covers the rest of the detached lock's time, so
+	 * that a failed call does not shorten that time.
+	 */
+	private Duration timeToKeep(Duration ttl) {
+		long remaining = (this.reference.expiresAtMicros() - this.nodes.time.wallClockMicros()) / 1000;
+		long limit = Math.max(this.reference.request().ttl().toMillis(), this.reference.holdAtLeast().toMillis());
+		return Duration.ofMillis(Math.max(ttl.toMillis(), Math.min(remaining, limit)));
 	}
 
 	private LockNotAcquiredException explain(VotingRound round) {
 		if (!round.isDenied()) {
-			int consumed = round.votesOf(Vote.Granted.class).size() + round.votesOf(Vote.Missing.class).size();
 			return fail(round, Reason.NO_QUORUM,
-					"no quorum of nodes confirmed it. " + ((consumed > this.nodes.quorum.tolerated)
-							? "The reference is no longer usable; acquire the lock again"
-							: "The reference may still be usable; retry when the nodes are available"));
+					"no quorum of nodes confirmed it. The reference stays usable; retry when the nodes are available");
 		}
 		if (this.nodes.time.wallClockMicros() >= this.reference.expiresAtMicros()) {
 			return fail(round, Reason.EXPIRED, "the reference has expired; acquire the lock again");
 		}
-		return fail(round, Reason.NOT_FOUND, "the reference has already been used, or it does not match a lock on"
-				+ " these nodes (it was altered, the lock was deleted, or the key prefix or nodes differ)");
+		return fail(round, Reason.NOT_FOUND,
+				"the reference has already been used, another call is using it, or it does not match a lock on"
+						+ " these nodes (it was altered, the lock was deleted, or the key prefix or nodes differ)");
 	}
 
 	private LockNotAcquiredException fail(VotingRound round, Reason reason, String detail) {

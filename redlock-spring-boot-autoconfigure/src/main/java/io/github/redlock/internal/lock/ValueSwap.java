@@ -5,7 +5,6 @@ import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
-import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.quorum.Lease;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.VotingRound;
@@ -19,56 +18,47 @@ import io.github.redlock.internal.quorum.VotingRound;
  * {@link LockReference}. Resuming the lock replaces that derived value with a new random
  * value. A reference cannot simply contain the holder's value, because a delayed acquire
  * or repair request could set that value again and make a used reference valid again. In
- * contrast, no request creates a key with a derived value.
+ * contrast, a derived value only ever replaces the value of the call that detaches the
+ * lock, or of a call that has failed to resume it.
  */
-final class ValueSwap implements VotingRound.Owner {
+final class ValueSwap {
+
+	/** The lease of the new value. */
+	final Lease lease;
 
 	private final NodeGroup nodes;
 
-	private final Lease previous;
-
-	private final boolean awaitAll;
-
-	private final CompletableFuture<VotingRound> settled = new CompletableFuture<>();
-
-	private ValueSwap(NodeGroup nodes, Lease previous, boolean awaitAll) {
+	ValueSwap(NodeGroup nodes, Lease previous, String value, Duration ttl) {
 		this.nodes = nodes;
-		this.previous = previous;
-		this.awaitAll = awaitAll;
+		this.lease = new Lease(previous.request().swappedFor(value, ttl), nodes.time.nanoTime(), nodes.members.size());
 	}
 
 	/**
-	 * Replace the lock value and wait uninterruptibly for the outcome. If no quorum
-	 * confirms the swap, keys with the new value are deleted, and keys that still have
-	 * the previous value are left unchanged.
+	 * Replace the lock value and wait uninterruptibly for the outcome. The caller must
+	 * then remove the value that has lost from the nodes.
 	 * @param awaitAll whether to wait for every node instead of only a quorum. Without
 	 * this wait, another client's swap request could reach a slow node before this
 	 * client's request does. That node would then keep an obsolete key for a full TTL.
-	 * @return the voting round, whose lease contains the new value
 	 */
-	static VotingRound run(NodeGroup nodes, Lease previous, String value, Duration ttl, boolean awaitAll) {
-		ValueSwap swap = new ValueSwap(nodes, previous, awaitAll);
-		LockRequest request = previous.request().swappedFor(value, ttl);
-		Lease lease = new Lease(request, nodes.time.nanoTime(), nodes.members.size());
-		nodes.sendToAll(nodes.open(LockCommand.SWAP, request, lease, swap));
-		nodes.time.join(swap.settled);
-		VotingRound round = swap.settled.join();
-		if (!round.isWon()) {
-			nodes.releaseInBackground(lease);
-		}
-		return round;
+	VotingRound run(boolean awaitAll) {
+		CompletableFuture<VotingRound> settled = new CompletableFuture<>();
+		this.nodes
+			.sendToAll(this.nodes.open(LockCommand.SWAP, this.lease.request(), this.lease, (round, node, vote) -> {
+				if (awaitAll ? round.isComplete() : round.isSettled()) {
+					settled.complete(round);
+				}
+			}));
+		this.nodes.time.join(settled);
+		return settled.join();
 	}
 
-	@Override
-	public void voted(VotingRound round, int node, Vote vote) {
-		// After a successful swap, delete the previous value from any node that missed
-		// the swap. A failed swap must leave that value in place.
-		if (round.isComplete() && round.isWon()) {
-			this.nodes.releaseInBackground(this.previous);
-		}
-		if (this.awaitAll ? round.isComplete() : round.isSettled()) {
-			this.settled.complete(round);
-		}
+	/**
+	 * Restore the previous value in the background, on each node that has replaced it.
+	 */
+	void undo() {
+		LockRequest request = this.lease.request();
+		this.nodes.sendToAll(this.nodes.open(LockCommand.SWAP,
+				request.swappedFor(request.previousValue(), request.ttl()), this.lease, null));
 	}
 
 }

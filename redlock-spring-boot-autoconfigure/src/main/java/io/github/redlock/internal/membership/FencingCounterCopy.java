@@ -7,11 +7,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
+import io.github.redlock.internal.concurrent.BackgroundLogger;
 import io.github.redlock.internal.concurrent.TimeSource;
 import io.github.redlock.internal.node.MembershipStore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Synchronizes the fencing counters after the node list has changed. Each counter is read
@@ -31,7 +31,7 @@ record FencingCounterCopy(TimeSource time, List<MembershipStore> nodes, Consumer
 
 	private static final int BATCH_SIZE = 64;
 
-	private static final Logger logger = LoggerFactory.getLogger(FencingCounterCopy.class);
+	private static final Logger logger = BackgroundLogger.of(FencingCounterCopy.class);
 
 	void begin() {
 		copyBatch(0);

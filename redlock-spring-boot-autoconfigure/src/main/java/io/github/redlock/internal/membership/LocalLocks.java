@@ -1,9 +1,6 @@
 package io.github.redlock.internal.membership;
 
 import java.time.Duration;
-import java.util.List;
-
-import io.github.redlock.LockHandle;
 
 /**
  * Gives {@link Membership} access to the locks of this instance. The instance's heartbeat
@@ -12,7 +9,8 @@ import io.github.redlock.LockHandle;
  */
 public interface LocalLocks {
 
-	List<LockHandle> held();
+	/** Return the longest remaining validity of the held locks, or zero. */
+	Duration longestValidity();
 
 	int countHeld();
 

@@ -18,12 +18,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import io.github.redlock.RedlockStatus.MembershipStatus;
 import io.github.redlock.event.NodeListConflictEvent;
+import io.github.redlock.internal.concurrent.BackgroundLogger;
 import io.github.redlock.internal.concurrent.Nanos;
 import io.github.redlock.internal.membership.Heartbeat.State;
 import io.github.redlock.internal.node.MembershipStore;
 import io.github.redlock.internal.quorum.NodeGroup;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects instances whose node list is incompatible with this instance's list, and
@@ -58,7 +58,7 @@ public final class Membership implements LocalLocks.KeyListener {
 	 */
 	private static final int HEARTBEATS_TO_PROVE = 2;
 
-	private static final Logger logger = LoggerFactory.getLogger(Membership.class);
+	private static final Logger logger = BackgroundLogger.of(Membership.class);
 
 	/**
 	 * Completes when the startup check of the node list ends. The result describes the
@@ -212,7 +212,7 @@ public final class Membership implements LocalLocks.KeyListener {
 		// acquired concurrently and is missed here, its call to 'keysRemain()' raises the
 		// expiry time again.
 		this.recordUntil = now + minimumNanos;
-		long held = this.active.held().stream().mapToLong((lock) -> lock.remainingValidity().toNanos()).max().orElse(0);
+		long held = this.active.longestValidity().toNanos();
 		this.recordUntil = now + Math.max(Math.max(held, this.leftKeysUntil - now), minimumNanos);
 	}
 

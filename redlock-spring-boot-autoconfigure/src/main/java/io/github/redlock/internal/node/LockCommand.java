@@ -27,12 +27,12 @@ public enum LockCommand {
 	EXTEND,
 
 	/**
-	 * Set the keys of a lock on a node where they are missing. A quorum must already have
-	 * confirmed the lock. The node locks all resources unless another client holds one of
-	 * them, even if there are earlier waiters or higher fencing counters. The node also
-	 * raises the fencing counters to the caller's token and removes the caller from the
-	 * queues. The response is {@link Vote.Granted}, {@link Vote.Held} or
-	 * {@link Vote.Taken}.
+	 * Set the keys of a lock on a node where they are missing. The caller must hold a
+	 * valid lock, and its release must not have been forced. The node locks all resources
+	 * unless another client holds one of them, even if there are earlier waiters or
+	 * higher fencing counters. The node also raises the fencing counters to the caller's
+	 * token and removes the caller from the queues. The response is {@link Vote.Granted},
+	 * {@link Vote.Held} or {@link Vote.Taken}.
 	 */
 	REPAIR,
 

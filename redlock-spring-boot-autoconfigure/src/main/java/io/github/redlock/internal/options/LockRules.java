@@ -61,6 +61,10 @@ public final class LockRules {
 		return (count < -1) ? violation("is below -1", "Use zero or more, or -1 for no limit") : Optional.empty();
 	}
 
+	public static Optional<Violation> waitForReplicas(int replicas) {
+		return (replicas < 0) ? violation("is negative", "Use zero or more") : Optional.empty();
+	}
+
 	public static Optional<Violation> retryPause(Duration pause) {
 		return notNegative(pause, "Use zero or more");
 	}

@@ -35,12 +35,6 @@ public final class ManagedNode {
 	private static final Set<LockCommand> SETTING = EnumSet.of(LockCommand.ACQUIRE, LockCommand.REPAIR,
 			LockCommand.SWAP);
 
-	/**
-	 * The commands that release a lock and must be resent until the node confirms them.
-	 */
-	private static final Set<LockCommand> RELEASING = EnumSet.of(LockCommand.RELEASE, LockCommand.RELEASE_LATER,
-			LockCommand.ROLLBACK);
-
 	public final LockNode node;
 
 	private final RequestTimeouts timeouts;
@@ -83,17 +77,22 @@ public final class ManagedNode {
 		if (round.command == LockCommand.RELEASE || round.command == LockCommand.ROLLBACK) {
 			round.lease.released = true;
 		}
-		if (!this.health.isActive() && !resume()) {
-			if (RELEASING.contains(round.command)) {
+		if (!this.health.isActive() && !resume() && !isAcceptedWhileUnavailable(round)) {
+			if (round.isRelease()) {
 				this.releases.add(round);
 			}
 			round.vote(this.index, this.health.unavailableVote(), this.time.nanoTime());
 			return;
 		}
-		if (SETTING.contains(round.command) && round.lease.keys[this.index] == null) {
+		if (SETTING.contains(round.command) && !round.isRelease() && round.lease.keys[this.index] == null) {
 			round.lease.keys[this.index] = Lease.Keys.REQUESTED;
 		}
 		dispatch(round);
+	}
+
+	private boolean isAcceptedWhileUnavailable(VotingRound round) {
+		return (round.command == LockCommand.EXTEND || round.isRelease()) && this.health.isResponding()
+				&& round.lease.keys[this.index] != null;
 	}
 
 	/**
@@ -139,7 +138,7 @@ public final class ManagedNode {
 		else {
 			this.health.failed(failure, probe);
 		}
-		if (RELEASING.contains(round.command)) {
+		if (round.isRelease()) {
 			this.releases.add(round);
 		}
 		else if (SETTING.contains(round.command) && failure.isUnanswered()) {
@@ -240,12 +239,18 @@ public final class ManagedNode {
 
 		/**
 		 * Process the node's response. A late response still confirms a release, even if
-		 * the request has already timed out.
+		 * the request has already timed out. A server that has lost its replica cannot
+		 * confirm a release, because that replica may be promoted with the keys.
 		 */
 		@Override
 		public void accept(Vote response) {
-			if (RELEASING.contains(this.round.command) && !(response instanceof Vote.Failed)) {
-				this.round.lease.keys[ManagedNode.this.index] = null;
+			if (this.round.isRelease() && !(response instanceof Vote.Failed)) {
+				if (ManagedNode.this.health.isUnreplicated()) {
+					ManagedNode.this.releases.add(this.round);
+				}
+				else {
+					this.round.lease.keys[ManagedNode.this.index] = null;
+				}
 			}
 			ManagedNode.this.timeouts.settle(this, response);
 		}

@@ -12,17 +12,17 @@ import io.github.redlock.event.NodeErrorEvent;
 import io.github.redlock.event.NodeUpEvent;
 import io.github.redlock.event.QuorumLostEvent;
 import io.github.redlock.event.QuorumRegainedEvent;
+import io.github.redlock.internal.concurrent.BackgroundLogger;
 import io.github.redlock.internal.concurrent.TimeSource;
 import io.github.redlock.internal.event.EventDispatcher;
 import io.github.redlock.internal.node.Vote;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tracks whether one node is available. A node becomes unavailable if it cannot be
  * reached, times out {@value #MAX_CONSECUTIVE_TIMEOUTS} times in a row, reports that it
- * cannot serve requests, or fails a probe. An unavailable node receives no lock requests
+ * cannot serve requests, or fails a probe. An unavailable node receives no new locks
  * until a probe succeeds. A probe is a test request that, like a lock request, writes a
  * key.
  * <p>
@@ -54,7 +54,7 @@ public final class NodeHealth {
 
 	private static final int MAX_REASONS = 20;
 
-	private static final Logger logger = LoggerFactory.getLogger(NodeHealth.class);
+	private static final Logger logger = BackgroundLogger.of(NodeHealth.class);
 
 	private final String node;
 
@@ -154,6 +154,21 @@ public final class NodeHealth {
 	}
 
 	/**
+	 * Return whether an unavailable node may still extend and release locks. For example,
+	 * a full server rejects only the requests that need memory.
+	 */
+	boolean isResponding() {
+		Vote.Failed last = this.lastFailure;
+		return !this.closed && last != null && !last.isUnanswered() && last.reason() != FailureReason.QUARANTINED;
+	}
+
+	/** Return whether the node is unavailable because its replicas do not acknowledge. */
+	boolean isUnreplicated() {
+		Vote.Failed last = this.lastFailure;
+		return !this.available.get() && last != null && last.reason() == FailureReason.UNREPLICATED;
+	}
+
+	/**
 	 * Return the vote for a request that is not sent because the node is unavailable.
 	 */
 	public Vote unavailableVote() {
@@ -170,10 +185,10 @@ public final class NodeHealth {
 			return;
 		}
 		this.consecutiveTimeouts.set(0);
-		this.backoffNanos = 0;
-		// If the node is marked as unavailable, this is a late response to an earlier
-		// request and does not prove that the node has recovered.
+		// If the node is marked as unavailable, a response to an earlier request, an
+		// extension or a release does not prove that the node has recovered.
 		if (this.available.get()) {
+			this.backoffNanos = 0;
 			this.failing = false;
 			this.loggedReasons.clear();
 		}
@@ -187,7 +202,7 @@ public final class NodeHealth {
 			return;
 		}
 		switch (failure.reason()) {
-			case UNREACHABLE, UNHEALTHY, QUARANTINED -> markUnavailable(failure);
+			case UNREACHABLE, UNHEALTHY, QUARANTINED, UNREPLICATED -> markUnavailable(failure);
 			case TIMEOUT -> {
 				if (this.consecutiveTimeouts.incrementAndGet() >= MAX_CONSECUTIVE_TIMEOUTS) {
 					markUnavailable(failure);

@@ -10,13 +10,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.github.redlock.internal.concurrent.BackgroundLogger;
 import io.github.redlock.internal.concurrent.CoalescingTimer;
 import io.github.redlock.internal.concurrent.TimeSource;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Retries the releases that one node has not confirmed. Each release is resent until the
@@ -35,7 +36,7 @@ final class PendingReleases {
 
 	static final int BATCH = 100;
 
-	private static final Logger logger = LoggerFactory.getLogger(PendingReleases.class);
+	private static final Logger logger = BackgroundLogger.of(PendingReleases.class);
 
 	private final String name;
 
@@ -156,9 +157,13 @@ final class PendingReleases {
 	private CompletableFuture<Vote> send(Pending release) {
 		Lease lease = release.lease;
 		long keepMillis = TimeUnit.NANOSECONDS.toMillis(release.keepUntil - this.time.nanoTime());
-		return (keepMillis > 0) ? this.sender.send(LockCommand.RELEASE_LATER,
-				lease.request().withTtl(Duration.ofMillis(keepMillis)), lease)
-				: this.sender.send(LockCommand.RELEASE, lease.request(), lease);
+		if (keepMillis <= 0) {
+			return this.sender.send(LockCommand.RELEASE, lease.request(), lease);
+		}
+		Duration keep = Duration.ofMillis(keepMillis);
+		return (release.replacement != null)
+				? this.sender.send(LockCommand.SWAP, lease.request().swappedFor(release.replacement, keep), lease)
+				: this.sender.send(LockCommand.RELEASE_LATER, lease.request().withTtl(keep), lease);
 	}
 
 	/**
@@ -192,14 +197,18 @@ final class PendingReleases {
 		 */
 		private final long keepUntil;
 
+		/** The lock value that takes over the keys, if they are not released. */
+		private final @Nullable String replacement;
+
 		private final long expiry;
 
 		private boolean resent;
 
 		private Pending(VotingRound release, long now) {
 			this.lease = release.lease;
-			this.keepUntil = release.start
-					+ ((release.command == LockCommand.RELEASE_LATER) ? release.request.ttl().toNanos() : 0);
+			this.replacement = (release.command == LockCommand.SWAP) ? release.request.value() : null;
+			boolean keeps = release.command == LockCommand.RELEASE_LATER || this.replacement != null;
+			this.keepUntil = release.start + (keeps ? release.request.ttl().toNanos() : 0);
 			this.expiry = now + this.lease.longestTtl.toNanos();
 		}
 

@@ -15,12 +15,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 import io.github.redlock.RedlockStatus.FailureReason;
+import io.github.redlock.internal.concurrent.BackgroundLogger;
 import io.github.redlock.internal.concurrent.DaemonThreads;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.redis.driver.ClusterConnector;
@@ -33,7 +35,6 @@ import io.github.redlock.internal.redis.script.ScriptCall;
 import io.github.redlock.internal.redis.script.ServerError;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.data.redis.RedisConnectionFailureException;
 import org.springframework.data.redis.connection.ClusterSlotHashUtil;
@@ -58,7 +59,7 @@ final class ClusterDispatcher implements Dispatcher {
 
 	private static final Pattern MOVED = Pattern.compile("MOVED (\\d{1,5}) (.*):(\\d{1,5})");
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterDispatcher.class);
+	private static final Logger logger = BackgroundLogger.of(ClusterDispatcher.class);
 
 	private final String node;
 
@@ -67,6 +68,8 @@ final class ClusterDispatcher implements Dispatcher {
 	private final LockKeys keys;
 
 	private final ServerCheck check;
+
+	private final Function<String, ReplicaRequirement> replicas;
 
 	private final LongSupplier clock;
 
@@ -88,12 +91,13 @@ final class ClusterDispatcher implements Dispatcher {
 
 	private volatile boolean refreshRequested;
 
-	ClusterDispatcher(ClusterConnector connector, LockKeys keys, ServerCheck check, LongSupplier clock,
-			Runnable onProgress) {
+	ClusterDispatcher(ClusterConnector connector, LockKeys keys, ServerCheck check,
+			Function<String, ReplicaRequirement> replicas, LongSupplier clock, Runnable onProgress) {
 		this.node = connector.cluster().node();
 		this.connector = connector;
 		this.keys = keys;
 		this.check = check;
+		this.replicas = replicas;
 		this.clock = clock;
 		this.onProgress = onProgress;
 		DaemonThreads.create("redlock-cluster-" + this.node, this::maintainTopology).start();
@@ -258,12 +262,7 @@ final class ClusterDispatcher implements Dispatcher {
 
 	@Override
 	public List<String> warnings() {
-		return this.shards.values()
-			.stream()
-			.map((shard) -> shard.error)
-			.filter(Objects::nonNull)
-			.map((error) -> String.valueOf(error.getMessage()))
-			.toList();
+		return this.shards.values().stream().flatMap((shard) -> shard.warnings().stream()).toList();
 	}
 
 	@Override
@@ -303,9 +302,10 @@ final class ClusterDispatcher implements Dispatcher {
 		private Shard(Address address) {
 			ClusterDispatcher cluster = ClusterDispatcher.this;
 			this.address = address;
-			this.dispatcher = new ServerDispatcher(
-					cluster.node + "-" + address, () -> ServerSession.open(cluster.node,
-							() -> cluster.connector.openShard(address), cluster.check, cluster.keys.probeKey(), true),
+			ReplicaRequirement replicas = cluster.replicas.apply(cluster.node + " (shard " + address + ")");
+			this.dispatcher = new ServerDispatcher(cluster.node + "-" + address, replicas,
+					() -> ServerSession.open(cluster.node, () -> cluster.connector.openShard(address), cluster.check,
+							cluster.keys.probeKey(), true, replicas),
 					cluster.clock, this);
 		}
 
@@ -343,6 +343,11 @@ final class ClusterDispatcher implements Dispatcher {
 			return true;
 		}
 
+		private List<String> warnings() {
+			Throwable current = this.error;
+			return (current != null) ? List.of(String.valueOf(current.getMessage())) : this.dispatcher.warnings();
+		}
+
 		private void probeIfFailed() {
 			Throwable before = this.error;
 			long now = ClusterDispatcher.this.clock.getAsLong();
@@ -350,7 +355,7 @@ final class ClusterDispatcher implements Dispatcher {
 				return;
 			}
 			this.nextProbeAt = now + TimeUnit.MILLISECONDS.toNanos(REFRESH_INTERVAL_MILLIS);
-			QueryCall probe = new QueryCall(LockScript.INFO, List.of(), "server");
+			QueryCall probe = new QueryCall(LockScript.PING, List.of());
 			CompletionStage<Object> result = probe.result;
 			result.thenRun(() -> {
 				// Any reply shows that the connection works. A failed connection has

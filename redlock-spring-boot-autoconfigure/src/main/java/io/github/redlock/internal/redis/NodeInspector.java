@@ -51,7 +51,8 @@ final class NodeInspector implements Inspectable {
 
 	/** Run {@code inspect.lua}, using the given function to send the script call. */
 	CompletableFuture<State> inspect(String resource, Consumer<ScriptCall> transport, String... arguments) {
-		List<String> keys = List.of(this.keys.lockKey(resource), this.keys.queueKey(resource));
+		List<String> keys = List.of(this.keys.lockKey(resource), this.keys.queueKey(resource),
+				this.keys.revocationKey(resource));
 		return query(transport, new QueryCall(LockScript.INSPECT, keys, arguments))
 			.thenApply((reply) -> new State(reply.stream().skip(1).map(NodeInspector::parseHolder).toList(),
 					Integer.parseInt(reply.get(0))));
@@ -105,15 +106,24 @@ final class NodeInspector implements Inspectable {
 
 	private CompletableFuture<List<String>> query(Consumer<ScriptCall> transport, QueryCall call) {
 		transport.accept(call);
+		// Repeat an unanswered query once, because an idle connection may have been
+		// dropped.
+		CompletableFuture<Object> result = call.result.thenCompose((reply) -> {
+			if (!(reply instanceof Vote.Failed failed && NodeErrors.isTimeout(failed.error()))) {
+				return call.result;
+			}
+			QueryCall second = new QueryCall(call.script, call.keys(), call.arguments().toArray(String[]::new));
+			transport.accept(second);
+			return second.result;
+		});
 		Vote timedOut = NodeErrors
 			.unreachable(new TimeoutException("No response within " + this.timeout.toMillis() + "ms"));
-		return call.result.completeOnTimeout(timedOut, this.timeout.toMillis(), TimeUnit.MILLISECONDS)
-			.thenApply((reply) -> {
-				if (reply instanceof Vote.Failed failed) {
-					throw new CompletionException(NestedExceptionUtils.getMostSpecificCause(failed.error()));
-				}
-				return QueryCall.texts(reply);
-			});
+		return result.completeOnTimeout(timedOut, this.timeout.toMillis(), TimeUnit.MILLISECONDS).thenApply((reply) -> {
+			if (reply instanceof Vote.Failed failed) {
+				throw new CompletionException(NestedExceptionUtils.getMostSpecificCause(failed.error()));
+			}
+			return QueryCall.texts(reply);
+		});
 	}
 
 	private synchronized void send(ScriptCall call) {

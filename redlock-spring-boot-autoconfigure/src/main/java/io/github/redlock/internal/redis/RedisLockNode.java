@@ -48,23 +48,35 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 
 	private final String address;
 
-	RedisLockNode(NodeConnector connector, boolean cluster, String address, LockKeys keys, ServerCheck check,
+	RedisLockNode(NodeConnector connector, NodeSettings settings, LockKeys keys, ServerCheck check,
 			Duration connectTime) {
 		super(connector.node(), keys);
 		this.connector = connector;
-		String name = connector.node();
-		LongSupplier clock = SystemTimeSource::systemNanoTime;
-		Function<Runnable, Dispatcher> dispatchers = (onProgress) -> cluster
-				? new ClusterDispatcher(new ClusterConnector(connector), keys, check, clock, onProgress)
-				: new ServerDispatcher(name,
-						() -> ServerSession.open(name, connector::openForScripts, check, keys.probeKey(), false), clock,
-						onProgress::run);
+		Function<Runnable, Dispatcher> dispatchers = (onProgress) -> createDispatcher(connector, settings, keys, check,
+				onProgress);
 		this.dispatcher = dispatchers.apply(() -> this.progressListeners.forEach(Runnable::run));
 		this.inspector = new NodeInspector(keys, () -> dispatchers.apply(() -> {
 		}), connectTime.plus(connector.readTimeout()));
 		this.check = check;
 		this.connectTime = connectTime;
-		this.address = address;
+		this.address = settings.address();
+	}
+
+	private static Dispatcher createDispatcher(NodeConnector connector, NodeSettings settings, LockKeys keys,
+			ServerCheck check, Runnable onProgress) {
+		LongSupplier clock = SystemTimeSource::systemNanoTime;
+		// Wait for half of the command timeout, and leave the rest for the round trip.
+		Duration timeout = connector.readTimeout().dividedBy(4);
+		Function<String, ReplicaRequirement> requirements = (server) -> new ReplicaRequirement(server,
+				settings.waitForReplicas(), timeout, clock);
+		if (settings.cluster()) {
+			return new ClusterDispatcher(new ClusterConnector(connector), keys, check, requirements, clock, onProgress);
+		}
+		String name = settings.name();
+		ReplicaRequirement replicas = requirements.apply(name);
+		return new ServerDispatcher(name, replicas,
+				() -> ServerSession.open(name, connector::openForScripts, check, keys.probeKey(), false, replicas),
+				clock, onProgress::run);
 	}
 
 	@Override
@@ -133,21 +145,26 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 
 	/**
 	 * Report the holders of a resource on this node.
-	 * @param free whether to send a second request that deletes the lock if one of the
-	 * reported holders still holds it
+	 * @param ordered whether the request must follow the lock requests that were sent
 	 */
-	CompletableFuture<State> inspect(String resource, boolean free) {
-		return free ? free(resource) : this.inspector.inspect(resource);
+	CompletableFuture<State> inspect(String resource, boolean ordered) {
+		return ordered ? this.inspector.inspect(resource, this::send) : this.inspector.inspect(resource);
 	}
 
-	private CompletableFuture<State> free(String resource) {
-		return this.inspector.inspect(resource, this::send).thenCompose((seen) -> {
-			String digests = seen.holders().stream().map(Holder::id).collect(Collectors.joining(" "));
-			return this.inspector.inspect(resource, this::send, digests).thenApply((current) -> {
-				notifyNextWaiter(resource);
-				return seen;
-			});
-		});
+	/**
+	 * Delete a lock if one of the given holders still holds it, and keep those holders
+	 * from restoring their keys on this node.
+	 */
+	CompletableFuture<?> revoke(String resource, List<Holder> holders) {
+		String digests = holders.stream().map(Holder::id).distinct().collect(Collectors.joining(" "));
+		// Double the TTL, because a holder may have extended its lock in the meantime.
+		long millis = 2 * holders.stream()
+			.filter((holder) -> holder.kind() != Inspectable.Kind.FOREIGN)
+			.mapToLong(Holder::ttlMillis)
+			.max()
+			.orElse(0);
+		return this.inspector.inspect(resource, this::send, digests, Long.toString(millis))
+			.thenRun(() -> notifyNextWaiter(resource));
 	}
 
 	/**

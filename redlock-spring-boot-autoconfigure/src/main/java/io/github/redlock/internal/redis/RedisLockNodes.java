@@ -10,12 +10,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 import io.github.redlock.internal.concurrent.DaemonThreads;
+import io.github.redlock.internal.node.Inspectable.Holder;
 import io.github.redlock.internal.node.Inspectable.State;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.redis.driver.ClusterConnector;
 import io.github.redlock.internal.redis.driver.NodeConnector;
 import io.github.redlock.internal.redis.script.LockKeys;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 
@@ -88,8 +90,17 @@ public final class RedisLockNodes implements AutoCloseable {
 	 * @param connectionFactory a started factory for any driver and topology
 	 */
 	public void add(String name, RedisConnectionFactory connectionFactory) {
-		NodeConnector connector = NodeConnector.of(name, connectionFactory, this.connectTimeout, this.readTimeout);
-		add(connector, ClusterConnector.supports(connectionFactory), name, this.check);
+		add(name, connectionFactory, null);
+	}
+
+	/**
+	 * Add a node that uses an existing connection factory.
+	 * @param waitForReplicas see {@link NodeSettings#waitForReplicas()}
+	 */
+	public void add(String name, RedisConnectionFactory connectionFactory, @Nullable Integer waitForReplicas) {
+		add(NodeConnector.of(name, connectionFactory, this.connectTimeout, this.readTimeout),
+				new NodeSettings(name, name, ClusterConnector.supports(connectionFactory), waitForReplicas),
+				this.check);
 	}
 
 	/**
@@ -101,27 +112,20 @@ public final class RedisLockNodes implements AutoCloseable {
 	 * thread-safe and may block. If it throws an exception, the connection attempt fails
 	 */
 	public void add(String name, Supplier<? extends RedisConnectionFactory> connectionFactories) {
-		add(name, name, false, connectionFactories);
+		add(new NodeSettings(name, name, false, null), connectionFactories);
 	}
 
 	/**
-	 * Add a node in the same way as {@link #add(String, Supplier)}, but with an address
-	 * that differs from the node name.
-	 * @param name the unique node name
-	 * @param address identifies the server when node lists are compared; instances must
-	 * not use the same address for different servers
-	 * @param cluster whether the factories connect to a Redis Cluster
-	 * @param connectionFactories creates a started factory for each connection
+	 * Add a node in the same way as {@link #add(String, Supplier)}, with more settings.
 	 */
-	public void add(String name, String address, boolean cluster,
-			Supplier<? extends RedisConnectionFactory> connectionFactories) {
-		add(new NodeConnector(name, connectionFactories, true, this.connectTimeout, this.readTimeout), cluster, address,
-				this.standaloneCheck);
+	public void add(NodeSettings settings, Supplier<? extends RedisConnectionFactory> connectionFactories) {
+		add(new NodeConnector(settings.name(), connectionFactories, true, this.connectTimeout, this.readTimeout),
+				settings, this.standaloneCheck);
 	}
 
-	private void add(NodeConnector connector, boolean cluster, String address, ServerCheck check) {
+	private void add(NodeConnector connector, NodeSettings settings, ServerCheck check) {
 		this.identities.expect(connector.node());
-		this.nodes.add(new RedisLockNode(connector, cluster, address, this.keys, check,
+		this.nodes.add(new RedisLockNode(connector, settings, this.keys, check,
 				this.connectTimeout.multipliedBy(CONNECT_PHASES)));
 	}
 
@@ -145,13 +149,29 @@ public final class RedisLockNodes implements AutoCloseable {
 	 */
 	public static Map<String, CompletableFuture<State>> inspect(List<? extends LockNode> nodes, String resource,
 			boolean free) {
+		List<RedisLockNode> redisNodes = nodes.stream()
+			.filter(RedisLockNode.class::isInstance)
+			.map(RedisLockNode.class::cast)
+			.toList();
 		Map<String, CompletableFuture<State>> states = new LinkedHashMap<>();
-		for (LockNode node : nodes) {
-			if (node instanceof RedisLockNode redis) {
-				states.put(node.name(), redis.inspect(resource, free));
-			}
+		redisNodes.forEach((node) -> states.put(node.name(), node.inspect(resource, free)));
+		if (free) {
+			// Revoke the holders of every node on all nodes. A holder could otherwise
+			// repair its lock from a node that this request does not reach.
+			CompletableFuture<List<Holder>> holders = allHolders(List.copyOf(states.values()));
+			redisNodes.forEach((node) -> states.computeIfPresent(node.name(), (name, state) -> state.thenCompose(
+					(seen) -> holders.thenCompose((all) -> node.revoke(resource, all).thenApply((done) -> seen)))));
 		}
 		return states;
+	}
+
+	/** Collect the holders that the nodes report, ignoring the nodes that fail. */
+	private static CompletableFuture<List<Holder>> allHolders(List<CompletableFuture<State>> states) {
+		return CompletableFuture.allOf(states.toArray(CompletableFuture<?>[]::new))
+			.handle((done, error) -> states.stream()
+				.filter((state) -> !state.isCompletedExceptionally())
+				.flatMap((state) -> state.join().holders().stream())
+				.toList());
 	}
 
 	/**

@@ -4,6 +4,7 @@ import java.time.Duration;
 
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.redis.script.ServerError;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,11 @@ record ServerCheck(Duration quarantine, ServerIdentities identities, boolean sta
 	 * server can be used
 	 */
 	Vote.@Nullable Failed check(String node, ServerInfo info, boolean cluster) {
+		if (info.get("loading").orElse("0").equals("1")) {
+			// While it loads its data, the server reports that persistence is disabled.
+			return new Vote.Failed(FailureReason.UNHEALTHY,
+					new IllegalStateException(ServerError.LOADING.description()));
+		}
 		this.identities.describe(node, info.product(), info.warnings(!this.quarantine.isZero() && !cluster));
 		String problem = info.get("kvrocks_version").isPresent()
 				? "runs Kvrocks, which can grant a write lock alongside a read lock; use Redis or Valkey"

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -21,6 +22,7 @@ import io.github.redlock.internal.redis.Pipeline.Outcome;
 import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockScript;
 import io.github.redlock.internal.redis.script.NodeErrors;
+import io.github.redlock.internal.redis.script.QueryCall;
 import io.github.redlock.internal.redis.script.ScriptCall;
 import org.jspecify.annotations.Nullable;
 
@@ -36,14 +38,20 @@ import org.springframework.data.redis.RedisConnectionFailureException;
  * replies, the <em>writer thread</em> of the connection sends further batches. Neither
  * thread holds the lock during I/O or while it delivers a reply.
  * <p>
- * An idle connection is not validated before use. If the connection turns out to be
- * closed, the calls are sent once more on a new connection.
+ * An idle connection is pinged regularly, so that firewalls keep it open and a dropped
+ * connection is discarded before it is needed. If a connection turns out to be closed,
+ * its calls are sent once more on a new connection.
  */
 final class ServerDispatcher implements Dispatcher {
 
 	private static final long LINGER_NANOS = 200_000;
 
+	/** Longer than the heartbeat interval, so most connections never need a ping. */
+	private static final long KEEP_ALIVE_NANOS = Duration.ofSeconds(6).toNanos();
+
 	private final String node;
+
+	private final ReplicaRequirement replicas;
 
 	private final Supplier<ServerSession> opener;
 
@@ -83,8 +91,10 @@ final class ServerDispatcher implements Dispatcher {
 
 	private volatile boolean linger;
 
-	ServerDispatcher(String node, Supplier<ServerSession> opener, LongSupplier clock, Listener listener) {
+	ServerDispatcher(String node, ReplicaRequirement replicas, Supplier<ServerSession> opener, LongSupplier clock,
+			Listener listener) {
 		this.node = node;
+		this.replicas = replicas;
 		this.opener = opener;
 		this.clock = clock;
 		this.listener = listener;
@@ -153,8 +163,19 @@ final class ServerDispatcher implements Dispatcher {
 				this.disconnectRequested = false;
 				return this::disconnect;
 			}
-			this.dispatcherWork.awaitUninterruptibly();
+			if (this.writing || this.session == null) {
+				this.dispatcherWork.awaitUninterruptibly();
+				continue;
+			}
+			await(this.dispatcherWork, KEEP_ALIVE_NANOS, this::isIdle);
+			if (isIdle()) {
+				this.pipeline.add(new QueryCall(LockScript.PING, List.of()));
+			}
 		}
+	}
+
+	private boolean isIdle() {
+		return !this.pipeline.canSend() && !this.closed && !this.disconnectRequested;
 	}
 
 	private void connectAndSend() {
@@ -184,7 +205,8 @@ final class ServerDispatcher implements Dispatcher {
 			this.session = opened;
 			update(() -> this.pipeline.connected(opened.target));
 			this.listener.onProgress();
-			DaemonThreads.create("redlock-writer-" + this.node, () -> sendAhead(opened)).start();
+			// At the thread limit, the dispatcher thread sends one batch at a time.
+			DaemonThreads.tryStart("redlock-writer-" + this.node, () -> sendAhead(opened));
 			return opened;
 		}
 		finally {
@@ -271,6 +293,13 @@ final class ServerDispatcher implements Dispatcher {
 		if (error != null) {
 			recover(error);
 		}
+		else if (open.isUnreplicated()) {
+			// A new connection can lead to a promoted replica. It also avoids waiting for
+			// the missing replica once for each remaining batch.
+			ServerSession detached = locked(this::detachSession);
+			update(this.pipeline::replayAll);
+			Optional.ofNullable(detached).ifPresent(ServerSession::close);
+		}
 	}
 
 	/** Discard a failed connection, and either repeat or fail its calls. */
@@ -340,7 +369,7 @@ final class ServerDispatcher implements Dispatcher {
 
 	@Override
 	public List<String> warnings() {
-		return List.of();
+		return this.replicas.warnings();
 	}
 
 	@Override

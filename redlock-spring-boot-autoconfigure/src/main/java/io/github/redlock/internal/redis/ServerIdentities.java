@@ -10,9 +10,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
+import io.github.redlock.internal.concurrent.BackgroundLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tracks which server is behind each node of one client. If two addresses led to the same
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ServerIdentities {
 
-	private static final Logger logger = LoggerFactory.getLogger(ServerIdentities.class);
+	private static final Logger logger = BackgroundLogger.of(ServerIdentities.class);
 
 	/** The {@code run_id} of each server, by node name. */
 	private final Map<String, String> runIds = new ConcurrentHashMap<>();

@@ -20,6 +20,11 @@ record ServerInfo(Map<String, String> fields) {
 	 */
 	private static final Pattern REPLIES_BEFORE_FSYNC = Pattern.compile("Redis (8\\.([6-9]|\\d\\d)|9|\\d\\d)\\..*");
 
+	private static final Pattern REPLICA = Pattern.compile("slave\\d+");
+
+	/** Matches a replica that has reported to its master within the last two seconds. */
+	private static final Pattern UP_TO_DATE = Pattern.compile(".*\\blag=[0-2]\\b.*");
+
 	static ServerInfo parse(String text) {
 		return new ServerInfo(text.lines()
 			.map((line) -> line.split(":", 2))
@@ -42,6 +47,19 @@ record ServerInfo(Map<String, String> fields) {
 	 */
 	boolean isStandalone() {
 		return mode().equals("standalone") && get("run_id").isPresent();
+	}
+
+	/**
+	 * Return the number of online replicas that do not lag. If all of them lag, return 1,
+	 * because one of them can still be promoted.
+	 */
+	int replicasToWaitFor() {
+		List<String> online = this.fields.entrySet()
+			.stream()
+			.filter((field) -> REPLICA.matcher(field.getKey()).matches() && field.getValue().contains("state=online"))
+			.map(Map.Entry::getValue)
+			.toList();
+		return online.isEmpty() ? 0 : (int) Math.max(online.stream().filter(UP_TO_DATE.asMatchPredicate()).count(), 1);
 	}
 
 	/**

@@ -1,17 +1,23 @@
 package io.github.redlock.internal.redis;
 
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.redis.driver.DriverConnection;
+import io.github.redlock.internal.redis.driver.Wait;
 import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockScript;
 import io.github.redlock.internal.redis.script.NodeErrors;
 import io.github.redlock.internal.redis.script.QueryCall;
+import io.github.redlock.internal.redis.script.ScriptCall;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.data.redis.RedisConnectionFailureException;
 import org.springframework.data.redis.RedisSystemException;
 
 /**
@@ -30,20 +36,31 @@ final class ServerSession {
 
 	private final String probeKey;
 
-	/** Whether every batch must check that the server has not restarted. */
+	private final Optional<String> runId;
+
+	private final ReplicaRequirement replicas;
+
+	/**
+	 * Whether every batch must check that the server is not in its restart quarantine.
+	 * Some drivers can reconnect to a restarted server without reporting an error.
+	 */
 	private final boolean checksEveryBatch;
 
 	private volatile Vote.@Nullable Failed rejection;
 
-	private ServerSession(String node, DriverConnection connection, ServerCheck check, String probeKey, boolean shard) {
+	private ServerSession(String node, DriverConnection connection, ServerCheck check, String probeKey, boolean shard,
+			ReplicaRequirement replicas) {
 		this.node = node;
 		this.connection = connection;
 		this.check = check;
 		this.probeKey = probeKey;
+		this.replicas = replicas;
 		boolean cluster = shard || connection.isCluster();
-		ServerInfo info = parseInfo(
-				connection.isCluster() ? connection.send(List.of(info("default"))).get().get(0) : connection.info());
+		ServerInfo info = parseInfo(connection.routesCommands()
+				? connection.send(List.of(info("default")), null).get().get(0) : connection.info());
+		this.runId = info.get("run_id");
 		this.rejection = check.check(node, info, cluster);
+		replicas.connected(info);
 		this.checksEveryBatch = !cluster && !check.quarantine().isZero() && connection.reconnectsSilently();
 		this.target = connection.isCluster() ? Pipeline.Target.ANY_SERVER
 				: info.isStandalone() ? Pipeline.Target.MERGED_REQUESTS : Pipeline.Target.SINGLE_REQUESTS;
@@ -54,11 +71,11 @@ final class ServerSession {
 	 * @param shard whether the connection leads to one shard of a Redis Cluster
 	 */
 	static ServerSession open(String node, Supplier<DriverConnection> opener, ServerCheck check, String probeKey,
-			boolean shard) {
+			boolean shard, ReplicaRequirement replicas) {
 		DriverConnection connection = null;
 		try {
 			connection = opener.get();
-			return new ServerSession(node, connection, check, probeKey, shard);
+			return new ServerSession(node, connection, check, probeKey, shard, replicas);
 		}
 		catch (RuntimeException | Error ex) {
 			if (connection != null) {
@@ -79,6 +96,12 @@ final class ServerSession {
 		return this.rejection;
 	}
 
+	/** Return whether too few replicas have acknowledged a batch of this connection. */
+	boolean isUnreplicated() {
+		Vote.Failed failure = this.rejection;
+		return failure != null && failure.reason() == FailureReason.UNREPLICATED;
+	}
+
 	boolean isStale() {
 		return this.connection.isStale();
 	}
@@ -88,24 +111,34 @@ final class ServerSession {
 	}
 
 	/**
-	 * Write a batch. Some drivers can reconnect to a restarted server without reporting
-	 * an error. For those drivers, an {@code INFO} call follows the batch to check that
-	 * the server is not in its restart quarantine.
-	 * @return a function that waits for the replies. If the write has failed, the
-	 * function throws the exception
+	 * Write a batch, followed by the commands that decide whether its votes count.
+	 * @return a function that waits for the replies to the batch, and updates the
+	 * {@link #rejection()}. If the write has failed, the function throws the exception
 	 */
 	Supplier<List<?>> send(List<Invocation> batch) {
 		try {
-			if (!this.checksEveryBatch) {
-				return this.connection.send(batch);
+			boolean grants = batch.stream()
+				.anyMatch((each) -> each.calls.stream().anyMatch(ScriptCall::requiresReplicas));
+			boolean countsReplicas = grants && this.replicas.claimRefresh();
+			Wait wait = grants ? this.replicas.nextWait() : null;
+			List<Invocation> all = new ArrayList<>(batch);
+			if (this.checksEveryBatch) {
+				all.add(info("server"));
 			}
-			Supplier<List<?>> sent = this.connection
-				.send(Stream.concat(batch.stream(), Stream.of(info("server"))).toList());
+			if (countsReplicas) {
+				// Use no key, because the probe key can belong to another shard.
+				all.add(Invocation.withSource(new QueryCall(LockScript.INFO, List.of(), "replication")));
+			}
+			Supplier<List<?>> sent = this.connection.send(all, wait);
+			// Such a driver can repeat WAIT on a promoted replica that lacks the writes.
+			Supplier<List<?>> identity = (wait != null && this.connection.routesCommands())
+					? this.connection.send(List.of(info("server")), null) : null;
 			return () -> {
 				List<?> replies = sent.get();
-				if (this.rejection == null) {
-					this.rejection = this.check.checkIdentity(this.node, parseInfo(replies.get(batch.size())));
+				if (identity != null && !parseInfo(identity.get().get(0)).get("run_id").equals(this.runId)) {
+					throw new RedisConnectionFailureException("The driver has switched to another server");
 				}
+				checkServer(replies.listIterator(batch.size()), countsReplicas, wait);
 				return replies.subList(0, batch.size());
 			};
 		}
@@ -113,6 +146,27 @@ final class ServerSession {
 			return () -> {
 				throw ex;
 			};
+		}
+	}
+
+	/** Evaluate the replies to the commands that follow a batch. */
+	private void checkServer(Iterator<?> replies, boolean countsReplicas, @Nullable Wait wait) {
+		Vote.Failed failure = this.checksEveryBatch ? this.check.checkIdentity(this.node, parseInfo(replies.next()))
+				: null;
+		if (countsReplicas && this.replicas.refresh(parseInfo(replies.next()))) {
+			// Make the dispatcher repeat the batches that have not waited for the
+			// replica.
+			throw new RedisConnectionFailureException("A replica has come online");
+		}
+		if (wait != null) {
+			Object reply = replies.next();
+			if (NodeErrors.endsConnection(reply)) {
+				throw new RedisSystemException("WAIT failed", (Throwable) reply);
+			}
+			failure = (failure != null) ? failure : this.replicas.check(wait, reply);
+		}
+		if (this.rejection == null) {
+			this.rejection = failure;
 		}
 	}
 

@@ -233,10 +233,8 @@ public final class CriticalSection {
 		if (this.closed) {
 			throw new CancellationException();
 		}
-		if (this.claims.size() > 1) {
-			// An earlier lock may have been lost during the wait for a later lock.
-			locks(LockLossPolicy.FAIL, LockLossPolicy.INTERRUPT).forEach(LockHandle::ensureValid);
-		}
+		// A lock may have been lost during the wait for another lock or for a thread.
+		locks(LockLossPolicy.FAIL, LockLossPolicy.INTERRUPT).forEach(LockHandle::ensureValid);
 		this.started = true;
 		this.scopes.forEach(LockScope::retain);
 		return stack().scopes();

@@ -150,11 +150,28 @@ public final class LockScope {
 	}
 
 	/**
-	 * Return whether this is the scope of a {@code Lock} that was not renewed and has
-	 * expired. Applications often let such a lock expire instead of unlocking it.
+	 * Return whether this is the scope of a {@code Lock} that is not renewed.
+	 * Applications often let such a lock expire instead of unlocking it.
 	 */
+	boolean isLease() {
+		return this.tag != null && !this.claim.options().autoExtend().orElse(true);
+	}
+
+	/** Return whether this is a {@linkplain #isLease() lease} that has expired. */
 	public boolean isExpiredLease() {
-		return this.tag != null && !this.claim.options().autoExtend().orElse(true) && !handle().isValid();
+		return isLease() && isExpiredLock();
+	}
+
+	/** Return whether this is the scope of a {@code Lock} that has ended as planned. */
+	boolean isExpiredLock() {
+		return this.tag != null && handle() instanceof Scopable lock && lock.hasExpired();
+	}
+
+	/** Mark the work of this scope as ended, and return whether it was still running. */
+	synchronized boolean stopRunning() {
+		boolean wasRunning = this.running;
+		this.running = false;
+		return wasRunning;
 	}
 
 	/** Set the object by which {@code unlock()} finds this scope. */
@@ -162,8 +179,8 @@ public final class LockScope {
 		this.tag = tag;
 	}
 
-	boolean hasTag(Object tag) {
-		return tag.equals(this.tag);
+	@Nullable Object tag() {
+		return this.tag;
 	}
 
 	void onEnd(Runnable action) {

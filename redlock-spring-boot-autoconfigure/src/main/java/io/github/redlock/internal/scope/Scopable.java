@@ -28,6 +28,11 @@ public interface Scopable {
 	/** Report this lock as lost and delete its keys, unless the lock has ended. */
 	void lose(String reason, @Nullable Throwable cause);
 
+	/**
+	 * Return whether this lock has ended as planned, after its TTL or maximum hold time.
+	 */
+	boolean hasExpired();
+
 	/** Run a task on the callback executor after the given delay. */
 	Cancellable schedule(Duration delay, Runnable task);
 

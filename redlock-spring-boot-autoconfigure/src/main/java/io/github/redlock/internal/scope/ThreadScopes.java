@@ -1,11 +1,13 @@
 package io.github.redlock.internal.scope;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import io.github.redlock.LockHandle;
@@ -33,6 +35,14 @@ public final class ThreadScopes {
 	/** The bound scopes, innermost first. */
 	private static final ThreadLocal<Deque<LockScope>> BOUND = ThreadLocal.withInitial(ConcurrentLinkedDeque::new);
 
+	/**
+	 * The latest locks that expired while they were locked, each as its resource, the
+	 * text of its tag, and the message of its loss.
+	 */
+	private static final ThreadLocal<Deque<List<String>>> EXPIRED = ThreadLocal.withInitial(ArrayDeque::new);
+
+	private static final int MAX_EXPIRED = 32;
+
 	private final Map<String, Deque<LockScope>> owned = OWNED.get();
 
 	private final Deque<LockScope> bound = BOUND.get();
@@ -59,6 +69,9 @@ public final class ThreadScopes {
 	 * @throws LockLostException if a lock that the thread holds is no longer valid
 	 */
 	public @Nullable LockScope enter(LockClaim claim, Supplier<@Nullable LockHandle> acquire, TransactionHook hook) {
+		if (!this.owned.isEmpty()) {
+			claim.resources().forEach((resource) -> endExpiredLocks(resource, EXPIRED.get()));
+		}
 		LockScope scope = LockScope.reenter(claim, find(claim.redlock(), claim.resources()));
 		if (scope == null) {
 			rejectAsyncScope(claim);
@@ -112,20 +125,74 @@ public final class ThreadScopes {
 	}
 
 	/**
-	 * Bind the scope of a {@code Lock} until it is {@linkplain #exit exited}.
-	 * @param tag the object by which {@link #findTagged} finds the scope
+	 * Bind the scope of a {@code Lock} until it is {@linkplain #exit exited}. A lease is
+	 * also ended when it expires, so that it does not stay on a pooled thread. A lock
+	 * that exceeds its maximum hold time still guards transactions until it is locked
+	 * again.
+	 * @param tag the object by which {@link #unlock} finds the scope
 	 */
 	public void bind(LockScope scope, Object tag) {
 		scope.tag(tag);
 		bind(scope);
+		if (scope.isLease() && !scope.isReentered()) {
+			Deque<List<String>> expired = EXPIRED.get();
+			String resource = scope.claim().resources().get(0);
+			scope.handle().lost().thenRun(() -> endExpiredLocks(resource, expired));
+		}
 	}
 
-	/** Return the most recent running scope on a resource with the given tag, if any. */
-	public @Nullable LockScope findTagged(String resource, Object tag) {
-		return scopesOn(resource).stream()
-			.filter((scope) -> scope.isRunning() && scope.hasTag(tag))
-			.findFirst()
-			.orElse(null);
+	private void endExpiredLocks(String resource, Deque<List<String>> expired) {
+		for (LockScope scope : scopesOn(resource)) {
+			LockLostException loss = scope.isExpiredLock() ? scope.findLoss() : null;
+			synchronized (expired) {
+				if (loss == null || !scope.stopRunning()) {
+					continue;
+				}
+				expired.push(List.of(resource, String.valueOf(scope.tag()), String.valueOf(loss.getMessage())));
+				if (expired.size() > MAX_EXPIRED) {
+					expired.removeLast();
+				}
+			}
+			unbind(scope);
+			scope.discard();
+		}
+	}
+
+	/**
+	 * Report once that a {@code Lock} of this thread has expired without being unlocked.
+	 * @throws LockLostException if such a lock on the resource has not been reported yet
+	 */
+	public void reportExpiry(String resource) {
+		endExpiredLocks(resource, EXPIRED.get());
+		throwIfExpired((lock) -> lock.get(0).equals(resource));
+	}
+
+	private static void throwIfExpired(Predicate<List<String>> filter) {
+		Deque<List<String>> expired = EXPIRED.get();
+		synchronized (expired) {
+			expired.stream().filter(filter).findFirst().ifPresent((lock) -> {
+				expired.remove(lock);
+				throw new LockLostException(List.of(lock.get(0)), lock.get(2), null);
+			});
+		}
+	}
+
+	/**
+	 * Exit the most recent scope on a resource that has the given tag.
+	 * @return whether there was such a scope
+	 * @throws LockLostException if the lock was lost
+	 */
+	public boolean unlock(String resource, Object tag, TransactionHook hook) {
+		for (LockScope scope : scopesOn(resource)) {
+			if (tag.equals(scope.tag()) && scope.stopRunning()) {
+				if (exit(scope, hook) instanceof LockLostException loss) {
+					throw loss;
+				}
+				return true;
+			}
+		}
+		throwIfExpired((lock) -> lock.get(1).equals(tag.toString()));
+		return false;
 	}
 
 	/** Make the given scope the innermost one. */

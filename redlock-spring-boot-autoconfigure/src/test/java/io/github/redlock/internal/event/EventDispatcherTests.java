@@ -22,6 +22,7 @@ import io.github.redlock.event.LockNotAcquiredEvent;
 import io.github.redlock.event.NodeDownEvent;
 import io.github.redlock.event.NodeUpEvent;
 import io.github.redlock.event.RedlockEvent;
+import io.github.redlock.internal.concurrent.BackgroundLogger;
 import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeCluster.Recorder;
@@ -79,6 +80,11 @@ class EventDispatcherTests {
 		}
 	}
 
+	private List<ILoggingEvent> logged() {
+		BackgroundLogger.flush(Duration.ofMinutes(1));
+		return this.log.list;
+	}
+
 	@Test
 	void blockedListenerDoesNotDelayOtherListeners() {
 		Recorder other = new Recorder();
@@ -117,14 +123,14 @@ class EventDispatcherTests {
 		EventDispatcher events = dispatcher(this.recorder);
 		for (int round = 0; round < 2; round++) {
 			fill(events);
-			assertThat(this.log.list).isEmpty();
+			assertThat(logged()).isEmpty();
 			IntStream.range(0, 5)
 				.forEach((i) -> events.fire(NodeUpEvent.class, (set) -> new NodeUpEvent(set, "node" + i)));
-			assertThat(this.log.list).extracting(ILoggingEvent::getLevel).containsExactly(Level.WARN);
+			assertThat(logged()).extracting(ILoggingEvent::getLevel).containsExactly(Level.WARN);
 			runAll();
-			assertThat(this.log.list).hasSize(2);
-			assertThat(this.log.list.get(1).getLevel()).isEqualTo(Level.INFO);
-			assertThat(this.log.list.get(1).getFormattedMessage()).contains("5 events", Recorder.class.getName());
+			assertThat(logged()).hasSize(2);
+			assertThat(logged().get(1).getLevel()).isEqualTo(Level.INFO);
+			assertThat(logged().get(1).getFormattedMessage()).contains("5 events", Recorder.class.getName());
 			this.log.list.clear();
 		}
 	}

@@ -127,8 +127,8 @@ class BackoffTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "1, 50", "30, 120", "1000, 200" })
-	void gracePeriodGrowsWithTheRoundTripUpToTheCommandTimeout(long roundTrip, long grace) {
+	@CsvSource({ "1, 50", "30, 240", "1000, 1600" })
+	void gracePeriodGrowsWithRoundTripsUpToTheCommandTimeout(long roundTrip, long grace) {
 		Backoff backoff = backoff(0L, 0);
 		assertThat(backoff.graceEnd(ms(roundTrip), Duration.ofMillis(200)) - START).isEqualTo(ms(grace));
 		backoff.useGrace();

@@ -170,30 +170,32 @@ class DetachTests {
 		String reference = detached(RENEWED);
 		this.cluster.node(0).refuse(true);
 		this.cluster.node(1).refuse(true);
-		assertRejected(this.second, reference, Reason.NO_QUORUM, "may still be usable");
+		assertRejected(this.second, reference, Reason.NO_QUORUM, "stays usable");
 		this.cluster.nodes().forEach((node) -> node.refuse(false));
 		advance(2000);
-		assertThat(this.cluster.holding("a", LockReference.valueOf(reference))).isEqualTo(2);
-		assertThat(this.cluster.holding("a")).isEqualTo(2);
+		assertThat(this.cluster.holding("a", LockReference.valueOf(reference))).isEqualTo(3);
 		assertThat(this.second.resume(reference).isValid()).isTrue();
 	}
 
 	@Test
-	void resumeLeavesNoKeysWhenItsResponsesAreLost() {
+	void resumeRestoresTheDetachedValueWhenItsResponsesAreLost() {
 		String reference = detached(RENEWED);
 		this.cluster.nodes().forEach((node) -> node.loseReplies(true));
 		assertRejected(this.second, reference, Reason.NO_QUORUM, "no quorum");
 		this.cluster.nodes().forEach((node) -> node.loseReplies(false));
 		advance(2000);
-		assertThat(this.cluster.holding("a")).isZero();
+		assertThat(this.cluster.holding("a", LockReference.valueOf(reference))).isEqualTo(3);
 	}
 
 	@Test
-	void resumeWithSplitVoteReportsReferenceAsUnusable() {
+	void referenceRemainsUsableAfterSplitVote() {
 		String reference = detached(RENEWED);
 		this.cluster.node(0).delete("a");
 		this.cluster.node(1).refuse(true);
-		assertRejected(this.second, reference, Reason.NO_QUORUM, "no longer usable");
+		assertRejected(this.second, reference, Reason.NO_QUORUM, "stays usable");
+		this.cluster.node(1).refuse(false);
+		advance(2000);
+		assertThat(this.second.resume(reference).isValid()).isTrue();
 	}
 
 	@Test

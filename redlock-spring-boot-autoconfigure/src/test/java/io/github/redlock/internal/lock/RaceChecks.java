@@ -189,7 +189,7 @@ class RaceChecks {
 			ActiveLocks active = new ActiveLocks(Runnable::run, false);
 			Acquisition acquisition = fixture.acquire();
 			DefaultLockHandle lock = fixture.hold();
-			runConcurrently(active::close, () -> active.began(acquisition), () -> active.began(lock));
+			runConcurrently(active::close, () -> active.began(acquisition), () -> active.began(lock.state));
 			check(acquisition.advance(), "The acquisition did not complete");
 			check(!lock.isValid(), lock);
 			check(fixture.listener.lost.get() == 1, fixture.listener);
@@ -321,10 +321,10 @@ class RaceChecks {
 
 		private DefaultLockHandle hold() {
 			VotingRound round = this.client.nodes().open(LockCommand.ACQUIRE, REQUEST, this.lease, null);
-			DefaultLockHandle lock = new DefaultLockHandle(this.client, round, REQUEST.resources(), REQUEST.ttl(),
-					round.start, this.settings, List.of(round), new CallerContext(Runnable::run), null);
+			LockState lock = new LockState(this.client, round, REQUEST.resources(), REQUEST.ttl(), round.start,
+					this.settings, List.of(round), new CallerContext(Runnable::run), null);
 			lock.start();
-			return lock;
+			return DefaultLockHandle.deliver(lock);
 		}
 
 		private Acquisition acquire() {

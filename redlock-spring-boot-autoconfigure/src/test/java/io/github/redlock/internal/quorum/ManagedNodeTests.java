@@ -98,6 +98,23 @@ class ManagedNodeTests {
 	}
 
 	@Test
+	void repeatsReleaseThatAServerWithoutItsReplicaHasConfirmed() {
+		List<VoteCallback> queued = new ArrayList<>();
+		ManagedNode demoted = manageQueue(queued);
+		send(demoted, LockCommand.ACQUIRE, request("a", "v1"), this.votes::add);
+		queued.get(0).accept(new Vote.Failed(FailureReason.UNREPLICATED, new IllegalStateException()));
+		send(demoted, LockCommand.ROLLBACK, request("a", "v1"), this.votes::add);
+		this.time.advance(Duration.ZERO);
+		assertThat(queued).as("acquisition, rollback and probe").hasSize(3);
+		queued.get(1).accept(Vote.Granted.INSTANCE);
+		queued.get(2).accept(Vote.Granted.INSTANCE);
+		assertThat(queued).as("release for the promoted replica").hasSize(4);
+		queued.get(3).accept(Vote.Granted.INSTANCE);
+		this.time.advance(Duration.ofSeconds(5));
+		assertThat(queued).hasSize(4);
+	}
+
+	@Test
 	void onlyAcquisitionsExpire() {
 		List<VoteCallback> queued = new ArrayList<>();
 		ManagedNode stalled = manageQueue(queued);

@@ -115,7 +115,7 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 		this.jedis.set("redlock:a", "owner:" + "x".repeat(1 << 20));
 		RedisLockNode node = (RedisLockNode) node();
 		assertThat(node.inspect("a", false).join().holders()).extracting(Holder::owner).containsExactly("");
-		assertThat(node.inspect("a", true).join().holders()).hasSize(1);
+		assertThat(RedisLockNodes.inspect(List.of(node), "a", true).get(node.name()).join().holders()).hasSize(1);
 		assertThat(node.inspect("a", false).join().holders()).isEmpty();
 	}
 
@@ -129,7 +129,7 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 		await(node.ask(LockCommand.RELEASE, new LockRequest(List.of("b"), "v0", TTL, 1)));
 		node.inspect("a", false).join();
 		server.freeze();
-		CompletableFuture<?> freed = node.inspect("a", true);
+		CompletableFuture<?> freed = RedisLockNodes.inspect(List.of(node), "a", true).get(node.name());
 		node.ask(LockCommand.RELEASE, first);
 		CompletableFuture<Vote> next = node.ask(LockCommand.ACQUIRE, new LockRequest(List.of("a"), "v2", TTL, 2));
 		server.thaw();

@@ -26,6 +26,7 @@ import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.data.redis.connection.lettuce.LettucePoolingClientConfiguration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -139,22 +140,29 @@ class PipelinedNodeIT {
 
 	enum Driver {
 
-		/** A Jedis connection with its own socket. */
+		/**
+		 * A Jedis connection that keeps one socket, as with older Spring Data Redis
+		 * versions.
+		 */
 		JEDIS_SOCKET,
 
 		/** A Jedis factory with default settings, which pools in newer versions. */
 		JEDIS,
 
-		/** A Lettuce factory with default settings, which repeats commands by itself. */
+		/** A Lettuce factory that pools and reconnects, as that of Spring Boot does. */
 		LETTUCE;
 
-		private RedisConnectionFactory connect(RedisStandaloneConfiguration server) {
+		RedisConnectionFactory connect(RedisStandaloneConfiguration server) {
 			if (this == LETTUCE) {
-				LettuceConnectionFactory factory = new LettuceConnectionFactory(server);
+				LettuceConnectionFactory factory = new LettuceConnectionFactory(server,
+						LettucePoolingClientConfiguration.defaultConfiguration());
 				factory.afterPropertiesSet();
 				return factory;
 			}
-			JedisClientConfiguration client = JedisClientConfiguration.builder().readTimeout(TIMEOUT).build();
+			JedisClientConfiguration client = JedisClientConfiguration.builder()
+				.readTimeout(TIMEOUT)
+				.usePooling()
+				.build();
 			if (this == JEDIS_SOCKET) {
 				return JedisDriverConnection.createFactory(server, client);
 			}

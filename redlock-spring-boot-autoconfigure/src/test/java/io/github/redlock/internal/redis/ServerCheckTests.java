@@ -36,6 +36,15 @@ class ServerCheckTests {
 	}
 
 	@Test
+	void loadingServerIsCheckedLaterInsteadOfReportedAsNotPersistent() {
+		ServerIdentities identities = new ServerIdentities();
+		ServerCheck check = new ServerCheck(Duration.ZERO, identities, true);
+		assertThat(check.check("node", ServerInfo.parse("run_id:a\nloading:1\naof_enabled:0"), false).error())
+			.hasMessageContaining("loading");
+		assertThat(identities.warnings("node")).isEmpty();
+	}
+
+	@Test
 	void logsAllUnsafeSettingsInOneWarningThatIsNotRepeatedOnReconnect() {
 		assertThat(LogCapture.during(() -> {
 			check("aof_enabled:0", 0);

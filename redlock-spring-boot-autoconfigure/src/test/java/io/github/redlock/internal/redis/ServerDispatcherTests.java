@@ -17,6 +17,7 @@ import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.redis.driver.DriverConnection;
+import io.github.redlock.internal.redis.driver.Wait;
 import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.internal.redis.script.VoteCall;
@@ -45,9 +46,12 @@ class ServerDispatcherTests {
 
 	private volatile CompletableFuture<Void> writable = CompletableFuture.completedFuture(null);
 
+	private final ReplicaRequirement replicas = new ReplicaRequirement("node", 0, Duration.ofSeconds(1),
+			this.clock::get);
+
 	private final ServerDispatcher dispatcher = new ServerDispatcher(
-			"node", () -> ServerSession.open("node", this::open,
-					new ServerCheck(Duration.ZERO, new ServerIdentities(), false), "probe", false),
+			"node", this.replicas, () -> ServerSession.open("node", this::open,
+					new ServerCheck(Duration.ZERO, new ServerIdentities(), false), "probe", false, this.replicas),
 			this.clock::get, () -> {
 			});
 
@@ -166,7 +170,7 @@ class ServerDispatcherTests {
 			}
 
 			@Override
-			public Supplier<List<?>> send(List<Invocation> invocations) {
+			public Supplier<List<?>> send(List<Invocation> invocations, Wait wait) {
 				CompletableFuture<Void> written = ServerDispatcherTests.this.writable;
 				SentBatch batch = new SentBatch(invocations, new CompletableFuture<>());
 				ServerDispatcherTests.this.sent.add(batch);

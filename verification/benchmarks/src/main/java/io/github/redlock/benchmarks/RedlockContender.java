@@ -10,6 +10,7 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.internal.lock.RedlockAssembler;
 import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.redis.NodeSettings;
 import io.github.redlock.internal.redis.RedisLockNodes;
 import org.jspecify.annotations.Nullable;
 
@@ -80,7 +81,7 @@ final class RedlockContender implements Contender {
 		RedisClusterConfiguration servers = new RedisClusterConfiguration(
 				ports.stream().map((port) -> Nodes.HOST + ":" + port).toList());
 		RedisLockNodes nodes = new RedisLockNodes("redlock:");
-		nodes.add("cluster", "cluster", true, () -> {
+		nodes.add(new NodeSettings("cluster", "cluster", true, null), () -> {
 			if (lettuce) {
 				LettuceConnectionFactory factory = new LettuceConnectionFactory(servers);
 				factory.afterPropertiesSet();

@@ -6,12 +6,12 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.function.Supplier;
 
+import io.github.redlock.internal.concurrent.BackgroundLogger;
 import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.internal.redis.script.NodeErrors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.dao.DataAccessException;
 import org.springframework.data.redis.connection.MessageListener;
@@ -26,7 +26,7 @@ import org.springframework.data.redis.connection.SubscriptionListener;
  */
 public class DriverConnection implements AutoCloseable {
 
-	private static final Logger logger = LoggerFactory.getLogger(DriverConnection.class);
+	private static final Logger logger = BackgroundLogger.of(DriverConnection.class);
 
 	final RedisConnection connection;
 
@@ -39,15 +39,19 @@ public class DriverConnection implements AutoCloseable {
 
 	/**
 	 * Send scripts in order. Only one thread at a time may call this method.
-	 * @return a function that waits for one reply per script, with each error reply
+	 * @param wait the command to send after the scripts, or {@code null}
+	 * @return a function that waits for one reply per command, with each error reply
 	 * represented by an exception. These functions must be called in order
 	 */
-	public Supplier<List<?>> send(List<Invocation> batch) {
+	public Supplier<List<?>> send(List<Invocation> batch, @Nullable Wait wait) {
 		List<@Nullable Object> replies = new ArrayList<>();
 		Object reply = null;
 		for (Invocation invocation : batch) {
 			reply = NodeErrors.endsConnection(reply) ? reply : execute(invocation);
 			replies.add(reply);
+		}
+		if (wait != null) {
+			replies.add(new UnsupportedOperationException("The driver may send WAIT on another connection"));
 		}
 		return () -> replies;
 	}
@@ -88,6 +92,14 @@ public class DriverConnection implements AutoCloseable {
 
 	public final boolean isCluster() {
 		return this.connection instanceof RedisClusterConnection;
+	}
+
+	/**
+	 * Return whether the driver chooses a server for each command, and hides the sockets
+	 * to those servers.
+	 */
+	public boolean routesCommands() {
+		return isCluster();
 	}
 
 	/**

@@ -8,10 +8,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.github.redlock.internal.concurrent.BackgroundLogger;
 import io.github.redlock.internal.redis.script.Invocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.Connection;
 import redis.clients.jedis.Jedis;
@@ -45,7 +45,7 @@ public final class JedisDriverConnection extends DriverConnection {
 	 */
 	private static final int MAX_BATCHES_PER_LOAN = 64;
 
-	private static final Logger logger = LoggerFactory.getLogger(JedisDriverConnection.class);
+	private static final Logger logger = BackgroundLogger.of(JedisDriverConnection.class);
 
 	private final Supplier<Loan> lender;
 
@@ -123,7 +123,7 @@ public final class JedisDriverConnection extends DriverConnection {
 	}
 
 	@Override
-	public Supplier<List<?>> send(List<Invocation> batch) {
+	public Supplier<List<?>> send(List<Invocation> batch, @Nullable Wait wait) {
 		Connection socket = beginBatch();
 		for (Invocation invocation : batch) {
 			CommandArguments command = invocation.withSource
@@ -135,12 +135,16 @@ public final class JedisDriverConnection extends DriverConnection {
 			invocation.arguments().forEach(command::add);
 			socket.sendCommand(command);
 		}
+		if (wait != null) {
+			socket.sendCommand(
+					new CommandArguments(Protocol.Command.WAIT).add(wait.replicas()).add(wait.timeoutMillis()));
+		}
 		// Read zero replies, because Jedis has no public method that only flushes.
 		socket.getMany(0);
-		return () -> read(socket, batch.size());
+		return () -> read(socket, batch.size() + ((wait != null) ? 1 : 0), wait);
 	}
 
-	private List<?> read(Connection socket, int count) {
+	private List<?> read(Connection socket, int count, @Nullable Wait wait) {
 		List<@Nullable Object> replies = new ArrayList<>(count);
 		while (replies.size() < count) {
 			try {
@@ -149,6 +153,11 @@ public final class JedisDriverConnection extends DriverConnection {
 			catch (JedisDataException ex) {
 				replies.add(ex);
 			}
+		}
+		if (wait != null && replies.get(count - 1) instanceof Long replicas && replicas < wait.replicas()) {
+			// The socket may lead to a former master, so a pool must not provide it
+			// again.
+			socket.setBroken();
 		}
 		endBatch();
 		return replies;

@@ -1,7 +1,10 @@
 package io.github.redlock.internal.redis.driver;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -17,11 +20,18 @@ import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.lettuce.core.AbstractRedisAsyncCommands;
 import io.lettuce.core.ClientOptions;
+import io.lettuce.core.RedisChannelHandler;
+import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisConnectionStateListener;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.TimeoutOptions;
+import io.lettuce.core.api.StatefulConnection;
+import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.cluster.api.async.RedisClusterAsyncCommands;
+import io.lettuce.core.codec.ByteArrayCodec;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.data.redis.RedisConnectionFailureException;
 import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
@@ -45,24 +55,77 @@ final class LettuceDriverConnection extends DriverConnection {
 
 	private final RedisClusterAsyncCommands<byte[], byte[]> commands;
 
+	/** The connection that this object has opened itself, if any. */
+	private final @Nullable StatefulRedisConnection<byte[], byte[]> own;
+
+	/** Whether the application has configured master/replica routing. */
+	private final boolean routed;
+
 	private final Duration timeout;
 
 	private final @Nullable SentinelWatcher watcher;
 
 	/** The batches whose replies have not been read, oldest first. */
-	private final Queue<List<CompletableFuture<Object>>> unread = new ConcurrentLinkedQueue<>();
+	private final Queue<List<CompletableFuture<?>>> unread = new ConcurrentLinkedQueue<>();
 
-	LettuceDriverConnection(String node, RedisConnectionFactory factory, LettuceConnection connection, Duration timeout,
-			Runnable onClose) {
+	/**
+	 * Ends this connection when its socket closes. Lettuce could otherwise repeat a
+	 * {@code WAIT} command on a new socket, where it does not cover the earlier writes.
+	 */
+	private final RedisConnectionStateListener listener = new RedisConnectionStateListener() {
+
+		@Override
+		public void onRedisDisconnected(RedisChannelHandler<?, ?> connection) {
+			LettuceDriverConnection.this.disconnected = true;
+			failUnread();
+		}
+
+	};
+
+	private volatile boolean disconnected;
+
+	LettuceDriverConnection(String node, RedisConnectionFactory factory, boolean dedicated,
+			LettuceConnection connection, Duration timeout, Runnable onClose) {
 		super(connection, onClose);
 		this.timeout = timeout;
 		// Look up the master's address before connecting. In the opposite order, a
 		// failover between the two steps would go undetected.
 		this.watcher = SentinelWatcher.of(factory);
-		this.commands = connection.getNativeConnection();
+		this.own = dedicated ? null : connectWithClientOf(factory);
+		this.routed = !dedicated && this.own == null;
+		this.commands = (this.own != null) ? this.own.async() : unsharedCommands(connection);
+		socket().ifPresent((socket) -> socket.addListener(this.listener));
 		if (this.watcher != null) {
 			DaemonThreads.create("redlock-sentinel-" + node, this.watcher).start();
 		}
+	}
+
+	/**
+	 * Open a connection that is neither shared nor pooled, if the factory is known to
+	 * connect to a single server. A {@code WAIT} command would block the application's
+	 * commands on a shared connection, and a pooled one can stay on a former master.
+	 */
+	private static @Nullable StatefulRedisConnection<byte[], byte[]> connectWithClientOf(
+			RedisConnectionFactory factory) {
+		if (factory instanceof LettuceConnectionFactory lettuce
+				&& lettuce.getClientConfiguration().getReadFrom().isEmpty()
+				&& lettuce.getNativeClient() instanceof RedisClient client) {
+			try {
+				return client.connect(ByteArrayCodec.INSTANCE);
+			}
+			catch (IllegalStateException ex) {
+				// The client of a static master/replica configuration has no address.
+			}
+		}
+		return null;
+	}
+
+	/** Spring Data Redis provides an unshared connection only in pipelining mode. */
+	private static RedisClusterAsyncCommands<byte[], byte[]> unsharedCommands(LettuceConnection connection) {
+		connection.openPipeline();
+		RedisClusterAsyncCommands<byte[], byte[]> commands = connection.getNativeConnection();
+		connection.closePipeline();
+		return commands;
 	}
 
 	/**
@@ -93,16 +156,40 @@ final class LettuceDriverConnection extends DriverConnection {
 		return copy;
 	}
 
+	/** Return the connection to a single server, unless a proxy or a cluster hides it. */
+	private Optional<StatefulConnection<?, ?>> socket() {
+		return (this.commands instanceof AbstractRedisAsyncCommands<?, ?> known && !isCluster())
+				? Optional.of(known.getConnection()) : Optional.empty();
+	}
+
+	private void failUnread() {
+		RuntimeException error = new RedisConnectionFailureException("The connection was closed");
+		this.unread.forEach((batch) -> batch.forEach((command) -> command.completeExceptionally(error)));
+	}
+
+	@Override
+	public boolean routesCommands() {
+		return this.routed || super.routesCommands();
+	}
+
 	@Override
 	public boolean reconnectsSilently() {
-		return !(this.commands instanceof AbstractRedisAsyncCommands<?, ?> known)
-				|| known.getConnection().getOptions().isAutoReconnect();
+		return socket().map((socket) -> socket.getOptions().isAutoReconnect()).orElse(true);
 	}
 
 	@Override
 	public boolean isStale() {
-		return (this.watcher != null && this.watcher.hasMasterChanged())
-				|| (this.commands instanceof AbstractRedisAsyncCommands<?, ?> known && !known.getConnection().isOpen());
+		return this.disconnected || (this.watcher != null && this.watcher.hasMasterChanged());
+	}
+
+	@Override
+	public Object info() {
+		if (this.own == null) {
+			return super.info();
+		}
+		CompletableFuture<List<String>> info = this.own.async().info().thenApply(List::of).toCompletableFuture();
+		await(info);
+		return Objects.requireNonNull(replyOf(info));
 	}
 
 	@Override
@@ -111,9 +198,18 @@ final class LettuceDriverConnection extends DriverConnection {
 	}
 
 	@Override
-	public Supplier<List<?>> send(List<Invocation> batch) {
-		List<CompletableFuture<Object>> sent = batch.stream().map((each) -> send(each).toCompletableFuture()).toList();
+	public Supplier<List<?>> send(List<Invocation> batch, @Nullable Wait wait) {
+		List<CompletableFuture<?>> sent = new ArrayList<>();
+		batch.forEach((invocation) -> sent.add(send(invocation).toCompletableFuture()));
+		if (wait != null) {
+			sent.add(isCluster()
+					? CompletableFuture.failedFuture(new UnsupportedOperationException("The shard is unknown"))
+					: this.commands.waitForReplication(wait.replicas(), wait.timeoutMillis()).toCompletableFuture());
+		}
 		this.unread.add(sent);
+		if (this.disconnected) {
+			failUnread();
+		}
 		return () -> {
 			await(CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new)));
 			this.unread.remove();
@@ -145,19 +241,23 @@ final class LettuceDriverConnection extends DriverConnection {
 		}
 	}
 
-	private @Nullable Object replyOf(CompletableFuture<Object> sent) {
+	private @Nullable Object replyOf(CompletableFuture<?> sent) {
 		// Canceling prevents Lettuce from sending the command after a reconnect.
 		if (sent.cancel(false)) {
 			return new TimeoutException("No response within " + this.timeout.toMillis() + "ms");
 		}
-		return sent.handle((reply, error) -> (error != null) ? error : reply).join();
+		return sent.<@Nullable Object>handle((reply, error) -> (error != null) ? error : reply).join();
 	}
 
 	@Override
 	public void close() {
-		this.unread.forEach((batch) -> batch.forEach((command) -> command.cancel(false)));
+		failUnread();
+		socket().ifPresent((socket) -> socket.removeListener(this.listener));
 		if (this.watcher != null) {
 			this.watcher.stop();
+		}
+		if (this.own != null) {
+			CompletableFuture<Void> unused = this.own.closeAsync();
 		}
 		super.close();
 	}

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import io.github.redlock.internal.concurrent.BackgroundLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.Lifecycle;
@@ -30,7 +30,7 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 public record NodeConnector(String node, Supplier<? extends RedisConnectionFactory> factories, boolean dedicated,
 		Duration connectTimeout, Duration readTimeout) {
 
-	private static final Logger logger = LoggerFactory.getLogger(NodeConnector.class);
+	private static final Logger logger = BackgroundLogger.of(NodeConnector.class);
 
 	/**
 	 * Create a connector for a connection factory of the application. With Sentinel, the
@@ -80,7 +80,8 @@ public record NodeConnector(String node, Supplier<? extends RedisConnectionFacto
 		try {
 			RedisConnection connection = connect(factory);
 			if (connection instanceof LettuceConnection lettuce && forScripts) {
-				return new LettuceDriverConnection(this.node, factory, lettuce, this.readTimeout, onClose);
+				return new LettuceDriverConnection(this.node, factory, this.dedicated, lettuce, this.readTimeout,
+						onClose);
 			}
 			// Detect Jedis by the class of the native connection, which also works if
 			// the Spring Data Redis connection is wrapped in a decorator.

@@ -64,6 +64,11 @@ public final class LockKeys {
 		return lockKey(PROBE);
 	}
 
+	/** Return the key that lists the holders whose release was recently forced. */
+	public String revocationKey(String resource) {
+		return fenceKey(resource) + ":revoked:" + resource;
+	}
+
 	/** Return a key for the probe script that is in the given hash slot. */
 	public String probeKey(int slot) {
 		return fenceKey(slot) + ":probe";
@@ -82,8 +87,8 @@ public final class LockKeys {
 	}
 
 	/** Return the keys of a lock request in the order that {@code batch.lua} expects. */
-	List<String> requestKeys(List<String> resources, boolean fenced) {
-		if (resources.size() == 1) {
+	List<String> requestKeys(List<String> resources, boolean repair, boolean fenced) {
+		if (resources.size() == 1 && !repair) {
 			String resource = resources.get(0);
 			int slot = slot(resource);
 			return fenced ? List.of(lockKey(resource), queueKey(resource, slot), fenceKey(slot))
@@ -92,6 +97,9 @@ public final class LockKeys {
 		List<String> keys = new ArrayList<>();
 		resources.forEach((resource) -> keys.add(lockKey(resource)));
 		resources.forEach((resource) -> keys.add(queueKey(resource)));
+		if (repair) {
+			resources.forEach((resource) -> keys.add(revocationKey(resource)));
+		}
 		if (fenced) {
 			resources.stream().map(this::fenceKey).distinct().forEach(keys::add);
 		}

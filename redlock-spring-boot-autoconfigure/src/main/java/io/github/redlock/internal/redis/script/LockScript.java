@@ -19,6 +19,8 @@ public enum LockScript {
 
 	INFO("info.lua"),
 
+	PING("ping.lua"),
+
 	PROBE("probe.lua"),
 
 	ANNOUNCE("announce.lua"),

@@ -51,6 +51,13 @@ public final class NodeErrors {
 				&& (matches(error, CROSS_SLOT) || ServerError.of(error) == ServerError.NOPERM);
 	}
 
+	/** Return whether a reply shows that a command is denied or not available. */
+	public static boolean isUnsupported(@Nullable Object reply) {
+		ServerError known = (reply instanceof Throwable error) ? ServerError.of(error) : null;
+		return known == ServerError.NOPERM || known == ServerError.UNKNOWN_COMMAND
+				|| reply instanceof UnsupportedOperationException;
+	}
+
 	/** Return whether a reply shows that the connection must be replaced. */
 	public static boolean endsConnection(@Nullable Object reply) {
 		return reply instanceof Throwable error && (isConnectionLost(error) || requiresReconnect(error));

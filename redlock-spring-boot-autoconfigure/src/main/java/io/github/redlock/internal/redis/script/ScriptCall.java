@@ -42,6 +42,11 @@ public abstract class ScriptCall {
 		return true;
 	}
 
+	/** Return whether the reply counts only if replicas have acknowledged the call. */
+	public boolean requiresReplicas() {
+		return this.script == LockScript.PROBE;
+	}
+
 	/** Return whether it is no longer useful to send this call. */
 	public boolean isExpired() {
 		return false;

@@ -87,7 +87,7 @@ public enum ServerError {
 	}
 
 	/** Return a description of the problem and its fix. */
-	String description() {
+	public String description() {
 		return this.description;
 	}
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 
 import io.github.redlock.RedlockStatus.FailureReason;
+import io.github.redlock.internal.concurrent.BackgroundLogger;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Ticket;
@@ -14,7 +15,6 @@ import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.node.VoteCallback;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.dao.DataAccessResourceFailureException;
 
@@ -36,7 +36,7 @@ public final class VoteCall extends ScriptCall {
 	private static final Set<ServerError> REQUEST_SPECIFIC = EnumSet.of(ServerError.NOPERM, ServerError.UNKNOWN_COMMAND,
 			ServerError.CLUSTERDOWN, ServerError.MOVED);
 
-	private static final Logger logger = LoggerFactory.getLogger(VoteCall.class);
+	private static final Logger logger = BackgroundLogger.of(VoteCall.class);
 
 	private final LockKeys keys;
 
@@ -61,6 +61,11 @@ public final class VoteCall extends ScriptCall {
 
 	@Override
 	public boolean requiresServerCheck() {
+		return !isRelease();
+	}
+
+	@Override
+	public boolean requiresReplicas() {
 		return !isRelease();
 	}
 
@@ -95,8 +100,8 @@ public final class VoteCall extends ScriptCall {
 
 	@Override
 	public List<String> keys() {
-		return (this.script == LockScript.PROBE) ? List.of(this.keys.probeKey())
-				: this.keys.requestKeys(this.request.resources(), usesFencingCounters());
+		return (this.script == LockScript.PROBE) ? List.of(this.keys.probeKey()) : this.keys
+			.requestKeys(this.request.resources(), this.command == LockCommand.REPAIR, usesFencingCounters());
 	}
 
 	@Override
@@ -116,7 +121,8 @@ public final class VoteCall extends ScriptCall {
 		boolean deletes = this.command == LockCommand.RELEASE || this.command == LockCommand.ROLLBACK;
 		boolean waits = this.command == LockCommand.ACQUIRE || this.command == LockCommand.ROLLBACK;
 		int resources = request.resources().size();
-		int keyCount = (resources > 1) ? keys().size() : usesFencingCounters() ? 3 : 2;
+		int keyCount = (resources > 1 || this.command == LockCommand.REPAIR) ? keys().size()
+				: usesFencingCounters() ? 3 : 2;
 		long ttl = deletes ? 0 : request.ttl().toMillis();
 		long lifetime = (ticket != null && waits) ? ticket.lifetime().toMillis() : 0;
 		String waiterSuffix = (ticket != null) ? ":" + ticket.permits() + ':' + this.keys.channel(ticket.client()) : "";

@@ -2,7 +2,8 @@
 -- lists the files that are concatenated to form the script. This file follows uncontended.lua.
 --
 -- KEYS: the keys of each request, and then the key of the receipt if a caller is waiting for a release. The keys of a
---       request are the lock key of each resource, the queue key of each resource, and the distinct fencing counters.
+--       request are the lock key of each resource, the queue key of each resource, for REPAIR the revocation key of each
+--       resource, and the distinct fencing counters.
 -- ARGV: the ID of this invocation, and then four arguments for each request:
 --       1. The options, as described in parseOptions.
 --       2. The caller's lock value, a random secret that proves ownership of the lock.

@@ -6,7 +6,8 @@ return runRequests(function(lockValue, options, at, token, ticket)
 		keys[i] = KEYS[at + i - 1]
 	end
 	resources, ttl, permits = tonumber(options.resources), tonumber(options.ttl), tonumber(options.permits)
-	index, lifetime, firstCounter = tonumber(options.index), tonumber(options.lifetime), 2 * resources + 1
+	index, lifetime = tonumber(options.index), tonumber(options.lifetime)
+	firstCounter = (options.command == 'REPAIR' and 3 or 2) * resources + 1
 	value, waiter = lockValue, ticket .. options.waiterSuffix
 	member = permits > 1 and options.index .. ':' .. lockValue
 	firstToken, lastToken, previous = keys[firstCounter] and token - options.tokens + 1, token, token

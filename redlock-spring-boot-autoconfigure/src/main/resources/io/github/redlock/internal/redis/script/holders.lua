@@ -137,6 +137,12 @@ local function downgrade(lock)
 	redis.call('PEXPIRE', lock.key, remaining)
 end
 
+-- Raise the TTL of the lock key to the requested one. The TTL is written even if it does not change, because WAIT covers
+-- only the writes of its own connection.
+local function raiseTtl(lock)
+	redis.call('PEXPIRE', lock.key, math.max(redis.call('PTTL', lock.key), ttl))
+end
+
 -- Add the caller as a holder of the resource, or extend the lock if the caller is already a holder. An existing TTL is
 -- never shortened, because a delayed request can arrive after a newer request that has set a longer TTL.
 local function hold(lock)
@@ -144,6 +150,11 @@ local function hold(lock)
 		redis.call('SET', lock.key, value, 'PX', ttl)
 		lock.exclusive = true
 		return
+	end
+	-- Extend an existing key first. A full server accepts the other commands only after a script has written.
+	local exists = lock.owned or lock.shared
+	if exists then
+		raiseTtl(lock)
 	end
 	if permits > 1 then
 		if lock.exclusive and lock.owned then
@@ -157,8 +168,8 @@ local function hold(lock)
 		redis.call('ZADD', lock.key, math.max(lock.now + ttl, lock.expiry or 0), member)
 		lock.shared = true
 	end
-	if redis.call('PTTL', lock.key) < ttl then
-		redis.call('PEXPIRE', lock.key, ttl)
+	if not exists then
+		raiseTtl(lock)
 	end
 end
 

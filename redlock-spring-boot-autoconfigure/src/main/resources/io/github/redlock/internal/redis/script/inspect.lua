@@ -3,9 +3,10 @@
 -- To force a release, the client passes the digests of the holders' lock values, as returned by an earlier call of this
 -- script. The script then deletes the lock key, but only if one of those holders still holds the lock. This check
 -- prevents a delayed request from deleting a lock that another client has acquired in the meantime.
+-- The digests are also added to the revocation key, so that repair.lua does not restore the keys of those holders.
 --
--- KEYS: the lock key, then the queue key
--- ARGV: optionally, the holder digests from an earlier reply
+-- KEYS: the lock key, the queue key and the revocation key
+-- ARGV: optionally, the holder digests from earlier replies, and how long to keep them in milliseconds
 -- Reply: the number of waiters, followed by "<digest of the lock value> <kind> <TTL in ms, or -1> <owner>" per holder
 local MAX_HOLDERS, MAX_DIGESTED_LENGTH = 1000, 200
 local key, queue, seen = KEYS[1], KEYS[2], ARGV[1]
@@ -49,5 +50,9 @@ local last = redis.call('ZREVRANGEBYSCORE', queue, -3, -3, 'LIMIT', 0, 1)[1]
 reply[1] = last and redis.call('ZRANK', queue, last) + 1 or 0
 if known then
 	redis.call('DEL', key)
+end
+if seen and ARGV[2] ~= '0' then
+	local revoked = (redis.call('GET', KEYS[3]) or '') .. ' ' .. seen
+	redis.call('SET', KEYS[3], revoked, 'PX', math.max(ARGV[2] + 0, ttl, redis.call('PTTL', KEYS[3])))
 end
 return reply

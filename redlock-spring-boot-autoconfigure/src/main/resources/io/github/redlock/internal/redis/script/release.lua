@@ -16,6 +16,7 @@ local function release(lock)
 		redis.call('DEL', lock.key)
 		lock.exclusive = false
 	elseif lock.shared then
+		raiseTtl(lock) -- as in hold(), so that a full server accepts the next command
 		redis.call('ZADD', lock.key, lock.now + ttl, member)
 		redis.call('PEXPIRE', lock.key, redis.call('ZRANGE', lock.key, -1, -1, 'WITHSCORES')[2] - lock.now)
 	else

@@ -1,5 +1,5 @@
 -- This file declares the variables that describe the current request on the general path. They are set in commands.lua.
-local keys -- the lock key of each resource, then the queue key of each resource, then the fencing counters
+local keys -- the keys of the request, in the order that batch.lua describes
 local firstCounter -- the position of the first fencing counter in "keys"
 local resources -- the number of resources
 local value -- the caller's lock value

@@ -21,9 +21,10 @@ end
 function fastPaths.EXTEND(value, options, at, token)
 	if token ~= '' or redis.pcall('GET', KEYS[at]) ~= value then
 		return false
-	elseif redis.call('PTTL', KEYS[at]) < tonumber(options.ttl) then
-		redis.call('PEXPIRE', KEYS[at], options.ttl)
 	end
+	-- As in holders.lua, an extension never shortens the TTL and always writes.
+	local remaining = redis.call('PTTL', KEYS[at])
+	redis.call('PEXPIRE', KEYS[at], remaining > tonumber(options.ttl) and remaining or options.ttl)
 	return GRANTED
 end
 

@@ -1,0 +1,16 @@
+package io.github.redlock.internal.redis;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings of one node that do not change while it is in use.
+ *
+ * @param name the unique node name
+ * @param address identifies the server when node lists are compared; instances must not
+ * use the same address for different servers
+ * @param cluster whether the node is a Redis Cluster
+ * @param waitForReplicas the number of replicas that must acknowledge a lock, or
+ * {@code null} to wait for the replicas that are online
+ */
+public record NodeSettings(String name, String address, boolean cluster, @Nullable Integer waitForReplicas) {
+}

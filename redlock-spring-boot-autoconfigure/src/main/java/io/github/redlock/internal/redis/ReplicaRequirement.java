@@ -1,0 +1,160 @@
+package io.github.redlock.internal.redis;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+import io.github.redlock.RedlockStatus.FailureReason;
+import io.github.redlock.internal.concurrent.BackgroundLogger;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.redis.driver.Wait;
+import io.github.redlock.internal.redis.script.NodeErrors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Decides how many replicas must acknowledge a write before the vote of one server
+ * counts. Unless a number is configured, it follows the replicas that the server lists.
+ * <p>
+ * The number rises as soon as a replica is online. It falls only after a shortfall has
+ * lasted {@link #GRACE_NANOS five seconds}, because a replica that has just left may have
+ * been promoted. It also falls only on a new connection, which would have led to the
+ * promoted replica. Thread-safe.
+ */
+final class ReplicaRequirement {
+
+	static final long GRACE_NANOS = Duration.ofSeconds(5).toNanos();
+
+	static final long REFRESH_NANOS = Duration.ofSeconds(1).toNanos();
+
+	private static final Logger logger = BackgroundLogger.of(ReplicaRequirement.class);
+
+	private final String name;
+
+	private final @Nullable Integer configured;
+
+	private final Duration timeout;
+
+	private final LongSupplier clock;
+
+	/** The {@code run_id} of the server whose replicas are counted. */
+	private String server = "";
+
+	private int counted;
+
+	private long refreshedAt;
+
+	private @Nullable String shortfall;
+
+	/**
+	 * When a new connection first showed, during a shortfall, that a replica has left.
+	 */
+	private @Nullable Long missingSince;
+
+	/** Why the current connection cannot wait for replicas, if it cannot. */
+	private @Nullable String unsupported;
+
+	/**
+	 * Create the requirement for one server.
+	 * @param configured a fixed number of replicas, or {@code null} to count them
+	 * @param timeout how long the server waits for its replicas
+	 */
+	ReplicaRequirement(String name, @Nullable Integer configured, Duration timeout, LongSupplier clock) {
+		this.name = name;
+		this.configured = configured;
+		this.timeout = timeout;
+		this.clock = clock;
+	}
+
+	/** Count the replicas of the server to which a new connection leads. */
+	synchronized void connected(ServerInfo info) {
+		this.refreshedAt = this.clock.getAsLong();
+		this.unsupported = null;
+		String runId = info.get("run_id").orElse("");
+		int replicas = info.replicasToWaitFor();
+		if (this.shortfall == null || replicas >= this.counted) {
+			this.missingSince = null;
+		}
+		else if (this.missingSince == null) {
+			this.missingSince = this.refreshedAt;
+		}
+		boolean expired = this.missingSince != null && this.refreshedAt - this.missingSince >= GRACE_NANOS;
+		if (!runId.equals(this.server) || expired) {
+			endShortfall();
+			setCounted(replicas);
+		}
+		this.server = runId;
+		refresh(info);
+	}
+
+	/** Return whether to count the replicas again, and if so, start a new interval. */
+	synchronized boolean claimRefresh() {
+		long now = this.clock.getAsLong();
+		boolean due = this.configured == null && now - this.refreshedAt >= REFRESH_NANOS;
+		this.refreshedAt = due ? now : this.refreshedAt;
+		return due;
+	}
+
+	/** Add the replicas that have come online, and return whether there are any. */
+	synchronized boolean refresh(ServerInfo info) {
+		int replicas = info.replicasToWaitFor();
+		boolean more = replicas > this.counted;
+		setCounted(Math.max(replicas, this.counted));
+		return more;
+	}
+
+	private void endShortfall() {
+		this.shortfall = null;
+		this.missingSince = null;
+	}
+
+	private void setCounted(int replicas) {
+		if (replicas != this.counted && this.configured == null) {
+			logger.info("Locks on Redis node {} now wait for {} replica(s) instead of {}", this.name, replicas,
+					this.counted);
+		}
+		this.counted = replicas;
+	}
+
+	/** Return the command to send after a write, or {@code null} if none is needed. */
+	synchronized @Nullable Wait nextWait() {
+		int required = (this.configured != null) ? this.configured : (this.unsupported != null) ? 0 : this.counted;
+		return (required > 0) ? new Wait(required, Math.max(this.timeout.toMillis(), 1)) : null;
+	}
+
+	/**
+	 * Evaluate the reply to a {@code WAIT} command.
+	 * @return the failure to report instead of the server's votes, or {@code null} if the
+	 * votes count
+	 */
+	synchronized Vote.@Nullable Failed check(Wait wait, @Nullable Object reply) {
+		if (reply instanceof Long acknowledged && acknowledged >= wait.replicas()) {
+			endShortfall();
+			return null;
+		}
+		if (this.configured == null && NodeErrors.isUnsupported(reply)) {
+			if (this.unsupported == null) {
+				this.unsupported = "a failover can lose held locks, because WAIT is denied or unsupported (grant +wait, or"
+						+ " set wait-for-replicas to 0 to accept this risk)";
+				logger.warn("Redis node {} may be unsafe for locks: {}", this.name, this.unsupported);
+			}
+			return null;
+		}
+		this.shortfall = (reply instanceof Long acknowledged)
+				? "only " + acknowledged + " of " + wait.replicas() + " replica(s) of " + this.name
+						+ " acknowledged a lock within " + wait.timeoutMillis()
+						+ "ms. Restore or remove the replica, increase redlock.command-timeout if"
+						+ " it is slow, or lower wait-for-replicas and accept that a failover can lose locks"
+				: "the WAIT command failed on " + this.name
+						+ ". Grant +wait, or set wait-for-replicas to 0 and accept that a failover can lose locks";
+		return new Vote.Failed(FailureReason.UNREPLICATED,
+				new IllegalStateException(this.shortfall, (reply instanceof Throwable error) ? error : null));
+	}
+
+	synchronized List<String> warnings() {
+		return Stream.of(this.unsupported, this.shortfall).filter(Objects::nonNull).toList();
+	}
+
+}

@@ -1,0 +1,126 @@
+package io.github.redlock.internal.redis;
+
+import java.time.Duration;
+
+import io.github.redlock.RedlockStatus.FailureReason;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.redis.driver.Wait;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests for {@link ReplicaRequirement}. */
+class ReplicaRequirementTests {
+
+	private long now;
+
+	private ReplicaRequirement requirement = requirement(null);
+
+	private ReplicaRequirement requirement(Integer configured) {
+		return new ReplicaRequirement("node", configured, Duration.ofMillis(100), () -> this.now);
+	}
+
+	/** Describe a server that has one online replica for each of the given lags. */
+	private static ServerInfo server(String runId, int... lags) {
+		StringBuilder info = new StringBuilder("run_id:" + runId + "\nslave9:port=1,state=wait_bgsave,offset=0,lag=0");
+		for (int i = 0; i < lags.length; i++) {
+			info.append("\nslave" + i + ":ip=10.0.0.1,port=6379,state=online,offset=7,lag=" + lags[i]);
+		}
+		return ServerInfo.parse(info.toString());
+	}
+
+	private int required() {
+		Wait wait = this.requirement.nextWait();
+		return (wait != null) ? wait.replicas() : 0;
+	}
+
+	private Vote.Failed reply(Object reply) {
+		return this.requirement.check(this.requirement.nextWait(), reply);
+	}
+
+	@Test
+	void risesAsSoonAsReplicaIsOnline() {
+		this.requirement.connected(server("a"));
+		assertThat(required()).isZero();
+		assertThat(this.requirement.claimRefresh()).isFalse();
+		this.now += ReplicaRequirement.REFRESH_NANOS;
+		assertThat(this.requirement.claimRefresh()).isTrue();
+		assertThat(this.requirement.refresh(server("a", 0, 2, 20))).isTrue();
+		assertThat(required()).isEqualTo(2);
+	}
+
+	@Test
+	void fallsOnlyOnNewConnectionAfterLastingShortfall() {
+		this.requirement.connected(server("a", 0));
+		assertThat(reply(0L).reason()).isEqualTo(FailureReason.UNREPLICATED);
+		this.requirement.connected(server("a"));
+		this.now += ReplicaRequirement.GRACE_NANOS - 1;
+		this.requirement.connected(server("a"));
+		assertThat(reply(0L).error()).hasMessageContaining("only 0 of 1").hasMessageContaining("wait-for-replicas");
+		this.now++;
+		this.requirement.refresh(server("a"));
+		assertThat(required()).isOne();
+		this.requirement.connected(server("a"));
+		assertThat(required()).isZero();
+		assertThat(this.requirement.warnings()).isEmpty();
+	}
+
+	@Test
+	void acknowledgmentEndsTheShortfall() {
+		this.requirement.connected(server("a", 0));
+		reply(0L);
+		this.requirement.connected(server("a"));
+		assertThat(reply(1L)).isNull();
+		this.now += ReplicaRequirement.GRACE_NANOS;
+		this.requirement.connected(server("a"));
+		assertThat(required()).isOne();
+	}
+
+	@Test
+	void oldShortfallOfSlowReplicaDoesNotShortenTheGracePeriod() {
+		this.requirement.connected(server("a", 0));
+		reply(0L);
+		this.requirement.connected(server("a", 0));
+		this.now += 10 * ReplicaRequirement.GRACE_NANOS;
+		reply(0L);
+		this.requirement.connected(server("a"));
+		assertThat(required()).isOne();
+	}
+
+	@Test
+	void keepsWaitingForOneReplicaWhileAllOfThemAreSilent() {
+		this.requirement.connected(server("a", 0, 0));
+		reply(0L);
+		this.requirement.connected(server("a", 3, 3));
+		this.now += ReplicaRequirement.GRACE_NANOS;
+		this.requirement.connected(server("a", 8, 8));
+		assertThat(required()).isOne();
+	}
+
+	@Test
+	void anotherServerStartsWithItsOwnCount() {
+		this.requirement.connected(server("a", 0));
+		reply(0L);
+		this.requirement.connected(server("b"));
+		assertThat(required()).isZero();
+	}
+
+	@Test
+	void deniedCommandIsAWarningUnlessTheNumberIsFixed() {
+		Exception denied = new IllegalStateException("NOPERM this user has no permissions to run the 'wait' command");
+		this.requirement.connected(server("a", 0));
+		assertThat(reply(denied)).isNull();
+		assertThat(required()).isZero();
+		assertThat(this.requirement.warnings()).singleElement().asString().contains("+wait");
+		this.requirement = requirement(1);
+		this.requirement.connected(server("a"));
+		assertThat(reply(denied).reason()).isEqualTo(FailureReason.UNREPLICATED);
+	}
+
+	@Test
+	void otherErrorDoesNotCountAsAcknowledgment() {
+		this.requirement.connected(server("a", 0));
+		assertThat(reply(new IllegalStateException("ERR WAIT cannot be used with replica instances"))).isNotNull();
+	}
+
+}

@@ -1,0 +1,184 @@
+package io.github.redlock.internal.redis;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+
+import io.github.redlock.RedlockStatus.FailureReason;
+import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockNode;
+import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.redis.PipelinedNodeIT.Driver;
+import io.github.redlock.testing.AutoCloseExtension;
+import io.github.redlock.testing.RedisReplica;
+import io.github.redlock.testing.RedisServer;
+import io.github.redlock.testing.TcpProxy;
+import io.lettuce.core.ReadFrom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import redis.clients.jedis.Jedis;
+
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.data.redis.connection.RedisConnection;
+import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.data.redis.connection.RedisStaticMasterReplicaConfiguration;
+import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Tests for a master with replicas behind one endpoint, as on managed services. */
+@Timeout(120)
+class ReplicatedNodeIT {
+
+	@RegisterExtension
+	private final AutoCloseExtension opened = new AutoCloseExtension();
+
+	private final RedisServer master = this.opened.add(new RedisServer());
+
+	private final TcpProxy endpoint = this.opened.add(new TcpProxy(this.master.port()));
+
+	private RedisConnectionFactory factory;
+
+	private LockNode connect(Driver driver, Integer waitForReplicas) {
+		return connect(driver.connect(new RedisStandaloneConfiguration("127.0.0.1", this.endpoint.port())),
+				waitForReplicas);
+	}
+
+	private LockNode connect(RedisConnectionFactory factory, Integer waitForReplicas) {
+		this.factory = factory;
+		this.opened.add(((DisposableBean) this.factory)::destroy);
+		RedisLockNodes nodes = this.opened
+			.add(new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(5), Duration.ofSeconds(1)));
+		nodes.add("node", this.factory, waitForReplicas);
+		return nodes.nodes().get(0);
+	}
+
+	private RedisReplica replica() {
+		return this.opened.add(new RedisReplica(this.master));
+	}
+
+	private static Vote ask(LockNode node, LockCommand command, String resource, Duration ttl) {
+		return node.ask(command, new LockRequest(List.of(resource), "value", ttl, LockRequest.NO_TOKEN)).join();
+	}
+
+	private static Vote ask(LockNode node, LockCommand command, String resource) {
+		return ask(node, command, resource, Duration.ofMinutes(5));
+	}
+
+	private static void assertUnreplicated(Vote vote) {
+		assertThat(vote).isInstanceOfSatisfying(Vote.Failed.class,
+				(failed) -> assertThat(failed.reason()).isEqualTo(FailureReason.UNREPLICATED));
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void plannedFailoverLosesNoGrantedLock(Driver driver) {
+		RedisReplica replica = replica();
+		LockNode node = connect(driver, null);
+		assertThat(ask(node, LockCommand.ACQUIRE, "before")).isEqualTo(Vote.Granted.INSTANCE);
+		replica.promote();
+		assertUnreplicated(ask(node, LockCommand.ACQUIRE, "during"));
+		assertThat(node.warnings()).anyMatch((warning) -> warning.startsWith("only 0 of 1 replica(s)"));
+		assertThat(ask(node, LockCommand.RELEASE, "during")).isEqualTo(Vote.Granted.INSTANCE);
+		this.endpoint.setTarget(replica.server().port());
+		this.endpoint.cut();
+		await().until(() -> ask(node, LockCommand.EXTEND, "before").equals(Vote.Granted.INSTANCE));
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void reconnectsToFindThePromotedReplica(Driver driver) {
+		RedisReplica replica = replica();
+		LockNode node = connect(driver, null);
+		ask(node, LockCommand.ACQUIRE, "before");
+		replica.promote();
+		this.endpoint.setTarget(replica.server().port());
+		assertUnreplicated(ask(node, LockCommand.ACQUIRE, "a"));
+		assertThat(ask(node, LockCommand.ACQUIRE, "a")).isEqualTo(Vote.Granted.INSTANCE);
+	}
+
+	@Test
+	void countsTheReplicasOfTheMasterIfTheApplicationReadsFromReplicas() {
+		RedisReplica replica = replica();
+		this.master.permit("+role");
+		replica.server().permit("+role");
+		var servers = new RedisStaticMasterReplicaConfiguration("127.0.0.1", this.master.port());
+		servers.addNode("127.0.0.1", replica.server().port());
+		LettuceConnectionFactory routing = new LettuceConnectionFactory(servers,
+				LettuceClientConfiguration.builder().readFrom(ReadFrom.REPLICA).build());
+		routing.afterPropertiesSet();
+		LockNode node = connect(routing, null);
+		assertThat(ask(node, LockCommand.ACQUIRE, "a")).isEqualTo(Vote.Granted.INSTANCE);
+		replica.stall();
+		assertUnreplicated(ask(node, LockCommand.ACQUIRE, "b"));
+	}
+
+	@Test
+	void waitsForBothOfTwoReplicas() {
+		replica();
+		RedisReplica second = replica();
+		LockNode node = connect(Driver.LETTUCE, null);
+		assertThat(ask(node, LockCommand.ACQUIRE, "a")).isEqualTo(Vote.Granted.INSTANCE);
+		second.stall();
+		assertUnreplicated(ask(node, LockCommand.ACQUIRE, "b"));
+	}
+
+	/** Since Redis 7.2, a command that writes nothing does not advance WAIT's offset. */
+	@Test
+	void extensionThatChangesNothingStillNeedsTheReplica() {
+		RedisReplica replica = replica();
+		LockNode node = connect(Driver.JEDIS_SOCKET, null);
+		ask(node, LockCommand.PROBE, "unused");
+		replica.stall();
+		assertUnreplicated(ask(node, LockCommand.ACQUIRE, "a"));
+		assertUnreplicated(ask(node, LockCommand.EXTEND, "a", Duration.ofSeconds(1)));
+	}
+
+	@Test
+	void sendsNoWaitUntilReplicaComesOnline() {
+		LockNode node = connect(Driver.JEDIS_SOCKET, null);
+		assertThat(ask(node, LockCommand.ACQUIRE, "a")).isEqualTo(Vote.Granted.INSTANCE);
+		try (Jedis jedis = this.master.connect()) {
+			assertThat(jedis.info("commandstats")).doesNotContain("cmdstat_wait");
+		}
+		replica().stall();
+		assertUnreplicated(await().until(() -> ask(node, LockCommand.EXTEND, "a"), Vote.Failed.class::isInstance));
+	}
+
+	@Test
+	void fixedNumberOverridesTheReplicasThatAreOnline() {
+		assertUnreplicated(ask(connect(Driver.JEDIS, 1), LockCommand.ACQUIRE, "a"));
+		replica().stall();
+		assertThat(ask(connect(Driver.JEDIS, 0), LockCommand.ACQUIRE, "a")).isEqualTo(Vote.Granted.INSTANCE);
+	}
+
+	@Test
+	void locksWithWarningIfWaitIsDenied() {
+		replica();
+		this.master.permit("-wait");
+		LockNode node = connect(Driver.JEDIS, null);
+		assertThat(ask(node, LockCommand.ACQUIRE, "a")).isEqualTo(Vote.Granted.INSTANCE);
+		assertThat(node.warnings()).anyMatch((warning) -> warning.contains("WAIT is denied"));
+	}
+
+	@Test
+	void waitDoesNotBlockTheSharedConnectionOfTheApplication() {
+		LockNode node = connect(Driver.LETTUCE, 1);
+		try (RedisConnection shared = this.factory.getConnection(); Jedis jedis = this.master.connect()) {
+			shared.serverCommands().setClientName("application".getBytes(StandardCharsets.UTF_8));
+			assertUnreplicated(ask(node, LockCommand.ACQUIRE, "a"));
+			assertThat(jedis.clientList().lines()).filteredOn((client) -> client.contains("name=application"))
+				.singleElement()
+				.asString()
+				.contains("cmd=client");
+		}
+	}
+
+}
