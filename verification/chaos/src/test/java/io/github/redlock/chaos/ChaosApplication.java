@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.github.redlock.LeaderElection;
 import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.LockReleaseException;
@@ -87,8 +89,12 @@ final class ChaosApplication implements RedlockListener {
 		seeds.longs(6).forEach((seed) -> workers.add(new Thread(() -> work(redlock, new Random(seed)))));
 		seeds.longs(2).forEach((seed) -> workers.add(new Thread(() -> book(redlock, manager, new Random(seed)))));
 		workers.forEach(Thread::start);
+		LeaderElection election = redlock.getLeaderElection("leader", LockOptions.defaults().withTtl(TTL))
+			.onElected(this::lead);
+		election.start();
 		System.in.read();
 		this.running = false;
+		election.close();
 		for (Thread worker : workers) {
 			worker.join();
 		}
@@ -116,6 +122,17 @@ final class ChaosApplication implements RedlockListener {
 		}
 	}
 
+	/** Record a term of the election as one long call. */
+	private void lead(LockHandle lock) {
+		long call = this.calls.incrementAndGet();
+		record(Type.CALL, call, 0, "leader");
+		granted(lock, call, 1);
+		while (check(lock, call) && this.running) {
+			ChaosRun.sleep(Duration.ofMillis(50));
+		}
+		record(Type.RELEASED, call, 0, String.valueOf(lock.isValid()));
+	}
+
 	private void book(Redlock redlock, DataSourceTransactionManager manager, Random random) {
 		Ledger ledger = new Ledger(new JdbcTemplate(manager.getDataSource()));
 		while (this.running) {
@@ -138,21 +155,76 @@ final class ChaosApplication implements RedlockListener {
 		record(Type.CALL, call, waitTime.toNanos(), resource);
 		try {
 			LockHandle lock = redlock.acquire(resource, options.withTtl(ttl));
-			record(Type.GRANTED, call, permits, "");
-			if (permits == 1) {
-				record(Type.TOKEN, call, lock.fencingToken(), "");
-			}
-			lock.lost().thenAccept((loss) -> record(Type.LOST, call, 0, loss.getMessage()));
+			granted(lock, call, permits);
 			// A few locks are held for longer than their TTL, so those locks must be
 			// renewed.
 			hold(lock, call, (random.nextInt(400) == 0) ? 400 : 1 + random.nextInt(2));
-			record(Type.RELEASED, call, 0, String.valueOf(lock.release()));
+			if (resource.equals("catalog") && permits == 1 && random.nextBoolean()) {
+				downgrade(lock, call);
+			}
+			else if (ttl.equals(TTL) && random.nextInt(8) == 0) {
+				detachAndResume(redlock, lock, call);
+			}
+			else {
+				release(lock, call);
+			}
 		}
 		catch (LockNotAcquiredException ex) {
 			record(Type.REJECTED, call, 0, ex.getReason() + " " + ex.getMessage());
 		}
+	}
+
+	private void granted(LockHandle lock, long call, int permits) {
+		record(Type.GRANTED, call, permits, "");
+		if (permits == 1) {
+			record(Type.TOKEN, call, lock.fencingToken(), "");
+		}
+		watch(lock, call);
+	}
+
+	private void watch(LockHandle lock, long call) {
+		lock.lost().thenAccept((loss) -> record(Type.LOST, call, 0, loss.getMessage()));
+	}
+
+	private void release(LockHandle lock, long call) {
+		try {
+			record(Type.RELEASED, call, 0, String.valueOf(lock.release()));
+		}
 		catch (LockReleaseException ex) {
 			record(Type.RELEASED, call, 0, "NO_QUORUM " + ex.getMessage());
+		}
+	}
+
+	/** Downgrade a write lock, and record the read lock as a separate call. */
+	private void downgrade(LockHandle lock, long writer) {
+		record(Type.RELEASED, writer, 0, String.valueOf(lock.isValid()));
+		try {
+			lock.downgrade();
+		}
+		catch (LockLostException ex) {
+			return;
+		}
+		long reader = this.calls.incrementAndGet();
+		record(Type.CALL, reader, 0, "catalog");
+		granted(lock, reader, LockRequest.SHARED);
+		hold(lock, reader, 2);
+		release(lock, reader);
+	}
+
+	/**
+	 * Continue a call with a resumed lock, so that no conflicting holder may come
+	 * between.
+	 */
+	private void detachAndResume(Redlock redlock, LockHandle lock, long call) {
+		try {
+			LockHandle resumed = redlock.resume(lock.detach(), LockOptions.builder().autoExtend(true).build());
+			watch(resumed, call);
+			hold(resumed, call, 1);
+			release(resumed, call);
+		}
+		catch (LockLostException | LockNotAcquiredException ex) {
+			record(Type.LOST, call, 0, ex.getMessage());
+			record(Type.RELEASED, call, 0, "false");
 		}
 	}
 
@@ -160,12 +232,17 @@ final class ChaosApplication implements RedlockListener {
 		boolean valid = true;
 		for (int step = 0; step < steps && valid; step++) {
 			ChaosRun.sleep(Duration.ofMillis(10));
-			// Read the clock before checking the lock, so that a process pause cannot
-			// make the lock appear valid for longer than it was.
-			long now = System.nanoTime();
-			valid = lock.isValid();
-			this.history.print(new Event(now, valid ? Type.VALID : Type.INVALID, this.name, call, 0, "") + "\n");
+			valid = check(lock, call);
 		}
+	}
+
+	private boolean check(LockHandle lock, long call) {
+		// Read the clock before checking the lock, so that a process pause cannot make
+		// the lock appear valid for longer than it was.
+		long now = System.nanoTime();
+		boolean valid = lock.isValid();
+		this.history.print(new Event(now, valid ? Type.VALID : Type.INVALID, this.name, call, 0, "") + "\n");
+		return valid;
 	}
 
 	private void record(Type type, long call, long number, String text) {

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import io.github.redlock.chaos.Event.Type;
 import io.github.redlock.testing.DatabaseServer;
 import io.github.redlock.testing.Jvm;
+import io.github.redlock.testing.RedisReplica;
 import io.github.redlock.testing.RedisServer;
 import io.github.redlock.testing.TcpProxy;
 import org.awaitility.core.ConditionTimeoutException;
@@ -27,17 +28,25 @@ import redis.clients.jedis.Jedis;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Injects faults into three application JVMs and five persistent Redis servers. The
- * servers run behind proxies. The seed determines the faults, but not the scheduling of
- * threads.
+ * Injects faults into three application JVMs and five persistent Redis nodes. The nodes
+ * run behind proxies, and a majority of them has a replica. The seed determines the
+ * faults, but not the scheduling of threads.
  */
 final class ChaosRun implements AutoCloseable {
+
+	private static final int REPLICATED_NODES = HistoryChecker.NODES / 2 + 1;
 
 	private final Path directory;
 
 	private final Random random;
 
 	private final List<RedisServer> servers = new ArrayList<>();
+
+	/** The replica of each of the first nodes. */
+	private final List<RedisServer> replicas = new ArrayList<>();
+
+	/** The proxy through which each replica reaches its master. */
+	private final List<TcpProxy> replicationLinks = new ArrayList<>();
 
 	private final List<TcpProxy> proxies = new ArrayList<>();
 
@@ -46,6 +55,9 @@ final class ChaosRun implements AutoCloseable {
 	private final List<Path> histories = new ArrayList<>();
 
 	private final Set<String> killed = new HashSet<>();
+
+	/** The keys of single calls whose release a failover may have lost. */
+	private final Set<String> inheritedKeys = new HashSet<>();
 
 	private final List<Event> events = new ArrayList<>();
 
@@ -73,8 +85,13 @@ final class ChaosRun implements AutoCloseable {
 		inject(NodeFault.RESTART, List.of(0), ApplicationFault.NONE);
 		inject(ApplicationFault.KILL);
 		sleep(HistoryChecker.RECOVERY);
-		while (end - System.nanoTime() > 0) {
-			runEpisode();
+		for (int episode = 0; end - System.nanoTime() > 0; episode++) {
+			switch (episode % 6) {
+				case 0 -> failOver(episode % 12 != 0);
+				case 1 -> restartOneByOne();
+				default -> runEpisode();
+			}
+			sleep(HistoryChecker.RECOVERY);
 		}
 		return stopAll();
 	}
@@ -102,13 +119,73 @@ final class ChaosRun implements AutoCloseable {
 
 	private void startAll() throws IOException {
 		for (int i = 0; i < HistoryChecker.NODES; i++) {
-			Path data = Files.createDirectory(this.directory.resolve("node" + i));
-			this.servers
-				.add(new RedisServer("--appendonly", "yes", "--appendfsync", "always", "--dir", data.toString()));
+			this.servers.add(startServer("node" + i));
 			this.proxies.add(new TcpProxy(this.servers.get(i).port()));
+		}
+		for (int i = 0; i < REPLICATED_NODES; i++) {
+			this.replicas.add(startServer("replica" + i));
+			this.replicationLinks.add(new TcpProxy(this.servers.get(i).port()));
+			attachReplica(i);
 		}
 		for (int i = 0; i < this.applications.length; i++) {
 			start(i);
+		}
+	}
+
+	private RedisServer startServer(String name) throws IOException {
+		Path data = Files.createDirectory(this.directory.resolve(name));
+		return new RedisServer("--appendonly", "yes", "--appendfsync", "always", "--repl-diskless-sync-delay", "0",
+				"--dir", data.toString());
+	}
+
+	private void attachReplica(int node) {
+		TcpProxy link = this.replicationLinks.get(node);
+		link.setTarget(this.servers.get(node).port());
+		link.blackHole(false);
+		RedisReplica.follow(this.servers.get(node), link.port(), this.replicas.get(node));
+	}
+
+	/**
+	 * Fail over a majority of the nodes at once, after their replication has stalled. In
+	 * a planned failover, the former masters keep accepting writes for a while.
+	 */
+	private void failOver(boolean planned) {
+		long start = System.nanoTime();
+		this.replicationLinks.forEach((link) -> link.blackHole(true));
+		sleep(Duration.ofMillis(this.random.nextInt(100, 1000)));
+		for (int node = 0; node < REPLICATED_NODES; node++) {
+			RedisServer master = this.servers.get(node);
+			RedisServer replica = this.replicas.get(node);
+			if (!planned) {
+				master.kill();
+			}
+			try (Jedis jedis = replica.connect()) {
+				jedis.replicaofNoOne();
+				this.inheritedKeys.addAll(jedis.keys("redlock:jedis*"));
+				this.inheritedKeys.addAll(jedis.keys("redlock:lettuce*"));
+			}
+			this.proxies.get(node).setTarget(replica.port());
+			this.servers.set(node, replica);
+			this.replicas.set(node, master);
+		}
+		sleep(Duration.ofSeconds(2));
+		for (int node = 0; node < REPLICATED_NODES; node++) {
+			if (!planned) {
+				this.replicas.get(node).start();
+			}
+			attachReplica(node);
+			record(start, Type.NODE_FAULT, "node" + node, planned ? "PLANNED_FAILOVER" : "FAILOVER");
+		}
+	}
+
+	/** Restart each node in turn, and keep it down for longer than the TTL. */
+	private void restartOneByOne() {
+		for (int node = 0; node < HistoryChecker.NODES; node++) {
+			long start = System.nanoTime();
+			this.servers.get(node).kill();
+			sleep(ChaosApplication.TTL.plusMillis(1200));
+			this.servers.get(node).start();
+			record(start, Type.NODE_FAULT, "node" + node, "ROLLING_RESTART");
 		}
 	}
 
@@ -123,8 +200,7 @@ final class ChaosRun implements AutoCloseable {
 	}
 
 	/**
-	 * Inject several faults into the same nodes, usually a minority, and wait for
-	 * recovery.
+	 * Inject several faults into the same nodes, usually a minority.
 	 */
 	private void runEpisode() throws Exception {
 		int count = (this.random.nextInt(6) == 0) ? 3 : 1 + this.random.nextInt(2);
@@ -133,7 +209,6 @@ final class ChaosRun implements AutoCloseable {
 			inject(anyOf(NodeFault.values()), targets, anyOf(ApplicationFault.values()));
 			sleep(Duration.ofMillis(this.random.nextInt(1000)));
 		}
-		sleep(HistoryChecker.RECOVERY);
 	}
 
 	private <T> T anyOf(T[] values) {
@@ -251,7 +326,8 @@ final class ChaosRun implements AutoCloseable {
 	}
 
 	private boolean isLeftover(String key) {
-		return !key.startsWith("redlock:fence:") && !this.killed.contains(key.split(":")[1]);
+		return !key.startsWith("redlock:fence:") && !this.killed.contains(key.split(":")[1])
+				&& !this.inheritedKeys.contains(key);
 	}
 
 	private void record(long start, Type type, String source, String text) {
@@ -285,7 +361,9 @@ final class ChaosRun implements AutoCloseable {
 			.filter(Objects::nonNull)
 			.forEach((application) -> application.process.destroyForcibly());
 		this.proxies.forEach(TcpProxy::close);
+		this.replicationLinks.forEach(TcpProxy::close);
 		this.servers.forEach(RedisServer::close);
+		this.replicas.forEach(RedisServer::close);
 	}
 
 	private enum NodeFault {

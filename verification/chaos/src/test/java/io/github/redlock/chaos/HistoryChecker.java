@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.github.redlock.chaos.Event.Type;
@@ -189,14 +190,23 @@ final class HistoryChecker {
 					call);
 		}
 		if (call.has(Type.LOST)) {
-			long from = call.time(Type.CALL);
 			long to = call.time(Type.LOST);
-			// Accept a lost lock if the process was paused or any node was faulty. A
-			// single faulty node is enough, because the lock may have been acquired on
-			// no more than a quorum of nodes.
-			require(runningTime(call.source(), from, to) < to - from || faultyNodes(call.source(), from, to) > 0,
-					"false alarm", call);
+			// Accept a lost lock only if its process was paused, or if a majority of the
+			// nodes was faulty at once, within the TTL and one failed attempt before the
+			// loss.
+			long from = Math.max(call.time(Type.CALL), to - ChaosApplication.TTL.toNanos() - ATTEMPT_NANOS);
+			require(runningTime(call.source(), from, to) < to - from
+					|| mostFaultyNodes(call.source(), from, to) > NODES / 2, "needless loss", call);
 		}
+	}
+
+	/** Return the most nodes that were faulty at the same time during the interval. */
+	private long mostFaultyNodes(String process, long from, long to) {
+		return LongStream.concat(LongStream.of(from), all(Type.NODE_FAULT).stream().mapToLong(Event::time))
+			.filter((time) -> time >= from && time <= to)
+			.map((time) -> faultyNodes(process, time, time))
+			.max()
+			.orElseThrow();
 	}
 
 	/**

@@ -79,7 +79,8 @@ class HistoryCheckerTests {
 			no quorum, n2, n1
 			false alarm, 21s QUORUM_ALARM, 40s QUORUM_ALARM
 			false alarm, QUORUM_ALARM, CONFLICT_ALARM
-			false alarm, PAUSED b, PAUSED a
+			needless loss, PAUSED b, PAUSED a
+			needless loss, 4s PAUSED b 0 9s -, 4s NODE_FAULT n0 0 9s PAUSE
 			leftover key, QUORUM_ALARM, LEFTOVER
 			leak, QUORUM_ALARM, LEAK
 			""")
