@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 
 /**
  * The default {@link TimeSource}. It uses the JVM clocks, one timer thread for lock
- * renewal and node monitoring, a second timer thread for waiting callers, and a thread
- * pool for user code. Threads start on demand. Thread-safe.
+ * renewal and node monitoring, a second timer thread for waiting callers, and thread
+ * pools for user code. Threads start on demand. Thread-safe.
  */
 public final class SystemTimeSource implements TimeSource, AutoCloseable {
 
@@ -29,6 +29,8 @@ public final class SystemTimeSource implements TimeSource, AutoCloseable {
 	private final ScheduledThreadPoolExecutor waiters = thread("redlock-waiters");
 
 	private final CallbackPool callbacks = new CallbackPool("redlock-callback", CALLBACK_THREADS, this);
+
+	private final CallbackPool deliveries = new CallbackPool("redlock-callback-acquired", CALLBACK_THREADS, this);
 
 	private final CallbackPool lossCallbacks = new CallbackPool("redlock-callback-loss", LOSS_THREADS, this);
 
@@ -91,6 +93,11 @@ public final class SystemTimeSource implements TimeSource, AutoCloseable {
 	}
 
 	@Override
+	public void deliver(Runnable task) {
+		this.deliveries.execute(task);
+	}
+
+	@Override
 	public void notifyOfLoss(Runnable task) {
 		this.lossCallbacks.execute(task);
 	}
@@ -118,6 +125,7 @@ public final class SystemTimeSource implements TimeSource, AutoCloseable {
 		// acquisitions must still be reported. Let their idle threads end quickly
 		// instead.
 		this.callbacks.close();
+		this.deliveries.close();
 		this.lossCallbacks.close();
 	}
 

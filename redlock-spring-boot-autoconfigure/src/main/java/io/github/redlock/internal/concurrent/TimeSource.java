@@ -49,6 +49,14 @@ public interface TimeSource extends Awaiter, Executor {
 	void execute(Runnable task);
 
 	/**
+	 * Run user code that receives the result of an acquisition. Such code may wait for
+	 * tasks passed to {@link #execute}, so implementations should not let it delay them.
+	 */
+	default void deliver(Runnable task) {
+		execute(task);
+	}
+
+	/**
 	 * Run user code that reacts to a lost lock. Implementations should not let the tasks
 	 * passed to {@link #execute} delay it.
 	 */

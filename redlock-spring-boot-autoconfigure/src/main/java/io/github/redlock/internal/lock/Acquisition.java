@@ -599,7 +599,7 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 		this.state = State.ENDED;
 		Consumer<Acquisition> consumer = this.callback;
 		if (consumer != null) {
-			this.caller.execute(() -> consumer.accept(this));
+			this.caller.execute(this.client.deliveries(), () -> consumer.accept(this));
 		}
 		wake();
 	}

@@ -18,12 +18,13 @@ import org.jspecify.annotations.Nullable;
  * @param tokens the source of fencing tokens, or {@code null} if fencing is disabled
  * @param extendAfter the fraction of the TTL after which automatic extension starts
  * @param callbacks the executor for user code
+ * @param deliveries the executor for user code that receives an acquired lock
  * @param lossCallbacks the executor for user code that reacts to a lost lock
  * @param namespace the name of the node set and the key prefix
  * @param transactions the connection to the transaction of the current thread
  */
 record LockContext(NodeGroup nodes, WaitQueues queues, ActiveLocks active, AdmissionControl admission,
 		Supplier<String> values, @Nullable FencingTokenGenerator tokens, double extendAfter, Executor callbacks,
-		Executor lossCallbacks, String namespace, TransactionHook transactions) {
+		Executor deliveries, Executor lossCallbacks, String namespace, TransactionHook transactions) {
 
 }

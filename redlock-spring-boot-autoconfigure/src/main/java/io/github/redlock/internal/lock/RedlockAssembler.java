@@ -241,9 +241,7 @@ public final class RedlockAssembler {
 		defaults.check(this.defaultTtl);
 		List<Runnable> onClose = new ArrayList<>(List.of(closeResources));
 		TimeSource time = (this.time != null) ? this.time : ownTime(onClose);
-		Executor callbacks = (this.callbackExecutor != null) ? submittingFrom(time, this.callbackExecutor) : time;
-		Executor lossCallbacks = (this.callbackExecutor != null)
-				? submittingFrom(time::notifyOfLoss, this.callbackExecutor) : time::notifyOfLoss;
+		Executor callbacks = forUserCode(time);
 		EventDispatcher events = new EventDispatcher(this.name, this.listeners, new CallerContext(callbacks),
 				this.observers.stream().map((each) -> each.forClient(this.name)).toList());
 		NodeGroup group = new NodeGroup(this.name, this.nodes, this.commandTimeout, time, this.random, events);
@@ -254,7 +252,8 @@ public final class RedlockAssembler {
 				new Membership.Settings(this.membershipPeriod, this.failOnConflict, this.fencing), active);
 		LockContext client = new LockContext(group, new WaitQueues(group), active, new AdmissionControl(group), values,
 				this.fencing ? new FencingTokenGenerator(time::wallClockMicros) : null, this.extendAfter, callbacks,
-				lossCallbacks, this.name + '\n' + this.keyPrefix + '\n', this.transactions);
+				forUserCode(time::deliver), forUserCode(time::notifyOfLoss), this.name + '\n' + this.keyPrefix + '\n',
+				this.transactions);
 		DefaultRedlock redlock = new DefaultRedlock(client, membership,
 				new DefaultRedlock.Config(this.name, this.defaultTtl,
 						defaults.over(this.options).withTtl(this.defaultTtl), defaults, this.observations, onClose,
@@ -263,6 +262,10 @@ public final class RedlockAssembler {
 			own.prepare();
 		}
 		return redlock;
+	}
+
+	private Executor forUserCode(Executor threads) {
+		return (this.callbackExecutor != null) ? submittingFrom(threads, this.callbackExecutor) : threads;
 	}
 
 	private static TimeSource ownTime(List<Runnable> onClose) {

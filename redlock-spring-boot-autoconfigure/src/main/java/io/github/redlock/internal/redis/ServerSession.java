@@ -130,15 +130,13 @@ final class ServerSession {
 				all.add(Invocation.withSource(new QueryCall(LockScript.INFO, List.of(), "replication")));
 			}
 			Supplier<List<?>> sent = this.connection.send(all, wait);
-			// Such a driver can repeat WAIT on a promoted replica that lacks the writes.
-			Supplier<List<?>> identity = (wait != null && this.connection.routesCommands())
-					? this.connection.send(List.of(info("server")), null) : null;
+			Runnable confirmation = (wait != null && this.connection.routesCommands()) ? confirm(wait) : null;
 			return () -> {
 				List<?> replies = sent.get();
-				if (identity != null && !parseInfo(identity.get().get(0)).get("run_id").equals(this.runId)) {
-					throw new RedisConnectionFailureException("The driver has switched to another server");
-				}
 				checkServer(replies.listIterator(batch.size()), countsReplicas, wait);
+				if (confirmation != null && !isUnreplicated()) {
+					confirmation.run();
+				}
 				return replies.subList(0, batch.size());
 			};
 		}
@@ -158,13 +156,38 @@ final class ServerSession {
 			// replica.
 			throw new RedisConnectionFailureException("A replica has come online");
 		}
+		reject(failure);
 		if (wait != null) {
-			Object reply = replies.next();
-			if (NodeErrors.endsConnection(reply)) {
-				throw new RedisSystemException("WAIT failed", (Throwable) reply);
-			}
-			failure = (failure != null) ? failure : this.replicas.check(wait, reply);
+			checkReplicas(wait, replies.next());
 		}
+	}
+
+	/**
+	 * Write and wait a second time. A driver that hides its sockets may have repeated the
+	 * first {@code WAIT} on a new socket, where it covers no writes, or on another
+	 * server.
+	 * @return the task that reads and evaluates the replies
+	 */
+	private Runnable confirm(Wait wait) {
+		Invocation write = Invocation.withSource(new QueryCall(LockScript.PROBE, List.of(this.probeKey)));
+		Supplier<List<?>> sent = this.connection.send(List.of(info("server"), write), wait);
+		return () -> {
+			List<?> replies = sent.get();
+			if (!parseInfo(replies.get(0)).get("run_id").equals(this.runId)) {
+				throw new RedisConnectionFailureException("The driver has switched to another server");
+			}
+			checkReplicas(wait, replies.get(2));
+		};
+	}
+
+	private void checkReplicas(Wait wait, @Nullable Object reply) {
+		if (reply instanceof Throwable error && NodeErrors.endsConnection(error)) {
+			throw new RedisSystemException("WAIT failed", error);
+		}
+		reject(this.replicas.check(wait, reply));
+	}
+
+	private void reject(Vote.@Nullable Failed failure) {
 		if (this.rejection == null) {
 			this.rejection = failure;
 		}

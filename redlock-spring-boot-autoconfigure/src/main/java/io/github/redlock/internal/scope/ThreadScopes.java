@@ -152,9 +152,9 @@ public final class ThreadScopes {
 				if (expired.size() > MAX_EXPIRED) {
 					expired.removeLast();
 				}
+				unbind(scope);
+				scope.discard();
 			}
-			unbind(scope);
-			scope.discard();
 		}
 	}
 

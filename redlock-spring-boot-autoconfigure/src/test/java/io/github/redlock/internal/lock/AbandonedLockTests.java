@@ -138,6 +138,25 @@ class AbandonedLockTests {
 	}
 
 	@Test
+	void blockedHoldersDoNotDelayTheCompletionOfARelease() {
+		LockHandle lock = this.redlock.acquire("a", RENEWED);
+		CompletableFuture<Void> gate = new CompletableFuture<>();
+		for (int i = 0; i < 300; i++) {
+			CompletableFuture<?> unused = blockUnderLock("r" + i, gate);
+		}
+		CompletableFuture<Boolean> release = lock.releaseAsync();
+		for (int i = 300; i < 400; i++) {
+			CompletableFuture<?> unused = blockUnderLock("r" + i, gate);
+		}
+		assertThat(release.whenComplete((released, error) -> gate.complete(null)))
+			.succeedsWithin(Duration.ofSeconds(30));
+	}
+
+	private CompletableFuture<?> blockUnderLock(String resource, CompletableFuture<Void> gate) {
+		return this.redlock.usingAsync(resource, (lock) -> CompletableFuture.completedFuture(gate.join()));
+	}
+
+	@Test
 	void futureDoesNotCompleteWithLockThatExpiredBeforeDelivery() {
 		BlockingQueue<Runnable> stalled = new LinkedBlockingQueue<>();
 		FakeCluster cluster = new FakeCluster(3);

@@ -43,7 +43,7 @@ public final class LockFixtures {
 				new EventDispatcher("redlock", List.of(listeners), Runnable::run, List.of()));
 		return new LockContext(group, new WaitQueues(group), new ActiveLocks(Runnable::run, false),
 				new AdmissionControl(group), () -> "v", new FencingTokenGenerator(time::wallClockMicros), 0.3,
-				Runnable::run, Runnable::run, "", TransactionHook.NONE);
+				Runnable::run, Runnable::run, Runnable::run, "", TransactionHook.NONE);
 	}
 
 }
