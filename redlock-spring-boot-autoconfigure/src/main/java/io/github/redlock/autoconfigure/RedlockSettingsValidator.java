@@ -148,8 +148,8 @@ final class RedlockSettingsValidator {
 			}
 		});
 		if (names.size() == 1) {
-			logger.warn("{}: only one Redis node is in use, so its failure or restart can break a lock."
-					+ " Use three or five independent nodes for critical locks.", property);
+			logger.warn("{}: only one Redis node is in use, so locking pauses while it is down or fails over."
+					+ " Three or five independent nodes tolerate such a failure.", property);
 		}
 		else if (names.size() % 2 == 0) {
 			logger.warn("{} has an even number of nodes ({}). Removing one node would not reduce fault tolerance."

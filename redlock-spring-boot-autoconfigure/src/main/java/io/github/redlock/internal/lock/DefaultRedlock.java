@@ -381,7 +381,7 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	 */
 	private <T> CompletableFuture<T> startAcquisition(Collection<String> resources, Duration ttl, LockSettings settings,
 			Function<Acquisition, T> result) {
-		CompletableFuture<T> future = new CallbackFuture<>(new CallerContext(this.client.callbacks()));
+		CompletableFuture<T> future = new CallbackFuture<>(new CallerContext(this.client.deliveries()));
 		begin(prepare(resources, ttl, settings, (ended) -> {
 			try {
 				if (!future.complete(result.apply(ended))) {

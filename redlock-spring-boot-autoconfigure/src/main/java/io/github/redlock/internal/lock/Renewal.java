@@ -74,6 +74,9 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	 */
 	private volatile @Nullable VotingRound round;
 
+	/** The latest failed extension since the last successful one. */
+	private @Nullable VotingRound lastFailure;
+
 	/** Whether the latest extension request has failed and is waiting to be retried. */
 	private boolean retrying;
 
@@ -159,7 +162,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 		if (this.stopped || remainingNanos() > 0) {
 			return !this.stopped;
 		}
-		VotingRound last = this.round;
+		VotingRound last = (this.lastFailure != null) ? this.lastFailure : this.round;
 		if (endsByMaxHold()) {
 			String maxHold = LockRules.format(Objects.requireNonNull(this.settings.maxHold()));
 			this.lock.lose("the maximum hold time (" + maxHold + ") was exceeded", null);
@@ -309,6 +312,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 		this.extensions++;
 		if (checkHeld()) {
 			this.round = null;
+			this.lastFailure = null;
 			this.repair.renewed(won);
 			this.lock.extended();
 			complete(true);
@@ -321,6 +325,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 			this.lock.lose("its keys are missing from too many nodes (" + failed + ")", failed.lastError());
 			return;
 		}
+		this.lastFailure = failed;
 		this.repair.watchFailed(failed);
 		long pause = Math.min(Backoff.jitteredDelayNanos(this.settings, this.nodes.random),
 				remainingNanos() / TRIES_PER_REMAINING_VALIDITY);

@@ -83,7 +83,7 @@ final class Resumption {
 	private LockNotAcquiredException explain(VotingRound round) {
 		if (!round.isDenied()) {
 			return fail(round, Reason.NO_QUORUM,
-					"no quorum of nodes confirmed it. The reference stays usable; retry when the nodes are available");
+					"no quorum of nodes confirmed it. The lock was not released; retry when this instance can reach the nodes");
 		}
 		if (this.nodes.time.wallClockMicros() >= this.reference.expiresAtMicros()) {
 			return fail(round, Reason.EXPIRED, "the reference has expired; acquire the lock again");

@@ -62,7 +62,7 @@ public final class LockRules {
 	}
 
 	public static Optional<Violation> waitForReplicas(int replicas) {
-		return (replicas < 0) ? violation("is negative", "Use zero or more") : Optional.empty();
+		return (replicas < 0) ? violation("is negative", "Use zero or more, or leave it unset") : Optional.empty();
 	}
 
 	public static Optional<Violation> retryPause(Duration pause) {

@@ -29,6 +29,9 @@ final class ReplicaRequirement {
 
 	static final long REFRESH_NANOS = Duration.ofSeconds(1).toNanos();
 
+	private static final String NO_REPLICA = "no replica is online anymore, so a failover can lose held locks"
+			+ " (restore the replica)";
+
 	private static final Logger logger = BackgroundLogger.of(ReplicaRequirement.class);
 
 	private final String name;
@@ -43,6 +46,8 @@ final class ReplicaRequirement {
 	private String server = "";
 
 	private int counted;
+
+	private boolean lostLastReplica;
 
 	private long refreshedAt;
 
@@ -89,6 +94,13 @@ final class ReplicaRequirement {
 		refresh(info);
 	}
 
+	/**
+	 * Return whether the number follows the server, which must then be asked regularly.
+	 */
+	boolean isAutomatic() {
+		return this.configured == null;
+	}
+
 	/** Return whether to count the replicas again, and if so, start a new interval. */
 	synchronized boolean claimRefresh() {
 		long now = this.clock.getAsLong();
@@ -112,8 +124,12 @@ final class ReplicaRequirement {
 
 	private void setCounted(int replicas) {
 		if (replicas != this.counted && this.configured == null) {
+			this.lostLastReplica = replicas == 0;
 			logger.info("Locks on Redis node {} now wait for {} replica(s) instead of {}", this.name, replicas,
 					this.counted);
+			if (this.lostLastReplica) {
+				logger.warn("Redis node {} may be unsafe for locks: {}", this.name, NO_REPLICA);
+			}
 		}
 		this.counted = replicas;
 	}
@@ -142,11 +158,10 @@ final class ReplicaRequirement {
 			}
 			return null;
 		}
-		this.shortfall = (reply instanceof Long acknowledged)
-				? "only " + acknowledged + " of " + wait.replicas() + " replica(s) of " + this.name
-						+ " acknowledged a lock within " + wait.timeoutMillis()
-						+ "ms. Restore or remove the replica, increase redlock.command-timeout if"
-						+ " it is slow, or lower wait-for-replicas and accept that a failover can lose locks"
+		this.shortfall = (reply instanceof Long acknowledged) ? "only " + acknowledged + " of " + wait.replicas()
+				+ " replica(s) of " + this.name + " acknowledged a lock within " + wait.timeoutMillis()
+				+ "ms. Restore or remove the replica, increase redlock.command-timeout if"
+				+ " it is slow, or set wait-for-replicas to a lower number and accept that a failover can lose locks"
 				: "the WAIT command failed on " + this.name
 						+ ". Grant +wait, or set wait-for-replicas to 0 and accept that a failover can lose locks";
 		return new Vote.Failed(FailureReason.UNREPLICATED,
@@ -154,7 +169,9 @@ final class ReplicaRequirement {
 	}
 
 	synchronized List<String> warnings() {
-		return Stream.of(this.unsupported, this.shortfall).filter(Objects::nonNull).toList();
+		return Stream.of(this.unsupported, this.shortfall, this.lostLastReplica ? NO_REPLICA : null)
+			.filter(Objects::nonNull)
+			.toList();
 	}
 
 }

@@ -38,9 +38,9 @@ import org.springframework.data.redis.RedisConnectionFailureException;
  * replies, the <em>writer thread</em> of the connection sends further batches. Neither
  * thread holds the lock during I/O or while it delivers a reply.
  * <p>
- * An idle connection is pinged regularly, so that firewalls keep it open and a dropped
- * connection is discarded before it is needed. If a connection turns out to be closed,
- * its calls are sent once more on a new connection.
+ * An idle connection is pinged regularly, so that new replicas are counted, firewalls
+ * keep it open, and a dropped connection is discarded before it is needed. If a
+ * connection turns out to be closed, its calls are sent once more on a new connection.
  */
 final class ServerDispatcher implements Dispatcher {
 
@@ -167,7 +167,8 @@ final class ServerDispatcher implements Dispatcher {
 				this.dispatcherWork.awaitUninterruptibly();
 				continue;
 			}
-			await(this.dispatcherWork, KEEP_ALIVE_NANOS, this::isIdle);
+			long interval = this.replicas.isAutomatic() ? ReplicaRequirement.REFRESH_NANOS : KEEP_ALIVE_NANOS;
+			await(this.dispatcherWork, interval, this::isIdle);
 			if (isIdle()) {
 				this.pipeline.add(new QueryCall(LockScript.PING, List.of()));
 			}

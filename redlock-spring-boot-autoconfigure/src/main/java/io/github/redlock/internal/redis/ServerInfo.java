@@ -93,7 +93,7 @@ record ServerInfo(Map<String, String> fields) {
 		}
 		if (get("run_id").isEmpty()) {
 			warnings.add("INFO is denied or reports no run_id, so a server that is listed twice cannot be detected"
-					+ " (verify that all nodes are different servers)");
+					+ " (verify that all nodes are different servers, and set wait-for-replicas if they have replicas)");
 		}
 		return List.copyOf(warnings);
 	}

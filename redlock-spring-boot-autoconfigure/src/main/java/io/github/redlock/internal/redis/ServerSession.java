@@ -119,7 +119,7 @@ final class ServerSession {
 		try {
 			boolean grants = batch.stream()
 				.anyMatch((each) -> each.calls.stream().anyMatch(ScriptCall::requiresReplicas));
-			boolean countsReplicas = grants && this.replicas.claimRefresh();
+			boolean countsReplicas = this.replicas.claimRefresh();
 			Wait wait = grants ? this.replicas.nextWait() : null;
 			List<Invocation> all = new ArrayList<>(batch);
 			if (this.checksEveryBatch) {

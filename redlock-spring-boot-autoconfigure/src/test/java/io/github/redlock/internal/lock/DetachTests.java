@@ -170,7 +170,7 @@ class DetachTests {
 		String reference = detached(RENEWED);
 		this.cluster.node(0).refuse(true);
 		this.cluster.node(1).refuse(true);
-		assertRejected(this.second, reference, Reason.NO_QUORUM, "stays usable");
+		assertRejected(this.second, reference, Reason.NO_QUORUM, "was not released");
 		this.cluster.nodes().forEach((node) -> node.refuse(false));
 		advance(2000);
 		assertThat(this.cluster.holding("a", LockReference.valueOf(reference))).isEqualTo(3);
@@ -192,7 +192,7 @@ class DetachTests {
 		String reference = detached(RENEWED);
 		this.cluster.node(0).delete("a");
 		this.cluster.node(1).refuse(true);
-		assertRejected(this.second, reference, Reason.NO_QUORUM, "stays usable");
+		assertRejected(this.second, reference, Reason.NO_QUORUM, "was not released");
 		this.cluster.node(1).refuse(false);
 		advance(2000);
 		assertThat(this.second.resume(reference).isValid()).isTrue();

@@ -62,6 +62,8 @@ class ReplicaRequirementTests {
 		assertThat(required()).isOne();
 		this.requirement.connected(server("a"));
 		assertThat(required()).isZero();
+		assertThat(this.requirement.warnings()).singleElement().asString().startsWith("no replica is online");
+		this.requirement.refresh(server("a", 0));
 		assertThat(this.requirement.warnings()).isEmpty();
 	}
 

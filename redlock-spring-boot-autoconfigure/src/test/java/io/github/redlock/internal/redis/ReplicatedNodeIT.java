@@ -153,6 +153,21 @@ class ReplicatedNodeIT {
 	}
 
 	@Test
+	void idleClientCountsReplicaBeforeItIsPromoted() {
+		LockNode node = connect(Driver.JEDIS_SOCKET, null);
+		assertThat(ask(node, LockCommand.ACQUIRE, "a")).isEqualTo(Vote.Granted.INSTANCE);
+		RedisReplica replica;
+		try (Jedis jedis = this.master.connect()) {
+			String client = jedis.clientList().lines().filter((line) -> line.contains("cmd=eval")).findFirst().get();
+			replica = replica();
+			await("reconnect after finding the replica")
+				.until(() -> !jedis.clientList().contains(client.substring(0, client.indexOf(" fd="))));
+		}
+		replica.promote();
+		assertUnreplicated(ask(node, LockCommand.ACQUIRE, "b"));
+	}
+
+	@Test
 	void fixedNumberOverridesTheReplicasThatAreOnline() {
 		assertUnreplicated(ask(connect(Driver.JEDIS, 1), LockCommand.ACQUIRE, "a"));
 		replica().stall();
