@@ -156,12 +156,11 @@ class ReplicatedNodeIT {
 	void idleClientCountsReplicaBeforeItIsPromoted() {
 		LockNode node = connect(Driver.JEDIS_SOCKET, null);
 		assertThat(ask(node, LockCommand.ACQUIRE, "a")).isEqualTo(Vote.Granted.INSTANCE);
-		RedisReplica replica;
+		RedisReplica replica = replica();
 		try (Jedis jedis = this.master.connect()) {
-			String client = jedis.clientList().lines().filter((line) -> line.contains("cmd=eval")).findFirst().get();
-			replica = replica();
-			await("reconnect after finding the replica")
-				.until(() -> !jedis.clientList().contains(client.substring(0, client.indexOf(" fd="))));
+			jedis.configResetStat();
+			await("three scripts from the idle client")
+				.until(() -> jedis.info("commandstats").matches("(?s).*cmdstat_eval:calls=([3-9]|\\d\\d).*"));
 		}
 		replica.promote();
 		assertUnreplicated(ask(node, LockCommand.ACQUIRE, "b"));
