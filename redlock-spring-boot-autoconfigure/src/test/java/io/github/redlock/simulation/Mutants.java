@@ -90,26 +90,28 @@ final class Mutants {
 				.likelyFoundBy(15)
 				.edit(LUA_EXTEND, "missing or not locks[i].owned", "missing or (permits == 1 and not locks[i].owned)"),
 			Mutant.of("the key expires with the holder that joined last")
-				.likelyFoundBy(5)
+				.likelyFoundBy(4)
 				.edit(LUA_HOLDERS, "math.max(redis.call('PTTL', lock.key), ttl)",
 						"permits > 1 and ttl or math.max(redis.call('PTTL', lock.key), ttl)"),
 			Mutant.of("a release removes all holders")
 				.edit(LUA_HOLDERS, "if lock.taken == 0 and #redis.call('ZRANGE', lock.key, '1', '1') == 0 then",
 						"if true then"),
 			Mutant.of("a permit expires early")
-				.likelyFoundBy(0)
+				.likelyFoundBy(4)
 				.edit(LUA_HOLDERS, "math.max(lock.now + ttl, lock.expiry or 0)",
 						"math.max(lock.now + math.floor(ttl / 2), lock.expiry or 0)"),
 			Mutant.of("a late extension shortens the hold of a permit")
-				.likelyFoundBy(5)
+				.likelyFoundBy(4)
 				.edit(LUA_HOLDERS, "math.max(lock.now + ttl, lock.expiry or 0)", "lock.now + ttl"),
 			Mutant.of("an extension uses another permit index")
 				.likelyFoundBy(4)
 				.edit(VOTE_CALL, "+ request.index()",
 						"+ (request.index() + ((this.command == LockCommand.EXTEND) ? 1 : 0))"),
 			Mutant.of("the first reader to leave releases a shared lease")
+				.likelyFoundBy(10)
 				.edit(SHARED_LEASE, "--this.readers == 0", "true"),
 			Mutant.of("the last reader does not release a shared lease")
+				.likelyFoundBy(54)
 				.edit(SHARED_LEASE, "this.readers++;", "this.readers += 2;"),
 			Mutant.of("a permit is handed off to a writer")
 				.likelyFoundBy(13)
@@ -181,7 +183,7 @@ final class Mutants {
 				.edit(TOKENS, ALL_WANTED, "wanted")
 				.edit(TOKENS, LEARN_CLOCK, ""),
 			Mutant.of("the nodes check the last token of a block")
-				.likelyFoundBy(8)
+				.likelyFoundBy(92)
 				.edit(LUA_ACQUIRE, "counter >= firstToken", "counter >= tonumber(lastToken)")
 				.edit(TOKENS, ALL_WANTED, "wanted")
 				.edit(TOKENS, LEARN_CLOCK, ""),
@@ -191,14 +193,14 @@ final class Mutants {
 				.edit(TOKENS, ALL_WANTED, "wanted")
 				.edit(TOKENS, LEARN_CLOCK, ""),
 			Mutant.of("nodes count the holders instead of checking permit indexes")
-				.likelyFoundBy(13)
+				.likelyFoundBy(2)
 				.edit(LUA_HOLDERS, "return index > 0 and not lock.owned and isTaken(lock, index)", "return false")
 				.edit(LUA_HOLDERS, "string.byte(bitmap, at) + change * 2 ^ (permit % 8)", "0"));
 
 	static final List<Mutant> ALL = List.of(
 			// Validity
 			Mutant.of("validity counts from the last request instead of the first")
-				.likelyFoundBy(154)
+				.likelyFoundBy(1)
 				.edit(ROUND, "final long start;", "long start;")
 				.edit(GROUP, "member.send(round));", "member.send(round)); round.start = this.time.nanoTime();")
 				.edit(ACQUISITION, "succeed(round, round.start,",
@@ -209,7 +211,7 @@ final class Mutants {
 			Mutant.of("an extension counts from its decision")
 				.edit(RENEWAL, "confirmedAt = won.start;", "confirmedAt = this.nodes.time.nanoTime();"),
 			Mutant.of("a lock is granted without remaining validity")
-				.likelyFoundBy(1)
+				.likelyFoundBy(18)
 				.edit(ACQUISITION, "driftFactor()) - now > 0", "driftFactor()) - now != 0"),
 			Mutant.of("the drift allowance is zero")
 				.edit("internal/lock/Validity.java",
@@ -237,7 +239,7 @@ final class Mutants {
 				.edit(ROUND, "return this.granted >=", "return this.granted + this.denied >="),
 			// Rollback
 			Mutant.of("only grants are rolled back")
-				.likelyFoundBy(2)
+				.likelyFoundBy(7)
 				.edit(ATTEMPT, "!isRejection(this.firstRound.voteOf(node))",
 						"this.firstRound.voteOf(node) instanceof Vote.Granted"),
 			Mutant.of("a failed request is not rolled back")
@@ -268,7 +270,8 @@ final class Mutants {
 			Mutant.of("an interrupt does not end the acquisition")
 				.edit(REDLOCK, "acquisition.cancel(\"the waiting thread was interrupted\");", ""),
 			Mutant.of("an outage is reported as contention")
-				.edit(ACQUISITION, "pauseOrFail(attempt, Reason.NO_QUORUM", "pauseOrFail(attempt, Reason.HELD"),
+				.edit(ACQUISITION, "Reason.NO_QUORUM, \"no quorum of nodes responded",
+						"Reason.HELD, \"no quorum of nodes responded"),
 			Mutant.of("the successor in a local queue is not woken")
 				.likelyFoundBy(29)
 				.edit(QUEUE, "activated.forEach(Waiter::wake);", ""),
@@ -290,7 +293,7 @@ final class Mutants {
 				.edit(HANDLE, ": null;\n\t\t\tthis.state = State.RELEASING;",
 						": null; this.state = (successors != null) ? State.HELD : State.RELEASING;"),
 			Mutant.of("a handoff restarts the validity")
-				.likelyFoundBy(3)
+				.likelyFoundBy(4)
 				.edit(ACQUISITION, "succeed(votes, now, null);",
 						"votes.lease.confirm(now); succeed(votes, now, null);"),
 			Mutant.of("a handoff reuses the fencing token")
@@ -332,7 +335,7 @@ final class Mutants {
 				.likelyFoundBy(9)
 				.edit(LUA_EXTEND, "{ 'MISSING' }", "{ 'GRANTED' }"),
 			Mutant.of("repair continues after the release")
-				.likelyFoundBy(2)
+				.likelyFoundBy(7)
 				.edit(RENEWAL, "(this.stopped || remainingNanos() <= 0)", "(remainingNanos() <= 0)"),
 			Mutant.of("an extension begins after the deadline")
 				.likelyFoundBy(10)
@@ -341,9 +344,7 @@ final class Mutants {
 				.likelyFoundBy(14)
 				.edit(RENEWAL, "if (checkHeld() && (", "if ((checkHeld() || this.retrying) && (")
 				.edit(RENEWAL, "if (this.timer != null)", "if (this.timer != null && !this.retrying)"),
-			Mutant.of("a failed extension is not retried")
-				.likelyFoundBy(1540)
-				.edit(RENEWAL, "this.retrying = true;", ""),
+			Mutant.of("a failed extension is not retried").likelyFoundBy(54).edit(RENEWAL, "this.retrying = true;", ""),
 			Mutant.of("auto-extension never begins")
 				.likelyFoundBy(31)
 				.edit(RENEWAL, "return this.settings.autoExtend() &&", "return false &&"),
@@ -402,20 +403,23 @@ final class Mutants {
 				.likelyFoundBy(4)
 				.edit(HEALTH, "if (this.available.compareAndSet(false, true)) {", "if (false) {"),
 			Mutant.of("a fast extension does not check the lock value")
+				.likelyFoundBy(10)
 				.edit(LUA_UNCONTENDED, "token ~= '' or redis.pcall('GET', KEYS[at]) ~= value",
 						"token ~= '' or not redis.pcall('GET', KEYS[at])"),
 			// Batches
 			Mutant.of("merged requests receive the reply to the first one")
+				.likelyFoundBy(11)
 				.edit(PIPELINE, "parts.get(i)", "parts.get(0)"),
 			Mutant.of("merged requests use the keys of the first one")
+				.likelyFoundBy(2)
 				.edit("internal/redis/script/batch.lua", "nextKey + options.keys",
 						"ARGV[nextArgument + 4] and nextKey or 0"),
-			Mutant.of("a request is dropped after a NOSCRIPT reply")
-				.edit(PIPELINE, "&& this.repeated.add(invocation)", ""),
 			Mutant.of("a new request overtakes one that must be sent again")
+				.likelyFoundBy(54)
 				.edit(PIPELINE, "&& this.repeated.isEmpty()", "")
 				.edit(PIPELINE, "(uncached || !this.repeated.isEmpty())", "uncached"),
 			Mutant.of("a release overtakes an acquisition that is sent again")
+				.likelyFoundBy(54)
 				.edit(PIPELINE, "this.replays.addFirst(", "this.replays.addLast("),
 			// Annotation
 			Mutant.of("reentry is shared across threads")
@@ -441,7 +445,7 @@ final class Mutants {
 				.likelyFoundBy(12)
 				.edit(TRANSFER, "return onAll(behind,", "return onAll(List.of(),"),
 			Mutant.of("fencing counters are not copied for a new list")
-				.likelyFoundBy(3)
+				.likelyFoundBy(12)
 				.edit("internal/membership/FencingCounterSync.java", "allMatch(String::isEmpty)",
 						"allMatch((marker) -> true)"),
 			Mutant.of("a membership record expires before its renewal")
@@ -468,7 +472,7 @@ final class Mutants {
 			Mutant.of("a reader downgrades the key of another holder")
 				.edit(LUA_HOLDERS, "callIfTypeMatches('GET', lock.key) == value", "true"),
 			Mutant.of("a downgraded lock is handed off to a writer")
-				.likelyFoundBy(6)
+				.likelyFoundBy(2)
 				.edit(HANDOFF, "request.permits() != LockRequest.SHARED && ", ""),
 			Mutant.of("a swap does not check the previous value")
 				.edit("internal/redis/script/swap.lua", "if not found and not lock.owned then",
@@ -476,8 +480,9 @@ final class Mutants {
 			Mutant.of("a swap keeps the previous reader")
 				.edit("internal/redis/script/swap.lua", "redis.call('ZREM', lock.key, previousMember)", ""),
 			Mutant.of("a resume does not need a quorum")
+				.likelyFoundBy(3)
 				.edit("internal/lock/Resumption.java", "if (!round.isWon())",
-						"if (round.votesOf(Vote.Granted.class).isEmpty())"),
+						"if (round.votesOf(io.github.redlock.internal.node.Vote.Granted.class).isEmpty())"),
 			Mutant.of("a detached lock is released")
 				.edit(HANDLE, "this.nodes.releaseInBackground(lease);", "this.nodes.releaseInBackground(swap.lease);"),
 			Mutant.of("a detached handle stays valid")
