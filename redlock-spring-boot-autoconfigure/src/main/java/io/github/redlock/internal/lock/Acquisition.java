@@ -344,6 +344,10 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 			pauseOrFail(attempt, Reason.EXPIRED,
 					"a quorum granted it only after its validity had ended; use a longer TTL");
 		}
+		else if (round.isUnreachable() && round.votesOf(Vote.Failed.class).contains(Vote.Failed.EXPIRED)) {
+			pauseOrFail(attempt, Reason.EXPIRED,
+					"its TTL elapsed before the request was sent; check for process pauses, or use a longer TTL");
+		}
 		else if (round.isUnreachable()) {
 			pauseOrFail(attempt, Reason.NO_QUORUM, "no quorum of nodes responded");
 		}

@@ -115,6 +115,10 @@ public sealed interface Vote {
 	 */
 	record Failed(FailureReason reason, Throwable error) implements Vote {
 
+		/** The vote for a request that has waited too long in this instance. */
+		public static final Failed EXPIRED = new Failed(FailureReason.DOWN,
+				new IllegalStateException("The request expired before it could be sent"));
+
 		/**
 		 * Return whether the request failed without a response, in which case the node
 		 * may still execute the request later.

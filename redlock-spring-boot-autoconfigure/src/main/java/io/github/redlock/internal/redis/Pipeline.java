@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockScript;
@@ -40,9 +39,6 @@ final class Pipeline {
 
 	/** The number of calls in flight at which no further batch is sent. */
 	static final int MAX_IN_FLIGHT = 8 * MAX_BATCH;
-
-	private static final Vote.Failed EXPIRED = new Vote.Failed(FailureReason.DOWN,
-			new IllegalStateException("The request expired before it could be sent"));
 
 	private final Deque<ScriptCall> queued = new ArrayDeque<>();
 
@@ -116,7 +112,8 @@ final class Pipeline {
 		Invocation last = null;
 		while (!this.queued.isEmpty() && this.callsInFlight < limit) {
 			ScriptCall call = this.queued.remove();
-			Vote.Failed failure = call.isExpired() ? EXPIRED : call.requiresServerCheck() ? rejection : null;
+			Vote.Failed failure = call.isExpired() ? Vote.Failed.EXPIRED
+					: call.requiresServerCheck() ? rejection : null;
 			if (failure != null) {
 				outcomes.add(new Outcome(call, failure));
 				continue;

@@ -220,6 +220,14 @@ class DefaultRedlockAcquireTests {
 	}
 
 	@Test
+	void requestThatExpiresDuringProcessPauseIsNotAnOutage() {
+		FakeCluster cluster = new FakeCluster(1);
+		Redlock redlock = cluster.client();
+		cluster.node(0).failWith(Vote.Failed.EXPIRED.reason(), (RuntimeException) Vote.Failed.EXPIRED.error());
+		assertThat(failure(() -> redlock.acquire("a", NO_WAIT)).getReason()).isEqualTo(Reason.EXPIRED);
+	}
+
+	@Test
 	void failsAndDeletesKeysWhenQuorumIsReachedAfterValidityEnds() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client((builder) -> builder.commandTimeout(Duration.ofSeconds(5)));
