@@ -189,19 +189,21 @@ class NodeFailureIT extends AbstractQuorumIT {
 		start(3);
 		DefaultRedlock redlock = client();
 		redlock.acquire("a", TTL).release();
-		redlock.probe().join();
-		for (int i = 0; i < 3; i++) {
-			try (Jedis jedis = this.servers.server(i).connect()) {
-				jedis.configResetStat();
+		// Repeat the measurement if it overlaps the periodic check for replicas.
+		await().pollInSameThread().untilAsserted(() -> {
+			redlock.probe().join();
+			for (int i = 0; i < 3; i++) {
+				try (Jedis jedis = this.servers.server(i).connect()) {
+					jedis.configResetStat();
+				}
 			}
-		}
-		try (Jedis jedis = this.servers.server(0).connect()) {
-			jedis.scriptFlush();
-		}
-		redlock.acquire("a", TTL).release();
-		await().until(() -> this.servers.holding("redlock:a") == 0);
-		await().untilAsserted(
-				() -> assertThat(IntStream.range(0, 3).mapToObj(this::scriptsSent)).containsExactly(2L, 0L, 0L));
+			try (Jedis jedis = this.servers.server(0).connect()) {
+				jedis.scriptFlush();
+			}
+			redlock.acquire("a", TTL).release();
+			await().until(() -> this.servers.holding("redlock:a") == 0);
+			assertThat(IntStream.range(0, 3).mapToObj(this::scriptsSent)).containsExactly(2L, 0L, 0L);
+		});
 	}
 
 	private long scriptsSent(int server) {

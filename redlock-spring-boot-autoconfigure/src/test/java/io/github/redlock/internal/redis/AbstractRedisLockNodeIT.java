@@ -140,14 +140,13 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 	@Test
 	void doesNotValidateIdleConnectionBeforeSendingScript() {
 		await(node().ask(LockCommand.PROBE, LockRequest.NOTHING));
-		this.jedis.configResetStat();
-		Awaitility.await()
-			.during(Duration.ofMillis(300))
-			.until(() -> !this.jedis.info("commandstats").contains("cmdstat_eval"));
-		this.jedis.configResetStat();
-		await(node().ask(LockCommand.PROBE, LockRequest.NOTHING));
-		assertThat(this.jedis.info("commandstats")).contains("cmdstat_evalsha:calls=1,")
-			.doesNotContain("cmdstat_ping", "cmdstat_info");
+		// Each poll follows an idle period. Some polls overlap the check for replicas.
+		Awaitility.await().pollInterval(Duration.ofMillis(300)).untilAsserted(() -> {
+			this.jedis.configResetStat();
+			await(node().ask(LockCommand.PROBE, LockRequest.NOTHING));
+			assertThat(this.jedis.info("commandstats")).contains("cmdstat_evalsha:calls=1,")
+				.doesNotContain("cmdstat_ping", "cmdstat_info");
+		});
 	}
 
 	@Test
