@@ -162,7 +162,9 @@ class DefaultRedlockAcquireTests {
 		LockNotAcquiredException error = failure(() -> redlock.acquire("a", NO_WAIT.withTtl(TTL)));
 		assertThat(error.getReason()).isEqualTo((votes.size() - failed >= quorum) ? Reason.HELD : Reason.NO_QUORUM);
 		cluster.nodes().forEach(FakeLockNode::thaw);
-		cluster.time().advance(ms(1));
+		// The retry after a split vote makes a hung node unavailable, so that node
+		// receives its release after the next probe.
+		cluster.time().advance(ms(200));
 		for (FakeLockNode node : cluster.nodes()) {
 			assertThat(node.valueOf("a")).isIn(null, "other-client");
 		}
