@@ -8,9 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -61,12 +59,11 @@ final class ServerDispatcher implements Dispatcher {
 
 	private final Thread thread;
 
-	/** Guards the fields below that are not volatile. */
-	private final ReentrantLock lock = new ReentrantLock();
-
-	private final Condition dispatcherWork = this.lock.newCondition();
-
-	private final Condition writerWork = this.lock.newCondition();
+	/**
+	 * Guards the fields below that are not volatile. It is a monitor, because an error on
+	 * a calling thread, such as a stack overflow, cannot leave a monitor locked.
+	 */
+	private final Object lock = new Object();
 
 	private final Pipeline pipeline = new Pipeline();
 
@@ -76,6 +73,10 @@ final class ServerDispatcher implements Dispatcher {
 	private final Queue<Flight> flights = new ArrayDeque<>();
 
 	private volatile @Nullable ServerSession session;
+
+	private @Nullable Thread writer;
+
+	private long lastBatchAt;
 
 	/** Whether a thread is writing a batch to the current connection. */
 	private boolean writing;
@@ -119,16 +120,16 @@ final class ServerDispatcher implements Dispatcher {
 					new IllegalStateException("This instance has too many queued requests for node " + this.node));
 		}
 		if (!this.pipeline.hasInFlight()) {
-			this.dispatcherWork.signal();
+			wakeDispatcher();
 		}
 		else if (this.pipeline.queueLength() == 1) {
-			this.writerWork.signalAll();
+			LockSupport.unpark(this.writer);
 		}
 		return null;
 	}
 
 	private void run() {
-		for (Runnable step = locked(this::awaitStep); step != null; step = locked(this::awaitStep)) {
+		for (Runnable step = locked(this::nextStep); step != null; step = locked(this::nextStep)) {
 			try {
 				step.run();
 			}
@@ -142,41 +143,41 @@ final class ServerDispatcher implements Dispatcher {
 		disconnect();
 	}
 
-	/** Wait for the dispatcher thread's next task, or return {@code null} to end it. */
-	private @Nullable Runnable awaitStep() {
-		while (true) {
-			Flight oldest = this.flights.peek();
-			if (oldest != null) {
-				if (this.pipeline.canSend()) {
-					this.writerWork.signalAll();
-				}
-				return () -> receive(oldest);
+	/** Return the dispatcher thread's next task, or {@code null} to end it. */
+	private @Nullable Runnable nextStep() {
+		Flight oldest = this.flights.peek();
+		if (oldest != null) {
+			if (this.pipeline.canSend()) {
+				LockSupport.unpark(this.writer);
 			}
-			if (!this.writing && this.pipeline.canSend()) {
-				await(this.dispatcherWork, LINGER_NANOS, () -> this.linger && this.pipeline.queueLength() == 1);
-				return this::connectAndSend;
-			}
-			if (!this.writing && this.closed) {
-				return null;
-			}
-			if (!this.writing && this.disconnectRequested) {
-				this.disconnectRequested = false;
-				return this::disconnect;
-			}
-			if (this.writing || this.session == null) {
-				this.dispatcherWork.awaitUninterruptibly();
-				continue;
-			}
-			long interval = this.replicas.isAutomatic() ? ReplicaRequirement.REFRESH_NANOS : KEEP_ALIVE_NANOS;
-			await(this.dispatcherWork, interval, this::isIdle);
-			if (isIdle()) {
-				this.pipeline.add(new QueryCall(LockScript.PING, List.of()));
-			}
+			return () -> receive(oldest);
 		}
+		if (this.writing) {
+			return pause(Long.MAX_VALUE);
+		}
+		if (this.pipeline.canSend()) {
+			boolean lingers = this.linger && this.pipeline.queueLength() == 1;
+			this.linger = false;
+			return lingers ? pause(LINGER_NANOS) : this::connectAndSend;
+		}
+		if (this.closed) {
+			return null;
+		}
+		if (this.disconnectRequested) {
+			this.disconnectRequested = false;
+			return this::disconnect;
+		}
+		return (this.session != null) ? keepAlive() : pause(Long.MAX_VALUE);
 	}
 
-	private boolean isIdle() {
-		return !this.pipeline.canSend() && !this.closed && !this.disconnectRequested;
+	private Runnable keepAlive() {
+		long interval = this.replicas.isAutomatic() ? ReplicaRequirement.REFRESH_NANOS : KEEP_ALIVE_NANOS;
+		long remaining = this.lastBatchAt + interval - this.clock.getAsLong();
+		if (remaining > 0) {
+			return pause(remaining);
+		}
+		this.pipeline.add(new QueryCall(LockScript.PING, List.of()));
+		return this::connectAndSend;
 	}
 
 	private void connectAndSend() {
@@ -216,30 +217,22 @@ final class ServerDispatcher implements Dispatcher {
 	}
 
 	private void sendAhead(ServerSession own) {
-		for (Runnable write = locked(() -> awaitBatch(own)); write != null; write = locked(() -> awaitBatch(own))) {
+		for (Runnable write = locked(() -> nextWrite(own)); write != null; write = locked(() -> nextWrite(own))) {
 			write.run();
 		}
 	}
 
-	/** Wait for the writer thread's next task, or return {@code null} to end it. */
-	private @Nullable Runnable awaitBatch(ServerSession own) {
-		while (this.session == own) {
-			if (this.writing || this.flights.isEmpty() || !this.pipeline.canSend() || !own.canSendAhead()) {
-				this.writerWork.awaitUninterruptibly();
-			}
-			else if (isBatchEarly()) {
-				await(this.writerWork, this.pacing.delay(this.clock.getAsLong()),
-						() -> this.session == own && isBatchEarly());
-			}
-			else {
-				return takeBatch(own);
-			}
+	/** Return the writer thread's next task, or {@code null} to end it. */
+	private @Nullable Runnable nextWrite(ServerSession own) {
+		if (this.session != own) {
+			return null;
 		}
-		return null;
-	}
-
-	private boolean isBatchEarly() {
-		return this.pacing.delay(this.clock.getAsLong()) > 0 && this.pipeline.queueLength() < Pipeline.MAX_BATCH;
+		this.writer = Thread.currentThread();
+		if (this.writing || this.flights.isEmpty() || !this.pipeline.canSend() || !own.canSendAhead()) {
+			return pause(Long.MAX_VALUE);
+		}
+		long delay = this.pacing.delay(this.clock.getAsLong());
+		return (delay > 0 && this.pipeline.queueLength() < Pipeline.MAX_BATCH) ? pause(delay) : takeBatch(own);
 	}
 
 	/** Take the next batch from the pipeline, and return the task that writes it. */
@@ -249,6 +242,7 @@ final class ServerDispatcher implements Dispatcher {
 		List<Invocation> batch = this.pipeline.nextBatch(open.rejection(), unsent);
 		long now = this.clock.getAsLong();
 		this.pacing.recordBatch(now);
+		this.lastBatchAt = now;
 		this.writing = !batch.isEmpty();
 		this.linger = false;
 		return () -> {
@@ -269,7 +263,7 @@ final class ServerDispatcher implements Dispatcher {
 			}
 			this.writing = false;
 			this.flights.add(flight);
-			this.dispatcherWork.signal();
+			wakeDispatcher();
 			return false;
 		});
 		if (abandoned) {
@@ -340,7 +334,7 @@ final class ServerDispatcher implements Dispatcher {
 		this.writing = false;
 		this.established = false;
 		this.flights.clear();
-		this.writerWork.signalAll();
+		LockSupport.unpark(this.writer);
 		return unused;
 	}
 
@@ -377,7 +371,7 @@ final class ServerDispatcher implements Dispatcher {
 	public void disconnectWhenIdle() {
 		update(() -> {
 			this.disconnectRequested = true;
-			this.dispatcherWork.signal();
+			wakeDispatcher();
 		});
 	}
 
@@ -385,7 +379,7 @@ final class ServerDispatcher implements Dispatcher {
 	public void close(Duration timeout) {
 		update(() -> {
 			this.closed = true;
-			this.dispatcherWork.signal();
+			wakeDispatcher();
 		});
 		try {
 			TimeUnit.NANOSECONDS.timedJoin(this.thread, timeout.toNanos());
@@ -396,36 +390,30 @@ final class ServerDispatcher implements Dispatcher {
 	}
 
 	private <T extends @Nullable Object> T locked(Supplier<T> action) {
-		this.lock.lock();
-		try {
+		synchronized (this.lock) {
 			return action.get();
-		}
-		finally {
-			this.lock.unlock();
 		}
 	}
 
 	private void update(Runnable action) {
-		this.lock.lock();
-		try {
+		synchronized (this.lock) {
 			action.run();
-		}
-		finally {
-			this.lock.unlock();
 		}
 	}
 
-	/** Wait while a predicate is true, for at most the given time. */
-	private static void await(Condition condition, long nanos, BooleanSupplier waiting) {
-		try {
-			long remaining = nanos;
-			while (remaining > 0 && waiting.getAsBoolean()) {
-				remaining = condition.awaitNanos(remaining);
-			}
+	private void wakeDispatcher() {
+		if (!this.thread.equals(Thread.currentThread())) {
+			LockSupport.unpark(this.thread);
 		}
-		catch (InterruptedException ex) {
-			// Only closing the dispatcher ends its threads. An interrupt ends this wait.
-		}
+	}
+
+	/** Return a task that waits until its thread is woken, for at most the given time. */
+	private static Runnable pause(long nanos) {
+		return () -> {
+			// Only closing the dispatcher ends its threads, so discard an interrupt.
+			Thread.interrupted();
+			LockSupport.parkNanos(nanos);
+		};
 	}
 
 	/** A batch that has been written, with the function that waits for its replies. */
