@@ -99,6 +99,8 @@ class MinimalPermissionsIT {
 				jedis.aclSetUser("locker",
 						all.stream().filter((each) -> !each.equals(permission)).toArray(String[]::new));
 				nodes.add("node", TestConnections.to(server.port(), "locker", "secret", 0, null));
+				// The first use of a script sends its source, so it needs no EVALSHA.
+				nodes.nodes().get(0).ask(LockCommand.PROBE, LockRequest.NOTHING).get();
 				assertThat(nodes.nodes().get(0).ask(LockCommand.PROBE, LockRequest.NOTHING).get())
 					.as("without %s", permission)
 					.isInstanceOf(Vote.Failed.class);

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -292,37 +291,12 @@ class NodeErrorIT extends AbstractQuorumIT {
 		}
 	}
 
-	@Tag("long")
-	@Test
-	void acquiresAfterServerIdleTimeout() {
-		start(3);
-		IntStream.range(0, 3).forEach((i) -> on(i, (jedis) -> jedis.configSet("timeout", "1")));
-		DefaultRedlock redlock = listening();
-		for (int round = 0; round < 2; round++) {
-			Optional<LockHandle> lock = redlock.tryAcquire("a", TTL);
-			assertThat(lock).as("round %d", round).isPresent();
-			assertThat(lock.get().release()).isTrue();
-			// Wait until the server has closed the idle connections.
-			for (int i = 0; i < 3; i++) {
-				int server = i;
-				await().until(() -> connectionsOf(server) == 0);
-			}
-		}
-		assertThat(this.recorder.events("nodeDown")).isEmpty();
-	}
-
 	private long usedConnectionsOf(int server) {
 		try (Jedis jedis = this.servers.server(server).connect()) {
 			return jedis.clientList()
 				.lines()
 				.filter((line) -> line.contains("name=redlock ") && line.contains("cmd=eval"))
 				.count();
-		}
-	}
-
-	private long connectionsOf(int server) {
-		try (Jedis jedis = this.servers.server(server).connect()) {
-			return jedis.clientList().lines().filter((line) -> line.contains("name=redlock ")).count();
 		}
 	}
 

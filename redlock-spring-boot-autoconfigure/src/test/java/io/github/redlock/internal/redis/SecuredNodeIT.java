@@ -30,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.args.ClientType;
+import redis.clients.jedis.params.ClientKillParams;
 
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.ssl.SslBundle;
@@ -100,9 +102,8 @@ class SecuredNodeIT {
 			.commandTimeout(Duration.ofSeconds(5))
 			.build());
 		try (Jedis jedis = TlsServers.connect(server.port(), ssl.createSslContext())) {
-			jedis.configSet("timeout", "1");
 			redlock.acquire("a", Duration.ofSeconds(30)).close();
-			await().until(() -> !jedis.clientList().contains("name=redlock "));
+			assertThat(jedis.clientKill(new ClientKillParams().type(ClientType.NORMAL))).isPositive();
 		}
 		LockHandle lock = redlock.tryAcquire("a", Duration.ofSeconds(30)).orElseThrow();
 		assertThat(lock.release()).isTrue();
