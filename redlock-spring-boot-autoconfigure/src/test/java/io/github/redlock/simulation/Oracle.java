@@ -116,9 +116,12 @@ final class Oracle {
 		}
 	}
 
-	/** Check that a key does not get a longer TTL than was requested. */
+	/**
+	 * Check that a key does not get a longer TTL than was requested. If a server's clock
+	 * jumps back, the remaining TTL grows, and an extension writes that TTL unchanged.
+	 */
 	void checkTtl(String value, long millis, String where) {
-		if (millis > this.longestTtl.getOrDefault(value, 0L)) {
+		if (millis > this.longestTtl.getOrDefault(value, 0L) && !this.scenario.has(Fault.SERVER_CLOCK_JUMP)) {
 			this.world.fail("ttl: " + value + " has a TTL of " + millis + " ms on " + where
 					+ ", which exceeds the requested TTL");
 		}
