@@ -52,6 +52,9 @@ class Link extends BatchingLockNode implements NotificationSource {
 
 	private long latencyNanos;
 
+	/** Whether the server reports that a restart loses its data. */
+	boolean withoutPersistence;
+
 	private boolean blocked;
 
 	private boolean closed;
@@ -79,6 +82,11 @@ class Link extends BatchingLockNode implements NotificationSource {
 		this.readTimeoutNanos = readTimeout.toNanos();
 		this.duplicates = duplicates;
 		this.lateness = lateness;
+	}
+
+	@Override
+	public boolean mayLoseKeys() {
+		return this.withoutPersistence;
 	}
 
 	@Override

@@ -168,6 +168,7 @@ final class Simulation {
 						Scenario.random(this.scenario.seed(), "link" + i, number), this.scenario.latency().toNanos(),
 						this.scenario.commandTimeout().multipliedBy(2), duplicates, lateness));
 		}
+		process.links().forEach((link) -> link.withoutPersistence = this.scenario.has(Fault.DATA_LOSS));
 		process.setRedlock(process.builder(this.oracle)
 			.commandTimeout(this.scenario.commandTimeout())
 			.defaultTtl(this.scenario.ttls().get(0))
@@ -296,7 +297,9 @@ final class Simulation {
 	}
 
 	private Call releasing(SimulatedProcess process) {
-		return this.oracle.waiting(process, "release", this.scenario.commandTimeout().multipliedBy(11).dividedBy(10));
+		// The command timeout starts when the preceding requests have been answered,
+		// which can take as long as the read timeout of two command timeouts.
+		return this.oracle.waiting(process, "release", this.scenario.commandTimeout().multipliedBy(33).dividedBy(10));
 	}
 
 	private void acquireAsync(SimulatedProcess process, CallSpec spec) {

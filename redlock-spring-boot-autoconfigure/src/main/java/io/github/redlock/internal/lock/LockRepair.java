@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  * <li>A quorum has just confirmed the lock.</li>
  * <li>A quorum is still possible, and no node has lost a key that should still exist.
- * This is the case in a rolling restart, when one node returns and the next one
- * leaves.</li>
+ * This is the case in a rolling restart, when one node returns and the next one leaves.
+ * An unavailable node is trusted only if its settings do not allow it to lose keys.</li>
  * </ul>
  * In the second case, a forced release may have deleted the keys on the unavailable
  * nodes. The nodes that such a release has reached therefore reject the repair.
@@ -113,15 +113,20 @@ final class LockRepair {
 
 	/** Return the nodes on which a round found no keys, if it is safe to set them. */
 	List<Integer> repairableNodes(VotingRound round) {
-		VotingRound renewal = Objects.requireNonNull(this.lastRenewal);
 		if (!round.isComplete() || round.isDenied()) {
 			return List.of();
 		}
-		boolean keyVanished = nodeIndexes()
-			.anyMatch((node) -> this.repairs.getOrDefault(node, renewal).voteOf(node) instanceof Vote.Granted
-					&& !(round.voteOf(node) instanceof Vote.Granted || round.voteOf(node) instanceof Vote.Failed));
-		return (keyVanished && !round.isWon()) ? List.of()
+		boolean inDoubt = !round.isWon() && nodeIndexes().anyMatch((node) -> mayHaveLostKeys(node, round));
+		return inDoubt ? List.of()
 				: nodeIndexes().filter((node) -> round.voteOf(node) instanceof Vote.Missing).boxed().toList();
+	}
+
+	/** Return whether a node may no longer have the keys that it has confirmed. */
+	private boolean mayHaveLostKeys(int node, VotingRound round) {
+		VotingRound confirmation = this.repairs.getOrDefault(node, Objects.requireNonNull(this.lastRenewal));
+		Vote vote = round.voteOf(node);
+		return confirmation.voteOf(node) instanceof Vote.Granted && ((vote instanceof Vote.Failed)
+				? this.nodes.members.get(node).node.mayLoseKeys() : !(vote instanceof Vote.Granted));
 	}
 
 	private IntStream nodeIndexes() {

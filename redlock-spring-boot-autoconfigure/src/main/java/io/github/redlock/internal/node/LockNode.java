@@ -104,6 +104,11 @@ public interface LockNode extends AutoCloseable {
 		return List.of();
 	}
 
+	/** Return whether the server's settings allow it to lose a key before its expiry. */
+	default boolean mayLoseKeys() {
+		return false;
+	}
+
 	/**
 	 * Return how long the server must have been running before it is used for locks, or
 	 * zero if a restarted server is used immediately.

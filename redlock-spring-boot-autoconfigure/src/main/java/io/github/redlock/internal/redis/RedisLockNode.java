@@ -129,6 +129,11 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 	}
 
 	@Override
+	public boolean mayLoseKeys() {
+		return !this.check.identities().warnings(name()).isEmpty();
+	}
+
+	@Override
 	public Duration restartQuarantine() {
 		return this.check.quarantine();
 	}
