@@ -3,6 +3,7 @@ package io.github.redlock.internal.redis;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -58,6 +59,8 @@ class DriverNodeIT {
 	@RegisterExtension
 	private final AutoCloseExtension opened = new AutoCloseExtension();
 
+	private final String valueSuffix = UUID.randomUUID().toString();
+
 	@BeforeAll
 	static void startServers() {
 		server = new RedisServer();
@@ -93,8 +96,9 @@ class DriverNodeIT {
 		}
 	}
 
-	private static LockRequest request(String resource) {
-		return new LockRequest(List.of(resource), "value of " + resource, Duration.ofMinutes(1),
+	/** A value must be unique, because the server keeps a receipt of its release. */
+	private LockRequest request(String resource) {
+		return new LockRequest(List.of(resource), resource + this.valueSuffix, Duration.ofMinutes(1),
 				token.incrementAndGet());
 	}
 

@@ -3,6 +3,7 @@ package io.github.redlock.internal.redis;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
@@ -46,6 +47,8 @@ class PipelinedNodeIT {
 
 	private Jedis administrator;
 
+	private final String valueSuffix = UUID.randomUUID().toString();
+
 	private LockNode connect(Driver driver) {
 		this.server = this.opened.add(new RedisServer());
 		this.proxy = this.opened.add(new TcpProxy(this.server.port()));
@@ -60,8 +63,10 @@ class PipelinedNodeIT {
 		return node;
 	}
 
-	private static LockRequest request(String resource) {
-		return new LockRequest(List.of(resource), "value of " + resource, Duration.ofMinutes(5), LockRequest.NO_TOKEN);
+	/** A value must be unique, because the server keeps a receipt of its release. */
+	private LockRequest request(String resource) {
+		return new LockRequest(List.of(resource), resource + this.valueSuffix, Duration.ofMinutes(5),
+				LockRequest.NO_TOKEN);
 	}
 
 	@ParameterizedTest
