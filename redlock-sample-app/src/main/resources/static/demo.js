@@ -29,6 +29,7 @@ function renderHeader() {
 		+ (margin < 0 ? " (quorum lost)" : " (quorum: " + local.quorum + ")"));
 	renderList(byId("instances"), state.instances, (each) => each.id, createInstance, (item, each) => {
 		item.classList.toggle("current", each.id === state.id);
+		item.querySelector(".leader").hidden = !each.leader;
 	});
 	renderNotice(state.databaseAvailable ? "" : "The database is unavailable. Sales, events, and other instances are not being updated.");
 	return local;
@@ -44,6 +45,7 @@ function createInstance(each) {
 		link.href = location.protocol + "//" + location.hostname + ":" + each.port + "/";
 		item.append(link);
 	}
+	item.append(element("strong", "leader", " ★ leader"));
 	return item;
 }
 

@@ -14,7 +14,7 @@ public class OrdersApplication {
 		SpringApplication.run(OrdersApplication.class, args);
 	}
 
-	@Bean(initMethod = "start")
+	@Bean
 	LeaderElection leaderElection(Redlock redlock) {
 		return redlock.getLeaderElection("orders-leader")
 			.onElected((lock) -> System.out.println("This instance is the leader"))

@@ -35,7 +35,7 @@ public final class CurrentLock {
 	public static LockHandle get() {
 		return find().orElseThrow(() -> new IllegalStateException(
 				"The current thread holds no distributed lock. Possible causes: self-invocation bypassed the proxy"
-						+ " of a @DistributedLock method; the code runs on another thread; it is part of a Mono, a Flux"
+						+ " of a @DistributedLock method; the code runs on another thread or under the PROCEED policy; it is part of a Mono, a Flux"
 						+ " or a coroutine (use ReactiveCurrentLock.get()); or a test slice"
 						+ " lacks @AutoConfigureRedlock"));
 	}

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.internal.options.LockRules;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A semaphore that limits the number of concurrent holders across all instances.
@@ -18,7 +19,8 @@ import io.github.redlock.internal.options.LockRules;
  * permit. A permit is represented by a {@link LockHandle}, which any thread can release.
  * The permit is renewed until it is released, and it expires after its TTL if the process
  * dies. Permits are granted in the order in which they were requested. They have no
- * fencing token and are not visible through {@link CurrentLock}.
+ * fencing token. Only the permit of a callback is visible through {@link CurrentLock} and
+ * can be reentered.
  * <p>
  * Instances are immutable and thread-safe.
  *
@@ -49,7 +51,8 @@ public final class DistributedSemaphore {
 
 	/**
 	 * Acquire a permit. This method waits indefinitely, even during an outage, unless the
-	 * options of this semaphore specify a wait time.
+	 * options of this semaphore specify a wait time or
+	 * {@link LockOptions.Builder#failFastAfter failFastAfter} is set.
 	 * @return the permit
 	 * @throws LockNotAcquiredException if the wait time elapses, the client is closed, or
 	 * the thread is interrupted, in which case its interrupt flag remains set
@@ -87,6 +90,54 @@ public final class DistributedSemaphore {
 	 */
 	public Optional<LockHandle> tryAcquire(Duration waitTime) {
 		return this.redlock.tryAcquire(this.name, this.options.toBuilder().waitTime(waitTime).build());
+	}
+
+	/**
+	 * Acquire a permit without blocking if one becomes available within the given time.
+	 * Canceling the future ends the wait.
+	 * @param waitTime the maximum time to wait, zero or more
+	 * @return a future that completes with the result or the exception of
+	 * {@link #tryAcquire(Duration)}
+	 */
+	public CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Duration waitTime) {
+		return this.redlock.tryAcquireAsync(this.name, this.options.toBuilder().waitTime(waitTime).build());
+	}
+
+	/**
+	 * Run a callback without a result under a permit. See {@link #using(LockCallback)}.
+	 * @param callback the work
+	 * @param <X> the exception that the callback may throw
+	 * @throws X if the callback throws it
+	 */
+	public <X extends Throwable> void run(LockRunnable<X> callback) throws X {
+		this.redlock.run(this.name, this.options, callback);
+	}
+
+	/**
+	 * Compute a result under a permit, which is released afterwards. This method waits
+	 * like {@link #acquire()}. A nested call on the same thread reenters the permit.
+	 * @param callback the work
+	 * @param <T> the result type
+	 * @param <X> the exception that the callback may throw
+	 * @return the result of the callback
+	 * @throws X if the callback throws it
+	 * @throws LockNotAcquiredException if no permit was acquired; the callback did not
+	 * run
+	 * @throws LockLostException if the permit was lost while the callback ran
+	 */
+	public <T extends @Nullable Object, X extends Throwable> T using(LockCallback<T, X> callback) throws X {
+		return this.redlock.using(this.name, this.options, callback);
+	}
+
+	/**
+	 * Run an asynchronous callback under a permit, without blocking.
+	 * @param callback the work
+	 * @param <T> the result type
+	 * @return a future that completes after the release, as described for
+	 * {@link Redlock#usingAsync(java.util.Collection, LockOptions, AsyncLockCallback)}
+	 */
+	public <T> CompletableFuture<T> usingAsync(AsyncLockCallback<T> callback) {
+		return this.redlock.usingAsync(this.name, this.options, callback);
 	}
 
 	/**

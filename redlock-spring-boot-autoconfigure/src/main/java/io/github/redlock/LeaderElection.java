@@ -1,11 +1,18 @@
 package io.github.redlock;
 
+import java.time.Duration;
+import java.util.Optional;
+
 /**
  * Elects one leader among all candidates that use the same name. The leader holds an
- * automatically renewed exclusive lock on that name. A leader that loses the lock becomes
- * a candidate again after a delay. The initial delay is 500ms. If the candidate
- * repeatedly loses its leadership within 30s of being elected, the delay grows to a
+ * automatically renewed exclusive lock on that name, and confirms the lock with the nodes
+ * at least every 400ms. A former leader becomes a candidate again after 500ms. If it
+ * repeatedly loses its leadership within 30s of being elected, that delay grows to a
  * maximum of 30s.
+ * <p>
+ * An application context starts its election beans when the application is ready, and
+ * stops them before any other component. Without Spring, call {@link #start()} and
+ * {@link #close()}.
  * <p>
  * Instances are thread-safe. The callbacks run one at a time on a dedicated daemon thread
  * and may block. Each call of {@code onElected} is followed by exactly one call of
@@ -24,8 +31,8 @@ public interface LeaderElection extends AutoCloseable {
 	 * <p>
 	 * The {@link LockHandle} that is passed to the callback provides the
 	 * {@linkplain LockHandle#fencingToken() fencing token} of this leadership term. The
-	 * handle does not support {@link LockHandle#detach()}. Releasing the handle ends the
-	 * leadership immediately, before {@code onRevoked} runs.
+	 * handle does not support {@link LockHandle#detach()}. Use {@link #resign()} instead
+	 * of releasing the handle, which would free the lock before {@code onRevoked} runs.
 	 * @param callback receives the leader's lock
 	 * @return this election
 	 * @throws IllegalStateException if the callback is already set, or if the election
@@ -35,9 +42,9 @@ public interface LeaderElection extends AutoCloseable {
 
 	/**
 	 * Set the callback that runs when leadership has ended and {@code onElected} has
-	 * returned. If the leader steps down, the lock is held until this callback has
-	 * finished. An exception from the callback is logged. If the lock was lost, another
-	 * candidate may already be the leader.
+	 * returned. {@link #isLeader()} is already {@code false}, and the lock is released
+	 * after this callback has finished. An exception from the callback is logged. If the
+	 * lock's keys were lost, another candidate may already be the leader.
 	 * @param callback stops the leader's work
 	 * @return this election
 	 * @throws IllegalStateException if the callback is already set, or if the election
@@ -46,29 +53,65 @@ public interface LeaderElection extends AutoCloseable {
 	LeaderElection onRevoked(Runnable callback);
 
 	/**
-	 * Become a candidate. This method does not block, and further calls have no effect.
+	 * Set how long before its lock expires a leader is revoked if it cannot renew the
+	 * lock. The callbacks have this much time to stop the work.
+	 * @param margin from zero to half of the TTL; a third of the TTL by default
+	 * @return this election
+	 * @throws IllegalArgumentException if the margin is out of range
+	 * @throws IllegalStateException if the election has been started or closed
+	 */
+	LeaderElection revocationMargin(Duration margin);
+
+	/**
+	 * Become a candidate. This method does not block, and has no effect on a candidate.
+	 * If the application context of the {@link Redlock} is still being refreshed or is
+	 * stopped, the call takes effect when the application is ready or restarted.
 	 * @throws IllegalStateException if this election or its {@link Redlock} is closed
 	 */
 	void start();
 
 	/**
+	 * Withdraw from the election until {@link #start()} is called. A leader runs
+	 * {@code onRevoked} and then releases the lock. An election bean that is stopped
+	 * before the application is ready is not started automatically.
+	 * <p>
+	 * This method waits up to one TTL for the lock to be released. If a callback is still
+	 * running after that time, a warning is logged, and the lock stays held until the
+	 * callback returns or the {@code Redlock} is closed. This method does not wait if it
+	 * is called from a callback or from an interrupted thread.
+	 */
+	void stop();
+
+	/**
+	 * Give up the leadership but remain a candidate, behind those that are already
+	 * waiting. The leader runs {@code onRevoked} and then releases the lock. This method
+	 * waits as described for {@link #stop()}, and has no effect on other candidates.
+	 */
+	void resign();
+
+	/**
 	 * Return whether this candidate is the leader, without contacting Redis. The result
-	 * is {@code false} as soon as the lock's validity ends or the leader begins to step
-	 * down, even if {@code onRevoked} has not run yet.
+	 * is {@code false} as soon as the {@linkplain #revocationMargin revocation margin} is
+	 * reached or the leader begins to step down, even if {@code onRevoked} has not run
+	 * yet.
 	 * @return whether this candidate is the leader
 	 */
 	boolean isLeader();
 
 	/**
-	 * Withdraw from the election permanently. If this candidate is the leader, it runs
-	 * {@code onRevoked} and then releases the lock. Closing the {@link Redlock} or its
-	 * application context has the same effect.
-	 * <p>
-	 * This method waits up to one TTL for the lock to be released. If a callback is still
-	 * running after that time, a warning is logged, and the lock stays held until the
-	 * callback returns or the {@code Redlock} is closed. This method does not wait if it
-	 * is called from a callback or from an interrupted thread. Closing an election again
-	 * has no effect.
+	 * Look up the instance that holds the election's lock. This method queries the nodes,
+	 * and also works if this election has not been started.
+	 * @return the {@linkplain Redlock.Builder#owner owner label} of the leader,
+	 * {@code "unknown"} if it has no label, or empty if there is no leader
+	 * @throws RedlockException if no quorum of nodes responds
+	 * @throws IllegalStateException if the {@link Redlock} is closed
+	 */
+	Optional<String> currentLeader();
+
+	/**
+	 * {@linkplain #stop() Stop} this election permanently. Closing the {@link Redlock} or
+	 * its application context has the same effect. Closing an election again has no
+	 * effect.
 	 */
 	@Override
 	void close();

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
  * Thrown if a lock could not be acquired. The caller holds none of the requested
  * resources. If an attempt succeeded on only some nodes, the keys on those nodes are
  * released. Keys on unreachable nodes expire after their TTL.
+ * <p>
+ * Contention is reported as a {@link LockContentionException}, and an outage as a
+ * {@link NoQuorumException}.
  *
  * @since 0.1.0
  */
@@ -37,22 +40,33 @@ public class LockNotAcquiredException extends RedlockException {
 		this(resources, reason, attempts, message, null, cause);
 	}
 
-	/**
-	 * Create an exception that names the owner of the conflicting lock.
-	 * @param resources the requested resources
-	 * @param reason the reason for the failure
-	 * @param attempts the attempts, first to last
-	 * @param message the detail message
-	 * @param owner the owner of the conflicting lock, if known
-	 * @param cause the last node error, if any
-	 */
-	public LockNotAcquiredException(List<String> resources, Reason reason, List<LockAttempt> attempts, String message,
+	LockNotAcquiredException(List<String> resources, Reason reason, List<LockAttempt> attempts, String message,
 			@Nullable String owner, @Nullable Throwable cause) {
 		super(message, cause);
 		this.resources = List.copyOf(resources).toArray(String[]::new);
 		this.reason = reason;
 		this.owner = owner;
 		this.attempts = attempts.toArray(LockAttempt[]::new);
+	}
+
+	/**
+	 * Create the exception for a failed acquisition.
+	 * @param resources the requested resources
+	 * @param reason the reason for the failure
+	 * @param attempts the attempts, first to last
+	 * @param message the detail message
+	 * @param owner the owner of the conflicting lock, if known
+	 * @param cause the last node error, if any
+	 * @return a {@link LockContentionException} or a {@link NoQuorumException} if the
+	 * reason calls for one
+	 */
+	public static LockNotAcquiredException of(List<String> resources, Reason reason, List<LockAttempt> attempts,
+			String message, @Nullable String owner, @Nullable Throwable cause) {
+		return switch (reason) {
+			case HELD -> new LockContentionException(resources, attempts, message, owner, cause);
+			case NO_QUORUM, EXPIRED -> new NoQuorumException(resources, reason, attempts, message, cause);
+			default -> new LockNotAcquiredException(resources, reason, attempts, message, cause);
+		};
 	}
 
 	/**
@@ -94,8 +108,10 @@ public class LockNotAcquiredException extends RedlockException {
 
 	@Override
 	LockNotAcquiredException withCause(@Nullable Throwable cause) {
-		return new LockNotAcquiredException(getResources(), this.reason, getAttempts(), String.valueOf(getMessage()),
-				this.owner, cause);
+		String message = String.valueOf(getMessage());
+		return (this instanceof LockContentionException || this instanceof NoQuorumException)
+				? of(getResources(), this.reason, getAttempts(), message, this.owner, cause)
+				: new LockNotAcquiredException(getResources(), this.reason, getAttempts(), message, cause);
 	}
 
 	/**
@@ -131,7 +147,13 @@ public class LockNotAcquiredException extends RedlockException {
 		INTERRUPTED,
 
 		/** The {@link Redlock} was closed. */
-		CLOSED
+		CLOSED,
+
+		/**
+		 * A node rejected the request as invalid, or an unexpected error occurred. A
+		 * retry is unlikely to help, and no failure policy applies.
+		 */
+		ERROR
 
 	}
 

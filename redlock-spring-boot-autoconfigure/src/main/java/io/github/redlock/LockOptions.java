@@ -100,6 +100,14 @@ public final class LockOptions {
 	}
 
 	/**
+	 * Return how long an outage may last before callers stop waiting for its end.
+	 * @return the value, if set
+	 */
+	public Optional<Duration> failFastAfter() {
+		return get(Setting.FAIL_FAST_AFTER, Duration.class);
+	}
+
+	/**
 	 * Return the number of retries after a failed attempt.
 	 * @return the value, if set
 	 */
@@ -223,7 +231,7 @@ public final class LockOptions {
 	private enum Setting {
 
 		NAME, TTL, WAIT_TIME, RETRY_COUNT, RETRY_DELAY, RETRY_JITTER, DRIFT_FACTOR, INTERRUPTIBLE, AUTO_EXTEND,
-		HOLD_AT_LEAST, MAX_HOLD, MODE, PERMITS, ASYNC_RELEASE, RELEASE_AFTER_TRANSACTION, FENCED
+		HOLD_AT_LEAST, MAX_HOLD, MODE, PERMITS, ASYNC_RELEASE, RELEASE_AFTER_TRANSACTION, FENCED, FAIL_FAST_AFTER
 
 	}
 
@@ -246,9 +254,10 @@ public final class LockOptions {
 		}
 
 		/**
-		 * Set the name used in metrics and status reports. Because the name becomes a
-		 * metric tag, use the same name for all resources of the same kind, for example
-		 * {@code pay} instead of {@code pay order 42}.
+		 * Set the name used in metrics, status reports and {@code redlock.locks.<name>.*}
+		 * properties. Because the name becomes a metric tag, use the same name for all
+		 * resources of the same kind, for example {@code pay} instead of
+		 * {@code pay order 42}.
 		 * @param name a non-blank name; by default, a programmatic lock has no name,
 		 * whereas an annotated method uses its class and method name
 		 * @return this builder
@@ -284,6 +293,21 @@ public final class LockOptions {
 		}
 
 		/**
+		 * Set how long an outage may last before callers stop waiting for its end. After
+		 * that time, waiting and new callers fail immediately with a
+		 * {@link NoQuorumException}, regardless of their wait time, until a quorum
+		 * responds again. If only one shard of a Redis Cluster has failed, each caller
+		 * may wait for this time.
+		 * @param failFastAfter zero or more; defaults to {@code redlock.fail-fast-after},
+		 * which is not set by default
+		 * @return this builder
+		 */
+		public Builder failFastAfter(Duration failFastAfter) {
+			return set(Setting.FAIL_FAST_AFTER,
+					LockRules.require("failFastAfter", failFastAfter, LockRules::notNegative));
+		}
+
+		/**
 		 * Set the number of retries after a failed attempt. If a release notification
 		 * triggers an early retry, or if the caller has to queue behind other callers,
 		 * the attempts are no longer counted. The caller then keeps trying for as long as
@@ -306,7 +330,7 @@ public final class LockOptions {
 		 * @return this builder
 		 */
 		public Builder retryDelay(Duration retryDelay) {
-			return set(Setting.RETRY_DELAY, LockRules.require("retryDelay", retryDelay, LockRules::retryPause));
+			return set(Setting.RETRY_DELAY, LockRules.require("retryDelay", retryDelay, LockRules::notNegative));
 		}
 
 		/**
@@ -316,7 +340,7 @@ public final class LockOptions {
 		 * @return this builder
 		 */
 		public Builder retryJitter(Duration retryJitter) {
-			return set(Setting.RETRY_JITTER, LockRules.require("retryJitter", retryJitter, LockRules::retryPause));
+			return set(Setting.RETRY_JITTER, LockRules.require("retryJitter", retryJitter, LockRules::notNegative));
 		}
 
 		/**

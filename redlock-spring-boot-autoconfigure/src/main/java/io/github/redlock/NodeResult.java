@@ -29,8 +29,11 @@ public record NodeResult(String node, Status status, String detail, Duration lat
 	 */
 	public enum Status {
 
-		/** The node acquired, extended or released the lock. */
+		/** The node acquired or extended the lock. */
 		GRANTED,
+
+		/** The node released the lock. */
+		RELEASED,
 
 		/** Another client holds the resource or is ahead in its queue. */
 		HELD,

@@ -30,7 +30,8 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
  * and releasing the lock.
  * <p>
  * Each locking operation accepts a single resource, optionally with a TTL or
- * {@link LockOptions}, or a collection of resources with options.
+ * {@link LockOptions}, or a collection of resources with options. The {@code tryAcquire}
+ * methods accept a TTL only together with a wait time.
  * <ul>
  * <li>If a call requests several resources, they are locked together or not at all, so
  * their order cannot cause a deadlock. Duplicate resources are ignored.</li>
@@ -125,16 +126,17 @@ public interface Redlock extends AutoCloseable {
 	}
 
 	/**
-	 * Try to acquire a lock using the given TTL.
+	 * Try to acquire a lock within the given time.
 	 * @param resource the resource to lock
+	 * @param waitTime the maximum time to wait, zero or more
 	 * @param ttl how long the nodes keep the lock unless it is extended
 	 * @return the lock, or empty if another caller holds it or is ahead in the queue
 	 * @throws LockNotAcquiredException if the acquisition fails for a reason other than
 	 * contention, such as a missing quorum
 	 * @see #tryAcquire(Collection, LockOptions)
 	 */
-	default Optional<LockHandle> tryAcquire(String resource, Duration ttl) {
-		return tryAcquire(resource, LockOptions.defaults().withTtl(ttl));
+	default Optional<LockHandle> tryAcquire(String resource, Duration waitTime, Duration ttl) {
+		return tryAcquire(resource, LockOptions.builder().waitTime(waitTime).ttl(ttl).build());
 	}
 
 	/**
@@ -215,15 +217,16 @@ public interface Redlock extends AutoCloseable {
 	}
 
 	/**
-	 * Try to acquire a lock asynchronously using the given TTL.
+	 * Try to acquire a lock asynchronously within the given time.
 	 * @param resource the resource to lock
+	 * @param waitTime the maximum time to wait, zero or more
 	 * @param ttl how long the nodes keep the lock unless it is extended
 	 * @return a future that completes with the lock, an empty result or a
 	 * {@link LockNotAcquiredException}
 	 * @see #tryAcquireAsync(Collection, LockOptions)
 	 */
-	default CompletableFuture<Optional<LockHandle>> tryAcquireAsync(String resource, Duration ttl) {
-		return tryAcquireAsync(resource, LockOptions.defaults().withTtl(ttl));
+	default CompletableFuture<Optional<LockHandle>> tryAcquireAsync(String resource, Duration waitTime, Duration ttl) {
+		return tryAcquireAsync(resource, LockOptions.builder().waitTime(waitTime).ttl(ttl).build());
 	}
 
 	/**
@@ -454,7 +457,7 @@ public interface Redlock extends AutoCloseable {
 	 * @return the lock, which is not yet acquired
 	 * @see #getLock(String, LockOptions)
 	 */
-	default Lock getLock(String name) {
+	default DistributedReentrantLock getLock(String name) {
 		return getLock(name, LockOptions.defaults());
 	}
 
@@ -465,9 +468,10 @@ public interface Redlock extends AutoCloseable {
 	 * available from {@link CurrentLock}.
 	 * <ul>
 	 * <li>{@code lock} and {@code lockInterruptibly} wait indefinitely, even during an
-	 * outage. {@code tryLock} returns {@code false} only if another caller holds the lock
-	 * or is ahead in the queue. It throws a {@link LockNotAcquiredException} if too few
-	 * nodes respond. All of these methods throw a {@code LockNotAcquiredException} if the
+	 * outage, unless {@link LockOptions.Builder#failFastAfter failFastAfter} is set.
+	 * {@code tryLock} returns {@code false} only if another caller holds the lock or is
+	 * ahead in the queue. It throws a {@link NoQuorumException} if too few nodes respond.
+	 * All of these methods throw a {@code LockNotAcquiredException} if the
 	 * {@code Redlock} is closed while they are waiting.</li>
 	 * <li>If the lock was lost, both reentering it and calling {@code unlock} throw a
 	 * {@link LockLostException}. The {@code unlock} call takes effect despite the
@@ -489,7 +493,7 @@ public interface Redlock extends AutoCloseable {
 	 * @return the lock, which is not yet acquired
 	 * @throws IllegalArgumentException if the name is invalid or a wait time is set
 	 */
-	Lock getLock(String name, LockOptions options);
+	DistributedReentrantLock getLock(String name, LockOptions options);
 
 	/**
 	 * Return a {@link ReadWriteLock} with the default options.
@@ -497,7 +501,7 @@ public interface Redlock extends AutoCloseable {
 	 * @return the pair of locks, which are not yet acquired
 	 * @see #getReadWriteLock(String, LockOptions)
 	 */
-	default ReadWriteLock getReadWriteLock(String name) {
+	default DistributedReadWriteLock getReadWriteLock(String name) {
 		return getReadWriteLock(name, LockOptions.defaults());
 	}
 
@@ -516,7 +520,7 @@ public interface Redlock extends AutoCloseable {
 	 * @throws IllegalArgumentException if the name is invalid, or if a wait time, a mode
 	 * or permits are set
 	 */
-	ReadWriteLock getReadWriteLock(String name, LockOptions options);
+	DistributedReadWriteLock getReadWriteLock(String name, LockOptions options);
 
 	/**
 	 * Return a semaphore with the default options.
@@ -625,6 +629,23 @@ public interface Redlock extends AutoCloseable {
 	List<LockInfo> findLocks(String prefix, int limit);
 
 	/**
+	 * Delete the lock of a resource, including all of its read locks or permits,
+	 * regardless of who holds it. Use this method only if a holder is known to be stuck
+	 * or dead. A holder that is still running detects the loss only when it next extends
+	 * or releases the lock, so it can overlap with the next holder.
+	 * <p>
+	 * This method blocks until all nodes have responded or timed out, and ignores
+	 * interrupts. The call is logged as a warning.
+	 * @param resource the resource name, without the key prefix
+	 * @return whether any node had a holder
+	 * @throws IllegalArgumentException if the name is blank or reserved
+	 * @throws IllegalStateException if this instance is closed
+	 * @throws RedlockException if no quorum of nodes confirmed the deletion; the resource
+	 * may still be locked
+	 */
+	boolean forceRelease(String resource);
+
+	/**
 	 * Create a candidate for a leader election with the default TTL.
 	 * @param name the name of the election, which is also the locked resource
 	 * @return a new candidate that has not been started
@@ -640,11 +661,11 @@ public interface Redlock extends AutoCloseable {
 	 * leader keeps the lock until it steps down or loses it.
 	 * @param name the name of the election, which is also the locked resource
 	 * @param options the lock options. The TTL limits how long the election has no leader
-	 * after the leader crashes. The retry delay defaults to 500ms
+	 * after the leader crashes. The retry delay defaults to 300ms
 	 * @return a new candidate that has not been started
 	 * @throws IllegalArgumentException if the name or the TTL is invalid, or if the
-	 * options set {@code waitTime}, {@code retryCount} or {@code maxHold}, request a read
-	 * lock or a semaphore, or disable {@code autoExtend}
+	 * options set {@code waitTime}, {@code retryCount}, {@code failFastAfter} or
+	 * {@code maxHold}, request a read lock or a semaphore, or disable {@code autoExtend}
 	 */
 	LeaderElection getLeaderElection(String name, LockOptions options);
 

@@ -13,7 +13,7 @@ import io.github.redlock.event.RedlockEvent;
  * Exceptions thrown by a listener are logged and otherwise ignored.
  * <p>
  * While 10,000 events are queued for a listener, further events are dropped and a warning
- * is logged. A {@link io.github.redlock.event.LockLostEvent} is never dropped.
+ * is logged. Lock losses and leadership changes are never dropped.
  *
  * @since 0.1.0
  */

@@ -17,10 +17,11 @@ import java.util.OptionalLong;
  * @param waiting the acquisitions in progress, in no particular order
  * @param membership the result of comparing the node list with the node lists of other
  * running instances
+ * @param elections the leader elections that have been started and not closed
  * @since 0.1.0
  */
 public record RedlockStatus(String name, int quorum, List<NodeStatus> nodes, List<LockStatus> held,
-		List<WaiterStatus> waiting, MembershipStatus membership) {
+		List<WaiterStatus> waiting, MembershipStatus membership, List<ElectionStatus> elections) {
 
 	/**
 	 * Create a snapshot with copies of the lists.
@@ -31,8 +32,10 @@ public record RedlockStatus(String name, int quorum, List<NodeStatus> nodes, Lis
 	 * @param waiting the acquisitions in progress
 	 * @param membership the result of comparing the node list with the node lists of
 	 * other running instances
+	 * @param elections the leader elections
 	 */
 	public RedlockStatus {
+		elections = List.copyOf(elections);
 		nodes = List.copyOf(nodes);
 		held = List.copyOf(held);
 		waiting = List.copyOf(waiting);
@@ -105,6 +108,17 @@ public record RedlockStatus(String name, int quorum, List<NodeStatus> nodes, Lis
 	 * @param thread the name of the thread that requested the lock
 	 */
 	public record WaiterStatus(List<String> resources, String name, Duration waitingFor, String thread) {
+	}
+
+	/**
+	 * A leader election of this instance.
+	 *
+	 * @param name the name of the election
+	 * @param candidate whether this instance currently takes part in the election
+	 * @param leader whether this instance is the leader
+	 */
+	public record ElectionStatus(String name, boolean candidate, boolean leader) {
+
 	}
 
 	/**

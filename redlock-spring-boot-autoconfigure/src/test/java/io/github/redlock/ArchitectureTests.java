@@ -49,10 +49,10 @@ class ArchitectureTests {
 	}
 
 	@Test
-	void apiHasAtMostSixtyTopLevelTypes() {
+	void apiHasAtMostSixtySixTopLevelTypes() {
 		assertThat(CLASSES.that(not(INTERNAL)))
 			.filteredOn((type) -> type.isTopLevelClass() && type.getModifiers().contains(JavaModifier.PUBLIC))
-			.hasSizeBetween(1, 60);
+			.hasSizeBetween(1, 66);
 	}
 
 	@Test
@@ -84,7 +84,7 @@ class ArchitectureTests {
 			redis         | concurrent node options redis.script redis.driver
 			aop.key       | options
 			aop           | event options scope transaction aop.key
-			aop.validation| options aop aop.key
+			aop.validation| options transaction aop aop.key
 			""")
 	void internalPackageDependsOnlyOnLowerLayers(String name, String allowed) {
 		String[] packages = Stream.of((name + " " + Objects.toString(allowed, "")).split(" "))

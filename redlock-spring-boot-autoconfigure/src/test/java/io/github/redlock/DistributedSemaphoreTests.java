@@ -1,6 +1,7 @@
 package io.github.redlock;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.testing.FakeCluster;
@@ -27,6 +28,27 @@ class DistributedSemaphoreTests {
 		assertThat(this.cluster.time().elapsed()).isBetween(Duration.ofSeconds(2), Duration.ofSeconds(3));
 		first.close();
 		assertThat(this.semaphore.tryAcquire()).isPresent();
+	}
+
+	@Test
+	void callbacksHoldOnePermitWhileTheyRun() {
+		LockHandle other = this.semaphore.acquire();
+		this.semaphore.run((permit) -> {
+			assertThat(this.semaphore.tryAcquire()).isEmpty();
+			assertThat(this.semaphore.<LockHandle, RuntimeException>using((nested) -> nested)).isEqualTo(permit);
+		});
+		CompletableFuture<String> work = new CompletableFuture<>();
+		CompletableFuture<String> result = this.semaphore.usingAsync((permit) -> work);
+		this.cluster.time().advance(Duration.ofSeconds(1));
+		CompletableFuture<Optional<LockHandle>> brief = this.semaphore.tryAcquireAsync(Duration.ofSeconds(1));
+		CompletableFuture<Optional<LockHandle>> patient = this.semaphore.tryAcquireAsync(Duration.ofSeconds(5));
+		this.cluster.time().advance(Duration.ofSeconds(2));
+		work.complete("done");
+		this.cluster.time().advance(Duration.ofSeconds(1));
+		assertThat(result).isCompletedWithValue("done");
+		assertThat(brief).isCompletedWithValue(Optional.empty());
+		assertThat(patient).isCompletedWithValueMatching(Optional::isPresent);
+		other.close();
 	}
 
 	@Test

@@ -28,7 +28,9 @@ class RedlockOverloadTests {
 	void everyOperationHasSameOverloads(String name) {
 		assertThat(Stream.of(Redlock.class.getMethods()).filter((method) -> method.getName().equals(name)))
 			.map(RedlockOverloadTests::parametersWithoutCallback)
-			.containsExactlyInAnyOrder(List.of(String.class), List.of(String.class, Duration.class),
+			.containsExactlyInAnyOrder(List.of(String.class),
+					name.startsWith("try") ? List.of(String.class, Duration.class, Duration.class)
+							: List.of(String.class, Duration.class),
 					List.of(String.class, LockOptions.class), List.of(Collection.class, LockOptions.class));
 	}
 

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 
-import io.github.redlock.LockNotAcquiredException.Reason;
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.testing.FakeCluster;
 import org.junit.jupiter.api.Test;
@@ -87,7 +87,7 @@ class SerializationTests {
 				assertThat(attempt.nodeCount()).isEqualTo(3);
 				assertThat(attempt.quorum()).isEqualTo(2);
 				assertThat(attempt.isComplete()).isTrue();
-				assertThat(attempt.results().get(2).detail()).contains("IllegalStateException: LOADING");
+				assertThat(attempt.results().get(2).detail()).contains("LOADING");
 			});
 		assertThat(votes(roundTrip(copy).getAttempts())).isEqualTo(votes(failure.getAttempts()));
 	}
@@ -112,11 +112,11 @@ class SerializationTests {
 	@Test
 	void replacesNonSerializableCauseWithItsText() throws Exception {
 		String text = Unserializable.class.getName() + ": gone";
-		this.cluster.nodes().forEach((node) -> node.failWith(new Unserializable("gone")));
+		this.cluster.nodes().forEach((node) -> node.failWith(FailureReason.UNHEALTHY, new Unserializable("gone")));
 		LockNotAcquiredException failure = notAcquired();
 		failure.addSuppressed(new Unserializable("besides"));
 		LockNotAcquiredException copy = roundTrip(failure);
-		assertThat(copy.getReason()).isEqualTo(Reason.NO_QUORUM);
+		assertThat(copy).isInstanceOf(NoQuorumException.class);
 		assertThat(copy.getResources()).containsExactly("b", "a");
 		assertThat(copy).hasMessage(failure.getMessage());
 		assertThat(copy.getStackTrace()).isEqualTo(failure.getStackTrace());
@@ -126,14 +126,15 @@ class SerializationTests {
 			.extracting(Throwable::getMessage)
 			.asString()
 			.endsWith("besides");
-		assertThat(copy.getAttempts().get(0).results()).allSatisfy((vote) -> assertThat(vote.detail()).endsWith(text));
+		assertThat(copy.getAttempts().get(0).results())
+			.allSatisfy((vote) -> assertThat(vote.detail()).endsWith("gone"));
 		assertThat(failure.getCause()).as("cause of the original exception").isInstanceOf(Unserializable.class);
 		this.cluster.nodes().forEach((node) -> node.failWith(null));
 		this.cluster.time().advance(Duration.ofMinutes(1));
 		LockReleaseException release = roundTrip(notReleased(() -> new Unserializable("gone")));
 		assertThat(release.getResources()).containsExactly("a");
 		assertThat(release.getCause()).hasMessageContaining(LockReleaseException.class.getName());
-		assertThat(release.getAttempt().results()).anySatisfy((vote) -> assertThat(vote.detail()).endsWith(text));
+		assertThat(release.getAttempt().results()).anySatisfy((vote) -> assertThat(vote.detail()).endsWith("gone"));
 		LockLostException lost = roundTrip(new LockLostException(List.of("a"), "lost", new Unserializable("gone")));
 		assertThat(lost.getResources()).containsExactly("a");
 		assertThat(lost.getCause()).hasMessage(text);

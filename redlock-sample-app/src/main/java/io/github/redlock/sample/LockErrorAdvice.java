@@ -1,5 +1,6 @@
 package io.github.redlock.sample;
 
+import io.github.redlock.LockContentionException;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException;
 
@@ -17,10 +18,16 @@ import org.springframework.web.bind.annotation.RestControllerAdvice;
 class LockErrorAdvice {
 
 	@ExceptionHandler
-	ErrorResponse notAcquired(LockNotAcquiredException ex) {
-		boolean busy = ex.getReason() == LockNotAcquiredException.Reason.HELD;
-		HttpStatus status = busy ? HttpStatus.CONFLICT : HttpStatus.SERVICE_UNAVAILABLE;
-		String detail = busy ? "The resource is in use. Try again later." : "Locking is temporarily unavailable.";
+	ErrorResponse contention(LockContentionException ex) {
+		return retryLater(ex, HttpStatus.CONFLICT, "The resource is in use. Try again later.");
+	}
+
+	@ExceptionHandler
+	ErrorResponse unavailable(LockNotAcquiredException ex) {
+		return retryLater(ex, HttpStatus.SERVICE_UNAVAILABLE, "Locking is temporarily unavailable.");
+	}
+
+	private ErrorResponse retryLater(Exception ex, HttpStatus status, String detail) {
 		return ErrorResponse.builder(ex, status, detail).header(HttpHeaders.RETRY_AFTER, "1").build();
 	}
 

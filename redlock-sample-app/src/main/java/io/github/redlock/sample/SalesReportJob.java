@@ -37,8 +37,8 @@ class SalesReportJob {
 	}
 
 	@Scheduled(cron = "*/10 * * * * *")
-	@DistributedLock(key = "sales-report", ttl = 5_000, waitTime = 0, onContention = LockFailurePolicy.SKIP,
-			onNoQuorum = LockFailurePolicy.SKIP)
+	@DistributedLock(key = "sales-report", ttl = 5_000, waitTime = 0, holdAtLeast = "2s",
+			onContention = LockFailurePolicy.SKIP, onNoQuorum = LockFailurePolicy.SKIP)
 	public void writeReport() {
 		long period = this.clock.millis() / PERIOD.toMillis();
 		if (this.shows.hasReport(period)) {

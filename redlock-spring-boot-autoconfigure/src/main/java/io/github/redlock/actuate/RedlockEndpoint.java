@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -15,15 +16,15 @@ import io.github.redlock.LockMode;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
 import io.github.redlock.RedlockStatus;
+import io.github.redlock.RedlockStatus.ElectionStatus;
 import io.github.redlock.RedlockStatus.LockStatus;
 import io.github.redlock.RedlockStatus.WaiterStatus;
 import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.internal.node.Inspectable.Holder;
-import io.github.redlock.internal.quorum.Quorum;
-import io.github.redlock.internal.redis.RedisLockNodes;
+import io.github.redlock.internal.node.Inspectable.State;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.scope.Futures;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
@@ -31,11 +32,10 @@ import org.springframework.boot.actuate.endpoint.annotation.DeleteOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
-import org.springframework.core.NestedExceptionUtils;
 
 /**
- * The {@code redlock} Actuator endpoint. It shows nodes, locks and waiting callers, but
- * never the secret lock values. Forcing a release requires
+ * The {@code redlock} Actuator endpoint. It shows nodes, locks, waiting callers and
+ * leader elections, but never the secret lock values. Forcing a release requires
  * {@code management.endpoint.redlock.access=unrestricted}.
  * <p>
  * Resource names are passed as query parameters, because servers and frameworks may
@@ -47,8 +47,6 @@ import org.springframework.core.NestedExceptionUtils;
 public final class RedlockEndpoint {
 
 	private static final int MAX_LOCKS = 1000;
-
-	private static final Logger logger = LoggerFactory.getLogger(RedlockEndpoint.class);
 
 	private final Supplier<Map<String, Redlock>> sets;
 
@@ -81,7 +79,8 @@ public final class RedlockEndpoint {
 	@ReadOperation
 	public @Nullable LocksDescription resource(@Selector String set, String resource) {
 		return describe(set, (redlock) -> redlock.inspect(resource).stream().toList(),
-				inspectNodes(set, resource, false));
+				(this.sets.get().get(set) instanceof DefaultRedlock redlock) ? describe(redlock.inspectNodes(resource))
+						: null);
 	}
 
 	/**
@@ -111,7 +110,7 @@ public final class RedlockEndpoint {
 			return new LocksDescription(null, false, ex.getMessage(), nodes);
 		}
 		catch (IllegalArgumentException ex) {
-			throw new InvalidEndpointRequestException(String.valueOf(ex.getMessage()), "Invalid resource name", ex);
+			throw invalidResource(ex);
 		}
 	}
 
@@ -121,38 +120,32 @@ public final class RedlockEndpoint {
 	 * @param set the name of the node set
 	 * @param resource the exact resource name
 	 * @return the previous state of each node, or {@code null} (not found) if there is no
-	 * such set of Redis nodes
+	 * such set
 	 * @throws RedlockException if no quorum of nodes confirmed the release, in which case
 	 * the resource may still be locked
 	 */
 	@DeleteOperation
 	public @Nullable List<KeyDescription> free(@Selector String set, String resource) {
-		List<KeyDescription> keys = inspectNodes(set, resource, true);
-		if (keys != null && !hasQuorum(keys)) {
-			throw new RedlockException("No quorum confirmed the forced release of '" + resource
-					+ "', so it may still be locked. Restore the nodes and retry: " + keys, null);
+		try {
+			return (this.sets.get().get(set) instanceof DefaultRedlock redlock)
+					? describe(redlock.forceReleaseOnNodes(resource)) : null;
 		}
-		return keys;
+		catch (IllegalArgumentException ex) {
+			throw invalidResource(ex);
+		}
 	}
 
-	private static boolean hasQuorum(List<KeyDescription> keys) {
-		return keys.stream().filter((key) -> key.state() != KeyState.UNKNOWN).count() >= Quorum.sizeFor(keys.size());
+	private static InvalidEndpointRequestException invalidResource(IllegalArgumentException cause) {
+		return new InvalidEndpointRequestException(String.valueOf(cause.getMessage()), "Invalid resource name", cause);
 	}
 
-	private @Nullable List<KeyDescription> inspectNodes(String set, String resource, boolean free) {
-		if (!(this.sets.get().get(set) instanceof DefaultRedlock redlock)) {
-			return null;
-		}
-		if (free) {
-			logger.warn("{}: forcing the release of '{}' through the Actuator endpoint", set, resource);
-		}
+	private static List<KeyDescription> describe(Map<String, CompletableFuture<State>> states) {
 		List<KeyDescription> keys = new ArrayList<>();
-		RedisLockNodes.inspect(redlock.lockNodes(), resource, free).forEach((node, response) -> {
-			keys.add(response.thenApply((state) -> KeyDescription.of(node, state.holders()))
-				.exceptionally((error) -> KeyDescription.unknown(node, error))
-				.join());
-		});
-		return keys.isEmpty() ? null : keys;
+		states.forEach((node,
+				response) -> keys.add(response.thenApply((state) -> KeyDescription.of(node, state.holders()))
+					.exceptionally((error) -> KeyDescription.unknown(node, error))
+					.join()));
+		return keys;
 	}
 
 	/** Whether a node may be added to or removed from the node list now. */
@@ -199,10 +192,11 @@ public final class RedlockEndpoint {
 	 * @param nodes the details of each node, by name
 	 * @param held the locks that this instance holds
 	 * @param waiting the acquisitions in progress in this instance
+	 * @param elections the leader elections of this instance
 	 */
 	public record SetDescription(int quorum, int availableNodes, @Nullable String conflict, NextChange nextChange,
 			@Nullable String nextChangeBlockedBy, Map<String, Object> nodes, List<LockDescription> held,
-			List<WaiterDescription> waiting) {
+			List<WaiterDescription> waiting, List<ElectionStatus> elections) {
 
 		static SetDescription of(RedlockStatus status) {
 			String blockedBy = status.membership().changeBlockedBy().orElse(null);
@@ -210,7 +204,7 @@ public final class RedlockEndpoint {
 					status.membership().conflict().orElse(null),
 					(blockedBy != null) ? NextChange.BLOCKED : NextChange.READY, blockedBy, RedlockHealth.nodes(status),
 					status.held().stream().map(LockDescription::of).toList(),
-					status.waiting().stream().map(WaiterDescription::of).toList());
+					status.waiting().stream().map(WaiterDescription::of).toList(), status.elections());
 		}
 
 	}
@@ -277,8 +271,7 @@ public final class RedlockEndpoint {
 		}
 
 		static KeyDescription unknown(String node, Throwable error) {
-			return new KeyDescription(node, KeyState.UNKNOWN, null, null,
-					NestedExceptionUtils.getMostSpecificCause(error).toString());
+			return new KeyDescription(node, KeyState.UNKNOWN, null, null, Vote.Failed.describe(Futures.cause(error)));
 		}
 
 	}
@@ -289,8 +282,8 @@ public final class RedlockEndpoint {
 	 * @param locks the held locks, or {@code null} if the query failed
 	 * @param truncated whether more locks match than are listed
 	 * @param error the reason why the query failed, otherwise {@code null}
-	 * @param nodes the state of a single resource on each Redis node; {@code null} for a
-	 * prefix query and for in-memory locks
+	 * @param nodes the state of a single resource on each node, or {@code null} for a
+	 * prefix query
 	 */
 	public record LocksDescription(@Nullable List<LockInfoDescription> locks, boolean truncated, @Nullable String error,
 			@Nullable List<KeyDescription> nodes) {

@@ -162,8 +162,9 @@ public @interface DistributedLock {
 
 	/**
 	 * The prefix that is added to every key, with a colon as the separator. The name also
-	 * identifies the lock in metrics. The name must be literal text. An expression is
-	 * rejected at startup.
+	 * identifies the lock in metrics and in {@code redlock.locks.<name>.*} properties,
+	 * which override the attributes of this annotation. The name must be literal text. An
+	 * expression is rejected at startup.
 	 * @return the name, empty by default
 	 */
 	String name() default "";
@@ -198,10 +199,10 @@ public @interface DistributedLock {
 	String waitTimeString() default "";
 
 	/**
-	 * The unit of all durations that are given as plain numbers. To catch a forgotten
-	 * unit, a positive plain number is rejected if it amounts to less than 1000
-	 * milliseconds (100 milliseconds for the wait time). Write a shorter duration as a
-	 * string with a unit, for example {@code "500ms"}.
+	 * The unit of the TTL and the wait time if they are plain numbers. To catch a
+	 * forgotten unit, a positive number of milliseconds is rejected if it is less than
+	 * 1000 (100 for the wait time), or a multiple of 60 but not of 500, such as 3600.
+	 * Write such a duration as a string with a unit, for example {@code "500ms"}.
 	 * @return the unit, milliseconds by default
 	 */
 	TimeUnit timeUnit() default TimeUnit.MILLISECONDS;
@@ -215,35 +216,22 @@ public @interface DistributedLock {
 	boolean autoExtend() default true;
 
 	/**
-	 * The minimum time that the resource stays locked, in {@link #timeUnit()} and
-	 * measured from the acquisition. The caller does not wait for this time to elapse.
-	 * The minimum hold time must not exceed the TTL if renewal is disabled.
+	 * The minimum time that the resource stays locked, measured from the acquisition. The
+	 * value must have a unit, as in {@code 30s} or {@code PT30S}. The caller does not
+	 * wait for this time to elapse. The minimum hold time must not exceed the TTL if
+	 * renewal is disabled.
 	 * @return the minimum hold time, none by default
 	 */
-	long holdAtLeast() default UNSET;
+	String holdAtLeast() default "";
 
 	/**
-	 * The minimum hold time in the format of {@link #ttlString()}. Cannot be combined
-	 * with {@link #holdAtLeast()}.
-	 * @return the minimum hold time
-	 */
-	String holdAtLeastString() default "";
-
-	/**
-	 * The maximum time that the lock is held, in {@link #timeUnit()} and measured from
-	 * the acquisition. After this time the lock is lost, so a stuck method cannot hold it
-	 * forever. Must be positive and not less than {@link #holdAtLeast()}. Defaults to
-	 * {@code redlock.max-hold}.
+	 * The maximum time that the lock is held, measured from the acquisition. After this
+	 * time the lock is lost, so a stuck method cannot hold it forever. The value must
+	 * have a unit, as in {@code 1h} or {@code PT1H}, and must be positive and not less
+	 * than {@link #holdAtLeast()}. Defaults to {@code redlock.max-hold}.
 	 * @return the maximum hold time
 	 */
-	long maxHold() default UNSET;
-
-	/**
-	 * The maximum hold time in the format of {@link #ttlString()}. Cannot be combined
-	 * with {@link #maxHold()}.
-	 * @return the maximum hold time
-	 */
-	String maxHoldString() default "";
+	String maxHold() default "";
 
 	/**
 	 * The policy to apply if another caller still holds the lock when the wait ends. By
@@ -258,7 +246,7 @@ public @interface DistributedLock {
 	 * exception is thrown even if there is a {@link #fallback()} method, because during
 	 * an outage every instance would call the fallback method and no instance would do
 	 * the work. Regardless of the policy, an exception is thrown if the wait is
-	 * interrupted or the {@code Redlock} is closed.
+	 * interrupted, the {@code Redlock} is closed or an unexpected error occurs.
 	 * @return the policy
 	 */
 	LockFailurePolicy onNoQuorum() default LockFailurePolicy.DEFAULT;
@@ -271,10 +259,11 @@ public @interface DistributedLock {
 	 * <p>
 	 * The fallback method must have the same parameters as the annotated method,
 	 * optionally followed by a {@link io.github.redlock.LockNotAcquiredException}
-	 * parameter. The fallback method must also have a compatible return type and must not
-	 * have a lock annotation. The fallback method is called through the proxy if
-	 * possible, so that its own advice, such as {@code @Transactional}, applies. A
-	 * private fallback method is called directly on the target bean.
+	 * parameter. If only one policy calls the method, that parameter can have the
+	 * corresponding subclass. The fallback method must also have a compatible return type
+	 * and must not have a lock annotation. The fallback method is called through the
+	 * proxy if possible, so that its own advice, such as {@code @Transactional}, applies.
+	 * A private fallback method is called directly on the target bean.
 	 * @return the method name, empty by default
 	 */
 	String fallback() default "";

@@ -1,8 +1,8 @@
 package io.github.redlock.annotation;
 
 /**
- * Determines what happens if a lock cannot be acquired. The annotated method does not run
- * under any of these policies.
+ * Determines what happens if a lock cannot be acquired. The annotated method runs only
+ * under the {@link #PROCEED} policy.
  *
  * @since 0.1.0
  */
@@ -26,6 +26,16 @@ public enum LockFailurePolicy {
 	SKIP,
 
 	/** Call the {@link DistributedLock#fallback() fallback} method. */
-	FALLBACK
+	FALLBACK,
+
+	/**
+	 * Run the method without this lock, but with its other locks, its transaction and its
+	 * other advice. Use this policy only if the lock merely avoids duplicate work,
+	 * because the method can then run concurrently. {@link io.github.redlock.CurrentLock}
+	 * does not return the lock, and the call is counted in the {@code redlock.proceeded}
+	 * metric. If the fencing table is enabled, an exclusive lock with this policy must
+	 * set {@link DistributedLock#fenced() fenced} to {@code false}.
+	 */
+	PROCEED
 
 }

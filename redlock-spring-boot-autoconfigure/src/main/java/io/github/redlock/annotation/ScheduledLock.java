@@ -18,9 +18,9 @@ import org.springframework.core.annotation.AliasFor;
  * <p>
  * This annotation is a composed {@link DistributedLock} that skips the method without
  * waiting if another instance holds the lock. If too few Redis nodes are available, a
- * {@link io.github.redlock.LockNotAcquiredException} is thrown instead.
- * {@code @ScheduledLock} can be combined with {@code @DistributedLock} on the same
- * method. Durations are strings such as {@code 30s} or {@code PT30S}, and all strings
+ * {@link io.github.redlock.NoQuorumException} is thrown instead. {@code @ScheduledLock}
+ * can be combined with {@code @DistributedLock} on the same method. Its attributes have
+ * the same names and formats as those of {@code @DistributedLock}, and all strings
  * support <code>${...}</code> placeholders.
  *
  * @since 0.1.0
@@ -53,7 +53,7 @@ public @interface ScheduledLock {
 	 * value must also be shorter than the scheduling interval.
 	 * @return the minimum hold time
 	 */
-	@AliasFor(annotation = DistributedLock.class, attribute = "holdAtLeastString")
+	@AliasFor(annotation = DistributedLock.class)
 	String holdAtLeast();
 
 	/**
@@ -68,16 +68,23 @@ public @interface ScheduledLock {
 	 * {@code redlock.max-hold}.
 	 * @return the maximum hold time
 	 */
-	@AliasFor(annotation = DistributedLock.class, attribute = "maxHoldString")
+	@AliasFor(annotation = DistributedLock.class)
 	String maxHold() default "";
 
 	/**
-	 * The lock's TTL, which bounds how long the task stays locked if the instance crashes
-	 * while running it. Defaults to {@code redlock.ttl}.
+	 * The lock's TTL in milliseconds, which bounds how long the task stays locked if the
+	 * instance crashes while running it. Defaults to {@code redlock.ttl}.
 	 * @return the TTL
 	 */
-	@AliasFor(annotation = DistributedLock.class, attribute = "ttlString")
-	String ttl() default "";
+	@AliasFor(annotation = DistributedLock.class)
+	long ttl() default DistributedLock.UNSET;
+
+	/**
+	 * The TTL as a string, such as {@code 10s}. Cannot be combined with {@link #ttl()}.
+	 * @return the TTL
+	 */
+	@AliasFor(annotation = DistributedLock.class)
+	String ttlString() default "";
 
 	/**
 	 * The policy to apply if the lock is lost while the task runs.

@@ -64,7 +64,7 @@ public final class RedlockAutoConfiguration {
 
 	@Bean
 	RedlockFactory redlockFactory(RedlockProperties properties, ApplicationContext context) {
-		RedlockSettingsValidator.checkUnits(context.getEnvironment());
+		RedlockSettingsValidator.checkUnits(context.getEnvironment(), properties);
 		RedlockSettingsValidator.check(properties);
 		return new RedlockFactory(properties, context);
 	}
@@ -72,6 +72,11 @@ public final class RedlockAutoConfiguration {
 	@Bean
 	RedlockLifecycle redlockLifecycle(ConfigurableApplicationContext context, RedlockFactory redlockFactory) {
 		return new RedlockLifecycle(context, redlockFactory);
+	}
+
+	@Bean
+	ElectionLifecycle redlockElectionLifecycle(ConfigurableApplicationContext context, RedlockFactory redlockFactory) {
+		return new ElectionLifecycle(context, redlockFactory);
 	}
 
 	/**

@@ -8,9 +8,9 @@ import java.util.function.BooleanSupplier;
 import io.github.redlock.RedlockListener;
 import io.github.redlock.event.LockAcquiredEvent;
 import io.github.redlock.event.LockExtendedEvent;
-import io.github.redlock.event.LockLostEvent;
 import io.github.redlock.event.LockReleasedEvent;
 import io.github.redlock.event.RedlockEvent;
+import io.github.redlock.internal.event.EventDispatcher;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +28,7 @@ import org.springframework.context.ApplicationEventPublisher;
  * <p>
  * Until the application listeners are registered, up to {@value #BUFFER_SIZE} events are
  * buffered for each node set. If the buffer is full, further events are dropped, except
- * for {@link LockLostEvent}.
+ * for lock losses and leadership changes.
  */
 final class RedlockEventPublisher implements RedlockListener {
 
@@ -70,7 +70,7 @@ final class RedlockEventPublisher implements RedlockListener {
 	@Override
 	public void onEvent(RedlockEvent event) {
 		synchronized (this) {
-			if (this.buffer.size() < BUFFER_SIZE || event instanceof LockLostEvent) {
+			if (this.buffer.size() < BUFFER_SIZE || !EventDispatcher.isDroppable(event.getClass())) {
 				this.buffer.add(event);
 			}
 			else if (!this.overflowLogged) {

@@ -1,11 +1,16 @@
 package io.github.redlock.autoconfigure;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -19,12 +24,15 @@ import io.github.redlock.autoconfigure.RedlockProperties.OnConflictingNodes;
 import io.github.redlock.internal.event.RedlockObserver;
 import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.internal.memory.InMemoryNodes;
+import io.github.redlock.internal.options.LockOverrides;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.context.LifecycleProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
@@ -59,6 +67,8 @@ final class RedlockFactory {
 
 	private volatile boolean started;
 
+	private volatile boolean electionsDeferred = true;
+
 	RedlockFactory(RedlockProperties properties, ApplicationContext context) {
 		this.properties = properties;
 		this.context = context;
@@ -77,6 +87,26 @@ final class RedlockFactory {
 		Map<String, Redlock> clients = new LinkedHashMap<>();
 		this.sets.forEach((set) -> clients.put(set.name(), set.redlock()));
 		return clients;
+	}
+
+	/**
+	 * Return the auto-configured and user-defined clients, unwrapping any proxies.
+	 */
+	Collection<DefaultRedlock> allClients() {
+		Set<DefaultRedlock> clients = new LinkedHashSet<>();
+		this.sets.forEach((set) -> clients.add(set.redlock()));
+		for (Redlock bean : this.context.getBeansOfType(Redlock.class, true, false).values()) {
+			if (Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(bean),
+					bean) instanceof DefaultRedlock client) {
+				clients.add(client);
+			}
+		}
+		return clients;
+	}
+
+	/** Set whether elections that are started from now on wait until they are resumed. */
+	void deferElections(boolean deferred) {
+		this.electionsDeferred = deferred;
 	}
 
 	/**
@@ -167,7 +197,9 @@ final class RedlockFactory {
 			.closeTimeout((this.inMemoryNodes != null) ? Duration.ZERO : closeTimeout())
 			.failOnConflictingNodes(this.properties.onConflictingNodes() == OnConflictingNodes.FAIL);
 		Optional.ofNullable(this.properties.waitForReplicas()).ifPresent(builder::waitForReplicas);
-		builder.core.observations(SingletonSupplier.of(this::observations));
+		builder.core.observations(SingletonSupplier.of(this::observations))
+			.deferElections(() -> this.electionsDeferred)
+			.overrides(overrides());
 		beans(RedlockObserver.class).forEach(builder.core::observer);
 		beans(RedlockListener.class).forEach(builder::listener);
 		var publisher = new RedlockEventPublisher(this.context, this.properties.lockEvents(), () -> this.started);
@@ -193,10 +225,14 @@ final class RedlockFactory {
 	 * time to release their locks.
 	 */
 	private Duration closeTimeout() {
-		Duration phase = Binder.get(this.context.getEnvironment())
+		return Collections.min(List.of(DefaultRedlockBuilder.DEFAULT_CLOSE_TIMEOUT, shutdownPhaseTimeout()));
+	}
+
+	Duration shutdownPhaseTimeout() {
+		return Binder.get(this.context.getEnvironment())
 			.bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
-			.orElseGet(() -> DefaultRedlockBuilder.DEFAULT_CLOSE_TIMEOUT);
-		return Collections.min(List.of(DefaultRedlockBuilder.DEFAULT_CLOSE_TIMEOUT, phase.abs()));
+			.orElseGet(() -> new LifecycleProperties().getTimeoutPerShutdownPhase())
+			.abs();
 	}
 
 	/**
@@ -217,7 +253,14 @@ final class RedlockFactory {
 			.autoExtend(this.properties.autoExtend().enabled());
 		Optional.ofNullable(this.properties.waitTime()).ifPresent(options::waitTime);
 		Optional.ofNullable(this.properties.maxHold()).ifPresent(options::maxHold);
+		Optional.ofNullable(this.properties.failFastAfter()).ifPresent(options::failFastAfter);
 		return options.build();
+	}
+
+	private LockOverrides overrides() {
+		Map<String, LockOptions> byName = new HashMap<>();
+		this.properties.locks().forEach((name, lock) -> byName.put(name, lock.toOptions()));
+		return new LockOverrides(byName);
 	}
 
 }

@@ -1,21 +1,16 @@
 package io.github.redlock.autoconfigure;
 
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 import io.github.redlock.LockHandle;
-import io.github.redlock.Redlock;
 import io.github.redlock.internal.lock.DefaultRedlock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 
@@ -79,29 +74,13 @@ final class RedlockLifecycle implements SmartLifecycle {
 			callback.run();
 			return;
 		}
-		Collection<DefaultRedlock> redlocks = clients();
-		redlocks.forEach(DefaultRedlock::withdrawFromElections);
+		Collection<DefaultRedlock> redlocks = this.factory.allClients();
 		logHeld(redlocks.stream().flatMap((redlock) -> redlock.held().stream()).toList());
 		CompletableFuture<?>[] released = redlocks.stream()
 			.map((redlock) -> redlock.whenReleased().toCompletableFuture())
 			.toArray(CompletableFuture<?>[]::new);
 		CompletionStage<Void> all = CompletableFuture.allOf(released);
 		all.whenComplete((ignored, error) -> callback.run());
-	}
-
-	/**
-	 * Return the auto-configured and user-defined clients, unwrapping any proxies.
-	 */
-	private Collection<DefaultRedlock> clients() {
-		Set<DefaultRedlock> clients = new LinkedHashSet<>();
-		this.factory.sets().forEach((set) -> clients.add(set.redlock()));
-		for (Redlock bean : this.context.getBeansOfType(Redlock.class, true, false).values()) {
-			if (Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(bean),
-					bean) instanceof DefaultRedlock client) {
-				clients.add(client);
-			}
-		}
-		return clients;
 	}
 
 	private static void logHeld(List<LockHandle> held) {

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
@@ -42,6 +43,8 @@ final class RedlockMetrics implements RedlockObserver {
 
 	/** The lock names whose counters have been registered. */
 	private final Set<String> lockNames = ConcurrentHashMap.newKeySet();
+
+	private final Set<String> electionNames = ConcurrentHashMap.newKeySet();
 
 	private final Map<String, List<Counter>> fencingCounters = new ConcurrentHashMap<>();
 
@@ -141,6 +144,23 @@ final class RedlockMetrics implements RedlockObserver {
 		counter("redlock.node.errors", "Number of failed requests to a node",
 				Tags.of("set", this.set, "node", node, "reason", reason.name().toLowerCase(Locale.ROOT)))
 			.increment();
+	}
+
+	@Override
+	public void proceeded(String name, Reason reason) {
+		counter("redlock.proceeded", "Number of calls that ran without their lock under the PROCEED policy",
+				tags(name).and("reason", reason.name().toLowerCase(Locale.ROOT)))
+			.increment();
+	}
+
+	@Override
+	public void electionStarted(String name, BooleanSupplier leader) {
+		if (this.electionNames.add(name)) {
+			Gauge.builder("redlock.leader", () -> leader.getAsBoolean() ? 1 : 0)
+				.description("Whether this instance is the leader of the election (1) or not (0)")
+				.tags(tags(name))
+				.register(this.registry);
+		}
 	}
 
 	@Override

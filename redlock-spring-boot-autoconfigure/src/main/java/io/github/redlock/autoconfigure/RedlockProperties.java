@@ -3,9 +3,11 @@ package io.github.redlock.autoconfigure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.github.redlock.LockOptions;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -29,6 +31,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param driftFactor Fraction of the TTL that is reserved for clock drift, from 0 to 0.5.
  * @param waitTime Maximum time to wait for a lock. Takes precedence over the retry count.
  * Set to 0 for a single attempt.
+ * @param failFastAfter Duration of an outage after which calls fail immediately instead
+ * of using their wait time. By default, calls always use their wait time.
  * @param connectTimeout Timeout for connecting to a node.
  * @param commandTimeout Timeout for the response of a node. Should be much shorter than
  * the TTL.
@@ -55,6 +59,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * an incompatible node list.
  * @param maxHold Maximum time for which a lock can be held. After this time, the lock is
  * no longer extended and is reported as lost. Unlimited by default.
+ * @param locks Settings of individual locks, by lock name or resource. These settings
+ * take precedence over the options and annotation attributes in the code.
  * @param sets Additional node sets, by name. Each set creates a Redlock bean that is
  * qualified with the name of the set.
  * @param credentials Credentials by node name. Allows secrets to be configured separately
@@ -70,13 +76,13 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 @ConfigurationProperties("redlock")
 public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultValue("redis") Mode mode,
 		@DefaultValue List<Node> nodes, @DefaultValue("redlock:") String keyPrefix, @DefaultValue("30s") Duration ttl,
-		@DefaultValue("0.01") double driftFactor, @Nullable Duration waitTime,
+		@DefaultValue("0.01") double driftFactor, @Nullable Duration waitTime, @Nullable Duration failFastAfter,
 		@DefaultValue("1s") Duration connectTimeout, @DefaultValue("200ms") Duration commandTimeout,
 		@DefaultValue("0s") Duration restartQuarantine, @Nullable Integer waitForReplicas,
 		@Nullable ClientType clientType, @DefaultValue("true") boolean ownerInValues,
 		@DefaultValue("false") boolean lockEvents, @DefaultValue("false") boolean asyncRelease,
 		@DefaultValue("false") boolean releaseHeldOnClose, @DefaultValue("fail") OnConflictingNodes onConflictingNodes,
-		@Nullable Duration maxHold, @DefaultValue Map<String, NodeSet> sets,
+		@Nullable Duration maxHold, @DefaultValue Map<String, Lock> locks, @DefaultValue Map<String, NodeSet> sets,
 		@DefaultValue Map<String, Credentials> credentials, @DefaultValue Annotation annotation,
 		@DefaultValue Metrics metrics, @DefaultValue Retry retry, @DefaultValue AutoExtend autoExtend,
 		@DefaultValue Fencing fencing, @DefaultValue Transactions transactions) {
@@ -157,6 +163,51 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	 * "redlock.key-prefix".
 	 */
 	public record NodeSet(@DefaultValue List<Node> nodes, @Nullable String keyPrefix) {
+	}
+
+	/**
+	 * Properties that override the settings of one lock.
+	 *
+	 * @param ttl Time to live (TTL) of the lock.
+	 * @param waitTime Maximum time to wait for the lock. Does not apply to tryAcquire,
+	 * Lock objects and leader elections.
+	 * @param failFastAfter Duration of an outage after which calls fail immediately.
+	 * @param holdAtLeast Minimum time for which the resource stays locked.
+	 * @param maxHold Maximum time for which the lock can be held.
+	 * @param permits Number of permits. Only valid for a semaphore.
+	 * @param retry Retry settings.
+	 */
+	public record Lock(@Nullable Duration ttl, @Nullable Duration waitTime, @Nullable Duration failFastAfter,
+			@Nullable Duration holdAtLeast, @Nullable Duration maxHold, @Nullable Integer permits,
+			@DefaultValue Retries retry) {
+
+		LockOptions toOptions() {
+			LockOptions.Builder options = LockOptions.builder();
+			Optional.ofNullable(this.ttl).ifPresent(options::ttl);
+			Optional.ofNullable(this.waitTime).ifPresent(options::waitTime);
+			Optional.ofNullable(this.failFastAfter).ifPresent(options::failFastAfter);
+			Optional.ofNullable(this.holdAtLeast).ifPresent(options::holdAtLeast);
+			Optional.ofNullable(this.maxHold).ifPresent(options::maxHold);
+			Optional.ofNullable(this.permits).ifPresent(options::permits);
+			Optional.ofNullable(this.retry.count).ifPresent(options::retryCount);
+			Optional.ofNullable(this.retry.delay).ifPresent(options::retryDelay);
+			Optional.ofNullable(this.retry.jitter).ifPresent(options::retryJitter);
+			return options.build();
+		}
+
+		/**
+		 * Properties that override the retry settings of one lock.
+		 *
+		 * @param count Number of retries after the first attempt when no wait time is
+		 * set.
+		 * @param delay Delay between attempts.
+		 * @param jitter Maximum random time that is added to or subtracted from each
+		 * delay.
+		 */
+		public record Retries(@Nullable Integer count, @Nullable Duration delay, @Nullable Duration jitter) {
+
+		}
+
 	}
 
 	/**

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -22,7 +23,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.core.env.Environment;
 
@@ -42,7 +45,8 @@ final class RedlockSettingsValidator {
 	 */
 	private static final Map<String, Long> MIN_WITHOUT_UNIT = Map.of("ttl", 1000L, "max-hold", Long.MAX_VALUE,
 			"restart-quarantine", Long.MAX_VALUE, "wait-time", 100L, "connect-timeout", 100L, "command-timeout", 100L,
-			"retry.delay", 10L, "retry.jitter", 10L);
+			"retry.delay", 10L, "retry.jitter", 10L, "hold-at-least", Long.MAX_VALUE, "fail-fast-after",
+			Long.MAX_VALUE);
 
 	private RedlockSettingsValidator() {
 	}
@@ -51,19 +55,25 @@ final class RedlockSettingsValidator {
 	 * Reject a duration if it has no unit and was probably meant as seconds. Spring Boot
 	 * would read such values as milliseconds.
 	 */
-	static void checkUnits(Environment environment) {
+	static void checkUnits(Environment environment, RedlockProperties properties) {
+		Binder binder = Binder.get(environment);
+		checkUnits(binder, ConfigurationPropertyName.of("redlock"));
+		for (String lock : properties.locks().keySet()) {
+			checkUnits(binder, ConfigurationPropertyName.adapt("redlock.locks." + lock, '.'));
+			checkUnits(binder, ConfigurationPropertyName.of("redlock.locks").append("[" + lock + "]"));
+		}
+	}
+
+	private static void checkUnits(Binder binder, ConfigurationPropertyName prefix) {
 		MIN_WITHOUT_UNIT.forEach((name, minimum) -> {
-			String text = Binder.get(environment)
-				.bind("redlock." + name, Object.class)
+			String text = binder.bind(prefix.append(name), Bindable.of(Object.class))
 				.map(Object::toString)
 				.orElseGet(() -> "");
 			long number = text.trim().matches("\\d{1,18}") ? Long.parseLong(text.trim()) : 0;
-			// A multiple of 60, such as 600 or 3600, was almost certainly meant as
-			// seconds.
-			boolean minutes = (name.equals("ttl") || name.equals("wait-time")) && number % 60 == 0 && number % 500 != 0;
-			if (number > 0 && (number < minimum || minutes)) {
+			boolean mayBeMinutes = name.equals("ttl") || name.equals("wait-time");
+			if (mayBeMinutes ? LockRules.looksLikeSeconds(number, minimum) : (number > 0 && number < minimum)) {
 				throw new RedlockConfigurationException(
-						"redlock." + name + " = " + number + " has no unit, so it would be read as milliseconds.",
+						prefix.append(name) + " = " + number + " has no unit, so it would be read as milliseconds.",
 						"Add a unit: " + number + "s for seconds, or " + number + "ms for milliseconds.");
 			}
 		});
@@ -96,9 +106,11 @@ final class RedlockSettingsValidator {
 			require("redlock.wait-for-replicas", properties.waitForReplicas(), LockRules::waitForReplicas);
 		}
 		require("redlock.retry.count", properties.retry().count(), LockRules::retryCount);
-		require("redlock.retry.delay", properties.retry().delay(), LockRules::retryPause);
-		require("redlock.retry.jitter", properties.retry().jitter(), LockRules::retryPause);
+		require("redlock.retry.delay", properties.retry().delay(), LockRules::notNegative);
+		require("redlock.retry.jitter", properties.retry().jitter(), LockRules::notNegative);
 		require("redlock.wait-time", properties.waitTime(), LockRules::waitTime);
+		require("redlock.fail-fast-after", properties.failFastAfter(), LockRules::notNegative);
+		properties.locks().forEach((name, lock) -> check("redlock.locks." + name + ".", lock));
 		require("redlock.max-hold", properties.maxHold(), LockRules::maxHold);
 		require("redlock.drift-factor", properties.driftFactor(), LockRules::driftFactor);
 		require("redlock.auto-extend.after", properties.autoExtend().after(), LockRules::extendAfter);
@@ -109,6 +121,19 @@ final class RedlockSettingsValidator {
 							+ properties.ttl().toMillis() + "ms, so a restarted node could grant a lock twice.",
 					"Set redlock.restart-quarantine to at least the longest TTL in use, or to 0 to disable it.");
 		}
+	}
+
+	private static void check(String prefix, RedlockProperties.Lock lock) {
+		require(prefix + "ttl", lock.ttl(), LockRules::ttl);
+		require(prefix + "wait-time", lock.waitTime(), LockRules::waitTime);
+		require(prefix + "fail-fast-after", lock.failFastAfter(), LockRules::notNegative);
+		require(prefix + "hold-at-least", lock.holdAtLeast(), LockRules::holdAtLeast);
+		require(prefix + "max-hold", lock.maxHold(), (maxHold) -> LockRules.maxHold(maxHold)
+			.or(() -> LockRules.maxHold(maxHold, Objects.requireNonNullElse(lock.holdAtLeast(), Duration.ZERO))));
+		require(prefix + "permits", lock.permits(), LockRules::permits);
+		require(prefix + "retry.count", lock.retry().count(), LockRules::retryCount);
+		require(prefix + "retry.delay", lock.retry().delay(), LockRules::notNegative);
+		require(prefix + "retry.jitter", lock.retry().jitter(), LockRules::notNegative);
 	}
 
 	private static <T> void require(String property, @Nullable T value, Function<T, Optional<Violation>> rule) {

@@ -1,9 +1,9 @@
 package io.github.redlock.event;
 
 /**
- * An event that concerns a lock, a node or the quorum. Events are delivered to each
- * {@link io.github.redlock.RedlockListener}. The auto-configuration also publishes the
- * same objects to {@code @EventListener} methods.
+ * An event that concerns a lock, a node, the quorum or a leader election. Events are
+ * delivered to each {@link io.github.redlock.RedlockListener}. The auto-configuration
+ * also publishes the same objects to {@code @EventListener} methods.
  * <p>
  * Events are immutable. An event contains neither the secret lock value nor the
  * {@code LockHandle}, so a listener cannot extend or release a lock that belongs to
@@ -13,7 +13,7 @@ package io.github.redlock.event;
  */
 public sealed interface RedlockEvent permits LockAcquiredEvent, LockNotAcquiredEvent, LockExtendedEvent, LockLostEvent,
 		LockReleasedEvent, LockReleaseFailedEvent, NodeErrorEvent, NodeDownEvent, NodeUpEvent, QuorumLostEvent,
-		QuorumRegainedEvent, NodeListConflictEvent {
+		QuorumRegainedEvent, NodeListConflictEvent, LeaderElectedEvent, LeaderRevokedEvent {
 
 	/**
 	 * Return the name of the node set. This name identifies the

@@ -296,7 +296,7 @@ class OperatorViewIT {
 		start();
 		assertThat(get(resourcePath("a"))).doesNotContain("UNKNOWN");
 		this.servers.server(2).freeze();
-		assertThat(get(resourcePath("a"))).contains("UNKNOWN", "FREE", "TimeoutException");
+		assertThat(get(resourcePath("a"))).contains("UNKNOWN", "FREE", "no response in time");
 		this.servers.server(2).thaw();
 	}
 

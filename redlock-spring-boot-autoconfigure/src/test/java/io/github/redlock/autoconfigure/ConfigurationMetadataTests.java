@@ -28,22 +28,23 @@ class ConfigurationMetadataTests {
 		}
 		assertThat(properties).extracting((property) -> property.get("name"))
 			.containsExactlyInAnyOrder("redlock.enabled", "redlock.mode", "redlock.nodes", "redlock.sets",
-					"redlock.credentials", "redlock.max-hold", "redlock.annotation.order",
-					"redlock.annotation.on-unadvisable", "redlock.key-prefix", "redlock.ttl", "redlock.drift-factor",
-					"redlock.wait-time", "redlock.connect-timeout", "redlock.command-timeout",
-					"redlock.on-conflicting-nodes", "redlock.release-held-on-close", "redlock.restart-quarantine",
-					"redlock.wait-for-replicas", "redlock.retry.count", "redlock.retry.delay", "redlock.retry.jitter",
-					"redlock.auto-extend.enabled", "redlock.auto-extend.after", "redlock.fencing.enabled",
-					"redlock.fencing.jdbc.enabled", "redlock.fencing.jdbc.initialize-schema",
-					"redlock.fencing.jdbc.retention", "redlock.transactions.detect-stale-reads", "redlock.client-type",
-					"redlock.owner-in-values", "redlock.lock-events", "redlock.metrics.enabled",
-					"redlock.async-release", "management.health.redlock.enabled", "management.endpoint.redlock.access",
+					"redlock.credentials", "redlock.locks", "redlock.fail-fast-after", "redlock.max-hold",
+					"redlock.annotation.order", "redlock.annotation.on-unadvisable", "redlock.key-prefix",
+					"redlock.ttl", "redlock.drift-factor", "redlock.wait-time", "redlock.connect-timeout",
+					"redlock.command-timeout", "redlock.on-conflicting-nodes", "redlock.release-held-on-close",
+					"redlock.restart-quarantine", "redlock.wait-for-replicas", "redlock.retry.count",
+					"redlock.retry.delay", "redlock.retry.jitter", "redlock.auto-extend.enabled",
+					"redlock.auto-extend.after", "redlock.fencing.enabled", "redlock.fencing.jdbc.enabled",
+					"redlock.fencing.jdbc.initialize-schema", "redlock.fencing.jdbc.retention",
+					"redlock.transactions.detect-stale-reads", "redlock.client-type", "redlock.owner-in-values",
+					"redlock.lock-events", "redlock.metrics.enabled", "redlock.async-release",
+					"management.health.redlock.enabled", "management.endpoint.redlock.access",
 					"management.endpoint.redlock.cache.time-to-live");
 		for (Map<String, Object> property : properties) {
 			assertThat((String) property.get("description")).as("description of %s", property).isNotBlank();
 			if (!List
 				.of("redlock.wait-time", "redlock.max-hold", "redlock.sets", "redlock.credentials",
-						"redlock.client-type", "redlock.wait-for-replicas")
+						"redlock.client-type", "redlock.wait-for-replicas", "redlock.locks", "redlock.fail-fast-after")
 				.contains(property.get("name"))) {
 				assertThat(property).as("default of %s", property).containsKey("defaultValue");
 			}

@@ -42,9 +42,7 @@ class OptionalLibrariesTests {
 			assertThat(context.getBean("redlockHealthContributor")).isInstanceOf(RedlockHealthIndicator.class);
 			assertThat(context.getBean(RedlockHealthIndicator.class).health().getStatus()).isEqualTo(Status.UP);
 			assertThat(context.getBean(RedlockEndpoint.class).sets()).containsOnlyKeys("redlock");
-			assertThat(context.getBean(RedlockEndpoint.class).resource("redlock", "a").nodes())
-				.as("only Redis nodes are listed")
-				.isNull();
+			assertThat(context.getBean(RedlockEndpoint.class).resource("redlock", "a").nodes()).hasSize(3);
 		});
 	}
 

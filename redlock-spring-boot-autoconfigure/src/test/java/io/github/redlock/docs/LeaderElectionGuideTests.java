@@ -43,7 +43,7 @@ class LeaderElectionGuideTests {
 @Configuration(proxyBeanMethods = false)
 class IndexerConfiguration {
 
-	@Bean(initMethod = "start")
+	@Bean
 	LeaderElection indexerElection(Redlock redlock, Indexer indexer) {
 		return redlock.getLeaderElection("indexer")
 			.onElected((lock) -> indexer.start(lock.fencingToken()))

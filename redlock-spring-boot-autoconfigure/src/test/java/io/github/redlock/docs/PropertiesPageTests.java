@@ -10,14 +10,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
+import io.github.redlock.autoconfigure.RedlockProperties;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.BeanUtils;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.util.ClassUtils;
-
-import io.github.redlock.autoconfigure.RedlockProperties;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,7 +25,7 @@ class PropertiesPageTests {
 
 	private static final Map<String, Class<?>> ENTRIES = Map.of("redlock.nodes[].", RedlockProperties.Node.class,
 			"redlock.sets.<name>.", RedlockProperties.NodeSet.class, "redlock.credentials.<name>.",
-			RedlockProperties.Credentials.class);
+			RedlockProperties.Credentials.class, "redlock.locks.<name>.", RedlockProperties.Lock.class);
 
 	private static final Map<String, Row> ROWS = rows();
 
@@ -92,7 +91,7 @@ class PropertiesPageTests {
 		for (PropertyDescriptor descriptor : BeanUtils.getPropertyDescriptors(owner)) {
 			Class<?> type = descriptor.getPropertyType();
 			String name = prefix + DataObjectPropertyName.toDashedForm(descriptor.getName());
-			if (type.getEnclosingClass() == RedlockProperties.class && !type.isEnum()) {
+			if (type.isRecord()) {
 				addProperties(name + ".", type, types);
 			}
 			else if (!descriptor.getName().equals("class")) {

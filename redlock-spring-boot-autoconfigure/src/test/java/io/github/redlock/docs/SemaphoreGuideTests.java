@@ -65,7 +65,7 @@ class SemaphoreGuideTests {
 			this.partner.export();
 		}
 
-		@DistributedLock(key = "search", permits = 5, holdAtLeastString = "1s", waitTimeString = "10s")
+		@DistributedLock(key = "search", permits = 5, holdAtLeast = "1s", waitTimeString = "10s")
 		public String search(String text) {
 			return this.partner.search(text);
 		}

@@ -110,7 +110,7 @@ class ApplicationContextIT {
 				try (Jedis jedis = this.own.connect()) {
 					assertThat(jedis.get("redlock:a")).isEqualTo(lock.value());
 				}
-				assertThat(redlock.tryAcquire("a", TTL)).isEmpty();
+				assertThat(redlock.tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
 				assertThat(lock.release()).isTrue();
 			});
 	}
@@ -203,7 +203,7 @@ class ApplicationContextIT {
 			await().until(() -> events.has(NodeErrorEvent.class) && events.has(NodeDownEvent.class));
 			this.servers.server(0).start();
 			await().atMost(Duration.ofSeconds(15)).until(() -> events.has(NodeUpEvent.class));
-			assertThat(redlock.tryAcquire("a", TTL)).isEmpty();
+			assertThat(redlock.tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
 			await().until(() -> events.has(LockNotAcquiredEvent.class));
 			this.servers.flushAll();
 			assertThat(lock.release()).isFalse();

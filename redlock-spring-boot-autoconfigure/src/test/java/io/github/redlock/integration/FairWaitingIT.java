@@ -12,9 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
-import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.lock.DefaultRedlock;
-import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.testing.FakeCluster.Recorder;
 import io.github.redlock.testing.RedisServer;
 import org.awaitility.Awaitility;
@@ -86,10 +84,7 @@ class FairWaitingIT extends AbstractQuorumIT {
 		start(1);
 		this.servers.holdAll("redlock:a", "theirs", Duration.ofMinutes(10).toMillis());
 		CompletableFuture<LockHandle> waiting = waitFor(client());
-		try (RedisLockNodes nodes = new RedisLockNodes("redlock:")) {
-			nodes.add("node", TestConnections.to(this.servers.server(0).port()));
-			RedisLockNodes.inspect(nodes.nodes(), "a", true).values().forEach(CompletableFuture::join);
-		}
+		assertThat(client().forceRelease("a")).isTrue();
 		assertThat(within(waiting).isValid()).isTrue();
 	}
 

@@ -2,7 +2,6 @@ package io.github.redlock.integration;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 import io.github.redlock.LockHandle;
@@ -77,8 +76,10 @@ class HeldLockIT {
 	void forcedReleaseCannotBeRepaired() {
 		DefaultRedlock redlock = connect();
 		LockHandle lock = redlock.acquire("a", RENEWED);
-		RedisLockNodes.inspect(redlock.lockNodes(), "a", true).values().forEach(CompletableFuture::join);
-		LockNode node = redlock.lockNodes().get(0);
+		assertThat(redlock.forceRelease("a")).isTrue();
+		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:"));
+		nodes.add("node", TestConnections.to(this.server.port()));
+		LockNode node = nodes.nodes().get(0);
 		Function<String, Vote> repair = (
 				value) -> node.ask(LockCommand.REPAIR, new LockRequest(List.of("a"), value, lock.ttl(), 1)).join();
 		assertThat(repair.apply(lock.value())).isInstanceOf(Vote.Held.class);

@@ -143,8 +143,8 @@ class InspectionIT {
 		await().ignoreExceptions().until(() -> inspector.inspect("a").join().holders().isEmpty());
 		server.kill();
 		server.start();
-		assertThatThrownBy(inspector.inspect("a")::join).hasMessageContaining("uptime");
-		assertThatThrownBy(inspector.scan("")::join).hasMessageContaining("uptime");
+		assertThatThrownBy(inspector.inspect("a")::join).hasMessageContaining("restarted recently");
+		assertThatThrownBy(inspector.scan("")::join).hasMessageContaining("restarted recently");
 		await().ignoreExceptions().until(() -> inspector.inspect("a").join().holders().isEmpty());
 	}
 

@@ -125,7 +125,7 @@ class MinimalPermissionsIT {
 				assertThatExceptionOfType(LockNotAcquiredException.class)
 					.isThrownBy(() -> redlock.acquire("a", five.withTtl(TTL)))
 					.withMessageContaining("+time");
-				assertThat(redlock.tryAcquire("shared by others", TTL)).isEmpty();
+				assertThat(redlock.tryAcquire("shared by others", Duration.ZERO, TTL)).isEmpty();
 				assertLocks(redlock);
 			});
 	}

@@ -117,7 +117,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 		await().untilAsserted(() -> {
 			redlock.acquire("a", TTL).close();
 			assertThat(redlock.status().nodes().get(0).error())
-				.hasValueSatisfying((error) -> assertThat(error).contains("Read timed out"));
+				.hasValueSatisfying((error) -> assertThat(error).contains("no response"));
 		});
 		assertThat(availabilityWarnings()).isNotEmpty()
 			.allSatisfy((line) -> assertThat(line).contains("no response").doesNotContainIgnoringCase("tls"));
@@ -277,7 +277,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 				await().until(() -> usedConnectionsOf(server) == 1);
 			}
 			killConnections();
-			Optional<LockHandle> lock = redlock.tryAcquire("a", TTL);
+			Optional<LockHandle> lock = redlock.tryAcquire("a", Duration.ZERO, TTL);
 			assertThat(lock).as("round %d", round).isPresent();
 			assertThat(lock.get().release()).isTrue();
 		}
@@ -308,7 +308,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 		for (RedisServer server : this.servers.servers()) {
 			server.kill();
 			server.start();
-			Optional<LockHandle> lock = redlock.tryAcquire("a", TTL);
+			Optional<LockHandle> lock = redlock.tryAcquire("a", Duration.ZERO, TTL);
 			assertThat(lock).isPresent();
 			assertThat(lock.get().release()).isTrue();
 		}

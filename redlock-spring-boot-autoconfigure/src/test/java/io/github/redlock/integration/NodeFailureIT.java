@@ -91,7 +91,7 @@ class NodeFailureIT extends AbstractQuorumIT {
 		await().atMost(Duration.ofSeconds(20)).until(() -> recorder.events("extended").size() >= 4);
 		assertThat(lock.isValid()).isTrue();
 		assertThat(recorder.events("lost")).isEmpty();
-		assertThat(client().tryAcquire("a", TTL)).isEmpty();
+		assertThat(client().tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
 		assertThat(lock.release()).isTrue();
 	}
 
@@ -137,7 +137,8 @@ class NodeFailureIT extends AbstractQuorumIT {
 			.satisfies((ex) -> assertThat(ex.getReason()).isEqualTo(Reason.NO_QUORUM));
 		// Allow for one command timeout and half a second of scheduling delay.
 		assertThat(Duration.ofNanos(System.nanoTime() - start)).isBetween(waitTime, waitTime.plusMillis(700));
-		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> redlock.tryAcquire("a", TTL))
+		assertThatExceptionOfType(LockNotAcquiredException.class)
+			.isThrownBy(() -> redlock.tryAcquire("a", Duration.ZERO, TTL))
 			.satisfies((ex) -> assertThat(ex.getReason()).isEqualTo(Reason.NO_QUORUM));
 	}
 
@@ -276,12 +277,12 @@ class NodeFailureIT extends AbstractQuorumIT {
 		redlock.using("a", ttl, (lock) -> {
 			long end = System.nanoTime() + ttl.multipliedBy(10).toNanos();
 			while (System.nanoTime() - end < 0) {
-				assertThat(second.tryAcquire("a", TTL)).isEmpty();
+				assertThat(second.tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
 				lock.ensureValid();
 			}
 			return null;
 		});
-		assertThat(second.tryAcquire("a", TTL)).isPresent();
+		assertThat(second.tryAcquire("a", Duration.ZERO, TTL)).isPresent();
 	}
 
 	@Tag("long")

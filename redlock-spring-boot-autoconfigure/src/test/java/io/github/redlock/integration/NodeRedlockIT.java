@@ -91,11 +91,11 @@ class NodeRedlockIT {
 			lock.extend();
 			assertThat(lock.release()).isTrue();
 			assertThat(theirs(answers, "acquire locks:account:1")).as("node-redlock acquires a free lock").isTrue();
-			assertThat(ours.tryAcquire("locks:account:1", TTL)).isEmpty();
+			assertThat(ours.tryAcquire("locks:account:1", Duration.ZERO, TTL)).isEmpty();
 			assertThat(theirs(answers, "extend")).isTrue();
-			assertThat(ours.tryAcquire("locks:account:1", TTL)).isEmpty();
+			assertThat(ours.tryAcquire("locks:account:1", Duration.ZERO, TTL)).isEmpty();
 			assertThat(theirs(answers, "release")).isTrue();
-			assertThat(ours.tryAcquire("locks:account:1", TTL)).isPresent();
+			assertThat(ours.tryAcquire("locks:account:1", Duration.ZERO, TTL)).isPresent();
 		}
 	}
 

@@ -105,7 +105,7 @@ class PausedProcessIT {
 		private static void lockForever(Redlock redlock) {
 			while (true) {
 				try {
-					redlock.tryAcquire("free-" + calls.incrementAndGet(), Duration.ofSeconds(30))
+					redlock.tryAcquire("free-" + calls.incrementAndGet(), Duration.ZERO, Duration.ofSeconds(30))
 						.orElseThrow()
 						.release();
 				}

@@ -126,7 +126,7 @@ class ReactiveTerminationIT {
 		int rejected = 0;
 		for (int i = 0; i < TIMES; i++) {
 			((i % 2 == 0) ? read : readOfAnotherThread).run();
-			Optional<LockHandle> next = redlock.tryAcquire("numbers", TTL);
+			Optional<LockHandle> next = redlock.tryAcquire("numbers", Duration.ZERO, TTL);
 			rejected += next.isEmpty() ? 1 : 0;
 			next.orElseGet(() -> redlock.acquire("numbers", TTL)).release();
 		}

@@ -69,7 +69,7 @@ class ScheduledLockIT {
 	static class Job {
 
 		@Scheduled(cron = "0 0 0 1 1 *")
-		@ScheduledLock(name = "job", holdAtLeast = "4s", maxHold = "1m", ttl = "1s")
+		@ScheduledLock(name = "job", holdAtLeast = "4s", maxHold = "1m", ttlString = "1s")
 		public void run() {
 			CurrentLock.assertLocked("job");
 			synchronized (tokens) {

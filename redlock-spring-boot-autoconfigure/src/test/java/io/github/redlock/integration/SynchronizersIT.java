@@ -11,8 +11,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 
+import io.github.redlock.DistributedReentrantLock;
 import io.github.redlock.DistributedSemaphore;
+import io.github.redlock.LeaderElection;
 import io.github.redlock.LockHandle;
+import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.lock.DefaultRedlock;
@@ -26,9 +29,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
- * Tests {@code Lock}, {@code ReadWriteLock} and the semaphore across two processes.
+ * Tests {@code Lock}, {@code ReadWriteLock}, the semaphore and the election across two
+ * processes.
  */
 @Timeout(60)
 class SynchronizersIT {
@@ -68,6 +73,7 @@ class SynchronizersIT {
 
 	private static DefaultRedlock connect(RedisLockNodes nodes) {
 		DefaultRedlock client = new RedlockAssembler().nodes(nodes.nodes())
+			.owner("pid" + ProcessHandle.current().pid())
 			.commandTimeout(Duration.ofSeconds(5))
 			.build();
 		client.getSemaphore("connected", 2).acquire().close();
@@ -124,6 +130,26 @@ class SynchronizersIT {
 		assertThat(peerAcquires("permit partner")).isTrue();
 	}
 
+	@Test
+	void otherProcessCanForceRelease() throws IOException {
+		DistributedReentrantLock lock = redlock.getLock("stuck", LockOptions.defaults().withTtl(Duration.ofSeconds(3)));
+		lock.lock();
+		assertThat(peerAcquires("force stuck")).isTrue();
+		await().pollInSameThread().until(() -> !lock.isHeldByCurrentThread());
+	}
+
+	@Test
+	void resignedLeaderIsSucceededByOtherProcess() throws IOException {
+		try (LeaderElection election = redlock.getLeaderElection("indexer")) {
+			election.start();
+			await().until(election::isLeader);
+			assertThat(peerAcquires("elect indexer")).as("sees this process as the leader").isTrue();
+			await().until(() -> redlock.inspect("indexer").orElseThrow().waiters() == 1);
+			election.resign();
+			await().untilAsserted(() -> assertThat(election.currentLeader()).hasValue("pid" + peer.pid()));
+		}
+	}
+
 	/**
 	 * A child process that executes one request per input line. The process releases each
 	 * lock that it acquires but keeps the semaphore permits.
@@ -147,7 +173,13 @@ class SynchronizersIT {
 				case "lock" -> lockAndUnlock(redlock.getLock(name));
 				case "read" -> lockAndUnlock(redlock.getReadWriteLock(name).readLock());
 				case "write" -> lockAndUnlock(redlock.getReadWriteLock(name).writeLock());
-				default -> redlock.getSemaphore(name, 2).tryAcquire(WAIT).isPresent();
+				case "force" -> redlock.forceRelease(name) && lockAndUnlock(redlock.getLock(name));
+				case "elect" -> {
+					LeaderElection election = redlock.getLeaderElection(name);
+					election.start();
+					yield election.currentLeader().isPresent();
+				}
+				default -> redlock.getSemaphore(name, 2).tryAcquireAsync(WAIT).join().isPresent();
 			};
 		}
 

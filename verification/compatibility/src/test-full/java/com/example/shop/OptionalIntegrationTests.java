@@ -8,6 +8,9 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 
 import com.example.shop.Shops.Driver;
+import io.github.redlock.LockHandle;
+import io.github.redlock.Redlock;
+import io.github.redlock.annotation.DistributedLock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -18,10 +21,6 @@ import org.springframework.boot.SpringBootVersion;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
-
-import io.github.redlock.LockHandle;
-import io.github.redlock.Redlock;
-import io.github.redlock.annotation.DistributedLock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -142,10 +141,10 @@ class OptionalIntegrationTests {
 		Sinks.One<String> result = Sinks.one();
 		Mono<String> mail = this.context.getBean(Desk.class).mail(result.asMono()).cache();
 		mail.subscribe();
-		await().atMost(TTL).until(() -> this.redlock.tryAcquire("mail", TTL).map(LockHandle::release).isEmpty());
+		await().atMost(TTL).until(() -> this.redlock.tryAcquire("mail", Duration.ZERO, TTL).map(LockHandle::release).isEmpty());
 		result.tryEmitValue("sent");
 		assertThat(mail.block(TTL)).isEqualTo("sent");
-		await().atMost(TTL).until(() -> this.redlock.tryAcquire("mail", TTL).map(LockHandle::release).isPresent());
+		await().atMost(TTL).until(() -> this.redlock.tryAcquire("mail", Duration.ZERO, TTL).map(LockHandle::release).isPresent());
 	}
 
 }

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockStatus;
+import io.github.redlock.RedlockStatus.ElectionStatus;
 import io.github.redlock.sample.RedisProcess;
 import io.github.redlock.sample.RedisServers;
 import org.jspecify.annotations.Nullable;
@@ -128,8 +129,9 @@ class DemoStatePublisher {
 
 	private InstanceView view() {
 		RedlockStatus status = this.redlock.status();
-		return new InstanceView(this.instance.id(), this.instance.name(), this.instance.port(), status.quorum(),
-				this.nodes.nodes(status), serverStates(), this.fencing.progress());
+		return new InstanceView(this.instance.id(), this.instance.name(), this.instance.port(),
+				status.elections().stream().anyMatch(ElectionStatus::leader), status.quorum(), this.nodes.nodes(status),
+				serverStates(), this.fencing.progress());
 	}
 
 	private Map<String, String> serverStates() {

@@ -255,6 +255,7 @@ class DemoPageIT {
 	void showsLockOnPagesOfBothInstances() {
 		Browser.Page other = open(ShopInstances.address(shops.second()));
 		waitFor(other, "document.querySelectorAll('#instances li').length === 2");
+		waitFor(other, "document.querySelectorAll('#instances .leader:not([hidden])').length === 1");
 		assertThat(other.evaluate("[...document.querySelectorAll('.node .buttons')].every((each) => each.hidden)")
 			.asBoolean()).as("node actions are hidden on the second instance").isTrue();
 		other.evaluate("document.getElementById('hold-resource').value = 'order:7'");

@@ -26,7 +26,7 @@ class NodeMonitorTests {
 				Optional.of("connection refused"), Optional.of(roundTrip), Optional.of("Redis 7.0.15"), List.of());
 		return this.monitor
 			.nodes(new RedlockStatus("redlock", 1, List.of(node), List.of(), List.of(),
-					new RedlockStatus.MembershipStatus(Optional.empty(), Optional.empty())))
+					new RedlockStatus.MembershipStatus(Optional.empty(), Optional.empty()), List.of()))
 			.get(0);
 	}
 

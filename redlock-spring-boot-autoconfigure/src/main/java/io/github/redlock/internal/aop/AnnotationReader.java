@@ -11,8 +11,11 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.github.redlock.LockContentionException;
 import io.github.redlock.LockMode;
+import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
+import io.github.redlock.NoQuorumException;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.LockFailurePolicy;
@@ -127,9 +130,9 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 	private LockOptions.Builder options() {
 		LockOptions.Builder options = LockOptions.builder().autoExtend(this.annotation.getBoolean("autoExtend"));
 		duration("waitTime", LockRules::waitTime).ifPresent(options::waitTime);
-		Optional<Duration> holdAtLeast = duration("holdAtLeast", LockRules::holdAtLeast);
+		Optional<Duration> holdAtLeast = durationWithUnit("holdAtLeast", LockRules::holdAtLeast);
 		holdAtLeast.ifPresent(options::holdAtLeast);
-		duration("maxHold",
+		durationWithUnit("maxHold",
 				(maxHold) -> LockRules.maxHold(maxHold)
 					.or(() -> holdAtLeast.flatMap((minimum) -> LockRules.maxHold(maxHold, minimum))))
 			.ifPresent(options::maxHold);
@@ -180,11 +183,13 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 		return new Policies(onContention, onNoQuorum,
 				policies.contains(LockFailurePolicy.SKIP) ? SkippedResult.of(this.method, this.targetClass, kind)
 						: null,
-				fallback(fallback, policies.contains(LockFailurePolicy.FALLBACK)),
+				fallback(fallback, onContention == LockFailurePolicy.FALLBACK,
+						onNoQuorum == LockFailurePolicy.FALLBACK),
 				this.annotation.getEnum("onLost", LockLossPolicy.class));
 	}
 
-	private @Nullable FallbackMethod fallback(String name, boolean used) {
+	private @Nullable FallbackMethod fallback(String name, boolean onContention, boolean onNoQuorum) {
+		boolean used = onContention || onNoQuorum;
 		if (used && name.isEmpty()) {
 			throw description().invalid("fallback", name, "is required by the FALLBACK policy",
 					"Name a method of the same bean");
@@ -196,7 +201,9 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 		if (!used) {
 			return null;
 		}
-		FallbackMethod fallback = FallbackMethod.find(name, this.method, this.targetClass);
+		Class<?> exception = !onNoQuorum ? LockContentionException.class
+				: onContention ? LockNotAcquiredException.class : NoQuorumException.class;
+		FallbackMethod fallback = FallbackMethod.find(name, this.method, this.targetClass, exception);
 		if (!LockAnnotations.find(fallback.method(), this.targetClass).isEmpty()) {
 			throw description().invalid("fallback", name,
 					"is itself locked by a method-level or class-level annotation",
@@ -235,6 +242,21 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 		return Optional.of(value);
 	}
 
+	/** Read a duration that must have a unit. */
+	private Optional<Duration> durationWithUnit(String attribute, Function<Duration, Optional<Violation>> rule) {
+		String text = text(attribute);
+		if (text.isEmpty()) {
+			return Optional.empty();
+		}
+		if (NUMBER.matcher(text).matches() && !text.equals("0")) {
+			throw description().invalid(attribute, text, "has no unit",
+					"Add a unit, as in " + text + "s or " + text + "ms");
+		}
+		Duration value = parseDuration(attribute, this.annotation.getString(attribute));
+		description().require(attribute, value, rule);
+		return Optional.of(value);
+	}
+
 	private Duration parseDuration(String attribute, String declared) {
 		TimeUnit unit = this.annotation.getEnum("timeUnit", TimeUnit.class);
 		String text = resolve(attribute, declared);
@@ -250,14 +272,13 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 					text.equals(declared) ? problem : "resolves to \"" + text + "\", which " + problem,
 					"Use a value such as 10s, 500ms or PT10S", ex);
 		}
-		// Reject a small number without a unit. Such a number would be read as
-		// milliseconds, but the developer probably meant seconds.
+
 		long minimumMillis = attribute.startsWith("waitTime") ? 100 : 1000;
-		if (plain && unit == TimeUnit.MILLISECONDS && value.toMillis() > 0 && value.toMillis() < minimumMillis) {
+		if (plain && unit == TimeUnit.MILLISECONDS && LockRules.looksLikeSeconds(value.toMillis(), minimumMillis)) {
 			throw description().invalid(attribute, text, "means " + text + " milliseconds",
 					attribute.endsWith("String") ? "Add a unit, as in " + text + "s or " + text + "ms"
-							: "Use " + attribute + "String with a unit, as in \"" + text + "s\" or \"" + text
-									+ "ms\", or add timeUnit = TimeUnit.SECONDS");
+							: "Use " + attribute + "String with a unit, as in \"" + text + "s\" or \"" + text + "ms\""
+									+ (description().scheduled() ? "" : ", or add timeUnit = TimeUnit.SECONDS"));
 		}
 		return value;
 	}

@@ -16,6 +16,7 @@ import io.github.redlock.internal.aop.key.LockExpression;
 import io.github.redlock.internal.aop.key.LockKeyExpression;
 import io.github.redlock.internal.aop.key.MethodDescription;
 import io.github.redlock.internal.aop.key.ResourceName;
+import io.github.redlock.internal.options.AnnotationSupport;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.options.LockRules.Violation;
 import io.github.redlock.internal.scope.LockClaim;
@@ -48,17 +49,27 @@ public record DistributedLockAttributes(MethodDescription description, ResultKin
 		String name, @Nullable LockExpression condition, @Nullable LockExpression permits, @Nullable Duration ttl,
 		LockOptions options, Policies policies, boolean suspendsTransaction, Supplier<Redlock> redlock) {
 
-	public Duration effectiveTtl() {
-		return (this.ttl != null) ? this.ttl : defaults().ttl().orElse(Duration.ofSeconds(30));
-	}
-
 	/**
-	 * Return the options to acquire the lock with. If automatic extension is disabled
-	 * globally, the annotation cannot enable it.
+	 * Return the options to acquire the lock with, including the TTL, as far as they are
+	 * known before a call.
+	 * @throws IllegalArgumentException if they conflict with {@code redlock.locks}
 	 */
 	public LockOptions effectiveOptions() {
-		boolean disabledGlobally = this.options.autoExtend().orElse(true) && !defaults().autoExtend().orElse(true);
-		return disabledGlobally ? this.options.toBuilder().autoExtend(false).build() : this.options;
+		// Any number above 1 stands for the result of the expression.
+		return effectiveOptions((this.permits != null) ? this.options.toBuilder().permits(2).build() : this.options,
+				List.of());
+	}
+
+	private LockOptions effectiveOptions(LockOptions declared, List<String> resources) {
+		LockOptions.Builder options = declared.toBuilder()
+			.ttl((this.ttl != null) ? this.ttl : defaults().ttl().orElse(Duration.ofSeconds(30)));
+		if (!defaults().autoExtend().orElse(true)) {
+			// The annotation cannot enable an automatic extension that is disabled
+			// globally.
+			options.autoExtend(false);
+		}
+		return (this.redlock.get() instanceof AnnotationSupport support)
+				? support.overrides().apply(resources, options.build()) : options.build();
 	}
 
 	/**
@@ -67,9 +78,9 @@ public record DistributedLockAttributes(MethodDescription description, ResultKin
 	 */
 	LockClaim claim(MethodInvocation invocation, BeanFactory beanFactory, boolean enabled) {
 		List<String> resources = resources(invocation, beanFactory);
-		LockOptions options = enabled ? effectiveOptions().withTtl(effectiveTtl()) : this.options;
+		LockOptions declared = withPermits(this.options, invocation, beanFactory);
 		return new LockClaim(enabled ? this.redlock.get() : null, resources,
-				withPermits(options, invocation, beanFactory), this.policies.onLost(), this.description,
+				enabled ? effectiveOptions(declared, resources) : declared, this.policies.onLost(), this.description,
 				this.suspendsTransaction);
 	}
 
@@ -153,11 +164,15 @@ public record DistributedLockAttributes(MethodDescription description, ResultKin
 	public record Policies(LockFailurePolicy onContention, LockFailurePolicy onNoQuorum,
 			@Nullable SkippedResult skipped, @Nullable FallbackMethod fallback, LockLossPolicy onLost) {
 
+		public boolean mayProceed() {
+			return this.onContention == LockFailurePolicy.PROCEED || this.onNoQuorum == LockFailurePolicy.PROCEED;
+		}
+
 		LockFailurePolicy forFailure(LockNotAcquiredException error) {
 			return switch (error.getReason()) {
 				case HELD -> this.onContention;
 				case NO_QUORUM, EXPIRED -> this.onNoQuorum;
-				case INTERRUPTED, CLOSED, NOT_FOUND -> LockFailurePolicy.THROW;
+				case INTERRUPTED, CLOSED, NOT_FOUND, ERROR -> LockFailurePolicy.THROW;
 			};
 		}
 

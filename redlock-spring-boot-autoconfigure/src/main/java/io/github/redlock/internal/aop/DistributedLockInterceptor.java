@@ -20,6 +20,7 @@ import io.github.redlock.internal.scope.CriticalSection;
 import io.github.redlock.internal.scope.FutureSection;
 import io.github.redlock.internal.scope.FutureSection.Fallback;
 import io.github.redlock.internal.scope.Futures;
+import io.github.redlock.internal.scope.LockClaim;
 import io.github.redlock.internal.scope.TransactionHook;
 import io.github.redlock.internal.transaction.ThreadTransactions;
 import io.micrometer.observation.ObservationRegistry;
@@ -77,16 +78,11 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 			if (applicable.isEmpty()) {
 				return invocation.proceed();
 			}
-			LockedCall call = new LockedCall(invocation, applicable,
-					applicable.stream().map((each) -> each.claim(invocation, this.beanFactory, this.enabled)).toList());
-			ObservationRegistry registry = this.enabled ? this.observationRegistry.get() : ObservationRegistry.NOOP;
-			if (first.kind() == ResultKind.PUBLISHER) {
-				return ReactiveSection.run(call, registry);
-			}
-			CriticalSection section = call.newSection(registry, null);
-			return (first.kind() == ResultKind.FUTURE)
-					? section.observation().<@Nullable Object>observeFuture(() -> runAsync(call, section))
-					: section.observation().<@Nullable Object, Throwable>observe(() -> run(call, section));
+			List<LockClaim> claims = applicable.stream()
+				.map((each) -> each.claim(invocation, this.beanFactory, this.enabled))
+				.toList();
+			return execute(new LockedCall(invocation, applicable, claims, () -> {
+			}, this::execute));
 		}
 		catch (IllegalArgumentException | IllegalStateException | RedlockException ex) {
 			return switch (first.kind()) {
@@ -95,6 +91,17 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 				case PUBLISHER -> ReactiveSection.failed(first.description().method(), ex);
 			};
 		}
+	}
+
+	private @Nullable Object execute(LockedCall call) throws Throwable {
+		ObservationRegistry registry = this.enabled ? this.observationRegistry.get() : ObservationRegistry.NOOP;
+		if (call.kind() == ResultKind.PUBLISHER) {
+			return ReactiveSection.run(call, registry);
+		}
+		CriticalSection section = call.newSection(registry, null);
+		return (call.kind() == ResultKind.FUTURE)
+				? section.observation().<@Nullable Object>observeFuture(() -> runAsync(call, section))
+				: section.observation().<@Nullable Object, Throwable>observe(() -> run(call, section));
 	}
 
 	/**

@@ -33,9 +33,10 @@ record FallbackMethod(Method method, int exceptionIndex) {
 	 * Find a fallback method that has the given name and whose signature is compatible
 	 * with the locked method. An overload with a {@link LockNotAcquiredException}
 	 * parameter is preferred.
+	 * @param thrown the type of the exceptions that the method must accept
 	 * @throws io.github.redlock.RedlockConfigurationException if no method matches
 	 */
-	static FallbackMethod find(String name, Method locked, Class<?> targetClass) {
+	static FallbackMethod find(String name, Method locked, Class<?> targetClass, Class<?> thrown) {
 		List<Method> named = Stream
 			.concat(Arrays.stream(ReflectionUtils.getAllDeclaredMethods(targetClass)),
 					Arrays.stream(targetClass.getMethods()))
@@ -46,7 +47,8 @@ record FallbackMethod(Method method, int exceptionIndex) {
 				: locked.getParameterCount();
 		return Stream.of(exceptionIndex, -1)
 			.flatMap((at) -> named.stream().map((method) -> new FallbackMethod(method, at)))
-			.filter((fallback) -> fallback.hasParametersOf(locked) && fallback.returnsSameAs(locked, targetClass))
+			.filter((fallback) -> fallback.hasParametersOf(locked, thrown)
+					&& fallback.returnsSameAs(locked, targetClass))
 			.findFirst()
 			.orElseThrow(() -> new MethodDescription(locked).invalid("fallback", name,
 					named.isEmpty() ? "is not a method of " + targetClass.getName()
@@ -56,13 +58,12 @@ record FallbackMethod(Method method, int exceptionIndex) {
 							+ " and returns " + locked.getGenericReturnType().getTypeName()));
 	}
 
-	private boolean hasParametersOf(Method locked) {
+	private boolean hasParametersOf(Method locked, Class<?> thrown) {
 		List<Class<?>> types = new ArrayList<>(List.of(this.method.getParameterTypes()));
 		if (this.exceptionIndex >= 0) {
 			Class<?> exception = (this.exceptionIndex < types.size()) ? types.remove(this.exceptionIndex)
 					: Object.class;
-			if (!Throwable.class.isAssignableFrom(exception)
-					|| !exception.isAssignableFrom(LockNotAcquiredException.class)) {
+			if (!Throwable.class.isAssignableFrom(exception) || !exception.isAssignableFrom(thrown)) {
 				return false;
 			}
 		}

@@ -1,12 +1,15 @@
 package io.github.redlock.internal.aop;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
 import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.internal.aop.DistributedLockAttributes.Policies;
 import io.github.redlock.internal.aop.key.MethodDescription;
 import io.github.redlock.internal.event.LockObservation;
+import io.github.redlock.internal.options.AnnotationSupport;
 import io.github.redlock.internal.scope.CriticalSection;
 import io.github.redlock.internal.scope.LockClaim;
 import io.micrometer.observation.Observation;
@@ -24,8 +27,11 @@ import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
  * @param declared the annotations that apply to the call (at least one), in declaration
  * order
  * @param claims the claim of each annotation
+ * @param onInvoke runs directly before the method
+ * @param executor acquires the locks of a call and runs it
  */
-record LockedCall(MethodInvocation invocation, List<DistributedLockAttributes> declared, List<LockClaim> claims) {
+record LockedCall(MethodInvocation invocation, List<DistributedLockAttributes> declared, List<LockClaim> claims,
+		Runnable onInvoke, Executor executor) {
 
 	MethodDescription method() {
 		return this.declared.get(0).description();
@@ -45,6 +51,7 @@ record LockedCall(MethodInvocation invocation, List<DistributedLockAttributes> d
 
 	/** Invoke the method. */
 	@Nullable Object proceed() throws Throwable {
+		this.onInvoke.run();
 		// Expose a clone of the invocation, because AspectJ advice that runs inside the
 		// lock looks up the current invocation through ExposeInvocationInterceptor.
 		return ExposeInvocationInterceptor.INSTANCE.invoke(((ProxyMethodInvocation) this.invocation).invocableClone());
@@ -52,7 +59,8 @@ record LockedCall(MethodInvocation invocation, List<DistributedLockAttributes> d
 
 	/**
 	 * Apply the failure policy of the annotation whose lock was not acquired.
-	 * @return the result of the fallback, or the empty result of a skipped call
+	 * @return the result of the fallback or of the method without that lock, or the empty
+	 * result of a skipped call
 	 * @throws LockNotAcquiredException if the policy is {@code THROW} or {@code DEFAULT},
 	 * or if the exception came from the method itself
 	 */
@@ -66,7 +74,31 @@ record LockedCall(MethodInvocation invocation, List<DistributedLockAttributes> d
 			case DEFAULT, THROW -> throw error;
 			case SKIP -> Objects.requireNonNull(policies.skipped()).get();
 			case FALLBACK -> Objects.requireNonNull(policies.fallback()).invoke(this.invocation, error);
+			case PROCEED -> proceedWithout(index, error.getReason());
 		};
+	}
+
+	/** Start the call again without one of its locks. The others are acquired again. */
+	private @Nullable Object proceedWithout(int index, Reason reason) throws Throwable {
+		List<DistributedLockAttributes> others = new ArrayList<>(this.declared);
+		List<LockClaim> otherClaims = new ArrayList<>(this.claims);
+		others.remove(index);
+		LockClaim omitted = otherClaims.remove(index);
+		LockedCall rest = new LockedCall(this.invocation, others, otherClaims, () -> {
+			this.onInvoke.run();
+			if (omitted.redlock() instanceof AnnotationSupport support) {
+				support.proceeded(omitted.options().name().orElse(""), reason);
+			}
+		}, this.executor);
+		return others.isEmpty() ? rest.proceed() : this.executor.execute(rest);
+	}
+
+	/** Runs a call under its locks, and returns what the method's caller receives. */
+	@FunctionalInterface
+	interface Executor {
+
+		@Nullable Object execute(LockedCall call) throws Throwable;
+
 	}
 
 }

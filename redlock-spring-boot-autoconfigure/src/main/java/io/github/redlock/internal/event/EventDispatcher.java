@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -13,6 +14,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.github.redlock.RedlockListener;
+import io.github.redlock.event.LeaderElectedEvent;
+import io.github.redlock.event.LeaderRevokedEvent;
 import io.github.redlock.event.LockAcquiredEvent;
 import io.github.redlock.event.LockExtendedEvent;
 import io.github.redlock.event.LockLostEvent;
@@ -41,7 +44,7 @@ public final class EventDispatcher {
 
 	/**
 	 * The maximum number of undelivered events per listener. Once a listener reaches this
-	 * limit, new events other than {@link LockLostEvent} are dropped.
+	 * limit, new events are dropped if they are {@linkplain #isDroppable droppable}.
 	 */
 	static final int CAPACITY = 10_000;
 
@@ -52,7 +55,10 @@ public final class EventDispatcher {
 	static final List<Class<?>> EVENT_TYPES = List.of(LockAcquiredEvent.class, LockNotAcquiredEvent.class,
 			LockExtendedEvent.class, LockLostEvent.class, LockReleasedEvent.class, LockReleaseFailedEvent.class,
 			NodeErrorEvent.class, NodeDownEvent.class, NodeUpEvent.class, QuorumLostEvent.class,
-			QuorumRegainedEvent.class, NodeListConflictEvent.class);
+			QuorumRegainedEvent.class, NodeListConflictEvent.class, LeaderElectedEvent.class, LeaderRevokedEvent.class);
+
+	private static final Set<Class<?>> NEVER_DROPPED = Set.of(LockLostEvent.class, LeaderElectedEvent.class,
+			LeaderRevokedEvent.class);
 
 	private static final Logger logger = BackgroundLogger.of(EventDispatcher.class);
 
@@ -87,12 +93,17 @@ public final class EventDispatcher {
 		List<Recipient> interested = this.recipients.get(type);
 		if (interested != null) {
 			LazyEvent event = new LazyEvent(() -> factory.apply(this.nodeSet));
-			interested.forEach((recipient) -> recipient.submit(event, type != LockLostEvent.class));
+			interested.forEach((recipient) -> recipient.submit(event, isDroppable(type)));
 		}
 	}
 
 	public boolean isObserved() {
 		return !this.observers.isEmpty();
+	}
+
+	/** Return whether an event of the given type may be dropped if a queue is full. */
+	public static boolean isDroppable(Class<?> type) {
+		return !NEVER_DROPPED.contains(type);
 	}
 
 	/**
@@ -162,7 +173,7 @@ public final class EventDispatcher {
 			}
 			else if (++this.dropped == 1) {
 				logger.warn(
-						"Listener {} is {} events behind. New events other than lock losses are dropped until it catches up."
+						"Listener {} is {} events behind. New events other than lock losses and leadership changes are dropped until it catches up."
 								+ " Move slow work to another thread",
 						name(), CAPACITY);
 			}

@@ -1,6 +1,7 @@
 package io.github.redlock.internal.event;
 
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
@@ -66,6 +67,22 @@ public interface RedlockObserver {
 	 * @param reason the kind of failure
 	 */
 	default void nodeFailed(String node, FailureReason reason) {
+	}
+
+	/**
+	 * Record that an annotated method runs without its lock because of its policy.
+	 * @param name the lock name
+	 * @param reason the reason why the lock was not acquired
+	 */
+	default void proceeded(String name, LockNotAcquiredException.Reason reason) {
+	}
+
+	/**
+	 * Record that a leader election has been started, possibly not for the first time.
+	 * @param name the name of the election
+	 * @param leader reports whether this instance is the leader
+	 */
+	default void electionStarted(String name, BooleanSupplier leader) {
 	}
 
 	/**

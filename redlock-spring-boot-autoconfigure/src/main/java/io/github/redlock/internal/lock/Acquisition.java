@@ -207,10 +207,10 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 			setTimer(now + this.backoff.remainingNanos(now));
 		}
 		else if (this.nodes.quorum.isAvailable()) {
-			fail(Reason.HELD, "other callers in this instance hold it or are ahead in the queue", null);
+			fail(Reason.HELD, describeContention(null), null);
 		}
 		else {
-			fail(Reason.NO_QUORUM, "no quorum of nodes is available", null);
+			fail(Reason.NO_QUORUM, "no quorum of nodes is available. Check the Redis servers and the network", null);
 		}
 	}
 
@@ -277,7 +277,9 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 			setTimer(this.dueAt);
 		}
 		else {
-			fail(Reason.NO_QUORUM, "the nodes are overloaded with requests from this instance", null);
+			fail(Reason.NO_QUORUM,
+					"the nodes are overloaded with requests from this instance. Limit the number of concurrent calls",
+					null);
 		}
 	}
 
@@ -342,18 +344,43 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 		}
 		else if (won) {
 			pauseOrFail(attempt, Reason.EXPIRED,
-					"a quorum granted it only after its validity had ended; use a longer TTL");
+					"a quorum granted it only after its validity had ended. Use a longer TTL");
 		}
 		else if (round.isUnreachable() && round.votesOf(Vote.Failed.class).contains(Vote.Failed.EXPIRED)) {
 			pauseOrFail(attempt, Reason.EXPIRED,
-					"its TTL elapsed before the request was sent; check for process pauses, or use a longer TTL");
+					"its TTL elapsed before the request was sent. Check for process pauses, or use a longer TTL");
 		}
 		else if (round.isUnreachable()) {
-			pauseOrFail(attempt, Reason.NO_QUORUM, "no quorum of nodes responded");
+			onUnreachable(attempt, now);
 		}
 		else if (round.hasQuorumResponse() && ((decided && round.isDecided()) || shouldSkipSlowNodes(attempt, now))) {
 			onRejected(attempt, now);
 		}
+	}
+
+	private void onUnreachable(Attempt attempt, long now) {
+		VotingRound round = attempt.round;
+		String problems = " (" + round.describeFailures() + "). ";
+		if (round.votesOf(Vote.Failed.class).stream().anyMatch(Vote.Failed::isError)) {
+			pauseOrFail(attempt, Reason.ERROR, "too many nodes rejected the request" + problems
+					+ "Correct the resource name or the reported problem");
+		}
+		else if (this.backoff.failsFast(now, this.nodes.outageNanos())) {
+			fail(Reason.NO_QUORUM, "no quorum of nodes has been available for longer than fail-fast-after" + problems
+					+ "Check the Redis servers and the network", round.lastError());
+		}
+		else {
+			pauseOrFail(attempt, Reason.NO_QUORUM,
+					"no quorum of nodes is available" + problems + "Check the Redis servers and the network");
+		}
+	}
+
+	private String describeContention(@Nullable String owner) {
+		String problem = (owner != null) ? "it is held by " + owner
+				: (permits() == 1) ? "another caller holds it or is ahead in the queue"
+						: (permits() == LockRequest.SHARED) ? "a writer holds it or is ahead in the queue"
+								: "all " + permits() + " permits are in use or reserved for earlier callers";
+		return problem + ". Retry later, or increase the wait time";
 	}
 
 	/**
@@ -370,6 +397,7 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	 * Handle an attempt that has received responses from a quorum but too few grants.
 	 */
 	private void onRejected(Attempt attempt, long now) {
+		this.backoff.quorumResponded();
 		long graceEnd = this.backoff.graceEnd(now - attempt.round.start, this.nodes.commandTimeout);
 		if (this.backoff.isExhausted(now) && graceEnd - now > 0 && !attempt.hasOtherWinner()) {
 			// Simultaneous callers can split the votes on a free resource so that none
@@ -395,10 +423,11 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 		}
 		else if (this.backoff.isExhausted(now) || (correctable && attempt.highestToken() > 0)) {
 			if (attempt.sawContention()) {
-				pauseOrFail(attempt, Reason.HELD, "another caller holds it or is ahead in the queue");
+				pauseOrFail(attempt, Reason.HELD, describeContention(null));
 			}
 			else {
-				pauseOrFail(attempt, Reason.NO_QUORUM, "it is free, but no quorum of nodes accepted a fencing token");
+				pauseOrFail(attempt, Reason.NO_QUORUM,
+						"it is free, but no quorum of nodes accepted a fencing token. Retry, and check the clocks of all instances");
 			}
 		}
 		else if (this.ticket == 0) {
@@ -557,7 +586,7 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 
 	private void crash(Throwable ex) {
 		try {
-			fail(Reason.NO_QUORUM, "an unexpected error occurred: " + ex, ex);
+			fail(Reason.ERROR, "an unexpected error occurred (" + ex + "). Check the stack trace of the cause", ex);
 		}
 		finally {
 			wake();
@@ -575,7 +604,7 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 		Attempt last = this.attempt;
 		String owner = (reason == Reason.HELD && last != null) ? last.blockingOwner() : null;
 		Failure failed = new Failure(this.resources, reason, this.history,
-				describe((owner != null) ? "held by " + owner : detail), owner, cause);
+				describe((owner != null) ? describeContention(owner) : detail), owner, cause);
 		this.failure = failed;
 		try {
 			discardTicket();
@@ -592,9 +621,7 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	}
 
 	private String describe(String detail) {
-		Attempt last = this.attempt;
-		return "Could not lock " + this.resources + ": " + detail + " (" + this.attempts + " attempt(s) in "
-				+ elapsed().toMillis() + "ms" + ((last != null) ? "; last attempt: " + last.round : "") + ")";
+		return "Could not lock " + this.resources + " after " + elapsed().toMillis() + "ms: " + detail;
 	}
 
 	private void end() {
@@ -633,8 +660,9 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 		LockState won = Objects.requireNonNull(this.lock);
 		if (this.callback != null && !won.isValid()) {
 			won.discard();
-			throw new Failure(this.resources, Reason.EXPIRED, this.history,
-					describe("it was lost before a callback thread was free"), null, null)
+			throw new Failure(this.resources, Reason.EXPIRED, this.history, describe(
+					"it was lost before a callback thread was free. Limit the number of asynchronous calls whose callbacks block"),
+					null, null)
 				.exception();
 		}
 		return DefaultLockHandle.deliver(won);
@@ -764,7 +792,7 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 			@Nullable String owner, @Nullable Throwable cause) {
 
 		LockNotAcquiredException exception() {
-			return new LockNotAcquiredException(this.resources, this.reason,
+			return LockNotAcquiredException.of(this.resources, this.reason,
 					this.attempts.stream().map(VotingRound::snapshot).toList(), this.message, this.owner, this.cause);
 		}
 

@@ -1,9 +1,11 @@
 package io.github.redlock.internal.lock;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
 
 import io.github.redlock.internal.concurrent.Nanos;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes how long one caller keeps trying to acquire a lock and how long it pauses
@@ -74,6 +76,9 @@ final class Backoff {
 
 	private boolean inGrace;
 
+	/** The time since which all attempts of this caller have failed to reach a quorum. */
+	private @Nullable Long unreachableSince;
+
 	Backoff(LockSettings settings, long startedAt) {
 		this.settings = settings;
 		this.startedAt = startedAt;
@@ -95,6 +100,22 @@ final class Backoff {
 	boolean isExhausted(long now) {
 		return this.boundedByTime ? remainingNanos(now) <= 0
 				: this.settings.retryCount() >= 0 && this.retries >= this.settings.retryCount();
+	}
+
+	/**
+	 * Record an attempt that reached no quorum, and return whether the outage has lasted
+	 * too long to wait for its end.
+	 * @param outageNanos the duration of the outage according to the nodes' health, which
+	 * does not cover a single shard
+	 */
+	boolean failsFast(long now, long outageNanos) {
+		this.unreachableSince = Objects.requireNonNullElse(this.unreachableSince, now);
+		Duration limit = this.settings.failFastAfter();
+		return limit != null && Math.max(outageNanos, now - this.unreachableSince) >= Nanos.of(limit);
+	}
+
+	void quorumResponded() {
+		this.unreachableSince = null;
 	}
 
 	long remainingNanos(long now) {

@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReadWriteLock;
 
+import io.github.redlock.DistributedReadWriteLock;
+import io.github.redlock.DistributedReentrantLock;
 import io.github.redlock.LockMode;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
@@ -24,7 +25,7 @@ import io.github.redlock.internal.scope.TransactionHook;
  * state. Each successful lock call creates a {@link LockScope}, which {@link #unlock()}
  * looks up by client, resource name, lock mode and number of permits.
  */
-final class DefaultLock implements Lock {
+final class DefaultLock implements DistributedReentrantLock {
 
 	private final Id id;
 
@@ -43,8 +44,9 @@ final class DefaultLock implements Lock {
 		this.transactions = transactions;
 	}
 
-	static ReadWriteLock readWrite(Redlock redlock, String name, LockOptions options, TransactionHook transactions) {
-		if (options.mode().isPresent() || options.permits().isPresent()) {
+	static DistributedReadWriteLock readWrite(Redlock redlock, String name, LockOptions options,
+			TransactionHook transactions) {
+		if (options.mode().isPresent() || options.permits().orElse(1) != 1) {
 			throw new IllegalArgumentException(
 					"A ReadWriteLock does not support the 'mode' and 'permits' options; remove them");
 		}
@@ -106,9 +108,28 @@ final class DefaultLock implements Lock {
 	@Override
 	public void unlock() {
 		if (!ThreadScopes.get().unlock(this.id.name, this.id, this.transactions)) {
-			throw new IllegalMonitorStateException(
-					"Thread '" + Thread.currentThread().getName() + "' has not locked " + this);
+			throw notLocked();
 		}
+	}
+
+	@Override
+	public boolean isHeldByCurrentThread() {
+		return ThreadScopes.get().isLocked(this.id.name, this.id, this.transactions);
+	}
+
+	@Override
+	public long fencingToken() {
+		return ThreadScopes.get()
+			.lockedBy(this.id.name, this.id)
+			.findFirst()
+			.orElseThrow(this::notLocked)
+			.handle()
+			.fencingToken();
+	}
+
+	private IllegalMonitorStateException notLocked() {
+		return new IllegalMonitorStateException(
+				"Thread '" + Thread.currentThread().getName() + "' has not locked " + this);
 	}
 
 	@Override
@@ -124,7 +145,8 @@ final class DefaultLock implements Lock {
 	private record Id(Redlock redlock, String name, LockMode mode, int permits) {
 	}
 
-	private record Pair(Lock readLock, Lock writeLock) implements ReadWriteLock {
+	private record Pair(DistributedReentrantLock readLock,
+			DistributedReentrantLock writeLock) implements DistributedReadWriteLock {
 	}
 
 }

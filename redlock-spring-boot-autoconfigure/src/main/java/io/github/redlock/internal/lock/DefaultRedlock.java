@@ -2,24 +2,25 @@ package io.github.redlock.internal.lock;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.github.redlock.AsyncLockCallback;
+import io.github.redlock.DistributedReadWriteLock;
+import io.github.redlock.DistributedReentrantLock;
+import io.github.redlock.DistributedSemaphore;
 import io.github.redlock.LeaderElection;
 import io.github.redlock.LockCallback;
 import io.github.redlock.LockHandle;
@@ -39,10 +40,11 @@ import io.github.redlock.internal.concurrent.CallerContext;
 import io.github.redlock.internal.concurrent.StackReserve;
 import io.github.redlock.internal.event.LockObservation;
 import io.github.redlock.internal.membership.Membership;
-import io.github.redlock.internal.node.LockNode;
+import io.github.redlock.internal.node.Inspectable.State;
 import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.options.AnnotationSupport;
+import io.github.redlock.internal.options.LockOverrides;
 import io.github.redlock.internal.options.LockRules;
-import io.github.redlock.internal.options.OptionsValidator;
 import io.github.redlock.internal.quorum.ManagedNode;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.scope.BoundedWait;
@@ -80,7 +82,7 @@ import org.slf4j.Logger;
  * "https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/">Distributed
  * Locks with Redis</a>
  */
-public final class DefaultRedlock implements Redlock, OptionsValidator {
+public final class DefaultRedlock implements Redlock, AnnotationSupport {
 
 	private static final Logger logger = BackgroundLogger.of(DefaultRedlock.class);
 
@@ -94,7 +96,7 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 
 	private final Config config;
 
-	private final Set<DefaultLeaderElection> elections = ConcurrentHashMap.newKeySet();
+	private final Elections elections;
 
 	/**
 	 * The settings that were last computed from lock options. They are cached because
@@ -107,23 +109,21 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	/**
 	 * Create a client and start connecting to the nodes in the background.
 	 */
-	DefaultRedlock(LockContext client, Membership membership, Config config) {
+	DefaultRedlock(LockContext client, Membership membership, Elections elections, Config config) {
+		this.elections = elections;
 		this.client = client;
 		this.nodes = client.nodes();
 		this.active = client.active();
 		this.membership = membership;
 		this.config = config;
 		this.nodes.ttls.warnIfShort(config.defaultTtl);
-		onAllNodes(ManagedNode::start, () -> logger.info("{}", describe(nodes())));
+		AtomicInteger connecting = new AtomicInteger(this.nodes.members.size());
+		this.nodes.members.forEach((member) -> member.start(() -> {
+			if (connecting.decrementAndGet() == 0) {
+				logger.info("{}", describe(nodes()));
+			}
+		}));
 		membership.start();
-	}
-
-	/**
-	 * Return the underlying nodes in configuration order, for operations that bypass the
-	 * quorum.
-	 */
-	public List<LockNode> lockNodes() {
-		return this.nodes.members.stream().map((member) -> member.node).toList();
 	}
 
 	/**
@@ -136,17 +136,6 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	public Consumer<Set<String>> checkpoint() {
 		Set<Object> checkpoint = this.active.checkpoint();
 		return (threads) -> this.active.revokeSince(checkpoint, threads);
-	}
-
-	private void onAllNodes(BiConsumer<ManagedNode, Runnable> action, Runnable onEnd) {
-		AtomicInteger left = new AtomicInteger(this.nodes.members.size());
-		for (ManagedNode member : this.nodes.members) {
-			action.accept(member, () -> {
-				if (left.decrementAndGet() == 0) {
-					onEnd.run();
-				}
-			});
-		}
 	}
 
 	/**
@@ -164,9 +153,13 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 
 	@Override
 	public RedlockStatus status() {
-		return new RedlockStatus(this.config.name, this.nodes.quorum.size,
-				this.nodes.members.stream().map(ManagedNode::status).toList(), this.active.locks(),
-				this.active.waiters(), this.membership.status());
+		return status(this.nodes.members.stream().map(ManagedNode::status).toList());
+	}
+
+	private RedlockStatus status(List<NodeStatus> nodes) {
+		return new RedlockStatus(this.config.name, this.nodes.quorum.size, nodes, this.active.locks(),
+				this.active.waiters(), this.membership.status(),
+				elections().stream().map(DefaultLeaderElection::status).toList());
 	}
 
 	/**
@@ -176,7 +169,7 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	public RedlockStatus nodes() {
 		return new RedlockStatus(this.config.name, this.nodes.quorum.size,
 				this.nodes.members.stream().map(ManagedNode::status).toList(), List.of(), List.of(),
-				this.membership.status());
+				this.membership.status(), List.of());
 	}
 
 	/**
@@ -204,6 +197,26 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 		return inspection("find locks with prefix '" + prefix + "'").find(prefix, limit);
 	}
 
+	@Override
+	public boolean forceRelease(String resource) {
+		return forceReleaseOnNodes(resource).values()
+			.stream()
+			.anyMatch((state) -> !state.isCompletedExceptionally() && !state.join().holders().isEmpty());
+	}
+
+	/** Force a release, and return the previous state of each node by its name. */
+	public Map<String, CompletableFuture<State>> forceReleaseOnNodes(String resource) {
+		LockRules.require("resource", resource, LockRules::resource);
+		Inspection inspection = inspection("force the release of '" + resource + "'");
+		logger.warn("{}: forcing the release of '{}'", this.config.name, resource);
+		return inspection.forceRelease(resource);
+	}
+
+	/** Read the state of a resource on each node, including the unavailable ones. */
+	public Map<String, CompletableFuture<State>> inspectNodes(String resource) {
+		return inspection("inspect lock '" + resource + "'").onEachNode((node) -> node.inspect(resource));
+	}
+
 	private Inspection inspection(String action) {
 		if (this.closed.get()) {
 			throw new IllegalStateException("Cannot " + action + ": this Redlock is closed");
@@ -214,23 +227,18 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	@Override
 	public LeaderElection getLeaderElection(String name, LockOptions options) {
 		List<String> resources = List.of(LockRules.require("name", name, LockRules::resource));
-		Duration ttl = ttl(options);
-		LockSettings settings = settings(DefaultLeaderElection.lockOptions(options), true);
+		LockOptions effective = DefaultLeaderElection.lockOptions(overrides().apply(resources, options));
+		DefaultLeaderElection.check(options);
+		Duration ttl = ttl(effective);
+		LockSettings settings = settings(effective, true);
 		check(ttl, settings);
-		return new DefaultLeaderElection(name, ttl, this.nodes.time,
-				() -> acquireAndWait(resources, ttl, settings, true).lockOrThrow(), (election) -> {
-					this.elections.removeIf(DefaultLeaderElection::hasTerminated);
-					this.elections.add(election);
-					if (this.closed.get()) {
-						throw new IllegalStateException(
-								"Cannot start leader election '" + name + "': this Redlock is closed");
-					}
-				});
+		return new DefaultLeaderElection(name, ttl, this.nodes, this.elections,
+				() -> acquireAndWait(resources, ttl, settings, true).lockOrThrow(), () -> inspect(name));
 	}
 
-	/** Close all leader elections without waiting for their callbacks. */
-	public void withdrawFromElections() {
-		this.elections.forEach(DefaultLeaderElection::withdraw);
+	/** Return the leader elections that have been started and not closed. */
+	public List<DefaultLeaderElection> elections() {
+		return this.elections.list();
 	}
 
 	/**
@@ -249,14 +257,15 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 
 	/**
 	 * Probe each available node once. A node that does not respond within the command
-	 * timeout fails the probe.
+	 * timeout is reported as unavailable.
 	 * @return a future that completes with this client's {@link RedlockStatus} after all
 	 * probes have ended
 	 */
 	public CompletableFuture<RedlockStatus> probe() {
-		CompletableFuture<RedlockStatus> status = new CompletableFuture<>();
-		onAllNodes(ManagedNode::check, () -> this.client.callbacks().execute(() -> status.complete(status())));
-		return status;
+		List<CompletableFuture<NodeStatus>> probes = this.nodes.members.stream().map(ManagedNode::check).toList();
+		return CompletableFuture.allOf(probes.toArray(CompletableFuture<?>[]::new))
+			.thenApplyAsync((done) -> status(probes.stream().map(CompletableFuture::join).toList()),
+					this.client.callbacks());
 	}
 
 	@Override
@@ -268,6 +277,16 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	public void validate(LockOptions options) {
 		check(ttl(options), settings(options, false));
 		this.nodes.ttls.rejectIfAboveQuarantine(ttl(options));
+	}
+
+	@Override
+	public LockOverrides overrides() {
+		return this.config.overrides;
+	}
+
+	@Override
+	public void proceeded(String name, Reason reason) {
+		this.nodes.events.observe((observer) -> observer.proceeded(name, reason));
 	}
 
 	private Duration ttl(LockOptions options) {
@@ -282,17 +301,21 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	}
 
 	@Override
-	public LockHandle acquire(Collection<String> resources, LockOptions options) {
-		Duration ttl = ttl(options);
-		if (mayDeadlock(options)) {
-			try {
-				return acquire(resources, BoundedWait.limit(options, defaultOptions()));
-			}
-			catch (LockNotAcquiredException ex) {
-				throw BoundedWait.explain(ex);
-			}
+	public LockHandle acquire(Collection<String> resources, LockOptions requested) {
+		LockOptions options = overrides().apply(resources, requested);
+		return mayDeadlock(options) ? acquireWithinOneTtl(resources, options)
+				: acquireAndWait(resources, ttl(options), settings(options, false), isInterruptible(options))
+					.lockOrThrow();
+	}
+
+	private LockHandle acquireWithinOneTtl(Collection<String> resources, LockOptions options) {
+		LockSettings bounded = settings(BoundedWait.limit(options, defaultOptions()), false);
+		try {
+			return acquireAndWait(resources, ttl(options), bounded, isInterruptible(options)).lockOrThrow();
 		}
-		return acquireAndWait(resources, ttl, settings(options, false), isInterruptible(options)).lockOrThrow();
+		catch (LockNotAcquiredException ex) {
+			throw BoundedWait.explain(ex);
+		}
 	}
 
 	/**
@@ -307,10 +330,11 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	}
 
 	@Override
-	public Optional<LockHandle> tryAcquire(Collection<String> resources, LockOptions options) {
+	public Optional<LockHandle> tryAcquire(Collection<String> resources, LockOptions requested) {
+		LockOptions options = overrides().applyExceptWaitTime(resources, requested);
 		Duration ttl = ttl(options);
 		if (options.waitTime().isPresent() && mayDeadlock(options)) {
-			return Optional.of(acquire(resources, options));
+			return Optional.of(acquireWithinOneTtl(resources, options));
 		}
 		// Without a wait time, the call blocks only briefly until the nodes respond, so
 		// it does not need to be interruptible.
@@ -366,12 +390,15 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	}
 
 	@Override
-	public CompletableFuture<LockHandle> acquireAsync(Collection<String> resources, LockOptions options) {
+	public CompletableFuture<LockHandle> acquireAsync(Collection<String> resources, LockOptions requested) {
+		LockOptions options = overrides().apply(resources, requested);
 		return startAcquisition(resources, ttl(options), settings(options, false), Acquisition::lockOrThrow);
 	}
 
 	@Override
-	public CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Collection<String> resources, LockOptions options) {
+	public CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Collection<String> resources,
+			LockOptions requested) {
+		LockOptions options = overrides().applyExceptWaitTime(resources, requested);
 		return startAcquisition(resources, ttl(options), settingsToTry(options), Acquisition::lockIfFree);
 	}
 
@@ -505,17 +532,28 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	}
 
 	private CriticalSection newSection(Collection<String> resources, LockOptions options, LockObservation observation) {
-		return new CriticalSection(List.of(LockClaim.of(this, checkResources(resources), options)), observation);
+		List<String> distinct = checkResources(resources);
+		return new CriticalSection(List.of(LockClaim.of(this, distinct, overrides().apply(distinct, options))),
+				observation);
 	}
 
 	@Override
-	public Lock getLock(String name, LockOptions options) {
-		return new DefaultLock(this, name, options, this.client.transactions());
+	public DistributedReentrantLock getLock(String name, LockOptions options) {
+		return new DefaultLock(this, name, overrides().applyExceptWaitTime(Collections.singletonList(name), options),
+				this.client.transactions());
 	}
 
 	@Override
-	public ReadWriteLock getReadWriteLock(String name, LockOptions options) {
-		return DefaultLock.readWrite(this, name, options, this.client.transactions());
+	public DistributedReadWriteLock getReadWriteLock(String name, LockOptions options) {
+		return DefaultLock.readWrite(this, name,
+				overrides().applyExceptWaitTime(Collections.singletonList(name), options), this.client.transactions());
+	}
+
+	@Override
+	public DistributedSemaphore getSemaphore(String name, int permits, LockOptions options) {
+		int configured = overrides().permits(name, options, permits);
+		return Redlock.super.getSemaphore(name, configured,
+				(configured == permits) ? options : options.toBuilder().permits(configured).build());
 	}
 
 	/**
@@ -555,8 +593,7 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	@Override
 	public void close() {
 		if (this.closed.compareAndSet(false, true)) {
-			withdrawFromElections();
-			this.elections.forEach(DefaultLeaderElection::close);
+			this.elections.close();
 			this.active.drain(this.config.closeTimeout);
 			this.membership.close();
 			this.active.close();
@@ -574,12 +611,14 @@ public final class DefaultRedlock implements Redlock, OptionsValidator {
 	 * @param defaultTtl the TTL for calls that specify none
 	 * @param defaultOptions the default options, as reported to the application
 	 * @param defaults the settings that result from the default options
+	 * @param overrides the settings of individual locks
 	 * @param observations supplies the registry that observes {@code using} calls
 	 * @param onClose the actions to run after the nodes have been closed
 	 * @param closeTimeout how long {@code close()} waits for held locks to be released
 	 */
 	record Config(String name, Duration defaultTtl, LockOptions defaultOptions, LockSettings defaults,
-			Supplier<ObservationRegistry> observations, List<Runnable> onClose, Duration closeTimeout) {
+			LockOverrides overrides, Supplier<ObservationRegistry> observations, List<Runnable> onClose,
+			Duration closeTimeout) {
 
 	}
 

@@ -1,16 +1,20 @@
 package io.github.redlock.internal.lock;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -27,11 +31,14 @@ import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.quorum.ManagedNode;
 import io.github.redlock.internal.quorum.NodeGroup;
+import io.github.redlock.internal.quorum.VotingRound;
+import io.github.redlock.internal.scope.Futures;
 
 /**
- * Executes one call to {@code inspect} or {@code findLocks} on the calling thread.
- * Inspection requests bypass {@link ManagedNode}, so a failed request does not mark a
- * node as unavailable. A node that fails is skipped for the rest of the call.
+ * Executes one call to {@code inspect}, {@code findLocks} or {@code forceRelease} on the
+ * calling thread. Inspection requests bypass {@link ManagedNode}, so a failed request
+ * does not mark a node as unavailable. A node that fails is skipped for the rest of the
+ * call.
  */
 final class Inspection {
 
@@ -71,6 +78,50 @@ final class Inspection {
 
 	Optional<LockInfo> inspect(String resource) {
 		return read(List.of(resource), true).stream().findFirst();
+	}
+
+	/**
+	 * Delete a lock on all nodes that respond, including those that are marked as
+	 * unavailable, and wait uninterruptibly for them.
+	 * @return the previous state of each node
+	 * @throws RedlockException if fewer nodes than a quorum respond
+	 */
+	Map<String, CompletableFuture<State>> forceRelease(String resource) {
+		Map<String, CompletableFuture<State>> states = onEachNode((node) -> node.inspectInOrder(resource));
+		// Revoke the holders of every node on all nodes. A holder could otherwise repair
+		// its lock from a node that this request does not reach.
+		List<Holder> holders = await(states).stream().flatMap((state) -> state.holders().stream()).toList();
+		for (ManagedNode member : this.group.members) {
+			states.computeIfPresent(member.node.name(), (name, state) -> state
+				.thenCompose((seen) -> member.node.inspector().revoke(resource, holders).thenApply((done) -> seen)));
+		}
+		int confirmed = await(states).size();
+		if (confirmed < this.group.quorum.size) {
+			throw noQuorum(confirmed, "The resource may still be locked, so retry when the nodes are available");
+		}
+		return states;
+	}
+
+	/** Send a request to every node, and return the pending responses by node name. */
+	Map<String, CompletableFuture<State>> onEachNode(Function<Inspectable, CompletableFuture<State>> request) {
+		Map<String, CompletableFuture<State>> states = new LinkedHashMap<>();
+		this.group.members.forEach((member) -> states.put(member.node.name(), request.apply(member.node.inspector())));
+		return states;
+	}
+
+	/** Wait for all nodes, and return the responses of those that have not failed. */
+	private List<State> await(Map<String, CompletableFuture<State>> states) {
+		this.failures.clear();
+		List<State> responses = new ArrayList<>();
+		states.forEach((name, state) -> {
+			try {
+				responses.add(state.join());
+			}
+			catch (CompletionException ex) {
+				this.failures.put(name, Futures.cause(ex));
+			}
+		});
+		return responses;
 	}
 
 	/**
@@ -177,11 +228,17 @@ final class Inspection {
 			}
 		});
 		if (responses.size() < this.group.quorum.size) {
-			throw new RedlockException("Failed to " + this.action + ": " + responses.size() + " of "
-					+ this.group.members.size() + " nodes responded, but the quorum is " + this.group.quorum.size
-					+ ". Errors: " + this.failures, this.failures.values().iterator().next());
+			throw noQuorum(responses.size(), "Check the Redis servers and the network");
 		}
 		return responses;
+	}
+
+	private RedlockException noQuorum(int responses, String advice) {
+		Map<String, String> errors = new TreeMap<>();
+		this.failures.forEach((name, error) -> errors.put(name, Vote.Failed.describe(error)));
+		return new RedlockException("Failed to " + this.action + ": " + responses + " of " + this.group.members.size()
+				+ " nodes responded, but the quorum is " + this.group.quorum.size + " (" + VotingRound.group(errors)
+				+ "). " + advice, this.failures.values().iterator().next());
 	}
 
 	private RedlockException tooExpensive() {

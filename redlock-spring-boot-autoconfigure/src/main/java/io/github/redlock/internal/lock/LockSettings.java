@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The effective settings of one lock. They combine the per-call options with the
  * defaults.
- * 
+ *
  * @param name the lock name for metrics, or an empty string
  * @param waitTime the maximum wait, or {@code null} if the retry count applies
  * @param retryCount the number of retries after the first attempt, or -1 for no limit
@@ -24,10 +24,12 @@ import org.jspecify.annotations.Nullable;
  * @param maxHold the maximum hold time, or {@code null} for no limit
  * @param permits the maximum number of concurrent holders
  * @param asyncRelease whether a release returns without waiting for the nodes
+ * @param failFastAfter how long an outage may last before callers stop waiting, or
+ * {@code null} for no limit
  */
 record LockSettings(String name, @Nullable Duration waitTime, int retryCount, Duration retryDelay, Duration retryJitter,
 		double driftFactor, boolean autoExtend, Duration holdAtLeast, @Nullable Duration maxHold, int permits,
-		boolean asyncRelease) {
+		boolean asyncRelease, @Nullable Duration failFastAfter) {
 
 	/** Return a copy of these settings in which the given options take precedence. */
 	LockSettings with(LockOptions options, boolean autoExtendByDefault) {
@@ -38,7 +40,7 @@ record LockSettings(String name, @Nullable Duration waitTime, int retryCount, Du
 				options.holdAtLeast().orElse(this.holdAtLeast), options.maxHold().orElse(this.maxHold),
 				(options.mode().orElse(null) == LockMode.READ) ? LockRequest.SHARED
 						: options.permits().orElse(this.permits),
-				options.asyncRelease().orElse(this.asyncRelease));
+				options.asyncRelease().orElse(this.asyncRelease), options.failFastAfter().orElse(this.failFastAfter));
 	}
 
 	/**
@@ -96,13 +98,13 @@ record LockSettings(String name, @Nullable Duration waitTime, int retryCount, Du
 	LockSettings with(LockReference reference) {
 		return new LockSettings(this.name, this.waitTime, this.retryCount, this.retryDelay, this.retryJitter,
 				this.driftFactor, this.autoExtend, reference.holdAtLeast(), reference.maxHold(),
-				reference.request().permits(), this.asyncRelease);
+				reference.request().permits(), this.asyncRelease, this.failFastAfter);
 	}
 
 	/** Return a copy of these settings, changed to allow only a single attempt. */
 	LockSettings once() {
 		return new LockSettings(this.name, Duration.ZERO, 0, this.retryDelay, this.retryJitter, this.driftFactor,
-				this.autoExtend, this.holdAtLeast, this.maxHold, this.permits, this.asyncRelease);
+				this.autoExtend, this.holdAtLeast, this.maxHold, this.permits, this.asyncRelease, this.failFastAfter);
 	}
 
 }

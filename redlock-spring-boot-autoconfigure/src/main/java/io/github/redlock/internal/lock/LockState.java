@@ -2,6 +2,7 @@ package io.github.redlock.internal.lock;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -363,7 +364,8 @@ final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 		this.nodes.releaseInBackground(lease);
 		if (!confirmed) {
 			this.nodes.releaseInBackground(swap.lease);
-			endAsLost("no quorum of nodes confirmed that it was detached (" + round + ")", round.lastError(), copy);
+			endAsLost("no quorum of nodes confirmed that it was detached (" + round.describeFailures()
+					+ "). Acquire it again", round.lastError(), copy);
 			throw ended();
 		}
 		if (copy) {
@@ -573,10 +575,11 @@ final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 	@GuardedBy("this")
 	private @Nullable RedlockException reportRelease(@Nullable VotingRound round) {
 		if (round != null && round.isUnreachable()) {
-			LockReleaseException error = new LockReleaseException(this.resources, round.snapshot(), "The release of "
-					+ this.resources
-					+ " was not confirmed by a quorum. It is retried when the nodes recover; otherwise the keys expire within "
-					+ LockRules.format(ttl()) + " (" + round + ")", round.lastError());
+			LockReleaseException error = new LockReleaseException(this.resources, round.snapshot(),
+					"The release of " + this.resources + " was not confirmed by a quorum (" + round.describeFailures()
+							+ "). No action is needed: it is retried when the nodes recover, or the keys expire within "
+							+ LockRules.format(ttl()),
+					round.lastError());
 			logger.warn("{}", error.getMessage());
 			this.nodes.events.fire(LockReleaseFailedEvent.class,
 					(set) -> new LockReleaseFailedEvent(set, this.id, this.resources, optionalToken(), error));
@@ -588,8 +591,7 @@ final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 			observeEnd(RedlockObserver.End.RELEASED);
 		}
 		else {
-			reportLoss(
-					recordLoss("its keys were missing from too many nodes when it was released (" + round + ")", null));
+			reportLoss(recordLoss(Renewal.missingKeys(Objects.requireNonNull(round)), null));
 		}
 		logger.debug("Released {}: {}", this.resources, (round != null) ? round : "handed off or detached");
 		this.nodes.events.fire(LockReleasedEvent.class,

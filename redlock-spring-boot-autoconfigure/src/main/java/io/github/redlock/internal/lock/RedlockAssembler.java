@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -20,6 +21,7 @@ import io.github.redlock.internal.event.EventDispatcher;
 import io.github.redlock.internal.event.RedlockObserver;
 import io.github.redlock.internal.membership.Membership;
 import io.github.redlock.internal.node.LockNode;
+import io.github.redlock.internal.options.LockOverrides;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.scope.TransactionHook;
@@ -34,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class RedlockAssembler {
 
 	private static final LockSettings DEFAULTS = new LockSettings("", null, 3, Duration.ofMillis(200),
-			Duration.ofMillis(100), 0.01, true, Duration.ZERO, null, 1, false);
+			Duration.ofMillis(100), 0.01, true, Duration.ZERO, null, 1, false, null);
 
 	private List<LockNode> nodes = List.of();
 
@@ -69,6 +71,10 @@ public final class RedlockAssembler {
 	private Duration membershipPeriod = Membership.PERIOD;
 
 	private Supplier<ObservationRegistry> observations = () -> ObservationRegistry.NOOP;
+
+	private BooleanSupplier electionsDeferred = () -> false;
+
+	private LockOverrides overrides = LockOverrides.NONE;
 
 	private @Nullable TimeSource time;
 
@@ -106,6 +112,17 @@ public final class RedlockAssembler {
 
 	public RedlockAssembler name(String name) {
 		this.name = name;
+		return this;
+	}
+
+	/** Set whether an election that is started now must wait until it is resumed. */
+	public RedlockAssembler deferElections(BooleanSupplier deferred) {
+		this.electionsDeferred = deferred;
+		return this;
+	}
+
+	public RedlockAssembler overrides(LockOverrides overrides) {
+		this.overrides = overrides;
 		return this;
 	}
 
@@ -178,7 +195,7 @@ public final class RedlockAssembler {
 	}
 
 	public RedlockAssembler closeTimeout(Duration closeTimeout) {
-		this.closeTimeout = LockRules.require("closeTimeout", closeTimeout, LockRules::retryPause);
+		this.closeTimeout = LockRules.require("closeTimeout", closeTimeout, LockRules::notNegative);
 		return this;
 	}
 
@@ -254,10 +271,10 @@ public final class RedlockAssembler {
 				this.fencing ? new FencingTokenGenerator(time::wallClockMicros) : null, this.extendAfter, callbacks,
 				forUserCode(time::deliver), forUserCode(time::notifyOfLoss), this.name + '\n' + this.keyPrefix + '\n',
 				this.transactions);
-		DefaultRedlock redlock = new DefaultRedlock(client, membership,
+		DefaultRedlock redlock = new DefaultRedlock(client, membership, new Elections(events, this.electionsDeferred),
 				new DefaultRedlock.Config(this.name, this.defaultTtl,
-						defaults.over(this.options).withTtl(this.defaultTtl), defaults, this.observations, onClose,
-						this.closeTimeout));
+						defaults.over(this.options).withTtl(this.defaultTtl), defaults, this.overrides,
+						this.observations, onClose, this.closeTimeout));
 		if (values instanceof LockValueGenerator own) {
 			own.prepare();
 		}

@@ -165,18 +165,22 @@ final class Renewal implements VotingRound.Owner, Runnable {
 		VotingRound last = (this.lastFailure != null) ? this.lastFailure : this.round;
 		if (endsByMaxHold()) {
 			String maxHold = LockRules.format(Objects.requireNonNull(this.settings.maxHold()));
-			this.lock.lose("the maximum hold time (" + maxHold + ") was exceeded", null);
+			this.lock.lose("the maximum hold time (" + maxHold
+					+ ") was exceeded. Find out why the work took so long, or increase 'maxHold'", null);
 		}
 		else if (last != null) {
-			this.lock.lose("its validity ended before an extension was confirmed (" + last + ")", last.lastError());
+			this.lock.lose("its validity ended before an extension was confirmed (" + last.describeFailures()
+					+ "). Check the Redis servers and the network, or increase the TTL", last.lastError());
 		}
 		else if (this.undelivered && this.settings.autoExtend()) {
-			this.lock.lose("its validity ended before a callback thread was free to deliver it; limit the number of"
+			this.lock.lose("its validity ended before a callback thread was free to deliver it. Limit the number of"
 					+ " asynchronous calls whose callbacks block", null);
 		}
 		else {
 			this.lock.lose("its validity ended before it was released"
-					+ (this.settings.autoExtend() ? "" : "; increase the TTL or enable 'autoExtend'"), null);
+					+ (this.settings.autoExtend() ? ". Check for long process pauses, or increase the TTL"
+							: ". Increase the TTL or enable 'autoExtend'"),
+					null);
 		}
 		return false;
 	}
@@ -228,7 +232,8 @@ final class Renewal implements VotingRound.Owner, Runnable {
 		synchronized (this.lock) {
 			Thread thread = this.owner;
 			if (thread != null && !thread.isAlive()) {
-				this.lock.lose("thread '" + thread.getName() + "' terminated without calling unlock()", null);
+				this.lock.lose("thread '" + thread.getName()
+						+ "' terminated without calling unlock(). Unlock it in a finally block", null);
 			}
 			BooleanSupplier leaked = this.leakCheck;
 			if (leaked != null && leaked.getAsBoolean() && !this.stopped) {
@@ -240,6 +245,16 @@ final class Renewal implements VotingRound.Owner, Runnable {
 				sendRound((failed != null) ? failed.request.ttl() : this.ttl);
 			}
 			schedule();
+		}
+	}
+
+	/** Extend the lock by its TTL ahead of schedule, unless it is being extended. */
+	void renewNow() {
+		synchronized (this.lock) {
+			if (checkHeld() && !isExtending()) {
+				sendRound(this.ttl);
+				schedule();
+			}
 		}
 	}
 
@@ -322,7 +337,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	private void retryOrLose(VotingRound failed) {
 		this.nodes.events.observe((observer) -> observer.extensionFailed(this.settings.name()));
 		if (failed.isDenied()) {
-			this.lock.lose("its keys are missing from too many nodes (" + failed + ")", failed.lastError());
+			this.lock.lose(missingKeys(failed), failed.lastError());
 			return;
 		}
 		this.lastFailure = failed;
@@ -332,6 +347,11 @@ final class Renewal implements VotingRound.Owner, Runnable {
 		this.roundDueAt = this.nodes.time.nanoTime() + Math.max(pause, MIN_RETRY_NANOS);
 		this.retrying = true;
 		logger.debug("Failed to extend the lock on {}; retrying: {}", failed.request.resources(), failed);
+	}
+
+	static String missingKeys(VotingRound round) {
+		return "its keys are missing from too many nodes (" + round.describeFailures()
+				+ "). Check for a restart, eviction or forced release";
 	}
 
 	private long remainingTtlMillis() {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import io.github.redlock.LockAttempt;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.event.LockNotAcquiredEvent;
@@ -51,12 +52,13 @@ final class Resumption {
 		if (lock.renewal.endsByMaxHold() && !lock.isValid()) {
 			this.nodes.releaseInBackground(round.lease);
 			this.nodes.releaseInBackground(detached);
-			throw fail(round, Reason.EXPIRED, "its maximum hold time has elapsed, so it was released");
+			throw fail(round, Reason.EXPIRED,
+					"its maximum hold time has elapsed, so it was released. Acquire the lock again");
 		}
 		if (!lock.isValid()) {
 			swap.undo();
 			throw fail(round, Reason.EXPIRED,
-					"a quorum confirmed it only after its validity had ended; use a longer TTL");
+					"a quorum confirmed it only after its validity had ended. Use a longer TTL");
 		}
 		// Delete the previous value from nodes that missed the swap. Do so again at the
 		// end, because a simultaneous call may have restored that value on a node.
@@ -82,21 +84,25 @@ final class Resumption {
 
 	private LockNotAcquiredException explain(VotingRound round) {
 		if (!round.isDenied()) {
-			return fail(round, Reason.NO_QUORUM,
-					"no quorum of nodes confirmed it. The lock was not released; retry when this instance can reach the nodes");
+			return fail(round, Reason.NO_QUORUM, "no quorum of nodes confirmed it (" + round.describeFailures()
+					+ "). The lock was not released; retry when this instance can reach the nodes");
 		}
 		if (this.nodes.time.wallClockMicros() >= this.reference.expiresAtMicros()) {
-			return fail(round, Reason.EXPIRED, "the reference has expired; acquire the lock again");
+			return fail(round, Reason.EXPIRED, "the reference has expired. Acquire the lock again");
 		}
 		return fail(round, Reason.NOT_FOUND,
 				"the reference has already been used, another call is using it, or it does not match a lock on"
-						+ " these nodes (it was altered, the lock was deleted, or the key prefix or nodes differ)");
+						+ " these nodes (it was altered, the lock was deleted, or the key prefix or nodes differ). Acquire the lock again");
 	}
 
 	private LockNotAcquiredException fail(VotingRound round, Reason reason, String detail) {
 		List<String> resources = round.request.resources();
-		LockNotAcquiredException error = new LockNotAcquiredException(resources, reason, List.of(round.snapshot()),
-				"Could not resume the lock on " + resources + ": " + detail + " (" + round + ")", round.lastError());
+		List<LockAttempt> attempts = List.of(round.snapshot());
+		String message = "Could not resume the lock on " + resources + ": " + detail;
+		// An expired reference is not an outage.
+		LockNotAcquiredException error = (reason == Reason.NO_QUORUM)
+				? LockNotAcquiredException.of(resources, reason, attempts, message, null, round.lastError())
+				: new LockNotAcquiredException(resources, reason, attempts, message, round.lastError());
 		this.nodes.events.fire(LockNotAcquiredEvent.class, (set) -> new LockNotAcquiredEvent(set, resources, error));
 		this.nodes.events
 			.observe((observer) -> observer.notAcquired(this.settings.name(), reason, elapsed(round), Duration.ZERO));

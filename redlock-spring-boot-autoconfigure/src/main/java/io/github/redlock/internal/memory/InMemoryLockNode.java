@@ -85,10 +85,10 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 
 	private synchronized Vote execute(LockCommand command, LockRequest request) {
 		if (this.down) {
-			// Use the reason 'REJECTED', because it does not cause the client to mark the
+			// Use the reason 'DOWN', because it does not cause the client to mark the
 			// node as down. The node is therefore usable as soon as the simulated outage
 			// ends.
-			return new Vote.Failed(FailureReason.REJECTED, new IllegalStateException("simulated outage"));
+			return new Vote.Failed(FailureReason.DOWN, new IllegalStateException("simulated outage"));
 		}
 		if (++this.requests % SWEEP_INTERVAL == 0) {
 			this.resources.values().removeIf((each) -> each.purge().holders.isEmpty() && each.waiters.isEmpty());
@@ -209,6 +209,19 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 	public synchronized CompletableFuture<State> inspect(String resource) {
 		Resource state = this.resources.getOrDefault(resource, new Resource()).purge();
 		return respond(new State(state.holders.values().stream().map(this::describe).toList(), state.waiters.size()));
+	}
+
+	@Override
+	public CompletableFuture<State> inspectInOrder(String resource) {
+		return inspect(resource);
+	}
+
+	@Override
+	public synchronized CompletableFuture<?> revoke(String resource, List<Holder> holders) {
+		if (!this.down) {
+			holders.forEach((holder) -> delete(resource, holder.id()));
+		}
+		return respond(true);
 	}
 
 	@Override

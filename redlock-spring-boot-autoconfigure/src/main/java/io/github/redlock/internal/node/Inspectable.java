@@ -7,13 +7,22 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that can report its locks. The methods do not block and change nothing. The
- * returned futures complete exceptionally if the node fails or does not respond in time.
+ * A node that can report and revoke its locks. The methods do not block. The returned
+ * futures complete exceptionally if the node fails or does not respond in time.
  */
 public interface Inspectable {
 
 	/** Read the holders and waiters of a resource. */
 	CompletableFuture<State> inspect(String resource);
+
+	/** Read a resource after the lock requests that have already been sent. */
+	CompletableFuture<State> inspectInOrder(String resource);
+
+	/**
+	 * Delete a lock if one of the given holders still holds it, and keep those holders
+	 * from restoring their keys on this node.
+	 */
+	CompletableFuture<?> revoke(String resource, List<Holder> holders);
 
 	/**
 	 * Start listing the keys whose resource name begins with the given prefix. The

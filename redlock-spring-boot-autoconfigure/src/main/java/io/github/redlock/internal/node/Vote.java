@@ -23,8 +23,9 @@ public sealed interface Vote {
 
 	/**
 	 * Convert this vote to its representation in the public API, a {@link NodeResult}.
+	 * @param granted the status of a {@link Granted} vote
 	 */
-	default NodeResult toResult(String node, Duration latency) {
+	default NodeResult toResult(String node, Duration latency, Status granted) {
 		if (this instanceof Held held) {
 			return new NodeResult(node, Status.HELD, (held.remaining().compareTo(Held.WITHOUT_EXPIRY) < 0)
 					? held.remaining().toMillis() + "ms left" : "without expiry", latency);
@@ -36,9 +37,9 @@ public sealed interface Vote {
 			return new NodeResult(node, Status.TAKEN, taken.bitmap().bitCount() + " permits in use", latency);
 		}
 		if (this instanceof Failed failed) {
-			return new NodeResult(node, Status.FAILED, failed.reason() + ": " + failed.error(), latency);
+			return new NodeResult(node, Status.FAILED, failed.reason() + ": " + failed.describe(), latency);
 		}
-		return new NodeResult(node, (this instanceof Granted) ? Status.GRANTED : Status.MISSING, "", latency);
+		return new NodeResult(node, (this instanceof Granted) ? granted : Status.MISSING, "", latency);
 	}
 
 	/**
@@ -118,6 +119,27 @@ public sealed interface Vote {
 		/** The vote for a request that has waited too long in this instance. */
 		public static final Failed EXPIRED = new Failed(FailureReason.DOWN,
 				new IllegalStateException("The request expired before it could be sent"));
+
+		/** Describe the failure in a few words, without class names. */
+		public String describe() {
+			return describe(this.error);
+		}
+
+		/**
+		 * Describe an error of a node. Nodes report errors whose message is written for
+		 * operators, and attach the exception of the driver as the cause.
+		 */
+		public static String describe(Throwable error) {
+			return (error.getMessage() != null) ? error.getMessage() : error.getClass().getSimpleName();
+		}
+
+		/**
+		 * Return whether the node responded, but could not process this particular
+		 * request.
+		 */
+		public boolean isError() {
+			return this.reason == FailureReason.REJECTED || this.reason == FailureReason.ERROR_REPLY;
+		}
 
 		/**
 		 * Return whether the request failed without a response, in which case the node

@@ -65,8 +65,8 @@ public final class LockRules {
 		return (replicas < 0) ? violation("is negative", "Use zero or more, or leave it unset") : Optional.empty();
 	}
 
-	public static Optional<Violation> retryPause(Duration pause) {
-		return notNegative(pause, "Use zero or more");
+	public static Optional<Violation> notNegative(Duration duration) {
+		return notNegative(duration, "Use zero or more");
 	}
 
 	public static Optional<Violation> driftFactor(double factor) {
@@ -103,6 +103,21 @@ public final class LockRules {
 					"Use fewer permits, or LockMode.READ for any number of readers");
 		}
 		return (permits < 1) ? violation("is not positive", "Use 1 for an exclusive lock") : Optional.empty();
+	}
+
+	public static Optional<Violation> revocationMargin(Duration margin, Duration ttl) {
+		String action = "Use at most half of the TTL, or increase the TTL";
+		return notNegative(margin, action).or(() -> atMost(ttl.dividedBy(2), margin, action));
+	}
+
+	/**
+	 * Return whether a duration without a unit was probably meant as seconds, although it
+	 * is read as milliseconds.
+	 * @param minimum the smallest plausible number of milliseconds
+	 */
+	public static boolean looksLikeSeconds(long number, long minimum) {
+		// A multiple of 60, such as 600 or 3600, is rarely meant as milliseconds.
+		return number > 0 && (number < minimum || (number % 60 == 0 && number % 500 != 0));
 	}
 
 	public static Optional<Violation> readPermits(int permits) {

@@ -197,26 +197,36 @@ public final class ManagedNode {
 	/**
 	 * Probe the node for a health check. An unavailable node is skipped, because it is
 	 * already being probed in the background.
-	 * @param onEnd called when the probe has ended or was skipped
+	 * @return the status after the probe. If the probe has failed, the node is reported
+	 * as unavailable, although a single timeout does not exclude it from voting
 	 */
-	public void check(Runnable onEnd) {
+	public CompletableFuture<NodeStatus> check() {
 		if (!resume()) {
-			onEnd.run();
-			return;
+			return CompletableFuture.completedFuture(status());
 		}
+		CompletableFuture<NodeStatus> status = new CompletableFuture<>();
 		long sentAt = this.time.nanoTime();
 		sendProbe((vote) -> {
-			if (!(vote instanceof Vote.Failed)) {
-				this.roundTrip = Duration.ofNanos(this.time.nanoTime() - sentAt);
+			if (vote instanceof Vote.Failed failure) {
+				status.complete(status(false, failure));
 			}
-			onEnd.run();
+			else {
+				this.roundTrip = Duration.ofNanos(this.time.nanoTime() - sentAt);
+				status.complete(status());
+			}
 		});
+		return status;
 	}
 
 	public NodeStatus status() {
-		Optional<Vote.Failed> failure = Optional.ofNullable(this.health.failure());
-		return new NodeStatus(this.node.name(), this.health.isAvailable(), this.health.unchangedFor(),
-				failure.map(Vote.Failed::reason), failure.map((each) -> String.valueOf(each.error())),
+		return status(this.health.isAvailable(), this.health.failure());
+	}
+
+	private NodeStatus status(boolean available, Vote.@Nullable Failed lastFailure) {
+		Optional<Vote.Failed> failure = Optional.ofNullable(lastFailure);
+		return new NodeStatus(this.node.name(), available,
+				(available == this.health.isAvailable()) ? this.health.unchangedFor() : Duration.ZERO,
+				failure.map(Vote.Failed::reason), failure.map(Vote.Failed::describe),
 				Optional.ofNullable(this.roundTrip), this.node.server(), this.node.warnings());
 	}
 

@@ -68,6 +68,12 @@ public final class NodeGroup {
 		this.members.get(node).send(round);
 	}
 
+	/** Return for how long too many nodes for a quorum have been failing, or -1. */
+	public long outageNanos() {
+		long[] failing = this.members.stream().mapToLong((member) -> member.health.failingNanos()).sorted().toArray();
+		return failing[this.quorum.size - 1];
+	}
+
 	/**
 	 * Release a lease on all nodes without waiting for their votes.
 	 */

@@ -43,14 +43,10 @@ public final class NodeHealth {
 
 	static final long FIRST_BACKOFF_NANOS = Duration.ofMillis(100).toNanos();
 
-	static final long MAX_BACKOFF_NANOS = Duration.ofSeconds(2).toNanos();
-
 	/**
-	 * The maximum delay between probes for a node that responds with errors. This delay
-	 * is shorter than {@link #MAX_BACKOFF_NANOS}, because probing a responsive node is
-	 * cheap.
+	 * Short, so that a leader quickly detects a restarted server that has lost its keys.
 	 */
-	static final long MAX_BACKOFF_IF_RESPONDING_NANOS = Duration.ofMillis(500).toNanos();
+	static final long MAX_BACKOFF_NANOS = Duration.ofMillis(500).toNanos();
 
 	private static final int MAX_REASONS = 20;
 
@@ -97,6 +93,11 @@ public final class NodeHealth {
 	private volatile boolean failing;
 
 	/**
+	 * The time since which the node has served no request, if its last request failed.
+	 */
+	private volatile @Nullable Long failingSince;
+
+	/**
 	 * Whether background probes are suspended until the next lock call.
 	 */
 	private volatile boolean paused;
@@ -115,6 +116,12 @@ public final class NodeHealth {
 	/** Return the time since the node last became available or unavailable. */
 	Duration unchangedFor() {
 		return Duration.ofNanos(this.time.nanoTime() - this.changedAt);
+	}
+
+	/** Return for how long the node has served no request, or -1 if it is not failing. */
+	long failingNanos() {
+		Long since = this.failingSince;
+		return (since != null) ? this.time.nanoTime() - since : -1;
 	}
 
 	/**
@@ -181,6 +188,9 @@ public final class NodeHealth {
 	 * Record a response to a request other than a probe.
 	 */
 	void recordResponse() {
+		if (this.failingSince != null && this.available.get()) {
+			this.failingSince = null;
+		}
 		if (!this.failing) {
 			return;
 		}
@@ -243,6 +253,9 @@ public final class NodeHealth {
 
 	/** Report a failure, unless the node is closed or the request was never sent. */
 	private boolean record(Vote.Failed failure) {
+		if (this.failingSince == null && !failure.isError() && !failure.equals(Vote.Failed.EXPIRED)) {
+			this.failingSince = this.time.nanoTime();
+		}
 		if (this.closed || failure.reason() == FailureReason.DOWN) {
 			return false;
 		}
@@ -271,17 +284,15 @@ public final class NodeHealth {
 	}
 
 	private void logUnavailable(Vote.Failed failure, boolean changed) {
-		String reason = switch (failure.reason()) {
-			case UNREACHABLE, TIMEOUT -> "no response (" + failure.error() + ")";
-			default -> String.valueOf(failure.error().getMessage());
-		};
-		Throwable cause = failure.error().getCause();
-		String details = (cause != null) ? " (" + cause.getMessage() + ")" : "";
+		String reason = failure.describe();
 		if (this.loggedReasons.size() < MAX_REASONS && this.loggedReasons.add(reason)) {
-			logger.warn("Redis node {} is unavailable: {}{}. {}.", this.node, reason, details, this.quorum);
+			// A server's own error names details such as the denied command.
+			Throwable reply = failure.isUnanswered() ? null : failure.error().getCause();
+			logger.warn("Redis node {} is unavailable: {}{}. {}.", this.node, reason,
+					(reply != null) ? " (" + reply.getMessage() + ")" : "", this.quorum);
 		}
-		else if (changed) {
-			logger.debug("Redis node {} is unavailable: {}{}. {}.", this.node, reason, details, this.quorum);
+		if (changed) {
+			logger.debug("Redis node {} has become unavailable", this.node, failure.error());
 		}
 	}
 
@@ -304,6 +315,7 @@ public final class NodeHealth {
 		this.probing.set(false);
 		if (!(vote instanceof Vote.Failed)) {
 			this.consecutiveTimeouts.set(0);
+			this.failingSince = null;
 			markAvailable();
 		}
 		if (!this.available.get()) {
@@ -346,9 +358,7 @@ public final class NodeHealth {
 	private void probeLater() {
 		if (!this.closed && !this.paused && this.probing.compareAndSet(false, true)) {
 			long delay = this.backoffNanos;
-			Vote.Failed last = this.lastFailure;
-			this.backoffNanos = nextBackoff(delay,
-					(last == null || last.isUnanswered()) ? MAX_BACKOFF_NANOS : MAX_BACKOFF_IF_RESPONDING_NANOS);
+			this.backoffNanos = nextBackoff(delay, MAX_BACKOFF_NANOS);
 			this.time.schedule(delay, this::runProbe);
 		}
 	}

@@ -36,6 +36,8 @@ final class PendingReleases {
 
 	static final int BATCH = 100;
 
+	static final long MAX_BACKOFF_NANOS = Duration.ofSeconds(2).toNanos();
+
 	private static final Logger logger = BackgroundLogger.of(PendingReleases.class);
 
 	private final String name;
@@ -109,7 +111,7 @@ final class PendingReleases {
 	 */
 	synchronized void resendLater() {
 		if (!this.pending.isEmpty() && this.available.getAsBoolean() && this.timer.set(this.backoffNanos)) {
-			this.backoffNanos = NodeHealth.nextBackoff(this.backoffNanos, NodeHealth.MAX_BACKOFF_NANOS);
+			this.backoffNanos = NodeHealth.nextBackoff(this.backoffNanos, MAX_BACKOFF_NANOS);
 		}
 	}
 

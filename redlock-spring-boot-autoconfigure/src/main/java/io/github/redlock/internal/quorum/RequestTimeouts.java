@@ -126,8 +126,8 @@ public final class RequestTimeouts {
 			}
 			Request overdue = findOverdue();
 			for (int i = 0; i < MAX_FAILURES_PER_TICK && overdue != null; i++) {
-				settle(overdue, new Vote.Failed(FailureReason.TIMEOUT, new TimeoutException("No response from node "
-						+ this.node.name() + " within " + this.timeoutNanos / 1_000_000 + "ms")));
+				settle(overdue, new Vote.Failed(FailureReason.TIMEOUT,
+						new TimeoutException("no response within " + this.timeoutNanos / 1_000_000 + "ms")));
 				overdue = findOverdue();
 			}
 		}

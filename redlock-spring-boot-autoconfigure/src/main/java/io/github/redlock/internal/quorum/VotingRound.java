@@ -2,11 +2,15 @@ package io.github.redlock.internal.quorum;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.redlock.LockAttempt;
 import io.github.redlock.NodeResult;
+import io.github.redlock.NodeResult.Status;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
@@ -210,14 +214,47 @@ public final class VotingRound {
 
 	/** Return the votes received so far. */
 	public synchronized LockAttempt snapshot() {
+		Status granted = (this.command == LockCommand.RELEASE || this.command == LockCommand.RELEASE_LATER)
+				? Status.RELEASED : Status.GRANTED;
 		List<NodeResult> results = new ArrayList<>(this.votes.length);
 		for (int i = 0; i < this.votes.length; i++) {
 			Vote vote = this.votes[i];
 			if (vote != null) {
-				results.add(vote.toResult(this.quorum.nodes.get(i), Duration.ofNanos(this.latencyNanos[i])));
+				results.add(vote.toResult(this.quorum.nodes.get(i), Duration.ofNanos(this.latencyNanos[i]), granted));
 			}
 		}
 		return new LockAttempt(this.votes.length, this.quorum.size, results);
+	}
+
+	/** Describe, for a message, which nodes have not granted the request and why. */
+	public synchronized String describeFailures() {
+		Map<String, String> problems = new LinkedHashMap<>();
+		for (int i = 0; i < this.votes.length; i++) {
+			Vote vote = this.votes[i];
+			if (vote instanceof Vote.Failed failure) {
+				problems.put(this.quorum.nodes.get(i), failure.describe());
+			}
+			else if (vote instanceof Vote.Missing || vote instanceof Vote.Held) {
+				problems.put(this.quorum.nodes.get(i),
+						(vote instanceof Vote.Held) ? "held by another caller" : "key missing");
+			}
+			else if (vote == null && !isDecided()) {
+				problems.put(this.quorum.nodes.get(i), "no response yet");
+			}
+		}
+		return problems.isEmpty() ? "the responses came too late" : group(problems);
+	}
+
+	/**
+	 * Format the problems of nodes, and list the nodes with the same problem together.
+	 */
+	public static String group(Map<String, String> problemsByNode) {
+		Map<String, StringJoiner> nodes = new LinkedHashMap<>();
+		problemsByNode
+			.forEach((node, problem) -> nodes.computeIfAbsent(problem, (key) -> new StringJoiner(", ")).add(node));
+		StringJoiner text = new StringJoiner("; ");
+		nodes.forEach((problem, names) -> text.add(names + ": " + problem));
+		return text.toString();
 	}
 
 	@Override

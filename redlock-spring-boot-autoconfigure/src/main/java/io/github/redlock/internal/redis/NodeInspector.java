@@ -4,15 +4,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 import io.github.redlock.internal.node.Inspectable;
+import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.redis.script.ConnectionFailure;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.internal.redis.script.LockScript;
 import io.github.redlock.internal.redis.script.NodeErrors;
@@ -20,13 +25,14 @@ import io.github.redlock.internal.redis.script.QueryCall;
 import io.github.redlock.internal.redis.script.ScriptCall;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.core.NestedExceptionUtils;
-
 /**
  * Reads the locks of one node over a separate connection, so that a slow or failed
  * inspection never delays or fails a lock request. The connection is opened on first use.
+ * A forced release uses the connection of the lock requests instead.
  */
 final class NodeInspector implements Inspectable {
+
+	private final ScriptLockNode node;
 
 	private final LockKeys keys;
 
@@ -38,8 +44,9 @@ final class NodeInspector implements Inspectable {
 
 	private boolean closed;
 
-	NodeInspector(LockKeys keys, Supplier<Dispatcher> dispatchers, Duration timeout) {
-		this.keys = keys;
+	NodeInspector(ScriptLockNode node, Supplier<Dispatcher> dispatchers, Duration timeout) {
+		this.node = node;
+		this.keys = node.keys;
 		this.dispatchers = dispatchers;
 		this.timeout = timeout;
 	}
@@ -49,8 +56,37 @@ final class NodeInspector implements Inspectable {
 		return inspect(resource, this::send);
 	}
 
+	@Override
+	public CompletableFuture<State> inspectInOrder(String resource) {
+		return inspect(resource, this.node::send);
+	}
+
+	@Override
+	public CompletableFuture<?> revoke(String resource, List<Holder> holders) {
+		String digests = holders.stream().map(Holder::id).distinct().collect(Collectors.joining(" "));
+		// Double the TTL, because a holder may have extended its lock in the meantime.
+		long millis = 2 * holders.stream()
+			.filter((holder) -> holder.kind() != Kind.FOREIGN)
+			.mapToLong(Holder::ttlMillis)
+			.max()
+			.orElse(0);
+		return inspect(resource, this.node::send, digests, Long.toString(millis))
+			.thenRun(() -> notifyNextWaiter(resource));
+	}
+
+	/**
+	 * Make the node notify the next waiter by sending a release request with a random
+	 * lock value. The request cannot release a lock, because no holder has that value.
+	 */
+	private void notifyNextWaiter(String resource) {
+		this.node.send(LockCommand.RELEASE,
+				new LockRequest(List.of(resource), UUID.randomUUID().toString(), Duration.ZERO, LockRequest.NO_TOKEN),
+				(vote) -> {
+				});
+	}
+
 	/** Run {@code inspect.lua}, using the given function to send the script call. */
-	CompletableFuture<State> inspect(String resource, Consumer<ScriptCall> transport, String... arguments) {
+	private CompletableFuture<State> inspect(String resource, Consumer<ScriptCall> transport, String... arguments) {
 		List<String> keys = List.of(this.keys.lockKey(resource), this.keys.queueKey(resource),
 				this.keys.revocationKey(resource));
 		return query(transport, new QueryCall(LockScript.INSPECT, keys, arguments))
@@ -109,7 +145,7 @@ final class NodeInspector implements Inspectable {
 		// Repeat an unanswered query once, because an idle connection may have been
 		// dropped.
 		CompletableFuture<Object> result = call.result.thenCompose((reply) -> {
-			if (!(reply instanceof Vote.Failed failed && NodeErrors.isTimeout(failed.error()))) {
+			if (!(reply instanceof Vote.Failed failed && ConnectionFailure.isTimeout(failed.error()))) {
 				return call.result;
 			}
 			QueryCall second = new QueryCall(call.script, call.keys(), call.arguments().toArray(String[]::new));
@@ -120,7 +156,7 @@ final class NodeInspector implements Inspectable {
 			.unreachable(new TimeoutException("No response within " + this.timeout.toMillis() + "ms"));
 		return result.completeOnTimeout(timedOut, this.timeout.toMillis(), TimeUnit.MILLISECONDS).thenApply((reply) -> {
 			if (reply instanceof Vote.Failed failed) {
-				throw new CompletionException(NestedExceptionUtils.getMostSpecificCause(failed.error()));
+				throw new CompletionException(failed.error());
 			}
 			return QueryCall.texts(reply);
 		});

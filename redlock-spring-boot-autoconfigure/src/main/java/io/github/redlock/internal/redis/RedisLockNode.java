@@ -3,22 +3,15 @@ package io.github.redlock.internal.redis;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.github.redlock.internal.concurrent.SystemTimeSource;
 import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.node.Inspectable;
-import io.github.redlock.internal.node.Inspectable.Holder;
-import io.github.redlock.internal.node.Inspectable.State;
-import io.github.redlock.internal.node.LockCommand;
-import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.MembershipStore;
 import io.github.redlock.internal.node.NotificationSource;
 import io.github.redlock.internal.redis.driver.ClusterConnector;
@@ -55,7 +48,7 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 		Function<Runnable, Dispatcher> dispatchers = (onProgress) -> createDispatcher(connector, settings, keys, check,
 				onProgress);
 		this.dispatcher = dispatchers.apply(() -> this.progressListeners.forEach(Runnable::run));
-		this.inspector = new NodeInspector(keys, () -> dispatchers.apply(() -> {
+		this.inspector = new NodeInspector(this, () -> dispatchers.apply(() -> {
 		}), connectTime.plus(connector.readTimeout()));
 		this.check = check;
 		this.connectTime = connectTime;
@@ -146,41 +139,6 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 	@Override
 	public Inspectable inspector() {
 		return this.inspector;
-	}
-
-	/**
-	 * Report the holders of a resource on this node.
-	 * @param ordered whether the request must follow the lock requests that were sent
-	 */
-	CompletableFuture<State> inspect(String resource, boolean ordered) {
-		return ordered ? this.inspector.inspect(resource, this::send) : this.inspector.inspect(resource);
-	}
-
-	/**
-	 * Delete a lock if one of the given holders still holds it, and keep those holders
-	 * from restoring their keys on this node.
-	 */
-	CompletableFuture<?> revoke(String resource, List<Holder> holders) {
-		String digests = holders.stream().map(Holder::id).distinct().collect(Collectors.joining(" "));
-		// Double the TTL, because a holder may have extended its lock in the meantime.
-		long millis = 2 * holders.stream()
-			.filter((holder) -> holder.kind() != Inspectable.Kind.FOREIGN)
-			.mapToLong(Holder::ttlMillis)
-			.max()
-			.orElse(0);
-		return this.inspector.inspect(resource, this::send, digests, Long.toString(millis))
-			.thenRun(() -> notifyNextWaiter(resource));
-	}
-
-	/**
-	 * Make the node notify the next waiter by sending a release request with a random
-	 * lock value. The request cannot release a lock, because no holder has that value.
-	 */
-	private void notifyNextWaiter(String resource) {
-		send(LockCommand.RELEASE,
-				new LockRequest(List.of(resource), UUID.randomUUID().toString(), Duration.ZERO, LockRequest.NO_TOKEN),
-				(vote) -> {
-				});
 	}
 
 	void closeConnection() {

@@ -2,16 +2,11 @@ package io.github.redlock.internal.redis;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 import io.github.redlock.internal.concurrent.DaemonThreads;
-import io.github.redlock.internal.node.Inspectable.Holder;
-import io.github.redlock.internal.node.Inspectable.State;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.redis.driver.ClusterConnector;
@@ -136,42 +131,6 @@ public final class RedisLockNodes implements AutoCloseable {
 	 */
 	public Optional<String> findSharedServer(Duration timeout) {
 		return this.identities.problem(timeout.toMillis());
-	}
-
-	/**
-	 * Read the lock of a resource on each Redis node, and optionally delete it. The
-	 * holder of a deleted lock detects the loss only when it next extends or releases the
-	 * lock.
-	 * @param nodes the nodes to inspect. Nodes that are not backed by Redis are ignored
-	 * @param free whether to delete the lock
-	 * @return the state of each Redis node before the call, by node name. A future fails
-	 * if its node does not respond in time
-	 */
-	public static Map<String, CompletableFuture<State>> inspect(List<? extends LockNode> nodes, String resource,
-			boolean free) {
-		List<RedisLockNode> redisNodes = nodes.stream()
-			.filter(RedisLockNode.class::isInstance)
-			.map(RedisLockNode.class::cast)
-			.toList();
-		Map<String, CompletableFuture<State>> states = new LinkedHashMap<>();
-		redisNodes.forEach((node) -> states.put(node.name(), node.inspect(resource, free)));
-		if (free) {
-			// Revoke the holders of every node on all nodes. A holder could otherwise
-			// repair its lock from a node that this request does not reach.
-			CompletableFuture<List<Holder>> holders = allHolders(List.copyOf(states.values()));
-			redisNodes.forEach((node) -> states.computeIfPresent(node.name(), (name, state) -> state.thenCompose(
-					(seen) -> holders.thenCompose((all) -> node.revoke(resource, all).thenApply((done) -> seen)))));
-		}
-		return states;
-	}
-
-	/** Collect the holders that the nodes report, ignoring the nodes that fail. */
-	private static CompletableFuture<List<Holder>> allHolders(List<CompletableFuture<State>> states) {
-		return CompletableFuture.allOf(states.toArray(CompletableFuture<?>[]::new))
-			.handle((done, error) -> states.stream()
-				.filter((state) -> !state.isCompletedExceptionally())
-				.flatMap((state) -> state.join().holders().stream())
-				.toList());
 	}
 
 	/**

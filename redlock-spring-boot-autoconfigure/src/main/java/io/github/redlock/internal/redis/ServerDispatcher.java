@@ -17,15 +17,13 @@ import io.github.redlock.internal.concurrent.DaemonThreads;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.redis.Pipeline.Outcome;
+import io.github.redlock.internal.redis.script.ConnectionFailure;
 import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockScript;
 import io.github.redlock.internal.redis.script.NodeErrors;
 import io.github.redlock.internal.redis.script.QueryCall;
 import io.github.redlock.internal.redis.script.ScriptCall;
 import org.jspecify.annotations.Nullable;
-
-import org.springframework.core.NestedExceptionUtils;
-import org.springframework.data.redis.RedisConnectionFailureException;
 
 /**
  * Runs a {@link Pipeline} on a connection to one server. A calling thread only adds its
@@ -134,10 +132,7 @@ final class ServerDispatcher implements Dispatcher {
 				step.run();
 			}
 			catch (RuntimeException | Error ex) {
-				// Use the root cause as the message, because driver messages such as
-				// "Cannot get Jedis connection" do not say why the connection failed.
-				recover(new RedisConnectionFailureException(NestedExceptionUtils.getMostSpecificCause(ex).toString(),
-						ex));
+				recover(ex);
 			}
 		}
 		disconnect();
@@ -299,7 +294,7 @@ final class ServerDispatcher implements Dispatcher {
 
 	/** Discard a failed connection, and either repeat or fail its calls. */
 	private void recover(Throwable error) {
-		boolean replay = locked(() -> this.established) && !NodeErrors.isTimeout(error);
+		boolean replay = locked(() -> this.established) && !ConnectionFailure.isTimeout(error);
 		ServerSession failed = locked(this::detachSession);
 		List<Outcome> outcomes = new ArrayList<>();
 		if (replay) {

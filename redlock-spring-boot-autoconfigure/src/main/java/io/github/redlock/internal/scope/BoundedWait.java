@@ -44,10 +44,10 @@ public final class BoundedWait {
 
 	/** Add the reason for the limit to the exception of a wait that has reached it. */
 	public static LockNotAcquiredException explain(LockNotAcquiredException error) {
-		if (error.getReason() == Reason.INTERRUPTED || error.getReason() == Reason.CLOSED) {
+		if (error.getReason() != Reason.HELD) {
 			return error;
 		}
-		return new LockNotAcquiredException(error.getResources(), error.getReason(), error.getAttempts(),
+		return LockNotAcquiredException.of(error.getResources(), error.getReason(), error.getAttempts(),
 				error.getMessage() + ". Inside a transaction, a caller waits for at most one TTL, because transactions"
 						+ " keep their locks and can deadlock. Acquire the locks before the transaction or in a fixed"
 						+ " order, set a wait time, or set releaseAfterTransaction and fenced to false",

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
@@ -143,11 +144,19 @@ public final class ThreadScopes {
 
 	private void endExpiredLocks(String resource, Deque<List<String>> expired) {
 		for (LockScope scope : scopesOn(resource)) {
-			LockLostException loss = scope.isExpiredLock() ? scope.findLoss() : null;
-			synchronized (expired) {
-				if (loss == null || !scope.stopRunning()) {
-					continue;
-				}
+			if (scope.isExpiredLock()) {
+				endIfLost(scope, resource, expired);
+			}
+		}
+	}
+
+	/**
+	 * End the scope of a lost {@code Lock}, and remember the loss for {@link #unlock}.
+	 */
+	private void endIfLost(LockScope scope, String resource, Deque<List<String>> expired) {
+		LockLostException loss = scope.findLoss();
+		synchronized (expired) {
+			if (loss != null && scope.stopRunning()) {
 				expired.push(List.of(resource, String.valueOf(scope.tag()), String.valueOf(loss.getMessage())));
 				if (expired.size() > MAX_EXPIRED) {
 					expired.removeLast();
@@ -156,6 +165,26 @@ public final class ThreadScopes {
 				scope.discard();
 			}
 		}
+	}
+
+	/** Return the running scopes on a resource that have the given tag. */
+	public Stream<LockScope> lockedBy(String resource, Object tag) {
+		return scopesOn(resource).stream().filter((scope) -> tag.equals(scope.tag()) && scope.isRunning());
+	}
+
+	/**
+	 * Return whether a scope with the given tag has a valid lock, and end the lost ones.
+	 */
+	public boolean isLocked(String resource, Object tag, TransactionHook hook) {
+		List<LockScope> scopes = lockedBy(resource, tag).toList();
+		if (!scopes.isEmpty() && scopes.get(0).handle().isValid()) {
+			return true;
+		}
+		for (LockScope scope : scopes) {
+			hook.exiting();
+			endIfLost(scope, resource, EXPIRED.get());
+		}
+		return false;
 	}
 
 	/**

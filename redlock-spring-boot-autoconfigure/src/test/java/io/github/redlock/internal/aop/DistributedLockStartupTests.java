@@ -177,8 +177,7 @@ class DistributedLockStartupTests {
 
 	static class Milliseconds {
 
-		@DistributedLock(ttlString = "700ms", waitTimeString = "10ms", holdAtLeast = 1, timeUnit = TimeUnit.SECONDS,
-				maxHoldString = "900ms")
+		@DistributedLock(ttlString = "700ms", waitTimeString = "10ms", holdAtLeast = "800ms", maxHold = "900ms")
 		public void run() {
 		}
 
@@ -465,7 +464,7 @@ class DistributedLockStartupTests {
 
 	static class NegativeHoldAtLeast {
 
-		@DistributedLock(holdAtLeast = -1)
+		@DistributedLock(holdAtLeast = "-1ms")
 		public void run() {
 		}
 
@@ -473,7 +472,7 @@ class DistributedLockStartupTests {
 
 	static class ZeroMaxHold {
 
-		@DistributedLock(maxHold = 0)
+		@DistributedLock(maxHold = "0s")
 		public void run() {
 		}
 
@@ -481,7 +480,7 @@ class DistributedLockStartupTests {
 
 	static class MaxHoldBelowHoldAtLeast {
 
-		@DistributedLock(holdAtLeastString = "1m", maxHoldString = "30s")
+		@DistributedLock(holdAtLeast = "1m", maxHold = "30s")
 		public void run() {
 		}
 
@@ -489,15 +488,23 @@ class DistributedLockStartupTests {
 
 	static class HoldAtLeastBeyondTtl {
 
-		@DistributedLock(ttl = 5_000, holdAtLeast = 6_000, autoExtend = false)
+		@DistributedLock(ttl = 5_000, holdAtLeast = "6s", autoExtend = false)
 		public void run() {
 		}
 
 	}
 
-	static class TwoMaxHolds {
+	static class TtlInSeconds {
 
-		@DistributedLock(maxHold = 1_000, maxHoldString = "1s")
+		@DistributedLock(ttl = 3600, autoExtend = false)
+		public void run() {
+		}
+
+	}
+
+	static class MaxHoldWithoutUnit {
+
+		@DistributedLock(maxHold = "3600")
 		public void run() {
 		}
 
@@ -507,10 +514,11 @@ class DistributedLockStartupTests {
 	void rejectsInvalidHoldAtLeastOrMaxHold() {
 		assertRejected(NegativeHoldAtLeast.class, "holdAtLeast", "-1ms", "negative");
 		assertRejected(ZeroMaxHold.class, "maxHold", "0s", "not positive");
-		assertRejected(MaxHoldBelowHoldAtLeast.class, "maxHoldString", "30s",
+		assertRejected(MaxHoldBelowHoldAtLeast.class, "maxHold", "30s",
 				"Make 'maxHold' at least as long as 'holdAtLeast'");
 		assertRejected(HoldAtLeastBeyondTtl.class, "holdAtLeast = 6s", "5s");
-		assertRejected(TwoMaxHolds.class, "maxHoldString");
+		assertRejected(MaxHoldWithoutUnit.class, "maxHold", "has no unit", "3600s");
+		assertRejected(TtlInSeconds.class, "ttl", "means 3600 milliseconds");
 	}
 
 	@Test
@@ -526,7 +534,7 @@ class DistributedLockStartupTests {
 
 	static class HoldAtLeastForAMinute {
 
-		@DistributedLock(holdAtLeastString = "1m")
+		@DistributedLock(holdAtLeast = "1m")
 		public void run() {
 		}
 
@@ -670,7 +678,7 @@ class DistributedLockStartupTests {
 
 	static class UnresolvableMaxHold {
 
-		@DistributedLock(maxHoldString = "${no.such}")
+		@DistributedLock(maxHold = "${no.such}")
 		public void run() {
 		}
 
@@ -683,7 +691,7 @@ class DistributedLockStartupTests {
 		assertRejected(BrokenCondition.class, "condition", "not a valid expression");
 		assertRejected(UnknownRedlock.class, "redlock", "billing", "redlock.sets.billing.nodes");
 		assertRejected(UnresolvableRedlock.class, "redlock", "${no.such}", "Define the property");
-		assertRejected(UnresolvableMaxHold.class, "maxHoldString", "${no.such}", "Define the property");
+		assertRejected(UnresolvableMaxHold.class, "maxHold", "${no.such}", "Define the property");
 	}
 
 	@Test
@@ -849,7 +857,7 @@ class DistributedLockStartupTests {
 
 	static class WaitTimeCoversHoldAtLeast {
 
-		@DistributedLock(waitTime = 500, holdAtLeastString = "500ms", onContention = LockFailurePolicy.SKIP)
+		@DistributedLock(waitTime = 500, holdAtLeast = "500ms", onContention = LockFailurePolicy.SKIP)
 		public void run() {
 		}
 
@@ -955,7 +963,7 @@ class DistributedLockStartupTests {
 
 	static class SkipsForAMinute {
 
-		@DistributedLock(holdAtLeastString = "1m", onContention = LockFailurePolicy.SKIP)
+		@DistributedLock(holdAtLeast = "1m", onContention = LockFailurePolicy.SKIP)
 		public void run() {
 		}
 
@@ -963,7 +971,7 @@ class DistributedLockStartupTests {
 
 	static class SkipsForHalfASecond {
 
-		@DistributedLock(holdAtLeastString = "500ms", onContention = LockFailurePolicy.SKIP)
+		@DistributedLock(holdAtLeast = "500ms", onContention = LockFailurePolicy.SKIP)
 		public void run() {
 		}
 

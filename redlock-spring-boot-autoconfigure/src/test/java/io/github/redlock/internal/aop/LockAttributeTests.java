@@ -124,8 +124,8 @@ class LockAttributeTests {
 	void scheduledLockErrorsUseScheduledLockAttributeNames(Class<?> type) {
 		this.runner.withBean(type).run((context) -> {
 			RedlockConfigurationException failure = (RedlockConfigurationException) context.getStartupFailure();
-			assertThat(failure.getMessage() + failure.getAction()).doesNotContain("@DistributedLock", "String =",
-					"timeUnit", "onContention", "FALLBACK", "waitTime");
+			assertThat(failure.getMessage() + failure.getAction()).doesNotContain("@DistributedLock", "timeUnit",
+					"onContention", "FALLBACK", "waitTime");
 		});
 	}
 
@@ -269,7 +269,7 @@ class LockAttributeTests {
 
 	static class ScheduledBadTtl {
 
-		@ScheduledLock(name = "job", holdAtLeast = "1m", ttl = "soon")
+		@ScheduledLock(name = "job", holdAtLeast = "1m", ttlString = "soon")
 		public void run() {
 		}
 

@@ -544,11 +544,11 @@ class LockPolicyTests {
 
 	static class Bounded {
 
-		@DistributedLock(key = "a", ttl = 9_000, holdAtLeastString = "1m")
+		@DistributedLock(key = "a", ttl = 9_000, holdAtLeast = "1m")
 		public void atLeast() {
 		}
 
-		@DistributedLock(key = "a", ttl = 9_000, maxHoldString = "1m")
+		@DistributedLock(key = "a", ttl = 9_000, maxHold = "1m")
 		public LockHandle atMost(Runnable body) {
 			body.run();
 			return CurrentLock.get();

@@ -266,19 +266,19 @@ class MultipleLocksTests {
 	static class HeldAccounts extends Accounts {
 
 		@Override
-		@DistributedLock(key = "#from", holdAtLeastString = "1m")
+		@DistributedLock(key = "#from", holdAtLeast = "1m")
 		public Object value(String from, String to, Supplier<Object> body) {
 			return super.value(from, to, body);
 		}
 
 		@Override
-		@DistributedLock(key = "#from", holdAtLeastString = "1m")
+		@DistributedLock(key = "#from", holdAtLeast = "1m")
 		public CompletableFuture<Object> future(String from, String to, Supplier<Object> body) {
 			return super.future(from, to, body);
 		}
 
 		@Override
-		@DistributedLock(key = "#from", holdAtLeastString = "1m")
+		@DistributedLock(key = "#from", holdAtLeast = "1m")
 		public Mono<Object> mono(String from, String to, Supplier<Object> body) {
 			return super.mono(from, to, body);
 		}

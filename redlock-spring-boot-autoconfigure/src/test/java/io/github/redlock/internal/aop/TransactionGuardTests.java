@@ -772,7 +772,7 @@ class TransactionGuardTests {
 			return Flux.just("done").doOnNext((value) -> body.run());
 		}
 
-		@DistributedLock(key = "partner", permits = 2, holdAtLeast = 1000, waitTime = 20_000)
+		@DistributedLock(key = "partner", permits = 2, holdAtLeast = "1s", waitTime = 20_000)
 		public void twicePerSecond() {
 		}
 

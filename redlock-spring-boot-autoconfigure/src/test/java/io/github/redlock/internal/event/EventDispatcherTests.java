@@ -165,7 +165,7 @@ class EventDispatcherTests {
 		List<RedlockEvent> events = new ArrayList<>();
 		DefaultRedlock redlock = this.cluster.client((builder) -> builder.name("orders").listener(events::add));
 		LockHandle lock = redlock.acquire("a", TTL);
-		assertThat(redlock.tryAcquire("a", TTL)).isEmpty();
+		assertThat(redlock.tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
 		lock.extend();
 		this.cluster.time().advance(TTL.multipliedBy(2));
 		assertThat(events)

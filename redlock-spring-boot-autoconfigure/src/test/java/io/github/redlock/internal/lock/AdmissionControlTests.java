@@ -133,7 +133,7 @@ class AdmissionControlTests {
 		this.cluster.clearLogs();
 		advance(TTL.dividedBy(3).plus(LATENCY));
 		assertThat(this.cluster.node(0).log()).hasSize(BURST_SIZE);
-		CompletableFuture<?> late = this.redlock.tryAcquireAsync("late", TTL);
+		CompletableFuture<?> late = this.redlock.tryAcquireAsync("late", Duration.ZERO, TTL);
 		advance(LATENCY.multipliedBy(2));
 		assertThat(late).isCompleted();
 		advance(Duration.ofMillis(200));
@@ -144,7 +144,7 @@ class AdmissionControlTests {
 	void queuedAcquisitionFailsWhenItsWaitTimeElapses() {
 		startBurst();
 		this.cluster.nodes().forEach((node) -> node.connecting(true).freeze());
-		CompletableFuture<?> late = this.redlock.tryAcquireAsync("late", TTL);
+		CompletableFuture<?> late = this.redlock.tryAcquireAsync("late", Duration.ZERO, TTL);
 		advance(FakeCluster.COMMAND_TIMEOUT);
 		assertThat(late).isCompletedExceptionally();
 	}

@@ -29,7 +29,7 @@ class BackoffTests {
 	private static Backoff backoff(Long waitMillis, int retryCount) {
 		Duration waitTime = (waitMillis != null) ? Duration.ofMillis(waitMillis) : null;
 		return new Backoff(new LockSettings("", waitTime, retryCount, Duration.ofMillis(200), Duration.ZERO, 0.01,
-				false, Duration.ZERO, null, 1, false), START);
+				false, Duration.ZERO, null, 1, false, null), START);
 	}
 
 	@ParameterizedTest

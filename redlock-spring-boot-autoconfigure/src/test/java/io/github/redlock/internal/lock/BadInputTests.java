@@ -31,7 +31,7 @@ class BadInputTests {
 			DefaultRedlock redlock = cluster.client();
 			String name = input.text();
 			try (LockHandle lock = redlock.acquire(name, TTL)) {
-				assertThat(cluster.client().tryAcquire(name, TTL)).isEmpty();
+				assertThat(cluster.client().tryAcquire(name, Duration.ZERO, TTL)).isEmpty();
 				try (LockHandle other = redlock.acquire(name + "x", TTL)) {
 					assertThat(other.isValid() && lock.isValid()).isTrue();
 				}

@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 
 import io.github.redlock.CurrentLock;
+import io.github.redlock.DistributedReentrantLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException;
@@ -26,7 +27,7 @@ class DefaultLockTests {
 
 	private final DefaultRedlock redlock = this.cluster.client();
 
-	private final Lock lock = this.redlock.getLock("a");
+	private final DistributedReentrantLock lock = this.redlock.getLock("a");
 
 	@AfterEach
 	void assertThreadHoldsNoLock() {
@@ -143,6 +144,31 @@ class DefaultLockTests {
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(this.lock::tryLock);
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(this.lock::unlock);
 		assertThat(this.lock.tryLock()).as("new attempt after unlock").isFalse();
+	}
+
+	@Test
+	void isHeldOnlyByTheThreadThatCanUnlockIt() {
+		this.redlock.run("a", (held) -> assertThat(this.lock.isHeldByCurrentThread()).isFalse());
+		assertThatExceptionOfType(IllegalMonitorStateException.class).isThrownBy(this.lock::fencingToken);
+		this.lock.lock();
+		assertThat(this.lock.isHeldByCurrentThread()).isTrue();
+		assertThat(this.lock.fencingToken()).isEqualTo(CurrentLock.get().fencingToken());
+		assertThat(CompletableFuture.supplyAsync(this.lock::isHeldByCurrentThread).join()).isFalse();
+		this.lock.unlock();
+		assertThat(this.lock.isHeldByCurrentThread()).isFalse();
+	}
+
+	@Test
+	void skippingUnlockOfLostLockLeavesNothingOnTheThread() {
+		this.lock.lock();
+		this.lock.lock();
+		this.cluster.nodes().forEach((node) -> node.hold("a", "theirs", seconds(20)));
+		this.cluster.time().advance(seconds(30));
+		assertThat(this.lock.isHeldByCurrentThread()).isFalse();
+		assertThat(CurrentLock.find()).isEmpty();
+		assertThatExceptionOfType(LockLostException.class).isThrownBy(this.lock::unlock);
+		assertThat(this.lock.tryLock()).isTrue();
+		this.lock.unlock();
 	}
 
 	@Test

@@ -11,16 +11,18 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 import io.github.redlock.LockAttempt;
+import io.github.redlock.LockContentionException;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
+import io.github.redlock.NoQuorumException;
 import io.github.redlock.NodeResult;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.options.AnnotationSupport;
 import io.github.redlock.internal.options.LockRules;
-import io.github.redlock.internal.options.OptionsValidator;
 import io.github.redlock.testing.FakeCluster;
 import io.github.redlock.testing.FakeCluster.Recorder;
 import io.github.redlock.testing.FakeLockNode;
@@ -176,7 +178,7 @@ class DefaultRedlockAcquireTests {
 		Redlock redlock = cluster.client();
 		cluster.node(2).hold("a", "other-client", HOUR);
 		cluster.node(3).hold("a", "other-client", HOUR);
-		assertThat(redlock.tryAcquire("a", TTL)).isEmpty();
+		assertThat(redlock.tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
 		assertThat(cluster.time().elapsed()).isEqualTo(Duration.ofNanos(Backoff.MIN_GRACE_NANOS));
 	}
 
@@ -201,7 +203,7 @@ class DefaultRedlockAcquireTests {
 		cluster.node(0).freeze();
 		cluster.node(1).hold("a", "other-client", HOUR);
 		cluster.node(2).hold("a", "other-client", HOUR);
-		assertThat(redlock.tryAcquire("a", TTL)).isEmpty();
+		assertThat(redlock.tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
 		assertThat(cluster.time().elapsed()).isZero();
 	}
 
@@ -214,9 +216,9 @@ class DefaultRedlockAcquireTests {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster.client();
 		cluster.node(0).hold("a", "other-client", HOUR);
-		cluster.node(1).failWith(new IllegalStateException("LOADING"));
+		cluster.node(1).failWith(FailureReason.UNHEALTHY, new IllegalStateException("LOADING"));
 		cluster.node(2).freeze();
-		LockNotAcquiredException error = failure(() -> redlock.tryAcquire("a", TTL));
+		LockNotAcquiredException error = failure(() -> redlock.tryAcquire("a", Duration.ZERO, TTL));
 		assertThat(error.getReason()).isEqualTo(Reason.NO_QUORUM);
 		assertThat(cluster.time().elapsed()).isEqualTo(FakeCluster.COMMAND_TIMEOUT);
 	}
@@ -284,7 +286,7 @@ class DefaultRedlockAcquireTests {
 		cluster.node(0).freeze();
 		cluster.node(1).hold("a", "other-client", HOUR);
 		cluster.node(2).hold("a", "other-client", HOUR);
-		assertThat(redlock.tryAcquire("a", TTL)).isEmpty();
+		assertThat(redlock.tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
 		cluster.time().advance(ms(1));
 		cluster.node(0).thaw();
 		cluster.time().advance(ms(1));
@@ -402,7 +404,7 @@ class DefaultRedlockAcquireTests {
 		LockNotAcquiredException error = failure(() -> redlock.acquire("a", NO_WAIT.withTtl(TTL)));
 		assertThat(error.getAttempts()).hasSize(1);
 		assertThat(cluster.time().elapsed()).isZero();
-		assertThat(redlock.tryAcquire("a", TTL)).isEmpty();
+		assertThat(redlock.tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
 		assertThat(cluster.time().elapsed()).isZero();
 	}
 
@@ -478,7 +480,7 @@ class DefaultRedlockAcquireTests {
 		assertThat(one).isEqualTo(one).isNotEqualTo(other).hasSameHashCodeAs(one.value());
 		assertThat(redlock.defaultOptions().ttl().orElseThrow()).isEqualTo(Duration.ofSeconds(30));
 		assertThatIllegalArgumentException()
-			.isThrownBy(() -> ((OptionsValidator) redlock).validate(LockOptions.defaults().withTtl(Duration.ZERO)));
+			.isThrownBy(() -> ((AnnotationSupport) redlock).validate(LockOptions.defaults().withTtl(Duration.ZERO)));
 	}
 
 	@Test
@@ -546,7 +548,8 @@ class DefaultRedlockAcquireTests {
 		}
 		assertThatIllegalArgumentException().isThrownBy(() -> redlock.acquire((String) null))
 			.withMessageContaining("one of the resources = null is null or blank");
-		assertThatIllegalArgumentException().isThrownBy(() -> redlock.tryAcquireAsync((String) null, TTL));
+		assertThatIllegalArgumentException()
+			.isThrownBy(() -> redlock.tryAcquireAsync((String) null, Duration.ZERO, TTL));
 		assertThatIllegalArgumentException().isThrownBy(() -> redlock.using((String) null, TTL, (lock) -> ""));
 		assertThat(catchThrowable(() -> redlock.acquire("a", (LockOptions) null))).hasMessageContaining("options");
 		assertThat(catchThrowable(() -> redlock.acquire("a", (Duration) null))).hasMessageContaining("ttl");
@@ -559,19 +562,25 @@ class DefaultRedlockAcquireTests {
 		Redlock redlock = cluster.client();
 		cluster.node(0).hold("a", "other-client", ms(4200));
 		cluster.node(1).hold("a", "other-client", ms(4200));
-		cluster.node(2).failWith(new IllegalStateException("LOADING Redis is loading the dataset in memory"));
+		cluster.node(2)
+			.failWith(FailureReason.UNHEALTHY,
+					new IllegalStateException("LOADING Redis is loading the dataset in memory"));
 		LockNotAcquiredException held = failure(() -> redlock.acquire("a", NO_WAIT.withTtl(TTL)));
 		cluster.time().advance(ms(1));
 		assertThat(held.getReason()).isEqualTo(Reason.HELD);
-		assertThat(held).hasMessageContaining("[a]").hasMessageContaining("node1 HELD (4200ms left)");
+		assertThat(held).isInstanceOf(LockContentionException.class).hasMessageContaining("[a]");
+		assertThat(held.getAttempts().toString()).contains("node1 HELD (4200ms left)");
 		assertThat(held.getAttempts()).singleElement()
 			.extracting(LockAttempt::results)
 			.asInstanceOf(InstanceOfAssertFactories.list(NodeResult.class))
 			.hasSizeGreaterThanOrEqualTo(2);
-		cluster.node(1).failWith(new IllegalStateException("LOADING Redis is loading the dataset in memory"));
+		cluster.node(1)
+			.failWith(FailureReason.UNHEALTHY,
+					new IllegalStateException("LOADING Redis is loading the dataset in memory"));
 		LockNotAcquiredException outage = failure(() -> redlock.acquire("a", NO_WAIT.withTtl(TTL)));
 		assertThat(outage.getReason()).isEqualTo(Reason.NO_QUORUM);
-		assertThat(outage).hasMessageContaining("no quorum")
+		assertThat(outage).isInstanceOf(NoQuorumException.class)
+			.hasMessageContaining("no quorum")
 			.hasRootCauseMessage("LOADING Redis is loading the dataset in memory");
 	}
 
@@ -614,10 +623,10 @@ class DefaultRedlockAcquireTests {
 		Redlock redlock = cluster.client();
 		cluster.nodes().forEach((node) -> node.latency(ms(10), ms(10)));
 		Thread.currentThread().interrupt();
-		assertThat(redlock.tryAcquire("a", TTL)).isPresent();
+		assertThat(redlock.tryAcquire("a")).isPresent();
 		assertThat(Thread.interrupted()).as("interrupt flag").isTrue();
 		cluster.time().schedule(ms(5).toNanos(), () -> Thread.currentThread().interrupt());
-		assertThat(redlock.tryAcquire("a", TTL)).isEmpty();
+		assertThat(redlock.tryAcquire("a")).isEmpty();
 		assertThat(Thread.interrupted()).isTrue();
 	}
 
@@ -627,7 +636,7 @@ class DefaultRedlockAcquireTests {
 		LockOptions waitingOptions = LockOptions.builder().waitTime(Duration.ofSeconds(2)).build();
 		Redlock redlock = cluster.client((builder) -> builder.defaults(waitingOptions));
 		cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofSeconds(3)));
-		assertThat(redlock.tryAcquire("a", TTL)).isEmpty();
+		assertThat(redlock.tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
 		assertThat(cluster.time().elapsed()).isZero();
 		assertThat(redlock.tryAcquire(List.of("a"), waitingOptions.withTtl(TTL))).isEmpty();
 		assertThat(cluster.time().elapsed()).isBetween(Duration.ofSeconds(2), ms(2200));
@@ -651,11 +660,11 @@ class DefaultRedlockAcquireTests {
 		Redlock redlock = cluster.client();
 		cluster.node(0).hold("b", "other-client", HOUR);
 		cluster.node(1).hold("b", "other-client", HOUR);
-		assertThat(redlock.tryAcquire("b", TTL)).as("the holder has a bare quorum").isEmpty();
+		assertThat(redlock.tryAcquire("b", Duration.ZERO, TTL)).as("the holder has a bare quorum").isEmpty();
 		assertThat(cluster.time().elapsed()).isZero();
 		cluster.node(0).hold("a", "other-client", ms(5));
 		cluster.node(1).hold("a", "third-client", ms(5));
-		assertThat(redlock.tryAcquire("a", TTL)).isPresent();
+		assertThat(redlock.tryAcquire("a", Duration.ZERO, TTL)).isPresent();
 		assertThat(cluster.node(2).valueOf("b")).isNull();
 	}
 
@@ -770,7 +779,7 @@ class DefaultRedlockAcquireTests {
 		CompletableFuture<LockHandle> won = redlock.acquireAsync("a", TTL);
 		cluster.time().advance(ms(1));
 		assertThat(won).isCompletedWithValueMatching(LockHandle::isValid);
-		CompletableFuture<Optional<LockHandle>> empty = redlock.tryAcquireAsync("a", TTL);
+		CompletableFuture<Optional<LockHandle>> empty = redlock.tryAcquireAsync("a", Duration.ZERO, TTL);
 		CompletableFuture<LockHandle> lost = redlock.acquireAsync("a", TTL);
 		cluster.time().advance(Duration.ofSeconds(2));
 		assertThat(empty).isCompletedWithValue(Optional.empty());
@@ -820,19 +829,19 @@ class DefaultRedlockAcquireTests {
 			.retryJitter(Duration.ZERO)
 			.build();
 		LockNotAcquiredException error = failure(() -> redlock.acquire("a", options.withTtl(TTL)));
-		assertThat(error).hasMessageContaining("(20 attempt(s)");
+		assertThat(error).hasMessageContaining("after 950ms");
 		assertThat(error.getAttempts()).extracting((attempt) -> attempt.results().get(0).detail())
 			.containsExactly("10000ms left", "9250ms left", "9200ms left", "9150ms left", "9100ms left", "9050ms left");
 	}
 
 	@Test
-	void exceptionReportsAttemptCountAndElapsedTime() {
-		FakeCluster cluster = new FakeCluster(3);
+	void rejectedRequestIsNeitherContentionNorOutage() {
+		FakeCluster cluster = new FakeCluster(1);
 		Redlock redlock = cluster.client();
-		cluster.nodes().forEach((node) -> node.hold("a", "other-client", HOUR));
-		LockOptions options = LockOptions.builder().retryCount(2).retryDelay(ms(50)).retryJitter(Duration.ZERO).build();
-		assertThat(failure(() -> redlock.acquire("a", options.withTtl(TTL))))
-			.hasMessageContaining("(3 attempt(s) in 100ms");
+		cluster.node(0).failWith(FailureReason.REJECTED, new IllegalStateException("WRONGTYPE"));
+		assertThat(failure(() -> redlock.acquire("a"))).isExactlyInstanceOf(LockNotAcquiredException.class)
+			.hasFieldOrPropertyWithValue("reason", Reason.ERROR)
+			.hasMessageContaining("node0: WRONGTYPE");
 	}
 
 	@Test
@@ -938,7 +947,7 @@ class DefaultRedlockAcquireTests {
 		cluster.node(slow).latency(Duration.ZERO, ms(30));
 		cluster.nodes().forEach((node) -> node.hold("a", "competitor on " + node.name(), ms(20)));
 		cluster.node(slow).delete("a");
-		assertThat(redlock.tryAcquire("a", TTL)).isPresent();
+		assertThat(redlock.tryAcquire("a", Duration.ZERO, TTL)).isPresent();
 	}
 
 }

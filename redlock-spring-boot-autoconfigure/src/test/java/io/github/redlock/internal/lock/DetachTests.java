@@ -87,7 +87,7 @@ class DetachTests {
 		advance(5000);
 		assertThat(lock.lost().toCompletableFuture()).isNotDone();
 		assertThat(this.recorder.events()).containsExactly("acquired [a]", "released [a] true");
-		assertThat(this.second.tryAcquire("a", TTL)).isEmpty();
+		assertThat(this.second.tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
 		assertThat(this.second.resume(reference).isValid()).isTrue();
 	}
 

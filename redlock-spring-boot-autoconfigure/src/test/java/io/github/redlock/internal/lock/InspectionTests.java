@@ -7,6 +7,7 @@ import java.util.stream.IntStream;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockInfo;
+import io.github.redlock.LockLostException;
 import io.github.redlock.LockMode;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
@@ -14,6 +15,8 @@ import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
 import io.github.redlock.internal.memory.InMemoryNodes;
 import io.github.redlock.internal.node.Inspectable;
+import io.github.redlock.internal.node.Inspectable.Page;
+import io.github.redlock.internal.node.Inspectable.State;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.node.LockRequest;
@@ -28,6 +31,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
 
 /** Tests for {@link Inspection} with in-memory nodes. */
 class InspectionTests {
@@ -105,19 +111,10 @@ class InspectionTests {
 
 	@Test
 	void failsInsteadOfReturningIncompleteResultWhenScanDoesNotEnd() {
-		Inspectable endless = new Inspectable() {
-
-			@Override
-			public CompletableFuture<State> inspect(String resource) {
-				return CompletableFuture.completedFuture(new State(List.of(), 0));
-			}
-
-			@Override
-			public CompletableFuture<Page> scan(String prefix) {
-				return CompletableFuture.completedFuture(new Page(List.of(), () -> scan(prefix)));
-			}
-
-		};
+		Inspectable endless = mock();
+		given(endless.inspect(any())).willReturn(CompletableFuture.completedFuture(new State(List.of(), 0)));
+		given(endless.scan(""))
+			.willAnswer((call) -> CompletableFuture.completedFuture(new Page(List.of(), () -> endless.scan(""))));
 		VirtualTime time = new VirtualTime();
 		LockNode node = new FakeLockNode("node", time) {
 
@@ -140,6 +137,19 @@ class InspectionTests {
 		assertThatIllegalArgumentException().isThrownBy(() -> this.first.findLocks("", 10_001));
 		this.first.close();
 		assertThatIllegalStateException().isThrownBy(() -> this.first.inspect("a"));
+	}
+
+	@Test
+	void forcedReleaseFreesLockOfOtherInstance() {
+		LockHandle lock = this.first.acquire("a");
+		this.memory.fail();
+		assertThatExceptionOfType(RedlockException.class).isThrownBy(() -> this.second.forceRelease("a"))
+			.withMessageContaining("may still be locked");
+		this.memory.recover();
+		assertThat(this.second.forceRelease("a")).isTrue();
+		assertThat(this.second.forceRelease("a")).isFalse();
+		assertThat(this.second.tryAcquire("a")).isPresent();
+		assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::extend);
 	}
 
 	@Test

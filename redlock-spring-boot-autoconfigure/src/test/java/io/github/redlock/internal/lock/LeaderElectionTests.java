@@ -17,6 +17,7 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
+import io.github.redlock.RedlockStatus.ElectionStatus;
 import io.github.redlock.internal.concurrent.SystemTimeSource;
 import io.github.redlock.internal.concurrent.TimeSource;
 import io.github.redlock.internal.memory.InMemoryNodes;
@@ -123,23 +124,82 @@ class LeaderElectionTests {
 	}
 
 	@Test
-	void leadershipEndsAsSoonAsLockValidityEnds() throws Exception {
+	void leadershipEndsAThirdOfTheTtlBeforeExpiryWithoutTimer() throws Exception {
 		AtomicLong skipped = new AtomicLong();
 		SystemTimeSource system = this.opened.add(new SystemTimeSource());
 		TimeSource time = mock(TimeSource.class, delegatesTo(system));
 		willAnswer((call) -> system.nanoTime() + skipped.get()).given(time).nanoTime();
 		LeaderElection election = start(client(new RedlockAssembler().time(time)), "a");
 		expect("a elected");
-		skipped.set(Duration.ofSeconds(30).toNanos());
+		this.memory.fail();
+		skipped.set(Duration.ofSeconds(10).toNanos());
+		assertThat(election.isLeader()).isTrue();
+		skipped.set(Duration.ofSeconds(20).toNanos());
 		assertThat(election.isLeader()).isFalse();
 	}
 
 	@Test
+	void leaderThatCannotRenewIsRevokedWhileItsLockIsValid() throws Exception {
+		AtomicReference<LockHandle> handle = new AtomicReference<>();
+		LeaderElection election = this.redlock.getLeaderElection("job",
+				LockOptions.defaults().withTtl(Duration.ofSeconds(3)));
+		election.revocationMargin(Duration.ofMillis(1500)).onElected((lock) -> {
+			handle.set(lock);
+			this.memory.fail();
+			new CountDownLatch(1).await();
+		})
+			.onRevoked(() -> this.events.add("valid " + handle.get().isValid() + ", leader " + election.isLeader()))
+			.start();
+		expect("valid true, leader false");
+	}
+
+	@Test
+	void leaderDetectsMissingKeysLongBeforeItsNextRegularRenewal() throws Exception {
+		start(client(new RedlockAssembler().defaultTtl(Duration.ofHours(1)).extendAfter(0.9)), "a");
+		expect("a elected");
+		this.memory.free("job");
+		expect("a revoked", "a elected");
+	}
+
+	@Test
+	void resignedLeaderRemainsCandidateBehindTheOthers() throws Exception {
+		LeaderElection first = start(client(new RedlockAssembler().owner("first")), "a");
+		expect("a elected");
+		LeaderElection second = start(client(new RedlockAssembler().owner("second")), "b");
+		await().until(() -> this.redlock.inspect("job").orElseThrow().waiters() == 1);
+		second.resign();
+		assertThat(second.currentLeader()).hasValue("first");
+		first.resign();
+		assertThat(first.isLeader()).isFalse();
+		expect("a revoked", "b elected");
+		assertThat(first.currentLeader()).hasValue("second");
+		second.stop();
+		expect("b revoked", "a elected");
+	}
+
+	@Test
+	void stoppedElectionCanBeStartedAgain() throws Exception {
+		LeaderElection election = start(this.redlock, "a");
+		for (int i = 0; i < 3; i++) {
+			expect("a elected");
+			election.stop();
+			expect("a revoked");
+			assertThat(election.currentLeader()).isEmpty();
+			assertThat(this.redlock.status().elections()).containsExactly(new ElectionStatus("job", false, false));
+			election.start();
+		}
+		election.close();
+		assertThat(this.redlock.status().elections()).isEmpty();
+	}
+
+	@Test
 	void candidateIsElectedAgainAfterOutage() throws Exception {
-		LeaderElection election = start(client(new RedlockAssembler().defaultTtl(Duration.ofSeconds(1))), "a");
+		DefaultRedlock client = client(new RedlockAssembler().defaultTtl(Duration.ofSeconds(1)));
+		LeaderElection election = start(client, "a");
 		expect("a elected");
 		this.memory.fail();
 		expect("a revoked");
+		await().until(() -> client.countHeld() == 0);
 		assertThat(LogCapture.during(() -> await().during(Duration.ofMillis(1200)).until(() -> !election.isLeader())))
 			.isEmpty();
 		this.memory.recover();
@@ -151,6 +211,7 @@ class LeaderElectionTests {
 		Redlock limited = client(new RedlockAssembler().defaults(LockOptions.builder()
 			.maxHold(Duration.ofMillis(50))
 			.waitTime(Duration.ZERO)
+			.failFastAfter(Duration.ZERO)
 			.autoExtend(false)
 			.build()));
 		LeaderElection first = start(limited, "a");
@@ -234,6 +295,8 @@ class LeaderElectionTests {
 		}
 		LeaderElection election = this.redlock.getLeaderElection("job").onRevoked(this.events::clear);
 		assertThatIllegalStateException().isThrownBy(() -> election.onRevoked(this.events::clear));
+		assertThatIllegalArgumentException().isThrownBy(() -> election.revocationMargin(Duration.ofSeconds(16)))
+			.withMessageContaining("revocationMargin = 16s is longer than 15s");
 		election.start();
 		assertThatIllegalStateException().isThrownBy(() -> election.onElected(LockHandle::close));
 		this.redlock.close();

@@ -317,7 +317,7 @@ class LockExtensionTests {
 		this.cluster.nodes().forEach((node) -> node.ask(LockCommand.ACQUIRE, late));
 		advance(ms(400));
 		assertThat(lock.isValid()).isTrue();
-		assertThat(this.cluster.client().tryAcquire("a", TTL)).isEmpty();
+		assertThat(this.cluster.client().tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
 	}
 
 	@Test
@@ -346,11 +346,11 @@ class LockExtensionTests {
 		Redlock second = this.cluster.client();
 		for (int i = 0; i < 900; i++) {
 			advance(ms(100));
-			assertThat(second.tryAcquire("a", TTL)).isEmpty();
+			assertThat(second.tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
 		}
 		assertThat(lock.isValid()).isTrue();
 		assertThat(lock.release()).isTrue();
-		assertThat(second.tryAcquire("a", TTL)).isPresent();
+		assertThat(second.tryAcquire("a", Duration.ZERO, TTL)).isPresent();
 	}
 
 	@Test
@@ -533,7 +533,7 @@ class LockExtensionTests {
 		lock.extendAsync(ms(60_000));
 		advance(ms(1500));
 		this.cluster.node(1).refuse(false);
-		boolean second = this.cluster.client().tryAcquire("a", TTL).isPresent();
+		boolean second = this.cluster.client().tryAcquire("a", Duration.ZERO, TTL).isPresent();
 		assertThat(lock.isValid() && second).as("two holders").isFalse();
 	}
 
@@ -656,8 +656,8 @@ class LockExtensionTests {
 		this.cluster.node(1).refuse(true);
 		advance(TTL);
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> lock.ensureValid())
-			.withMessageContainingAll("before an extension was confirmed (2 of 3 nodes required", "node0 FAILED",
-					"node1 FAILED", "node2 GRANTED");
+			.withMessageContainingAll("before an extension was confirmed (node0, node1: connection refused)",
+					"increase the TTL");
 		FakeCluster other = new FakeCluster(3);
 		LockHandle notExtended = other.client().acquire("b", LockOptions.builder().ttl(TTL).autoExtend(false).build());
 		other.time().advance(TTL);

@@ -34,7 +34,7 @@ public final class LockFixtures {
 	}
 
 	static LockSettings retrying(Duration delay, Duration jitter) {
-		return new LockSettings("", null, 0, delay, jitter, 0.01, true, Duration.ZERO, null, 1, false);
+		return new LockSettings("", null, 0, delay, jitter, 0.01, true, Duration.ZERO, null, 1, false, null);
 	}
 
 	/** Create a {@link LockContext} that runs callbacks on the calling thread. */

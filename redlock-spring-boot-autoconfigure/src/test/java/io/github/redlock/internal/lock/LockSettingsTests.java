@@ -18,7 +18,7 @@ class LockSettingsTests {
 
 	private static LockSettings settings(@Nullable Long waitMillis, int retryCount) {
 		return new LockSettings("", (waitMillis != null) ? Duration.ofMillis(waitMillis) : null, retryCount,
-				Duration.ofMillis(200), Duration.ofMillis(50), 0.01, true, Duration.ZERO, null, 1, false);
+				Duration.ofMillis(200), Duration.ofMillis(50), 0.01, true, Duration.ZERO, null, 1, false, null);
 	}
 
 	/**
@@ -46,7 +46,7 @@ class LockSettingsTests {
 	void maximumRetryCountDoesNotOverflowMaxWait() {
 		assertThat(settings(null, Integer.MAX_VALUE).maxWaitNanos()).isPositive();
 		assertThat(new LockSettings("", null, Integer.MAX_VALUE, Duration.ofDays(3650), Duration.ZERO, 0.01, true,
-				Duration.ZERO, null, 1, false)
+				Duration.ZERO, null, 1, false, null)
 			.maxWaitNanos()).isEqualTo(Nanos.FOREVER);
 	}
 
@@ -72,7 +72,7 @@ class LockSettingsTests {
 	@Test
 	void rejectsMinimumHoldTimeAboveTtlWithoutAutoExtension() {
 		LockSettings kept = new LockSettings("", null, 0, Duration.ZERO, Duration.ZERO, 0.01, false,
-				Duration.ofSeconds(10), null, 1, false);
+				Duration.ofSeconds(10), null, 1, false, null);
 		assertThatNoException().isThrownBy(() -> kept.check(Duration.ofSeconds(10)));
 		assertThatIllegalArgumentException().isThrownBy(() -> kept.check(Duration.ofMillis(9999)))
 			.withMessageContaining("holdAtLeast");

@@ -297,7 +297,7 @@ class RaceChecks {
 		private final LockContext client;
 
 		private final LockSettings settings = new LockSettings("", Duration.ofSeconds(5), 0, Duration.ofMillis(100),
-				Duration.ZERO, 0.01, false, Duration.ZERO, null, 1, false);
+				Duration.ZERO, 0.01, false, Duration.ZERO, null, 1, false, null);
 
 		private final Lease lease;
 

@@ -8,7 +8,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.github.redlock.LockOptions;
-import io.github.redlock.internal.options.OptionsValidator;
+import io.github.redlock.internal.options.AnnotationSupport;
 import io.github.redlock.internal.quorum.TtlValidator;
 import io.github.redlock.testing.FakeCluster;
 import org.junit.jupiter.api.AfterEach;
@@ -49,11 +49,11 @@ class ShortTtlWarningTests {
 	@Test
 	void warnsOncePerShortTtl() {
 		DefaultRedlock redlock = this.cluster.client();
-		((OptionsValidator) redlock)
+		((AnnotationSupport) redlock)
 			.validate(LockOptions.defaults().withTtl(FakeCluster.COMMAND_TIMEOUT.multipliedBy(3)));
 		assertThat(loggedTtlMillis()).isEmpty();
 		for (int i = 0; i < 2; i++) {
-			((OptionsValidator) redlock).validate(LockOptions.defaults().withTtl(Duration.ofMillis(599)));
+			((AnnotationSupport) redlock).validate(LockOptions.defaults().withTtl(Duration.ofMillis(599)));
 			redlock.acquire("a", Duration.ofMillis(598)).release();
 		}
 		assertThat(loggedTtlMillis()).containsExactly(599L, 598L);
@@ -63,7 +63,7 @@ class ShortTtlWarningTests {
 	void limitsNumberOfWarnings() {
 		DefaultRedlock redlock = this.cluster.client();
 		for (int millis = 100; millis < 200; millis++) {
-			((OptionsValidator) redlock).validate(LockOptions.defaults().withTtl(Duration.ofMillis(millis)));
+			((AnnotationSupport) redlock).validate(LockOptions.defaults().withTtl(Duration.ofMillis(millis)));
 		}
 		assertThat(loggedTtlMillis()).hasSize(20);
 	}

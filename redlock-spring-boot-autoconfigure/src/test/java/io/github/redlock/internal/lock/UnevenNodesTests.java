@@ -54,7 +54,7 @@ class UnevenNodesTests {
 		raiseCounterContinuously();
 		for (int i = 0; i < 20; i++) {
 			long before = this.cluster.node(0).fencingCounterOf("a");
-			try (LockHandle lock = this.redlock.tryAcquire("a", TTL).orElseThrow()) {
+			try (LockHandle lock = this.redlock.tryAcquire("a", Duration.ZERO, TTL).orElseThrow()) {
 				assertThat(lock.fencingToken()).isStrictlyBetween(before, this.cluster.time().wallClockMicros());
 			}
 		}

@@ -137,7 +137,7 @@ class UserCodeThreadTests {
 			test.advance(Duration.ofSeconds(3));
 		}));
 		scenarios.add(new Scenario("tryAcquireAsync", (test, redlock) -> {
-			redlock.tryAcquireAsync("a", TTL).thenRun(test::userCode);
+			redlock.tryAcquireAsync("a", Duration.ZERO, TTL).thenRun(test::userCode);
 			test.advance(TICK);
 		}));
 		scenarios.add(new Scenario("dependent stage without an executor", (test, redlock) -> {
@@ -186,7 +186,7 @@ class UserCodeThreadTests {
 		events.add(new Scenario("acquired", (test, redlock) -> redlock.acquire("a", TTL)));
 		events.add(new Scenario("acquireFailed", (test, redlock) -> {
 			test.holdOnAllNodes();
-			redlock.tryAcquire("a", TTL);
+			redlock.tryAcquire("a", Duration.ZERO, TTL);
 		}));
 		events.add(new Scenario("extended", (test, redlock) -> redlock.acquire("a", TTL).extend(TTL)));
 		events.add(new Scenario("lost", (test, redlock) -> {

@@ -79,7 +79,7 @@ class InMemoryLocksTests {
 	void locksAreExclusiveAndFencingTokensIncrease() {
 		run((redlock, locks, service) -> {
 			LockHandle first = redlock.acquire("a", TTL);
-			assertThat(redlock.tryAcquire("a", TTL)).isEmpty();
+			assertThat(redlock.tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
 			assertThat(locks.isHeld("a")).isTrue();
 			first.release();
 			assertThat(locks.isHeld("a")).isFalse();

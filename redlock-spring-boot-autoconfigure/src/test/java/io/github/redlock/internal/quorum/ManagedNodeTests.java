@@ -136,7 +136,7 @@ class ManagedNodeTests {
 		assertThat(this.votes).isEmpty();
 		this.time.advance(Duration.ofNanos(1));
 		assertThat(failure(0).reason()).isEqualTo(FailureReason.TIMEOUT);
-		assertThat(failure(0).error()).hasMessageContaining("node").hasMessageContaining("200ms");
+		assertThat(failure(0).error()).hasMessage("no response within 200ms");
 	}
 
 	@Test
@@ -464,8 +464,8 @@ class ManagedNodeTests {
 		send(LockCommand.ACQUIRE, "v1");
 		this.time.advance(Duration.ofSeconds(60));
 		// The acquire request and each failed probe produce one error event. Probes are
-		// sent at 0, 0.1, 0.3, 0.7, 1.5 and 3.1 seconds, and then every 2 seconds.
-		assertThat(this.recorder.events("nodeError")).hasSizeBetween(30, 36);
+		// sent at 0, 0.1, 0.3 and 0.7 seconds, and then every 500ms.
+		assertThat(this.recorder.events("nodeError")).hasSizeBetween(120, 126);
 		assertThat(this.time.scheduled()).isEqualTo(1);
 	}
 
@@ -479,7 +479,7 @@ class ManagedNodeTests {
 			send(flapping, LockCommand.ACQUIRE, request("a", "v" + i), this.votes::add);
 			this.time.advance(ms(1));
 		}
-		assertThat(this.recorder.events("nodeDown")).hasSizeBetween(5, 12);
+		assertThat(this.recorder.events("nodeDown")).hasSizeBetween(20, 26);
 		assertThat(this.time.scheduled()).isLessThanOrEqualTo(2);
 	}
 

@@ -48,8 +48,7 @@ class NodeHealthTests {
 		});
 		assertThat(warnings).containsExactly(
 				"Redis node n1 is unavailable: out of memory (OOM). redlock: 2 of 3 nodes available, quorum 2.",
-				"Redis node n1 is unavailable: no response (java.lang.IllegalStateException: refused) (gone)."
-						+ " redlock: 2 of 3 nodes available, quorum 2.",
+				"Redis node n1 is unavailable: refused. redlock: 2 of 3 nodes available, quorum 2.",
 				"Redis node n1 is unavailable: out of memory (OOM). redlock: 2 of 3 nodes available, quorum 2.");
 	}
 

@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.github.redlock.internal.lock.LockFixtures;
+import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
 import org.junit.jupiter.api.Test;
 
@@ -52,6 +54,14 @@ class VotingRoundTests {
 		this.round.vote(2, HELD, 3);
 		assertThat(this.notifiedVotes).containsExactly(0, 1);
 		assertThat(this.round.isComplete()).isTrue();
+	}
+
+	@Test
+	void confirmedReleaseIsNotListedAsGranted() {
+		VotingRound release = new VotingRound(LockFixtures.quorum(1), LockCommand.RELEASE, LockRequest.NOTHING,
+				new Lease(LockRequest.NOTHING, 0, 1), 0, null);
+		release.vote(0, Vote.Granted.INSTANCE, 0);
+		assertThat(release.toString()).contains("n0 RELEASED");
 	}
 
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
+import io.github.redlock.internal.node.Inspectable;
 import io.github.redlock.internal.node.Inspectable.Holder;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockNode;
@@ -114,9 +115,13 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 	void inspectsAndForceReleasesKeyWithLargeForeignValue() {
 		this.jedis.set("redlock:a", "owner:" + "x".repeat(1 << 20));
 		RedisLockNode node = (RedisLockNode) node();
-		assertThat(node.inspect("a", false).join().holders()).extracting(Holder::owner).containsExactly("");
-		assertThat(RedisLockNodes.inspect(List.of(node), "a", true).get(node.name()).join().holders()).hasSize(1);
-		assertThat(node.inspect("a", false).join().holders()).isEmpty();
+		assertThat(node.inspector().inspect("a").join().holders()).extracting(Holder::owner).containsExactly("");
+		forceRelease(node.inspector()).join();
+		assertThat(node.inspector().inspect("a").join().holders()).isEmpty();
+	}
+
+	private static CompletableFuture<?> forceRelease(Inspectable node) {
+		return node.inspectInOrder("a").thenCompose((state) -> node.revoke("a", state.holders()));
 	}
 
 	@Test
@@ -127,9 +132,9 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 		// Run the acquire and release scripts once to cache them on the server. No later
 		// command then has to be resent because of an uncached script.
 		await(node.ask(LockCommand.RELEASE, new LockRequest(List.of("b"), "v0", TTL, 1)));
-		node.inspect("a", false).join();
+		node.inspector().inspect("a").join();
 		server.freeze();
-		CompletableFuture<?> freed = RedisLockNodes.inspect(List.of(node), "a", true).get(node.name());
+		CompletableFuture<?> freed = forceRelease(node.inspector());
 		node.ask(LockCommand.RELEASE, first);
 		CompletableFuture<Vote> next = node.ask(LockCommand.ACQUIRE, new LockRequest(List.of("a"), "v2", TTL, 2));
 		server.thaw();

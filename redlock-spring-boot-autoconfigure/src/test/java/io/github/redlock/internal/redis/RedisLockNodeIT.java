@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
+import io.github.redlock.NodeResult;
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.node.LockCommand;
@@ -150,7 +151,8 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 		Vote vote = await(node().ask(LockCommand.ACQUIRE, request("v1", "a")));
 		assertThat(vote).isInstanceOf(Vote.Held.class);
 		assertThat(((Vote.Held) vote).remaining()).isEqualTo(Vote.Held.WITHOUT_EXPIRY);
-		assertThat(vote.toResult("n", Duration.ZERO)).hasToString("n HELD (without expiry) after 0ms");
+		assertThat(vote.toResult("n", Duration.ZERO, NodeResult.Status.GRANTED))
+			.hasToString("n HELD (without expiry) after 0ms");
 	}
 
 	@Test

@@ -105,7 +105,7 @@ class SecuredNodeIT {
 			redlock.acquire("a", Duration.ofSeconds(30)).close();
 			assertThat(jedis.clientKill(new ClientKillParams().type(ClientType.NORMAL))).isPositive();
 		}
-		LockHandle lock = redlock.tryAcquire("a", Duration.ofSeconds(30)).orElseThrow();
+		LockHandle lock = redlock.tryAcquire("a", Duration.ZERO, Duration.ofSeconds(30)).orElseThrow();
 		assertThat(lock.release()).isTrue();
 	}
 
@@ -138,10 +138,12 @@ class SecuredNodeIT {
 		redlock.acquire("a", Duration.ofSeconds(30)).close();
 		proxy.swallow();
 		assertThatExceptionOfType(LockNotAcquiredException.class)
-			.isThrownBy(() -> redlock.tryAcquire("b", Duration.ofSeconds(30)));
+			.isThrownBy(() -> redlock.tryAcquire("b", Duration.ZERO, Duration.ofSeconds(30)));
 		await().atMost(Duration.ofSeconds(20))
 			.ignoreExceptionsInstanceOf(LockNotAcquiredException.class)
-			.until(() -> redlock.tryAcquire("c", Duration.ofSeconds(30)).map(LockHandle::release).isPresent());
+			.until(() -> redlock.tryAcquire("c", Duration.ZERO, Duration.ofSeconds(30))
+				.map(LockHandle::release)
+				.isPresent());
 	}
 
 	/** By default, Jedis does not verify the hostname in a certificate. */
@@ -199,7 +201,8 @@ class SecuredNodeIT {
 			proxy.hold();
 			DefaultRedlock redlock = this.opened
 				.add(new RedlockAssembler().nodes(List.of(node(proxy.port(), tls))).build());
-			CompletableFuture<Optional<LockHandle>> attempt = redlock.tryAcquireAsync("a", Duration.ofSeconds(30));
+			CompletableFuture<Optional<LockHandle>> attempt = redlock.tryAcquireAsync("a", Duration.ZERO,
+					Duration.ofSeconds(30));
 			await().during(Duration.ofMillis(600)).until(() -> !attempt.isDone());
 			proxy.unblock();
 			assertThat(attempt.get(20, TimeUnit.SECONDS)).isPresent();

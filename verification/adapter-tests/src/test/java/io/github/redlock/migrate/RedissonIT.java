@@ -1,15 +1,15 @@
 package io.github.redlock.migrate;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
 
 import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
-import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.testing.RedisServer;
 import org.junit.jupiter.api.AfterAll;
@@ -19,11 +19,13 @@ import org.redisson.Redisson;
 import org.redisson.api.RLock;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
+import org.redisson.spring.data.connection.RedissonConnectionFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 
-/** Verifies the examples in the Redisson migration guide. */
+/** Verifies the steps and claims of the Redisson migration guide. */
 class RedissonIT extends AbstractMigrationIT {
 
 	private static RedisServer server;
@@ -101,40 +103,48 @@ class RedissonIT extends AbstractMigrationIT {
 		}
 	}
 
-	private final List<String> payments = new ArrayList<>();
-
-	private void pay(long token) {
-		this.payments.add((token > 0) ? "paid" : "missing token");
-	}
-
-	private void lockAndUnlock(Redlock redlock) {
-		Lock lock = redlock.getLock("order:42");
-		lock.lock();
-		try {
-			pay(CurrentLock.get().fencingToken());
+	@Test
+	void applicationBehavesTheSameAfterMigration() {
+		RedissonClient redisson = redisson();
+		try (Redlock first = onConnectionOf(redisson); Redlock second = onConnectionOf(redisson)) {
+			verify(new RedissonShop(redisson), new RedissonShop(redisson));
+			verify(new RedlockShop(first), new RedlockShop(second));
 		}
 		finally {
-			lock.unlock();
+			redisson.shutdown();
 		}
 	}
 
-	private void waitWithALease(Redlock redlock) {
-		LockOptions options = LockOptions.builder().waitTime(Duration.ofSeconds(5)).build();
-		Optional<LockHandle> lock = redlock.tryAcquire(List.of("order:42"), options.withTtl(Duration.ofSeconds(10)));
-		lock.ifPresent((held) -> {
-			try (held) {
-				pay(held.fencingToken());
-			}
-		});
+	private static void verify(Shop shop, Shop other) {
+		List<String> steps = new CopyOnWriteArrayList<>();
+		assertWaits(shop::pay, other::pay);
+		assertWaits(shop::ship, other::ship);
+		assertWaits(shop::browse, other::reprice);
+		assertWaits(shop::reprice, other::browse);
+		assertWaits((work) -> shop.callPartner(() -> other.callPartner(work)), other::callPartner);
+		shop.pay(() -> shop.pay(() -> steps.add("reentered")));
+		shop.browse(() -> CompletableFuture.runAsync(() -> other.browse(() -> steps.add("shared"))).join());
+		boolean exported = shop.export(() -> steps
+			.add("second export " + CompletableFuture.supplyAsync(() -> other.export(steps::clear)).join()));
+		assertThat(exported).isTrue();
+		assertThat(steps).containsExactly("reentered", "shared", "second export false");
 	}
 
-	@Test
-	void examplesAcquireAndReleaseLock() {
-		Redlock redlock = instance();
-		lockAndUnlock(redlock);
-		waitWithALease(redlock);
-		assertThat(this.payments).containsExactly("paid", "paid");
-		assertThat(servers.holding("redlock:order:42")).isZero();
+	/** Verify that the second operation starts only after the first one has ended. */
+	private static void assertWaits(Consumer<Runnable> first, Consumer<Runnable> second) {
+		CompletableFuture<Boolean> entered = new CompletableFuture<>();
+		first.accept(() -> {
+			new Thread(() -> second.accept(() -> entered.complete(true))).start();
+			await().during(Duration.ofMillis(200)).until(() -> !entered.isDone());
+		});
+		assertThat(entered).succeedsWithin(Duration.ofSeconds(20));
+	}
+
+	private static Redlock onConnectionOf(RedissonClient redisson) {
+		return Redlock.builder()
+			.node("redisson", new RedissonConnectionFactory(redisson))
+			.commandTimeout(Duration.ofSeconds(2))
+			.build();
 	}
 
 }

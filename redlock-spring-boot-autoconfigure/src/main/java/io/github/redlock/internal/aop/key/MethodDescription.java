@@ -32,11 +32,8 @@ public record MethodDescription(Method method, boolean scheduled) {
 
 	public RedlockConfigurationException invalid(String attribute, @Nullable Object value, String problem,
 			String action, @Nullable Throwable cause) {
-		// Remove the "String" suffix for @ScheduledLock, whose duration attributes are
-		// named without it.
 		return new RedlockConfigurationException(
-				annotation() + ": " + (this.scheduled ? attribute.replace("String", "") : attribute) + " = \""
-						+ LockRules.format(value) + "\" " + problem + ".",
+				annotation() + ": " + attribute + " = \"" + LockRules.format(value) + "\" " + problem + ".",
 				action + ".", cause);
 	}
 
@@ -55,6 +52,12 @@ public record MethodDescription(Method method, boolean scheduled) {
 
 	public RedlockConfigurationException unsupported(String problem, String action) {
 		return new RedlockConfigurationException("Cannot lock " + this + ": " + problem + ".", action + ".");
+	}
+
+	public RedlockConfigurationException incompatible(IllegalArgumentException cause) {
+		return new RedlockConfigurationException(
+				annotation() + " has incompatible settings: " + cause.getMessage() + ".",
+				"Change the conflicting attribute or the corresponding redlock.* property.", cause);
 	}
 
 	/**

@@ -2,23 +2,17 @@ package io.github.redlock.internal.aop.validation;
 
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-import io.github.redlock.LockOptions;
-import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.annotation.LockFailurePolicy;
 import io.github.redlock.internal.aop.DistributedLockAdvisor;
 import io.github.redlock.internal.aop.DistributedLockAttributes;
 import io.github.redlock.internal.aop.LockAnnotations;
 import io.github.redlock.internal.aop.key.AnnotatedMethod;
 import io.github.redlock.internal.aop.key.MethodDescription;
-import io.github.redlock.internal.options.LockRules;
-import io.github.redlock.internal.options.OptionsValidator;
+import io.github.redlock.internal.transaction.FencingTable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -132,7 +126,9 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 		for (Method method : methods) {
 			checkLifecycleMethod(method, type, beanName);
 			this.proxyValidator.check(method, type);
-			this.advisor.attributes(method, type).forEach(DistributedLockValidator::checkAttributes);
+			List<DistributedLockAttributes> locks = this.advisor.attributes(method, type);
+			locks.forEach((lock) -> AttributeChecks.check(lock, isFencingTableEnabled()));
+			ScheduleChecks.warn(method, locks, this.beanFactory::resolveEmbeddedValue);
 			checkTransaction(method, type);
 		}
 		Object bean = this.beanFactory.getSingleton(beanName);
@@ -154,45 +150,8 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 							+ " or remove the annotation")));
 	}
 
-	private static void checkAttributes(DistributedLockAttributes attributes) {
-		MethodDescription description = attributes.description();
-		checkHoldAtLeast(attributes, description);
-		Duration ttl = attributes.effectiveTtl();
-		try {
-			if (attributes.redlock().get() instanceof OptionsValidator validator) {
-				validator.validate(attributes.effectiveOptions().withTtl(ttl));
-			}
-		}
-		catch (IllegalArgumentException ex) {
-			throw description.invalid("ttl", ttl, "is incompatible with other settings: " + ex.getMessage(),
-					"Change 'ttl', the conflicting attribute, or the corresponding redlock.* property", ex);
-		}
-	}
-
-	/**
-	 * Reject an annotation that uses the {@code SKIP} policy if the wait time is at least
-	 * as long as {@code holdAtLeast}. With such settings, a caller that should skip the
-	 * method could wait until the lock is released, acquire it and repeat the work.
-	 */
-	private static void checkHoldAtLeast(DistributedLockAttributes attributes, MethodDescription description) {
-		Duration holdAtLeast = attributes.options().holdAtLeast().orElse(Duration.ZERO);
-		Duration longestWait = attributes.options()
-			.waitTime()
-			.or(() -> attributes.defaults().waitTime())
-			.orElseGet(() -> longestWait(attributes.defaults()));
-		if (attributes.policies().onContention() == LockFailurePolicy.SKIP && !holdAtLeast.isZero()
-				&& !longestWait.isZero() && holdAtLeast.compareTo(longestWait) <= 0) {
-			throw description.invalid("holdAtLeast", holdAtLeast,
-					"does not exceed the maximum wait time (" + LockRules.format(longestWait)
-							+ "), so a waiting caller could acquire the lock and repeat work that it should skip",
-					"Increase 'holdAtLeast' or decrease 'waitTime'");
-		}
-	}
-
-	private static Duration longestWait(LockOptions defaults) {
-		int count = defaults.retryCount().orElse(0);
-		Duration pause = defaults.retryDelay().orElse(Duration.ZERO).plus(defaults.retryJitter().orElse(Duration.ZERO));
-		return (count < 0) ? ChronoUnit.FOREVER.getDuration() : pause.multipliedBy(count);
+	private boolean isFencingTableEnabled() {
+		return this.beanFactory.getBeanNamesForType(FencingTable.class, true, false).length > 0;
 	}
 
 	/**

@@ -5,6 +5,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.github.redlock.internal.concurrent.BackgroundLogger;
+import io.github.redlock.internal.redis.script.ConnectionFailure;
 import org.slf4j.Logger;
 
 import org.springframework.beans.factory.DisposableBean;
@@ -95,7 +96,9 @@ public record NodeConnector(String node, Supplier<? extends RedisConnectionFacto
 		}
 		catch (RuntimeException ex) {
 			onClose.run();
-			throw ex;
+			boolean tls = (factory instanceof LettuceConnectionFactory lettuce) ? lettuce.isUseSsl()
+					: (factory instanceof JedisConnectionFactory jedis && jedis.isUseSsl());
+			throw ConnectionFailure.onOpening(ex, tls);
 		}
 	}
 

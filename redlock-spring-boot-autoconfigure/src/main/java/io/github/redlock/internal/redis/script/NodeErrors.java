@@ -82,11 +82,6 @@ public final class NodeErrors {
 						|| cause instanceof QueryTimeoutException || cause instanceof TimeoutException);
 	}
 
-	public static boolean isTimeout(Throwable error) {
-		Throwable cause = NestedExceptionUtils.getMostSpecificCause(error);
-		return cause.getClass().getSimpleName().endsWith("TimeoutException");
-	}
-
 	/**
 	 * Return whether an error is a known {@link ServerError} other than a denied or
 	 * unsupported command.
@@ -105,13 +100,12 @@ public final class NodeErrors {
 	static Vote.Failed toVote(Throwable error) {
 		if (matches(error, CROSS_SLOT)) {
 			return new Vote.Failed(FailureReason.REJECTED, new NonTransientDataAccessResourceException(
-					"Resources that are locked together must be in the same Redis Cluster slot. Give them a common"
-							+ " hash tag, such as {order:42}:stock and {order:42}:payment. On a cluster, a resource name"
-							+ " must not contain a closing brace outside a hash tag.",
+					"the keys are not in the same Redis Cluster slot; give resources that are locked together a common"
+							+ " hash tag, as in {order:42}:stock and {order:42}:payment, and use no closing brace outside it",
 					error));
 		}
 		if (matches(error, UNEXPECTED_DATA)) {
-			return new Vote.Failed(FailureReason.REJECTED, error);
+			return new Vote.Failed(FailureReason.REJECTED, rejection(error));
 		}
 		ServerError known = ServerError.of(error);
 		if (known != null) {
@@ -122,7 +116,13 @@ public final class NodeErrors {
 					(known == ServerError.UNKNOWN_COMMAND) ? new DataAccessResourceFailureException(known.description())
 							: new DataAccessResourceFailureException(known.description(), error));
 		}
-		return new Vote.Failed(isConnectionLost(error) ? FailureReason.UNREACHABLE : FailureReason.ERROR_REPLY, error);
+		return isConnectionLost(error) ? unreachable(error)
+				: new Vote.Failed(FailureReason.ERROR_REPLY, rejection(error));
+	}
+
+	private static Throwable rejection(Throwable error) {
+		return new NonTransientDataAccessResourceException(
+				Vote.Failed.describe(NestedExceptionUtils.getMostSpecificCause(error)), error);
 	}
 
 	/** Convert an error reply or a malformed reply to a vote. */
@@ -133,7 +133,8 @@ public final class NodeErrors {
 
 	/** Convert a connection failure to a vote. */
 	public static Vote.Failed unreachable(Throwable error) {
-		return (ServerError.of(error) != null) ? toVote(error) : new Vote.Failed(FailureReason.UNREACHABLE, error);
+		return (ServerError.of(error) != null) ? toVote(error)
+				: new Vote.Failed(FailureReason.UNREACHABLE, ConnectionFailure.of(error));
 	}
 
 	private static boolean matches(Throwable error, Pattern pattern) {

@@ -1,0 +1,20 @@
+package io.github.redlock;
+
+import java.util.concurrent.locks.ReadWriteLock;
+
+/**
+ * A fair {@link ReadWriteLock} that is shared by all instances of an application.
+ * Instances are thread-safe.
+ *
+ * @since 0.1.0
+ * @see Redlock#getReadWriteLock(String, LockOptions)
+ */
+public interface DistributedReadWriteLock extends ReadWriteLock {
+
+	@Override
+	DistributedReentrantLock readLock();
+
+	@Override
+	DistributedReentrantLock writeLock();
+
+}

@@ -1,0 +1,37 @@
+package io.github.redlock;
+
+import java.util.concurrent.locks.Lock;
+
+/**
+ * A reentrant {@link Lock} that is shared by all instances of an application. Instances
+ * are thread-safe.
+ *
+ * @since 0.1.0
+ * @see Redlock#getLock(String, LockOptions)
+ */
+public interface DistributedReentrantLock extends Lock {
+
+	/**
+	 * Return whether the current thread has locked this lock and the lock is still valid,
+	 * without contacting Redis. A lock that the thread holds only through a callback or
+	 * an annotated method does not count, because {@link #unlock()} cannot release it.
+	 * <p>
+	 * If the lock was lost, this method also unlocks it, so a caller that skips
+	 * {@code unlock()} leaves nothing on its thread. A transaction that is already open
+	 * still cannot commit, but later transactions are not guarded by the lock. A later
+	 * call to {@code unlock()} throws a {@link LockLostException}.
+	 * @return {@code true} if the current thread holds the lock
+	 */
+	boolean isHeldByCurrentThread();
+
+	/**
+	 * Return the {@linkplain LockHandle#fencingToken() fencing token} of the current
+	 * thread's lock. Reentering the lock does not change the token.
+	 * @return a positive number below 2^53
+	 * @throws IllegalMonitorStateException if the current thread has not locked this lock
+	 * @throws IllegalStateException if fencing is disabled, or if this is a read lock or
+	 * a semaphore permit
+	 */
+	long fencingToken();
+
+}

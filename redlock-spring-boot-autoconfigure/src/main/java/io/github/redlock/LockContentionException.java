@@ -1,0 +1,25 @@
+package io.github.redlock;
+
+import java.util.List;
+
+import io.github.redlock.LockNotAcquiredException.Reason;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Thrown if a lock was not acquired because another caller holds it or is ahead in the
+ * queue. The {@linkplain #getReason() reason} is {@code HELD}. The caller holds none of
+ * the requested resources, and can retry.
+ *
+ * @since 0.1.0
+ * @see LockNotAcquiredException#of
+ */
+public final class LockContentionException extends LockNotAcquiredException {
+
+	private static final long serialVersionUID = 1L;
+
+	LockContentionException(List<String> resources, List<LockAttempt> attempts, String message, @Nullable String owner,
+			@Nullable Throwable cause) {
+		super(resources, Reason.HELD, attempts, message, owner, cause);
+	}
+
+}

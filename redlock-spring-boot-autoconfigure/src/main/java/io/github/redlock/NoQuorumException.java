@@ -1,0 +1,26 @@
+package io.github.redlock;
+
+import java.util.List;
+
+import io.github.redlock.LockNotAcquiredException.Reason;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Thrown if a lock was not acquired because too few nodes responded in time. The
+ * {@linkplain #getReason() reason} is {@code NO_QUORUM}, or {@code EXPIRED} if the lock
+ * had ended before it could be used. The caller holds none of the requested resources,
+ * and does not know whether another caller holds them.
+ *
+ * @since 0.1.0
+ * @see LockNotAcquiredException#of
+ */
+public final class NoQuorumException extends LockNotAcquiredException {
+
+	private static final long serialVersionUID = 1L;
+
+	NoQuorumException(List<String> resources, Reason reason, List<LockAttempt> attempts, String message,
+			@Nullable Throwable cause) {
+		super(resources, reason, attempts, message, cause);
+	}
+
+}

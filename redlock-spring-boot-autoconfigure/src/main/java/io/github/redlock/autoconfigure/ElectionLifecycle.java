@@ -1,0 +1,137 @@
+package io.github.redlock.autoconfigure;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+import io.github.redlock.LeaderElection;
+import io.github.redlock.internal.lock.DefaultLeaderElection;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.SmartApplicationListener;
+
+/**
+ * Lets leader elections run only while the application can work. Election beans are
+ * started when the application is ready. All elections are suspended before any other
+ * component stops, and resumed when the context is restarted.
+ */
+final class ElectionLifecycle implements SmartLifecycle, SmartApplicationListener {
+
+	private final ConfigurableApplicationContext context;
+
+	private final RedlockFactory factory;
+
+	private volatile boolean running;
+
+	/**
+	 * Whether {@code SpringApplication} has yet to report that the application is ready.
+	 */
+	private volatile boolean awaitingReadiness;
+
+	ElectionLifecycle(ConfigurableApplicationContext context, RedlockFactory factory) {
+		this.context = context;
+		this.factory = factory;
+		this.awaitingReadiness = context.getBeanFactory().containsSingleton("springApplicationArguments");
+	}
+
+	@Override
+	public boolean supportsEventType(Class<? extends ApplicationEvent> eventType) {
+		return AvailabilityChangeEvent.class.isAssignableFrom(eventType)
+				|| ContextClosedEvent.class.isAssignableFrom(eventType);
+	}
+
+	@Override
+	public void onApplicationEvent(ApplicationEvent event) {
+		if (!this.context.equals(event.getSource())) {
+			return;
+		}
+		if (event instanceof ContextClosedEvent) {
+			// Executors and schedulers reject tasks as soon as they receive this event.
+			stop();
+		}
+		else if (this.awaitingReadiness && event instanceof AvailabilityChangeEvent<?> change
+				&& change.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
+			// This event follows the runners and all listeners of ApplicationReadyEvent.
+			this.awaitingReadiness = false;
+			startElections();
+		}
+	}
+
+	@Override
+	public void start() {
+		this.running = true;
+		this.factory.deferElections(false);
+		if (!this.awaitingReadiness) {
+			startElections();
+		}
+	}
+
+	private void startElections() {
+		// This lookup also creates lazy beans.
+		Collection<LeaderElection> beans = this.context.getBeansOfType(LeaderElection.class, false, true).values();
+		synchronized (this) {
+			if (this.running) {
+				beans.stream().flatMap(ElectionLifecycle::unwrap).forEach(DefaultLeaderElection::startIfNew);
+				elections().forEach(DefaultLeaderElection::resume);
+			}
+		}
+	}
+
+	@Override
+	public void stop() {
+		List<DefaultLeaderElection> elections;
+		synchronized (this) {
+			elections = this.running ? elections() : List.of();
+			this.running = false;
+			this.factory.deferElections(true);
+			elections.forEach(DefaultLeaderElection::suspend);
+		}
+		Duration timeout = this.factory.shutdownPhaseTimeout();
+		elections.forEach((election) -> election.awaitRelease(timeout));
+	}
+
+	/**
+	 * Return the elections of this context's clients, and the existing election beans,
+	 * whose client can belong to a parent context.
+	 */
+	private List<DefaultLeaderElection> elections() {
+		Stream<DefaultLeaderElection> beans = Stream
+			.of(this.context.getBeanNamesForType(LeaderElection.class, false, false))
+			.map(this.context.getBeanFactory()::getSingleton)
+			.flatMap(ElectionLifecycle::unwrap);
+		return Stream.concat(beans, this.factory.allClients().stream().flatMap((client) -> client.elections().stream()))
+			.distinct()
+			.toList();
+	}
+
+	private static Stream<DefaultLeaderElection> unwrap(@Nullable Object bean) {
+		Object target = (bean != null) ? Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(bean), bean)
+				: null;
+		return (target instanceof DefaultLeaderElection election) ? Stream.of(election) : Stream.empty();
+	}
+
+	@Override
+	public boolean isRunning() {
+		return this.running;
+	}
+
+	@Override
+	public int getOrder() {
+		return HIGHEST_PRECEDENCE;
+	}
+
+	@Override
+	public boolean supportsAsyncExecution() {
+		return false;
+	}
+
+}

@@ -1,0 +1,13 @@
+package io.github.redlock.event;
+
+/**
+ * Published when this instance has become the leader of an election. This event is never
+ * dropped.
+ *
+ * @param nodeSet the name of the node set
+ * @param election the name of the election
+ * @since 0.1.0
+ */
+public record LeaderElectedEvent(String nodeSet, String election) implements RedlockEvent {
+
+}

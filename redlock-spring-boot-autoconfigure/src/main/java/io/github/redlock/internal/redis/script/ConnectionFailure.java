@@ -1,0 +1,83 @@
+package io.github.redlock.internal.redis.script;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
+import java.util.stream.Stream;
+
+import io.github.redlock.internal.node.Vote;
+
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.data.redis.RedisConnectionFailureException;
+import org.springframework.util.StringUtils;
+
+/**
+ * A failed connection, with a message that names the underlying problem. The drivers wrap
+ * that problem in several generic exceptions, or attach it as a suppressed exception.
+ */
+public final class ConnectionFailure extends RedisConnectionFailureException {
+
+	private static final long serialVersionUID = 1L;
+
+	private ConnectionFailure(String message, Throwable cause) {
+		super(message, cause);
+	}
+
+	/**
+	 * Describe the failure of an established connection, unless it is already described.
+	 */
+	static Throwable of(Throwable error) {
+		if (error instanceof ConnectionFailure) {
+			return error;
+		}
+		return new ConnectionFailure(isTimeout(error) ? "no response in time" : describe(error), error);
+	}
+
+	/**
+	 * Describe a failed attempt to open a connection. A server with another TLS setting
+	 * accepts the socket, and then closes it or waits for more data.
+	 * @param tls whether the client uses TLS
+	 */
+	public static RuntimeException onOpening(RuntimeException error, boolean tls) {
+		Throwable root = rootCause(error);
+		if (ServerError.of(error) != null || error instanceof ConnectionFailure) {
+			return error;
+		}
+		String problem = describe(error);
+		if (root instanceof UnknownHostException || root instanceof ConnectException
+				|| root instanceof NoRouteToHostException || problem.startsWith("connect timed out")) {
+			return new ConnectionFailure(problem, error);
+		}
+		if (tls) {
+			return new ConnectionFailure("the TLS handshake failed (" + problem
+					+ "); check that the server is running, uses TLS and has a trusted certificate", error);
+		}
+		return new ConnectionFailure(
+				isTimeout(error) ? "no response in time" : "the connection failed during the handshake (" + problem
+						+ "); if the server requires TLS, use rediss://",
+				error);
+	}
+
+	public static boolean isTimeout(Throwable error) {
+		Throwable cause = NestedExceptionUtils.getMostSpecificCause(error);
+		return cause.getClass().getSimpleName().endsWith("TimeoutException");
+	}
+
+	private static String describe(Throwable error) {
+		Throwable root = rootCause(error);
+		if (root instanceof UnknownHostException) {
+			return "unknown host";
+		}
+		if (root instanceof ConnectException) {
+			return String.valueOf(root.getMessage()).contains("refused") ? "connection refused" : "connect timed out";
+		}
+		return StringUtils.uncapitalizeAsProperty(StringUtils.trimTrailingCharacter(Vote.Failed.describe(root), '.'));
+	}
+
+	private static Throwable rootCause(Throwable error) {
+		Throwable root = NestedExceptionUtils.getMostSpecificCause(error);
+		return Stream.of(root.getSuppressed()).filter(IOException.class::isInstance).findFirst().orElse(root);
+	}
+
+}

@@ -1,0 +1,110 @@
+package io.github.redlock.autoconfigure;
+
+import java.time.Duration;
+
+import io.github.redlock.CurrentLock;
+import io.github.redlock.DistributedSemaphore;
+import io.github.redlock.LockContentionException;
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.internal.memory.InMemoryNodes;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+/** Tests for the {@code redlock.locks.<name>.*} properties. */
+class NamedLockTests {
+
+	private final ApplicationContextRunner runner = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(AopAutoConfiguration.class, RedlockAutoConfiguration.class,
+				DistributedLockAutoConfiguration.class))
+		.withPropertyValues("redlock.mode=in-memory")
+		.withBean(Service.class);
+
+	@Test
+	void propertiesOverrideAnnotationAndOptionsOfOneLock() {
+		this.runner
+			.withPropertyValues("redlock.locks.order.ttl=7s", "redlock.locks[Service.unnamed].ttl=8s",
+					"redlock.locks.nightlyreport.ttl=9s")
+			.run((context) -> {
+				Redlock redlock = context.getBean(Redlock.class);
+				assertThat(context.getBean(Service.class).pay(1).ttl()).hasSeconds(7);
+				assertThat(context.getBean(Service.class).unnamed().ttl()).hasSeconds(8);
+				assertThat(redlock.acquire("order:1", LockOptions.builder().name("order").build()).ttl()).hasSeconds(7);
+				assertThat(redlock.using("nightly-report", Duration.ofSeconds(1), LockHandle::ttl)).hasSeconds(9);
+				assertThat(redlock.tryAcquireAsync("nightly-report").join().orElseThrow().ttl()).hasSeconds(9);
+				assertThat(redlock.acquire("other").ttl()).hasSeconds(30);
+			});
+	}
+
+	@Test
+	@Timeout(20)
+	void waitTimeDoesNotApplyToMethodsThatDefineTheirWait() {
+		this.runner.withPropertyValues("redlock.locks.a.wait-time=1h", "redlock.locks.order.wait-time=0")
+			.run((context) -> {
+				Redlock redlock = context.getBean(Redlock.class);
+				context.getBean(InMemoryNodes.class).hold("a", Duration.ofHours(1));
+				context.getBean(InMemoryNodes.class).hold("order:1", Duration.ofHours(1));
+				assertThat(redlock.tryAcquire("a")).isEmpty();
+				assertThat(redlock.getLock("a").tryLock()).isFalse();
+				assertThatExceptionOfType(LockContentionException.class)
+					.isThrownBy(() -> context.getBean(Service.class).pay(1));
+			});
+	}
+
+	@Test
+	void permitsOverrideOnlySemaphores() {
+		this.runner.withPropertyValues("redlock.locks.partner.permits=9").run((context) -> {
+			Redlock redlock = context.getBean(Redlock.class);
+			DistributedSemaphore semaphore = redlock.getSemaphore("partner", 1);
+			assertThat(semaphore.availablePermits()).isEqualTo(9);
+			assertThat(semaphore.using((permit) -> context.getBean(Service.class).call()).permits()).isEqualTo(9);
+			assertThatIllegalArgumentException().isThrownBy(() -> redlock.acquire("partner"))
+				.withMessageContaining("not a semaphore");
+		});
+	}
+
+	@ParameterizedTest
+	@CsvSource(delimiter = '|', textBlock = """
+			order.tll=5s               | Unknown property redlock.locks.order.tll
+			order.max-hold=3600        | redlock.locks.order.max-hold = 3600 has no unit
+			order.retry.count=-2       | redlock.locks.order.retry.count = -2 is below -1
+			order.permits=2            | which is not a semaphore
+			partner.max-hold=1s        | maxHold = 1s is less than holdAtLeast = 2s
+			""")
+	void invalidSettingFailsStartup(String property, String message) {
+		this.runner.withPropertyValues("redlock.locks." + property)
+			.run((context) -> assertThat(context).getFailure().hasMessageContaining(message));
+	}
+
+	static class Service {
+
+		@DistributedLock(name = "order", key = "#id", ttl = 10_000, waitTimeString = "1h")
+		public LockHandle pay(int id) {
+			return CurrentLock.get();
+		}
+
+		@DistributedLock("resource")
+		public LockHandle unnamed() {
+			return CurrentLock.get();
+		}
+
+		@DistributedLock(name = "partner", permits = 5, holdAtLeast = "2s")
+		public LockHandle call() {
+			return CurrentLock.get();
+		}
+
+	}
+
+}

@@ -1,0 +1,62 @@
+package io.github.redlock.migrate;
+
+import java.time.Duration;
+import java.util.Optional;
+
+import io.github.redlock.DistributedReentrantLock;
+import io.github.redlock.LockHandle;
+import io.github.redlock.Redlock;
+
+/** {@link RedissonShop}, migrated with the table in the guide. */
+record RedlockShop(Redlock redlock) implements Shop {
+
+	@Override
+	public void pay(Runnable work) {
+		DistributedReentrantLock lock = this.redlock.getLock("order");
+		lock.lock();
+		try {
+			work.run();
+		}
+		finally {
+			if (lock.isHeldByCurrentThread()) {
+				lock.unlock();
+			}
+		}
+	}
+
+	@Override
+	public boolean export(Runnable work) {
+		Optional<LockHandle> lease = this.redlock.tryAcquire("export", Duration.ofMillis(300), Duration.ofSeconds(10));
+		if (lease.isEmpty()) {
+			return false;
+		}
+		try (LockHandle lock = lease.get()) {
+			work.run();
+			return lock.isValid();
+		}
+	}
+
+	@Override
+	public void ship(Runnable work) {
+		Shop.locked(this.redlock.getLock("shipping"), work);
+	}
+
+	@Override
+	public void browse(Runnable work) {
+		Shop.locked(this.redlock.getReadWriteLock("catalog").readLock(), work);
+	}
+
+	@Override
+	public void reprice(Runnable work) {
+		Shop.locked(this.redlock.getReadWriteLock("catalog").writeLock(), work);
+	}
+
+	@Override
+	public void callPartner(Runnable work) {
+		try (LockHandle permit = this.redlock.getSemaphore("partner", 2).acquire()) {
+			work.run();
+			permit.ensureValid();
+		}
+	}
+
+}
