@@ -5,7 +5,7 @@
 
 	<groupId>io.github.redlock</groupId>
 	<artifactId>redlock-parent</artifactId>
-	<version>0.1.0-SNAPSHOT</version>
+	<version>1.0.0-RC1</version>
 	<packaging>pom</packaging>
 
 	<name>Redlock for Spring Boot</name>
@@ -47,7 +47,7 @@
 		<project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
 		<!-- Test JVMs are too short-lived to benefit from the optimizing compiler. -->
 		<argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
-		<project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
+		<project.build.outputTimestamp>2026-12-26T00:00:00Z</project.build.outputTimestamp>
 
 		<spring-boot.version>4.2.0</spring-boot.version>
 		<shedlock.version>7.10.1</shedlock.version>

@@ -4,7 +4,7 @@
 	<parent>
 		<groupId>io.github.redlock</groupId>
 		<artifactId>redlock-parent</artifactId>
-		<version>0.1.0-SNAPSHOT</version>
+		<version>1.0.0-RC1</version>
 	</parent>
 
 	<artifactId>redlock-spring-boot-autoconfigure</artifactId>
@@ -334,7 +334,7 @@
 
 	<profiles>
 		<profile>
-			<!-- Checks API compatibility with a release, for example -Dapi.baseline=0.1.0. -->
+			<!-- Checks API compatibility with a release, for example -Dapi.baseline=1.0.0. -->
 			<id>api</id>
 			<activation>
 				<property>
@@ -393,6 +393,8 @@
 						<configuration>
 							<targetClasses>
 								<param>io.github.redlock.internal.lock.*</param>
+								<param>io.github.redlock.internal.waiting.*</param>
+								<param>io.github.redlock.internal.recipe.*</param>
 								<param>io.github.redlock.internal.quorum.*</param>
 								<param>io.github.redlock.internal.membership.*</param>
 							</targetClasses>
@@ -403,11 +405,13 @@
 							</excludedClasses>
 							<targetTests>
 								<param>io.github.redlock.internal.lock.*Tests</param>
+								<param>io.github.redlock.internal.waiting.*Tests</param>
+								<param>io.github.redlock.internal.recipe.*Tests</param>
 								<param>io.github.redlock.internal.quorum.*Tests</param>
 								<param>io.github.redlock.internal.membership.*Tests</param>
 							</targetTests>
 							<excludedTestClasses>
-								<param>io.github.redlock.internal.lock.BadInputTests</param>
+								<param>io.github.redlock.internal.client.InvalidArgumentTests</param>
 							</excludedTestClasses>
 							<!-- These tests are slow and would run for every surviving mutant. -->
 							<excludedGroups>

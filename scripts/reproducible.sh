@@ -5,7 +5,7 @@
 #
 # Usage:
 #   scripts/reproducible.sh              check the current commit
-#   scripts/reproducible.sh v0.1.0       check another commit or tag
+#   scripts/reproducible.sh v1.0.0       check another commit or tag
 #   scripts/reproducible.sh HEAD -ntp    pass options to Maven (offline builds with -o do not generate SBOMs)
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -32,7 +32,7 @@ build second-build "$@"
 
 for module in starter autoconfigure; do
 	for kind in .jar -sources.jar -javadoc.jar -cyclonedx.json -cyclonedx.xml; do
-		if ! grep -q "/redlock-spring-boot-$module-[0-9][A-Za-z0-9.]*\(-SNAPSHOT\)\?$kind\$" "$work/first.sha256"; then
+		if ! grep -q "/redlock-spring-boot-$module-[0-9][A-Za-z0-9.]*\(-[A-Z0-9]*\)\?$kind\$" "$work/first.sha256"; then
 			echo "redlock-spring-boot-$module is missing an artifact with the suffix $kind" >&2
 			exit 1
 		fi

@@ -4,7 +4,7 @@
 	<parent>
 		<groupId>io.github.redlock</groupId>
 		<artifactId>redlock-parent</artifactId>
-		<version>0.1.0-SNAPSHOT</version>
+		<version>1.0.0-RC1</version>
 		<relativePath>../../pom.xml</relativePath>
 	</parent>
 
@@ -121,8 +121,8 @@
 				<configuration>
 					<testIncludes>
 						<testInclude>io/github/redlock/migrate/**</testInclude>
-						<testInclude>io/github/redlock/testing/RedisServer*.java</testInclude>
-						<testInclude>io/github/redlock/testing/TlsServers.java</testInclude>
+						<testInclude>io/github/redlock/support/RedisServer*.java</testInclude>
+						<testInclude>io/github/redlock/support/TlsServers.java</testInclude>
 					</testIncludes>
 				</configuration>
 			</plugin>

@@ -4,7 +4,7 @@
 	<parent>
 		<groupId>io.github.redlock</groupId>
 		<artifactId>redlock-parent</artifactId>
-		<version>0.1.0-SNAPSHOT</version>
+		<version>1.0.0-RC1</version>
 		<relativePath>../../pom.xml</relativePath>
 	</parent>
 

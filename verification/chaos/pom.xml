@@ -4,7 +4,7 @@
 	<parent>
 		<groupId>io.github.redlock</groupId>
 		<artifactId>redlock-parent</artifactId>
-		<version>0.1.0-SNAPSHOT</version>
+		<version>1.0.0-RC1</version>
 		<relativePath>../../pom.xml</relativePath>
 	</parent>
 
@@ -78,12 +78,12 @@
 				<configuration>
 					<testIncludes>
 						<testInclude>io/github/redlock/chaos/**</testInclude>
-						<testInclude>io/github/redlock/testing/RedisServer*.java</testInclude>
-						<testInclude>io/github/redlock/testing/TlsServers.java</testInclude>
-						<testInclude>io/github/redlock/testing/DatabaseServer.java</testInclude>
-						<testInclude>io/github/redlock/testing/Jvm.java</testInclude>
-						<testInclude>io/github/redlock/testing/Permits.java</testInclude>
-						<testInclude>io/github/redlock/testing/TcpProxy.java</testInclude>
+						<testInclude>io/github/redlock/support/RedisServer*.java</testInclude>
+						<testInclude>io/github/redlock/support/TlsServers.java</testInclude>
+						<testInclude>io/github/redlock/support/DatabaseServer.java</testInclude>
+						<testInclude>io/github/redlock/support/Jvm.java</testInclude>
+						<testInclude>io/github/redlock/support/Permits.java</testInclude>
+						<testInclude>io/github/redlock/support/TcpProxy.java</testInclude>
 					</testIncludes>
 				</configuration>
 			</plugin>

@@ -13,7 +13,7 @@
 		<maven.compiler.release>17</maven.compiler.release>
 		<project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
 		<spring-boot.version>4.2.0</spring-boot.version>
-		<redlock.version>0.1.0-SNAPSHOT</redlock.version>
+		<redlock.version>1.0.0-RC1</redlock.version>
 		<redlock.tests>${project.basedir}/../../redlock-spring-boot-autoconfigure</redlock.tests>
 	</properties>
 
@@ -71,8 +71,8 @@
 					<parameters>true</parameters>
 					<testIncludes>
 						<testInclude>com/example/shop/**</testInclude>
-						<testInclude>io/github/redlock/testing/RedisServer*.java</testInclude>
-						<testInclude>io/github/redlock/testing/TlsServers.java</testInclude>
+						<testInclude>io/github/redlock/support/RedisServer*.java</testInclude>
+						<testInclude>io/github/redlock/support/TlsServers.java</testInclude>
 					</testIncludes>
 				</configuration>
 			</plugin>

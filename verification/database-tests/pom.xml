@@ -4,7 +4,7 @@
 	<parent>
 		<groupId>io.github.redlock</groupId>
 		<artifactId>redlock-parent</artifactId>
-		<version>0.1.0-SNAPSHOT</version>
+		<version>1.0.0-RC1</version>
 		<relativePath>../../pom.xml</relativePath>
 	</parent>
 
@@ -118,11 +118,11 @@
 				<configuration>
 					<testIncludes>
 						<testInclude>io/github/redlock/database/**</testInclude>
-						<testInclude>io/github/redlock/testing/RedisServer*.java</testInclude>
-						<testInclude>io/github/redlock/testing/TlsServers.java</testInclude>
-						<testInclude>io/github/redlock/testing/DatabaseServer.java</testInclude>
-						<testInclude>io/github/redlock/testing/LogCapture.java</testInclude>
-						<testInclude>io/github/redlock/testing/VirtualTime.java</testInclude>
+						<testInclude>io/github/redlock/support/RedisServer*.java</testInclude>
+						<testInclude>io/github/redlock/support/TlsServers.java</testInclude>
+						<testInclude>io/github/redlock/support/DatabaseServer.java</testInclude>
+						<testInclude>io/github/redlock/support/LogCapture.java</testInclude>
+						<testInclude>io/github/redlock/support/VirtualTime.java</testInclude>
 					</testIncludes>
 				</configuration>
 			</plugin>

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletionStage;
  * An asynchronous callback that runs while a lock is held.
  *
  * @param <T> the result type
- * @since 0.1.0
+ * @since 1.0.0
  */
 @FunctionalInterface
 public interface AsyncLockCallback<T> {

@@ -20,7 +20,7 @@ import io.github.redlock.internal.scope.ThreadScopes;
  * {@code ReactiveCurrentLock}. This class does not provide access to locks that were
  * obtained from {@link Redlock#acquire(String) acquire}.
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 public final class CurrentLock {
 

@@ -6,7 +6,7 @@ import java.util.concurrent.locks.ReadWriteLock;
  * A fair {@link ReadWriteLock} that is shared by all instances of an application.
  * Instances are thread-safe.
  *
- * @since 0.1.0
+ * @since 1.0.0
  * @see Redlock#getReadWriteLock(String, LockOptions)
  */
 public interface DistributedReadWriteLock extends ReadWriteLock {

@@ -6,7 +6,7 @@ import java.util.concurrent.locks.Lock;
  * A reentrant {@link Lock} that is shared by all instances of an application. Instances
  * are thread-safe.
  *
- * @since 0.1.0
+ * @since 1.0.0
  * @see Redlock#getLock(String, LockOptions)
  */
 public interface DistributedReentrantLock extends Lock {

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-import io.github.redlock.internal.options.LockRules;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,30 +23,10 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * Instances are immutable and thread-safe.
  *
- * @since 0.1.0
+ * @since 1.0.0
  * @see Redlock#getSemaphore(String, int, LockOptions)
  */
-public final class DistributedSemaphore {
-
-	private final Redlock redlock;
-
-	private final String name;
-
-	private final LockOptions options;
-
-	DistributedSemaphore(Redlock redlock, String name, int permits, LockOptions options) {
-		if (options.permits().orElse(permits) != permits || options.mode().orElse(null) == LockMode.READ) {
-			throw new IllegalArgumentException("The options conflict with a semaphore of " + permits
-					+ " permits; remove 'mode' and 'permits' from the options");
-		}
-		this.redlock = redlock;
-		this.name = LockRules.require("name", name, LockRules::resource);
-		this.options = LockRules.renewedByDefault(options, redlock)
-			.toBuilder()
-			.permits(permits)
-			.waitTime(options.waitTime().orElse(LockRules.FOREVER))
-			.build();
-	}
+public interface DistributedSemaphore {
 
 	/**
 	 * Acquire a permit. This method waits indefinitely, even during an outage, unless the
@@ -57,18 +36,14 @@ public final class DistributedSemaphore {
 	 * @throws LockNotAcquiredException if the wait time elapses, the client is closed, or
 	 * the thread is interrupted, in which case its interrupt flag remains set
 	 */
-	public LockHandle acquire() {
-		return this.redlock.acquire(this.name, this.options);
-	}
+	LockHandle acquire();
 
 	/**
 	 * Acquire a permit without blocking. Canceling the future ends the wait.
 	 * @return a future that completes with the permit, or exceptionally as described for
 	 * {@link #acquire()}
 	 */
-	public CompletableFuture<LockHandle> acquireAsync() {
-		return this.redlock.acquireAsync(this.name, this.options);
-	}
+	CompletableFuture<LockHandle> acquireAsync();
 
 	/**
 	 * Acquire a permit if one is available now.
@@ -76,10 +51,7 @@ public final class DistributedSemaphore {
 	 * @throws LockNotAcquiredException if the acquisition fails for a reason other than
 	 * contention, such as a missing quorum
 	 */
-	public Optional<LockHandle> tryAcquire() {
-		return this.redlock.tryAcquire(this.name,
-				this.options.toBuilder().waitTime(Duration.ZERO).interruptible(false).build());
-	}
+	Optional<LockHandle> tryAcquire();
 
 	/**
 	 * Acquire a permit if one becomes available within the given time.
@@ -88,9 +60,7 @@ public final class DistributedSemaphore {
 	 * @throws LockNotAcquiredException if the acquisition fails for a reason other than
 	 * contention, such as a missing quorum or an interrupt
 	 */
-	public Optional<LockHandle> tryAcquire(Duration waitTime) {
-		return this.redlock.tryAcquire(this.name, this.options.toBuilder().waitTime(waitTime).build());
-	}
+	Optional<LockHandle> tryAcquire(Duration waitTime);
 
 	/**
 	 * Acquire a permit without blocking if one becomes available within the given time.
@@ -99,9 +69,7 @@ public final class DistributedSemaphore {
 	 * @return a future that completes with the result or the exception of
 	 * {@link #tryAcquire(Duration)}
 	 */
-	public CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Duration waitTime) {
-		return this.redlock.tryAcquireAsync(this.name, this.options.toBuilder().waitTime(waitTime).build());
-	}
+	CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Duration waitTime);
 
 	/**
 	 * Run a callback without a result under a permit. See {@link #using(LockCallback)}.
@@ -109,9 +77,7 @@ public final class DistributedSemaphore {
 	 * @param <X> the exception that the callback may throw
 	 * @throws X if the callback throws it
 	 */
-	public <X extends Throwable> void run(LockRunnable<X> callback) throws X {
-		this.redlock.run(this.name, this.options, callback);
-	}
+	<X extends Throwable> void run(LockRunnable<X> callback) throws X;
 
 	/**
 	 * Compute a result under a permit, which is released afterwards. This method waits
@@ -125,9 +91,7 @@ public final class DistributedSemaphore {
 	 * run
 	 * @throws LockLostException if the permit was lost while the callback ran
 	 */
-	public <T extends @Nullable Object, X extends Throwable> T using(LockCallback<T, X> callback) throws X {
-		return this.redlock.using(this.name, this.options, callback);
-	}
+	<T extends @Nullable Object, X extends Throwable> T using(LockCallback<T, X> callback) throws X;
 
 	/**
 	 * Run an asynchronous callback under a permit, without blocking.
@@ -136,9 +100,7 @@ public final class DistributedSemaphore {
 	 * @return a future that completes after the release, as described for
 	 * {@link Redlock#usingAsync(java.util.Collection, LockOptions, AsyncLockCallback)}
 	 */
-	public <T> CompletableFuture<T> usingAsync(AsyncLockCallback<T> callback) {
-		return this.redlock.usingAsync(this.name, this.options, callback);
-	}
+	<T> CompletableFuture<T> usingAsync(AsyncLockCallback<T> callback);
 
 	/**
 	 * Return the number of unused permits, for monitoring. This method queries the nodes,
@@ -147,11 +109,6 @@ public final class DistributedSemaphore {
 	 * locked exclusively or for reading
 	 * @throws RedlockException if no quorum of nodes responds
 	 */
-	public int availablePermits() {
-		int permits = this.options.permits().orElseThrow();
-		return this.redlock.inspect(this.name)
-			.map((info) -> (info.permits() == 0) ? 0 : Math.max(permits - info.permits(), 0))
-			.orElse(permits);
-	}
+	int availablePermits();
 
 }

@@ -18,7 +18,7 @@ import java.util.Optional;
  * and may block. Each call of {@code onElected} is followed by exactly one call of
  * {@code onRevoked}.
  *
- * @since 0.1.0
+ * @since 1.0.0
  * @see Redlock#getLeaderElection(String, LockOptions)
  */
 public interface LeaderElection extends AutoCloseable {
@@ -78,14 +78,16 @@ public interface LeaderElection extends AutoCloseable {
 	 * This method waits up to one TTL for the lock to be released. If a callback is still
 	 * running after that time, a warning is logged, and the lock stays held until the
 	 * callback returns or the {@code Redlock} is closed. This method does not wait if it
-	 * is called from a callback or from an interrupted thread.
+	 * is called from a callback or from an interrupted thread. Do not call it from work
+	 * that {@code onRevoked} waits for.
 	 */
 	void stop();
 
 	/**
 	 * Give up the leadership but remain a candidate, behind those that are already
 	 * waiting. The leader runs {@code onRevoked} and then releases the lock. This method
-	 * waits as described for {@link #stop()}, and has no effect on other candidates.
+	 * does not wait for these steps, so the leader's own work can call it. It has no
+	 * effect if this candidate is not the leader.
 	 */
 	void resign();
 

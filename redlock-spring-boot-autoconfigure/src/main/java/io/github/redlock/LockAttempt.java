@@ -11,7 +11,7 @@ import java.util.List;
  * @param nodeCount the number of configured nodes, including unavailable ones
  * @param quorum the number of nodes that must agree
  * @param results the results received so far, in the order of the configured nodes
- * @since 0.1.0
+ * @since 1.0.0
  */
 public record LockAttempt(int nodeCount, int quorum, List<NodeResult> results) implements Serializable {
 

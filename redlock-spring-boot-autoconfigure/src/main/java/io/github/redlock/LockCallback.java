@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the result type
  * @param <X> the exception that the callback may throw
- * @since 0.1.0
+ * @since 1.0.0
  */
 @FunctionalInterface
 public interface LockCallback<T extends @Nullable Object, X extends Throwable> {

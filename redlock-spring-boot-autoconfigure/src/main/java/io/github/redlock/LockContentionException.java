@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * queue. The {@linkplain #getReason() reason} is {@code HELD}. The caller holds none of
  * the requested resources, and can retry.
  *
- * @since 0.1.0
+ * @since 1.0.0
  * @see LockNotAcquiredException#of
  */
 public final class LockContentionException extends LockNotAcquiredException {

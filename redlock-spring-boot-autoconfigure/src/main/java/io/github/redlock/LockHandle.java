@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
  * }
  * }</pre>
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 public interface LockHandle extends AutoCloseable {
 

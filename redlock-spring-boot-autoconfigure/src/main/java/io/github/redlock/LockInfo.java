@@ -23,7 +23,7 @@ import java.util.Optional;
  * empty if another client has set the key without a TTL
  * @param waiters the number of callers in the queue on the nodes. The number excludes
  * callers that are queued locally behind another caller in the same application instance
- * @since 0.1.0
+ * @since 1.0.0
  * @see Redlock#inspect(String)
  * @see Redlock#findLocks(String, int)
  */

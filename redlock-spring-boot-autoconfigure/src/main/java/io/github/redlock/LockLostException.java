@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * was performed after the loss was not protected by the lock. A lost lock never becomes
  * valid again. Its remaining keys are released automatically.
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 public class LockLostException extends RedlockException {
 

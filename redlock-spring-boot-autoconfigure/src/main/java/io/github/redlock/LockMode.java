@@ -3,7 +3,7 @@ package io.github.redlock;
 /**
  * The mode in which a resource is locked.
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 public enum LockMode {
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Contention is reported as a {@link LockContentionException}, and an outage as a
  * {@link NoQuorumException}.
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 public class LockNotAcquiredException extends RedlockException {
 

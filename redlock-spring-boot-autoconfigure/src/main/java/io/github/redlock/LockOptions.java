@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * LockOptions options = LockOptions.builder().waitTime(Duration.ofSeconds(10)).build();
  * }</pre>
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 public final class LockOptions {
 
@@ -73,6 +73,20 @@ public final class LockOptions {
 	 */
 	public LockOptions withTtl(Duration ttl) {
 		return toBuilder().ttl(ttl).build();
+	}
+
+	/**
+	 * Return a copy of these options in which each unset setting is taken from the given
+	 * options.
+	 * @param defaults the options to fall back on
+	 * @return the combined options
+	 * @throws IllegalArgumentException if the combined settings contradict each other, as
+	 * described for {@link Builder#build()}
+	 */
+	public LockOptions withDefaults(LockOptions defaults) {
+		Builder combined = defaults.toBuilder();
+		combined.settings.putAll(this.settings);
+		return combined.build();
 	}
 
 	/**

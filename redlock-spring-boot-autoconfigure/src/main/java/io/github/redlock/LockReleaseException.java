@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * longer valid, but the lock's keys may remain on some nodes. If a node becomes available
  * again before the keys expire, the release is retried on that node.
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 public class LockReleaseException extends RedlockException {
 

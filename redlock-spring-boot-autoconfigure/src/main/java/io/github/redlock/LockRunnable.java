@@ -4,7 +4,7 @@ package io.github.redlock;
  * A callback without a result that runs while a lock is held.
  *
  * @param <X> the exception that the callback may throw
- * @since 0.1.0
+ * @since 1.0.0
  * @see Redlock#run(String, LockRunnable)
  */
 @FunctionalInterface

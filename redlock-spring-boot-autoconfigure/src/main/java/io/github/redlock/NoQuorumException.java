@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * had ended before it could be used. The caller holds none of the requested resources,
  * and does not know whether another caller holds them.
  *
- * @since 0.1.0
+ * @since 1.0.0
  * @see LockNotAcquiredException#of
  */
 public final class NoQuorumException extends LockNotAcquiredException {

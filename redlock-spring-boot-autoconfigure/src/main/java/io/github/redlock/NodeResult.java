@@ -11,7 +11,7 @@ import java.time.Duration;
  * @param detail a description for diagnostics, such as an error message or the remaining
  * TTL of the current holder. The description may be empty, and its format may change
  * @param latency the time from the start of the attempt to the response
- * @since 0.1.0
+ * @since 1.0.0
  */
 public record NodeResult(String node, Status status, String detail, Duration latency) implements Serializable {
 

@@ -17,7 +17,7 @@ import reactor.core.publisher.Mono;
  * <p>
  * In a coroutine, use {@code ReactiveCurrentLock.get().awaitSingle()}.
  *
- * @since 0.1.0
+ * @since 1.0.0
  * @see CurrentLock
  */
 public final class ReactiveCurrentLock {

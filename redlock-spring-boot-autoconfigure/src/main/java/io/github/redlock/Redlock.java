@@ -1,6 +1,5 @@
 package io.github.redlock;
 
-import java.lang.reflect.Constructor;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -12,6 +11,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 
+import io.github.redlock.internal.client.DefaultRedlockBuilder;
+import io.github.redlock.internal.connection.NodeList;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.data.redis.connection.RedisConnectionFactory;
@@ -48,7 +49,7 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
  * @see <a href=
  * "https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/"> Distributed
  * Locks with Redis</a>
- * @since 0.1.0
+ * @since 1.0.0
  */
 public interface Redlock extends AutoCloseable {
 
@@ -543,9 +544,7 @@ public interface Redlock extends AutoCloseable {
 	 * @throws IllegalArgumentException if the name or the number is invalid, or if the
 	 * options specify a read lock or another number of permits
 	 */
-	default DistributedSemaphore getSemaphore(String name, int permits, LockOptions options) {
-		return new DistributedSemaphore(this, name, permits, options);
-	}
+	DistributedSemaphore getSemaphore(String name, int permits, LockOptions options);
 
 	/**
 	 * Take over a lock that was {@link LockHandle#detach() detached} in this or another
@@ -682,9 +681,8 @@ public interface Redlock extends AutoCloseable {
 	 * {@link LockNotAcquiredException}, and later calls fail with an
 	 * {@link IllegalStateException}. This method waits up to the
 	 * {@link Builder#closeTimeout close timeout} for held locks to be released. Locks
-	 * that are still held after the timeout are reported as lost, and by default their
-	 * keys remain on the nodes until they expire. Closing this instance again has no
-	 * effect.
+	 * that are still held after the timeout are reported as lost, and their keys remain
+	 * on the nodes until they expire. Closing this instance again has no effect.
 	 * <p>
 	 * Do not call this method on a Spring bean. The application context closes the
 	 * {@code Redlock} bean automatically, after destroying the beans that depend on it.
@@ -699,17 +697,7 @@ public interface Redlock extends AutoCloseable {
 	 * @return a new builder
 	 */
 	static Builder builder() {
-		try {
-			// The builder class is loaded by name so that the API package does not
-			// depend on the implementation.
-			Constructor<?> constructor = Class.forName("io.github.redlock.autoconfigure.DefaultRedlockBuilder")
-				.getDeclaredConstructor();
-			constructor.setAccessible(true);
-			return (Builder) constructor.newInstance();
-		}
-		catch (ReflectiveOperationException ex) {
-			throw new IllegalStateException("Failed to load the Redlock implementation", ex);
-		}
+		return new DefaultRedlockBuilder(new NodeList("nodes"));
 	}
 
 	/**
@@ -773,7 +761,8 @@ public interface Redlock extends AutoCloseable {
 
 		/**
 		 * Set the options that apply unless a call overrides them.
-		 * @param options the options, which replace any defaults set earlier
+		 * @param options the options, which replace any defaults set earlier. They must
+		 * not set {@code mode} or {@code permits}, or disable {@code autoExtend}
 		 * @return this builder
 		 */
 		Builder defaultOptions(LockOptions options);
@@ -842,19 +831,10 @@ public interface Redlock extends AutoCloseable {
 		Builder closeTimeout(Duration closeTimeout);
 
 		/**
-		 * Set whether {@link Redlock#close()} releases the locks that are still held
-		 * after the close timeout. If these locks are released, another instance can
-		 * acquire one of them while its previous holder is still running.
-		 * @param release {@code false} by default
-		 * @return this builder
-		 */
-		Builder releaseHeldOnClose(boolean release);
-
-		/**
 		 * Set the executor for listeners, asynchronous callbacks and the dependent
 		 * actions of futures. These tasks may block. Tasks that the executor rejects run
 		 * on the library's default thread pool.
-		 * @param executor the executor; an unbounded pool of daemon threads by default
+		 * @param executor the executor; pools of daemon threads by default
 		 * @return this builder
 		 */
 		Builder callbackExecutor(Executor executor);

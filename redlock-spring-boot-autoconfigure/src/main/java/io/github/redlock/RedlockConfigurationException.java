@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * Thrown at startup if a property, an annotation attribute or an annotated method is
  * invalid.
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 public class RedlockConfigurationException extends RedlockException {
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * These exceptions are serializable. A cause that cannot be serialized is replaced by an
  * exception with the same text.
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 public class RedlockException extends RuntimeException {
 

@@ -15,7 +15,7 @@ import io.github.redlock.event.RedlockEvent;
  * While 10,000 events are queued for a listener, further events are dropped and a warning
  * is logged. Lock losses and leadership changes are never dropped.
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 @FunctionalInterface
 public interface RedlockListener {

@@ -13,12 +13,12 @@ import java.util.OptionalLong;
  * @param name the name of the node set
  * @param quorum the number of nodes required for a quorum
  * @param nodes the nodes, in configuration order
- * @param held the locks that this instance holds, in no particular order
- * @param waiting the acquisitions in progress, in no particular order
+ * @param held the locks that this instance holds, oldest first
+ * @param waiting the acquisitions in progress, oldest first
  * @param membership the result of comparing the node list with the node lists of other
  * running instances
  * @param elections the leader elections that have been started and not closed
- * @since 0.1.0
+ * @since 1.0.0
  */
 public record RedlockStatus(String name, int quorum, List<NodeStatus> nodes, List<LockStatus> held,
 		List<WaiterStatus> waiting, MembershipStatus membership, List<ElectionStatus> elections) {

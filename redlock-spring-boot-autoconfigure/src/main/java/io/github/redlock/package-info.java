@@ -11,9 +11,8 @@
  * <dd>Arguments and results are never {@code null} unless they are marked
  * {@link org.jspecify.annotations.Nullable}.</dd>
  * <dt>Compatibility</dt>
- * <dd>The public types outside the {@code internal} packages form the API. A patch
- * release preserves source and binary compatibility. Before 1.0, a minor release may
- * contain breaking changes, which are listed in the changelog. Message texts and the
+ * <dd>The public types outside the {@code internal} packages form the API. From 1.0.0 on,
+ * only a major release breaks source or binary compatibility. Message texts and the
  * serialized form of exceptions may change in any release.</dd>
  * </dl>
  *

@@ -68,24 +68,30 @@ class ArchitectureTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource(delimiter = '|', textBlock = """
-			concurrent    |
-			options       |
-			node          | concurrent
-			event         | concurrent node
-			scope         | concurrent options event
-			transaction   | concurrent event scope
-			quorum        | concurrent node event
-			membership    | concurrent node event quorum
-			lock          | concurrent node event quorum membership options scope
-			memory        | concurrent node lock
-			redis.script  | concurrent node
-			redis.driver  | concurrent redis.script
-			redis         | concurrent node options redis.script redis.driver
-			aop.key       | options
-			aop           | event options scope transaction aop.key
-			aop.validation| options transaction aop aop.key
-			""")
+	@CsvSource(delimiter = '|',
+			textBlock = """
+					concurrent    |
+					node          | concurrent
+					options       | concurrent node
+					event         | concurrent node
+					scope         | concurrent options event
+					transaction   | concurrent event scope
+					quorum        | concurrent node event
+					membership    | concurrent node event quorum
+					waiting       | concurrent node options quorum
+					lock          | concurrent node options event quorum membership scope waiting
+					recipe        | concurrent node options event quorum scope waiting lock
+					redis.script  | concurrent node
+					redis.driver  | concurrent redis.script
+					redis         | concurrent node options redis.script redis.driver
+					connection    | redis redis.driver
+					client        | concurrent node options event quorum membership scope transaction waiting lock recipe redis connection
+					memory        | concurrent node options lock client
+					metrics       | event lock client
+					aop.key       | options
+					aop           | event options scope transaction aop.key
+					aop.validation| options transaction aop aop.key
+					""")
 	void internalPackageDependsOnlyOnLowerLayers(String name, String allowed) {
 		String[] packages = Stream.of((name + " " + Objects.toString(allowed, "")).split(" "))
 			.map((each) -> ROOT + ".internal." + each)
@@ -100,8 +106,8 @@ class ArchitectureTests {
 	@Test
 	void algorithmDoesNotDependOnSpringOrRedis() {
 		noClasses()
-			.that(INTERNAL
-				.and(resideOutsideOfPackages("..internal.aop..", "..internal.transaction..", "..internal.redis..")))
+			.that(INTERNAL.and(resideOutsideOfPackages("..internal.aop..", "..internal.transaction..",
+					"..internal.redis..", "..internal.connection..", "..internal.client..", "..internal.metrics..")))
 			.should()
 			.dependOnClassesThat(
 					resideInAnyPackage("org.springframework..", "redis.clients..", "io.lettuce..", "io.micrometer..")
@@ -113,9 +119,9 @@ class ArchitectureTests {
 	void internalPackagesDoNotDependOnSpringBootOrItsIntegration() {
 		noClasses().that(INTERNAL)
 			.should()
-			.dependOnClassesThat()
-			.resideInAnyPackage("org.springframework.boot..", ROOT + ".autoconfigure", ROOT + ".actuate",
-					ROOT + ".adapter", ROOT + ".test")
+			.dependOnClassesThat(resideInAnyPackage("org.springframework.boot..", ROOT + ".autoconfigure",
+					ROOT + ".actuate", ROOT + ".adapter", ROOT + ".test")
+				.and(resideOutsideOfPackages("org.springframework.boot.ssl")))
 			.check(CLASSES);
 	}
 
@@ -134,8 +140,8 @@ class ArchitectureTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "lock", "quorum", "membership", "redis", "redis.driver", "redis.script", "aop", "aop.key",
-			"aop.validation", "transaction" })
+	@ValueSource(strings = { "lock", "waiting", "recipe", "client", "connection", "quorum", "membership", "redis",
+			"redis.driver", "redis.script", "aop", "aop.key", "aop.validation", "transaction" })
 	void typesWithinPackageAreFreeOfCycles(String name) {
 		slices().assignedFrom(new TypesOf(ROOT + ".internal." + name)).should().beFreeOfCycles().check(CLASSES);
 	}

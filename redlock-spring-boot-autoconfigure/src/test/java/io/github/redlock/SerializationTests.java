@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 import io.github.redlock.RedlockStatus.FailureReason;
-import io.github.redlock.internal.lock.DefaultRedlock;
-import io.github.redlock.testing.FakeCluster;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.support.FakeCluster;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

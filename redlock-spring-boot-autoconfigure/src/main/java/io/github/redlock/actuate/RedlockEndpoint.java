@@ -19,7 +19,7 @@ import io.github.redlock.RedlockStatus;
 import io.github.redlock.RedlockStatus.ElectionStatus;
 import io.github.redlock.RedlockStatus.LockStatus;
 import io.github.redlock.RedlockStatus.WaiterStatus;
-import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.node.Inspectable.Holder;
 import io.github.redlock.internal.node.Inspectable.State;
 import io.github.redlock.internal.node.Vote;
@@ -41,7 +41,7 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
  * Resource names are passed as query parameters, because servers and frameworks may
  * normalize path segments and would thereby alter names such as {@code a//b}.
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 @Endpoint(id = "redlock", defaultAccess = Access.READ_ONLY)
 public final class RedlockEndpoint {

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeoutException;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockStatus;
 import io.github.redlock.RedlockStatus.NodeStatus;
-import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.client.DefaultRedlock;
 
 /**
  * The health of a node set, independent of the Spring Boot version.
@@ -19,7 +19,7 @@ import io.github.redlock.internal.lock.DefaultRedlock;
  * @param details the health details: {@code state}, {@code availableNodes},
  * {@code totalNodes}, {@code quorum}, {@code quorumMargin}, {@code nodes} and, if node
  * lists are incompatible, {@code conflict}
- * @since 0.1.0
+ * @since 1.0.0
  */
 public record RedlockHealth(boolean up, Map<String, Object> details) {
 

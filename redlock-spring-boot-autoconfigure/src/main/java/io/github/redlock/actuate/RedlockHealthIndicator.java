@@ -10,7 +10,7 @@ import org.springframework.boot.health.contributor.Status;
  * Health indicator for a {@link Redlock} on Spring Boot 4. The status is {@code UP} while
  * a quorum of nodes is available. See {@link RedlockHealth} for the details.
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 public final class RedlockHealthIndicator extends AbstractHealthIndicator {
 

@@ -36,7 +36,7 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  * This class is thread-safe. A lock is bound to the thread that acquired it, but any
  * thread can unlock it. If you acquire a lock programmatically, you must also unlock it.
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 public final class RedlockLockProvider implements ExtensibleLockProvider {
 

@@ -32,7 +32,7 @@ import org.springframework.util.ClassUtils;
  * <p>
  * This class is thread-safe.
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 public final class RedlockLockRegistry implements LockRegistry<Lock> {
 

@@ -106,12 +106,11 @@ import org.springframework.core.annotation.AliasFor;
  * <p>
  * As with {@code @Transactional}, self-invocation bypasses the proxy, so no lock is
  * acquired; {@link io.github.redlock.CurrentLock#assertLocked(String...)} can detect such
- * calls. Annotating a private, static or final method fails startup, unless
- * {@code redlock.annotation.on-unadvisable} is {@code warn}. If {@code redlock.enabled}
- * is {@code false}, methods run without locking and {@code CurrentLock} returns a handle
- * that is never lost.
+ * calls. Annotating a private, static or final method fails startup. If
+ * {@code redlock.enabled} is {@code false}, methods run without locking and
+ * {@code CurrentLock} returns a handle that is never lost.
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -209,8 +208,7 @@ public @interface DistributedLock {
 
 	/**
 	 * Whether to renew the lock while the method runs. Without renewal, the lock is lost
-	 * when its TTL elapses. Setting {@code redlock.auto-extend.enabled} to {@code false}
-	 * disables renewal regardless of this attribute.
+	 * when its TTL elapses.
 	 * @return {@code true} by default
 	 */
 	boolean autoExtend() default true;

@@ -4,7 +4,7 @@ package io.github.redlock.annotation;
  * Determines what happens if a lock cannot be acquired. The annotated method runs only
  * under the {@link #PROCEED} policy.
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 public enum LockFailurePolicy {
 

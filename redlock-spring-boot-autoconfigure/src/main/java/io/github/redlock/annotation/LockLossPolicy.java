@@ -4,7 +4,7 @@ package io.github.redlock.annotation;
  * Determines what happens if a lock is lost while the annotated method runs. Under every
  * policy, the loss is logged as a warning and published as an event.
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 public enum LockLossPolicy {
 

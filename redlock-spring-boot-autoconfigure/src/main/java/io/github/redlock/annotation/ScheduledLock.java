@@ -23,7 +23,7 @@ import org.springframework.core.annotation.AliasFor;
  * the same names and formats as those of {@code @DistributedLock}, and all strings
  * support <code>${...}</code> placeholders.
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
+import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
 import org.jspecify.annotations.Nullable;
 import org.testcontainers.containers.Container;
 
@@ -11,8 +12,6 @@ import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.autoconfigure.service.connection.ConnectionDetails;
 import org.springframework.boot.testcontainers.service.connection.ContainerConnectionDetailsFactory;
 import org.springframework.boot.testcontainers.service.connection.ContainerConnectionSource;
-
-import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
 
 /**
  * Creates a node for each {@code @ServiceConnection} container that is named

@@ -34,7 +34,7 @@ import org.springframework.core.type.AnnotationMetadata;
  * auto-configuration applies whenever a {@link Redlock} bean exists, so no
  * {@code @Enable} annotation is required.
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 @AutoConfiguration(after = RedlockAutoConfiguration.class)
 @ConditionalOnBean(Redlock.class)
@@ -59,10 +59,8 @@ public final class DistributedLockAutoConfiguration {
 
 	@Bean
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-	static ProxyValidator distributedLockProxyValidator(Environment environment,
-			ConfigurableListableBeanFactory beanFactory) {
-		return new ProxyValidator(beanFactory,
-				annotation(environment).onUnadvisable() == Annotation.OnUnadvisable.FAIL);
+	static ProxyValidator distributedLockProxyValidator(ConfigurableListableBeanFactory beanFactory) {
+		return new ProxyValidator(beanFactory);
 	}
 
 	@Bean

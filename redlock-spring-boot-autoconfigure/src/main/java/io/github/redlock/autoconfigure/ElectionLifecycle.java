@@ -7,14 +7,16 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 import io.github.redlock.LeaderElection;
-import io.github.redlock.internal.lock.DefaultLeaderElection;
+import io.github.redlock.internal.recipe.DefaultLeaderElection;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.SmartApplicationListener;
@@ -25,6 +27,8 @@ import org.springframework.context.event.SmartApplicationListener;
  * component stops, and resumed when the context is restarted.
  */
 final class ElectionLifecycle implements SmartLifecycle, SmartApplicationListener {
+
+	static final String BEAN_NAME = "redlockElectionLifecycle";
 
 	private final ConfigurableApplicationContext context;
 
@@ -70,6 +74,13 @@ final class ElectionLifecycle implements SmartLifecycle, SmartApplicationListene
 	public void start() {
 		this.running = true;
 		this.factory.deferElections(false);
+		// Within the last phase, a bean is stopped before the beans that it depends on.
+		ConfigurableListableBeanFactory beans = this.context.getBeanFactory();
+		for (String other : beans.getBeanNamesForType(Lifecycle.class, false, false)) {
+			if (!other.equals(BEAN_NAME) && !beans.isFactoryBean(other)) {
+				beans.registerDependentBean(other, BEAN_NAME);
+			}
+		}
 		if (!this.awaitingReadiness) {
 			startElections();
 		}

@@ -2,6 +2,8 @@ package io.github.redlock.autoconfigure;
 
 import java.util.List;
 
+import io.github.redlock.RedlockConfigurationException;
+
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
@@ -10,8 +12,6 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.util.StringUtils;
-
-import io.github.redlock.RedlockConfigurationException;
 
 /**
  * Detects node lists that are overridden by accident. Spring Boot does not merge lists,

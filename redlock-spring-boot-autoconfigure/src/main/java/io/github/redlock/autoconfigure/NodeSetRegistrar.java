@@ -1,7 +1,7 @@
 package io.github.redlock.autoconfigure;
 
 import io.github.redlock.Redlock;
-import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.client.DefaultRedlock;
 
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.HierarchicalBeanFactory;

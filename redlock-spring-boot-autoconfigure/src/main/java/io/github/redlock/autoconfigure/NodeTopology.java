@@ -1,5 +1,10 @@
 package io.github.redlock.autoconfigure;
 
+import io.github.redlock.autoconfigure.RedlockConnectionDetails.Cluster;
+import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
+import io.github.redlock.autoconfigure.RedlockConnectionDetails.Sentinel;
+import io.github.redlock.internal.connection.NodeConnection;
+
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
 import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.RedisConfiguration.WithPassword;
@@ -7,19 +12,20 @@ import org.springframework.data.redis.connection.RedisPassword;
 import org.springframework.data.redis.connection.RedisSentinelConfiguration;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 
-import io.github.redlock.autoconfigure.RedlockConnectionDetails.Cluster;
-import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
-import io.github.redlock.autoconfigure.RedlockConnectionDetails.Sentinel;
-
 /**
- * Converts the settings of a node to a Spring Data {@link RedisConfiguration}.
+ * Converts the connection details of a node to a {@link NodeConnection}.
  */
 final class NodeTopology {
 
 	private NodeTopology() {
 	}
 
-	static RedisConfiguration of(Node node) {
+	static NodeConnection of(Node node) {
+		return new NodeConnection(node.name(), node.host(), node.port(), servers(node), node.sslBundle(),
+				node.waitForReplicas());
+	}
+
+	private static RedisConfiguration servers(Node node) {
 		if (node.topology() instanceof Sentinel sentinel) {
 			RedisSentinelConfiguration configuration = new RedisSentinelConfiguration().master(sentinel.master());
 			sentinel.nodes().forEach((address) -> configuration.sentinel(address.host(), address.port()));

@@ -8,6 +8,7 @@ import java.util.stream.IntStream;
 
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.autoconfigure.RedlockProperties.Credentials;
+import io.github.redlock.internal.connection.RedisUrl;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.Binder;
@@ -27,8 +28,6 @@ import org.springframework.util.StringUtils;
 final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetails {
 
 	private static final int DEFAULT_SENTINEL_PORT = 26379;
-
-	private static final int MAX_PORT = 65535;
 
 	private final String property;
 
@@ -58,29 +57,23 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 			.toList();
 	}
 
-	/** Validate and convert a node that is specified only by a URL. */
-	static Node node(String label, String url) {
-		return node(label, RedlockProperties.Node.at(null, null, url), Map.of(), new DefaultSslBundleRegistry());
-	}
-
 	private static Node node(String property, RedlockProperties.Node node, Map<String, Credentials> credentials,
 			SslBundles bundles) {
 		Topology topology = topology(property, node);
 		RedisUrl address;
 		String kind = "";
 		if (topology instanceof Sentinel sentinel) {
-			address = RedisUrl.of(sentinel.nodes().get(0));
+			address = RedisUrl.of(sentinel.nodes().get(0).host(), sentinel.nodes().get(0).port());
 			kind = sentinel.master() + "@";
 		}
 		else if (topology instanceof Cluster cluster) {
-			address = RedisUrl.of(cluster.nodes().get(0));
+			address = RedisUrl.of(cluster.nodes().get(0).host(), cluster.nodes().get(0).port());
 			kind = "cluster@";
 		}
 		else {
 			address = address(property, node);
 		}
-		rejectIf(address.port() < 1 || address.port() > MAX_PORT,
-				property + ".port = " + address.port() + " is not a valid port.", "Use a number from 1 to 65535.");
+		RedisUrl.checkPort(property, address.port());
 		String name = StringUtils.hasText(node.name()) ? node.name() : kind + address.host() + ":" + address.port();
 		Credentials separate = NodeCredentials.find(credentials, name);
 		String username = merge(property + ".username", node.username(), address.username());
@@ -130,7 +123,7 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 		for (String text : texts) {
 			RedlockProperties.Node node = RedlockProperties.Node.of(text);
 			int port = (node.port() != null) ? node.port() : defaultPort;
-			rejectIf(!StringUtils.hasText(node.host()) || port < 1 || port > MAX_PORT,
+			rejectIf(!StringUtils.hasText(node.host()) || port < 1 || port > RedisUrl.MAX_PORT,
 					property + "[" + addresses.size() + "] is not a valid address.",
 					"Use the format host:port, such as redis1.example.com:" + defaultPort + ".");
 			addresses.add(new Address(String.valueOf(node.host()), port));
@@ -157,7 +150,7 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 		String[] parts = host.split(":", -1);
 		rejectIf(parts.length == 2, property + ".host = " + host + " must not include a port.", "Set " + property
 				+ ".host=" + parts[0] + " and " + property + ".port=" + parts[parts.length - 1] + ".");
-		return RedisUrl.of(new Address(host, (node.port() != null) ? node.port() : RedisUrl.DEFAULT_PORT));
+		return RedisUrl.of(host, (node.port() != null) ? node.port() : RedisUrl.DEFAULT_PORT);
 	}
 
 	/**

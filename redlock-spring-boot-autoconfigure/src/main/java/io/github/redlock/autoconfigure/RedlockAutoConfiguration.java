@@ -2,7 +2,7 @@ package io.github.redlock.autoconfigure;
 
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockProperties.Mode;
-import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.memory.InMemoryNodes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +32,7 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
  * Auto-configuration for the {@link Redlock} beans and their nodes. The primary
  * {@code Redlock} bean is not created if the application defines its own {@code Redlock}.
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 @AutoConfiguration(afterName = { "org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration",
 		"org.springframework.boot.autoconfigure.data.redis.RedisAutoConfiguration",
@@ -74,7 +74,7 @@ public final class RedlockAutoConfiguration {
 		return new RedlockLifecycle(context, redlockFactory);
 	}
 
-	@Bean
+	@Bean(ElectionLifecycle.BEAN_NAME)
 	ElectionLifecycle redlockElectionLifecycle(ConfigurableApplicationContext context, RedlockFactory redlockFactory) {
 		return new ElectionLifecycle(context, redlockFactory);
 	}

@@ -37,7 +37,7 @@ import org.springframework.util.ClassUtils;
  * check. The health check is kept if the application sets a {@code spring.data.redis.*}
  * property, defines a connection factory bean, or defines a connection details bean.
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 @AutoConfiguration(after = RedlockAutoConfiguration.class)
 @ConditionalOnClass(name = RedlockBoot3HealthAutoConfiguration.INDICATOR)

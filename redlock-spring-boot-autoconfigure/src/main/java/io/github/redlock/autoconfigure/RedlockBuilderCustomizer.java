@@ -8,7 +8,7 @@ import io.github.redlock.Redlock;
  * have been applied. A customizer must not change the name of the node set or call
  * {@code build()}.
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 @FunctionalInterface
 public interface RedlockBuilderCustomizer {

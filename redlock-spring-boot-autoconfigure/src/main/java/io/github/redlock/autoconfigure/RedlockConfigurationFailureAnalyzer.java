@@ -1,9 +1,9 @@
 package io.github.redlock.autoconfigure;
 
+import io.github.redlock.RedlockConfigurationException;
+
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
-
-import io.github.redlock.RedlockConfigurationException;
 
 /**
  * Reports a {@link RedlockConfigurationException} with its description and suggested

@@ -13,7 +13,7 @@ import org.springframework.boot.ssl.SslBundle;
  * programmatically, for example to rotate passwords. Testcontainers and Docker Compose
  * service connections provide such beans automatically.
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 public interface RedlockConnectionDetails extends ConnectionDetails {
 

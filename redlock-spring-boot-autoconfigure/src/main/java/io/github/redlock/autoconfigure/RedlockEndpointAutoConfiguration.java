@@ -1,5 +1,7 @@
 package io.github.redlock.autoconfigure;
 
+import io.github.redlock.actuate.RedlockEndpoint;
+
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -8,13 +10,11 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-import io.github.redlock.actuate.RedlockEndpoint;
-
 /**
  * Auto-configuration for the {@link RedlockEndpoint}. This auto-configuration applies if
  * Spring Boot Actuator is on the classpath and the endpoint is exposed.
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 @AutoConfiguration(after = RedlockAutoConfiguration.class)
 @ConditionalOnClass(

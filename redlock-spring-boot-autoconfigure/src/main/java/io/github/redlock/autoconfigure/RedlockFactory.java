@@ -19,10 +19,18 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.RedlockListener;
+import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
 import io.github.redlock.autoconfigure.RedlockProperties.NodeSet;
 import io.github.redlock.autoconfigure.RedlockProperties.OnConflictingNodes;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.DefaultRedlockBuilder;
+import io.github.redlock.internal.client.ProcessName;
+import io.github.redlock.internal.client.RedlockSet;
+import io.github.redlock.internal.connection.JedisDriver;
+import io.github.redlock.internal.connection.LettuceDriver;
+import io.github.redlock.internal.connection.NodeDriver;
+import io.github.redlock.internal.connection.NodeList;
 import io.github.redlock.internal.event.RedlockObserver;
-import io.github.redlock.internal.lock.DefaultRedlock;
 import io.github.redlock.internal.memory.InMemoryNodes;
 import io.github.redlock.internal.options.LockOverrides;
 import io.micrometer.observation.ObservationRegistry;
@@ -46,7 +54,7 @@ final class RedlockFactory {
 	/**
 	 * The name of the primary node set, whose nodes are listed in {@code redlock.nodes}.
 	 */
-	static final String PRIMARY = "redlock";
+	static final String PRIMARY = DefaultRedlockBuilder.DEFAULT_NAME;
 
 	private static final Logger logger = LoggerFactory.getLogger(RedlockFactory.class);
 
@@ -121,9 +129,10 @@ final class RedlockFactory {
 
 	/** Create the client for {@code redlock.nodes}. */
 	DefaultRedlock createPrimary() {
-		DefaultRedlockBuilder builder = builder(PRIMARY, "redlock.nodes", null,
+		NodeList nodes = nodes(PRIMARY, "redlock.nodes",
 				() -> ServiceConnectionDetails.join(this.context.getBeanProvider(RedlockConnectionDetails.class)));
-		if (!builder.hasNodes()) {
+		DefaultRedlockBuilder builder = builder(PRIMARY, nodes, null);
+		if (nodes.isEmpty() && this.inMemoryNodes == null) {
 			builder.node("spring.data.redis", applicationConnectionFactory());
 		}
 		return create(builder);
@@ -133,13 +142,43 @@ final class RedlockFactory {
 	DefaultRedlock createSet(String name) {
 		String property = "redlock.sets." + name + ".nodes";
 		NodeSet empty = new NodeSet(List.of(), null);
-		return create(builder(name, property, this.properties.sets().getOrDefault(name, empty).keyPrefix(),
-				() -> new PropertiesRedlockConnectionDetails(property, this.context,
-						(binder) -> RedlockProperties.currentSets(binder).getOrDefault(name, empty).nodes())));
+		NodeList nodes = nodes(name, property, () -> new PropertiesRedlockConnectionDetails(property, this.context,
+				(binder) -> RedlockProperties.currentSets(binder).getOrDefault(name, empty).nodes()));
+		return create(builder(name, nodes, this.properties.sets().getOrDefault(name, empty).keyPrefix()));
+	}
+
+	/** List the Redis nodes. Their settings are read again for each connection. */
+	private NodeList nodes(String set, String property, Supplier<RedlockConnectionDetails> source) {
+		NodeList nodes = new NodeList(property, () -> driver(set, property));
+		if (this.inMemoryNodes == null) {
+			RedlockConnectionDetails details = source.get();
+			List<RedlockConnectionDetails.Node> initial = details.getNodes();
+			CurrentNodeSettings current = new CurrentNodeSettings(property, details, initial);
+			initial
+				.forEach((node) -> nodes.add(NodeTopology.of(node), () -> NodeTopology.of(current.get(node.name()))));
+		}
+		return nodes;
+	}
+
+	/**
+	 * Create the driver. The customizers are looked up in advance, because they are
+	 * called on I/O threads, which cannot safely look up beans while the context starts
+	 * or closes.
+	 */
+	private NodeDriver driver(String set, String property) {
+		ClientType type = this.properties.clientType();
+		if (NodeDriver.useJedis(property, (type != null) ? type == ClientType.JEDIS : null)) {
+			var customizers = beans(RedlockJedisClientCustomizer.class).toList();
+			return new JedisDriver(
+					(node, builder) -> customizers.forEach((each) -> each.customize(set, node, builder)));
+		}
+		var customizers = beans(RedlockLettuceClientCustomizer.class).toList();
+		return new LettuceDriver((node, builder) -> customizers.forEach((each) -> each.customize(set, node, builder)));
 	}
 
 	private DefaultRedlock create(DefaultRedlockBuilder builder) {
-		RedlockSet set = builder.start();
+		RedlockSet set = (this.inMemoryNodes != null) ? builder.startInMemory(this.inMemoryNodes.newNodes())
+				: builder.start();
 		if (this.inMemoryNodes != null) {
 			this.inMemoryNodes.register(set.redlock());
 		}
@@ -172,28 +211,19 @@ final class RedlockFactory {
 		return factory;
 	}
 
-	private DefaultRedlockBuilder builder(String name, String property, @Nullable String keyPrefix,
-			Supplier<RedlockConnectionDetails> details) {
-		DefaultRedlockBuilder builder = new DefaultRedlockBuilder();
-		builder.beans = this.context;
-		builder.clientType = this.properties.clientType();
-		if (this.inMemoryNodes != null) {
-			builder.inMemoryNodes = this.inMemoryNodes.newNodes();
-		}
-		else {
-			builder.nodes(property, details.get());
-		}
+	private DefaultRedlockBuilder builder(String name, NodeList nodes, @Nullable String keyPrefix) {
+		DefaultRedlockBuilder builder = new DefaultRedlockBuilder(nodes);
 		builder.name(name)
 			.keyPrefix((keyPrefix != null) ? keyPrefix : this.properties.keyPrefix())
 			.owner(this.properties.ownerInValues() ? ProcessName.of(this.context.getEnvironment()) : "")
 			.defaultTtl(this.properties.ttl())
-			.defaultOptions(defaults())
+			.defaultOptions(this.properties.defaultOptions())
 			.connectTimeout(this.properties.connectTimeout())
 			.commandTimeout(this.properties.commandTimeout())
 			.restartQuarantine(this.properties.restartQuarantine())
 			.extendAfter(this.properties.autoExtend().after())
 			.fencing(this.properties.fencing().enabled())
-			.releaseHeldOnClose(this.properties.releaseHeldOnClose())
+
 			.closeTimeout((this.inMemoryNodes != null) ? Duration.ZERO : closeTimeout())
 			.failOnConflictingNodes(this.properties.onConflictingNodes() == OnConflictingNodes.FAIL);
 		Optional.ofNullable(this.properties.waitForReplicas()).ifPresent(builder::waitForReplicas);
@@ -206,9 +236,9 @@ final class RedlockFactory {
 		this.publishers.add(publisher);
 		builder.listener(publisher);
 		beans(RedlockBuilderCustomizer.class).forEach((customizer) -> customizer.customize(builder));
-		if (!builder.name.equals(name)) {
+		if (!builder.name().equals(name)) {
 			throw new RedlockConfigurationException(
-					"A RedlockBuilderCustomizer renamed the node set '" + name + "' to '" + builder.name + "'.",
+					"A RedlockBuilderCustomizer renamed the node set '" + name + "' to '" + builder.name() + "'.",
 					"Remove the call to name(). To add a named node set, use redlock.sets.");
 		}
 		return builder;
@@ -241,20 +271,6 @@ final class RedlockFactory {
 	 */
 	private ObservationRegistry observations() {
 		return this.context.getBeanProvider(ObservationRegistry.class).getIfAvailable(() -> ObservationRegistry.NOOP);
-	}
-
-	private LockOptions defaults() {
-		LockOptions.Builder options = LockOptions.builder()
-			.retryCount(this.properties.retry().count())
-			.retryDelay(this.properties.retry().delay())
-			.retryJitter(this.properties.retry().jitter())
-			.driftFactor(this.properties.driftFactor())
-			.asyncRelease(this.properties.asyncRelease())
-			.autoExtend(this.properties.autoExtend().enabled());
-		Optional.ofNullable(this.properties.waitTime()).ifPresent(options::waitTime);
-		Optional.ofNullable(this.properties.maxHold()).ifPresent(options::maxHold);
-		Optional.ofNullable(this.properties.failFastAfter()).ifPresent(options::failFastAfter);
-		return options.build();
 	}
 
 	private LockOverrides overrides() {

@@ -23,7 +23,7 @@ import org.springframework.context.annotation.Configuration;
  * are several node sets, a composite contributor reports each set separately. Set
  * {@code management.health.redlock.enabled=false} to disable the indicator.
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 @AutoConfiguration(after = RedlockAutoConfiguration.class,
 		beforeName = "org.springframework.boot.health.autoconfigure.contributor.HealthContributorAutoConfiguration")

@@ -7,7 +7,7 @@ import org.springframework.data.redis.connection.lettuce.LettuceClientConfigurat
  * customizer is called on an I/O thread each time a connection is opened. Implementations
  * must be thread-safe.
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 @FunctionalInterface
 public interface RedlockLettuceClientCustomizer {

@@ -7,7 +7,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 import io.github.redlock.LockHandle;
-import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.RedlockSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,7 +78,7 @@ final class RedlockLifecycle implements SmartLifecycle {
 		Collection<DefaultRedlock> redlocks = this.factory.allClients();
 		logHeld(redlocks.stream().flatMap((redlock) -> redlock.held().stream()).toList());
 		CompletableFuture<?>[] released = redlocks.stream()
-			.map((redlock) -> redlock.whenReleased().toCompletableFuture())
+			.map((redlock) -> redlock.active().whenReleased().toCompletableFuture())
 			.toArray(CompletableFuture<?>[]::new);
 		CompletionStage<Void> all = CompletableFuture.allOf(released);
 		all.whenComplete((ignored, error) -> callback.run());

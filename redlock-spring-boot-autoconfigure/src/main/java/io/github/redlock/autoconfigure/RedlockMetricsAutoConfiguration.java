@@ -1,11 +1,11 @@
 package io.github.redlock.autoconfigure;
 
+import io.github.redlock.internal.metrics.RedlockMetrics;
 import io.micrometer.core.instrument.MeterRegistry;
 
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
@@ -13,10 +13,9 @@ import org.springframework.context.annotation.Configuration;
 
 /**
  * Auto-configuration for Redlock metrics. This auto-configuration requires a
- * {@link MeterRegistry} bean and can be disabled with
- * {@code redlock.metrics.enabled=false}.
+ * {@link MeterRegistry} bean.
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 @AutoConfiguration(after = RedlockAutoConfiguration.class,
 		afterName = {
@@ -25,7 +24,7 @@ import org.springframework.context.annotation.Configuration;
 @ConditionalOnClass(name = "io.micrometer.core.instrument.MeterRegistry")
 @ConditionalOnBean(
 		type = { "io.github.redlock.autoconfigure.RedlockFactory", "io.micrometer.core.instrument.MeterRegistry" })
-@ConditionalOnBooleanProperty(name = "redlock.metrics.enabled", matchIfMissing = true)
+
 public final class RedlockMetricsAutoConfiguration {
 
 	/**

@@ -52,9 +52,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param asyncRelease Whether to release locks without waiting for the nodes to respond.
  * Not waiting saves one round trip. When enabled, a lost lock that is detected only
  * during the release is reported as an event instead of an exception.
- * @param releaseHeldOnClose Whether to release locks that are still held when the
- * application context closes. When enabled, another instance can acquire a lock while its
- * previous holder is still running.
  * @param onConflictingNodes Action to take at startup when another running instance uses
  * an incompatible node list.
  * @param maxHold Maximum time for which a lock can be held. After this time, the lock is
@@ -66,12 +63,11 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param credentials Credentials by node name. Allows secrets to be configured separately
  * from the node list.
  * @param annotation Settings for annotated methods.
- * @param metrics Metrics settings.
  * @param retry Retry settings.
  * @param autoExtend Settings for the automatic extension of locks.
  * @param fencing Fencing token settings.
  * @param transactions Settings for transactions under a lock.
- * @since 0.1.0
+ * @since 1.0.0
  */
 @ConfigurationProperties("redlock")
 public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultValue("redis") Mode mode,
@@ -81,11 +77,11 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 		@DefaultValue("0s") Duration restartQuarantine, @Nullable Integer waitForReplicas,
 		@Nullable ClientType clientType, @DefaultValue("true") boolean ownerInValues,
 		@DefaultValue("false") boolean lockEvents, @DefaultValue("false") boolean asyncRelease,
-		@DefaultValue("false") boolean releaseHeldOnClose, @DefaultValue("fail") OnConflictingNodes onConflictingNodes,
-		@Nullable Duration maxHold, @DefaultValue Map<String, Lock> locks, @DefaultValue Map<String, NodeSet> sets,
+		@DefaultValue("fail") OnConflictingNodes onConflictingNodes, @Nullable Duration maxHold,
+		@DefaultValue Map<String, Lock> locks, @DefaultValue Map<String, NodeSet> sets,
 		@DefaultValue Map<String, Credentials> credentials, @DefaultValue Annotation annotation,
-		@DefaultValue Metrics metrics, @DefaultValue Retry retry, @DefaultValue AutoExtend autoExtend,
-		@DefaultValue Fencing fencing, @DefaultValue Transactions transactions) {
+		@DefaultValue Retry retry, @DefaultValue AutoExtend autoExtend, @DefaultValue Fencing fencing,
+		@DefaultValue Transactions transactions) {
 
 	/**
 	 * Bind the current value of {@code redlock.nodes}. This method runs for each new
@@ -101,6 +97,19 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 
 	static Map<String, Credentials> currentCredentials(Binder binder) {
 		return binder.bind("redlock.credentials", Bindable.mapOf(String.class, Credentials.class)).orElseGet(Map::of);
+	}
+
+	LockOptions defaultOptions() {
+		LockOptions.Builder options = LockOptions.builder()
+			.retryCount(retry().count())
+			.retryDelay(retry().delay())
+			.retryJitter(retry().jitter())
+			.driftFactor(driftFactor())
+			.asyncRelease(asyncRelease());
+		Optional.ofNullable(waitTime()).ifPresent(options::waitTime);
+		Optional.ofNullable(maxHold()).ifPresent(options::maxHold);
+		Optional.ofNullable(failFastAfter()).ifPresent(options::failFastAfter);
+		return options.build();
 	}
 
 	/**
@@ -215,34 +224,15 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	 *
 	 * @param order Order of the lock advice. Must be lower than the order of the
 	 * transaction advice, so that transactions commit before the lock is released.
-	 * @param onUnadvisable Action to take at startup when an annotated method cannot be
-	 * proxied, for example because it is private.
+	 *
 	 */
-	public record Annotation(@DefaultValue(DEFAULT_ORDER) int order,
-			@DefaultValue("fail") OnUnadvisable onUnadvisable) {
+	public record Annotation(@DefaultValue(DEFAULT_ORDER) int order) {
 
 		/**
 		 * The value of {@code DistributedLockAdvisor.ORDER} as a string, as required by
 		 * {@link DefaultValue}.
 		 */
 		static final String DEFAULT_ORDER = "2147483547";
-
-		/**
-		 * Actions to take when an annotated method cannot be proxied.
-		 */
-		public enum OnUnadvisable {
-
-			/**
-			 * Fail application startup.
-			 */
-			FAIL,
-
-			/**
-			 * Log a warning and run the method without a lock.
-			 */
-			WARN
-
-		}
 
 	}
 
@@ -300,7 +290,7 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 			return "Node[name=" + this.name + ", host=" + this.host + ", port=" + this.port + "]";
 		}
 
-		static Node at(@Nullable String host, @Nullable Integer port, @Nullable String url) {
+		private static Node at(@Nullable String host, @Nullable Integer port, @Nullable String url) {
 			return new Node(null, host, port, url, null, null, null, null, new Ssl(null, null),
 					new Sentinel(null, List.of(), null, null), new Cluster(List.of()));
 		}
@@ -335,13 +325,10 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	/**
 	 * Properties for the automatic extension of locks.
 	 *
-	 * @param enabled Whether to renew locks automatically while they are held. When
-	 * disabled, the locks of annotated methods, callbacks, Lock objects and semaphores
-	 * are not renewed and expire after their TTL.
 	 * @param after Fraction of the TTL after which a lock is extended. Must be greater
 	 * than 0 and at most 0.9. The default leaves two thirds of the TTL for retries.
 	 */
-	public record AutoExtend(@DefaultValue("true") boolean enabled, @DefaultValue("0.3333333333333333") double after) {
+	public record AutoExtend(@DefaultValue("0.3333333333333333") double after) {
 	}
 
 	/**
@@ -451,15 +438,6 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	 * discovered.
 	 */
 	public record Cluster(@DefaultValue List<String> nodes) {
-	}
-
-	/**
-	 * Metrics properties.
-	 *
-	 * @param enabled Whether to record lock and node metrics when a MeterRegistry is
-	 * available.
-	 */
-	public record Metrics(@DefaultValue("true") boolean enabled) {
 	}
 
 }

@@ -1,8 +1,8 @@
 package io.github.redlock.autoconfigure;
 
+import io.github.redlock.internal.connection.NodeDriver;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 
@@ -15,9 +15,8 @@ final class RedlockRuntimeHints implements RuntimeHintsRegistrar {
 	public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
 		hints.resources().registerPattern("io/github/redlock/internal/redis/script/*.lua");
 		hints.resources().registerPattern("io/github/redlock/jdbc/*.sql");
-		// The builder and the Jedis connection class are both looked up by name.
-		hints.reflection().registerType(DefaultRedlockBuilder.class, MemberCategory.INVOKE_DECLARED_CONSTRUCTORS);
-		hints.reflection().registerTypeIfPresent(classLoader, DefaultRedlockBuilder.JEDIS, (hint) -> {
+		// The Jedis connection class is looked up by name.
+		hints.reflection().registerTypeIfPresent(classLoader, NodeDriver.JEDIS, (hint) -> {
 		});
 	}
 

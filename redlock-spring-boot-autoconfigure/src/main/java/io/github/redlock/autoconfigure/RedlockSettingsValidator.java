@@ -1,32 +1,19 @@
 package io.github.redlock.autoconfigure;
 
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
-
-import javax.net.ssl.SSLParameters;
 
 import io.github.redlock.RedlockConfigurationException;
-import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
-import io.github.redlock.autoconfigure.RedlockConnectionDetails.Sentinel;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.options.LockRules.Violation;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.boot.ssl.SslBundle;
 import org.springframework.core.env.Environment;
 
 /**
@@ -34,10 +21,6 @@ import org.springframework.core.env.Environment;
  * value, and suggests a fix.
  */
 final class RedlockSettingsValidator {
-
-	private static final Logger logger = LoggerFactory.getLogger(RedlockSettingsValidator.class);
-
-	private static final Set<String> LOOPBACK_HOSTS = Set.of("localhost", "127.0.0.1", "::1", "0:0:0:0:0:0:0:1");
 
 	/**
 	 * Maps each duration property to the smallest number that may be written without a
@@ -143,71 +126,6 @@ final class RedlockSettingsValidator {
 						property + " = " + LockRules.format(value) + " " + violation.problem() + ".",
 						violation.action() + ".");
 			});
-		}
-	}
-
-	/**
-	 * Check a node list for duplicates and invalid SSL bundles. Also log a warning if
-	 * there is only one node or an even number of nodes.
-	 * @param property the name of the node list in messages
-	 * @param factories the names of additional nodes that use a connection factory
-	 */
-	static void check(String property, List<Node> nodes, List<String> factories) {
-		Map<String, Node> addresses = new HashMap<>();
-		Set<String> names = new HashSet<>();
-		for (Node node : nodes) {
-			Node first = addresses.putIfAbsent(address(node), node);
-			if (first != null) {
-				throw new RedlockConfigurationException(
-						property + " contains the address " + node.host() + ":" + node.port() + " twice (nodes '"
-								+ first.name() + "' and '" + node.name()
-								+ "'), so one server would count twice toward the quorum.",
-						"List each independent Redis server only once.");
-			}
-			checkSsl(node);
-		}
-		Stream.concat(nodes.stream().map(Node::name), factories.stream()).forEach((name) -> {
-			if (!names.add(name)) {
-				throw new RedlockConfigurationException(property + " contains the name " + name + " twice.",
-						"Give each node a unique name.");
-			}
-		});
-		if (names.size() == 1) {
-			logger.warn("{}: only one Redis node is in use, so locking pauses while it is down or fails over."
-					+ " Three or five independent nodes tolerate such a failure.", property);
-		}
-		else if (names.size() % 2 == 0) {
-			logger.warn("{} has an even number of nodes ({}). Removing one node would not reduce fault tolerance."
-					+ " Use an odd number of nodes.", property, names.size());
-		}
-	}
-
-	/**
-	 * Return a normalized address for detecting duplicates. Loopback addresses are
-	 * treated as equal. Other host names are not resolved, so that startup does not
-	 * depend on DNS. The master name is included for a Sentinel node, because the same
-	 * Sentinel address can serve several masters.
-	 */
-	static String address(Node node) {
-		String master = (node.topology() instanceof Sentinel sentinel) ? sentinel.master() + "@" : "";
-		String host = node.host().toLowerCase(Locale.ROOT);
-		return master + (LOOPBACK_HOSTS.contains(host) ? "localhost" : host) + ":" + node.port();
-	}
-
-	private static void checkSsl(Node node) {
-		SslBundle bundle = node.sslBundle();
-		try {
-			if (bundle != null) {
-				bundle.createSslContext()
-					.createSSLEngine()
-					.setSSLParameters(new SSLParameters(bundle.getOptions().getCiphers(),
-							bundle.getOptions().getEnabledProtocols()));
-			}
-		}
-		catch (IllegalArgumentException ex) {
-			throw new RedlockConfigurationException(
-					"The SSL bundle of node " + node.name() + " is invalid: " + ex.getMessage() + ".",
-					"Use protocols and ciphers that this JVM supports.", ex);
 		}
 	}
 

@@ -3,9 +3,9 @@ package io.github.redlock.autoconfigure;
 import java.util.Comparator;
 import java.util.List;
 
-import org.springframework.beans.factory.ObjectProvider;
-
 import io.github.redlock.RedlockConfigurationException;
+
+import org.springframework.beans.factory.ObjectProvider;
 
 /**
  * Connection details provided by a Testcontainers or Docker Compose service connection.

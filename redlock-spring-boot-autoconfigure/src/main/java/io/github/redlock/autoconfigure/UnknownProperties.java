@@ -9,7 +9,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.github.redlock.RedlockConfigurationException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.PropertyMatches;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
@@ -23,8 +26,7 @@ import org.springframework.boot.origin.Origin;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
-
-import io.github.redlock.RedlockConfigurationException;
+import org.springframework.util.StringUtils;
 
 /**
  * Rejects unknown {@code redlock.*} properties, such as {@code pasword}. Spring Boot's
@@ -40,6 +42,10 @@ final class UnknownProperties {
 	 * contain entries that are intended for other applications.
 	 */
 	private static final Set<String> UNCHECKED = Set.of("systemEnvironment", "systemProperties");
+
+	private static final ConfigurationPropertyName LOCKS = PREFIX.append("locks");
+
+	private static final Logger logger = LoggerFactory.getLogger(UnknownProperties.class);
 
 	private static final Pattern DASH = Pattern.compile("-(.)");
 
@@ -68,6 +74,7 @@ final class UnknownProperties {
 					throw new RedlockConfigurationException("Unknown property " + name + origin(name, source) + ".",
 							suggestion(name, i, type) + "Correct the name or remove the property.");
 				}
+				warnAboutLockSetting(name, source);
 				return;
 			}
 			type = member;
@@ -78,6 +85,30 @@ final class UnknownProperties {
 	private static String origin(ConfigurationPropertyName name, ConfigurationPropertySource source) {
 		Origin origin = Origin.from(source.getConfigurationProperty(name));
 		return (origin != null) ? " (" + origin + ")" : "";
+	}
+
+	/**
+	 * Report an environment variable that splits the name of a lock, such as
+	 * {@code REDLOCK_LOCKS_ORDER_IMPORT_TTL}.
+	 */
+	private static void warnAboutLockSetting(ConfigurationPropertyName name, ConfigurationPropertySource source) {
+		if (LOCKS.isAncestorOf(name)) {
+			String setting = name.subName(LOCKS.getNumberOfElements() + 1).toString().replaceAll("[.-]", "");
+			if (!isSetting(RedlockProperties.Lock.class, setting)) {
+				logger.warn("Ignoring the unknown property {}{}. In an environment variable, omit the dashes from the"
+						+ " name of a lock, as in REDLOCK_LOCKS_ORDERIMPORT_TTL", name, origin(name, source));
+			}
+		}
+	}
+
+	/** Return whether a path without separators leads to a value of the given type. */
+	private static boolean isSetting(Class<?> type, String path) {
+		if (!type.isRecord()) {
+			return path.isEmpty();
+		}
+		return Stream.of(type.getRecordComponents())
+			.anyMatch((component) -> StringUtils.startsWithIgnoreCase(path, component.getName())
+					&& isSetting(component.getType(), path.substring(component.getName().length())));
 	}
 
 	/**

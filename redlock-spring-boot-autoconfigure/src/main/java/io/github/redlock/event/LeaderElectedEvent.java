@@ -6,7 +6,7 @@ package io.github.redlock.event;
  *
  * @param nodeSet the name of the node set
  * @param election the name of the election
- * @since 0.1.0
+ * @since 1.0.0
  */
 public record LeaderElectedEvent(String nodeSet, String election) implements RedlockEvent {
 

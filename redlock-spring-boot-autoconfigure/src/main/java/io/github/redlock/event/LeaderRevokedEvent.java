@@ -8,7 +8,7 @@ package io.github.redlock.event;
  * @param nodeSet the name of the node set
  * @param election the name of the election
  * @param reason a description for diagnostics, whose format may change
- * @since 0.1.0
+ * @since 1.0.0
  */
 public record LeaderRevokedEvent(String nodeSet, String election, String reason) implements RedlockEvent {
 

@@ -13,7 +13,7 @@ import java.util.OptionalLong;
  * @param lockId correlates the events of one lock; unique within this JVM
  * @param resources the locked resources
  * @param fencingToken the fencing token of the lock, if it has one
- * @since 0.1.0
+ * @since 1.0.0
  */
 public record LockAcquiredEvent(String nodeSet, long lockId, List<String> resources,
 		OptionalLong fencingToken) implements RedlockEvent {

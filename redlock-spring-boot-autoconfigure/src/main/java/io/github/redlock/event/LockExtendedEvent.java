@@ -15,7 +15,7 @@ import java.util.OptionalLong;
  * @param resources the locked resources
  * @param fencingToken the fencing token of the lock, if it has one
  * @param remainingValidity the validity of the lock immediately after the extension
- * @since 0.1.0
+ * @since 1.0.0
  */
 public record LockExtendedEvent(String nodeSet, long lockId, List<String> resources, OptionalLong fencingToken,
 		Duration remainingValidity) implements RedlockEvent {

@@ -14,7 +14,7 @@ import io.github.redlock.LockLostException;
  * @param resources the locked resources
  * @param fencingToken the fencing token of the lock, if it has one
  * @param error the reason for the loss
- * @since 0.1.0
+ * @since 1.0.0
  */
 public record LockLostEvent(String nodeSet, long lockId, List<String> resources, OptionalLong fencingToken,
 		LockLostException error) implements RedlockEvent {

@@ -10,7 +10,7 @@ import io.github.redlock.LockNotAcquiredException;
  * @param nodeSet the name of the node set
  * @param resources the requested resources
  * @param error the reason for the failure
- * @since 0.1.0
+ * @since 1.0.0
  */
 public record LockNotAcquiredEvent(String nodeSet, List<String> resources,
 		LockNotAcquiredException error) implements RedlockEvent {

@@ -14,7 +14,7 @@ import io.github.redlock.LockReleaseException;
  * @param resources the locked resources
  * @param fencingToken the fencing token of the lock, if it has one
  * @param error the result of the release on each node
- * @since 0.1.0
+ * @since 1.0.0
  */
 public record LockReleaseFailedEvent(String nodeSet, long lockId, List<String> resources, OptionalLong fencingToken,
 		LockReleaseException error) implements RedlockEvent {

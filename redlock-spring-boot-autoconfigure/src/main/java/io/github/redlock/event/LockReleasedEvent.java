@@ -15,7 +15,7 @@ import java.util.OptionalLong;
  * @param resources the locked resources
  * @param fencingToken the fencing token of the lock, if it has one
  * @param wasValid {@code false} if the release revealed that the lock had been lost
- * @since 0.1.0
+ * @since 1.0.0
  */
 public record LockReleasedEvent(String nodeSet, long lockId, List<String> resources, OptionalLong fencingToken,
 		boolean wasValid) implements RedlockEvent {

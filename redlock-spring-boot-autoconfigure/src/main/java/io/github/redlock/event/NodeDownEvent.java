@@ -7,7 +7,7 @@ package io.github.redlock.event;
  * @param nodeSet the name of the node set
  * @param node the name of the node
  * @param error the most recent failure
- * @since 0.1.0
+ * @since 1.0.0
  */
 public record NodeDownEvent(String nodeSet, String node, Throwable error) implements RedlockEvent {
 }

@@ -9,7 +9,7 @@ package io.github.redlock.event;
  * @param nodeSet the name of the node set
  * @param node the name of the node
  * @param error the cause of the failure
- * @since 0.1.0
+ * @since 1.0.0
  */
 public record NodeErrorEvent(String nodeSet, String node, Throwable error) implements RedlockEvent {
 }

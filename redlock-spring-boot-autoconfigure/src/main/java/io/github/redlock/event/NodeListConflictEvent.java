@@ -6,7 +6,7 @@ package io.github.redlock.event;
  *
  * @param nodeSet the name of the node set
  * @param description a message that names both node lists
- * @since 0.1.0
+ * @since 1.0.0
  */
 public record NodeListConflictEvent(String nodeSet, String description) implements RedlockEvent {
 }

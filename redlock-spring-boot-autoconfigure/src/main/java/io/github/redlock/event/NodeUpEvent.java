@@ -5,7 +5,7 @@ package io.github.redlock.event;
  *
  * @param nodeSet the name of the node set
  * @param node the name of the node
- * @since 0.1.0
+ * @since 1.0.0
  */
 public record NodeUpEvent(String nodeSet, String node) implements RedlockEvent {
 }

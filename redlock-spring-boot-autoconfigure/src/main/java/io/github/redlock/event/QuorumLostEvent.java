@@ -7,7 +7,7 @@ package io.github.redlock.event;
  * @param nodeSet the name of the node set
  * @param availableNodes the number of available nodes
  * @param quorum the number of nodes required for a quorum
- * @since 0.1.0
+ * @since 1.0.0
  */
 public record QuorumLostEvent(String nodeSet, int availableNodes, int quorum) implements RedlockEvent {
 }

@@ -9,7 +9,7 @@ package io.github.redlock.event;
  * {@code LockHandle}, so a listener cannot extend or release a lock that belongs to
  * another caller.
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 public sealed interface RedlockEvent permits LockAcquiredEvent, LockNotAcquiredEvent, LockExtendedEvent, LockLostEvent,
 		LockReleasedEvent, LockReleaseFailedEvent, NodeErrorEvent, NodeDownEvent, NodeUpEvent, QuorumLostEvent,

@@ -25,7 +25,7 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
  * {@code redlock.mode=in-memory}. Inject {@link InMemoryLocks} to simulate contention and
  * failures. The locks are reset after each test method.
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

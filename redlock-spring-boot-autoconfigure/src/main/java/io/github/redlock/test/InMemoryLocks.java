@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.github.redlock.Redlock;
-import io.github.redlock.internal.lock.DefaultRedlock;
-import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.memory.InMemoryNodes;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * its lock. If tests share a context in parallel, the reset is deferred until none of
  * those tests is running.
  *
- * @since 0.1.0
+ * @since 1.0.0
  */
 public final class InMemoryLocks implements AutoCloseable {
 

@@ -25,7 +25,7 @@ import io.github.redlock.event.LockAcquiredEvent;
 import io.github.redlock.event.LockReleasedEvent;
 import io.github.redlock.event.QuorumLostEvent;
 import io.github.redlock.event.QuorumRegainedEvent;
-import io.github.redlock.testing.RedisServers;
+import io.github.redlock.support.RedisServers;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.Observation;

@@ -7,10 +7,10 @@ import java.util.concurrent.locks.Lock;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
-import io.github.redlock.internal.lock.DefaultRedlock;
-import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.memory.InMemoryNodes;
-import io.github.redlock.testing.FakeCluster;
+import io.github.redlock.support.FakeCluster;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,7 +23,7 @@ class RedlockLockRegistryTests {
 	void reentryFailsOnceAfterExpiry() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster
-			.client((builder) -> builder.defaults(LockOptions.builder().autoExtend(false).build()));
+			.client((builder) -> builder.defaults(LockOptions.builder().maxHold(Duration.ofSeconds(30)).build()));
 		Lock lock = new RedlockLockRegistry(redlock, "shop").obtain("expiring");
 		lock.lock();
 		cluster.time().advance(Duration.ofMinutes(1));
@@ -36,7 +36,7 @@ class RedlockLockRegistryTests {
 	void reentryExtendsLockAndDetectsDeletedKeys() {
 		AtomicLong nodeClock = new AtomicLong();
 		try (DefaultRedlock redlock = new RedlockAssembler().nodes(new InMemoryNodes(nodeClock::get).newNodes())
-			.defaults(LockOptions.builder().autoExtend(false).build())
+
 			.build()) {
 			Lock lock = new RedlockLockRegistry(redlock, "shop").obtain("leader");
 			lock.lock();

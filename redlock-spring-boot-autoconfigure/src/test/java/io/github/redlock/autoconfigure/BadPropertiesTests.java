@@ -6,7 +6,8 @@ import java.util.Locale;
 import java.util.Map;
 
 import io.github.redlock.RedlockConfigurationException;
-import io.github.redlock.testing.FuzzInput;
+import io.github.redlock.internal.connection.RedisUrl;
+import io.github.redlock.support.FuzzInput;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,9 +29,9 @@ class BadPropertiesTests {
 
 	private static final List<String> PROPERTIES = List.of("redlock.ttl", "redlock.wait-time",
 			"redlock.command-timeout", "redlock.connect-timeout", "redlock.retry.count", "redlock.retry.delay",
-			"redlock.retry.jitter", "redlock.drift-factor", "redlock.auto-extend.after", "redlock.auto-extend.enabled",
-			"redlock.fencing.enabled", "redlock.key-prefix", "redlock.nodes[0].host", "redlock.nodes[0].port",
-			"redlock.nodes[0].url", "redlock.nodes[0].name", "redlock.nodes[0].database");
+			"redlock.retry.jitter", "redlock.drift-factor", "redlock.auto-extend.after", "redlock.fencing.enabled",
+			"redlock.key-prefix", "redlock.nodes[0].host", "redlock.nodes[0].port", "redlock.nodes[0].url",
+			"redlock.nodes[0].name", "redlock.nodes[0].database");
 
 	@Test
 	void parsesOrRejectsAnyUrlWithoutRevealingPassword() {

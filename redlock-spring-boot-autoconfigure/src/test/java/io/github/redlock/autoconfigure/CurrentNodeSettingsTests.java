@@ -7,7 +7,8 @@ import java.util.function.Supplier;
 
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
-import io.github.redlock.testing.LogCapture;
+import io.github.redlock.internal.connection.NodeList;
+import io.github.redlock.support.LogCapture;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 
@@ -119,8 +120,9 @@ class CurrentNodeSettingsTests {
 	@Test
 	void rejectsUnsupportedTlsProtocolAtStartup() {
 		Node node = node("a", "one", SslBundle.of(SslStoreBundle.NONE, null, SslOptions.of(null, Set.of("TLSv9"))));
-		assertThatExceptionOfType(RedlockConfigurationException.class)
-			.isThrownBy(() -> RedlockSettingsValidator.check("redlock.nodes", List.of(node), List.of()))
+		NodeList nodes = new NodeList("redlock.nodes");
+		nodes.add(NodeTopology.of(node), () -> NodeTopology.of(node));
+		assertThatExceptionOfType(RedlockConfigurationException.class).isThrownBy(() -> nodes.check(false))
 			.withMessageContaining("TLSv9");
 	}
 

@@ -8,7 +8,7 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.ReactiveCurrentLock;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.testing.FakeCluster;
+import io.github.redlock.support.FakeCluster;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 

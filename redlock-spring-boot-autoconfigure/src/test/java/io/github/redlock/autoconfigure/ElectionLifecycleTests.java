@@ -118,7 +118,7 @@ class ElectionLifecycleTests {
 	@Test
 	void stoppedContextWithdrawsBeforeOtherComponentsAndResumesOnStart() {
 		SmartLifecycle consumer = mock();
-		given(consumer.getPhase()).willReturn(Integer.MAX_VALUE - 1);
+		given(consumer.getPhase()).willReturn(SmartLifecycle.DEFAULT_PHASE);
 		given(consumer.isRunning()).willReturn(true);
 		willAnswer((call) -> {
 			this.steps.add("stopped");

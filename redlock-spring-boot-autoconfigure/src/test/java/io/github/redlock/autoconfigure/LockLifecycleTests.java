@@ -19,7 +19,7 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.internal.memory.InMemoryNodes;
-import io.github.redlock.testing.LogCapture;
+import io.github.redlock.support.LogCapture;
 import jakarta.annotation.PreDestroy;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,8 @@
 package io.github.redlock.autoconfigure;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 
 import io.github.redlock.CurrentLock;
 import io.github.redlock.DistributedSemaphore;
@@ -10,6 +12,7 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.internal.memory.InMemoryNodes;
+import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -41,11 +45,18 @@ class NamedLockTests {
 				Redlock redlock = context.getBean(Redlock.class);
 				assertThat(context.getBean(Service.class).pay(1).ttl()).hasSeconds(7);
 				assertThat(context.getBean(Service.class).unnamed().ttl()).hasSeconds(8);
-				assertThat(redlock.acquire("order:1", LockOptions.builder().name("order").build()).ttl()).hasSeconds(7);
+				assertThat(ttlOf(redlock.acquire("order:1", LockOptions.builder().name("order").build())))
+					.hasSeconds(7);
 				assertThat(redlock.using("nightly-report", Duration.ofSeconds(1), LockHandle::ttl)).hasSeconds(9);
-				assertThat(redlock.tryAcquireAsync("nightly-report").join().orElseThrow().ttl()).hasSeconds(9);
-				assertThat(redlock.acquire("other").ttl()).hasSeconds(30);
+				assertThat(ttlOf(redlock.tryAcquireAsync("nightly-report").join().orElseThrow())).hasSeconds(9);
+				assertThat(ttlOf(redlock.acquire("other"))).hasSeconds(30);
 			});
+	}
+
+	private static Duration ttlOf(LockHandle lock) {
+		try (lock) {
+			return lock.ttl();
+		}
 	}
 
 	@Test
@@ -70,9 +81,25 @@ class NamedLockTests {
 			DistributedSemaphore semaphore = redlock.getSemaphore("partner", 1);
 			assertThat(semaphore.availablePermits()).isEqualTo(9);
 			assertThat(semaphore.using((permit) -> context.getBean(Service.class).call()).permits()).isEqualTo(9);
+			assertThat(context.getBean(Service.class).call(1).permits()).isEqualTo(9);
 			assertThatIllegalArgumentException().isThrownBy(() -> redlock.acquire("partner"))
 				.withMessageContaining("not a semaphore");
 		});
+	}
+
+	@Test
+	void environmentVariableThatSplitsLockNameIsReported() {
+		Map<String, Object> variables = Map.of("REDLOCK_LOCKS_ORDER_IMPORT_TTL", "5s", "REDLOCK_LOCKS_ORDER_WAIT_TIME",
+				"1s", "REDLOCK_LOCKS_ORDER_TTL", "7s");
+		List<String> log = LogCapture.during(() -> this.runner
+			.withInitializer((context) -> context.getEnvironment()
+				.getPropertySources()
+				.addFirst(new SystemEnvironmentPropertySource("systemEnvironment", variables)))
+			.run((context) -> assertThat(context.getBean(Service.class).pay(1).ttl()).hasSeconds(7)));
+		assertThat(log).filteredOn((line) -> line.contains("Ignoring"))
+			.singleElement()
+			.asString()
+			.contains("redlock.locks.order.import.ttl");
 	}
 
 	@ParameterizedTest
@@ -81,6 +108,7 @@ class NamedLockTests {
 			order.max-hold=3600        | redlock.locks.order.max-hold = 3600 has no unit
 			order.retry.count=-2       | redlock.locks.order.retry.count = -2 is below -1
 			order.permits=2            | which is not a semaphore
+			resource.permits=2         | which is not a semaphore
 			partner.max-hold=1s        | maxHold = 1s is less than holdAtLeast = 2s
 			""")
 	void invalidSettingFailsStartup(String property, String message) {
@@ -92,6 +120,11 @@ class NamedLockTests {
 
 		@DistributedLock(name = "order", key = "#id", ttl = 10_000, waitTimeString = "1h")
 		public LockHandle pay(int id) {
+			return CurrentLock.get();
+		}
+
+		@DistributedLock(name = "partner", permitsString = "#limit")
+		public LockHandle call(int limit) {
 			return CurrentLock.get();
 		}
 

@@ -3,8 +3,9 @@ package io.github.redlock.autoconfigure;
 import io.github.redlock.Redlock;
 import io.github.redlock.actuate.RedlockEndpoint;
 import io.github.redlock.actuate.RedlockHealthIndicator;
-import io.github.redlock.testing.FakeCluster;
-import io.github.redlock.testing.ShortShutdown;
+import io.github.redlock.internal.metrics.RedlockMetrics;
+import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.ShortShutdown;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;
@@ -74,10 +75,8 @@ class OptionalLibrariesTests {
 	@Test
 	void backsOffWhenDisabledByProperties() {
 		this.runner
-			.withPropertyValues("management.health.redlock.enabled=false", "redlock.metrics.enabled=false",
-					"management.endpoint.redlock.access=NONE")
+			.withPropertyValues("management.health.redlock.enabled=false", "management.endpoint.redlock.access=NONE")
 			.run((context) -> assertThat(context).doesNotHaveBean(HealthContributor.class)
-				.doesNotHaveBean(RedlockMetrics.class)
 				.doesNotHaveBean(RedlockEndpoint.class));
 		this.runner.withPropertyValues("redlock.enabled=false")
 			.run((context) -> assertThat(context).hasNotFailed()

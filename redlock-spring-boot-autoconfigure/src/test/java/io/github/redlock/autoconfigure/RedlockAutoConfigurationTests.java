@@ -13,11 +13,12 @@ import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.internal.aop.DistributedLockAdvisor;
-import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.memory.InMemoryNodes;
 import io.github.redlock.internal.node.LockNode;
-import io.github.redlock.testing.FakeCluster;
-import io.github.redlock.testing.LogCapture;
-import io.github.redlock.testing.ShortShutdown;
+import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.LogCapture;
+import io.github.redlock.support.ShortShutdown;
 import org.apache.commons.logging.LogFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -230,15 +231,13 @@ class RedlockAutoConfigurationTests {
 			});
 	}
 
-	/**
-	 * Apply the properties to fake nodes that run in virtual time.
-	 */
+	/** Apply the properties to fake nodes that run in virtual time. */
 	private ApplicationContextRunner onFakeNodes(FakeCluster cluster) {
-		return this.runner.withPropertyValues(THREE_NODES).withBean(RedlockBuilderCustomizer.class, () -> (builder) -> {
-			DefaultRedlockBuilder internal = (DefaultRedlockBuilder) builder;
-			internal.inMemoryNodes = cluster.nodes();
-			internal.core.time(cluster.time()).callbackExecutor(Runnable::run);
-		});
+		InMemoryNodes nodes = Mockito.mock();
+		Mockito.when(nodes.newNodes()).thenReturn(List.copyOf(cluster.nodes()));
+		return this.runner.withBean(InMemoryNodes.class, () -> nodes)
+			.withBean(RedlockBuilderCustomizer.class, () -> TestConnections
+				.internal((core) -> core.time(cluster.time()).callbackExecutor(Runnable::run)));
 	}
 
 	@Test
@@ -276,23 +275,16 @@ class RedlockAutoConfigurationTests {
 	}
 
 	@Test
-	void appliesWaitTimeAndDisabledAutoExtension() {
+	void appliesWaitTime() {
 		FakeCluster cluster = new FakeCluster(3);
-		onFakeNodes(cluster).with(ShortShutdown::apply)
-			.withPropertyValues("redlock.wait-time=3s", "redlock.auto-extend.enabled=false")
-			.run((context) -> {
-				Redlock redlock = context.getBean(Redlock.class);
-				cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofHours(1)));
-				Duration start = cluster.time().elapsed();
-				assertThat(catchThrowable(() -> redlock.acquire("a"))).isNotNull();
-				assertThat(cluster.time().elapsed().minus(start)).isEqualTo(Duration.ofSeconds(3));
-				cluster.clearLogs();
-				redlock.using("b", Duration.ofSeconds(10), (lock) -> {
-					cluster.time().advance(Duration.ofSeconds(9));
-					return "";
-				});
-				assertThat(cluster.node(0).log()).doesNotContain("extend [b]");
-			});
+		onFakeNodes(cluster).with(ShortShutdown::apply).withPropertyValues("redlock.wait-time=3s").run((context) -> {
+			Redlock redlock = context.getBean(Redlock.class);
+			cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofHours(1)));
+			Duration start = cluster.time().elapsed();
+			assertThat(catchThrowable(() -> redlock.acquire("a"))).isNotNull();
+			assertThat(cluster.time().elapsed().minus(start)).isEqualTo(Duration.ofSeconds(3));
+
+		});
 	}
 
 	@Test
@@ -300,8 +292,7 @@ class RedlockAutoConfigurationTests {
 		this.runner.withPropertyValues(THREE_NODES)
 			.withPropertyValues("redlock.ttl=10s", "redlock.retry.count=-1", "redlock.retry.delay=0ms",
 					"redlock.retry.jitter=0ms", "redlock.drift-factor=0", "redlock.wait-time=0s",
-					"redlock.connect-timeout=100ms", "redlock.command-timeout=50ms",
-					"redlock.auto-extend.enabled=false", "redlock.auto-extend.after=0.5",
+					"redlock.connect-timeout=100ms", "redlock.command-timeout=50ms", "redlock.auto-extend.after=0.5",
 					"redlock.fencing.enabled=false", "redlock.key-prefix=")
 			.run((context) -> assertThat(context.getBean(Redlock.class).defaultOptions().ttl().orElseThrow())
 				.isEqualTo(Duration.ofSeconds(10)));

@@ -10,7 +10,7 @@ import java.util.Map;
 
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
-import io.github.redlock.testing.FakeContainer;
+import io.github.redlock.support.FakeContainer;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -6,9 +6,13 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
-import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.client.DefaultRedlockBuilder;
+import io.github.redlock.internal.client.RedlockAssembler;
+import io.github.redlock.internal.connection.JedisDriver;
+import io.github.redlock.internal.connection.NodeConnection;
+import io.github.redlock.internal.redis.NodeSettings;
 import io.github.redlock.internal.redis.RedisLockNodes;
-import io.github.redlock.testing.TlsServers;
+import io.github.redlock.support.TlsServers;
 
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslStoreBundle;
@@ -29,10 +33,10 @@ public final class TestConnections {
 
 	public static Supplier<RedisConnectionFactory> to(int port, String username, String password, int database,
 			SslBundle ssl) {
-		Node node = new Node("test", "127.0.0.1", port, username, password, database, ssl);
+		NodeConnection node = NodeTopology.of(new Node("test", "127.0.0.1", port, username, password, database, ssl));
 		Duration timeout = Duration.ofSeconds((ssl != null) ? 3 : 1);
-		return () -> JedisNodeFactory.create(node, timeout, timeout, (builder) -> {
-		});
+		return () -> new JedisDriver((name, builder) -> {
+		}).create(node, timeout, timeout);
 	}
 
 	public static SslBundle trustBundle(KeyStore server) throws Exception {
@@ -47,6 +51,16 @@ public final class TestConnections {
 	/** Return the Redis nodes of the primary node set. */
 	public static RedisLockNodes nodes(ApplicationContext context) {
 		return context.getBean(RedlockFactory.class).sets().get(0).nodes();
+	}
+
+	/** Create an empty set of nodes with the default timeouts. */
+	public static RedisLockNodes nodes(String keyPrefix) {
+		return new RedisLockNodes(keyPrefix, Duration.ZERO, Duration.ofSeconds(1), Duration.ofMillis(200));
+	}
+
+	/** Return the default settings of a standalone node. */
+	public static NodeSettings named(String name) {
+		return new NodeSettings(name, name, false, null);
 	}
 
 }

@@ -20,7 +20,7 @@ import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.ScheduledLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-import io.github.redlock.testing.RedisServers;
+import io.github.redlock.support.RedisServers;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;

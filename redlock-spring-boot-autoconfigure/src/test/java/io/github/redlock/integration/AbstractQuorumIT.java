@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.function.Consumer;
 
 import io.github.redlock.autoconfigure.TestConnections;
-import io.github.redlock.internal.lock.DefaultRedlock;
-import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.redis.RedisLockNodes;
-import io.github.redlock.testing.RedisServers;
+import io.github.redlock.support.RedisServers;
 import org.junit.jupiter.api.AfterEach;
 
 /**
@@ -31,9 +31,9 @@ abstract class AbstractQuorumIT {
 	}
 
 	protected DefaultRedlock client(Consumer<RedlockAssembler> customizer) {
-		RedisLockNodes nodes = new RedisLockNodes("redlock:");
+		RedisLockNodes nodes = TestConnections.nodes("redlock:");
 		for (int i = 0; i < this.servers.servers().size(); i++) {
-			nodes.add("node" + i, TestConnections.to(this.servers.server(i).port()));
+			nodes.add(TestConnections.named("node" + i), TestConnections.to(this.servers.server(i).port()));
 		}
 		RedlockAssembler builder = new RedlockAssembler().nodes(nodes.nodes());
 		customizer.accept(builder);

@@ -18,18 +18,17 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-import io.github.redlock.internal.lock.DefaultRedlock;
-import io.github.redlock.testing.Jvm;
-import io.github.redlock.testing.LogCapture;
-import io.github.redlock.testing.RedisServer;
-import io.github.redlock.testing.RedisServers;
-import io.github.redlock.testing.ShortShutdown;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.support.Jvm;
+import io.github.redlock.support.LogCapture;
+import io.github.redlock.support.RedisServer;
+import io.github.redlock.support.RedisServers;
+import io.github.redlock.support.ShortShutdown;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 
@@ -92,16 +91,12 @@ class ClosedContextIT {
 		});
 	}
 
-	/**
-	 * Closing the context may or may not release the lock. In both cases, the holder
-	 * loses the lock and a warning is logged.
-	 */
 	@ParameterizedTest
-	@CsvSource({ "false, jedis", "true, jedis", "false, lettuce", "true, lettuce" })
-	void releasesHeldLockOnCloseOnlyIfConfigured(boolean release, String driver) throws Exception {
+	@ValueSource(strings = { "jedis", "lettuce" })
+	void lockThatIsHeldOnCloseIsLostButKeepsItsKeys(String driver) throws Exception {
 		CountDownLatch aborted = new CountDownLatch(1);
 		List<String> warnings = LogCapture.during(() -> this.runner.with(ShortShutdown::apply)
-			.withPropertyValues("redlock.client-type=" + driver, "redlock.release-held-on-close=" + release)
+			.withPropertyValues("redlock.client-type=" + driver)
 
 			.run((context) -> {
 				LockHandle lock = context.getBean(Redlock.class).acquire("job", EXTENDED.withTtl(TTL));
@@ -110,9 +105,9 @@ class ClosedContextIT {
 			}));
 		assertThat(aborted.await(20, TimeUnit.SECONDS)).isTrue();
 		assertThat(warnings).anySatisfy((line) -> assertThat(line).contains("Lost the lock on [job]: the Redlock was",
-				release ? "deleted although the holder may still be running" : "remain until they expire"));
+				"remain until they expire"));
 		assertNoThreadsOrConnections();
-		assertThat(this.servers.holding("redlock:job")).isEqualTo(release ? 0 : 3);
+		assertThat(this.servers.holding("redlock:job")).isEqualTo(3);
 	}
 
 	@Tag("long")

@@ -12,9 +12,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
-import io.github.redlock.internal.lock.DefaultRedlock;
-import io.github.redlock.testing.FakeCluster.Recorder;
-import io.github.redlock.testing.RedisServer;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.support.FakeCluster.Recorder;
+import io.github.redlock.support.RedisServer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -10,15 +10,15 @@ import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.TestConnections;
-import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.redis.RedisLockNodes;
-import io.github.redlock.testing.AutoCloseExtension;
-import io.github.redlock.testing.RedisServer;
-import io.github.redlock.testing.TcpProxy;
+import io.github.redlock.support.AutoCloseExtension;
+import io.github.redlock.support.RedisServer;
+import io.github.redlock.support.TcpProxy;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -77,8 +77,8 @@ class HeldLockIT {
 		DefaultRedlock redlock = connect();
 		LockHandle lock = redlock.acquire("a", RENEWED);
 		assertThat(redlock.forceRelease("a")).isTrue();
-		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:"));
-		nodes.add("node", TestConnections.to(this.server.port()));
+		RedisLockNodes nodes = this.opened.add(TestConnections.nodes("redlock:"));
+		nodes.add(TestConnections.named("node"), TestConnections.to(this.server.port()));
 		LockNode node = nodes.nodes().get(0);
 		Function<String, Vote> repair = (
 				value) -> node.ask(LockCommand.REPAIR, new LockRequest(List.of("a"), value, lock.ttl(), 1)).join();
@@ -97,8 +97,8 @@ class HeldLockIT {
 	@Test
 	@Tag("long")
 	void droppedIdleConnectionIsDiscardedBeforeItIsNeeded() {
-		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:"));
-		nodes.add("node", TestConnections.to(this.proxy.port()));
+		RedisLockNodes nodes = this.opened.add(TestConnections.nodes("redlock:"));
+		nodes.add(TestConnections.named("node"), TestConnections.to(this.proxy.port()));
 		LockNode node = nodes.nodes().get(0);
 		await().until(() -> node.ask(LockCommand.PROBE, LockRequest.NOTHING).join() instanceof Vote.Granted);
 		this.proxy.swallow();

@@ -7,8 +7,8 @@ import java.util.stream.IntStream;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
-import io.github.redlock.internal.lock.DefaultRedlock;
-import io.github.redlock.testing.FakeCluster.Recorder;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.support.FakeCluster.Recorder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -16,14 +16,14 @@ import io.github.redlock.RedlockException;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
 import io.github.redlock.autoconfigure.TestConnections;
-import io.github.redlock.internal.lock.DefaultRedlock;
-import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.node.Inspectable;
 import io.github.redlock.internal.redis.RedisLockNodes;
-import io.github.redlock.testing.AutoCloseExtension;
-import io.github.redlock.testing.RedisCluster;
-import io.github.redlock.testing.RedisServer;
-import io.github.redlock.testing.RedisServers;
+import io.github.redlock.support.AutoCloseExtension;
+import io.github.redlock.support.RedisCluster;
+import io.github.redlock.support.RedisServer;
+import io.github.redlock.support.RedisServers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -58,7 +58,9 @@ class InspectionIT {
 	private DefaultRedlock client(String prefix, String owner, RedisServers servers) {
 		RedisLockNodes nodes = this.opened
 			.add(new RedisLockNodes(prefix, Duration.ZERO, Duration.ofSeconds(1), Duration.ofSeconds(1)));
-		servers.servers().forEach((server) -> nodes.add("node" + server.port(), TestConnections.to(server.port())));
+		servers.servers()
+			.forEach((server) -> nodes.add(TestConnections.named("node" + server.port()),
+					TestConnections.to(server.port())));
 		return this.opened.add(
 				new RedlockAssembler().nodes(nodes.nodes()).owner(owner).commandTimeout(Duration.ofSeconds(1)).build());
 	}
@@ -138,7 +140,7 @@ class InspectionIT {
 		RedisServer server = this.opened.add(new RedisServers(1)).server(0);
 		RedisLockNodes nodes = this.opened
 			.add(new RedisLockNodes("redlock:", Duration.ofSeconds(2), Duration.ofSeconds(1), Duration.ofSeconds(1)));
-		nodes.add("node", TestConnections.to(server.port()));
+		nodes.add(TestConnections.named("node"), TestConnections.to(server.port()));
 		Inspectable inspector = nodes.nodes().get(0).inspector();
 		await().ignoreExceptions().until(() -> inspector.inspect("a").join().holders().isEmpty());
 		server.kill();
@@ -187,8 +189,8 @@ class InspectionIT {
 		LettuceConnectionFactory factory = new LettuceConnectionFactory("127.0.0.1", server.port());
 		factory.afterPropertiesSet();
 		this.opened.<AutoCloseable>add(factory::destroy);
-		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:"));
-		nodes.add("node", factory);
+		RedisLockNodes nodes = this.opened.add(TestConnections.nodes("redlock:"));
+		nodes.add("node", factory, null);
 		Redlock redlock = this.opened.add(new RedlockAssembler().nodes(nodes.nodes()).build());
 		redlock.acquire("a", WAITING);
 		assertThat(redlock.findLocks("", 10)).extracting(LockInfo::resource).containsExactly("a");

@@ -13,12 +13,12 @@ import io.github.redlock.LockInfo;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.autoconfigure.TestConnections;
-import io.github.redlock.internal.lock.DefaultRedlock;
-import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.redis.RedisLockNodes;
-import io.github.redlock.testing.AutoCloseExtension;
-import io.github.redlock.testing.Jvm;
-import io.github.redlock.testing.RedisServers;
+import io.github.redlock.support.AutoCloseExtension;
+import io.github.redlock.support.Jvm;
+import io.github.redlock.support.RedisServers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -100,7 +100,7 @@ class LeaderElectionIT {
 		RedisLockNodes nodes = new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(1),
 				Duration.ofSeconds(1));
 		for (String port : ports.split(",", -1)) {
-			nodes.add("127.0.0.1:" + port, TestConnections.to(Integer.parseInt(port)));
+			nodes.add(TestConnections.named("127.0.0.1:" + port), TestConnections.to(Integer.parseInt(port)));
 		}
 		return new RedlockAssembler().nodes(nodes.nodes()).owner(owner).commandTimeout(Duration.ofSeconds(1)).build();
 	}

@@ -11,14 +11,14 @@ import io.github.redlock.RedlockStatus.NodeStatus;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
 import io.github.redlock.autoconfigure.TestConnections;
-import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.redis.RedisLockNodes;
-import io.github.redlock.testing.AutoCloseExtension;
-import io.github.redlock.testing.RedisSentinel;
-import io.github.redlock.testing.RedisServer;
+import io.github.redlock.support.AutoCloseExtension;
+import io.github.redlock.support.RedisSentinel;
+import io.github.redlock.support.RedisServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -98,7 +98,8 @@ class MinimalPermissionsIT {
 				jedis.aclDelUser("locker");
 				jedis.aclSetUser("locker",
 						all.stream().filter((each) -> !each.equals(permission)).toArray(String[]::new));
-				nodes.add("node", TestConnections.to(server.port(), "locker", "secret", 0, null));
+				nodes.add(TestConnections.named("node"),
+						TestConnections.to(server.port(), "locker", "secret", 0, null));
 				// The first use of a script sends its source, so it needs no EVALSHA.
 				nodes.nodes().get(0).ask(LockCommand.PROBE, LockRequest.NOTHING).get();
 				assertThat(nodes.nodes().get(0).ask(LockCommand.PROBE, LockRequest.NOTHING).get())

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import io.github.redlock.CurrentLock;
 import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.testing.RedisServers;
+import io.github.redlock.support.RedisServers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;

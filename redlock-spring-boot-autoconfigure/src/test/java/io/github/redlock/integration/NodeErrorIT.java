@@ -15,14 +15,14 @@ import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.NodeResult;
 import io.github.redlock.autoconfigure.TestConnections;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.concurrent.BackgroundLogger;
-import io.github.redlock.internal.lock.DefaultRedlock;
-import io.github.redlock.internal.lock.RedlockAssembler;
 import io.github.redlock.internal.redis.RedisLockNodes;
-import io.github.redlock.testing.FakeCluster.Recorder;
-import io.github.redlock.testing.RedisServer;
-import io.github.redlock.testing.RedisServers;
-import io.github.redlock.testing.TcpProxy;
+import io.github.redlock.support.FakeCluster.Recorder;
+import io.github.redlock.support.RedisServer;
+import io.github.redlock.support.RedisServers;
+import io.github.redlock.support.TcpProxy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -90,11 +90,11 @@ class NodeErrorIT extends AbstractQuorumIT {
 
 	/** Create a client that connects through proxies. */
 	private DefaultRedlock throughProxies(int size) {
-		RedisLockNodes nodes = new RedisLockNodes("redlock:");
+		RedisLockNodes nodes = TestConnections.nodes("redlock:");
 		for (int i = 0; i < size; i++) {
 			TcpProxy proxy = new TcpProxy(this.servers.server(i).port());
 			this.proxies.add(proxy);
-			nodes.add("node" + i, TestConnections.to(proxy.port()));
+			nodes.add(TestConnections.named("node" + i), TestConnections.to(proxy.port()));
 		}
 		return opened(new RedlockAssembler().nodes(nodes.nodes()).listener(this.recorder).build(), nodes);
 	}
@@ -347,7 +347,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 		RedisLockNodes nodes = new RedisLockNodes("redlock:", quarantine, Duration.ofSeconds(1),
 				Duration.ofMillis(200));
 		for (int i = 0; i < 3; i++) {
-			nodes.add("node" + i, TestConnections.to(this.servers.server(i).port()));
+			nodes.add(TestConnections.named("node" + i), TestConnections.to(this.servers.server(i).port()));
 		}
 		return opened(
 				new RedlockAssembler().nodes(nodes.nodes()).defaultTtl(quarantine).listener(this.recorder).build(),

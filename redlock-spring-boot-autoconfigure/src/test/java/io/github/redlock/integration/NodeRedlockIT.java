@@ -15,10 +15,10 @@ import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.TestConnections;
-import io.github.redlock.internal.lock.DefaultRedlock;
-import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.redis.RedisLockNodes;
-import io.github.redlock.testing.RedisServers;
+import io.github.redlock.support.RedisServers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,7 +52,8 @@ class NodeRedlockIT {
 		this.servers.servers().forEach((server) -> server.permit("~*", "&*", "+exists"));
 		this.nodes = new RedisLockNodes("", Duration.ZERO, Duration.ofSeconds(1), Duration.ofSeconds(1));
 		this.servers.servers()
-			.forEach((server) -> this.nodes.add("node" + server.port(), TestConnections.to(server.port())));
+			.forEach((server) -> this.nodes.add(TestConnections.named("node" + server.port()),
+					TestConnections.to(server.port())));
 		this.redlock = new RedlockAssembler().nodes(this.nodes.nodes()).commandTimeout(Duration.ofSeconds(1)).build();
 		ProcessBuilder builder = new ProcessBuilder(List.of("node",
 				Path.of("src/test/resources/node-redlock.js").toAbsolutePath().toString(),

@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-import io.github.redlock.testing.Jvm;
-import io.github.redlock.testing.RedisServers;
+import io.github.redlock.support.Jvm;
+import io.github.redlock.support.RedisServers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;

@@ -16,13 +16,14 @@ import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
 import io.github.redlock.actuate.RedlockHealth;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-import io.github.redlock.testing.AutoCloseExtension;
-import io.github.redlock.testing.LogCapture;
-import io.github.redlock.testing.RedisServer;
-import io.github.redlock.testing.TlsServers;
+import io.github.redlock.support.AutoCloseExtension;
+import io.github.redlock.support.LogCapture;
+import io.github.redlock.support.RedisServer;
+import io.github.redlock.support.TlsServers;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -92,6 +95,24 @@ class RuntimeMessagesIT {
 		run(driver, "redis://127.0.0.1:" + this.opened.add(tls.start(tls.certificateFor("ip:127.0.0.1"))).port(),
 				(redlock) -> assertMessage(NoQuorumException.class, () -> redlock.acquire("a", ONCE),
 						"if the server requires TLS, use rediss://"));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "jedis", "lettuce" })
+	void wrongAddressIsNotMistakenForTlsMismatch(String driver) {
+		run(driver, url() + "/99", (redlock) -> assertMessage(NoQuorumException.class, () -> redlock.acquire("a", ONCE),
+				"(first: ERR DB index is out of range)"));
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void reconnectionAttemptsDoNotFillLogWithNettyErrors(CapturedOutput output) {
+		run("lettuce", url(), (redlock) -> {
+			redlock.acquire("a").release();
+			this.server.close();
+			assertMessage(NoQuorumException.class, () -> redlock.acquire("a", ONCE), "connection refused");
+			await().during(Duration.ofSeconds(2)).until(() -> !output.toString().contains("RejectedExecution"));
+		});
 	}
 
 	@Test

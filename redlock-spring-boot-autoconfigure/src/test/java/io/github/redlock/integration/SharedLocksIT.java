@@ -17,10 +17,10 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 import io.github.redlock.LockOptions;
-import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.node.LockRequest;
-import io.github.redlock.testing.Permits;
-import io.github.redlock.testing.RedisServers;
+import io.github.redlock.support.Permits;
+import io.github.redlock.support.RedisServers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

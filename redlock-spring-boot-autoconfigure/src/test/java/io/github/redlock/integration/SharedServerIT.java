@@ -12,13 +12,13 @@ import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.autoconfigure.TestConnections;
-import io.github.redlock.internal.lock.DefaultRedlock;
-import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.redis.RedisLockNodes;
-import io.github.redlock.testing.LogCapture;
-import io.github.redlock.testing.RedisServer;
-import io.github.redlock.testing.RedisServers;
-import io.github.redlock.testing.TcpProxy;
+import io.github.redlock.support.LogCapture;
+import io.github.redlock.support.RedisServer;
+import io.github.redlock.support.RedisServers;
+import io.github.redlock.support.TcpProxy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
@@ -84,7 +84,7 @@ class SharedServerIT {
 			RedisLockNodes nodes = new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(2),
 					Duration.ofSeconds(2));
 			for (int port : new int[] { this.servers.server(0).port(), second.port(), third.port() }) {
-				nodes.add("127.0.0.1:" + port, TestConnections.to(port));
+				nodes.add(TestConnections.named("127.0.0.1:" + port), TestConnections.to(port));
 			}
 			try (DefaultRedlock redlock = new RedlockAssembler().nodes(nodes.nodes()).build()) {
 				assertThat(nodes.findSharedServer(Duration.ofSeconds(20))).isPresent();

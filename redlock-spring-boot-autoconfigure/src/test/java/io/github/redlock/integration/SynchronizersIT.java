@@ -18,11 +18,11 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.TestConnections;
-import io.github.redlock.internal.lock.DefaultRedlock;
-import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.redis.RedisLockNodes;
-import io.github.redlock.testing.Jvm;
-import io.github.redlock.testing.RedisServers;
+import io.github.redlock.support.Jvm;
+import io.github.redlock.support.RedisServers;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -66,8 +66,9 @@ class SynchronizersIT {
 	}
 
 	private static RedisLockNodes nodes(List<String> ports) {
-		RedisLockNodes result = new RedisLockNodes("redlock:");
-		ports.forEach((port) -> result.add("127.0.0.1:" + port, TestConnections.to(Integer.parseInt(port))));
+		RedisLockNodes result = TestConnections.nodes("redlock:");
+		ports.forEach((port) -> result.add(TestConnections.named("127.0.0.1:" + port),
+				TestConnections.to(Integer.parseInt(port))));
 		return result;
 	}
 

@@ -3,8 +3,8 @@ package io.github.redlock.integration;
 import java.time.Duration;
 
 import io.github.redlock.autoconfigure.RedlockConnectionDetails;
-import io.github.redlock.internal.lock.DefaultRedlock;
-import io.github.redlock.testing.FakeContainer;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.support.FakeContainer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.testcontainers.containers.GenericContainer;

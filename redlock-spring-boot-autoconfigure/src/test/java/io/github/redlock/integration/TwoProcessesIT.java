@@ -17,11 +17,11 @@ import java.util.stream.Collectors;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.autoconfigure.TestConnections;
-import io.github.redlock.internal.lock.DefaultRedlock;
-import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.redis.RedisLockNodes;
-import io.github.redlock.testing.Jvm;
-import io.github.redlock.testing.RedisServers;
+import io.github.redlock.support.Jvm;
+import io.github.redlock.support.RedisServers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -140,9 +140,9 @@ class TwoProcessesIT {
 
 	/** In a child process, create a client and wait for the start signal. */
 	static DefaultRedlock connect(String ports) throws IOException {
-		RedisLockNodes nodes = new RedisLockNodes("redlock:");
+		RedisLockNodes nodes = TestConnections.nodes("redlock:");
 		for (String port : ports.split(",")) {
-			nodes.add("127.0.0.1:" + port, TestConnections.to(Integer.parseInt(port)));
+			nodes.add(TestConnections.named("127.0.0.1:" + port), TestConnections.to(Integer.parseInt(port)));
 		}
 		DefaultRedlock redlock = new RedlockAssembler().nodes(nodes.nodes()).build();
 		redlock.acquire("ready-" + ProcessHandle.current().pid(), Competitor.OPTIONS).close();

@@ -14,7 +14,7 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.redis.ImmediateLockNode;
 import io.github.redlock.simulation.Oracle.Holder;
-import io.github.redlock.testing.Permits;
+import io.github.redlock.support.Permits;
 
 /**
  * Checks liveness while processes compete for one resource. The simulation limits how

@@ -1,7 +1,14 @@
 package io.github.redlock.simulation;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /** A deliberate bug in the production code. */
 final class Mutant {
@@ -23,7 +30,7 @@ final class Mutant {
 	/**
 	 * Add a text replacement to this mutant. The original text must occur exactly once in
 	 * the file.
-	 * @param file a source file, relative to the base package
+	 * @param file the name of a production source file, without its directory
 	 */
 	Mutant edit(String file, String from, String to) {
 		this.edits.add(new Edit(file, from, to));
@@ -43,8 +50,44 @@ final class Mutant {
 		return this.likelySeed;
 	}
 
-	List<Edit> edits() {
-		return this.edits;
+	/**
+	 * Apply this mutant on top of the given changes.
+	 * @param changed the text of the files that have already been edited, by file name
+	 * @return those changes together with the changes of this mutant
+	 * @throws IllegalStateException if an edit does not match
+	 */
+	Map<String, String> applyTo(Map<String, String> changed) {
+		Map<String, String> sources = new LinkedHashMap<>(changed);
+		for (Edit edit : this.edits) {
+			sources.put(edit.file, edit.apply(sources.computeIfAbsent(edit.file, Mutant::read)));
+		}
+		return sources;
+	}
+
+	/** Return the path of a production file, relative to its source or resource root. */
+	static String pathOf(String file) {
+		Path path = find(file);
+		return path.subpath(3, path.getNameCount()).toString();
+	}
+
+	private static Path find(String file) {
+		try (Stream<Path> files = Files.walk(Path.of("src", "main"))) {
+			return files.filter((path) -> path.endsWith(file))
+				.findFirst()
+				.orElseThrow(() -> new IllegalStateException("There is no file " + file));
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+	private static String read(String file) {
+		try {
+			return Files.readString(find(file));
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
 	}
 
 	@Override

@@ -9,11 +9,8 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -24,6 +21,8 @@ import javax.tools.JavaFileManager;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
+
+import io.github.redlock.internal.node.Inspectable.Kind;
 
 /**
  * Loads a separate copy of the project with one mutant applied. The edited sources are
@@ -37,16 +36,16 @@ final class MutantClassLoader extends ClassLoader {
 
 	private final Map<String, byte[]> resources = new HashMap<>();
 
-	MutantClassLoader(Mutant mutant) {
+	/**
+	 * Compile the edited files.
+	 * @param sources the result of {@link Mutant#applyTo}
+	 */
+	MutantClassLoader(Map<String, String> sources) {
 		super(MutantClassLoader.class.getClassLoader());
-		Map<String, String> sources = new LinkedHashMap<>();
-		for (Mutant.Edit edit : mutant.edits()) {
-			sources.put(edit.file(), edit.apply(source(edit.file(), sources)));
-		}
 		List<JavaFileObject> units = new ArrayList<>();
 		sources.forEach((file, text) -> {
 			if (file.endsWith(".lua")) {
-				this.resources.put(BASE + file, text.getBytes(StandardCharsets.UTF_8));
+				this.resources.put(Mutant.pathOf(file), text.getBytes(StandardCharsets.UTF_8));
 			}
 			else {
 				units.add(new Source(file, text));
@@ -54,20 +53,6 @@ final class MutantClassLoader extends ClassLoader {
 		});
 		if (!units.isEmpty()) {
 			compile(units);
-		}
-	}
-
-	private static String source(String file, Map<String, String> changed) {
-		String before = changed.get(file);
-		if (before != null) {
-			return before;
-		}
-		Path folder = Path.of("src", "main", file.endsWith(".lua") ? "resources" : "java");
-		try {
-			return Files.readString(folder.resolve(BASE + file));
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
 		}
 	}
 
@@ -127,7 +112,7 @@ final class MutantClassLoader extends ClassLoader {
 		private final String text;
 
 		private Source(String file, String text) {
-			super(URI.create("string:///" + BASE + file), Kind.SOURCE);
+			super(URI.create("string:///" + Mutant.pathOf(file)), Kind.SOURCE);
 			this.text = text;
 		}
 

@@ -1,6 +1,7 @@
 package io.github.redlock.simulation;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -115,7 +116,7 @@ class MutantTests {
 	@SuppressWarnings("unchecked")
 	private static LongFunction<String> load(Mutant mutant, String type) {
 		try {
-			return (LongFunction<String>) new MutantClassLoader(mutant)
+			return (LongFunction<String>) new MutantClassLoader(mutant.applyTo(Map.of()))
 				.loadClass(MutantTests.class.getPackageName() + "." + type)
 				.getConstructor()
 				.newInstance();

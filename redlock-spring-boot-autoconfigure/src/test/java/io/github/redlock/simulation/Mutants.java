@@ -8,62 +8,6 @@ import java.util.List;
  */
 final class Mutants {
 
-	private static final String ACQUISITION = "internal/lock/Acquisition.java";
-
-	private static final String ATTEMPT = "internal/lock/Attempt.java";
-
-	private static final String HEALTH = "internal/quorum/NodeHealth.java";
-
-	private static final String RELEASES = "internal/quorum/PendingReleases.java";
-
-	private static final String TIMEOUTS = "internal/quorum/RequestTimeouts.java";
-
-	private static final String HANDLE = "internal/lock/LockState.java";
-
-	private static final String REDLOCK = "internal/lock/DefaultRedlock.java";
-
-	private static final String SECTION = "internal/scope/CriticalSection.java";
-
-	private static final String BACKOFF = "internal/lock/Backoff.java";
-
-	private static final String RENEWAL = "internal/lock/Renewal.java";
-
-	private static final String ROUND = "internal/quorum/VotingRound.java";
-
-	private static final String GROUP = "internal/quorum/NodeGroup.java";
-
-	private static final String QUEUE = "internal/lock/WaitQueue.java";
-
-	private static final String PEER = "internal/membership/Peer.java";
-
-	private static final String MEMBERSHIP = "internal/membership/Membership.java";
-
-	private static final String TRANSFER = "internal/membership/FencingCounterCopy.java";
-
-	private static final String LUA_ANNOUNCE = "internal/redis/script/announce.lua";
-
-	private static final String LUA_ACQUIRE = "internal/redis/script/acquire.lua";
-
-	private static final String LUA_UNCONTENDED = "internal/redis/script/uncontended.lua";
-
-	private static final String LUA_HOLDERS = "internal/redis/script/holders.lua";
-
-	private static final String LUA_QUEUE = "internal/redis/script/queue.lua";
-
-	private static final String VOTE_CALL = "internal/redis/script/VoteCall.java";
-
-	private static final String PIPELINE = "internal/redis/Pipeline.java";
-
-	private static final String SHARED_LEASE = "internal/lock/SharedLease.java";
-
-	private static final String LUA_EXTEND = "internal/redis/script/extend.lua";
-
-	private static final String LUA_RELEASE = "internal/redis/script/release.lua";
-
-	private static final String HANDOFF = "internal/lock/Handoff.java";
-
-	private static final String TOKENS = "internal/lock/FencingTokenGenerator.java";
-
 	/**
 	 * The production statement that adjusts a client's fencing tokens for a clock that is
 	 * behind. The adjustment normally keeps the tokens of one client far apart.
@@ -85,409 +29,416 @@ final class Mutants {
 	static final List<Mutant> SHARING = List.of(
 			Mutant.of("a writer ignores the readers")
 				.likelyFoundBy(1)
-				.edit(LUA_QUEUE, "lock.exclusive or (lock.shared and wanted == 1)", "lock.exclusive"),
+				.edit("queue.lua", "lock.exclusive or (lock.shared and wanted == 1)", "lock.exclusive"),
 			Mutant.of("a lost permit is extended")
 				.likelyFoundBy(15)
-				.edit(LUA_EXTEND, "missing or not locks[i].owned", "missing or (permits == 1 and not locks[i].owned)"),
+				.edit("extend.lua", "missing or not locks[i].owned",
+						"missing or (permits == 1 and not locks[i].owned)"),
 			Mutant.of("the key expires with the holder that joined last")
 				.likelyFoundBy(4)
-				.edit(LUA_HOLDERS, "math.max(redis.call('PTTL', lock.key), ttl)",
+				.edit("holders.lua", "math.max(redis.call('PTTL', lock.key), ttl)",
 						"permits > 1 and ttl or math.max(redis.call('PTTL', lock.key), ttl)"),
 			Mutant.of("a release removes all holders")
-				.edit(LUA_HOLDERS, "if lock.taken == 0 and #redis.call('ZRANGE', lock.key, '1', '1') == 0 then",
+				.edit("holders.lua", "if lock.taken == 0 and #redis.call('ZRANGE', lock.key, '1', '1') == 0 then",
 						"if true then"),
 			Mutant.of("a permit expires early")
 				.likelyFoundBy(4)
-				.edit(LUA_HOLDERS, "math.max(lock.now + ttl, lock.expiry or 0)",
+				.edit("holders.lua", "math.max(lock.now + ttl, lock.expiry or 0)",
 						"math.max(lock.now + math.floor(ttl / 2), lock.expiry or 0)"),
 			Mutant.of("a late extension shortens the hold of a permit")
 				.likelyFoundBy(4)
-				.edit(LUA_HOLDERS, "math.max(lock.now + ttl, lock.expiry or 0)", "lock.now + ttl"),
+				.edit("holders.lua", "math.max(lock.now + ttl, lock.expiry or 0)", "lock.now + ttl"),
 			Mutant.of("an extension uses another permit index")
 				.likelyFoundBy(4)
-				.edit(VOTE_CALL, "+ request.index()",
+				.edit("VoteCall.java", "+ request.index()",
 						"+ (request.index() + ((this.command == LockCommand.EXTEND) ? 1 : 0))"),
 			Mutant.of("the first reader to leave releases a shared lease")
 				.likelyFoundBy(10)
-				.edit(SHARED_LEASE, "--this.readers == 0", "true"),
+				.edit("SharedLease.java", "--this.readers == 0", "true"),
 			Mutant.of("the last reader does not release a shared lease")
 				.likelyFoundBy(54)
-				.edit(SHARED_LEASE, "this.readers++;", "this.readers += 2;"),
+				.edit("SharedLease.java", "this.readers++;", "this.readers += 2;"),
 			Mutant.of("a permit is handed off to a writer")
 				.likelyFoundBy(13)
-				.edit(HANDOFF, "next.permits() == this.settings.permits()", "true"));
+				.edit("Handoff.java", "next.permits() == this.settings.permits()", "true"));
 
 	/** Wait queue bugs. These bugs can be detected only under sustained contention. */
 	static final List<Mutant> CONTENTION = List.of(
 			Mutant.of("a writer ignores the waiters ahead")
-				.edit(LUA_QUEUE, "if ahead >= wanted - lock.taken then",
+				.edit("queue.lua", "if ahead >= wanted - lock.taken then",
 						"if wanted == 1 then return true elseif ahead >= wanted - lock.taken then"),
 			Mutant.of("a reader ignores a writer ahead")
 				.likelyFoundBy(1)
-				.edit(LUA_QUEUE, "return not writer or rank(queue, writer) >= ahead", "return true"),
+				.edit("queue.lua", "return not writer or rank(queue, writer) >= ahead", "return true"),
 			Mutant.of("permits are not reserved for the waiters ahead")
 				.likelyFoundBy(2)
-				.edit(LUA_QUEUE, "ahead >= wanted - lock.taken", "(wanted == 1 and ahead or 0) >= wanted - lock.taken"),
+				.edit("queue.lua", "ahead >= wanted - lock.taken",
+						"(wanted == 1 and ahead or 0) >= wanted - lock.taken"),
 			Mutant.of("a free lock is granted regardless of its queue")
-				.edit(LUA_UNCONTENDED, "options.tokens > 1 or redis.call('PTTL', KEYS[at + 1]) ~= -2", "false"),
+				.edit("uncontended.lua", "options.tokens > 1 or redis.call('PTTL', KEYS[at + 1]) ~= -2", "false"),
 			Mutant.of("a slow clock is not corrected")
 				.likelyFoundBy(1)
-				.edit(ACQUISITION, "this.client.queues().observeTicket(vote.highestTicket());", ""),
+				.edit("Acquisition.java", "this.client.queues().observeTicket(vote.highestTicket());", ""),
 			Mutant.of("a rollback does not return to the queue")
 				.likelyFoundBy(1)
-				.edit(LUA_RELEASE, "elseif locks[i].owned and resources == 1 then", "elseif false then"),
+				.edit("release.lua", "elseif locks[i].owned and resources == 1 then", "elseif false then"),
 			Mutant.of("a waiter that gives up stays in the queue")
 				.likelyFoundBy(5)
-				.edit(ATTEMPT, "this.round.request.ticket() != null && !this.released", "false"),
+				.edit("Attempt.java", "this.round.request.ticket() != null && !this.released", "false"),
 			Mutant.of("a release does not leave the queue")
 				.likelyFoundBy(5)
-				.edit(LUA_RELEASE, "\t\tdequeue(queue, waiter)", ""),
+				.edit("release.lua", "\t\tdequeue(queue, waiter)", ""),
 			Mutant.of("the receiver of a handoff stays in the queue")
 				.likelyFoundBy(12)
-				.edit(ACQUISITION, "discardTicket();\n\t\tVotingRound votes", "VotingRound votes"),
-			Mutant.of("eligible waiters are not notified").edit(LUA_QUEUE, "\t\tnotify(name, permit)", ""),
+				.edit("Acquisition.java", "leaveNodes();\n\t\tsucceed(", "succeed("),
+			Mutant.of("eligible waiters are not notified").edit("queue.lua", "\t\tnotify(name, permit)", ""),
 			Mutant.of("a notification during an attempt is ignored")
 				.likelyFoundBy(3)
-				.edit(ACQUISITION, "last.recordNotification(node, index);",
+				.edit("Acquisition.java", "last.recordNotification(node, index);",
 						"if (this.state == State.PAUSING) { last.recordNotification(node, index); }"),
 			Mutant.of("a notification does not shorten the entry")
 				.likelyFoundBy(4)
-				.edit(LUA_QUEUE, "> queue.now + ELIGIBLE_LIFETIME then", "< 0 then"),
+				.edit("queue.lua", "> queue.now + ELIGIBLE_LIFETIME then", "< 0 then"),
 			Mutant.of("all entries have the same lifetime")
 				.likelyFoundBy(10)
-				.edit(BACKOFF, "POLLS_PER_ENTRY_LIFETIME * interval", "0"),
+				.edit("Backoff.java", "POLLS_PER_ENTRY_LIFETIME * interval", "0"),
 			Mutant.of("a waiter without a quorum keeps its ticket")
 				.likelyFoundBy(6)
-				.edit(ACQUISITION, "discardTicket();\n\t\tpause(attempt, now);",
+				.edit("Acquisition.java", "leaveNodes();\n\t\tpause(attempt, now);",
 						"attempt.rollBack(); pause(attempt, now);"),
 			Mutant.of("callers without a wait time give up after a split vote")
 				.likelyFoundBy(7)
-				.edit(ACQUISITION, "&& !attempt.hasOtherWinner()", "&& false"),
+				.edit("SplitVote.java", "|| hasOtherWinner(rejected)", "|| true"),
 			Mutant.of("all local waiters contact the nodes")
 				.likelyFoundBy(8)
-				.edit(QUEUE, "return this.active.size() + (awaitsHandoff ? this.leases.size() : 0) < permits",
+				.edit("WaitQueue.java",
+						"return this.active.size() + (awaitsHandoff ? this.leases.size() : 0) < permits",
 						"return true"),
 			Mutant.of("a waiter insists on its permit index")
 				.likelyFoundBy(2)
-				.edit(ACQUISITION, "last.nextIndex()", "last.round.request.index()"),
+				.edit("Acquisition.java", "last.nextPermitIndex()", "last.round.request.index()"),
 			Mutant.of("a waiter for several resources reserves the free ones")
 				.likelyFoundBy(9)
-				.edit(LUA_ACQUIRE, "if locks[i].rejected then", "if status == 'HELD' or locks[i].rejected then"),
+				.edit("acquire.lua", "if locks[i].rejected then", "if status == 'HELD' or locks[i].rejected then"),
 			Mutant.of("the winner of a race is not repaired early")
 				.likelyFoundBy(7)
-				.edit(HANDLE, "this.renewal.repair.start(this.votes);", ""),
+				.edit("LockState.java", "this.renewal.repair.start(this.votes);", ""),
 			// Safety
 			Mutant.of("a block of tokens is not reserved")
 				.likelyFoundBy(8)
-				.edit(TOKENS, "now) + block - 1);", "now));")
-				.edit(TOKENS, ALL_WANTED, "wanted")
-				.edit(TOKENS, LEARN_CLOCK, ""),
+				.edit("FencingTokenGenerator.java", "now) + block - 1);", "now));")
+				.edit("FencingTokenGenerator.java", ALL_WANTED, "wanted")
+				.edit("FencingTokenGenerator.java", LEARN_CLOCK, ""),
 			Mutant.of("the nodes check the last token of a block")
 				.likelyFoundBy(92)
-				.edit(LUA_ACQUIRE, "counter >= firstToken", "counter >= tonumber(lastToken)")
-				.edit(TOKENS, ALL_WANTED, "wanted")
-				.edit(TOKENS, LEARN_CLOCK, ""),
+				.edit("acquire.lua", "counter >= firstToken", "counter >= tonumber(lastToken)")
+				.edit("FencingTokenGenerator.java", ALL_WANTED, "wanted")
+				.edit("FencingTokenGenerator.java", LEARN_CLOCK, ""),
 			Mutant.of("the nodes keep the first token of a block")
 				.likelyFoundBy(8)
-				.edit(LUA_ACQUIRE, "keys[i], lastToken", "keys[i], firstToken")
-				.edit(TOKENS, ALL_WANTED, "wanted")
-				.edit(TOKENS, LEARN_CLOCK, ""),
+				.edit("acquire.lua", "keys[i], lastToken", "keys[i], firstToken")
+				.edit("FencingTokenGenerator.java", ALL_WANTED, "wanted")
+				.edit("FencingTokenGenerator.java", LEARN_CLOCK, ""),
 			Mutant.of("nodes count the holders instead of checking permit indexes")
 				.likelyFoundBy(2)
-				.edit(LUA_HOLDERS, "return index > 0 and not lock.owned and isTaken(lock, index)", "return false")
-				.edit(LUA_HOLDERS, "string.byte(bitmap, at) + change * 2 ^ (permit % 8)", "0"));
+				.edit("holders.lua", "return index > 0 and not lock.owned and isTaken(lock, index)", "return false")
+				.edit("holders.lua", "string.byte(bitmap, at) + change * 2 ^ (permit % 8)", "0"));
 
 	static final List<Mutant> ALL = List.of(
 			// Validity
 			Mutant.of("validity counts from the last request instead of the first")
 				.likelyFoundBy(1)
-				.edit(ROUND, "final long start;", "long start;")
-				.edit(GROUP, "member.send(round));", "member.send(round)); round.start = this.time.nanoTime();")
-				.edit(ACQUISITION, "succeed(round, round.start,",
+				.edit("VotingRound.java", "final long start;", "long start;")
+				.edit("NodeGroup.java", "member.send(round));",
+						"member.send(round)); round.start = this.time.nanoTime();")
+				.edit("Acquisition.java", "succeed(round, round.start,",
 						"round.lease.confirm(round.start); succeed(round, round.start,"),
 			Mutant.of("validity counts from the decision")
 				.likelyFoundBy(5)
-				.edit(ACQUISITION, "succeed(round, round.start,", "round.lease.confirm(now); succeed(round, now,"),
+				.edit("Acquisition.java", "succeed(round, round.start,",
+						"round.lease.confirm(now); succeed(round, now,"),
 			Mutant.of("an extension counts from its decision")
-				.edit(RENEWAL, "confirmedAt = won.start;", "confirmedAt = this.nodes.time.nanoTime();"),
+				.edit("Renewal.java", "confirmedAt = won.start;", "confirmedAt = this.nodes.time.nanoTime();"),
 			Mutant.of("a lock is granted without remaining validity")
 				.likelyFoundBy(18)
-				.edit(ACQUISITION, "driftFactor()) - now > 0", "driftFactor()) - now != 0"),
+				.edit("Acquisition.java", "driftFactor()) - now > 0", "driftFactor()) - now != 0"),
 			Mutant.of("the drift allowance is zero")
-				.edit("internal/lock/Validity.java",
-						"return (long) Math.ceil(ttl.toNanos() * driftFactor) + FIXED_DRIFT_NANOS;", "return 0;"),
+				.edit("Validity.java", "return (long) Math.ceil(ttl.toNanos() * driftFactor) + FIXED_DRIFT_NANOS;",
+						"return 0;"),
 			Mutant.of("validity uses the wall clock")
-				.edit(GROUP, "this.time = time;", "TimeSource real = time; this.time = time = new TimeSource() {"
-						+ " public long nanoTime() { return real.wallClockMicros() * 1000; }"
-						+ " public void execute(Runnable task) { real.execute(task); }"
-						+ " public long wallClockMicros() { return real.wallClockMicros(); }"
-						+ " public Cancellable schedule(long delay, Runnable task) { return real.schedule(delay, task); } };"),
+				.edit("NodeGroup.java", "this.time = time;",
+						"TimeSource real = time; this.time = time = new TimeSource() {"
+								+ " public long nanoTime() { return real.wallClockMicros() * 1000; }"
+								+ " public void execute(Runnable task) { real.execute(task); }"
+								+ " public long wallClockMicros() { return real.wallClockMicros(); }"
+								+ " public Cancellable schedule(long delay, Runnable task) { return real.schedule(delay, task); } };"),
 			Mutant.of("isValid does not read the clock")
 				.likelyFoundBy(1)
-				.edit(HANDLE, "this.state == State.HELD && this.renewal.remainingNanos() > 0",
+				.edit("LockState.java", "this.state == State.HELD && this.renewal.remainingNanos() > 0",
 						"this.state == State.HELD"),
 			Mutant.of("a late extension shortens the TTL")
 				.likelyFoundBy(0)
-				.edit(LUA_HOLDERS, "math.max(redis.call('PTTL', lock.key), ttl)", "ttl"),
+				.edit("holders.lua", "math.max(redis.call('PTTL', lock.key), ttl)", "ttl"),
 			// Quorum
 			Mutant.of("the quorum is N / 2")
-				.edit("internal/quorum/Quorum.java", "return nodes / 2 + 1;", "return Math.max(nodes / 2, 1);"),
+				.edit("Quorum.java", "return nodes / 2 + 1;", "return Math.max(nodes / 2, 1);"),
 			Mutant.of("half of the nodes form a quorum")
 				.likelyFoundBy(18)
-				.edit("internal/quorum/Quorum.java", "return nodes / 2 + 1;", "return (nodes + 1) / 2;"),
+				.edit("Quorum.java", "return nodes / 2 + 1;", "return (nodes + 1) / 2;"),
 			Mutant.of("rejections count as grants")
-				.edit(ROUND, "return this.granted >=", "return this.granted + this.denied >="),
+				.edit("VotingRound.java", "return this.granted >=", "return this.granted + this.denied >="),
 			// Rollback
 			Mutant.of("only grants are rolled back")
 				.likelyFoundBy(7)
-				.edit(ATTEMPT, "!isRejection(this.firstRound.voteOf(node))",
+				.edit("Attempt.java", "!isRejection(this.firstRound.voteOf(node))",
 						"this.firstRound.voteOf(node) instanceof Vote.Granted"),
 			Mutant.of("a failed request is not rolled back")
 				.likelyFoundBy(54)
-				.edit(ATTEMPT, "!isRejection(this.firstRound.voteOf(node))",
+				.edit("Attempt.java", "!isRejection(this.firstRound.voteOf(node))",
 						"!isRejection(this.firstRound.voteOf(node)) && !(this.firstRound.voteOf(node) instanceof Vote.Failed)")
-				.edit(ATTEMPT, "this.nodes.releaseInBackground(this.round.lease);", "rollBack();"),
+				.edit("Attempt.java", "this.nodes.releaseInBackground(this.round.lease);", "rollBack();"),
 			Mutant.of("late votes are not rolled back")
 				.likelyFoundBy(7)
-				.edit(ATTEMPT, "!isRejection(this.firstRound.voteOf(node))",
+				.edit("Attempt.java", "!isRejection(this.firstRound.voteOf(node))",
 						"!isRejection(this.firstRound.voteOf(node)) && this.firstRound.voteOf(node) != null"),
 			Mutant.of("a failed attempt is not rolled back before a retry")
 				.likelyFoundBy(2)
-				.edit(ACQUISITION, "attempt.rollBack();", ""),
+				.edit("Acquisition.java", "attempt.rollBack();", ""),
 			Mutant.of("an attempt is decided while it is being sent")
-				.edit(ACQUISITION, ".round) {\n\t\t\twake();", ".round) { advance();"),
+				.edit("Acquisition.java", ".round) {\n\t\t\twake();", ".round) { advance();"),
 			Mutant.of("an aborted acquisition keeps its keys")
 				.likelyFoundBy(7)
-				.edit(ACQUISITION, "last.release();", ""),
+				.edit("Acquisition.java", "Attempt::release", "Attempt::ignoreVotes"),
 			Mutant.of("a lock for a canceled future is not released")
 				.likelyFoundBy(3)
-				.edit(REDLOCK, "ended.cancel(\"its future was completed\");", ""),
+				.edit("Acquirer.java", "ended.discard(new AcquisitionFailure(Reason.INTERRUPTED, abandoned));", ""),
 			Mutant.of("all attempts use the same value")
-				.edit(ACQUISITION, "this.client.values().get()",
-						"(last != null) ? last.round.request.value() : this.client.values().get()"),
+				.edit("Acquisition.java", "this.client.values().get()",
+						"(this.attempt != null) ? this.attempt.round.request.value() : this.client.values().get()"),
 			// Waiting
-			Mutant.of("the wait time does not end the waiting").edit(BACKOFF, "? remainingNanos(now) <= 0", "? false"),
+			Mutant.of("the wait time does not end the waiting")
+				.edit("Backoff.java", "? remainingNanos(now) <= 0", "? false"),
 			Mutant.of("an interrupt does not end the acquisition")
-				.edit(REDLOCK, "acquisition.cancel(\"the waiting thread was interrupted\");", ""),
+				.edit("Acquirer.java", "cancel(acquisition, result, \"the waiting thread was interrupted\");", ""),
 			Mutant.of("an outage is reported as contention")
-				.edit(ACQUISITION, "Reason.NO_QUORUM, \"no quorum of nodes responded",
-						"Reason.HELD, \"no quorum of nodes responded"),
+				.edit("AcquisitionFailure.java", "Reason.NO_QUORUM, \"no quorum of nodes is available\" + problems",
+						"Reason.HELD, \"no quorum of nodes is available\" + problems"),
 			Mutant.of("the successor in a local queue is not woken")
 				.likelyFoundBy(29)
-				.edit(QUEUE, "activated.forEach(Waiter::wake);", ""),
+				.edit("WaitQueue.java", "activated.forEach(Waiter::wake);", ""),
 			Mutant.of("the owner of a round is not notified of votes")
-				.edit(ROUND, "current.voted(this, node, vote);", ""),
+				.edit("VotingRound.java", "current.voted(this, node, vote);", ""),
 			Mutant.of("an inactive waiter never times out")
 				.likelyFoundBy(4)
-				.edit(ACQUISITION, "setTimer(now + this.backoff.remainingNanos(now));", ""),
+				.edit("Acquisition.java", "this.dueAt = this.backoff.deadline();",
+						"this.dueAt = this.backoff.deadline(); if (!this.backoff.isExhausted(now())) { return; }"),
 			Mutant.of("a waiter that gives up stays in the local queue")
-				.edit(ACQUISITION, "this.queue.leave(this, null);", ""),
+				.edit("Acquisition.java", "this.position.leave();", ""),
 			Mutant.of("a rejected waiter retries without a pause")
 				.likelyFoundBy(6)
-				.edit(ACQUISITION, "this.ticket != 0 && last.isNotified()", "true"),
+				.edit("Acquisition.java", "this.position.hasTicket() && last.isNotified()", "true"),
 			Mutant.of("one grant is enough")
-				.edit(ACQUISITION, "if (won && Validity", "if (attempt.countEligible() > 0 && Validity"),
+				.edit("Attempt.java", "if (this.round.isWon()) {", "if (this.firstRound.countEligible() > 0) {"),
 			// Handoff
 			Mutant.of("a lock stays valid for its previous holder after a handoff")
 				.likelyFoundBy(4)
-				.edit(HANDLE, ": null;\n\t\t\tthis.state = State.RELEASING;",
-						": null; this.state = (successors != null) ? State.HELD : State.RELEASING;"),
+				.edit("Release.java", "this.lock.beginRelease(keep, false);",
+						"if (successors == null) { this.lock.beginRelease(keep, false); } else { this.lock.renewal.stop(); }"),
 			Mutant.of("a handoff restarts the validity")
 				.likelyFoundBy(4)
-				.edit(ACQUISITION, "succeed(votes, now, null);",
-						"votes.lease.confirm(now); succeed(votes, now, null);"),
+				.edit("Acquisition.java", "succeed(handoff.take(), now, null);",
+						"handoff.votes().lease.confirm(now); succeed(handoff.take(), now, null);"),
 			Mutant.of("a handoff reuses the fencing token")
 				.likelyFoundBy(4)
-				.edit(ACQUISITION, "votes.lease.recordHandoff();", ""),
+				.edit("Handoff.java", "this.votes.lease.recordHandoff();", ""),
 			Mutant.of("more tokens are issued than were reserved")
 				.likelyFoundBy(451)
-				.edit(HANDOFF, "lease.token() < request.token()", "true"),
+				.edit("Handoff.java", "lease.token() < request.token()", "true"),
 			Mutant.of("a handoff ignores the requested TTL")
 				.likelyFoundBy(392)
-				.edit(HANDOFF, "this.ttl.equals(wantedTtl)", "true"),
+				.edit("Handoff.java", "this.ttl.equals(next.ttl())", "true"),
 			// Tokens
 			Mutant.of("the fencing counter is not raised")
-				.edit(LUA_ACQUIRE, "redis.call('ZADD', keys[i], lastToken, 't')", "")
-				.edit(LUA_UNCONTENDED, "redis.pcall('ZADD', KEYS[at + 2], 'GT', 'CH', token, 't') == 1", "true"),
+				.edit("acquire.lua", "redis.call('ZADD', keys[i], lastToken, 't')", "")
+				.edit("uncontended.lua", "redis.pcall('ZADD', KEYS[at + 2], 'GT', 'CH', token, 't') == 1", "true"),
 			Mutant.of("a free resource is granted with a stale token")
-				.edit(LUA_UNCONTENDED, "token, 't') == 1", "token, 't') >= 0"),
-			Mutant.of("the fencing counter is not checked").edit(LUA_ACQUIRE, STALE, "if false then"),
+				.edit("uncontended.lua", "token, 't') == 1", "token, 't') >= 0"),
+			Mutant.of("the fencing counter is not checked").edit("acquire.lua", STALE, "if false then"),
 			Mutant.of("a token equal to the fencing counter is accepted")
 				.likelyFoundBy(16)
-				.edit(LUA_ACQUIRE, STALE, "if firstToken and counter > firstToken then")
-				.edit(TOKENS, LEARN_CLOCK, ""),
+				.edit("acquire.lua", STALE, "if firstToken and counter > firstToken then")
+				.edit("FencingTokenGenerator.java", LEARN_CLOCK, ""),
 			Mutant.of("the counter in a STALE reply is ignored")
-				.edit(ACQUISITION, ".learn(attempt.highestToken());", ";")
-				.edit(ATTEMPT, "tokens.learn(highestToken());", ""),
-			Mutant.of("the second round does not store its token").edit(LUA_HOLDERS, "< tonumber(lastToken)", "== 0"),
+				.edit("TokenCorrection.java", ".learn(highestCounter());", ";"),
+			Mutant.of("the second round does not store its token").edit("holders.lua", "< tonumber(lastToken)", "== 0"),
 			Mutant.of("a token does not exceed its predecessor")
-				.edit(TOKENS, "Math.max(last + 1, now)", "now")
-				.edit(TOKENS, LEARN_CLOCK, ""),
+				.edit("FencingTokenGenerator.java", "Math.max(last + 1, now)", "now")
+				.edit("FencingTokenGenerator.java", LEARN_CLOCK, ""),
 			// Extension
 			Mutant.of("an extension recreates missing keys")
 				.likelyFoundBy(10)
-				.edit(LUA_EXTEND, "elseif missing then\n",
+				.edit("extend.lua", "elseif missing then\n",
 						"elseif missing then\nfor i = 1, resources do hold(locks[i]) end\n"),
 			Mutant.of("recreated keys count toward an extension")
 				.likelyFoundBy(10)
-				.edit(LUA_EXTEND, "elseif missing then", "elseif false then"),
+				.edit("extend.lua", "elseif missing then", "elseif false then"),
 			Mutant.of("a missing key counts as extended")
 				.likelyFoundBy(9)
-				.edit(LUA_EXTEND, "{ 'MISSING' }", "{ 'GRANTED' }"),
+				.edit("extend.lua", "{ 'MISSING' }", "{ 'GRANTED' }"),
 			Mutant.of("repair continues after the release")
 				.likelyFoundBy(7)
-				.edit(RENEWAL, "(this.stopped || remainingNanos() <= 0)", "(remainingNanos() <= 0)"),
+				.edit("Renewal.java", "(this.stopped || remainingNanos() <= 0)", "(remainingNanos() <= 0)"),
 			Mutant.of("an extension begins after the deadline")
 				.likelyFoundBy(10)
-				.edit(RENEWAL, "if (checkHeld() && (", "if (!this.stopped && ("),
+				.edit("Renewal.java", "if (checkHeld() && (", "if (!this.stopped && ("),
 			Mutant.of("an extension continues during the release")
 				.likelyFoundBy(14)
-				.edit(RENEWAL, "if (checkHeld() && (", "if ((checkHeld() || this.retrying) && (")
-				.edit(RENEWAL, "if (this.timer != null)", "if (this.timer != null && !this.retrying)"),
-			Mutant.of("a failed extension is not retried").likelyFoundBy(54).edit(RENEWAL, "this.retrying = true;", ""),
+				.edit("Renewal.java", "if (checkHeld() && (", "if ((checkHeld() || this.retrying) && (")
+				.edit("Renewal.java", "if (this.timer != null)", "if (this.timer != null && !this.retrying)"),
+			Mutant.of("a failed extension is not retried")
+				.likelyFoundBy(54)
+				.edit("Renewal.java", "this.retrying = true;", ""),
 			Mutant.of("auto-extension never begins")
 				.likelyFoundBy(31)
-				.edit(RENEWAL, "return this.settings.autoExtend() &&", "return false &&"),
+				.edit("Renewal.java", "return this.settings.autoExtend() &&", "return false &&"),
 			// Loss
 			Mutant.of("the loss is reported twice")
-				.edit(HANDLE, "observeEnd(RedlockObserver.End.LOST);",
-						"this.nodes.events.fire(LockLostEvent.class, (set) -> new LockLostEvent(set, this.id, this.resources, optionalToken(), error));"),
+				.edit("LockState.java", "this.reporter.lost(error);",
+						"this.reporter.lost(error); this.reporter.lost(error);"),
 			Mutant.of("the loss is not reported")
-				.edit(HANDLE, "this.nodes.events.fire(LockLostEvent.class,",
-						"if (error == null) this.nodes.events.fire(LockLostEvent.class,"),
+				.edit("LockReporter.java", "this.events.fire(LockLostEvent.class,",
+						"if (error == null) this.events.fire(LockLostEvent.class,"),
 			Mutant.of("the remaining keys of a lost lock are not released")
 				.likelyFoundBy(913)
-				.edit(HANDLE, "		if (release) {", "		if (false) {"),
+				.edit("LockState.java", "		if (release) {", "		if (false) {"),
 			Mutant.of("the deadline is not watched")
 				.likelyFoundBy(10)
-				.edit(RENEWAL, "long delay = this.deadline - now;", "long delay = Nanos.FOREVER;"),
+				.edit("Renewal.java", "long delay = this.deadline - now;", "long delay = Nanos.FOREVER;"),
 			// Release
 			Mutant.of("the lock is valid until its release is confirmed")
-				.edit(HANDLE, "this.state == State.HELD && this.renewal.remainingNanos() > 0",
+				.edit("LockState.java", "this.state == State.HELD && this.renewal.remainingNanos() > 0",
 						"this.state != State.LOST && !this.released.isDone() && this.renewal.remainingNanos() > 0"),
 			Mutant.of("a release never reports a loss")
 				.likelyFoundBy(6)
-				.edit("internal/lock/DefaultLockHandle.java", "return problem == null;", "return true;"),
+				.edit("DefaultLockHandle.java", "return problem == null;", "return true;"),
 			Mutant.of("a key gets a longer TTL than requested")
-				.edit(VOTE_CALL, "request.ttl().toMillis()", "request.ttl().toMillis() * 13 / 10"),
+				.edit("VoteCall.java", "request.ttl().toMillis()", "request.ttl().toMillis() * 13 / 10"),
 			Mutant.of("an asynchronous block never completes")
 				.likelyFoundBy(2)
-				.edit("internal/scope/FutureSection.java", "future.complete(value);", ""),
-			Mutant.of("the stage of the loss never completes").edit(HANDLE, "this.lost.lose(error)", "{ }"),
-			Mutant.of("an internal error is reported as an outage")
+				.edit("FutureSection.java", "future.complete(value);", ""),
+			Mutant.of("the stage of the loss never completes").edit("LockState.java", "this.lost.lose(error)", "{ }"),
+			Mutant.of("an outage causes an internal error")
 				.likelyFoundBy(6)
-				.edit(ACQUISITION, "else if (round.isUnreachable()) {",
-						"else if (round.isUnreachable()) { Objects.requireNonNull(null);"),
-			Mutant.of("a lost lock remains registered")
-				.edit("internal/lock/ActiveLocks.java", "		this.held.remove(lock);\n", ""),
-			Mutant.of("the timer survives the release").likelyFoundBy(2).edit(RENEWAL, "this.timer.cancel();", ""),
+				.edit("Acquisition.java", "case UNREACHABLE -> onUnreachable(attempt, now);",
+						"case UNREACHABLE -> Objects.requireNonNull(null);"),
+			Mutant.of("a lost lock remains registered").edit("ActiveLocks.java", "		this.held.remove(lock);\n", ""),
+			Mutant.of("the timer survives the release")
+				.likelyFoundBy(2)
+				.edit("Renewal.java", "this.timer.cancel();", ""),
 			Mutant.of("a release deletes the key of another holder")
-				.edit(LUA_RELEASE, "\t\tif locks[i].owned then", "if locks[i].exclusive then"),
+				.edit("release.lua", "\t\tif locks[i].owned then", "if locks[i].exclusive then"),
 			Mutant.of("an exception in a callback prevents the release")
 				.likelyFoundBy(3)
-				.edit(SECTION, "if (exit(ex) instanceof",
+				.edit("CriticalSection.java", "if (exit(ex) instanceof",
 						"this.scopes.forEach(LockScope::forget); if (exit(ex) instanceof"),
 			Mutant.of("a key that holds another value is extended")
 				.likelyFoundBy(10)
-				.edit(LUA_EXTEND, "locks[i] = readLock(i)",
+				.edit("extend.lua", "locks[i] = readLock(i)",
 						"locks[i] = readLock(i) locks[i].owned = locks[i].exclusive"),
-			Mutant.of("a held key is overwritten").edit(LUA_QUEUE, "if lock.exclusive or (", "if false or ("),
+			Mutant.of("a held key is overwritten").edit("queue.lua", "if lock.exclusive or (", "if false or ("),
 			// Nodes
 			Mutant.of("a release that was not confirmed is forgotten")
 				.likelyFoundBy(44)
-				.edit(RELEASES, "this.pending.containsKey(lease)", "true"),
+				.edit("PendingReleases.java", "this.pending.containsKey(lease)", "true"),
 			Mutant.of("requests to an unresponsive node never time out")
 				.likelyFoundBy(22)
-				.edit(TIMEOUTS, "if (!this.ticking)", "if (false)"),
+				.edit("RequestTimeouts.java", "if (!this.ticking)", "if (false)"),
 			Mutant.of("an unavailable node never recovers")
 				.likelyFoundBy(4)
-				.edit(HEALTH, "if (this.available.compareAndSet(false, true)) {", "if (false) {"),
+				.edit("NodeHealth.java", "if (this.available.compareAndSet(false, true)) {", "if (false) {"),
 			Mutant.of("a fast extension does not check the lock value")
 				.likelyFoundBy(10)
-				.edit(LUA_UNCONTENDED, "token ~= '' or redis.pcall('GET', KEYS[at]) ~= value",
+				.edit("uncontended.lua", "token ~= '' or redis.pcall('GET', KEYS[at]) ~= value",
 						"token ~= '' or not redis.pcall('GET', KEYS[at])"),
 			// Batches
 			Mutant.of("merged requests receive the reply to the first one")
 				.likelyFoundBy(11)
-				.edit(PIPELINE, "parts.get(i)", "parts.get(0)"),
+				.edit("Pipeline.java", "parts.get(i)", "parts.get(0)"),
 			Mutant.of("merged requests use the keys of the first one")
 				.likelyFoundBy(2)
-				.edit("internal/redis/script/batch.lua", "nextKey + options.keys",
-						"ARGV[nextArgument + 4] and nextKey or 0"),
+				.edit("batch.lua", "nextKey + options.keys", "ARGV[nextArgument + 4] and nextKey or 0"),
 			Mutant.of("a new request overtakes one that must be sent again")
 				.likelyFoundBy(54)
-				.edit(PIPELINE, "&& this.repeated.isEmpty()", "")
-				.edit(PIPELINE, "(uncached || !this.repeated.isEmpty())", "uncached"),
+				.edit("Pipeline.java", "&& this.repeated.isEmpty()", "")
+				.edit("Pipeline.java", "(uncached || !this.repeated.isEmpty())", "uncached"),
 			Mutant.of("a release overtakes an acquisition that is sent again")
 				.likelyFoundBy(54)
-				.edit(PIPELINE, "this.replays.addFirst(", "this.replays.addLast("),
+				.edit("Pipeline.java", "this.replays.addFirst(", "this.replays.addLast("),
 			// Annotation
 			Mutant.of("reentry is shared across threads")
-				.edit("internal/scope/ThreadScopes.java", "withInitial(ConcurrentHashMap::new);",
+				.edit("ThreadScopes.java", "withInitial(ConcurrentHashMap::new);",
 						"withInitial(java.util.Optional.of(new ConcurrentHashMap<String, Deque<LockScope>>())::get);"),
 			Mutant.of("a nested call waits for its own lock")
-				.edit("internal/scope/ThreadScopes.java",
-						"LockScope.reenter(claim, find(claim.redlock(), claim.resources()));", "null;")
-				.edit("internal/scope/ThreadScopes.java", "rejectAsyncScope(claim);", ""));
+				.edit("ThreadScopes.java", "LockScope.reenter(claim, find(claim.redlock(), claim.resources()));",
+						"null;")
+				.edit("ThreadScopes.java", "rejectAsyncScope(claim);", ""));
 
 	/** Bugs that affect changes to the node list. */
 	static final List<Mutant> CHANGES = List.of(
 			Mutant.of("node lists with disjoint quorums count as compatible")
 				.likelyFoundBy(7)
-				.edit(PEER, "> size + addresses", ">= size + addresses"),
+				.edit("Peer.java", "> size + addresses", ">= size + addresses"),
 			Mutant.of("a change completes while instances use the old list")
-				.edit(MEMBERSHIP, "if (different.isPresent())", "if (false)"),
+				.edit("Membership.java", "if (different.isPresent())", "if (false)"),
 			Mutant.of("fencing counters are read from one node")
 				.likelyFoundBy(12)
-				.edit(TRANSFER, "tokens.stream().mapToLong(Long::longValue).max().orElse(0)",
+				.edit("FencingCounterCopy.java", "tokens.stream().mapToLong(Long::longValue).max().orElse(0)",
 						"tokens.get(tokens.size() - 1)"),
 			Mutant.of("fencing counters are read but not written")
 				.likelyFoundBy(12)
-				.edit(TRANSFER, "return onAll(behind,", "return onAll(List.of(),"),
+				.edit("FencingCounterCopy.java", "return onAll(behind,", "return onAll(List.of(),"),
 			Mutant.of("fencing counters are not copied for a new list")
 				.likelyFoundBy(12)
-				.edit("internal/membership/FencingCounterSync.java", "allMatch(String::isEmpty)",
-						"allMatch((marker) -> true)"),
+				.edit("FencingCounterSync.java", "allMatch(String::isEmpty)", "allMatch((marker) -> true)"),
 			Mutant.of("a membership record expires before its renewal")
-				.edit(LUA_ANNOUNCE, "tonumber(ARGV[3])", "math.min(tonumber(ARGV[3]), 2000)"),
+				.edit("announce.lua", "tonumber(ARGV[3])", "math.min(tonumber(ARGV[3]), 2000)"),
 			Mutant.of("a client starts despite an incompatible node list")
 				.likelyFoundBy(7)
-				.edit(MEMBERSHIP, "this.suspects.isEmpty()", "true"),
+				.edit("Membership.java", "this.suspects.isEmpty()", "true"),
 			Mutant.of("an instance with a late heartbeat counts as stopped")
 				.likelyFoundBy(7)
-				.edit(MEMBERSHIP, "* 5 / 2", "/ 5"),
+				.edit("Membership.java", "* 5 / 2", "/ 5"),
 			Mutant.of("an instance that is still starting raises an alarm")
 				.likelyFoundBy(7)
-				.edit(MEMBERSHIP, "peer.heartbeat().state() == State.RUNNING", "true"));
+				.edit("Membership.java", "peer.heartbeat().state() == State.RUNNING", "true"));
 
 	/** Bugs that affect the repair of a lock during a rolling restart. */
 	static final List<Mutant> RESTARTS = List.of(
 			Mutant.of("a lock is repaired only after a successful extension")
-				.edit(RENEWAL, "this.repair.watchFailed(failed);", ""),
-			Mutant.of("a repair ignores a forced release")
-				.edit("internal/redis/script/repair.lua", "if revoked and", "if false and"));
+				.edit("Renewal.java", "this.repair.watchFailed(failed);", ""),
+			Mutant.of("a repair ignores a forced release").edit("repair.lua", "if revoked and", "if false and"));
 
 	/** Bugs that affect downgrading, detaching, and resuming a lock. */
 	static final List<Mutant> TRANSFERS = List.of(
 			Mutant.of("a reader downgrades the key of another holder")
-				.edit(LUA_HOLDERS, "callIfTypeMatches('GET', lock.key) == value", "true"),
+				.edit("holders.lua", "callIfTypeMatches('GET', lock.key) == value", "true"),
 			Mutant.of("a downgraded lock is handed off to a writer")
 				.likelyFoundBy(2)
-				.edit(HANDOFF, "request.permits() != LockRequest.SHARED && ", ""),
+				.edit("Handoff.java", "request.permits() != LockRequest.SHARED && ", ""),
 			Mutant.of("a swap does not check the previous value")
-				.edit("internal/redis/script/swap.lua", "if not found and not lock.owned then",
-						"if conflicts(lock) and not found then"),
+				.edit("swap.lua", "if not found and not lock.owned then", "if conflicts(lock) and not found then"),
 			Mutant.of("a swap keeps the previous reader")
-				.edit("internal/redis/script/swap.lua", "redis.call('ZREM', lock.key, previousMember)", ""),
+				.edit("swap.lua", "redis.call('ZREM', lock.key, previousMember)", ""),
 			Mutant.of("a resume does not need a quorum")
 				.likelyFoundBy(3)
-				.edit("internal/lock/Resumption.java", "if (!round.isWon())",
+				.edit("Resumption.java", "if (!round.isWon())",
 						"if (round.votesOf(io.github.redlock.internal.node.Vote.Granted.class).isEmpty())"),
 			Mutant.of("a detached lock is released")
-				.edit(HANDLE, "this.nodes.releaseInBackground(lease);", "this.nodes.releaseInBackground(swap.lease);"),
+				.edit("Detachment.java", "this.nodes.releaseInBackground(lease);",
+						"this.nodes.releaseInBackground(swap.lease);"),
 			Mutant.of("a detached handle stays valid")
 				.likelyFoundBy(4)
-				.edit(HANDLE, "this.state == State.HELD && this.renewal.remainingNanos() > 0",
+				.edit("LockState.java", "this.state == State.HELD && this.renewal.remainingNanos() > 0",
 						"(this.state == State.HELD || this.detached) && this.renewal.remainingNanos() > 0"));
 
 }

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 import io.github.redlock.LockAttempt;
 import io.github.redlock.LockHandle;
@@ -19,8 +20,9 @@ import io.github.redlock.event.LockReleasedEvent;
 import io.github.redlock.event.NodeDownEvent;
 import io.github.redlock.event.NodeUpEvent;
 import io.github.redlock.event.RedlockEvent;
+import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.event.RedlockObserver;
-import io.github.redlock.testing.Permits;
+import io.github.redlock.support.Permits;
 
 import org.springframework.test.util.ReflectionTestUtils;
 
@@ -379,23 +381,23 @@ final class Oracle {
 	}
 
 	/**
-	 * Return an observer that records each {@link LockHandle}, because lock events do not
-	 * provide access to the handle.
+	 * Return an observer that records the handles of a client's locks, because lock
+	 * events do not provide access to a handle.
 	 */
-	RedlockObserver observer() {
+	RedlockObserver observer(Supplier<DefaultRedlock> client) {
 		return new RedlockObserver() {
 
 			@Override
-			public void acquired(String name, LockHandle lock, Duration took, Duration queued) {
-				Oracle.this.handles.put(idOf(lock), lock);
+			public void acquired(String name, Duration took, Duration queued) {
+				client.get().held().forEach((lock) -> Oracle.this.handles.putIfAbsent(idOf(lock), lock));
 			}
 
 		};
 	}
 
 	private static long idOf(LockHandle lock) {
-		return (Long) Objects
-			.requireNonNull(ReflectionTestUtils.getField(ReflectionTestUtils.getField(lock, "state"), "id"));
+		Object reporter = ReflectionTestUtils.getField(ReflectionTestUtils.getField(lock, "state"), "reporter");
+		return (Long) Objects.requireNonNull(ReflectionTestUtils.getField(reporter, "id"));
 	}
 
 	/** Record an event that a process has received. */

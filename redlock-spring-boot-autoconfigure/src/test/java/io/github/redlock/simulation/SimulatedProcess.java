@@ -12,9 +12,9 @@ import io.github.redlock.RedlockListener;
 import io.github.redlock.event.LockNotAcquiredEvent;
 import io.github.redlock.event.NodeErrorEvent;
 import io.github.redlock.event.RedlockEvent;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.concurrent.TimeSource;
-import io.github.redlock.internal.lock.DefaultRedlock;
-import io.github.redlock.internal.lock.RedlockAssembler;
 
 /**
  * A simulated client process with its own clocks and a network link to each server. The
@@ -113,7 +113,7 @@ final class SimulatedProcess implements TimeSource {
 				oracle.onEvent(SimulatedProcess.this, event);
 			}
 
-		}).observer(oracle.observer());
+		}).observer(oracle.observer(this::redlock));
 	}
 
 	DefaultRedlock redlock() {

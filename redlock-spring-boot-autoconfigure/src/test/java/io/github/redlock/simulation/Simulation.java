@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -28,7 +27,7 @@ import io.github.redlock.internal.aop.DistributedLockAdvisor;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.simulation.Oracle.Call;
 import io.github.redlock.simulation.Oracle.Holder;
-import io.github.redlock.testing.Permits;
+import io.github.redlock.support.Permits;
 
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
@@ -656,9 +655,9 @@ final class Simulation {
 		for (SimulatedProcess process : this.processes) {
 			expect(process, LockNotAcquiredException.Reason.NO_QUORUM);
 		}
-		List<CompletionStage<Void>> idle = this.processes.stream()
+		List<CompletableFuture<Void>> idle = this.processes.stream()
 			.filter((process) -> !process.isClosed())
-			.map((process) -> process.redlock().whenIdle())
+			.map((process) -> process.redlock().active().whenIdle())
 			.toList();
 		advance(Duration.ofSeconds(1));
 		if (!this.world.failed() && !idle.stream().allMatch((stage) -> stage.toCompletableFuture().isDone())) {

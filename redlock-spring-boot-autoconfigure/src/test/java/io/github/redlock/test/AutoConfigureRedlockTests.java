@@ -6,7 +6,7 @@ import java.util.List;
 import io.github.redlock.CurrentLock;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.testing.LogCapture;
+import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;

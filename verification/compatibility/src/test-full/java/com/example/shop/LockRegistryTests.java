@@ -2,11 +2,10 @@ package com.example.shop;
 
 import java.util.concurrent.locks.Lock;
 
-import org.junit.jupiter.api.Test;
-
 import com.example.shop.Shops.Driver;
 import io.github.redlock.Redlock;
 import io.github.redlock.adapter.RedlockLockRegistry;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -7,15 +7,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
+import io.github.redlock.support.RedisServer;
+import io.github.redlock.support.RedisServers;
+import io.github.redlock.support.TlsServers;
 import redis.clients.jedis.Jedis;
 
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.ClassUtils;
-
-import io.github.redlock.testing.RedisServer;
-import io.github.redlock.testing.RedisServers;
-import io.github.redlock.testing.TlsServers;
 
 /**
  * Starts real Redis servers and application instances that use them.

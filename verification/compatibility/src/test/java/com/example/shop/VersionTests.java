@@ -5,13 +5,12 @@ import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.github.redlock.support.RedisServer;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.util.ClassUtils;
-
-import io.github.redlock.testing.RedisServer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

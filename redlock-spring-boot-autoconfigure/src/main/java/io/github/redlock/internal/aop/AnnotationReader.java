@@ -89,7 +89,7 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 		String redlock = text("redlock");
 		return new DistributedLockAttributes(description(), kind, keys, name,
 				condition.isEmpty() ? null : LockExpression.parse("condition", condition, annotated()), permits,
-				duration("ttl", LockRules::ttl).orElse(null), options.build(), policies(kind), suspendsTransaction,
+				options.build(), policies(kind), suspendsTransaction,
 				SingletonSupplier.of(() -> redlock(redlock, primary)));
 	}
 
@@ -129,6 +129,7 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 
 	private LockOptions.Builder options() {
 		LockOptions.Builder options = LockOptions.builder().autoExtend(this.annotation.getBoolean("autoExtend"));
+		duration("ttl", LockRules::ttl).ifPresent(options::ttl);
 		duration("waitTime", LockRules::waitTime).ifPresent(options::waitTime);
 		Optional<Duration> holdAtLeast = durationWithUnit("holdAtLeast", LockRules::holdAtLeast);
 		holdAtLeast.ifPresent(options::holdAtLeast);

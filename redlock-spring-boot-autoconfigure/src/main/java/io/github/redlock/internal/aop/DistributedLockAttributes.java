@@ -1,6 +1,5 @@
 package io.github.redlock.internal.aop;
 
-import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +16,7 @@ import io.github.redlock.internal.aop.key.LockKeyExpression;
 import io.github.redlock.internal.aop.key.MethodDescription;
 import io.github.redlock.internal.aop.key.ResourceName;
 import io.github.redlock.internal.options.AnnotationSupport;
+import io.github.redlock.internal.options.LockOverrides;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.options.LockRules.Violation;
 import io.github.redlock.internal.scope.LockClaim;
@@ -38,7 +38,6 @@ import org.springframework.beans.factory.BeanFactory;
  * to lock every call
  * @param permits the expression for the number of permits, or {@code null} if the number
  * is a constant
- * @param ttl the TTL, or {@code null} to use the default
  * @param options the options that the annotation sets
  * @param policies how to handle a failed acquisition or a lost lock
  * @param suspendsTransaction whether the method suspends the transaction of its caller
@@ -46,30 +45,28 @@ import org.springframework.beans.factory.BeanFactory;
  * regular beans
  */
 public record DistributedLockAttributes(MethodDescription description, ResultKind kind, List<LockKeyExpression> keys,
-		String name, @Nullable LockExpression condition, @Nullable LockExpression permits, @Nullable Duration ttl,
-		LockOptions options, Policies policies, boolean suspendsTransaction, Supplier<Redlock> redlock) {
+		String name, @Nullable LockExpression condition, @Nullable LockExpression permits, LockOptions options,
+		Policies policies, boolean suspendsTransaction, Supplier<Redlock> redlock) {
 
 	/**
-	 * Return the options to acquire the lock with, including the TTL, as far as they are
-	 * known before a call.
+	 * Return the options to acquire the lock with, as far as they are known before a
+	 * call.
 	 * @throws IllegalArgumentException if they conflict with {@code redlock.locks}
 	 */
 	public LockOptions effectiveOptions() {
 		// Any number above 1 stands for the result of the expression.
 		return effectiveOptions((this.permits != null) ? this.options.toBuilder().permits(2).build() : this.options,
-				List.of());
+				(this.keys.size() == 1) ? this.keys.get(0).constant().map(this::resource).stream().toList()
+						: List.of());
 	}
 
 	private LockOptions effectiveOptions(LockOptions declared, List<String> resources) {
-		LockOptions.Builder options = declared.toBuilder()
-			.ttl((this.ttl != null) ? this.ttl : defaults().ttl().orElse(Duration.ofSeconds(30)));
-		if (!defaults().autoExtend().orElse(true)) {
-			// The annotation cannot enable an automatic extension that is disabled
-			// globally.
-			options.autoExtend(false);
+		if (!(this.redlock.get() instanceof AnnotationSupport support)) {
+			return declared;
 		}
-		return (this.redlock.get() instanceof AnnotationSupport support)
-				? support.overrides().apply(resources, options.build()) : options.build();
+		LockOverrides overrides = support.overrides();
+		return overrides.apply(resources,
+				(this.permits != null) ? overrides.withPermits(resources, declared) : declared);
 	}
 
 	/**
@@ -111,16 +108,6 @@ public record DistributedLockAttributes(MethodDescription description, ResultKin
 	}
 
 	/**
-	 * Return the default options of the {@link Redlock}. If the {@code Redlock} is an
-	 * unstubbed mock that returns {@code null}, return {@link LockOptions#defaults()}
-	 * instead.
-	 */
-	public LockOptions defaults() {
-		LockOptions defaults = this.redlock.get().defaultOptions();
-		return (defaults != null) ? defaults : LockOptions.defaults();
-	}
-
-	/**
 	 * Evaluate the {@code condition} attribute and return whether the call must be
 	 * locked.
 	 */
@@ -145,10 +132,14 @@ public record DistributedLockAttributes(MethodDescription description, ResultKin
 		Set<String> resources = new LinkedHashSet<>();
 		for (LockKeyExpression key : this.keys) {
 			for (String evaluated : key.evaluate(invocation, beanFactory)) {
-				resources.add(this.name.isEmpty() ? evaluated : this.name + ":" + evaluated);
+				resources.add(resource(evaluated));
 			}
 		}
 		return List.copyOf(resources);
+	}
+
+	private String resource(String key) {
+		return this.name.isEmpty() ? key : this.name + ":" + key;
 	}
 
 	/**

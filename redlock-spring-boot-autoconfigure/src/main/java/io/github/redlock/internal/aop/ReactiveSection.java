@@ -3,6 +3,7 @@ package io.github.redlock.internal.aop;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -134,7 +135,7 @@ final class ReactiveSection {
 				if (!abandoned.get()) {
 					sink.error(error);
 				}
-				else if (!this.canceled) {
+				else if (!this.canceled && !(error instanceof CancellationException)) {
 					logger.warn("{} failed after its subscriber had canceled", this.call.method(), error);
 				}
 			}, sink::success, Context.of(sink.contextView()));

@@ -17,20 +17,7 @@ public final class StackReserve {
 	 */
 	private static final int DEPTH = 80;
 
-	/**
-	 * The recursion depth that the check currently uses, or 0 if the check is disabled.
-	 */
-	private static int depth = DEPTH;
-
 	private StackReserve() {
-	}
-
-	/**
-	 * Disable the stack check in model-checking tests, because the model checker would
-	 * mistake the recursion for an endless loop.
-	 */
-	public static void disable() {
-		depth = 0;
 	}
 
 	/**
@@ -38,7 +25,7 @@ public final class StackReserve {
 	 * @throws StackOverflowError if too little space remains
 	 */
 	public static void check() {
-		if (use(depth, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12) == 0) {
+		if (use(DEPTH, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12) == 0) {
 			throw new IllegalStateException("Unexpected result of the stack check");
 		}
 	}

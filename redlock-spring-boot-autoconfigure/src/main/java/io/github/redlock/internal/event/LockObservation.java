@@ -1,13 +1,11 @@
 package io.github.redlock.internal.event;
 
-import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import io.github.redlock.LockAttempt;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
@@ -174,8 +172,7 @@ public final class LockObservation {
 			// Listing the attempts creates a snapshot of every node's result.
 			return;
 		}
-		List<LockAttempt> attempts = lock.attempts();
-		recordOutcome((attempts != null) ? attempts.size() - 1 : 0, "acquired");
+		recordOutcome(lock.attempts().size() - 1, "acquired");
 	}
 
 	public void reentered() {

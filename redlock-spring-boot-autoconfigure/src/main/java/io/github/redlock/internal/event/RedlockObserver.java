@@ -3,7 +3,6 @@ package io.github.redlock.internal.event;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.RedlockStatus.FailureReason;
 
@@ -28,11 +27,10 @@ public interface RedlockObserver {
 	/**
 	 * Record a successful acquisition.
 	 * @param name the lock name, or an empty string
-	 * @param lock the lock
 	 * @param took the duration of the acquisition
 	 * @param queued the part of that duration after the caller first had to wait or retry
 	 */
-	default void acquired(String name, LockHandle lock, Duration took, Duration queued) {
+	default void acquired(String name, Duration took, Duration queued) {
 	}
 
 	/**

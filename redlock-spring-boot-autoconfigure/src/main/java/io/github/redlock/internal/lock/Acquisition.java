@@ -1,36 +1,47 @@
 package io.github.redlock.internal.lock;
 
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Consumer;
 
-import io.github.redlock.LockHandle;
-import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.RedlockStatus.WaiterStatus;
-import io.github.redlock.event.LockNotAcquiredEvent;
 import io.github.redlock.internal.concurrent.Awaiter;
 import io.github.redlock.internal.concurrent.BackgroundLogger;
-import io.github.redlock.internal.concurrent.CallerContext;
 import io.github.redlock.internal.concurrent.Nanos;
-import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
+import io.github.redlock.internal.lock.Attempt.Outcome;
+import io.github.redlock.internal.lock.SplitVote.Decision;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.options.LockSettings;
+import io.github.redlock.internal.options.Validity;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.VotingRound;
+import io.github.redlock.internal.waiting.AdmissionControl;
+import io.github.redlock.internal.waiting.Backoff;
+import io.github.redlock.internal.waiting.Handoff;
+import io.github.redlock.internal.waiting.QueuePosition;
+import io.github.redlock.internal.waiting.SharedLease;
+import io.github.redlock.internal.waiting.WaitQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The state machine of one call to {@code acquire}. An acquisition joins the local
- * {@link WaitQueue} and makes an {@link Attempt} when its turn in that queue comes. If a
- * quorum grants the attempt in time, the caller holds the lock. Otherwise, each node
- * keeps the caller in its own queue, and the caller tries again after a notification or a
- * pause. The {@link Backoff} decides when the caller gives up. Typical state sequences
- * are:
+ * One call to {@code acquire}, which runs the algorithm in
+ * {@code docs/design/protocol.md}:
+ * <ol>
+ * <li>Wait for a turn in this process ({@link QueuePosition}).</li>
+ * <li>Send an {@link Attempt} to all nodes.</li>
+ * <li>Count the votes.</li>
+ * <li>Succeed if a quorum has granted the lock in time. Otherwise, undo the attempt, and
+ * then wait or fail as the {@link Backoff} says.</li>
+ * </ol>
+ * {@link SplitVote}, {@link TokenCorrection} and {@link PermitIndexes} make the special
+ * decisions.
+ * <p>
+ * This class is a state machine whose {@link #advance} method never blocks, so blocking
+ * and asynchronous calls can share it. That method is called by the waiting thread, by a
+ * timer, or by a thread that has just released the resource. Typical state sequences are:
  *
  * <pre>
  * free:     NEW, QUEUED, ATTEMPTING, ENDED
@@ -39,22 +50,12 @@ import org.slf4j.Logger;
  * reader:   NEW, QUEUED, FOLLOWING, ENDED
  * </pre>
  *
- * {@link #advance} never blocks, so blocking and asynchronous calls can share this class.
- * That method is called by the waiting thread, by a timer, or by a thread that has just
- * released the resource.
- * <p>
  * Every attempt uses a new lock value. Otherwise, the delayed rollback of a failed
  * attempt could delete the key that a later attempt has set. All requests are sent while
  * holding this object's monitor, so a rollback is never sent before the attempt that it
  * undoes. A thread never holds the monitors of two acquisitions.
  */
-final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQueue.Waiter, ActiveLocks.Waiter {
-
-	/**
-	 * The maximum number of attempts that are kept for diagnostics: the first one and the
-	 * last five. The history must be bounded because a caller may wait for days.
-	 */
-	static final int MAX_HISTORY = 6;
+final class Acquisition implements Awaiter.Operation, WaitQueue.Waiter, ActiveLocks.Waiter {
 
 	private static final Logger logger = BackgroundLogger.of(Acquisition.class);
 
@@ -64,378 +65,272 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 
 	private final List<String> resources;
 
-	private final Duration ttl;
-
 	private final LockSettings settings;
 
-	private final CallerContext caller;
+	private final AcquisitionResult result;
 
 	private final Backoff backoff;
 
-	/**
-	 * Called on the callback executor when the acquisition ends, or {@code null} for a
-	 * blocking call.
-	 */
-	private final @Nullable Consumer<Acquisition> callback;
+	private final SplitVote splitVote;
 
-	private final Thread thread = Thread.currentThread();
+	private final QueuePosition position;
 
-	/**
-	 * Whether the state may have changed since {@link #advance} last started.
-	 */
-	private volatile boolean ready;
+	private final Wakeup wakeup;
 
-	// All fields below are written only while holding this object's monitor.
+	// The fields below are written only while holding this object's monitor.
 
 	private volatile State state = State.NEW;
 
 	private volatile @Nullable Attempt attempt;
 
-	private int attempts;
-
-	private List<VotingRound> history = List.of();
-
-	/** The wait queue in this process, or {@code null} if the caller does not wait. */
-	private @Nullable WaitQueue queue;
-
-	/**
-	 * The ticket that determines this caller's position in the queues on the nodes. The
-	 * value 0 means that the caller has no ticket and ranks behind all waiters.
-	 */
-	private long ticket;
-
-	/**
-	 * Whether this caller has had to wait. If so, {@link #contendedAt} is the time at
-	 * which the wait began.
-	 */
-	private boolean contended;
-
-	private long contendedAt;
-
-	/**
-	 * The time at which the next attempt is due. In the state {@code AWAITING_ADMISSION},
-	 * this is instead the time at which the caller stops waiting for busy nodes.
-	 */
+	/** When the wait in the state FOLLOWING, AWAITING_ADMISSION or PAUSING ends. */
 	private long dueAt;
 
-	private @Nullable Cancellable timer;
-
-	private @Nullable LockState lock;
-
-	private @Nullable Failure failure;
-
-	Acquisition(LockContext client, List<String> resources, Duration ttl, LockSettings settings,
-			@Nullable Consumer<Acquisition> callback) {
+	Acquisition(LockContext client, AcquisitionResult result) {
 		this.client = client;
 		this.nodes = client.nodes();
-		this.resources = resources;
-		this.ttl = ttl;
-		this.settings = settings;
-		this.callback = callback;
-		this.caller = new CallerContext(client.callbacks());
-		this.backoff = new Backoff(settings, this.nodes.time.nanoTime());
+		this.resources = result.resources;
+		this.settings = result.settings;
+		this.result = result;
+		this.backoff = new Backoff(this.settings, result.startedAt);
+		this.splitVote = new SplitVote(this.backoff, this.nodes.quorum.size, this.nodes.commandTimeout);
+		this.position = new QueuePosition(client.queues(), this, this.resources, this.settings);
+		this.wakeup = new Wakeup(this.nodes.time, this::advance,
+				result.isAsynchronous() ? null : Thread.currentThread());
 	}
 
 	/**
-	 * Advance the state machine until it has to wait. An exception fails only this
-	 * acquisition.
+	 * Advance the state machine until it has to wait, and return whether it has ended.
 	 */
 	@Override
 	public boolean advance() {
-		this.ready = false;
+		this.wakeup.reset();
 		if (this.state != State.ENDED) {
-			synchronized (this) {
-				try {
-					State before;
-					Attempt last;
-					do {
-						before = this.state;
-						last = this.attempt;
-						step();
-					}
-					while (this.state != before || this.attempt != last);
+			guarded(() -> {
+				State before;
+				Attempt last;
+				do {
+					before = this.state;
+					last = this.attempt;
+					step();
 				}
-				catch (RuntimeException | Error ex) {
-					crash(ex);
-				}
-			}
+				while (this.state != before || this.attempt != last);
+			});
 		}
 		return this.state == State.ENDED;
 	}
 
+	/** Run an action under the monitor. An exception fails only this acquisition. */
+	private synchronized void guarded(Runnable action) {
+		try {
+			action.run();
+		}
+		catch (RuntimeException | Error ex) {
+			try {
+				fail(AcquisitionFailure.unexpected(ex));
+			}
+			finally {
+				wake();
+				logger.error("Unexpected error while locking {}", this.resources, ex);
+			}
+		}
+	}
+
 	private void step() {
 		switch (this.state) {
-			case NEW -> begin();
-			case QUEUED -> waitUntilActive();
-			case FOLLOWING -> joinReadersOrAttempt(Objects.requireNonNull(this.queue));
-			case AWAITING_ADMISSION -> failIfNotAdmittedInTime();
+			case NEW -> {
+				this.position.join();
+				this.state = State.QUEUED;
+			}
+			case QUEUED -> waitForTurn();
+			case FOLLOWING -> joinReadersOrAttempt();
+			case AWAITING_ADMISSION -> whenDue(() -> fail(AcquisitionFailure.OVERLOADED));
 			case ATTEMPTING -> countVotes(Objects.requireNonNull(this.attempt));
-			case PAUSING -> retryWhenDue(Objects.requireNonNull(this.attempt));
+			case PAUSING -> retryWhenNotifiedOrDue(Objects.requireNonNull(this.attempt));
 			case ENDED -> {
 			}
 		}
 	}
 
-	private void begin() {
-		if (this.settings.mayWait()) {
-			this.ticket = this.client.queues().nextTicket();
-			do {
-				this.queue = this.client.queues().findOrCreate(this.resources);
-			}
-			while (!this.queue.join(this));
-		}
-		this.state = State.QUEUED;
-	}
-
-	private void waitUntilActive() {
-		if (this.queue == null || this.queue.isActive(this)) {
-			if (this.queue != null && sharesLease()) {
-				long now = this.nodes.time.nanoTime();
-				this.queue.addReader(this, this.ttl);
-				this.dueAt = now + Math.min(this.backoff.remainingNanos(now), Handoff.MAX_NANOS);
-				this.state = State.FOLLOWING;
-			}
-			else {
-				startAttempt();
-			}
-			return;
-		}
-		long now = this.nodes.time.nanoTime();
-		markContended(now);
-		this.backoff.boundByTime();
-		if (!this.backoff.isExhausted(now)) {
-			setTimer(now + this.backoff.remainingNanos(now));
-		}
-		else if (this.nodes.quorum.isAvailable()) {
-			fail(Reason.HELD, describeContention(null), null);
+	private void whenDue(Runnable action) {
+		if (this.dueAt - now() > 0) {
+			this.wakeup.at(this.dueAt);
 		}
 		else {
-			fail(Reason.NO_QUORUM, "no quorum of nodes is available. Check the Redis servers and the network", null);
+			action.run();
 		}
 	}
 
-	private boolean sharesLease() {
-		return permits() == LockRequest.SHARED && this.settings.autoExtend() && this.settings.mayWait();
+	// Step 1: wait for a turn
+
+	private void waitForTurn() {
+		if (!this.position.isActive()) {
+			this.result.markContended(now());
+			this.backoff.boundByTime();
+			this.dueAt = this.backoff.deadline();
+			whenDue(() -> fail(this.nodes.quorum.isAvailable() ? AcquisitionFailure.held(this.settings, null)
+					: AcquisitionFailure.NO_QUORUM));
+		}
+		else if (this.position.sharesLease()) {
+			long now = now();
+			this.position.followReaders();
+			this.dueAt = now + Math.min(this.backoff.remainingNanos(now), Handoff.MAX_NANOS);
+			this.state = State.FOLLOWING;
+		}
+		else {
+			startAttempt();
+		}
 	}
 
 	/**
 	 * Join the lease of another local reader, waiting briefly for that lease if it has
 	 * been requested. A reader never gives up without an attempt of its own.
 	 */
-	private void joinReadersOrAttempt(WaitQueue queue) {
+	private void joinReadersOrAttempt() {
 		// Check the queue first. A reader offers its lease before it leaves the queue.
-		boolean following = queue.isFollowing(this);
-		SharedLease joined = this.client.queues().joinReaders(this.resources, this.ttl, this.settings);
-		long now = this.nodes.time.nanoTime();
+		boolean following = this.position.isFollowing();
+		SharedLease joined = this.client.queues().joinReaders(this.resources, this.settings);
 		if (joined != null) {
-			remember(joined.votes);
-			succeed(joined.votes, now, joined);
+			succeed(joined.votes, now(), joined);
 		}
-		else if (following && this.dueAt - now > 0) {
-			setTimer(this.dueAt);
+		else if (following) {
+			whenDue(this::startAttempt);
 		}
 		else {
 			startAttempt();
 		}
 	}
 
-	private void markContended(long now) {
-		if (!this.contended) {
-			this.contended = true;
-			this.contendedAt = now;
+	@Override
+	public synchronized boolean takeOver(Handoff handoff) {
+		long now = now();
+		boolean waiting = this.state == State.QUEUED || this.state == State.PAUSING;
+		if (!waiting || !handoff.suits(this.settings, now)) {
+			return false;
 		}
+		leaveNodes();
+		succeed(handoff.take(), now, null);
+		return true;
 	}
+
+	// Step 2: try
 
 	/** Send an attempt as soon as the nodes have capacity for it. */
 	private void startAttempt() {
-		cancelTimer();
 		if (this.client.admission().isOpen()) {
 			sendAttempt();
+			return;
 		}
-		else {
-			this.state = State.AWAITING_ADMISSION;
-			long now = this.nodes.time.nanoTime();
-			this.dueAt = now + Math.max(this.backoff.remainingNanos(now), 0) + Nanos.of(this.nodes.commandTimeout);
-			this.client.admission().add(this::admitted);
-		}
-	}
-
-	private synchronized void admitted() {
-		try {
+		long now = now();
+		this.state = State.AWAITING_ADMISSION;
+		this.dueAt = now + Math.max(this.backoff.remainingNanos(now), 0) + Nanos.of(this.nodes.commandTimeout);
+		this.client.admission().add(() -> guarded(() -> {
 			if (this.state == State.AWAITING_ADMISSION) {
-				cancelTimer();
 				sendAttempt();
 			}
-		}
-		catch (RuntimeException | Error ex) {
-			crash(ex);
-		}
-	}
-
-	private void failIfNotAdmittedInTime() {
-		if (this.dueAt - this.nodes.time.nanoTime() > 0) {
-			setTimer(this.dueAt);
-		}
-		else {
-			fail(Reason.NO_QUORUM,
-					"the nodes are overloaded with requests from this instance. Limit the number of concurrent calls",
-					null);
-		}
+		}));
 	}
 
 	private void sendAttempt() {
-		Attempt next = new Attempt(this.nodes, nextRequest(), this);
+		this.wakeup.cancelTimer();
+		Attempt next = new Attempt(this.nodes, this.client.tokens(), nextRequest(), this::voted);
 		this.attempt = next;
 		this.state = State.ATTEMPTING;
-		remember(next.round);
+		this.result.addRound(next.round);
 		this.nodes.sendToAll(next.round);
 	}
 
 	private LockRequest nextRequest() {
-		WaitQueues queues = this.client.queues();
-		Attempt last = this.attempt;
-		int index = (permits() == 1 || permits() == LockRequest.SHARED) ? 0
-				: (last != null) ? last.nextIndex() : firstIndex();
-		LockRequest request = new LockRequest(this.resources, this.client.values().get(), this.ttl,
-				LockRequest.NO_TOKEN, 1, permits(), index, (this.ticket == 0) ? null
-						: queues.register(this.ticket, this, this.backoff.entryLifetime(queues.countPolling())));
+		int index = this.settings.isSemaphore() ? nextPermitIndex(this.attempt) : 0;
+		LockRequest request = new LockRequest(this.resources, this.client.values().get(), this.settings.ttl(),
+				LockRequest.NO_TOKEN, 1, this.settings.permits(), index, this.position.registerTicket(this.backoff));
 		FencingTokenGenerator tokens = this.client.tokens();
-		if (tokens == null || permits() != 1) {
-			return request;
-		}
-		int block = tokens.affordable((this.contended && this.settings.autoExtend()) ? Handoff.TOKENS : 1);
-		return request.withTokens(tokens.next(block), block);
+		boolean expectHandoffs = this.result.isContended() && this.settings.autoExtend();
+		return (tokens != null && request.isExclusive()) ? tokens.propose(request, expectHandoffs ? Handoff.TOKENS : 1)
+				: request;
 	}
 
-	private int firstIndex() {
-		int freed = (this.queue != null) ? this.queue.pollFreedIndex() : 0;
-		return (freed > 0 && freed <= permits()) ? freed : 1 + this.nodes.random.nextInt(permits());
+	private int nextPermitIndex(@Nullable Attempt last) {
+		return (last != null) ? last.nextPermitIndex()
+				: PermitIndexes.first(this.settings.permits(), this.position.pollFreedIndex(), this.nodes.random);
 	}
 
-	@Override
-	public void voted(VotingRound round, int node, Vote vote) {
+	// Step 3: count the votes
+
+	/** Called on an I/O thread, which must not wait for the monitor. */
+	private void voted(VotingRound round, int node, Vote vote) {
 		this.client.queues().observeTicket(vote.highestTicket());
 		if (round.hasQuorumResponse() || round != Objects.requireNonNull(this.attempt).round) {
 			wake();
 		}
 	}
 
-	/**
-	 * Evaluate the votes. The attempt succeeds if a quorum has granted it and the lock's
-	 * validity period has not yet elapsed.
-	 */
 	private void countVotes(Attempt attempt) {
-		// Call 'isDecided()' before checking whether a higher token is needed. Otherwise,
-		// a vote that arrives between the two checks could make the attempt look rejected
-		// although a higher token would win.
-		boolean decided = attempt.round.isDecided();
-		if (attempt.needsHigherToken()) {
-			attempt.raiseToken(Objects.requireNonNull(this.client.tokens()), this);
-			remember(attempt.round);
+		Outcome outcome = attempt.countVotes(this::voted);
+		this.result.addRound(attempt.round);
+		long now = now();
+		switch (outcome) {
+			case GRANTED -> onGranted(attempt, now);
+			case UNREACHABLE -> onUnreachable(attempt, now);
+			case REJECTED -> onRejected(attempt, now);
+			case CONTESTED -> {
+				if (!this.backoff.isExhausted(now) && attempt.isOutdated()) {
+					onRejected(attempt, now);
+				}
+			}
+			case PENDING -> {
+			}
 		}
-		attempt.continueSecondRound();
+	}
+
+	// Step 4: succeed, wait or fail
+
+	private void onGranted(Attempt attempt, long now) {
 		VotingRound round = attempt.round;
-		// Call 'isWon()' only once, because the vote that completes the quorum can arrive
-		// at any time.
-		boolean won = round.isWon();
-		long now = this.nodes.time.nanoTime();
-		if (won && Validity.deadline(round.start, this.ttl, this.settings.driftFactor()) - now > 0) {
-			succeed(round, round.start, sharesLease() ? this.client.queues().share(round, this.settings) : null);
+		if (Validity.deadline(round.start, this.settings.ttl(), this.settings.driftFactor()) - now > 0) {
+			succeed(round, round.start,
+					this.position.sharesLease() ? this.client.queues().share(round, this.settings) : null);
 		}
-		else if (won) {
-			pauseOrFail(attempt, Reason.EXPIRED,
-					"a quorum granted it only after its validity had ended. Use a longer TTL");
-		}
-		else if (round.isUnreachable() && round.votesOf(Vote.Failed.class).contains(Vote.Failed.EXPIRED)) {
-			pauseOrFail(attempt, Reason.EXPIRED,
-					"its TTL elapsed before the request was sent. Check for process pauses, or use a longer TTL");
-		}
-		else if (round.isUnreachable()) {
-			onUnreachable(attempt, now);
-		}
-		else if (round.hasQuorumResponse() && ((decided && round.isDecided()) || shouldSkipSlowNodes(attempt, now))) {
-			onRejected(attempt, now);
+		else {
+			pauseOrFail(attempt, AcquisitionFailure.GRANTED_TOO_LATE, now);
 		}
 	}
 
 	private void onUnreachable(Attempt attempt, long now) {
-		VotingRound round = attempt.round;
-		String problems = " (" + round.describeFailures() + "). ";
-		if (round.votesOf(Vote.Failed.class).stream().anyMatch(Vote.Failed::isError)) {
-			pauseOrFail(attempt, Reason.ERROR, "too many nodes rejected the request" + problems
-					+ "Correct the resource name or the reported problem");
-		}
-		else if (this.backoff.failsFast(now, this.nodes.outageNanos())) {
-			fail(Reason.NO_QUORUM, "no quorum of nodes has been available for longer than fail-fast-after" + problems
-					+ "Check the Redis servers and the network", round.lastError());
+		AcquisitionFailure failure = AcquisitionFailure.unreachable(attempt.round);
+		if (failure.reason() == Reason.NO_QUORUM && this.backoff.failsFast(now, this.nodes.outageNanos())) {
+			fail(AcquisitionFailure.longOutage(attempt.round));
 		}
 		else {
-			pauseOrFail(attempt, Reason.NO_QUORUM,
-					"no quorum of nodes is available" + problems + "Check the Redis servers and the network");
+			pauseOrFail(attempt, failure, now);
 		}
 	}
 
-	private String describeContention(@Nullable String owner) {
-		String problem = (owner != null) ? "it is held by " + owner
-				: (permits() == 1) ? "another caller holds it or is ahead in the queue"
-						: (permits() == LockRequest.SHARED) ? "a writer holds it or is ahead in the queue"
-								: "all " + permits() + " permits are in use or reserved for earlier callers";
-		return problem + ". Retry later, or increase the wait time";
-	}
-
-	/**
-	 * Return whether to retry without waiting for the votes of slow nodes. A retry is
-	 * likely to succeed if a node has sent a notification since the attempt began, or if
-	 * another permit index is free.
-	 */
-	private boolean shouldSkipSlowNodes(Attempt attempt, long now) {
-		return !this.backoff.isExhausted(now) && attempt.highestToken() == 0
-				&& (attempt.isNotified() || attempt.isCorrectable());
-	}
-
-	/**
-	 * Handle an attempt that has received responses from a quorum but too few grants.
-	 */
 	private void onRejected(Attempt attempt, long now) {
 		this.backoff.quorumResponded();
-		long graceEnd = this.backoff.graceEnd(now - attempt.round.start, this.nodes.commandTimeout);
-		if (this.backoff.isExhausted(now) && graceEnd - now > 0 && !attempt.hasOtherWinner()) {
-			// Simultaneous callers can split the votes on a free resource so that none
-			// has a quorum. If at least one node did not reject the request, retry
-			// briefly with a queue ticket. The ticket order then determines which caller
-			// acquires the lock.
-			boolean complete = attempt.round.isComplete();
-			if (attempt.countEligible() > 0) {
-				this.backoff.useGrace();
-			}
-			else if (!complete) {
-				setTimer(graceEnd);
-				return;
-			}
+		if (this.splitVote.resolve(attempt.firstRound, now) == Decision.AWAIT_VOTES) {
+			this.wakeup.at(this.splitVote.graceEnd());
+			return;
 		}
-		if (attempt.highestToken() > 0) {
-			Objects.requireNonNull(this.client.tokens()).learn(attempt.highestToken());
-		}
+		attempt.token.learnCounters();
 		boolean correctable = attempt.isCorrectable();
 		if (correctable && this.backoff.tryCorrection()) {
+			// Retry immediately with a higher token or another permit index.
 			rollBack(attempt, now);
 			startAttempt();
 		}
-		else if (this.backoff.isExhausted(now) || (correctable && attempt.highestToken() > 0)) {
-			if (attempt.sawContention()) {
-				pauseOrFail(attempt, Reason.HELD, describeContention(null));
-			}
-			else {
-				pauseOrFail(attempt, Reason.NO_QUORUM,
-						"it is free, but no quorum of nodes accepted a fencing token. Retry, and check the clocks of all instances");
-			}
+		else if (this.backoff.isExhausted(now) || (correctable && attempt.token.isStale())) {
+			pauseOrFail(attempt, attempt.sawContention() ? AcquisitionFailure.held(this.settings, attempt)
+					: AcquisitionFailure.STALE_TOKEN, now);
 		}
-		else if (this.ticket == 0) {
+		else if (!this.position.hasTicket()) {
+			// Retry immediately to enter the queues on the nodes.
 			rollBack(attempt, now);
-			this.ticket = this.client.queues().nextTicket();
+			this.position.takeTicket();
 			startAttempt();
 		}
 		else {
+			// The nodes have queued this caller, and notify it when its turn comes.
 			rollBack(attempt, now);
 			this.client.queues().subscribe();
 			pause(attempt, now);
@@ -443,38 +338,29 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	}
 
 	private void rollBack(Attempt attempt, long now) {
-		logger.debug("Attempt {} to lock {} failed: {}", this.attempts, this.resources, attempt.round);
-		markContended(now);
+		this.result.attemptFailed(attempt.round, now);
 		attempt.rollBack();
-		attempt.detach();
+		attempt.ignoreVotes();
 	}
 
 	/**
-	 * Pause until the next attempt, or fail if the caller may not wait any longer. In
-	 * both cases, the caller leaves the queues on the nodes so that it does not block
-	 * other waiters.
+	 * Leave the nodes' queues so as not to block other waiters, and retry if time is
+	 * left.
 	 */
-	private void pauseOrFail(Attempt attempt, Reason reason, String detail) {
-		long now = this.nodes.time.nanoTime();
+	private void pauseOrFail(Attempt attempt, AcquisitionFailure failure, long now) {
 		if (this.backoff.isExhausted(now)) {
-			fail(reason, detail, attempt.round.lastError());
+			fail(failure);
 			return;
 		}
-		logger.debug("Attempt {} to lock {} failed: {}", this.attempts, this.resources, attempt.round);
-		markContended(now);
-		discardTicket();
+		this.result.attemptFailed(attempt.round, now);
+		leaveNodes();
 		pause(attempt, now);
 	}
 
 	/** Undo the last attempt and remove this caller from the queues on the nodes. */
-	private void discardTicket() {
-		this.client.queues().unregister(this.ticket);
-		this.ticket = 0;
-		Attempt last = this.attempt;
-		if (last != null) {
-			last.detach();
-			last.release();
-		}
+	private void leaveNodes() {
+		this.position.dropTicket();
+		Optional.ofNullable(this.attempt).ifPresent(Attempt::release);
 	}
 
 	private void pause(Attempt attempt, long now) {
@@ -483,22 +369,51 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 		this.state = State.PAUSING;
 	}
 
-	private void retryWhenDue(Attempt last) {
-		if (this.ticket != 0 && last.isNotified()) {
+	private void retryWhenNotifiedOrDue(Attempt last) {
+		if (this.position.hasTicket() && last.isNotified()) {
 			this.backoff.boundByTime();
 			startAttempt();
 		}
-		else if (this.dueAt - this.nodes.time.nanoTime() > 0) {
-			setTimer(this.dueAt);
-		}
 		else {
-			startAttempt();
+			whenDue(this::startAttempt);
 		}
 	}
 
+	private void succeed(VotingRound votes, long heldSince, @Nullable SharedLease shared) {
+		// Leave the local queue first, so that the next waiter is at the head of the
+		// queue before this lock can be released.
+		this.position.leaveAsHolder(votes.lease, this.result.isContended());
+		Optional.ofNullable(this.attempt).ifPresent(Attempt::ignoreVotes);
+		this.result.hold(votes, heldSince, shared);
+		end();
+	}
+
+	private void fail(AcquisitionFailure failure) {
+		if (this.state == State.ENDED) {
+			return;
+		}
+		this.result.fail(failure);
+		try {
+			leaveNodes();
+			this.position.leave();
+		}
+		finally {
+			end();
+		}
+	}
+
+	private void end() {
+		this.wakeup.cancelTimer();
+		this.client.active().ended(this);
+		this.state = State.ENDED;
+		this.result.deliver();
+		wake();
+		this.result.report();
+	}
+
 	@Override
-	public int permits() {
-		return this.settings.permits();
+	public synchronized void abort(Reason reason, String detail) {
+		fail(new AcquisitionFailure(reason, detail));
 	}
 
 	@Override
@@ -512,10 +427,7 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 
 	@Override
 	public void retry(boolean onThisThread) {
-		Attempt last = this.attempt;
-		for (int node = 0; last != null && node < this.nodes.members.size(); node++) {
-			last.recordNotification(node, 0);
-		}
+		Optional.ofNullable(this.attempt).ifPresent(Attempt::recordLocalRelease);
 		if (onThisThread) {
 			advance();
 		}
@@ -525,235 +437,30 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 	}
 
 	@Override
-	public synchronized boolean takeOver(Handoff handoff) {
-		long now = this.nodes.time.nanoTime();
-		boolean waiting = this.state == State.QUEUED || this.state == State.PAUSING;
-		if (!waiting || !handoff.suits(this.ttl, this.settings, now)) {
-			return false;
-		}
-		discardTicket();
-		VotingRound votes = handoff.votes();
-		handoff.onTaken().run();
-		votes.lease.recordHandoff();
-		remember(votes);
-		succeed(votes, now, null);
-		return true;
-	}
-
-	/**
-	 * Start holding the lock and notify the caller.
-	 * @param votes the voting round in which a quorum granted the lock
-	 * @param shared the lease that the caller shares with other readers, or {@code null}
-	 */
-	private void succeed(VotingRound votes, long heldSince, @Nullable SharedLease shared) {
-		// Leave the local queue first, so that the next waiter is at the head of the
-		// queue before this lock can be released.
-		this.client.queues().unregister(this.ticket);
-		if (this.queue != null) {
-			boolean expectHandoff = votes.lease.handoffs() == 0 && this.settings.autoExtend()
-					&& (this.contended || this.queue.hasInactiveWaiters());
-			this.queue.leave(this, expectHandoff ? votes.lease : null);
-		}
-		LockState acquired = new LockState(this.client, votes, this.resources, this.ttl, heldSince, this.settings,
-				this.history, this.caller, shared);
-		Attempt last = this.attempt;
-		if (last != null) {
-			last.detach();
-		}
-		acquired.renewal.undelivered = this.callback != null;
-		acquired.start();
-		this.lock = acquired;
-		end();
-		observe();
-	}
-
-	@Override
-	public synchronized void abort(Reason reason, String detail) {
-		fail(reason, detail, null);
-	}
-
-	/**
-	 * Abort the acquisition because the caller no longer wants the lock, and release the
-	 * lock if it has already been acquired.
-	 */
-	void cancel(String detail) {
-		abort(Reason.INTERRUPTED, detail);
-		if (this.lock != null) {
-			this.lock.discard();
-			this.failure = new Failure(this.resources, Reason.INTERRUPTED, this.history, describe(detail), null, null);
+	public void wake() {
+		if (this.state != State.ENDED || !this.result.isAsynchronous()) {
+			this.wakeup.now();
 		}
 	}
 
-	private void crash(Throwable ex) {
-		try {
-			fail(Reason.ERROR, "an unexpected error occurred (" + ex + "). Check the stack trace of the cause", ex);
-		}
-		finally {
-			wake();
-			logger.error("Unexpected error while locking {}", this.resources, ex);
-		}
-	}
-
-	/**
-	 * Fail the acquisition, undo its last attempt and leave all queues.
-	 */
-	private void fail(Reason reason, String detail, @Nullable Throwable cause) {
-		if (this.state == State.ENDED) {
-			return;
-		}
-		Attempt last = this.attempt;
-		String owner = (reason == Reason.HELD && last != null) ? last.blockingOwner() : null;
-		Failure failed = new Failure(this.resources, reason, this.history,
-				describe((owner != null) ? describeContention(owner) : detail), owner, cause);
-		this.failure = failed;
-		try {
-			discardTicket();
-			if (this.queue != null) {
-				this.queue.leave(this, null);
-			}
-		}
-		finally {
-			end();
-		}
-		this.nodes.events.fire(LockNotAcquiredEvent.class,
-				(set) -> new LockNotAcquiredEvent(set, failed.resources, failed.exception()));
-		observe();
-	}
-
-	private String describe(String detail) {
-		return "Could not lock " + this.resources + " after " + elapsed().toMillis() + "ms: " + detail;
-	}
-
-	private void end() {
-		cancelTimer();
-		this.client.active().ended(this);
-		this.state = State.ENDED;
-		Consumer<Acquisition> consumer = this.callback;
-		if (consumer != null) {
-			this.caller.execute(this.client.deliveries(), () -> consumer.accept(this));
-		}
-		wake();
-	}
-
-	private void observe() {
-		if (this.nodes.events.isObserved()) {
-			String name = this.settings.name();
-			Duration took = elapsed();
-			Duration queued = this.contended ? took.minusNanos(this.contendedAt - this.backoff.startedAt)
-					: Duration.ZERO;
-			LockState won = this.lock;
-			this.nodes.events
-				.observe((won != null) ? (observer) -> observer.acquired(name, new DefaultLockHandle(won), took, queued)
-						: (observer) -> observer.notAcquired(name, Objects.requireNonNull(this.failure).reason, took,
-								queued));
-		}
-	}
-
-	/**
-	 * Return the acquired lock. Call this method only after the acquisition has ended.
-	 * @throws LockNotAcquiredException if the acquisition failed
-	 */
-	DefaultLockHandle lockOrThrow() {
-		if (this.failure != null) {
-			throw this.failure.exception();
-		}
-		LockState won = Objects.requireNonNull(this.lock);
-		if (this.callback != null && !won.isValid()) {
-			won.discard();
-			throw new Failure(this.resources, Reason.EXPIRED, this.history, describe(
-					"it was lost before a callback thread was free. Limit the number of asynchronous calls whose callbacks block"),
-					null, null)
-				.exception();
-		}
-		return DefaultLockHandle.deliver(won);
-	}
-
-	/**
-	 * Return the acquired lock, or an empty optional if the acquisition failed because of
-	 * contention. Call this method only after the acquisition has ended.
-	 * @throws LockNotAcquiredException if the acquisition failed for a reason other than
-	 * contention
-	 */
-	Optional<LockHandle> lockIfFree() {
-		return (this.failure != null && this.failure.reason == Reason.HELD) ? Optional.empty()
-				: Optional.of(lockOrThrow());
-	}
-
-	/**
-	 * Return whether the waiting thread should call {@link #advance}. An ended
-	 * acquisition is always ready, because a timer task can reset {@link #ready} before
-	 * the waiting thread has read that flag.
-	 */
+	/** An ended acquisition is always ready, because a timer can reset the wakeup. */
 	@Override
 	public boolean isReady() {
-		return this.ready || this.state == State.ENDED;
+		return this.wakeup.isRequested() || this.state == State.ENDED;
 	}
 
 	@Override
-	public void wake() {
-		if (this.ready) {
-			return;
-		}
-		this.ready = true;
-		if (this.callback == null) {
-			this.nodes.time.wake(this.thread);
-		}
-		else if (this.state != State.ENDED) {
-			this.nodes.time.scheduleForWaiter(0, this::advance);
-		}
-	}
-
-	private void setTimer(long at) {
-		cancelTimer();
-		this.timer = this.nodes.time.scheduleForWaiter(at - this.nodes.time.nanoTime(), this::advance);
-	}
-
-	private void cancelTimer() {
-		if (this.timer != null) {
-			this.timer.cancel();
-			this.timer = null;
-		}
-	}
-
-	private void remember(VotingRound round) {
-		if (++this.attempts == 1) {
-			this.history = List.of(round);
-			return;
-		}
-		List<VotingRound> longer = new ArrayList<>(this.history);
-		longer.add(round);
-		if (longer.size() > MAX_HISTORY) {
-			longer.remove(1);
-		}
-		this.history = List.copyOf(longer);
-	}
-
-	private Duration elapsed() {
-		return Duration.ofNanos(this.nodes.time.nanoTime() - this.backoff.startedAt);
-	}
-
-	@Override
-	public boolean isAutoExtended() {
-		return this.settings.autoExtend();
+	public LockSettings settings() {
+		return this.settings;
 	}
 
 	@Override
 	public WaiterStatus status() {
-		return new WaiterStatus(this.resources, this.settings.name(), elapsed(), this.caller.threadName);
+		return this.result.status();
 	}
 
-	/**
-	 * Return a hash code that does not depend on object identity, so that simulation
-	 * tests are reproducible.
-	 */
-	@Override
-	public int hashCode() {
-		return Long.hashCode(this.backoff.startedAt);
-	}
-
-	@Override
-	public boolean equals(@Nullable Object other) {
-		return this == other;
+	private long now() {
+		return this.nodes.time.nanoTime();
 	}
 
 	private enum State {
@@ -774,27 +481,11 @@ final class Acquisition implements Awaiter.Operation, VotingRound.Owner, WaitQue
 		/** An attempt is in flight. */
 		ATTEMPTING,
 
-		/**
-		 * The caller is waiting for a notification from a node or for its next retry.
-		 */
+		/** The caller is waiting for a notification from a node or for its next retry. */
 		PAUSING,
 
 		/** The acquisition has succeeded or failed. */
 		ENDED
-
-	}
-
-	/**
-	 * The details of a failed acquisition. The exception is created by the thread that
-	 * throws it, so that the stack trace shows the caller.
-	 */
-	private record Failure(List<String> resources, Reason reason, List<VotingRound> attempts, String message,
-			@Nullable String owner, @Nullable Throwable cause) {
-
-		LockNotAcquiredException exception() {
-			return LockNotAcquiredException.of(this.resources, this.reason,
-					this.attempts.stream().map(VotingRound::snapshot).toList(), this.message, this.owner, this.cause);
-		}
 
 	}
 

@@ -2,10 +2,9 @@ package io.github.redlock.internal.lock;
 
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -13,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 import io.github.redlock.LockNotAcquiredException.Reason;
@@ -20,6 +20,8 @@ import io.github.redlock.RedlockStatus.LockStatus;
 import io.github.redlock.RedlockStatus.WaiterStatus;
 import io.github.redlock.internal.concurrent.Nanos;
 import io.github.redlock.internal.membership.LocalLocks;
+import io.github.redlock.internal.options.LockSettings;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks pending acquisitions and held locks, so that closing the client can end all of
@@ -31,11 +33,16 @@ import io.github.redlock.internal.membership.LocalLocks;
  * ends only itself, because ending other entries while holding its own monitor could
  * cause a deadlock.
  */
-final class ActiveLocks implements LocalLocks {
+public final class ActiveLocks implements LocalLocks {
 
-	private final Set<Waiter> waiting = ConcurrentHashMap.newKeySet();
+	/**
+	 * Numbers the entries, so that they are listed and ended in the order of their start.
+	 */
+	private final AtomicLong sequence = new AtomicLong();
 
-	private final Set<Holder> held = ConcurrentHashMap.newKeySet();
+	private final Map<Waiter, Long> waiting = new ConcurrentHashMap<>();
+
+	private final Map<Holder, Long> held = new ConcurrentHashMap<>();
 
 	private final Watcher idle = new Watcher(() -> isEmpty(this.waiting) && isEmpty(this.held));
 
@@ -43,16 +50,14 @@ final class ActiveLocks implements LocalLocks {
 
 	private final Executor executor;
 
-	private final boolean releaseOnClose;
-
 	private volatile boolean closed;
 
 	volatile KeyListener keyListener = (remaining, released) -> {
 	};
 
-	ActiveLocks(Executor executor, boolean releaseOnClose) {
+	public ActiveLocks(Executor executor) {
 		this.executor = executor;
-		this.releaseOnClose = releaseOnClose;
+
 	}
 
 	@Override
@@ -65,12 +70,16 @@ final class ActiveLocks implements LocalLocks {
 	 * {@link ConcurrentHashMap#isEmpty} is not reliable here, because it can return
 	 * {@code true} for a non-empty map during concurrent updates.
 	 */
-	private static boolean isEmpty(Set<?> set) {
-		return !set.iterator().hasNext();
+	private static boolean isEmpty(Map<?, ?> entries) {
+		return !entries.keySet().iterator().hasNext();
+	}
+
+	private static <T> List<T> oldestFirst(Map<T, Long> entries) {
+		return entries.entrySet().stream().sorted(Map.Entry.comparingByValue()).map(Map.Entry::getKey).toList();
 	}
 
 	void began(Waiter acquisition) {
-		this.waiting.add(acquisition);
+		this.waiting.put(acquisition, this.sequence.incrementAndGet());
 		if (this.closed) {
 			end(acquisition);
 		}
@@ -82,10 +91,10 @@ final class ActiveLocks implements LocalLocks {
 	}
 
 	void began(Holder lock) {
-		this.held.add(lock);
+		this.held.put(lock, this.sequence.incrementAndGet());
 		this.keyListener.keysRemain(lock.remainingValidity(), false);
 		if (this.closed) {
-			lock.abandon(this.releaseOnClose);
+			lock.abandon();
 		}
 	}
 
@@ -101,11 +110,19 @@ final class ActiveLocks implements LocalLocks {
 
 	@Override
 	public Duration longestValidity() {
-		return this.held.stream().map(Holder::remainingValidity).max(Comparator.naturalOrder()).orElse(Duration.ZERO);
+		return this.held.keySet()
+			.stream()
+			.map(Holder::remainingValidity)
+			.max(Comparator.naturalOrder())
+			.orElse(Duration.ZERO);
 	}
 
-	List<Holder> held() {
-		return List.copyOf(this.held);
+	public List<Holder> held() {
+		return oldestFirst(this.held);
+	}
+
+	public List<Waiter> waiting() {
+		return oldestFirst(this.waiting);
 	}
 
 	@Override
@@ -118,34 +135,34 @@ final class ActiveLocks implements LocalLocks {
 		return this.waiting.size();
 	}
 
-	List<LockStatus> locks() {
-		return this.held.stream().map(Holder::status).toList();
+	public List<LockStatus> locks() {
+		return held().stream().map(Holder::status).toList();
 	}
 
-	List<WaiterStatus> waiters() {
-		return this.waiting.stream().map(Waiter::status).toList();
+	public List<WaiterStatus> waiters() {
+		return waiting().stream().map(Waiter::status).toList();
 	}
 
 	/**
 	 * Return a future that completes when no acquisition is pending and no lock is held.
 	 */
-	CompletableFuture<Void> whenIdle() {
+	public CompletableFuture<Void> whenIdle() {
 		return this.idle.add();
 	}
 
 	/**
 	 * Return a future that completes when no lock is held.
 	 */
-	CompletableFuture<Void> whenReleased() {
+	public CompletableFuture<Void> whenReleased() {
 		return this.released.add();
 	}
 
 	/**
 	 * Fail all waiting callers, and wait up to the timeout for held locks to be released.
 	 */
-	void drain(Duration timeout) {
+	public void drain(Duration timeout) {
 		this.closed = true;
-		this.waiting.forEach(ActiveLocks::end);
+		waiting().forEach(ActiveLocks::end);
 		try {
 			if (!timeout.isZero() && !isEmpty(this.held)) {
 				whenReleased().get(Nanos.of(timeout), TimeUnit.NANOSECONDS);
@@ -160,37 +177,9 @@ final class ActiveLocks implements LocalLocks {
 	}
 
 	/** Fail all waiting callers and report all held locks as lost. */
-	void close() {
+	public void close() {
 		drain(Duration.ZERO);
-		this.held.forEach((lock) -> lock.abandon(this.releaseOnClose));
-	}
-
-	/**
-	 * Return a snapshot of the current acquisitions and locks. The snapshot can later be
-	 * passed to {@link #revokeSince}.
-	 */
-	Set<Object> checkpoint() {
-		Set<Object> all = new HashSet<>(this.waiting);
-		all.addAll(this.held);
-		return all;
-	}
-
-	/**
-	 * End the acquisitions and locks that started after a checkpoint. See
-	 * {@link DefaultRedlock#checkpoint()}.
-	 */
-	void revokeSince(Set<Object> checkpoint, Set<String> threads) {
-		for (Waiter waiter : this.waiting) {
-			if (!checkpoint.contains(waiter)
-					&& (!waiter.isAutoExtended() || threads.contains(waiter.status().thread()))) {
-				waiter.abort(Reason.CLOSED, "the test has ended");
-			}
-		}
-		for (Holder lock : this.held) {
-			if (!checkpoint.contains(lock) && (!lock.isAutoExtended() || threads.contains(lock.status().thread()))) {
-				lock.revoke();
-			}
-		}
+		held().forEach(Holder::abandon);
 	}
 
 	private static void end(Waiter acquisition) {
@@ -230,14 +219,12 @@ final class ActiveLocks implements LocalLocks {
 
 	}
 
-	/**
-	 * A pending acquisition.
-	 */
-	interface Waiter {
+	/** A pending acquisition. */
+	public interface Waiter {
 
 		WaiterStatus status();
 
-		boolean isAutoExtended();
+		LockSettings settings();
 
 		/**
 		 * Fail the acquisition, unless it has already ended.
@@ -246,26 +233,22 @@ final class ActiveLocks implements LocalLocks {
 
 	}
 
-	/**
-	 * A held lock.
-	 */
-	interface Holder {
+	/** A held lock. */
+	public interface Holder {
 
 		Duration remainingValidity();
 
 		LockStatus status();
 
-		boolean isAutoExtended();
+		LockSettings settings();
 
-		/** Report the lock as lost and delete its keys, because a test has ended. */
-		void revoke();
+		/** Report the lock as lost and delete its keys, unless it has ended. */
+		void lose(String reason, @Nullable Throwable cause);
 
 		/**
-		 * Report the lock as lost because the client is closing.
-		 * @param release whether to delete the keys immediately instead of letting them
-		 * expire. Letting the keys expire gives the holder time to detect the loss.
+		 * Report the lock as lost because the client is closing, and let its keys expire.
 		 */
-		void abandon(boolean release);
+		void abandon();
 
 	}
 

@@ -1,8 +1,6 @@
 package io.github.redlock.internal.lock;
 
-import java.math.BigInteger;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -30,13 +28,9 @@ final class Attempt {
 	 */
 	volatile VotingRound round;
 
-	private final VotingRound firstRound;
+	final VotingRound firstRound;
 
-	/**
-	 * The nodes whose first-round vote {@link #continueSecondRound} has already
-	 * processed.
-	 */
-	private final BitSet followedUp = new BitSet(0);
+	final TokenCorrection token;
 
 	private final NodeGroup nodes;
 
@@ -52,11 +46,43 @@ final class Attempt {
 	/**
 	 * Create an attempt and record its start time, without sending it.
 	 */
-	Attempt(NodeGroup nodes, LockRequest request, VotingRound.Owner owner) {
+	Attempt(NodeGroup nodes, @Nullable FencingTokenGenerator tokens, LockRequest request, VotingRound.Owner owner) {
 		this.nodes = nodes;
 		Lease lease = new Lease(request, nodes.time.nanoTime(), nodes.members.size());
 		this.round = new VotingRound(nodes.quorum, LockCommand.ACQUIRE, request, lease, lease.requestedAt, owner);
 		this.firstRound = this.round;
+		this.token = new TokenCorrection(nodes, tokens, this.round);
+	}
+
+	/** Evaluate the votes that have arrived. More can arrive during this call. */
+	Outcome countVotes(VotingRound.Owner owner) {
+		// Call 'isDecided()' before checking whether a higher token is needed. Otherwise,
+		// a vote that arrives between the two checks could make the attempt look rejected
+		// although a higher token would win.
+		boolean decided = this.round.isDecided();
+		if (this.token.needsSecondRound()) {
+			this.round = this.token.openSecondRound(owner);
+		}
+		this.token.continueSecondRound();
+		if (this.round.isWon()) {
+			return Outcome.GRANTED;
+		}
+		if (this.round.isUnreachable()) {
+			return Outcome.UNREACHABLE;
+		}
+		if (!this.round.hasQuorumResponse()) {
+			return Outcome.PENDING;
+		}
+		return (decided && this.round.isDecided()) ? Outcome.REJECTED : Outcome.CONTESTED;
+	}
+
+	/**
+	 * Return whether a new attempt is likely to succeed sooner than slow nodes would
+	 * decide this one, because the resource has been released or another permit index is
+	 * free.
+	 */
+	boolean isOutdated() {
+		return !this.token.isStale() && (isNotified() || isCorrectable());
 	}
 
 	/**
@@ -79,6 +105,7 @@ final class Attempt {
 	 * the nodes. Repeated calls have no effect.
 	 */
 	void release() {
+		ignoreVotes();
 		if (this.round.request.ticket() != null && !this.released) {
 			this.nodes.releaseInBackground(this.round.lease);
 		}
@@ -99,6 +126,11 @@ final class Attempt {
 		this.notifiedBy.accumulateAndGet(1L << node, (nodes, added) -> nodes | added);
 	}
 
+	/** Treat a release in this process like a notification from every node. */
+	void recordLocalRelease() {
+		this.notifiedBy.set(-1L);
+	}
+
 	/**
 	 * Return whether a node that rejected this attempt has also sent a notification that
 	 * the resource may now be free.
@@ -107,17 +139,6 @@ final class Attempt {
 		long notified = this.notifiedBy.get();
 		return notified != 0 && IntStream.range(0, this.nodes.members.size())
 			.anyMatch((node) -> (notified & (1L << node)) != 0 && isRejection(this.firstRound.voteOf(node)));
-	}
-
-	/**
-	 * Return whether a quorum of nodes reports that one and the same other caller holds
-	 * the lock. In that case, the attempt did not fail because of a split vote.
-	 */
-	boolean hasOtherWinner() {
-		List<String> holders = this.firstRound.votesOf(Vote.Held.class).stream().map(Vote.Held::holder).toList();
-		return holders.stream()
-			.anyMatch(
-					(holder) -> !holder.isEmpty() && Collections.frequency(holders, holder) >= this.nodes.quorum.size);
 	}
 
 	/**
@@ -132,29 +153,10 @@ final class Attempt {
 			.orElse(null);
 	}
 
-	/**
-	 * Return the number of nodes on which no holder or earlier waiter blocked this
-	 * caller.
-	 */
-	int countEligible() {
-		return count(Vote.Granted.class) + count(Vote.Stale.class) + count(Vote.Taken.class);
-	}
-
 	/** Return whether any node has reported another holder or an earlier waiter. */
 	boolean sawContention() {
-		return count(Vote.Held.class) + count(Vote.Taken.class) > 0;
-	}
-
-	private int count(Class<? extends Vote> kind) {
-		return this.firstRound.votesOf(kind).size();
-	}
-
-	/**
-	 * Return the highest fencing counter among the nodes that rejected the proposed token
-	 * as too low, or 0 if no node did.
-	 */
-	long highestToken() {
-		return this.firstRound.votesOf(Vote.Stale.class).stream().mapToLong(Vote.Stale::highest).max().orElse(0);
+		return !this.firstRound.votesOf(Vote.Held.class).isEmpty()
+				|| !this.firstRound.votesOf(Vote.Taken.class).isEmpty();
 	}
 
 	/**
@@ -162,86 +164,18 @@ final class Attempt {
 	 * win a quorum.
 	 */
 	boolean isCorrectable() {
-		return countEligible() >= this.nodes.quorum.size
-				&& (highestToken() > 0 || pickFreeIndex(this.round.votesOf(Vote.Taken.class)) > 0);
+		return this.firstRound.countEligible() >= this.nodes.quorum.size
+				&& (this.token.isStale() || PermitIndexes.hasAlternative(this.round));
 	}
 
-	/**
-	 * Return the permit index for the next attempt. Nodes that reject an index report
-	 * which indexes are in use. If no index is free on all of those nodes, this method
-	 * picks an index that is free on one randomly chosen node.
-	 */
-	int nextIndex() {
-		int index = this.round.request.index();
-		if (index > 0 && this.suggestedIndex > 0 && this.suggestedIndex != index) {
-			return this.suggestedIndex;
-		}
-		List<Vote.Taken> votes = this.round.votesOf(Vote.Taken.class);
-		int free = pickFreeIndex(votes);
-		if (free == 0 && !votes.isEmpty()) {
-			free = pickFreeIndex(List.of(votes.get(this.nodes.random.nextInt(votes.size()))));
-		}
-		return (free > 0) ? free : index;
+	int nextPermitIndex() {
+		return PermitIndexes.next(this.round, this.suggestedIndex, this.nodes.random);
 	}
 
-	/**
-	 * Return a random permit index that all given votes report as free, or 0 if there is
-	 * none.
-	 */
-	private int pickFreeIndex(List<Vote.Taken> votes) {
-		BigInteger taken = votes.stream().map(Vote.Taken::bitmap).reduce(BigInteger.ZERO, BigInteger::or);
-		int[] free = IntStream.rangeClosed(1, votes.isEmpty() ? 0 : this.round.request.permits())
-			.filter((index) -> !taken.testBit(index))
-			.toArray();
-		return (free.length > 0) ? free[this.nodes.random.nextInt(free.length)] : 0;
-	}
-
-	/** Return whether a quorum has set the keys but rejected the token as too low. */
-	boolean needsHigherToken() {
-		return this.round == this.firstRound && this.round.isReserved() && !this.round.isWon();
-	}
-
-	/**
-	 * Start a second voting round that stores a higher fencing token while this attempt
-	 * keeps its keys. A new attempt could fail again, because clients that lock other
-	 * resources keep raising the same fencing counter. The lock's validity is still
-	 * measured from the start of the first round.
-	 */
-	void raiseToken(FencingTokenGenerator tokens, VotingRound.Owner owner) {
-		LockRequest request = this.round.request;
-		Lease lease = this.round.lease;
-		tokens.learn(highestToken());
-		lease.replaceRequest(request.withTokens(tokens.next(request.block()), request.block()));
-		this.round = new VotingRound(this.nodes.quorum, LockCommand.EXTEND, lease.request(), lease, this.round.start,
-				owner);
-	}
-
-	/**
-	 * Send the higher fencing token to each node that has set the keys in the first
-	 * round. A node counts toward the quorum only if its fencing counter was below the
-	 * new token when the node set the keys.
-	 */
-	void continueSecondRound() {
-		for (int node = 0; this.round != this.firstRound && node < this.nodes.members.size(); node++) {
-			Vote vote = this.firstRound.voteOf(node);
-			if (vote == null || this.followedUp.get(node)) {
-				continue;
-			}
-			this.followedUp.set(node);
-			if (vote instanceof Vote.Granted
-					|| (vote instanceof Vote.Stale stale && stale.highest() < this.round.request.firstToken())) {
-				this.nodes.sendTo(node, this.round);
-			}
-			else {
-				this.round.vote(node, (vote instanceof Vote.Stale) ? Vote.Missing.INSTANCE : vote,
-						this.nodes.time.nanoTime());
-			}
-		}
-	}
-
-	void detach() {
-		this.firstRound.detach();
-		this.round.detach();
+	/** Stop notifying the acquisition of further votes. */
+	void ignoreVotes() {
+		this.firstRound.ignoreVotes();
+		this.round.ignoreVotes();
 	}
 
 	/**
@@ -257,6 +191,26 @@ final class Attempt {
 		}
 		Arrays.sort(free);
 		return free[this.nodes.quorum.size - 1];
+	}
+
+	/** The result of counting the votes. */
+	enum Outcome {
+
+		/** Fewer nodes than a quorum have responded so far. */
+		PENDING,
+
+		/** A quorum has responded, but the remaining nodes decide the attempt. */
+		CONTESTED,
+
+		/** A quorum has granted the lock and accepted its fencing token. */
+		GRANTED,
+
+		/** A quorum has responded, and too few nodes can still grant the lock. */
+		REJECTED,
+
+		/** So many nodes have failed that a quorum cannot respond. */
+		UNREACHABLE
+
 	}
 
 }

@@ -3,6 +3,8 @@ package io.github.redlock.internal.lock;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
+import io.github.redlock.internal.node.LockRequest;
+
 /**
  * Proposes fencing tokens from a hybrid logical clock. A token is higher than every token
  * that this client has issued or seen, and is at least the wall clock time in
@@ -21,7 +23,7 @@ import java.util.function.LongSupplier;
  * @see <a href="https://cse.buffalo.edu/tech-reports/2014-04.pdf">Logical Physical Clocks
  * and Consistent Snapshots in Globally Distributed Databases</a>
  */
-final class FencingTokenGenerator {
+public final class FencingTokenGenerator {
 
 	/**
 	 * The largest integer that Lua numbers represent exactly. The wall clock time in
@@ -41,7 +43,7 @@ final class FencingTokenGenerator {
 	 */
 	private final AtomicLong behind = new AtomicLong();
 
-	FencingTokenGenerator(LongSupplier wallClockMicros) {
+	public FencingTokenGenerator(LongSupplier wallClockMicros) {
 		this.wallClockMicros = wallClockMicros;
 	}
 
@@ -72,11 +74,17 @@ final class FencingTokenGenerator {
 		return farAhead ? 1 : wanted;
 	}
 
+	/** Return the given request with a proposal of up to the wanted number of tokens. */
+	LockRequest propose(LockRequest request, int wanted) {
+		int block = affordable(wanted);
+		return request.withTokens(next(block), block);
+	}
+
 	/**
 	 * Ensure that all tokens proposed later exceed the given token. A value of
 	 * {@link #MAX_TOKEN} or more is ignored, because no valid token could exceed it.
 	 */
-	void learn(long token) {
+	public void learn(long token) {
 		if (token < MAX_TOKEN) {
 			this.highest.accumulateAndGet(token, Math::max);
 			this.behind.accumulateAndGet(token - this.wallClockMicros.getAsLong(), Math::max);

@@ -5,6 +5,8 @@ import java.util.function.Supplier;
 
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.scope.TransactionHook;
+import io.github.redlock.internal.waiting.AdmissionControl;
+import io.github.redlock.internal.waiting.WaitQueues;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param namespace the name of the node set and the key prefix
  * @param transactions the connection to the transaction of the current thread
  */
-record LockContext(NodeGroup nodes, WaitQueues queues, ActiveLocks active, AdmissionControl admission,
+public record LockContext(NodeGroup nodes, WaitQueues queues, ActiveLocks active, AdmissionControl admission,
 		Supplier<String> values, @Nullable FencingTokenGenerator tokens, double extendAfter, Executor callbacks,
 		Executor deliveries, Executor lossCallbacks, String namespace, TransactionHook transactions) {
 

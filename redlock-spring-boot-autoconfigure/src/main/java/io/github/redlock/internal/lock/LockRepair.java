@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 
 import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.quorum.Lease;
 import io.github.redlock.internal.quorum.NodeGroup;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * All work is done while holding the monitor of the lock, so that no repair request is
  * sent after the release.
  */
-final class LockRepair {
+public final class LockRepair {
 
 	/**
 	 * The delay before the first check for missing keys. The delay gives competing
@@ -45,12 +46,6 @@ final class LockRepair {
 	private static final long FIRST_DELAY_NANOS = Duration.ofMillis(10).toNanos();
 
 	private static final long MAX_DELAY_NANOS = Duration.ofSeconds(5).toNanos();
-
-	/**
-	 * The TTL for an extension that only checks whether the keys exist. An extension
-	 * never shortens a TTL, so this short duration leaves the keys unchanged.
-	 */
-	static final Duration CHECK_ONLY = Duration.ofMillis(1);
 
 	private final Object monitor;
 
@@ -107,12 +102,12 @@ final class LockRepair {
 				later(0, () -> repairableNodes(failed).forEach(this::repair));
 			}
 		};
-		failed.attach((round, node, vote) -> examine.run());
+		failed.setOwner((round, node, vote) -> examine.run());
 		examine.run();
 	}
 
 	/** Return the nodes on which a round found no keys, if it is safe to set them. */
-	List<Integer> repairableNodes(VotingRound round) {
+	public List<Integer> repairableNodes(VotingRound round) {
 		if (!round.isComplete() || round.isDenied()) {
 			return List.of();
 		}
@@ -138,7 +133,7 @@ final class LockRepair {
 	 * keys. Votes that arrive later are examined too.
 	 */
 	private void watch(VotingRound won) {
-		won.attach(this::react);
+		won.setOwner(this::react);
 		for (int node = 0; node < this.nodes.members.size(); node++) {
 			react(won, node, won.voteOf(node));
 		}
@@ -163,8 +158,8 @@ final class LockRepair {
 
 	private void check() {
 		this.timer = null;
-		this.nodes.sendToAll(this.nodes.open(LockCommand.EXTEND, this.lease.request().withTtl(CHECK_ONLY), this.lease,
-				(round, node, vote) -> {
+		this.nodes.sendToAll(this.nodes.open(LockCommand.EXTEND, this.lease.request().withTtl(LockRequest.CHECK_ONLY),
+				this.lease, (round, node, vote) -> {
 					if (round.isWon()) {
 						watch(round);
 					}

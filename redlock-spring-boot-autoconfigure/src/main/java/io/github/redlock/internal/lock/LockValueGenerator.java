@@ -19,7 +19,7 @@ import io.github.redlock.internal.concurrent.TimeSource;
  * the buffered bytes. To keep such processes from generating the same values, the random
  * bits are mixed with the clock readings of all calls so far.
  */
-final class LockValueGenerator implements Supplier<String> {
+public final class LockValueGenerator implements Supplier<String> {
 
 	private static final int BYTES = 16;
 
@@ -57,7 +57,7 @@ final class LockValueGenerator implements Supplier<String> {
 	 */
 	private final CompletableFuture<RandomGenerator> random;
 
-	LockValueGenerator(String owner, TimeSource time) {
+	public LockValueGenerator(String owner, TimeSource time) {
 		this(owner, time, LockValueGenerator::generator);
 	}
 
@@ -91,7 +91,7 @@ final class LockValueGenerator implements Supplier<String> {
 	 * Wait until the generator is seeded, so that later lock calls do not have to wait
 	 * for the seeding.
 	 */
-	void prepare() {
+	public void prepare() {
 		this.random.join();
 	}
 

@@ -12,9 +12,12 @@ import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.options.LockRules;
+import io.github.redlock.internal.options.LockSettings;
+import io.github.redlock.internal.options.Validity;
 import io.github.redlock.internal.quorum.Lease;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.VotingRound;
+import io.github.redlock.internal.waiting.Backoff;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -27,7 +30,7 @@ import org.slf4j.Logger;
  * The state of this class is guarded by the monitor of the lock. Requests are sent while
  * holding that monitor, so no extension is sent after the release.
  */
-final class Renewal implements VotingRound.Owner, Runnable {
+public final class Renewal implements VotingRound.Owner, Runnable {
 
 	/** An automatic extension is sent early by at most this fraction of its interval. */
 	private static final int STEPS_PER_PERIOD = 32;
@@ -50,7 +53,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 
 	final long heldSince;
 
-	final LockRepair repair;
+	public final LockRepair repair;
 
 	/**
 	 * The TTL that a quorum last confirmed.
@@ -111,12 +114,12 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	/** Checks whether the holder has dropped its handle, until that has been reported. */
 	private volatile @Nullable BooleanSupplier leakCheck;
 
-	Renewal(Lock lock, LockContext client, Lease lease, Duration ttl, long heldSince, LockSettings settings) {
+	Renewal(Lock lock, LockContext client, Lease lease, long heldSince, LockSettings settings) {
 		this.lock = lock;
 		this.nodes = client.nodes();
 		this.extendAfter = client.extendAfter();
 		this.lease = lease;
-		this.ttl = ttl;
+		this.ttl = settings.ttl();
 		this.confirmedAt = lease.confirmedAt();
 		this.heldSince = heldSince;
 		this.settings = settings;
@@ -125,7 +128,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	}
 
 	/** Record that the holder of a renewed lock has received its handle. */
-	void delivered(BooleanSupplier handleUnreachable) {
+	public void delivered(BooleanSupplier handleUnreachable) {
 		this.leakCheck = handleUnreachable;
 		if (this.undelivered) {
 			synchronized (this.lock) {
@@ -141,12 +144,12 @@ final class Renewal implements VotingRound.Owner, Runnable {
 		return (maxHold != null) ? this.heldSince + Math.min(end - this.heldSince, Nanos.of(maxHold)) : end;
 	}
 
-	boolean endsByMaxHold() {
+	public boolean endsByMaxHold() {
 		Duration maxHold = this.settings.maxHold();
 		return maxHold != null && this.deadline - this.heldSince >= Nanos.of(maxHold);
 	}
 
-	long remainingNanos() {
+	public long remainingNanos() {
 		return this.deadline - this.nodes.time.nanoTime();
 	}
 
@@ -249,7 +252,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	}
 
 	/** Extend the lock by its TTL ahead of schedule, unless it is being extended. */
-	void renewNow() {
+	public void renewNow() {
 		synchronized (this.lock) {
 			if (checkHeld() && !isExtending()) {
 				sendRound(this.ttl);
@@ -263,7 +266,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	 * @return a future that completes with {@code false} if the lock is lost or released
 	 * first
 	 */
-	CompletableFuture<Boolean> extend(Duration wanted) {
+	public CompletableFuture<Boolean> extend(Duration wanted) {
 		synchronized (this.lock) {
 			if (!checkHeld()) {
 				return CompletableFuture.completedFuture(false);

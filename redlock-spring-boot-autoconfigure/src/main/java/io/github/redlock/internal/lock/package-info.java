@@ -1,6 +1,6 @@
 /**
- * Acquisition, waiting, renewal and release of locks. Start with
- * {@link io.github.redlock.internal.lock.DefaultRedlock}.
+ * The core: acquisition, renewal and release of locks. Start with
+ * {@link io.github.redlock.internal.lock.Acquisition}.
  */
 @NullMarked
 package io.github.redlock.internal.lock;

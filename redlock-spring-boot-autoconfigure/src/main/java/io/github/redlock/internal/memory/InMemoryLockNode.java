@@ -267,16 +267,8 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 		return resource(resource).holders.keySet().stream().findFirst().orElse(null);
 	}
 
-	synchronized Duration ttlOf(String resource) {
-		return remaining(resource(resource).holders.values().stream()).max(Duration::compareTo).orElse(Duration.ZERO);
-	}
-
 	synchronized long fencingCounterOf(String resource) {
 		return this.fencingCounters.getOrDefault(slot(resource), 0L);
-	}
-
-	synchronized void deleteFencingCounter(String resource) {
-		this.fencingCounters.remove(slot(resource));
 	}
 
 	/** Return the lock values of all holders, grouped by resource. */

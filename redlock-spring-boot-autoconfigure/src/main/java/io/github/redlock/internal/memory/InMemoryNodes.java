@@ -1,7 +1,6 @@
 package io.github.redlock.internal.memory;
 
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +12,9 @@ import java.util.stream.IntStream;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
-import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.LockNotAcquiredException.Reason;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.lock.ActiveLocks;
 import io.github.redlock.internal.node.LockNode;
 
 /**
@@ -111,13 +112,33 @@ public final class InMemoryNodes {
 	 * the test
 	 */
 	public Consumer<Set<String>> checkpoint() {
-		Map<DefaultRedlock, Consumer<Set<String>>> checkpoints = new HashMap<>();
-		this.redlocks.forEach((redlock) -> checkpoints.put(redlock, redlock.checkpoint()));
+		Set<Object> before = new HashSet<>();
+		for (DefaultRedlock redlock : this.redlocks) {
+			before.addAll(redlock.active().waiting());
+			before.addAll(redlock.active().held());
+		}
 		return (threads) -> {
 			recover();
-			checkpoints.values().forEach((checkpoint) -> checkpoint.accept(threads));
+			this.redlocks.forEach((redlock) -> endLeftovers(redlock.active(), before, threads));
 			forEachNode(this::deleteOrphans);
 		};
+	}
+
+	/**
+	 * End what a test has started, except for the renewed locks of background threads.
+	 */
+	private static void endLeftovers(ActiveLocks active, Set<Object> before, Set<String> threads) {
+		for (ActiveLocks.Waiter waiter : active.waiting()) {
+			if (!before.contains(waiter)
+					&& (!waiter.settings().autoExtend() || threads.contains(waiter.status().thread()))) {
+				waiter.abort(Reason.CLOSED, "the test has ended");
+			}
+		}
+		for (ActiveLocks.Holder lock : active.held()) {
+			if (!before.contains(lock) && (!lock.settings().autoExtend() || threads.contains(lock.status().thread()))) {
+				lock.lose("it was still held when the test ended", null);
+			}
+		}
 	}
 
 	/**

@@ -37,6 +37,12 @@ public record LockRequest(List<String> resources, String value, Duration ttl, lo
 	/** The value of {@link #token()} in a request that does not use fencing tokens. */
 	public static final long NO_TOKEN = 0;
 
+	/**
+	 * The TTL for an extension that only checks whether the keys exist. An extension
+	 * never shortens a TTL, so this short duration leaves the keys unchanged.
+	 */
+	public static final Duration CHECK_ONLY = Duration.ofMillis(1);
+
 	/** The request for a {@link LockCommand#PROBE}. */
 	public static final LockRequest NOTHING = new LockRequest(List.of(), "", Duration.ZERO, NO_TOKEN);
 

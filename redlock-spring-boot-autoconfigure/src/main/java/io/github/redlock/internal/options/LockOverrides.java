@@ -1,7 +1,6 @@
 package io.github.redlock.internal.options;
 
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -50,41 +49,33 @@ public final class LockOverrides {
 	 * @throws IllegalArgumentException if the result is invalid
 	 */
 	public LockOptions apply(Collection<String> resources, LockOptions options) {
-		return find(resources, options).map((entry) -> {
-			LockOptions.Builder merged = merge(entry, options, resources);
-			entry.waitTime().ifPresent(merged::waitTime);
-			return merged.build();
-		}).orElse(options);
+		return find(resources, options).map((entry) -> merge(entry, options, resources)).orElse(options);
 	}
 
 	/**
-	 * Apply the settings for a method that defines its own wait, such as {@code tryLock}.
+	 * Apply the settings for {@code tryAcquire}, whose caller decides how long to wait.
 	 */
-	public LockOptions applyExceptWaitTime(Collection<String> resources, LockOptions options) {
-		return find(resources, options).map((entry) -> merge(entry, options, resources).build()).orElse(options);
+	public LockOptions applyToTry(Collection<String> resources, LockOptions options) {
+		LockOptions merged = apply(resources, options);
+		return merged.equals(options) ? options : merged.toBuilder().waitTime(options.waitTime().orElseThrow()).build();
 	}
 
-	/** Return the number of permits of a semaphore, which may be 1 in the code. */
-	public int permits(String resource, LockOptions options, int declared) {
-		return find(Collections.singletonList(resource), options).flatMap(LockOptions::permits).orElse(declared);
+	/**
+	 * Apply the configured permits to a semaphore, which may have 1 permit in the code.
+	 */
+	public LockOptions withPermits(Collection<String> resources, LockOptions options) {
+		return find(resources, options).flatMap(LockOptions::permits)
+			.map((permits) -> options.toBuilder().permits(permits).build())
+			.orElse(options);
 	}
 
-	private static LockOptions.Builder merge(LockOptions entry, LockOptions options, Collection<String> resources) {
+	private static LockOptions merge(LockOptions entry, LockOptions options, Collection<String> resources) {
 		if (entry.permits().orElse(1) > 1 && options.permits().orElse(1) == 1) {
 			throw new IllegalArgumentException("redlock.locks sets permits = " + entry.permits().orElseThrow() + " for "
 					+ options.name().orElseGet(resources::toString)
 					+ ", which is not a semaphore; remove the property");
 		}
-		LockOptions.Builder merged = options.toBuilder();
-		entry.ttl().ifPresent(merged::ttl);
-		entry.holdAtLeast().ifPresent(merged::holdAtLeast);
-		entry.maxHold().ifPresent(merged::maxHold);
-		entry.failFastAfter().ifPresent(merged::failFastAfter);
-		entry.retryCount().ifPresent(merged::retryCount);
-		entry.retryDelay().ifPresent(merged::retryDelay);
-		entry.retryJitter().ifPresent(merged::retryJitter);
-		entry.permits().ifPresent(merged::permits);
-		return merged;
+		return entry.withDefaults(options);
 	}
 
 }

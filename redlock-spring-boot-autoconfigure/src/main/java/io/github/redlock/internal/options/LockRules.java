@@ -2,6 +2,8 @@ package io.github.redlock.internal.options;
 
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
@@ -196,13 +198,25 @@ public final class LockRules {
 		return value;
 	}
 
+	/** Check the resources of a call, and return them without duplicates. */
+	public static List<String> requireResources(Collection<String> resources) {
+		if (Objects.requireNonNull(resources, "resources must not be null").isEmpty()) {
+			throw new IllegalArgumentException("resources must not be empty");
+		}
+		for (String resource : resources) {
+			Optional<Violation> violation = resource(resource);
+			if (violation.isPresent()) {
+				throw violation.get().exception("one of the resources", resource);
+			}
+		}
+		return (resources.size() == 1) ? List.of(resources.iterator().next()) : resources.stream().distinct().toList();
+	}
+
 	/**
-	 * Return the given options with automatic extension enabled, unless those options or
-	 * the defaults of the given {@link Redlock} set {@code autoExtend} to {@code false}.
+	 * Return the given options with automatic extension enabled, unless they disable it.
 	 */
-	public static LockOptions renewedByDefault(LockOptions options, Redlock redlock) {
-		boolean autoExtend = options.autoExtend().or(() -> redlock.defaultOptions().autoExtend()).orElse(true);
-		return options.toBuilder().autoExtend(autoExtend).build();
+	public static LockOptions renewedByDefault(LockOptions options) {
+		return options.autoExtend().isPresent() ? options : options.toBuilder().autoExtend(true).build();
 	}
 
 	/**

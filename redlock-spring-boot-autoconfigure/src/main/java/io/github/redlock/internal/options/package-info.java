@@ -1,5 +1,5 @@
 /**
- * Validation of lock options, shared by the API, the annotations and the properties.
+ * Lock options: their defaults, overrides and validation.
  */
 @NullMarked
 package io.github.redlock.internal.options;

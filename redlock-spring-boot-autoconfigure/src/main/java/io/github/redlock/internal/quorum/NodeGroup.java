@@ -3,6 +3,7 @@ package io.github.redlock.internal.quorum;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 
 import io.github.redlock.internal.concurrent.TimeSource;
@@ -45,6 +46,18 @@ public final class NodeGroup {
 			members.add(new ManagedNode(node, members.size(), this.quorum, commandTimeout, time, events));
 		}
 		this.members = List.copyOf(members);
+	}
+
+	/**
+	 * Open the connections, and run an action when every node has responded or failed.
+	 */
+	public void connect(Runnable onEnd) {
+		AtomicInteger connecting = new AtomicInteger(this.members.size());
+		this.members.forEach((member) -> member.start(() -> {
+			if (connecting.decrementAndGet() == 0) {
+				onEnd.run();
+			}
+		}));
 	}
 
 	/**

@@ -103,7 +103,7 @@ public final class VotingRound {
 	/**
 	 * Replace the round's {@link Owner}. The new owner is notified of all later votes.
 	 */
-	public void attach(Owner next) {
+	public void setOwner(Owner next) {
 		this.owner = next;
 	}
 
@@ -111,7 +111,7 @@ public final class VotingRound {
 	 * Stop notifying the round's {@link Owner}, and allow that object to be garbage
 	 * collected.
 	 */
-	public void detach() {
+	public void ignoreVotes() {
 		this.owner = null;
 	}
 
@@ -181,6 +181,13 @@ public final class VotingRound {
 	 */
 	public boolean isDenied() {
 		return this.denied > this.quorum.tolerated;
+	}
+
+	/**
+	 * Count the nodes on which no holder or earlier waiter has blocked an acquisition.
+	 */
+	public synchronized int countEligible() {
+		return this.granted + this.stale + votesOf(Vote.Taken.class).size();
 	}
 
 	public synchronized @Nullable Vote voteOf(int node) {

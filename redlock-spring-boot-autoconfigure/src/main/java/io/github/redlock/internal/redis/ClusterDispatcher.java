@@ -283,7 +283,7 @@ final class ClusterDispatcher implements Dispatcher {
 	}
 
 	/** One master of the cluster. */
-	private final class Shard implements ServerDispatcher.Listener {
+	private final class Shard implements DispatcherListener {
 
 		private final Address address;
 

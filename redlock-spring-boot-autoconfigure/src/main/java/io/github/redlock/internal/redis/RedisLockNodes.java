@@ -44,14 +44,6 @@ public final class RedisLockNodes implements AutoCloseable {
 	private final Duration readTimeout;
 
 	/**
-	 * Create an empty set of nodes with no restart quarantine, a connect timeout of 1s
-	 * and a command timeout of 200ms.
-	 */
-	public RedisLockNodes(String keyPrefix) {
-		this(keyPrefix, Duration.ZERO, Duration.ofSeconds(1), Duration.ofMillis(200));
-	}
-
-	/**
 	 * Create an empty set of nodes.
 	 * @param keyPrefix the prefix of all keys
 	 * @param restartQuarantine the minimum uptime of a server before it is used, or zero
@@ -83,13 +75,6 @@ public final class RedisLockNodes implements AutoCloseable {
 	 * dedicated connections with the factory's settings.
 	 * @param name the unique node name
 	 * @param connectionFactory a started factory for any driver and topology
-	 */
-	public void add(String name, RedisConnectionFactory connectionFactory) {
-		add(name, connectionFactory, null);
-	}
-
-	/**
-	 * Add a node that uses an existing connection factory.
 	 * @param waitForReplicas see {@link NodeSettings#waitForReplicas()}
 	 */
 	public void add(String name, RedisConnectionFactory connectionFactory, @Nullable Integer waitForReplicas) {
@@ -102,16 +87,8 @@ public final class RedisLockNodes implements AutoCloseable {
 	 * Add a node that creates a new connection factory for each connection and destroys
 	 * the factory when the connection is closed. Addresses, credentials and certificates
 	 * can therefore change while locks are in use.
-	 * @param name the unique node name
 	 * @param connectionFactories creates a started factory. The supplier must be
 	 * thread-safe and may block. If it throws an exception, the connection attempt fails
-	 */
-	public void add(String name, Supplier<? extends RedisConnectionFactory> connectionFactories) {
-		add(new NodeSettings(name, name, false, null), connectionFactories);
-	}
-
-	/**
-	 * Add a node in the same way as {@link #add(String, Supplier)}, with more settings.
 	 */
 	public void add(NodeSettings settings, Supplier<? extends RedisConnectionFactory> connectionFactories) {
 		add(new NodeConnector(settings.name(), connectionFactories, true, this.connectTimeout, this.readTimeout),

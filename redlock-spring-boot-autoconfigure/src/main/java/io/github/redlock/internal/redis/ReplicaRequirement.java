@@ -14,6 +14,8 @@ import io.github.redlock.internal.redis.script.NodeErrors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
+import org.springframework.util.StringUtils;
+
 /**
  * Decides how many replicas must acknowledge a write before the vote of one server
  * counts. Unless a number is configured, it follows the replicas that the server lists.
@@ -125,8 +127,7 @@ final class ReplicaRequirement {
 	private void setCounted(int replicas) {
 		if (replicas != this.counted && this.configured == null) {
 			this.lostLastReplica = replicas == 0;
-			logger.info("Locks on Redis node {} now wait for {} replica(s) instead of {}", this.name, replicas,
-					this.counted);
+			logger.info("Redis node {} has {} replica(s) to wait for instead of {}", this.name, replicas, this.counted);
 			if (this.lostLastReplica) {
 				logger.warn("Redis node {} may be unsafe for locks: {}", this.name, NO_REPLICA);
 			}
@@ -152,8 +153,8 @@ final class ReplicaRequirement {
 		}
 		if (this.configured == null && NodeErrors.isUnsupported(reply)) {
 			if (this.unsupported == null) {
-				this.unsupported = "a failover can lose held locks, because WAIT is denied or unsupported (grant +wait, or"
-						+ " set wait-for-replicas to 0 to accept this risk)";
+				this.unsupported = "a failover can lose held locks, because WAIT is denied or unsupported ("
+						+ StringUtils.uncapitalize(fix(reply)) + ", or set wait-for-replicas to 0 to accept this risk)";
 				logger.warn("Redis node {} may be unsafe for locks: {}", this.name, this.unsupported);
 			}
 			return null;
@@ -162,10 +163,15 @@ final class ReplicaRequirement {
 				+ " replica(s) of " + this.name + " acknowledged a lock within " + wait.timeoutMillis()
 				+ "ms. Restore or remove the replica, increase redlock.command-timeout if"
 				+ " it is slow, or set wait-for-replicas to a lower number and accept that a failover can lose locks"
-				: "the WAIT command failed on " + this.name
-						+ ". Grant +wait, or set wait-for-replicas to 0 and accept that a failover can lose locks";
+				: "the WAIT command failed on " + this.name + ". " + fix(reply)
+						+ ", or set wait-for-replicas to 0 and accept that a failover can lose locks";
 		return new Vote.Failed(FailureReason.UNREPLICATED,
 				new IllegalStateException(this.shortfall, (reply instanceof Throwable error) ? error : null));
+	}
+
+	private static String fix(@Nullable Object reply) {
+		return (reply instanceof UnsupportedOperationException)
+				? "List the server in redlock.nodes instead of sharing this connection factory" : "Grant +wait";
 	}
 
 	synchronized List<String> warnings() {

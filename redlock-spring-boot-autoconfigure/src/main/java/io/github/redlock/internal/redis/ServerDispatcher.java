@@ -14,7 +14,6 @@ import java.util.function.Supplier;
 
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.concurrent.DaemonThreads;
-import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.redis.Pipeline.Outcome;
 import io.github.redlock.internal.redis.script.ConnectionFailure;
@@ -53,7 +52,7 @@ final class ServerDispatcher implements Dispatcher {
 
 	private final LongSupplier clock;
 
-	private final Listener listener;
+	private final DispatcherListener listener;
 
 	private final Thread thread;
 
@@ -91,7 +90,7 @@ final class ServerDispatcher implements Dispatcher {
 	private volatile boolean linger;
 
 	ServerDispatcher(String node, ReplicaRequirement replicas, Supplier<ServerSession> opener, LongSupplier clock,
-			Listener listener) {
+			DispatcherListener listener) {
 		this.node = node;
 		this.replicas = replicas;
 		this.opener = opener;
@@ -413,24 +412,6 @@ final class ServerDispatcher implements Dispatcher {
 
 	/** A batch that has been written, with the function that waits for its replies. */
 	private record Flight(long sentAt, Supplier<List<?>> replies) {
-	}
-
-	/** Receives the events of a dispatcher on its threads. Methods must not block. */
-	@FunctionalInterface
-	interface Listener {
-
-		/** See {@link LockNode#onProgress}. */
-		void onProgress();
-
-		/** Called before the pending calls fail because there is no connection. */
-		default void onConnectionFailure(Vote.Failed failure) {
-		}
-
-		/** Take over a call that has received an error reply, or return {@code false}. */
-		default boolean redirect(ScriptCall call, Throwable error) {
-			return false;
-		}
-
 	}
 
 }

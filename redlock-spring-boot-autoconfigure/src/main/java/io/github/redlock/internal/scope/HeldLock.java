@@ -154,14 +154,12 @@ public final class HeldLock {
 
 	/** Release the lock without blocking. See {@link #release()}. */
 	CompletableFuture<@Nullable RedlockException> releaseAsync() {
-		String call = "releaseAsync, after the method was run";
-		return LockClaim.stubbed(this.handle.releaseAsync(), call)
-			.<@Nullable RedlockException>handle((wasValid, failure) -> {
-				if (failure != null) {
-					return (Futures.cause(failure) instanceof LockReleaseException unconfirmed) ? unconfirmed : null;
-				}
-				return LockClaim.stubbed(wasValid, call) ? null : loss();
-			});
+		return this.handle.releaseAsync().<@Nullable RedlockException>handle((wasValid, failure) -> {
+			if (failure != null) {
+				return (Futures.cause(failure) instanceof LockReleaseException unconfirmed) ? unconfirmed : null;
+			}
+			return wasValid ? null : loss();
+		});
 	}
 
 	/** Release the lock in the background, ignoring {@code holdAtLeast}. */

@@ -37,11 +37,10 @@ public record LockClaim(@Nullable Redlock redlock, List<String> resources, LockO
 
 	/**
 	 * Create the claim of a programmatic call. The lock is renewed unless the given
-	 * options or the defaults of the {@link Redlock} disable renewal.
+	 * options disable renewal.
 	 */
 	public static LockClaim of(Redlock redlock, List<String> resources, LockOptions options) {
-		return new LockClaim(redlock, resources, LockRules.renewedByDefault(options, redlock), LockLossPolicy.FAIL,
-				null, false);
+		return new LockClaim(redlock, resources, LockRules.renewedByDefault(options), LockLossPolicy.FAIL, null, false);
 	}
 
 	/**
@@ -100,35 +99,18 @@ public record LockClaim(@Nullable Redlock redlock, List<String> resources, LockO
 		return isExclusive() && guardsCommit() && this.options.fenced().or(() -> defaults().fenced()).orElse(true);
 	}
 
-	/** Return the default options, which are absent if the {@link Redlock} is a mock. */
 	LockOptions defaults() {
-		LockOptions defaults = (this.redlock != null) ? this.redlock.defaultOptions() : null;
-		return (defaults != null) ? defaults : LockOptions.defaults();
+		return (this.redlock != null) ? this.redlock.defaultOptions() : LockOptions.defaults();
 	}
 
 	LockHandle acquire() {
 		return (this.redlock == null) ? new DisabledLockHandle(this.resources, this.options)
-				: stubbed(this.redlock.acquire(this.resources, this.options), "acquire; the method was not run");
+				: this.redlock.acquire(this.resources, this.options);
 	}
 
 	CompletableFuture<LockHandle> acquireAsync(LockOptions options) {
 		return (this.redlock == null) ? new CallbackFuture<LockHandle>(Runnable::run).completeAsync(this::acquire)
-				: stubbed(this.redlock.acquireAsync(this.resources, options), "acquireAsync; the method was not run");
-	}
-
-	/**
-	 * Return the given result, or throw a descriptive exception if the result is
-	 * {@code null}. A {@code null} result occurs when the {@link Redlock} is an unstubbed
-	 * mock.
-	 * @param call text for the exception message. The text names the method that returned
-	 * {@code null} and states whether the locked method has run
-	 */
-	static <T> T stubbed(@Nullable T result, String call) {
-		if (result == null) {
-			throw new IllegalStateException("The Redlock bean or its lock returned null from " + call
-					+ ". If it is a mock, stub that method, or test with redlock.mode=in-memory instead");
-		}
-		return result;
+				: this.redlock.acquireAsync(this.resources, options);
 	}
 
 	/**

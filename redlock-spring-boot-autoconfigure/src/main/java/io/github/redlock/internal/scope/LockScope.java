@@ -68,8 +68,7 @@ public final class LockScope {
 			UnaryOperator<LockNotAcquiredException> explain) {
 		CompletableFuture<LockHandle> acquisition = claim.acquireAsync(options);
 		CompletableFuture<LockScope> result = acquisition.newIncompleteFuture();
-		CompletionStage<LockScope> unused = acquisition
-			.thenApply((handle) -> acquired(claim, LockClaim.stubbed(handle, "acquireAsync; the method was not run")))
+		CompletionStage<LockScope> unused = acquisition.thenApply((handle) -> acquired(claim, handle))
 			.whenComplete((scope, error) -> {
 				if (error != null) {
 					Throwable cause = Futures.cause(error);

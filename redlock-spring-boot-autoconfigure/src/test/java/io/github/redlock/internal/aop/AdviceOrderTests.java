@@ -7,8 +7,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
-import io.github.redlock.testing.FakeCluster;
-import io.github.redlock.testing.FakeCluster.Recorder;
+import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.FakeCluster.Recorder;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.aop.framework.Advised;

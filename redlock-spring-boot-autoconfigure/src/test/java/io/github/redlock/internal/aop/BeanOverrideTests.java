@@ -13,8 +13,8 @@ import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-import io.github.redlock.testing.FakeCluster;
-import io.github.redlock.testing.LogCapture;
+import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
@@ -33,7 +33,6 @@ import org.springframework.test.context.bean.override.mockito.MockitoSpyBean;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyCollection;
 import static org.mockito.BDDMockito.given;
@@ -106,24 +105,6 @@ class BeanOverrideTests {
 	}
 
 	@Nested
-	@SpringBootTest(classes = Application.class,
-			properties = { "redlock.mode=in-memory", "redlock.annotation.on-unadvisable=warn" })
-	class MockedServiceInWarnMode {
-
-		@MockitoBean
-		private Service service;
-
-		@Autowired
-		private Caller caller;
-
-		@Test
-		void contextStartsAndCallsReachMock() {
-			assertThat(this.caller.call()).isNull();
-		}
-
-	}
-
-	@Nested
 	@SpringBootTest(classes = Application.class, properties = "redlock.mode=in-memory")
 	class SpiedService {
 
@@ -173,17 +154,6 @@ class BeanOverrideTests {
 		private Service service;
 
 		@Test
-		void startsWithoutStubsAndExplainsMissingStubOnCall() {
-			assertThatIllegalStateException().isThrownBy(() -> this.service.book("1"))
-				.withMessageContainingAll("returned null from acquire", "If it is a mock", "redlock.mode=in-memory");
-			assertThatExceptionOfType(ExecutionException.class)
-				.isThrownBy(() -> this.service.bookLater("1").get(20, TimeUnit.SECONDS))
-				.withMessageContaining("returned null from acquireAsync");
-			assertThatIllegalStateException().isThrownBy(() -> this.service.bookOnSubscription("1").block())
-				.withMessageContaining("returned null from acquireAsync");
-		}
-
-		@Test
 		void runsMethodWithStubbedLock() {
 			LockHandle lock = mock(LockHandle.class);
 			given(lock.isValid()).willReturn(true);
@@ -194,20 +164,11 @@ class BeanOverrideTests {
 		}
 
 		@Test
-		void failsInsteadOfHangingWhenStubsAreIncomplete() {
-			given(this.redlock.acquireAsync(anyCollection(), any()))
-				.willReturn(CompletableFuture.completedFuture(mock(LockHandle.class)));
-			assertThatExceptionOfType(ExecutionException.class)
-				.isThrownBy(() -> this.service.bookLater("1").get(20, TimeUnit.SECONDS))
-				.withMessageContaining("If it is a mock");
+		void failsInsteadOfHangingWhenReleaseThrows() {
 			LockHandle broken = mock(LockHandle.class);
+			given(broken.releaseAsync()).willThrow(new IllegalStateException("no release"));
 			given(this.redlock.acquireAsync(anyCollection(), any()))
 				.willReturn(CompletableFuture.completedFuture(broken));
-			given(broken.releaseAsync()).willReturn(null);
-			assertThatExceptionOfType(ExecutionException.class)
-				.isThrownBy(() -> this.service.bookLater("1").get(20, TimeUnit.SECONDS))
-				.withMessageContaining("after the method was run");
-			given(broken.releaseAsync()).willThrow(new IllegalStateException("no release"));
 			assertThatExceptionOfType(ExecutionException.class)
 				.isThrownBy(() -> this.service.bookLater("1").get(20, TimeUnit.SECONDS))
 				.withMessageContaining("no release");

@@ -9,9 +9,11 @@ import java.util.stream.Stream;
 import io.github.redlock.LockLostException;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
-import io.github.redlock.testing.FakeCluster;
-import io.github.redlock.testing.FakeCluster.Recorder;
-import io.github.redlock.testing.FakeLockNode;
+import io.github.redlock.internal.aop.CoroutineService;
+import io.github.redlock.internal.aop.Coroutines;
+import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.FakeCluster.Recorder;
+import io.github.redlock.support.FakeLockNode;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;

@@ -16,9 +16,8 @@ import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.LockFailurePolicy;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
-import io.github.redlock.internal.aop.validation.ProxyValidator;
-import io.github.redlock.testing.FakeCluster;
-import io.github.redlock.testing.OtherPackage;
+import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.OtherPackage;
 import io.reactivex.rxjava3.core.Single;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -31,10 +30,7 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
-import org.springframework.boot.logging.LogLevel;
-import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -692,18 +688,6 @@ class DistributedLockStartupTests {
 		assertRejected(UnknownRedlock.class, "redlock", "billing", "redlock.sets.billing.nodes");
 		assertRejected(UnresolvableRedlock.class, "redlock", "${no.such}", "Define the property");
 		assertRejected(UnresolvableMaxHold.class, "maxHold", "${no.such}", "Define the property");
-	}
-
-	@Test
-	void logsUnadvisableMethodInWarnMode(CapturedOutput output) {
-		this.runner.withPropertyValues("redlock.annotation.on-unadvisable=warn")
-			.withInitializer((context) -> LoggingSystem.get(getClass().getClassLoader())
-				.setLogLevel(ProxyValidator.class.getName(), LogLevel.WARN))
-			.withBean(FinalMethod.class)
-			.run((context) -> {
-				assertThat(context).hasNotFailed();
-				assertThat(output).contains("FinalMethod.run").contains("the method is final");
-			});
 	}
 
 	interface Declared {

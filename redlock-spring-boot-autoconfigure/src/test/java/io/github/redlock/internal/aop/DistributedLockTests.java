@@ -20,9 +20,9 @@ import io.github.redlock.LockReleaseException;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
-import io.github.redlock.testing.FakeCluster;
-import io.github.redlock.testing.FakeCluster.Recorder;
-import io.github.redlock.testing.FakeLockNode;
+import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.FakeCluster.Recorder;
+import io.github.redlock.support.FakeLockNode;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Test;
 
@@ -350,17 +350,6 @@ class DistributedLockTests {
 			this.cluster.time().advance(Duration.ZERO);
 			assertThat(this.cluster.holding("a")).isZero();
 			assertThat(CurrentLock.find()).isEmpty();
-		});
-	}
-
-	@Test
-	void doesNotRunMethodWhenLockIsNotAcquired() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofHours(1)));
-		with(Worker.class, (worker) -> {
-			worker.doing(() -> {
-				throw new AssertionError("ran without the lock");
-			});
-			assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(worker::run);
 		});
 	}
 

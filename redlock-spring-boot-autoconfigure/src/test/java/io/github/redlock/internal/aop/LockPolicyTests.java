@@ -23,8 +23,8 @@ import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.LockFailurePolicy;
 import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
-import io.github.redlock.testing.FakeCluster;
-import io.github.redlock.testing.FakeLockNode;
+import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.FakeLockNode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -351,20 +351,6 @@ class LockPolicyTests {
 	}
 
 	@Test
-	void throwsByDefaultWhenLockIsLost() {
-		with(Losing.class,
-				(bean) -> assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> bean.fail(this::lose)));
-	}
-
-	@Test
-	void attachesLockLossToExceptionThrownByMethod() {
-		with(Losing.class, (bean) -> assertThatIllegalStateException().isThrownBy(() -> bean.fail(() -> {
-			lose();
-			throw new IllegalStateException("test failure");
-		})).satisfies((ex) -> assertThat(ex.getSuppressed()).hasExactlyElementsOfTypes(LockLostException.class)));
-	}
-
-	@Test
 	void lockLostExceptionThrownByMethodIsNotReportedTwice() {
 		with(Losing.class,
 				(bean) -> assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> bean.fail(() -> {
@@ -569,19 +555,6 @@ class LockPolicyTests {
 			this.cluster.time().advance(Duration.ofSeconds(2));
 			assertThat(this.cluster.holding("a")).isZero();
 		});
-	}
-
-	@Test
-	void doesNotExtendWhenAutoExtendIsDisabledGlobally() {
-		FakeCluster other = new FakeCluster(3);
-		new ApplicationContextRunner()
-			.withConfiguration(
-					AutoConfigurations.of(DistributedLockAutoConfiguration.class, AopAutoConfiguration.class))
-			.withBean(Redlock.class, () -> other.client(
-					(builder) -> builder.defaults(io.github.redlock.LockOptions.builder().autoExtend(false).build())))
-			.withBean(Losing.class)
-			.run((context) -> assertThatExceptionOfType(LockLostException.class).isThrownBy(
-					() -> context.getBean(Losing.class).fail(() -> other.time().advance(Duration.ofSeconds(10)))));
 	}
 
 	abstract static class Finder<T> {

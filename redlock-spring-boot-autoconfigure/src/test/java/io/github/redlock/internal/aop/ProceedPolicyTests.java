@@ -15,7 +15,8 @@ import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockMetricsAutoConfiguration;
 import io.github.redlock.internal.memory.InMemoryNodes;
-import io.github.redlock.testing.FakeCluster;
+import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.ShortShutdown;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -100,7 +101,8 @@ class ProceedPolicyTests {
 
 	@Test
 	void unexpectedErrorIsThrownDespiteThePolicy() {
-		this.runner.withBean(Cache.class)
+		this.runner.with(ShortShutdown::apply)
+			.withBean(Cache.class)
 			.withBean(Redlock.class, () -> new FakeCluster(3).client((builder) -> builder.values(() -> {
 				throw new IllegalStateException("bug");
 			})))

@@ -6,7 +6,7 @@ import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
-import io.github.redlock.testing.FakeCluster;
+import io.github.redlock.support.FakeCluster;
 import jakarta.validation.ConstraintViolationException;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Size;

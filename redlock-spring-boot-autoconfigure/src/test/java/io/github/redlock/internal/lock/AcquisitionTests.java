@@ -7,9 +7,10 @@ import java.util.concurrent.CompletableFuture;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
-import io.github.redlock.testing.FakeCluster;
-import io.github.redlock.testing.FakeLockNode;
-import io.github.redlock.testing.VirtualTime;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.FakeLockNode;
+import io.github.redlock.support.VirtualTime;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,8 +21,9 @@ class AcquisitionTests {
 	private final VirtualTime time = new VirtualTime();
 
 	private Acquisition acquisition() {
-		return new Acquisition(LockFixtures.client(List.of(new FakeLockNode("node", this.time)), this.time),
-				List.of("a"), Duration.ofSeconds(10), LockFixtures.retrying(Duration.ZERO, Duration.ZERO), null);
+		LockContext client = LockFixtures.client(List.of(new FakeLockNode("node", this.time)), this.time);
+		return new Acquisition(client,
+				new AcquisitionResult(client, List.of("a"), LockFixtures.settings(LockOptions.builder()), null));
 	}
 
 	/**

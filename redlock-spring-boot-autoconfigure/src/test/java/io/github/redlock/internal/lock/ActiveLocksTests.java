@@ -8,10 +8,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.github.redlock.LockHandle;
+import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.concurrent.TimeSource;
-import io.github.redlock.testing.FakeCluster;
-import io.github.redlock.testing.FakeCluster.Recorder;
-import io.github.redlock.testing.VirtualTime;
+import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.FakeCluster.Recorder;
+import io.github.redlock.support.VirtualTime;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -33,7 +34,7 @@ class ActiveLocksTests {
 			.client((builder) -> builder.listener(recorder).time(new OverdueTimers(cluster.time())));
 		LockHandle lock = redlock.acquire("a", TTL);
 		assertThat(lock.isValid()).isFalse();
-		CompletionStage<Void> idle = redlock.whenIdle();
+		CompletionStage<Void> idle = redlock.active().whenIdle();
 		cluster.time().advance(Duration.ofSeconds(1));
 		assertThat(idle.toCompletableFuture()).isCompleted();
 		assertThat(recorder.events()).containsSubsequence("acquired [a]", "lost [a]");
@@ -49,7 +50,7 @@ class ActiveLocksTests {
 				futures.add(active[0].whenIdle());
 			}
 			task.run();
-		}, false);
+		});
 		futures.add(active[0].whenIdle());
 		assertThat(futures).hasSize(2).allMatch(CompletableFuture::isDone);
 	}

@@ -7,9 +7,10 @@ import java.util.concurrent.CompletionStage;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
-import io.github.redlock.testing.FakeCluster;
-import io.github.redlock.testing.FakeCluster.Recorder;
-import io.github.redlock.testing.FakeLockNode;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.FakeCluster.Recorder;
+import io.github.redlock.support.FakeLockNode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -51,7 +52,7 @@ class AsyncReleaseTests {
 	@Test
 	void releaseFutureCompletesImmediatelyButShutdownWaitsForNodesToRespond() {
 		CompletableFuture<Boolean> released = this.redlock.acquire("a", TTL).releaseAsync();
-		CompletionStage<Void> drained = this.redlock.whenReleased();
+		CompletionStage<Void> drained = this.redlock.active().whenReleased();
 		this.cluster.time().advance(Duration.ZERO);
 		assertThat(released).isCompletedWithValue(true);
 		assertThat(drained).isNotDone();

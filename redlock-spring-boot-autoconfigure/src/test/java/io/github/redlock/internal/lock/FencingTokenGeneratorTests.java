@@ -7,8 +7,9 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
-import io.github.redlock.testing.FakeCluster;
-import io.github.redlock.testing.VirtualTime;
+import io.github.redlock.internal.waiting.Handoff;
+import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.VirtualTime;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -145,7 +146,7 @@ class FencingTokenGeneratorTests {
 		assertThatExceptionOfType(LockNotAcquiredException.class)
 			.isThrownBy(() -> redlock.acquire("a", NO_WAIT.withTtl(TTL)))
 			.satisfies((ex) -> assertThat(ex.getAttempts().toString()).contains("STALE"))
-			.satisfies((ex) -> assertThat(ex.getAttempts()).hasSize(Backoff.MAX_CORRECTIONS + 1));
+			.satisfies((ex) -> assertThat(ex.getAttempts()).hasSize(6));
 		this.cluster.time().advance(Duration.ofMillis(1));
 		assertThat(this.cluster.holding("a")).isZero();
 	}

@@ -4,17 +4,22 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 
+import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockListener;
 import io.github.redlock.internal.concurrent.TimeSource;
 import io.github.redlock.internal.event.EventDispatcher;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.options.LockSettings;
 import io.github.redlock.internal.quorum.Lease;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.Quorum;
 import io.github.redlock.internal.quorum.VotingRound;
 import io.github.redlock.internal.scope.TransactionHook;
+import io.github.redlock.internal.waiting.AdmissionControl;
+import io.github.redlock.internal.waiting.WaitQueues;
 
 /** Factory methods for testing the internal components of a client in isolation. */
 public final class LockFixtures {
@@ -33,15 +38,25 @@ public final class LockFixtures {
 				new Lease(LockRequest.NOTHING, 0, nodes), 0, owner);
 	}
 
-	static LockSettings retrying(Duration delay, Duration jitter) {
-		return new LockSettings("", null, 0, delay, jitter, 0.01, true, Duration.ZERO, null, 1, false, null);
+	/** Create an acquisition round in which the first nodes have cast the given votes. */
+	static VotingRound voted(int nodes, int permits, Vote... votes) {
+		LockRequest request = new LockRequest(List.of("a"), "v", Duration.ofSeconds(10),
+				(permits == 1) ? 100 : LockRequest.NO_TOKEN, 1, permits, (permits == 1) ? 0 : 1, null);
+		VotingRound round = new VotingRound(quorum(nodes), LockCommand.ACQUIRE, request, new Lease(request, 0, nodes),
+				0, null);
+		IntStream.range(0, votes.length).forEach((node) -> round.vote(node, votes[node], 0));
+		return round;
+	}
+
+	public static LockSettings settings(LockOptions.Builder options) {
+		return LockSettings.of(options.build(), LockSettings.DEFAULTS);
 	}
 
 	/** Create a {@link LockContext} that runs callbacks on the calling thread. */
-	static LockContext client(List<? extends LockNode> nodes, TimeSource time, RedlockListener... listeners) {
+	public static LockContext client(List<? extends LockNode> nodes, TimeSource time, RedlockListener... listeners) {
 		NodeGroup group = new NodeGroup("redlock", nodes, TIMEOUT, time, () -> 0,
 				new EventDispatcher("redlock", List.of(listeners), Runnable::run, List.of()));
-		return new LockContext(group, new WaitQueues(group), new ActiveLocks(Runnable::run, false),
+		return new LockContext(group, new WaitQueues(group), new ActiveLocks(Runnable::run),
 				new AdmissionControl(group), () -> "v", new FencingTokenGenerator(time::wallClockMicros), 0.3,
 				Runnable::run, Runnable::run, Runnable::run, "", TransactionHook.NONE);
 	}

@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException.Reason;
+import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockListener;
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.event.LockLostEvent;
@@ -19,7 +19,6 @@ import io.github.redlock.event.LockReleasedEvent;
 import io.github.redlock.event.NodeUpEvent;
 import io.github.redlock.event.RedlockEvent;
 import io.github.redlock.internal.concurrent.CallerContext;
-import io.github.redlock.internal.concurrent.StackReserve;
 import io.github.redlock.internal.concurrent.TimeSource;
 import io.github.redlock.internal.event.EventDispatcher;
 import io.github.redlock.internal.node.LockCommand;
@@ -27,11 +26,11 @@ import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.node.VoteCallback;
+import io.github.redlock.internal.options.LockSettings;
 import io.github.redlock.internal.quorum.Lease;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.VotingRound;
 import org.jetbrains.lincheck.Lincheck;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -75,18 +74,13 @@ class RaceChecks {
 		}
 	}
 
-	@BeforeAll
-	static void disableStackReserve() {
-		StackReserve.disable();
-	}
-
 	@Test
 	void lockEndsOnlyOnceWhenReleaseRacesWithExtension() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture();
-			DefaultLockHandle lock = fixture.hold();
-			CompletableFuture<LockHandle> extension = lock.extendAsync(Duration.ofSeconds(5));
-			runConcurrently(lock::discard, () -> fixture.node.respond("extend", Vote.Missing.INSTANCE));
+			LockState lock = fixture.hold();
+			CompletableFuture<Boolean> extension = lock.renewal.extend(Duration.ofSeconds(5));
+			runConcurrently(new Release(lock)::discard, () -> fixture.node.respond("extend", Vote.Missing.INSTANCE));
 			fixture.checkNoRequestFollowsRelease();
 			check(!lock.isValid(), lock);
 			check(extension.isDone(), "The extension did not complete");
@@ -99,10 +93,10 @@ class RaceChecks {
 	void repairRequestIsNeverSentAfterConcurrentRelease() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture(3);
-			DefaultLockHandle lock = fixture.hold();
-			lock.extendAsync(Duration.ofSeconds(5));
+			LockState lock = fixture.hold();
+			lock.renewal.extend(Duration.ofSeconds(5));
 			fixture.nodes.get(0).respond("extend", GRANTED);
-			runConcurrently(lock::discard, () -> fixture.nodes.get(1).respond("extend", GRANTED),
+			runConcurrently(new Release(lock)::discard, () -> fixture.nodes.get(1).respond("extend", GRANTED),
 					() -> fixture.nodes.get(2).respond("extend", Vote.Missing.INSTANCE));
 			fixture.checkNoRequestFollowsRelease();
 		});
@@ -112,8 +106,8 @@ class RaceChecks {
 	void lockEndsOnlyOnceWhenReleaseRacesWithExpiry() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture();
-			DefaultLockHandle lock = fixture.hold();
-			runConcurrently(lock::discard, () -> fixture.time.advance(Duration.ofSeconds(11)));
+			LockState lock = fixture.hold();
+			runConcurrently(new Release(lock)::discard, () -> fixture.time.advance(Duration.ofSeconds(11)));
 			fixture.node.respondToAll(GRANTED);
 			check(!lock.isValid(), lock);
 			fixture.checkEndedOnce();
@@ -124,8 +118,8 @@ class RaceChecks {
 	void concurrentReleasesSendOneRequest() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture();
-			DefaultLockHandle lock = fixture.hold();
-			runConcurrently(lock::discard, lock::discard);
+			LockState lock = fixture.hold();
+			runConcurrently(new Release(lock)::discard, new Release(lock)::discard);
 			fixture.node.respondToAll(GRANTED);
 			fixture.checkEndedOnce();
 			check(fixture.node.count("release") == 1, fixture.node.log);
@@ -172,8 +166,8 @@ class RaceChecks {
 			fixture.node.respond("acquire", held);
 			fixture.time.advance(Duration.ZERO);
 			before.abort(Reason.INTERRUPTED, "test");
-			DefaultLockHandle lock = fixture.hold();
-			runConcurrently(lock::discard, fixture::acquire);
+			LockState lock = fixture.hold();
+			runConcurrently(new Release(lock)::discard, fixture::acquire);
 			List<String> log = List.copyOf(fixture.node.log);
 			fixture.node.respond("acquire", held);
 			fixture.time.advance(Duration.ofMillis(50));
@@ -186,10 +180,10 @@ class RaceChecks {
 	void closeEndsConcurrentlyRegisteredAcquisitionAndLock() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture();
-			ActiveLocks active = new ActiveLocks(Runnable::run, false);
+			ActiveLocks active = new ActiveLocks(Runnable::run);
 			Acquisition acquisition = fixture.acquire();
-			DefaultLockHandle lock = fixture.hold();
-			runConcurrently(active::close, () -> active.began(acquisition), () -> active.began(lock.state));
+			LockState lock = fixture.hold();
+			runConcurrently(active::close, () -> active.began(acquisition), () -> active.began(lock));
 			check(acquisition.advance(), "The acquisition did not complete");
 			check(!lock.isValid(), lock);
 			check(fixture.listener.lost.get() == 1, fixture.listener);
@@ -200,7 +194,7 @@ class RaceChecks {
 	void whenIdleCompletesWhenLastAcquisitionEndsConcurrently() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
 			Fixture fixture = new Fixture();
-			ActiveLocks active = new ActiveLocks(Runnable::run, false);
+			ActiveLocks active = new ActiveLocks(Runnable::run);
 			Acquisition acquisition = fixture.acquire();
 			active.began(acquisition);
 			List<CompletableFuture<Void>> idle = new ArrayList<>();
@@ -296,8 +290,11 @@ class RaceChecks {
 
 		private final LockContext client;
 
-		private final LockSettings settings = new LockSettings("", Duration.ofSeconds(5), 0, Duration.ofMillis(100),
-				Duration.ZERO, 0.01, false, Duration.ZERO, null, 1, false, null);
+		private final LockSettings settings = LockFixtures.settings(LockOptions.builder()
+			.ttl(REQUEST.ttl())
+			.waitTime(Duration.ofSeconds(5))
+			.retryDelay(Duration.ofMillis(100))
+			.retryJitter(Duration.ZERO));
 
 		private final Lease lease;
 
@@ -319,18 +316,18 @@ class RaceChecks {
 			group.sendTo(0, group.open(command, REQUEST, this.lease, (round, node, vote) -> onVote.accept(vote)));
 		}
 
-		private DefaultLockHandle hold() {
+		private LockState hold() {
 			VotingRound round = this.client.nodes().open(LockCommand.ACQUIRE, REQUEST, this.lease, null);
-			LockState lock = new LockState(this.client, round, REQUEST.resources(), REQUEST.ttl(), round.start,
-					this.settings, List.of(round), new CallerContext(Runnable::run), null);
+			LockState lock = new LockState(this.client, round, REQUEST.resources(), round.start, this.settings,
+					List.of(round), new CallerContext(Runnable::run), null);
 			lock.start();
-			return DefaultLockHandle.deliver(lock);
+			return lock;
 		}
 
 		private Acquisition acquire() {
-			Acquisition acquisition = new Acquisition(this.client, List.of("a"), Duration.ofSeconds(10), this.settings,
-					(ended) -> {
-					});
+			Acquisition acquisition = new Acquisition(this.client,
+					new AcquisitionResult(this.client, List.of("a"), this.settings, (ended) -> {
+					}));
 			acquisition.advance();
 			return acquisition;
 		}

@@ -4,7 +4,8 @@ import java.time.Duration;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
-import io.github.redlock.testing.FakeCluster;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.support.FakeCluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

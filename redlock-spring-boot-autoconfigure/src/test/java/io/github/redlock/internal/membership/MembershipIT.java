@@ -21,10 +21,10 @@ import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockBuilderCustomizer;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.event.NodeListConflictEvent;
-import io.github.redlock.internal.lock.DefaultRedlock;
-import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.redis.RedisLockNodes;
-import io.github.redlock.testing.RedisServers;
+import io.github.redlock.support.RedisServers;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -77,9 +77,10 @@ class MembershipIT {
 	}
 
 	private RedisLockNodes nodes(String keyPrefix, String name, int database, Integer... servers) {
-		RedisLockNodes nodes = new RedisLockNodes(keyPrefix);
+		RedisLockNodes nodes = TestConnections.nodes(keyPrefix);
 		for (int i : servers) {
-			nodes.add(name + i, TestConnections.to(this.servers.server(i - 1).port(), null, null, database, null));
+			nodes.add(TestConnections.named(name + i),
+					TestConnections.to(this.servers.server(i - 1).port(), null, null, database, null));
 		}
 		return nodes;
 	}
@@ -137,7 +138,7 @@ class MembershipIT {
 		 */
 		private void restart(Integer... servers) {
 			DefaultRedlock old = this.redlock.getAndSet(client(servers));
-			old.whenIdle().toCompletableFuture().join();
+			old.active().whenIdle().toCompletableFuture().join();
 			old.close();
 		}
 

@@ -10,13 +10,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-import io.github.redlock.internal.lock.DefaultRedlock;
-import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.node.MembershipStore;
 import io.github.redlock.internal.redis.ImmediateLockNode;
 import io.github.redlock.internal.redis.ScriptedRedis;
-import io.github.redlock.testing.FakeCluster.Recorder;
-import io.github.redlock.testing.VirtualTime;
+import io.github.redlock.support.FakeCluster.Recorder;
+import io.github.redlock.support.VirtualTime;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

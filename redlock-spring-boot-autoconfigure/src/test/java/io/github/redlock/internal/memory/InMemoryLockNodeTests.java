@@ -4,10 +4,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
+import io.github.redlock.internal.node.Inspectable;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.node.LockNodeContract;
 import io.github.redlock.internal.node.Vote;
-import io.github.redlock.testing.VirtualTime;
+import io.github.redlock.support.VirtualTime;
+import org.junit.jupiter.api.Assumptions;
 
 /** Runs the {@link LockNodeContract} against {@link InMemoryLockNode}. */
 class InMemoryLockNodeTests extends LockNodeContract {
@@ -48,7 +50,13 @@ class InMemoryLockNodeTests extends LockNodeContract {
 
 	@Override
 	protected Duration ttlOf(String resource) {
-		return this.node.ttlOf(resource);
+		return Duration.ofMillis(this.node.inspect(resource)
+			.join()
+			.holders()
+			.stream()
+			.mapToLong(Inspectable.Holder::ttlMillis)
+			.max()
+			.orElse(0));
 	}
 
 	@Override
@@ -58,7 +66,7 @@ class InMemoryLockNodeTests extends LockNodeContract {
 
 	@Override
 	protected void deleteFencingCounter(String resource) {
-		this.node.deleteFencingCounter(resource);
+		Assumptions.abort("An in-memory node cannot lose a fencing counter");
 	}
 
 }

@@ -4,13 +4,15 @@ import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 import io.github.redlock.LockOptions;
-import io.github.redlock.testing.FuzzInput;
+import io.github.redlock.support.FuzzInput;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Tests that every {@link LockNode} implementation must pass. Running the same tests
@@ -192,16 +194,17 @@ public abstract class LockNodeContract {
 
 	@Test
 	void locksArbitraryResourceNames() {
+		AtomicLong tokens = new AtomicLong();
 		FuzzInput.forSeeds(200, (input) -> {
 			// Use a single resource, because a cluster can lock multiple resources
 			// together only if they are in the same hash slot.
-			LockRequest request = request("v1", 100, input.text() + "x");
+			LockRequest request = request("v1", tokens.addAndGet(1000), input.text() + "x");
 			assertThat(acquire(request)).isInstanceOf(Vote.Granted.class);
 			assertThat(acquire(new LockRequest(request.resources(), "v2", TTL, 200))).isInstanceOf(Vote.Held.class);
 			assertThat(extend(request)).isInstanceOf(Vote.Granted.class);
 			assertThat(release(request)).isInstanceOf(Vote.Granted.class);
 			assertThat(release(request)).isInstanceOf(Vote.Missing.class);
-			deleteFencingCounter(request.resources().get(0));
+
 		});
 	}
 

@@ -8,8 +8,8 @@ import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.event.EventDispatcher;
 import io.github.redlock.internal.lock.LockFixtures;
 import io.github.redlock.internal.node.Vote;
-import io.github.redlock.testing.LogCapture;
-import io.github.redlock.testing.VirtualTime;
+import io.github.redlock.support.LogCapture;
+import io.github.redlock.support.VirtualTime;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

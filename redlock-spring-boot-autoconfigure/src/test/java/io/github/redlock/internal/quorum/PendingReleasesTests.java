@@ -12,7 +12,7 @@ import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.node.VoteCallback;
-import io.github.redlock.testing.VirtualTime;
+import io.github.redlock.support.VirtualTime;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

@@ -50,7 +50,7 @@ class VotingRoundTests {
 	void recordsVotesWithoutNotifyingOwnerAfterDetach() {
 		this.round.vote(0, Vote.Granted.INSTANCE, 1);
 		this.round.vote(1, Vote.Granted.INSTANCE, 2);
-		this.round.detach();
+		this.round.ignoreVotes();
 		this.round.vote(2, HELD, 3);
 		assertThat(this.notifiedVotes).containsExactly(0, 1);
 		assertThat(this.round.isComplete()).isTrue();

@@ -13,7 +13,7 @@ import io.github.redlock.internal.node.LockNodeContract;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.redis.script.LockKeys;
-import io.github.redlock.testing.RedisServer;
+import io.github.redlock.support.RedisServer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;

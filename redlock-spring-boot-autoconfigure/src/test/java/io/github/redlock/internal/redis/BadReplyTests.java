@@ -24,10 +24,10 @@ import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.LockReleaseException;
 import io.github.redlock.autoconfigure.TestConnections;
-import io.github.redlock.internal.lock.DefaultRedlock;
-import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.redis.script.QueryCall;
-import io.github.redlock.testing.FuzzInput;
+import io.github.redlock.support.FuzzInput;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -73,7 +73,8 @@ class BadReplyTests {
 					RedisLockNodes nodes = new RedisLockNodes("", Duration.ZERO, Duration.ofMillis(500),
 							Duration.ofMillis(80))) {
 				List<Server> servers = List.of(first, second, third);
-				servers.forEach((server) -> nodes.add("node" + server.port(), TestConnections.to(server.port())));
+				servers.forEach((server) -> nodes.add(TestConnections.named("node" + server.port()),
+						TestConnections.to(server.port())));
 				run(nodes, servers, granted, rejected);
 			}
 		});

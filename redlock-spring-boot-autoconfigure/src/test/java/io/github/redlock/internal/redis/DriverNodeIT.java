@@ -19,9 +19,9 @@ import io.github.redlock.internal.node.MembershipStore;
 import io.github.redlock.internal.node.NotificationSource;
 import io.github.redlock.internal.node.Ticket;
 import io.github.redlock.internal.node.Vote;
-import io.github.redlock.testing.AutoCloseExtension;
-import io.github.redlock.testing.RedisCluster;
-import io.github.redlock.testing.RedisServer;
+import io.github.redlock.support.AutoCloseExtension;
+import io.github.redlock.support.RedisCluster;
+import io.github.redlock.support.RedisServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -80,7 +80,7 @@ class DriverNodeIT {
 		this.opened.add(((DisposableBean) factory)::destroy);
 		RedisLockNodes nodes = this.opened
 			.add(new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(5), Duration.ofSeconds(5)));
-		nodes.add("driver", factory);
+		nodes.add("driver", factory, null);
 		return nodes.nodes().get(0);
 	}
 
@@ -195,7 +195,7 @@ class DriverNodeIT {
 		this.opened.add(((DisposableBean) factory)::destroy);
 		Duration twoSeconds = Duration.ofSeconds(2);
 		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", twoSeconds, twoSeconds, twoSeconds));
-		nodes.add("driver", factory);
+		nodes.add("driver", factory, null);
 		LockNode node = nodes.nodes().get(0);
 		await().until(() -> node.ask(LockCommand.PROBE, LockRequest.NOTHING).join() instanceof Vote.Granted);
 		restarted.kill();

@@ -26,7 +26,8 @@ class HandshakeTimeoutTests {
 				RedisLockNodes nodes = new RedisLockNodes("", Duration.ZERO, Duration.ofSeconds(1),
 						Duration.ofMillis(50))) {
 			listener.setSoTimeout(20_000);
-			nodes.add("silent", TestConnections.to(listener.getLocalPort(), null, "secret", 0, null));
+			nodes.add(TestConnections.named("silent"),
+					TestConnections.to(listener.getLocalPort(), null, "secret", 0, null));
 			for (int i = 0; i < 2; i++) {
 				assertUnreachable(
 						nodes.nodes().get(0).ask(LockCommand.PROBE, LockRequest.NOTHING).get(20, TimeUnit.SECONDS));

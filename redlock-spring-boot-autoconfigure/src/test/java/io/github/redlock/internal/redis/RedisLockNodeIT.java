@@ -12,7 +12,7 @@ import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.redis.script.LockKeys;
-import io.github.redlock.testing.RedisServer;
+import io.github.redlock.support.RedisServer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,7 +28,7 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 
 	@Override
 	protected void connect(RedisLockNodes nodes, int port) {
-		nodes.add("real", TestConnections.to(port));
+		nodes.add(TestConnections.named("real"), TestConnections.to(port));
 	}
 
 	private static LockRequest request(String value, String resource) {
@@ -71,7 +71,7 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 		RedisServer own = new RedisServer();
 		RedisLockNodes ownNodes = new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(1),
 				Duration.ofSeconds(5));
-		ownNodes.add("own", TestConnections.to(own.port()));
+		ownNodes.add(TestConnections.named("own"), TestConnections.to(own.port()));
 		LockNode node = ownNodes.nodes().get(0);
 		assertThat(await(node.ask(LockCommand.PROBE, LockRequest.NOTHING))).isInstanceOf(Vote.Granted.class);
 		own.kill();
@@ -89,8 +89,8 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 		RedisServer own = new RedisServer().permit("resetpass", ">secret");
 		RedisLockNodes ownNodes = new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(1),
 				Duration.ofSeconds(5));
-		ownNodes.add("right", TestConnections.to(own.port(), null, "secret", 3, null));
-		ownNodes.add("wrong", TestConnections.to(own.port(), null, "guess", 0, null));
+		ownNodes.add(TestConnections.named("right"), TestConnections.to(own.port(), null, "secret", 3, null));
+		ownNodes.add(TestConnections.named("wrong"), TestConnections.to(own.port(), null, "guess", 0, null));
 		assertThat(await(ownNodes.nodes().get(0).ask(LockCommand.PROBE, LockRequest.NOTHING)))
 			.isInstanceOf(Vote.Granted.class);
 		Vote wrong = await(ownNodes.nodes().get(1).ask(LockCommand.PROBE, LockRequest.NOTHING));

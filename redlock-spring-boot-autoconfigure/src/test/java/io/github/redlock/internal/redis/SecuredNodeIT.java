@@ -13,16 +13,16 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.autoconfigure.TestConnections;
-import io.github.redlock.internal.lock.DefaultRedlock;
-import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
-import io.github.redlock.testing.AutoCloseExtension;
-import io.github.redlock.testing.RedisServer;
-import io.github.redlock.testing.TcpProxy;
-import io.github.redlock.testing.TlsServers;
+import io.github.redlock.support.AutoCloseExtension;
+import io.github.redlock.support.RedisServer;
+import io.github.redlock.support.TcpProxy;
+import io.github.redlock.support.TlsServers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -60,7 +60,7 @@ class SecuredNodeIT {
 	private LockNode node(RedisServer server, String user, String password, SslBundle ssl) {
 		RedisLockNodes nodes = this.opened
 			.add(new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(5), Duration.ofSeconds(5)));
-		nodes.add("secured", TestConnections.to(server.port(), user, password, 0, ssl));
+		nodes.add(TestConnections.named("secured"), TestConnections.to(server.port(), user, password, 0, ssl));
 		return nodes.nodes().get(0);
 	}
 
@@ -72,7 +72,7 @@ class SecuredNodeIT {
 	private LockNode node(int port, SslBundle tls) {
 		RedisLockNodes nodes = this.opened
 			.add(new RedisLockNodes("redlock:", Duration.ZERO, CONNECT_TIMEOUT, Duration.ofMillis(200)));
-		nodes.add("secured", TestConnections.to(port, null, null, 0, tls));
+		nodes.add(TestConnections.named("secured"), TestConnections.to(port, null, null, 0, tls));
 		return nodes.nodes().get(0);
 	}
 

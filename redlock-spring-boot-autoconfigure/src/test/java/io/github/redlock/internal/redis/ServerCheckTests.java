@@ -4,7 +4,7 @@ import java.time.Duration;
 
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.Vote;
-import io.github.redlock.testing.LogCapture;
+import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

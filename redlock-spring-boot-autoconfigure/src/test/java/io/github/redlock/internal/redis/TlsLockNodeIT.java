@@ -11,7 +11,7 @@ import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
-import io.github.redlock.testing.TlsServers;
+import io.github.redlock.support.TlsServers;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.ssl.SslBundle;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Runs the tests of {@link RedisLockNodeIT} over TLS, and adds tests for replies that
@@ -43,7 +44,7 @@ class TlsLockNodeIT extends RedisLockNodeIT {
 
 	@Override
 	protected void connect(RedisLockNodes nodes, int port) {
-		nodes.add("encrypted", TestConnections.to(tlsPort, null, null, 0, trustBundle));
+		nodes.add(TestConnections.named("encrypted"), TestConnections.to(tlsPort, null, null, 0, trustBundle));
 	}
 
 	private static LockRequest request(String resource) {

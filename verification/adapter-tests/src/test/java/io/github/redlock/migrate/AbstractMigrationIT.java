@@ -9,11 +9,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 
-import io.github.redlock.internal.lock.DefaultRedlock;
-import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.autoconfigure.TestConnections;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.redis.RedisLockNodes;
-import io.github.redlock.testing.RedisServer;
-import io.github.redlock.testing.RedisServers;
+import io.github.redlock.support.RedisServer;
+import io.github.redlock.support.RedisServers;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
@@ -49,9 +50,9 @@ abstract class AbstractMigrationIT {
 	protected static DefaultRedlock instance() {
 		List<Integer> ports = servers.servers().stream().map(RedisServer::port).toList();
 		Duration ttl = Duration.ofSeconds(3);
-		RedisLockNodes nodes = new RedisLockNodes("redlock:");
+		RedisLockNodes nodes = TestConnections.nodes("redlock:");
 		for (int port : ports) {
-			nodes.add("node-" + port, () -> {
+			nodes.add(TestConnections.named("node-" + port), () -> {
 				JedisConnectionFactory factory = new JedisConnectionFactory(
 						new RedisStandaloneConfiguration("localhost", port));
 				factory.afterPropertiesSet();

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.Redlock;
-import io.github.redlock.testing.RedisServer;
+import io.github.redlock.support.RedisServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;

@@ -30,9 +30,10 @@ record RedlockShop(Redlock redlock) implements Shop {
 		if (lease.isEmpty()) {
 			return false;
 		}
-		try (LockHandle lock = lease.get()) {
+		LockHandle lock = lease.get();
+		try (lock) {
 			work.run();
-			return lock.isValid();
+			return true;
 		}
 	}
 

@@ -1,11 +1,10 @@
 package io.github.redlock.migrate;
 
+import io.github.redlock.adapter.RedlockLockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.test.support.AbstractExtensibleLockProviderIntegrationTest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-
-import io.github.redlock.adapter.RedlockLockProvider;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

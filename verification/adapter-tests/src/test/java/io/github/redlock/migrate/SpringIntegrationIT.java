@@ -16,7 +16,7 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.Redlock;
 import io.github.redlock.adapter.RedlockLockRegistry;
-import io.github.redlock.testing.RedisServer;
+import io.github.redlock.support.RedisServer;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.context.ApplicationContext;

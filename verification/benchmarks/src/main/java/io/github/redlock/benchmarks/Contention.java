@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
 
 import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
-import io.github.redlock.internal.lock.DefaultRedlock;
-import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.node.LockRequest;
 import org.jspecify.annotations.Nullable;
 import org.redisson.Redisson;

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.github.redlock.LockHandle;
-import io.github.redlock.internal.lock.DefaultRedlock;
+import io.github.redlock.internal.client.DefaultRedlock;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;

@@ -7,8 +7,8 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockMode;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
-import io.github.redlock.internal.lock.DefaultRedlock;
-import io.github.redlock.internal.lock.RedlockAssembler;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.redis.NodeSettings;
 import io.github.redlock.internal.redis.RedisLockNodes;
@@ -63,9 +63,10 @@ final class RedlockContender implements Contender {
 			.useSsl()
 			.sslSocketFactory(Certificate.INSTANCE.createClientContext().getSocketFactory())
 			.build() : JedisClientConfiguration.defaultConfiguration();
-		RedisLockNodes nodes = new RedisLockNodes("redlock:");
+		RedisLockNodes nodes = noNodes();
 		for (int port : ports) {
-			nodes.add(Nodes.HOST + ":" + port, () -> {
+			String name = Nodes.HOST + ":" + port;
+			nodes.add(new NodeSettings(name, name, false, null), () -> {
 				JedisConnectionFactory factory = new JedisConnectionFactory(
 						new RedisStandaloneConfiguration(Nodes.HOST, port), client);
 				factory.setUseUnifiedJedis(false);
@@ -80,7 +81,7 @@ final class RedlockContender implements Contender {
 	static RedisLockNodes cluster(List<Integer> ports, boolean lettuce) {
 		RedisClusterConfiguration servers = new RedisClusterConfiguration(
 				ports.stream().map((port) -> Nodes.HOST + ":" + port).toList());
-		RedisLockNodes nodes = new RedisLockNodes("redlock:");
+		RedisLockNodes nodes = noNodes();
 		nodes.add(new NodeSettings("cluster", "cluster", true, null), () -> {
 			if (lettuce) {
 				LettuceConnectionFactory factory = new LettuceConnectionFactory(servers);
@@ -92,6 +93,10 @@ final class RedlockContender implements Contender {
 			return factory;
 		});
 		return nodes;
+	}
+
+	private static RedisLockNodes noNodes() {
+		return new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(1), Duration.ofMillis(200));
 	}
 
 	DefaultRedlock redlock() {

@@ -23,7 +23,7 @@ import io.github.redlock.event.NodeListConflictEvent;
 import io.github.redlock.event.QuorumLostEvent;
 import io.github.redlock.event.RedlockEvent;
 import io.github.redlock.internal.node.LockRequest;
-import io.github.redlock.testing.Permits;
+import io.github.redlock.support.Permits;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;

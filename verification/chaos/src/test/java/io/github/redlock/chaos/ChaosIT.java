@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 import io.github.redlock.chaos.Event.Type;
-import io.github.redlock.testing.DatabaseServer;
+import io.github.redlock.support.DatabaseServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -17,11 +17,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.github.redlock.chaos.Event.Type;
-import io.github.redlock.testing.DatabaseServer;
-import io.github.redlock.testing.Jvm;
-import io.github.redlock.testing.RedisReplica;
-import io.github.redlock.testing.RedisServer;
-import io.github.redlock.testing.TcpProxy;
+import io.github.redlock.support.DatabaseServer;
+import io.github.redlock.support.Jvm;
+import io.github.redlock.support.RedisReplica;
+import io.github.redlock.support.RedisServer;
+import io.github.redlock.support.TcpProxy;
 import org.awaitility.core.ConditionTimeoutException;
 import redis.clients.jedis.Jedis;
 

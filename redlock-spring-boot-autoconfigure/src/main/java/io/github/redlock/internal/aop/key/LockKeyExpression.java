@@ -99,6 +99,12 @@ public record LockKeyExpression(LockExpression expression, @Nullable Pattern nul
 				Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
 	}
 
+	/** Return the key if it is literal text. */
+	public Optional<String> constant() {
+		return (this.expression.node() instanceof StringLiteral literal)
+				? Optional.of(String.valueOf(literal.getLiteralValue().getValue())) : Optional.empty();
+	}
+
 	private static Stream<SpelNode> evaluatedBySpel(SpelNode node) {
 		List<SpelNode> parts = LockExpression.parts(node);
 		return parts.isEmpty() ? Stream.of(node) : parts.stream().flatMap(LockKeyExpression::evaluatedBySpel);

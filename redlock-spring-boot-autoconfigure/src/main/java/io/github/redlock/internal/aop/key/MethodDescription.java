@@ -57,7 +57,8 @@ public record MethodDescription(Method method, boolean scheduled) {
 	public RedlockConfigurationException incompatible(IllegalArgumentException cause) {
 		return new RedlockConfigurationException(
 				annotation() + " has incompatible settings: " + cause.getMessage() + ".",
-				"Change the conflicting attribute or the corresponding redlock.* property.", cause);
+				"Change the conflicting attribute, or the corresponding property under redlock or redlock.locks.",
+				cause);
 	}
 
 	/**

@@ -1,7 +1,6 @@
 package io.github.redlock.internal.aop.validation;
 
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 
 import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
@@ -10,6 +9,7 @@ import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.internal.aop.DistributedLockAttributes;
 import io.github.redlock.internal.options.AnnotationSupport;
 import io.github.redlock.internal.options.LockRules;
+import io.github.redlock.internal.options.LockSettings;
 
 /** Checks the attributes of an annotation together with the configured properties. */
 final class AttributeChecks {
@@ -50,26 +50,18 @@ final class AttributeChecks {
 	 */
 	private static void checkHoldAtLeast(DistributedLockAttributes attributes, LockOptions options) {
 		Duration holdAtLeast = options.holdAtLeast().orElse(Duration.ZERO);
-		Duration longestWait = options.waitTime()
-			.or(() -> attributes.defaults().waitTime())
-			.orElseGet(() -> longestWait(options, attributes.defaults()));
-		if (attributes.policies().onContention() == LockFailurePolicy.SKIP && !holdAtLeast.isZero()
-				&& !longestWait.isZero() && holdAtLeast.compareTo(longestWait) <= 0) {
+		if (attributes.policies().onContention() != LockFailurePolicy.SKIP || holdAtLeast.isZero()) {
+			return;
+		}
+		LockOptions defaults = attributes.redlock().get().defaultOptions().withDefaults(LockSettings.DEFAULTS);
+		Duration longestWait = Duration.ofNanos(LockSettings.of(options, defaults).maxWaitNanos());
+		if (holdAtLeast.compareTo(longestWait) <= 0) {
 			throw attributes.description()
 				.invalid("holdAtLeast", holdAtLeast,
 						"does not exceed the maximum wait time (" + LockRules.format(longestWait)
 								+ "), so a waiting caller could acquire the lock and repeat work that it should skip",
 						"Increase 'holdAtLeast' or decrease 'waitTime'");
 		}
-	}
-
-	private static Duration longestWait(LockOptions options, LockOptions defaults) {
-		int count = options.retryCount().or(defaults::retryCount).orElse(0);
-		Duration pause = options.retryDelay()
-			.or(defaults::retryDelay)
-			.orElse(Duration.ZERO)
-			.plus(options.retryJitter().or(defaults::retryJitter).orElse(Duration.ZERO));
-		return (count < 0) ? ChronoUnit.FOREVER.getDuration() : pause.multipliedBy(count);
 	}
 
 }

@@ -138,16 +138,18 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 	}
 
 	/**
-	 * Report a problem if the locked method is a lifecycle or injection method, because
-	 * the container calls such methods without going through the proxy.
+	 * Reject a locked method that is a lifecycle or injection method, because the
+	 * container calls such methods without going through the proxy.
 	 */
 	private void checkLifecycleMethod(Method method, Class<?> type, String beanName) {
 		LifecycleMethods.reason(method, type, this.beanFactory.getMergedBeanDefinition(beanName))
-			.ifPresent((reason) -> this.proxyValidator.report(new MethodDescription(method).unsupported(
-					"the container calls the method directly (" + reason
-							+ "), so it would bypass the proxy and run without the lock",
-					"Move the locked code to another bean and call it from this method or from an ApplicationRunner,"
-							+ " or remove the annotation")));
+			.ifPresent((reason) -> {
+				throw new MethodDescription(method).unsupported(
+						"the container calls the method directly (" + reason
+								+ "), so it would bypass the proxy and run without the lock",
+						"Move the locked code to another bean and call it from this method or from an ApplicationRunner,"
+								+ " or remove the annotation");
+			});
 	}
 
 	private boolean isFencingTableEnabled() {
@@ -205,9 +207,9 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 		if (Stream.of(bean.getClass().getInterfaces())
 			.flatMap((each) -> Stream.of(each.getMethods()))
 			.noneMatch((declared) -> AnnotatedMethod.isImplementedBy(declared, method, type))) {
-			this.proxyValidator.report(new MethodDescription(method).unsupported(
+			throw new MethodDescription(method).unsupported(
 					"the bean uses a JDK proxy, and none of its interfaces declares the method",
-					"Declare the method in an interface, or set spring.aop.proxy-target-class=true"));
+					"Declare the method in an interface, or set spring.aop.proxy-target-class=true");
 		}
 	}
 

@@ -8,11 +8,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
-import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.internal.aop.LockAnnotations;
 import io.github.redlock.internal.aop.key.MethodDescription;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.aop.config.AopConfigUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -38,11 +35,7 @@ public final class ProxyValidator implements BeanPostProcessor {
 	private static final String[] PROXY_SETTINGS = { "org.springframework.aop.framework.autoproxy.defaultProxyConfig",
 			AopConfigUtils.AUTO_PROXY_CREATOR_BEAN_NAME };
 
-	private static final Logger logger = LoggerFactory.getLogger(ProxyValidator.class);
-
 	private final ConfigurableListableBeanFactory beanFactory;
-
-	private final boolean fail;
 
 	/** The classes that have passed validation after startup. */
 	private final Set<Class<?>> validatedTypes = Collections
@@ -50,15 +43,9 @@ public final class ProxyValidator implements BeanPostProcessor {
 
 	private volatile boolean started;
 
-	/**
-	 * Create a validator.
-	 * @param beanFactory provides the proxy settings
-	 * @param fail whether to throw an exception, instead of logging a warning, if a
-	 * method cannot be intercepted
-	 */
-	public ProxyValidator(ConfigurableListableBeanFactory beanFactory, boolean fail) {
+	public ProxyValidator(ConfigurableListableBeanFactory beanFactory) {
 		this.beanFactory = beanFactory;
-		this.fail = fail;
+
 	}
 
 	/**
@@ -78,9 +65,9 @@ public final class ProxyValidator implements BeanPostProcessor {
 		if (unproxyable || (this.started && !this.validatedTypes.contains(type))) {
 			Set<Method> methods = LockAnnotations.lockedMethods(type);
 			if (unproxyable && !methods.isEmpty()) {
-				report(new MethodDescription(methods.iterator().next()).unsupported(
+				throw new MethodDescription(methods.iterator().next()).unsupported(
 						"the class is final, so no proxy can extend it and intercept the method",
-						"Remove the 'final' modifier" + KOTLIN));
+						"Remove the 'final' modifier" + KOTLIN);
 			}
 			methods.forEach((method) -> check(method, type));
 			if (this.started) {
@@ -100,11 +87,11 @@ public final class ProxyValidator implements BeanPostProcessor {
 	void check(Method method, Class<?> type) {
 		for (int modifier : new int[] { Modifier.PRIVATE, Modifier.STATIC, Modifier.FINAL }) {
 			if ((method.getModifiers() & modifier) != 0) {
-				report(new MethodDescription(method).unsupported(
+				throw new MethodDescription(method).unsupported(
 						"the method is " + Modifier.toString(modifier)
 								+ ", so no proxy can intercept it and it would run without the lock",
 						"Remove the " + Modifier.toString(modifier) + " modifier"
-								+ ((modifier == Modifier.FINAL) ? KOTLIN : "") + ", or remove the annotation"));
+								+ ((modifier == Modifier.FINAL) ? KOTLIN : "") + ", or remove the annotation");
 			}
 		}
 		Class<?> declaring = method.getDeclaringClass();
@@ -112,21 +99,10 @@ public final class ProxyValidator implements BeanPostProcessor {
 				& (Modifier.PUBLIC | Modifier.PROTECTED | Modifier.PRIVATE)) == 0;
 		if (packagePrivate && (!declaring.getPackageName().equals(type.getPackageName())
 				|| !Objects.equals(declaring.getClassLoader(), type.getClassLoader()))) {
-			report(new MethodDescription(method).unsupported("the method is package-private and " + type.getName()
+			throw new MethodDescription(method).unsupported("the method is package-private and " + type.getName()
 					+ " is in a different package, so no proxy can intercept it and it would run without the lock",
-					"Make the method protected or public, or remove the annotation"));
+					"Make the method protected or public, or remove the annotation");
 		}
-	}
-
-	/**
-	 * Throw the given exception, or log it as a warning if this validator is configured
-	 * not to fail.
-	 */
-	void report(RedlockConfigurationException problem) {
-		if (this.fail) {
-			throw problem;
-		}
-		logger.warn("{} {}", problem.getMessage(), problem.getAction());
 	}
 
 }

@@ -45,8 +45,8 @@ public final class ConnectionFailure extends RedisConnectionFailureException {
 			return error;
 		}
 		String problem = describe(error);
-		if (root instanceof UnknownHostException || root instanceof ConnectException
-				|| root instanceof NoRouteToHostException || problem.startsWith("connect timed out")) {
+		if (isUnknownHost(error) || root instanceof ConnectException || root instanceof NoRouteToHostException
+				|| problem.startsWith("connect timed out") || problem.startsWith("ERR ")) {
 			return new ConnectionFailure(problem, error);
 		}
 		if (tls) {
@@ -66,13 +66,18 @@ public final class ConnectionFailure extends RedisConnectionFailureException {
 
 	private static String describe(Throwable error) {
 		Throwable root = rootCause(error);
-		if (root instanceof UnknownHostException) {
+		if (isUnknownHost(error)) {
 			return "unknown host";
 		}
 		if (root instanceof ConnectException) {
 			return String.valueOf(root.getMessage()).contains("refused") ? "connection refused" : "connect timed out";
 		}
 		return StringUtils.uncapitalizeAsProperty(StringUtils.trimTrailingCharacter(Vote.Failed.describe(root), '.'));
+	}
+
+	private static boolean isUnknownHost(Throwable error) {
+		return error instanceof UnknownHostException || rootCause(error) instanceof UnknownHostException
+				|| (error.getCause() != null && isUnknownHost(error.getCause()));
 	}
 
 	private static Throwable rootCause(Throwable error) {

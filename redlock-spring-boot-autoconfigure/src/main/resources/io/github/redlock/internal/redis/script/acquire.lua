@@ -1,3 +1,9 @@
+-- Part of the LOCK script (see LockScript.java for all files). It follows owner.lua. It uses:
+--   request.lua: keys, firstCounter, resources, permits, waiter, firstToken, lastToken, commands
+--   holders.lua: callIfTypeMatches, readLock, conflicts, isIndexTaken, remainingTtl, hold
+--   queue.lua: dequeue, readQueue, isEligible, enqueue, advanceQueue
+--   owner.lua: ownerOf
+--
 -- Lock all of the requested resources, or none of them. Retrying a request is safe, because a key that already holds
 -- the caller's lock value is treated as free.
 --

@@ -1,3 +1,5 @@
+-- This file is a complete script.
+--
 -- Replace the heartbeat record of one application instance, and return the records of all instances.
 -- KEYS: the sorted set of heartbeat records, then the synchronization marker. The marker identifies the node list whose
 --       fencing counters have been synchronized.

@@ -1,5 +1,7 @@
--- Run one or more lock requests in order. An error fails only the request that caused it. The Java enum LockScript
--- lists the files that are concatenated to form the script. This file follows uncontended.lua.
+-- Part of the LOCK script (see LockScript.java for all files). It follows uncontended.lua. It uses:
+--   uncontended.lua: GRANTED, fastPaths
+--
+-- Run one or more lock requests in order. An error fails only the request that caused it.
 --
 -- KEYS: the keys of each request, and then the key of the receipt if a caller is waiting for a release. The keys of a
 --       request are the lock key of each resource, the queue key of each resource, for REPAIR the revocation key of each

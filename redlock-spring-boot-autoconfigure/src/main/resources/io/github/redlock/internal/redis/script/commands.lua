@@ -1,3 +1,8 @@
+-- Part of the LOCK script (see LockScript.java for all files). It follows release.lua. It uses:
+--   batch.lua: runRequests
+--   request.lua: keys, firstCounter, resources, value, ttl, permits, index, member, waiter, lifetime, firstToken,
+--     lastToken, previous, commands
+--
 -- This is the last file of the lock script. It runs the remaining requests (see batch.lua) with the general path, which
 -- sets the variables of request.lua and calls the function of the request's command.
 return runRequests(function(lockValue, options, at, token, ticket)

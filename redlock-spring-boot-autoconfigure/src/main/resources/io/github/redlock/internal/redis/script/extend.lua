@@ -1,3 +1,9 @@
+-- Part of the LOCK script (see LockScript.java for all files). It follows acquire.lua. It uses:
+--   uncontended.lua: GRANTED
+--   request.lua: resources, commands
+--   holders.lua: readLock, conflicts, remainingTtl, hold, raiseCounters
+--   queue.lua: readQueue, advanceQueue
+--
 -- If the caller holds all of the requested resources, extend the locks and raise the fencing counters to the caller's
 -- fencing token. Otherwise, change nothing. If the caller requests a read lock on a resource that the caller already
 -- holds exclusively, this command also downgrades the exclusive lock to a read lock.

@@ -1,3 +1,5 @@
+-- This file is a complete script.
+--
 -- Set a fencing counter to the given token, unless the counter already has the same or a higher value.
 -- KEYS: the key of the fencing counter
 -- ARGV: the token, or 0 to read the counter without changing it

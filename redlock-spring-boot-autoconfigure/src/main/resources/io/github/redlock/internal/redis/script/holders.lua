@@ -1,3 +1,6 @@
+-- Part of the LOCK script (see LockScript.java for all files). It follows request.lua. It uses:
+--   request.lua: keys, firstCounter, value, ttl, permits, index, member, lastToken
+--
 -- This file defines the functions that read and change the holders of a resource. The holders are stored in the lock
 -- key of the resource. Mutual exclusion depends on no other key.
 --

@@ -1,3 +1,6 @@
+-- Part of the INSPECT script (see LockScript.java for all files). It follows owner.lua. It uses:
+--   owner.lua: ownerOf
+--
 -- Report who holds a resource and how many callers are waiting for it.
 --
 -- To force a release, the client passes the digests of the holders' lock values, as returned by an earlier call of this

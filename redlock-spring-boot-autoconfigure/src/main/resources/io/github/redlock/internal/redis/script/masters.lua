@@ -1,3 +1,5 @@
+-- This file is a complete script.
+--
 -- List the masters of a Redis Cluster. The client asks the server for this list, because the cluster topology that the
 -- Redis driver has cached can be outdated.
 -- KEYS: any key, which is used only to route the script to a server

@@ -1,3 +1,5 @@
+-- Part of the LOCK and INSPECT scripts (see LockScript.java for all files). It uses no other file.
+--
 -- Extract the owner label from a lock value, which has the form "[<owner>:]<32 random hex digits>". Return an empty
 -- string if the value has no owner label, or nil if the value does not have this form. The random digits prove
 -- ownership of the lock, so a script must never return them to a client.

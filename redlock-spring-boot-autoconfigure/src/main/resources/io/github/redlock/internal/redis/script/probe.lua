@@ -1,3 +1,5 @@
+-- This file is a complete script.
+--
 -- Check that the node can run the commands that are needed for exclusive locks, queues and fencing counters.
 -- KEYS: the key to run the commands on. If a client holds a lock with the same key, the script does not change the key.
 local key, value, ttl = KEYS[1], 'probe', 1000

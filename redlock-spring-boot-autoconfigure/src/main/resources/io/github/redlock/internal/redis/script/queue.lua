@@ -1,3 +1,7 @@
+-- Part of the LOCK script (see LockScript.java for all files). It follows holders.lua. It uses:
+--   request.lua: keys, resources, permits, waiter, lifetime
+--   holders.lua: MAX_EXPIRED
+--
 -- This file defines the functions that manage the queue of waiters for a resource. Waiters are ordered by ticket. A
 -- ticket is a number that represents the waiter's arrival time. The queue can cause a request to be rejected but never
 -- to be granted, so mutual exclusion does not depend on the queue.

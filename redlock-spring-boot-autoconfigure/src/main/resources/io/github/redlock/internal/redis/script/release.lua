@@ -1,3 +1,9 @@
+-- Part of the LOCK script (see LockScript.java for all files). It follows swap.lua. It uses:
+--   uncontended.lua: GRANTED
+--   request.lua: resources, ttl, permits, member, waiter, lifetime, commands
+--   holders.lua: removeHolder, readLock, raiseTtl
+--   queue.lua: dequeue, readQueue, isEligible, enqueue, advanceQueue
+--
 -- Release each resource that the caller holds, and remove the caller from the queues of all requested resources.
 --
 -- If the "ttl" argument is positive, the release is delayed: the caller's lock is set to expire after exactly that

@@ -1,3 +1,9 @@
+-- Part of the LOCK script (see LockScript.java for all files). It follows extend.lua. It uses:
+--   uncontended.lua: GRANTED
+--   request.lua: keys, resources, value, waiter, commands
+--   holders.lua: readLock, conflicts, isIndexTaken, remainingTtl, hold, raiseCounters
+--   queue.lua: dequeue, readQueue, advanceQueue
+--
 -- Restore the caller's lock on a node that is missing the lock, and raise the fencing counters to the caller's token.
 -- The command locks either all of the resources or none of them. The client sends it only while its lock is valid, so
 -- the caller is already the rightful holder. Neither earlier waiters nor a higher fencing counter can cause this

@@ -1,3 +1,5 @@
+-- Part of the LOCK script (see LockScript.java for all files). It follows batch.lua. It uses no other file.
+--
 -- This file declares the variables that describe the current request on the general path. They are set in commands.lua.
 local keys -- the keys of the request, in the order that batch.lua describes
 local firstCounter -- the position of the first fencing counter in "keys"

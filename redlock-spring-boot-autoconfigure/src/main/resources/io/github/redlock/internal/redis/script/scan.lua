@@ -1,3 +1,5 @@
+-- This file is a complete script.
+--
 -- Return one page of matching key names from the server that runs this script.
 -- KEYS: any key, which is used only to route the script to a server
 -- ARGV: the SCAN cursor, the key pattern, and the ID of the cluster master that is being scanned. The script fails if

@@ -1,3 +1,8 @@
+-- Part of the LOCK script (see LockScript.java for all files). It follows repair.lua. It uses:
+--   uncontended.lua: GRANTED
+--   request.lua: resources, index, member, previous, commands
+--   holders.lua: readLock, hold
+--
 -- Hand off a lock by replacing the previous holder's lock value with the caller's lock value. The TTL of the lock
 -- restarts. The command changes either all of the resources or none of them. The command never locks a free resource,
 -- so a delayed request cannot restore a lock that has been released or has expired.

@@ -1,3 +1,5 @@
+-- Part of the LOCK script (see LockScript.java for all files). It uses no other file.
+--
 -- This file defines the fast paths for an exclusive lock on a single resource. A fast path returns GRANTED, or changes
 -- nothing and returns false. In the second case, the request takes the general path (see commands.lua).
 --

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 import io.github.redlock.RedlockConfigurationException;
-import io.github.redlock.testing.FuzzInput;
+import io.github.redlock.support.FuzzInput;
 import org.aopalliance.intercept.MethodInvocation;
 import org.junit.jupiter.api.Test;
 

@@ -5,7 +5,7 @@ import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
-import io.github.redlock.testing.FakeCluster;
+import io.github.redlock.support.FakeCluster;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import org.junit.jupiter.api.Test;
@@ -169,15 +169,13 @@ class LifecycleMethodsTests {
 	@ValueSource(classes = { AfterConstruction.class, AfterConstructionOfALockedClass.class, BeforeDestruction.class,
 			Setter.class, Initializing.class, Disposable.class, Closeable.class, Lifecycle.class, OwnAware.class,
 			InitMethod.class, InferredDestroyMethod.class })
-	void rejectsLockedLifecycleMethodUnlessInWarnMode(Class<?> type) {
+	void rejectsLockedLifecycleMethod(Class<?> type) {
 		this.runner.withBean(type).run((context) -> {
 			assertThat(context).hasFailed();
 			assertThat(context.getStartupFailure()).isInstanceOf(RedlockConfigurationException.class)
 				.hasMessageContaining("the container calls the method directly");
 		});
-		this.runner.withPropertyValues("redlock.annotation.on-unadvisable=warn")
-			.withBean(type)
-			.run((context) -> assertThat(context).hasNotFailed());
+
 	}
 
 	@DistributedLock

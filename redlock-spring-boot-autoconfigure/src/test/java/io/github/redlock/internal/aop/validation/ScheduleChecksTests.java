@@ -8,7 +8,7 @@ import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.ScheduledLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-import io.github.redlock.testing.LogCapture;
+import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;

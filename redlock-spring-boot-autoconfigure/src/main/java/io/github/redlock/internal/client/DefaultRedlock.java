@@ -1,0 +1,395 @@
+package io.github.redlock.internal.client;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import io.github.redlock.AsyncLockCallback;
+import io.github.redlock.DistributedReadWriteLock;
+import io.github.redlock.DistributedReentrantLock;
+import io.github.redlock.DistributedSemaphore;
+import io.github.redlock.LeaderElection;
+import io.github.redlock.LockCallback;
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockInfo;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockNotAcquiredException.Reason;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockStatus;
+import io.github.redlock.RedlockStatus.NodeStatus;
+import io.github.redlock.internal.concurrent.BackgroundLogger;
+import io.github.redlock.internal.concurrent.StackReserve;
+import io.github.redlock.internal.event.LockObservation;
+import io.github.redlock.internal.lock.Acquirer;
+import io.github.redlock.internal.lock.AcquisitionResult;
+import io.github.redlock.internal.lock.ActiveLocks;
+import io.github.redlock.internal.lock.LockContext;
+import io.github.redlock.internal.lock.LockState;
+import io.github.redlock.internal.membership.Membership;
+import io.github.redlock.internal.node.Inspectable.State;
+import io.github.redlock.internal.options.AnnotationSupport;
+import io.github.redlock.internal.options.LockOverrides;
+import io.github.redlock.internal.options.LockRules;
+import io.github.redlock.internal.quorum.ManagedNode;
+import io.github.redlock.internal.quorum.NodeGroup;
+import io.github.redlock.internal.recipe.DefaultLeaderElection;
+import io.github.redlock.internal.recipe.DefaultLock;
+import io.github.redlock.internal.recipe.DefaultLockHandle;
+import io.github.redlock.internal.recipe.DefaultSemaphore;
+import io.github.redlock.internal.recipe.Elections;
+import io.github.redlock.internal.recipe.Inspection;
+import io.github.redlock.internal.recipe.Resumption;
+import io.github.redlock.internal.scope.BoundedWait;
+import io.github.redlock.internal.scope.CriticalSection;
+import io.github.redlock.internal.scope.FutureSection;
+import io.github.redlock.internal.scope.LockClaim;
+import io.github.redlock.internal.scope.ThreadScopes;
+import io.micrometer.observation.ObservationRegistry;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Default {@link Redlock} implementation. This class applies the configured overrides and
+ * passes each call to the {@link Acquirer}, a {@link CriticalSection} or a recipe. The
+ * protocol and its assumptions are described in {@code docs/design}. Thread-safe.
+ *
+ * @see <a href=
+ * "https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/">Distributed
+ * Locks with Redis</a>
+ */
+public final class DefaultRedlock implements Redlock, AnnotationSupport {
+
+	private static final Logger logger = BackgroundLogger.of(DefaultRedlock.class);
+
+	private final LockContext client;
+
+	private final NodeGroup nodes;
+
+	private final Acquirer acquirer;
+
+	private final Membership membership;
+
+	private final Elections elections;
+
+	private final Config config;
+
+	/** Create a client and start connecting to the nodes in the background. */
+	DefaultRedlock(LockContext client, Membership membership, Elections elections, Config config) {
+		this.client = client;
+		this.nodes = client.nodes();
+		this.acquirer = new Acquirer(client, config.defaults, membership::resume);
+		this.membership = membership;
+		this.elections = elections;
+		this.config = config;
+		this.nodes.ttls.warnIfShort(config.defaults.ttl().orElseThrow());
+		this.nodes.connect(() -> logger.info("{}", describe(nodes())));
+		membership.start();
+	}
+
+	/**
+	 * Return the summary that is logged after the first connection attempt to each node.
+	 */
+	static String describe(RedlockStatus status) {
+		StringJoiner each = new StringJoiner(", ");
+		for (NodeStatus node : status.nodes()) {
+			each.add(node.name() + (node.available() ? node.server().map(" "::concat).orElse("") : " unavailable"));
+		}
+		int count = status.nodes().size();
+		return status.name() + ": " + count + ((count == 1) ? " node" : " nodes") + ", quorum " + status.quorum() + ", "
+				+ ((status.availableNodes() == count) ? "all" : status.availableNodes()) + " available (" + each + ")";
+	}
+
+	@Override
+	public LockHandle acquire(Collection<String> resources, LockOptions requested) {
+		LockOptions options = overrides().apply(resources, requested);
+		return mayDeadlock(options) ? acquireWithinOneTtl(resources, options)
+				: handleOrThrow(this.acquirer.acquire(resources, options));
+	}
+
+	@Override
+	public Optional<LockHandle> tryAcquire(Collection<String> resources, LockOptions requested) {
+		LockOptions options = overrides().applyToTry(resources, Acquirer.toTry(requested));
+		return mayDeadlock(options) ? Optional.of(acquireWithinOneTtl(resources, options))
+				: handleIfFree(this.acquirer.acquire(resources, options));
+	}
+
+	@Override
+	public CompletableFuture<LockHandle> acquireAsync(Collection<String> resources, LockOptions options) {
+		return this.acquirer.acquireAsync(resources, overrides().apply(resources, options),
+				DefaultRedlock::handleOrThrow);
+	}
+
+	@Override
+	public CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Collection<String> resources, LockOptions options) {
+		return this.acquirer.acquireAsync(resources, overrides().applyToTry(resources, Acquirer.toTry(options)),
+				DefaultRedlock::handleIfFree);
+	}
+
+	private static LockHandle handleOrThrow(AcquisitionResult result) {
+		return DefaultLockHandle.deliver(result.lockOrThrow());
+	}
+
+	private static Optional<LockHandle> handleIfFree(AcquisitionResult result) {
+		return result.isHeldByOthers() ? Optional.empty() : Optional.of(handleOrThrow(result));
+	}
+
+	/**
+	 * Return whether an endless wait could be part of a deadlock between transactions.
+	 */
+	private boolean mayDeadlock(LockOptions options) {
+		if (!BoundedWait.isEndless(options, defaultOptions())) {
+			return false;
+		}
+		boolean keptByOthers = LockClaim.isKeptByTransaction(options, defaultOptions());
+		return (keptByOthers && this.client.transactions().isWriting()) || ThreadScopes.get().keepsLock();
+	}
+
+	private LockHandle acquireWithinOneTtl(Collection<String> resources, LockOptions options) {
+		try {
+			return handleOrThrow(this.acquirer.acquire(resources, BoundedWait.limit(options, defaultOptions())));
+		}
+		catch (LockNotAcquiredException ex) {
+			throw BoundedWait.explain(ex);
+		}
+	}
+
+	@Override
+	public <T extends @Nullable Object, X extends Throwable> T using(Collection<String> resources, LockOptions options,
+			LockCallback<T, X> callback) throws X {
+		Objects.requireNonNull(callback, "callback must not be null");
+		LockObservation observation = startObservation(options);
+		return observation.<T, X>observe(() -> {
+			CriticalSection section = newSection(resources, options, observation);
+			return section.<T, X>run(() -> callback.call(section.handle()), this.client.transactions());
+		});
+	}
+
+	@Override
+	public <T> CompletableFuture<T> usingAsync(Collection<String> resources, LockOptions options,
+			AsyncLockCallback<T> callback) {
+		Objects.requireNonNull(callback, "callback must not be null");
+		LockObservation observation = startObservation(options);
+		return observation.observeFuture(() -> {
+			CriticalSection section = newSection(resources, options, observation);
+			return new FutureSection<T>(section).run(
+					() -> Objects.requireNonNull(callback.call(section.handle()),
+							"The callback must return a CompletionStage, but returned null"),
+					CompletableFuture::failedFuture);
+		});
+	}
+
+	private LockObservation startObservation(LockOptions options) {
+		StackReserve.check();
+		return LockObservation.start(this.config.observations.get(),
+				Objects.requireNonNull(options, "options must not be null"), null);
+	}
+
+	private CriticalSection newSection(Collection<String> resources, LockOptions options, LockObservation observation) {
+		List<String> distinct = LockRules.requireResources(resources);
+		return new CriticalSection(List.of(LockClaim.of(this, distinct, overrides().apply(distinct, options))),
+				observation);
+	}
+
+	@Override
+	public DistributedReentrantLock getLock(String name, LockOptions options) {
+		return new DefaultLock(this, name, options, overrides(), this.client.transactions());
+	}
+
+	@Override
+	public DistributedReadWriteLock getReadWriteLock(String name, LockOptions options) {
+		return DefaultLock.readWrite(this, name, options, overrides(), this.client.transactions());
+	}
+
+	@Override
+	public DistributedSemaphore getSemaphore(String name, int permits, LockOptions options) {
+		return new DefaultSemaphore(this, name, permits, options, overrides());
+	}
+
+	@Override
+	public LeaderElection getLeaderElection(String name, LockOptions options) {
+		List<String> resources = List.of(LockRules.require("name", name, LockRules::resource));
+		LockOptions effective = DefaultLeaderElection.lockOptions(options, overrides().apply(resources, options));
+		return new DefaultLeaderElection(name, this.acquirer.settings(effective).ttl(), this.nodes, this.elections,
+				() -> this.acquirer.acquire(resources, effective).lockOrThrow(), () -> inspect(name));
+	}
+
+	@Override
+	public LockHandle resume(String reference, LockOptions options) {
+		StackReserve.check();
+		Resumption resumption = new Resumption(this.client, reference, options, defaultOptions());
+		this.acquirer.checkOpen(resumption.resources());
+		this.membership.resume();
+		return resumption.run();
+	}
+
+	@Override
+	public Optional<LockInfo> inspect(String resource) {
+		return inspection("inspect lock '" + resource + "'")
+			.inspect(LockRules.require("resource", resource, LockRules::resource));
+	}
+
+	@Override
+	public List<LockInfo> findLocks(String prefix, int limit) {
+		Objects.requireNonNull(prefix, "prefix must not be null");
+		return inspection("find locks with prefix '" + prefix + "'").find(prefix, limit);
+	}
+
+	@Override
+	public boolean forceRelease(String resource) {
+		return forceReleaseOnNodes(resource).values()
+			.stream()
+			.anyMatch((state) -> !state.isCompletedExceptionally() && !state.join().holders().isEmpty());
+	}
+
+	/** Force a release, and return the previous state of each node by its name. */
+	public Map<String, CompletableFuture<State>> forceReleaseOnNodes(String resource) {
+		LockRules.require("resource", resource, LockRules::resource);
+		Inspection inspection = inspection("force the release of '" + resource + "'");
+		logger.warn("{}: forcing the release of '{}'", this.config.name, resource);
+		return inspection.forceRelease(resource);
+	}
+
+	/** Read the state of a resource on each node, including the unavailable ones. */
+	public Map<String, CompletableFuture<State>> inspectNodes(String resource) {
+		return inspection("inspect lock '" + resource + "'").onEachNode((node) -> node.inspect(resource));
+	}
+
+	private Inspection inspection(String action) {
+		if (this.acquirer.isClosed()) {
+			throw new IllegalStateException("Cannot " + action + ": this Redlock is closed");
+		}
+		return new Inspection(this.nodes, action);
+	}
+
+	@Override
+	public LockOptions defaultOptions() {
+		return this.config.defaults;
+	}
+
+	@Override
+	public void validate(LockOptions options) {
+		this.nodes.ttls.rejectIfAboveQuarantine(this.acquirer.settings(options).ttl());
+	}
+
+	@Override
+	public LockOverrides overrides() {
+		return this.config.overrides;
+	}
+
+	@Override
+	public void proceeded(String name, Reason reason) {
+		this.nodes.events.observe((observer) -> observer.proceeded(name, reason));
+	}
+
+	@Override
+	public RedlockStatus status() {
+		return status(this.nodes.members.stream().map(ManagedNode::status).toList());
+	}
+
+	private RedlockStatus status(List<NodeStatus> nodes) {
+		return new RedlockStatus(this.config.name, this.nodes.quorum.size, nodes, active().locks(), active().waiters(),
+				this.membership.status(), elections().stream().map(DefaultLeaderElection::status).toList());
+	}
+
+	/**
+	 * Return the status of the nodes. Unlike {@link #status()}, the result lists no locks
+	 * or waiters.
+	 */
+	public RedlockStatus nodes() {
+		return new RedlockStatus(this.config.name, this.nodes.quorum.size,
+				this.nodes.members.stream().map(ManagedNode::status).toList(), List.of(), List.of(),
+				this.membership.status(), List.of());
+	}
+
+	/**
+	 * Probe each available node once. A node that does not respond within the command
+	 * timeout is reported as unavailable.
+	 * @return a future that completes with this client's {@link RedlockStatus} after all
+	 * probes have ended
+	 */
+	public CompletableFuture<RedlockStatus> probe() {
+		List<CompletableFuture<NodeStatus>> probes = this.nodes.members.stream().map(ManagedNode::check).toList();
+		return CompletableFuture.allOf(probes.toArray(CompletableFuture<?>[]::new))
+			.thenApplyAsync((done) -> status(probes.stream().map(CompletableFuture::join).toList()),
+					this.client.callbacks());
+	}
+
+	/**
+	 * Return the result of the startup check of the node list. The check takes at most 15
+	 * seconds, and lock calls never wait for it.
+	 * @return a stage that completes with a description of the conflict if
+	 * {@link RedlockAssembler#failOnConflict failOnConflict} is enabled and a running
+	 * instance has an incompatible node list. After a conflict, the caller must close
+	 * this client.
+	 */
+	public CompletionStage<Optional<String>> startupConflict() {
+		CompletableFuture<Optional<String>> result = this.membership.startup;
+		return result.isDone() ? result.copy() : result.thenApplyAsync(Function.identity(), this.nodes.time);
+	}
+
+	/** Return the leader elections that have been started and not closed. */
+	public List<DefaultLeaderElection> elections() {
+		return this.elections.list();
+	}
+
+	/**
+	 * Return an unordered snapshot of the locks that this client holds.
+	 */
+	public List<LockHandle> held() {
+		return active().held().stream().<LockHandle>map((lock) -> new DefaultLockHandle((LockState) lock)).toList();
+	}
+
+	/** Return the pending acquisitions and the held locks. */
+	public ActiveLocks active() {
+		return this.client.active();
+	}
+
+	/**
+	 * Suspend probes, heartbeats and subscriptions until the next lock call, so that the
+	 * connections can be closed.
+	 */
+	public void pause() {
+		this.membership.pause();
+		this.client.queues().unsubscribe();
+		this.nodes.members.forEach((member) -> member.health.pause());
+	}
+
+	@Override
+	public void close() {
+		if (this.acquirer.close()) {
+			this.elections.close();
+			active().drain(this.config.closeTimeout);
+			this.membership.close();
+			active().close();
+			this.client.queues().unsubscribe();
+			this.nodes.members.forEach(ManagedNode::close);
+			this.config.onClose.forEach(Runnable::run);
+			BackgroundLogger.flush(Duration.ofSeconds(1));
+		}
+	}
+
+	/**
+	 * The configuration of a client.
+	 *
+	 * @param name the name of the node set
+	 * @param defaults the complete default options
+	 * @param overrides the settings of individual locks
+	 * @param observations supplies the registry that observes {@code using} calls
+	 * @param onClose the actions to run after the nodes have been closed
+	 * @param closeTimeout how long {@code close()} waits for held locks to be released
+	 */
+	record Config(String name, LockOptions defaults, LockOverrides overrides,
+			Supplier<ObservationRegistry> observations, List<Runnable> onClose, Duration closeTimeout) {
+
+	}
+
+}

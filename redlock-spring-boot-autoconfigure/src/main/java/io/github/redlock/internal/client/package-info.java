@@ -1,0 +1,8 @@
+/**
+ * The implementation of {@link io.github.redlock.Redlock}, and the code that assembles
+ * it.
+ */
+@NullMarked
+package io.github.redlock.internal.client;
+
+import org.jspecify.annotations.NullMarked;

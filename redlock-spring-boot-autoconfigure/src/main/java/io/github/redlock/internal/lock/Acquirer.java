@@ -1,0 +1,189 @@
+package io.github.redlock.internal.lock;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+import io.github.redlock.LockNotAcquiredException.Reason;
+import io.github.redlock.LockOptions;
+import io.github.redlock.RedlockException;
+import io.github.redlock.internal.concurrent.CallbackFuture;
+import io.github.redlock.internal.concurrent.CallerContext;
+import io.github.redlock.internal.concurrent.StackReserve;
+import io.github.redlock.internal.options.LockRules;
+import io.github.redlock.internal.options.LockSettings;
+import io.github.redlock.internal.quorum.TtlValidator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entry point of the core. This class validates a request, and runs its
+ * {@link Acquisition} on the calling thread or in the background. Thread-safe.
+ */
+public final class Acquirer {
+
+	private static final LockOptions NO_WAIT = LockOptions.builder()
+		.waitTime(Duration.ZERO)
+		.interruptible(false)
+		.build();
+
+	private final LockContext client;
+
+	private final LockOptions defaults;
+
+	private final Runnable onUse;
+
+	/** The last result of {@link #settings}. Most calls use the same options. */
+	private volatile @Nullable Resolved resolved;
+
+	private final AtomicBoolean closed = new AtomicBoolean();
+
+	/**
+	 * Create an instance.
+	 * @param defaults the complete default options
+	 * @param onUse resumes the background work of a paused client
+	 */
+	public Acquirer(LockContext client, LockOptions defaults, Runnable onUse) {
+		this.client = client;
+		this.defaults = defaults;
+		this.onUse = onUse;
+	}
+
+	public LockOptions defaults() {
+		return this.defaults;
+	}
+
+	/**
+	 * Combine the given options with the defaults, and warn about risky durations.
+	 * @throws IllegalArgumentException if no lock can be acquired with the result
+	 */
+	public LockSettings settings(LockOptions options) {
+		Resolved last = this.resolved;
+		if (last == null || !last.options.equals(options)) {
+			LockSettings settings = LockSettings.of(options, this.defaults);
+			settings.check();
+			TtlValidator ttls = this.client.nodes().ttls;
+			ttls.warnIfShort(settings.ttl());
+			ttls.warnIfAboveQuarantine("TTL", settings.ttl());
+			ttls.warnIfAboveQuarantine("holdAtLeast", settings.holdAtLeast());
+			last = new Resolved(options, settings);
+			this.resolved = last;
+		}
+		return last.settings;
+	}
+
+	/**
+	 * Return the options for {@code tryAcquire}, which ignores the default wait. Without
+	 * a wait time, the call blocks only briefly, so it does not need to be interruptible.
+	 */
+	public static LockOptions toTry(LockOptions options) {
+		return Objects.requireNonNull(options, "options must not be null").waitTime().isPresent() ? options
+				: NO_WAIT.withDefaults(options);
+	}
+
+	/** Run an acquisition on the calling thread until it ends. */
+	public AcquisitionResult acquire(Collection<String> resources, LockOptions options) {
+		AcquisitionResult result = prepare(resources, options, null);
+		Acquisition acquisition = new Acquisition(this.client, result);
+		try {
+			register(acquisition);
+			if (result.settings.interruptible()) {
+				this.client.nodes().time.await(acquisition);
+			}
+			else {
+				this.client.nodes().time.join(acquisition);
+			}
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			cancel(acquisition, result, "the waiting thread was interrupted");
+		}
+		catch (RuntimeException | Error ex) {
+			cancel(acquisition, result, "an error occurred while waiting: " + ex);
+			throw ex;
+		}
+		return result;
+	}
+
+	/**
+	 * Start an acquisition whose future completes on the callback executor. If the caller
+	 * completes or cancels the future first, the acquisition is aborted or its lock
+	 * released.
+	 * @param converter creates the value of the future, or throws its exception
+	 */
+	public <T> CompletableFuture<T> acquireAsync(Collection<String> resources, LockOptions options,
+			Function<AcquisitionResult, T> converter) {
+		String abandoned = "its future was completed";
+		CompletableFuture<T> future = new CallbackFuture<>(new CallerContext(this.client.deliveries()));
+		AcquisitionResult result = prepare(resources, options, (ended) -> {
+			try {
+				if (!future.complete(converter.apply(ended))) {
+					ended.discard(new AcquisitionFailure(Reason.INTERRUPTED, abandoned));
+				}
+			}
+			catch (RedlockException ex) {
+				future.completeExceptionally(ex);
+			}
+		});
+		Acquisition acquisition = new Acquisition(this.client, result);
+		try {
+			register(acquisition);
+			acquisition.advance();
+		}
+		catch (RuntimeException | Error ex) {
+			cancel(acquisition, result, "an error occurred while waiting: " + ex);
+			throw ex;
+		}
+		CompletionStage<T> completion = future;
+		completion.whenComplete((value, error) -> acquisition.abort(Reason.INTERRUPTED, abandoned));
+		return future;
+	}
+
+	private AcquisitionResult prepare(Collection<String> resources, LockOptions options,
+			@Nullable Consumer<AcquisitionResult> callback) {
+		StackReserve.check();
+		List<String> distinct = LockRules.requireResources(resources);
+		LockSettings settings = settings(options);
+		if (settings.permits() != 1 && distinct.size() > 1) {
+			throw new IllegalArgumentException("A read lock or a semaphore permit covers one resource, but " + distinct
+					+ " were requested; acquire them separately or use an exclusive lock");
+		}
+		checkOpen(distinct);
+		return new AcquisitionResult(this.client, distinct, settings, callback);
+	}
+
+	private void register(Acquisition acquisition) {
+		this.client.active().began(acquisition);
+		this.onUse.run();
+	}
+
+	private static void cancel(Acquisition acquisition, AcquisitionResult result, String detail) {
+		acquisition.abort(Reason.INTERRUPTED, detail);
+		result.discard(new AcquisitionFailure(Reason.INTERRUPTED, detail));
+	}
+
+	public void checkOpen(List<String> resources) {
+		if (isClosed()) {
+			throw new IllegalStateException("Cannot lock " + resources + ": this Redlock is closed");
+		}
+	}
+
+	public boolean isClosed() {
+		return this.closed.get();
+	}
+
+	/** Reject further acquisitions, and return whether this is the first call. */
+	public boolean close() {
+		return this.closed.compareAndSet(false, true);
+	}
+
+	private record Resolved(LockOptions options, LockSettings settings) {
+
+	}
+
+}

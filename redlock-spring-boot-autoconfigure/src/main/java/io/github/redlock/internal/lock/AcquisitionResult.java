@@ -1,0 +1,194 @@
+package io.github.redlock.internal.lock;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockNotAcquiredException.Reason;
+import io.github.redlock.RedlockStatus.WaiterStatus;
+import io.github.redlock.event.LockNotAcquiredEvent;
+import io.github.redlock.internal.concurrent.BackgroundLogger;
+import io.github.redlock.internal.concurrent.CallerContext;
+import io.github.redlock.internal.event.EventDispatcher;
+import io.github.redlock.internal.options.LockSettings;
+import io.github.redlock.internal.quorum.VotingRound;
+import io.github.redlock.internal.waiting.SharedLease;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Records the course and the outcome of one {@code Acquisition}, and passes the outcome
+ * to the caller, the listeners and the metrics. The acquisition writes to this object
+ * under its monitor, and the caller reads it after the acquisition has ended.
+ */
+public final class AcquisitionResult {
+
+	/**
+	 * The maximum number of voting rounds that are kept: the first one and the last five.
+	 * The history must be bounded because a caller may wait for days.
+	 */
+	private static final int MAX_ROUNDS = 6;
+
+	private static final Logger logger = BackgroundLogger.of(AcquisitionResult.class);
+
+	final List<String> resources;
+
+	final LockSettings settings;
+
+	final long startedAt;
+
+	private final LockContext client;
+
+	private final CallerContext caller;
+
+	private final @Nullable Consumer<AcquisitionResult> callback;
+
+	private List<VotingRound> rounds = List.of();
+
+	/** The time at which the caller first had to wait or retry, if it had to. */
+	private @Nullable Long contendedAt;
+
+	private @Nullable LockState lock;
+
+	private @Nullable AcquisitionFailure failure;
+
+	private Duration failedAfter = Duration.ZERO;
+
+	/**
+	 * Create the result of an acquisition that starts now.
+	 * @param callback receives the result on a callback thread, or {@code null} for a
+	 * blocking call
+	 */
+	AcquisitionResult(LockContext client, List<String> resources, LockSettings settings,
+			@Nullable Consumer<AcquisitionResult> callback) {
+		this.client = client;
+		this.resources = resources;
+		this.settings = settings;
+		this.callback = callback;
+		this.caller = new CallerContext(client.callbacks());
+		this.startedAt = client.nodes().time.nanoTime();
+	}
+
+	boolean isAsynchronous() {
+		return this.callback != null;
+	}
+
+	/** Add a voting round to the history, unless it is already the latest one. */
+	void addRound(VotingRound round) {
+		if (this.rounds.isEmpty()) {
+			this.rounds = List.of(round);
+		}
+		else if (this.rounds.get(this.rounds.size() - 1) != round) {
+			List<VotingRound> longer = new ArrayList<>(this.rounds);
+			longer.add(round);
+			if (longer.size() > MAX_ROUNDS) {
+				longer.remove(1);
+			}
+			this.rounds = List.copyOf(longer);
+		}
+	}
+
+	void attemptFailed(VotingRound round, long now) {
+		logger.debug("An attempt to lock {} failed: {}", this.resources, round);
+		markContended(now);
+	}
+
+	void markContended(long now) {
+		this.contendedAt = Objects.requireNonNullElse(this.contendedAt, now);
+	}
+
+	boolean isContended() {
+		return this.contendedAt != null;
+	}
+
+	/**
+	 * Start holding the lock.
+	 * @param votes the voting round in which a quorum granted the lock
+	 * @param shared the lease that the caller shares with other readers, or {@code null}
+	 */
+	void hold(VotingRound votes, long heldSince, @Nullable SharedLease shared) {
+		addRound(votes);
+		LockState acquired = new LockState(this.client, votes, this.resources, heldSince, this.settings, this.rounds,
+				this.caller, shared);
+		acquired.renewal.undelivered = isAsynchronous();
+		acquired.start();
+		this.lock = acquired;
+	}
+
+	void fail(AcquisitionFailure failure) {
+		this.failure = failure;
+		this.failedAfter = elapsed();
+	}
+
+	/** Release an acquired lock that the caller no longer wants, and fail instead. */
+	void discard(AcquisitionFailure failure) {
+		if (this.lock != null) {
+			new Release(this.lock).discard();
+			fail(failure);
+		}
+	}
+
+	void deliver() {
+		Consumer<AcquisitionResult> consumer = this.callback;
+		if (consumer != null) {
+			this.caller.execute(this.client.deliveries(), () -> consumer.accept(this));
+		}
+	}
+
+	/** Publish the event of a failure, and record the metrics. */
+	void report() {
+		EventDispatcher events = this.client.nodes().events;
+		AcquisitionFailure failed = (this.lock == null) ? this.failure : null;
+		if (failed != null) {
+			events.fire(LockNotAcquiredEvent.class,
+					(set) -> new LockNotAcquiredEvent(set, this.resources, exception(failed)));
+		}
+		if (events.isObserved()) {
+			String name = this.settings.name();
+			Duration took = elapsed();
+			Duration queued = (this.contendedAt != null) ? took.minusNanos(this.contendedAt - this.startedAt)
+					: Duration.ZERO;
+			events.observe((failed != null) ? (observer) -> observer.notAcquired(name, failed.reason(), took, queued)
+					: (observer) -> observer.acquired(name, took, queued));
+		}
+	}
+
+	/** Return whether the acquisition has failed because of contention. */
+	public boolean isHeldByOthers() {
+		return this.failure != null && this.failure.reason() == Reason.HELD;
+	}
+
+	/**
+	 * Return the acquired lock. The exception is created here, so that its stack trace
+	 * shows the caller.
+	 * @throws LockNotAcquiredException if the acquisition has failed
+	 */
+	public LockState lockOrThrow() {
+		if (this.failure == null && isAsynchronous() && !Objects.requireNonNull(this.lock).isValid()) {
+			discard(AcquisitionFailure.DELIVERED_TOO_LATE);
+		}
+		if (this.failure != null) {
+			throw exception(this.failure);
+		}
+		return Objects.requireNonNull(this.lock);
+	}
+
+	private LockNotAcquiredException exception(AcquisitionFailure failure) {
+		return LockNotAcquiredException.of(this.resources, failure.reason(),
+				this.rounds.stream().map(VotingRound::snapshot).toList(), "Could not lock " + this.resources + " after "
+						+ this.failedAfter.toMillis() + "ms: " + failure.detail(),
+				failure.owner(), failure.cause());
+	}
+
+	WaiterStatus status() {
+		return new WaiterStatus(this.resources, this.settings.name(), elapsed(), this.caller.threadName);
+	}
+
+	private Duration elapsed() {
+		return Duration.ofNanos(this.client.nodes().time.nanoTime() - this.startedAt);
+	}
+
+}

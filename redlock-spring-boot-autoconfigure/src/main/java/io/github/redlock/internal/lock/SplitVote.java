@@ -1,0 +1,94 @@
+package io.github.redlock.internal.lock;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+
+import io.github.redlock.internal.concurrent.Nanos;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.quorum.VotingRound;
+import io.github.redlock.internal.waiting.Backoff;
+
+/**
+ * Decides whether a caller keeps trying although its wait time is over. Simultaneous
+ * callers can split the votes on a free resource so that none has a quorum. If all of
+ * them gave up, the work would run nowhere. They therefore retry with a queue ticket
+ * during a short grace period, and the order of the tickets determines the winner. Not
+ * thread-safe.
+ */
+final class SplitVote {
+
+	private static final long MIN_GRACE_NANOS = Duration.ofMillis(50).toNanos();
+
+	/**
+	 * The length of the grace period in round trips. A split vote is usually resolved
+	 * after five: one for the split, one to queue, one for the rollbacks and their
+	 * notification, and up to two for the attempt that wins.
+	 */
+	private static final int GRACE_ROUND_TRIPS = 8;
+
+	private final Backoff backoff;
+
+	private final int quorum;
+
+	private final Duration commandTimeout;
+
+	/** The length of the grace period, which the first rejected attempt determines. */
+	private long graceNanos;
+
+	SplitVote(Backoff backoff, int quorum, Duration commandTimeout) {
+		this.backoff = backoff;
+		this.quorum = quorum;
+		this.commandTimeout = commandTimeout;
+	}
+
+	/** Examine a rejected attempt, and extend the caller's wait if the vote was split. */
+	Decision resolve(VotingRound rejected, long now) {
+		if (this.graceNanos == 0) {
+			// A longer time than the command timeout includes the time to connect.
+			long roundTrip = Math.min(now - rejected.start, Nanos.of(this.commandTimeout));
+			this.graceNanos = Math.max(GRACE_ROUND_TRIPS * roundTrip, MIN_GRACE_NANOS);
+		}
+		if (!this.backoff.isExhausted(now) || graceEnd() - now <= 0 || hasOtherWinner(rejected)) {
+			return Decision.NO_GRACE;
+		}
+		// Check for missing votes first, because a vote can arrive at any time.
+		boolean complete = rejected.isComplete();
+		if (rejected.countEligible() > 0) {
+			this.backoff.extendTo(this.graceNanos);
+			return Decision.WAIT_EXTENDED;
+		}
+		return complete ? Decision.NO_GRACE : Decision.AWAIT_VOTES;
+	}
+
+	long graceEnd() {
+		return this.backoff.startedAt + this.graceNanos;
+	}
+
+	/** Return whether a quorum of nodes reports one and the same other holder. */
+	private boolean hasOtherWinner(VotingRound rejected) {
+		List<String> holders = rejected.votesOf(Vote.Held.class).stream().map(Vote.Held::holder).toList();
+		return holders.stream()
+			.anyMatch((holder) -> !holder.isEmpty() && Collections.frequency(holders, holder) >= this.quorum);
+	}
+
+	enum Decision {
+
+		/**
+		 * The vote was not split, the caller still has time to wait, or its grace period
+		 * is over.
+		 */
+		NO_GRACE,
+
+		/**
+		 * A node was free for this caller, which may now wait until the grace period
+		 * ends.
+		 */
+		WAIT_EXTENDED,
+
+		/** All votes so far are rejections, but a missing vote could show a split. */
+		AWAIT_VOTES
+
+	}
+
+}

@@ -1,0 +1,271 @@
+package io.github.redlock.internal.recipe;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+import io.github.redlock.LeaderElection;
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockNotAcquiredException.Reason;
+import io.github.redlock.LockRunnable;
+import io.github.redlock.event.LeaderElectedEvent;
+import io.github.redlock.event.LeaderRevokedEvent;
+import io.github.redlock.internal.concurrent.DaemonThreads;
+import io.github.redlock.internal.concurrent.Nanos;
+import io.github.redlock.internal.lock.LockState;
+import io.github.redlock.internal.lock.Release;
+import io.github.redlock.internal.options.LockRules;
+import io.github.redlock.internal.quorum.NodeGroup;
+import io.github.redlock.internal.recipe.LeadershipTerm.End;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * The thread of one leader election. While the candidate is active, the thread repeats a
+ * round of four steps: acquire the lock, run {@code onElected}, run {@code onRevoked}
+ * when the {@link LeadershipTerm} has ended, and release the lock. Only the first two
+ * steps can be interrupted. Thread-safe.
+ */
+final class Candidate {
+
+	private static final long MIN_BACKOFF_NANOS = Duration.ofMillis(500).toNanos();
+
+	private static final long MAX_BACKOFF_NANOS = Duration.ofSeconds(30).toNanos();
+
+	private static final Logger logger = LoggerFactory.getLogger(LeaderElection.class);
+
+	private final String name;
+
+	private final NodeGroup nodes;
+
+	private final Supplier<LockState> acquire;
+
+	private final Callbacks callbacks;
+
+	private final @Nullable ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
+
+	// The fields below are written only while holding this object's monitor.
+
+	private volatile boolean active;
+
+	private volatile @Nullable Thread thread;
+
+	private volatile @Nullable LeadershipTerm term;
+
+	/** Opens when the current round has ended. */
+	private volatile CountDownLatch round = new CountDownLatch(0);
+
+	/** The time at which this candidate last became inactive. */
+	private volatile long withdrawnAt;
+
+	private boolean interruptible;
+
+	Candidate(String name, NodeGroup nodes, Supplier<LockState> acquire, Callbacks callbacks) {
+		this.name = name;
+		this.nodes = nodes;
+		this.acquire = acquire;
+		this.callbacks = callbacks;
+	}
+
+	/** Join or leave the election, without waiting for the callbacks. */
+	synchronized void setActive(boolean active) {
+		boolean withdrawing = this.active && !active;
+		this.active = active;
+		if (active && this.thread == null) {
+			Thread created = DaemonThreads.create("redlock-leader-" + this.name, this::run);
+			created.setContextClassLoader(this.classLoader);
+			created.start();
+			this.thread = created;
+		}
+		else if (withdrawing) {
+			this.withdrawnAt = this.nodes.time.nanoTime();
+			endTerm(End.STOPPED);
+			interrupt();
+			notifyAll();
+		}
+	}
+
+	boolean isActive() {
+		return this.active;
+	}
+
+	boolean isLeader() {
+		LeadershipTerm current = this.term;
+		return current != null && current.isActive();
+	}
+
+	void endTerm(End reason) {
+		Optional.ofNullable(this.term).ifPresent((current) -> current.end(reason));
+	}
+
+	/**
+	 * Wait for the callbacks and the release, for the given time since the withdrawal.
+	 */
+	void awaitRelease(Duration timeout) {
+		CountDownLatch current = this.round;
+		if (this.active || Thread.currentThread().equals(this.thread)) {
+			return;
+		}
+		try {
+			if (!current.await(this.withdrawnAt + Nanos.of(timeout) - this.nodes.time.nanoTime(),
+					TimeUnit.NANOSECONDS)) {
+				logger.warn(
+						"A callback of leader election '{}' did not return within {}, so the lock is still held."
+								+ " Check where thread 'redlock-leader-{}' is blocked",
+						this.name, LockRules.format(timeout), this.name);
+			}
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+	private void run() {
+		long backoff = MIN_BACKOFF_NANOS;
+		while (beginRound()) {
+			backoff = runRound() ? MIN_BACKOFF_NANOS : backoff;
+			pause(backoff);
+			backoff = Math.min(2 * backoff, MAX_BACKOFF_NANOS);
+		}
+	}
+
+	private synchronized boolean beginRound() {
+		if (!this.active) {
+			this.thread = null;
+			return false;
+		}
+		this.round = new CountDownLatch(1);
+		setInterruptible(true);
+		return true;
+	}
+
+	/** Run one round, and return whether it showed no sign of a persistent problem. */
+	private boolean runRound() {
+		try {
+			DefaultLockHandle lock = DefaultLockHandle.deliver(this.acquire.get());
+			try {
+				return lead(lock);
+			}
+			finally {
+				setInterruptible(false);
+				new Release(lock.state).run(Duration.ZERO);
+			}
+		}
+		catch (RuntimeException | Error ex) {
+			boolean stopped = !this.active
+					|| (ex instanceof LockNotAcquiredException failure && failure.getReason() == Reason.INTERRUPTED);
+			if (!stopped) {
+				logger.warn("Leader election '{}' failed and is retried", this.name, ex);
+			}
+			return stopped;
+		}
+		finally {
+			this.round.countDown();
+		}
+	}
+
+	private boolean lead(DefaultLockHandle lock) {
+		long start = this.nodes.time.nanoTime();
+		lock.markScoped();
+		LeadershipTerm current = new LeadershipTerm(lock.state, this.callbacks.margin, this.nodes.time);
+		if (!beginTerm(current)) {
+			return !this.active;
+		}
+		logger.info("Elected leader of '{}'", this.name);
+		this.nodes.events.fire(LeaderElectedEvent.class, (set) -> new LeaderElectedEvent(set, this.name));
+		if (!invoke("onElected", this.callbacks.onElected, lock)) {
+			current.end(End.FAILED);
+		}
+		End end = current.awaitEnd();
+		setInterruptible(false);
+		boolean planned = end == End.STOPPED || end == End.RESIGNED;
+		logger.atLevel((end == End.NOT_RENEWED) ? Level.WARN : Level.INFO)
+			.log("No longer the leader of '{}': {}", this.name, end.description);
+		this.nodes.events.fire(LeaderRevokedEvent.class,
+				(set) -> new LeaderRevokedEvent(set, this.name, end.description));
+		Runnable revoked = this.callbacks.onRevoked;
+		invoke("onRevoked", (revoked != null) ? (unused) -> revoked.run() : null, lock);
+		return planned || this.nodes.time.nanoTime() - start >= MAX_BACKOFF_NANOS;
+	}
+
+	private synchronized boolean beginTerm(LeadershipTerm next) {
+		if (!this.active || !next.isActive()) {
+			return false;
+		}
+		setInterruptible(true);
+		this.term = next;
+		CountDownLatch roundOfTerm = this.round;
+		next.start(() -> {
+			synchronized (this) {
+				if (roundOfTerm.equals(this.round)) {
+					interrupt();
+				}
+			}
+		});
+		return true;
+	}
+
+	private boolean invoke(String method, @Nullable LockRunnable<Exception> callback, LockHandle lock) {
+		try {
+			if (callback != null) {
+				callback.run(lock);
+			}
+			return true;
+		}
+		catch (Throwable ex) {
+			if (isLeader() || !(ex instanceof InterruptedException || ex instanceof LockLostException)) {
+				logger.error("The {} callback of leader election '{}' failed", method, this.name, ex);
+			}
+			return false;
+		}
+	}
+
+	private synchronized void pause(long nanos) {
+		setInterruptible(false);
+		try {
+			if (this.active) {
+				TimeUnit.NANOSECONDS.timedWait(this, nanos);
+			}
+		}
+		catch (InterruptedException ex) {
+			logger.debug("Leader election '{}' was interrupted", this.name);
+		}
+	}
+
+	/**
+	 * Set whether the election thread may be interrupted, and clear its interrupt flag.
+	 */
+	private synchronized void setInterruptible(boolean interruptible) {
+		this.interruptible = interruptible;
+		Thread.interrupted();
+	}
+
+	private void interrupt() {
+		Thread running = this.thread;
+		if (this.interruptible && running != null && !running.equals(Thread.currentThread())) {
+			running.interrupt();
+		}
+	}
+
+	/** What the application has configured. It does not change once the thread runs. */
+	static final class Callbacks {
+
+		volatile @Nullable LockRunnable<Exception> onElected;
+
+		volatile @Nullable Runnable onRevoked;
+
+		volatile Duration margin;
+
+		Callbacks(Duration margin) {
+			this.margin = margin;
+		}
+
+	}
+
+}

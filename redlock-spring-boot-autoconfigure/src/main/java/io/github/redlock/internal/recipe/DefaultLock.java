@@ -1,0 +1,154 @@
+package io.github.redlock.internal.recipe;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+
+import io.github.redlock.DistributedReadWriteLock;
+import io.github.redlock.DistributedReentrantLock;
+import io.github.redlock.LockMode;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockNotAcquiredException.Reason;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import io.github.redlock.internal.concurrent.StackReserve;
+import io.github.redlock.internal.options.LockOverrides;
+import io.github.redlock.internal.options.LockRules;
+import io.github.redlock.internal.scope.LockClaim;
+import io.github.redlock.internal.scope.LockScope;
+import io.github.redlock.internal.scope.ThreadScopes;
+import io.github.redlock.internal.scope.TransactionHook;
+
+/**
+ * Adapts a distributed lock to the {@link Lock} interface. This class has no mutable
+ * state. Each successful lock call creates a {@link LockScope}, which {@link #unlock()}
+ * looks up by client, resource name, lock mode and number of permits.
+ */
+public final class DefaultLock implements DistributedReentrantLock {
+
+	private final Id id;
+
+	private final LockClaim claim;
+
+	private final TransactionHook transactions;
+
+	public DefaultLock(Redlock redlock, String name, LockOptions options, LockOverrides overrides,
+			TransactionHook transactions) {
+		if (options.waitTime().isPresent()) {
+			throw new IllegalArgumentException("waitTime = " + LockRules.format(options.waitTime().get())
+					+ " cannot be an option of a Lock; use tryLock(time, unit) to limit the wait");
+		}
+		this.id = new Id(redlock, LockRules.require("name", name, LockRules::resource),
+				options.mode().orElse(LockMode.EXCLUSIVE), options.permits().orElse(1));
+		this.claim = LockClaim.of(redlock, List.of(name), overrides.apply(List.of(name), options));
+		this.transactions = transactions;
+	}
+
+	public static DistributedReadWriteLock readWrite(Redlock redlock, String name, LockOptions options,
+			LockOverrides overrides, TransactionHook transactions) {
+		if (options.mode().isPresent() || options.permits().orElse(1) != 1) {
+			throw new IllegalArgumentException(
+					"A ReadWriteLock does not support the 'mode' and 'permits' options; remove them");
+		}
+		return new Pair(new DefaultLock(redlock, name, options.toBuilder().mode(LockMode.READ).build(), overrides,
+				transactions), new DefaultLock(redlock, name, options, overrides, transactions));
+	}
+
+	@Override
+	public void lock() {
+		enter(LockRules.FOREVER, false);
+	}
+
+	@Override
+	public void lockInterruptibly() throws InterruptedException {
+		enterInterruptibly(LockRules.FOREVER);
+	}
+
+	@Override
+	public boolean tryLock() {
+		return enter(Duration.ZERO, false);
+	}
+
+	@Override
+	public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
+		return enterInterruptibly(Duration.ofNanos(unit.toNanos(Math.max(time, 0))));
+	}
+
+	private boolean enterInterruptibly(Duration waitTime) throws InterruptedException {
+		if (Thread.interrupted()) {
+			throw new InterruptedException();
+		}
+		try {
+			return enter(waitTime, true);
+		}
+		catch (LockNotAcquiredException ex) {
+			if (ex.getReason() == Reason.INTERRUPTED && Thread.interrupted()) {
+				throw new InterruptedException(ex.getMessage());
+			}
+			throw ex;
+		}
+	}
+
+	private boolean enter(Duration waitTime, boolean interruptible) {
+		StackReserve.check();
+		LockOptions options = this.claim.options().toBuilder().waitTime(waitTime).interruptible(interruptible).build();
+		ThreadScopes thread = ThreadScopes.get();
+		LockScope scope = thread.enter(this.claim, () -> this.id.redlock.tryAcquire(this.id.name, options).orElse(null),
+				this.transactions);
+		if (scope == null) {
+			return false;
+		}
+		thread.bind(scope, this.id);
+		if (scope.handle() instanceof DefaultLockHandle lock) {
+			lock.state.ownedBy(Thread.currentThread());
+		}
+		return true;
+	}
+
+	@Override
+	public void unlock() {
+		if (!ThreadScopes.get().unlock(this.id.name, this.id, this.transactions)) {
+			throw notLocked();
+		}
+	}
+
+	@Override
+	public boolean isHeldByCurrentThread() {
+		return ThreadScopes.get().isLocked(this.id.name, this.id, this.transactions);
+	}
+
+	@Override
+	public long fencingToken() {
+		return ThreadScopes.get()
+			.lockedBy(this.id.name, this.id)
+			.findFirst()
+			.orElseThrow(this::notLocked)
+			.handle()
+			.fencingToken();
+	}
+
+	private IllegalMonitorStateException notLocked() {
+		return new IllegalMonitorStateException(
+				"Thread '" + Thread.currentThread().getName() + "' has not locked " + this);
+	}
+
+	@Override
+	public Condition newCondition() {
+		throw new UnsupportedOperationException("A distributed lock does not support conditions");
+	}
+
+	@Override
+	public String toString() {
+		return "'" + this.id.name + "' (" + this.id.mode + ")";
+	}
+
+	private record Id(Redlock redlock, String name, LockMode mode, int permits) {
+	}
+
+	private record Pair(DistributedReentrantLock readLock,
+			DistributedReentrantLock writeLock) implements DistributedReadWriteLock {
+	}
+
+}

@@ -1,0 +1,96 @@
+package io.github.redlock.internal.recipe;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+import io.github.redlock.AsyncLockCallback;
+import io.github.redlock.DistributedSemaphore;
+import io.github.redlock.LockCallback;
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockMode;
+import io.github.redlock.LockOptions;
+import io.github.redlock.LockRunnable;
+import io.github.redlock.Redlock;
+import io.github.redlock.internal.options.LockOverrides;
+import io.github.redlock.internal.options.LockRules;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Default {@link DistributedSemaphore} implementation. Each permit is an ordinary lock.
+ */
+public final class DefaultSemaphore implements DistributedSemaphore {
+
+	private final Redlock redlock;
+
+	private final String name;
+
+	private final LockOptions options;
+
+	public DefaultSemaphore(Redlock redlock, String name, int permits, LockOptions options, LockOverrides overrides) {
+		if (options.permits().orElse(permits) != permits || options.mode().orElse(null) == LockMode.READ) {
+			throw new IllegalArgumentException("The options conflict with a semaphore of " + permits
+					+ " permits; remove 'mode' and 'permits' from the options");
+		}
+		this.redlock = redlock;
+		this.name = LockRules.require("name", name, LockRules::resource);
+		this.options = LockRules.renewedByDefault(options)
+			.toBuilder()
+			.permits(overrides.withPermits(List.of(name), options.toBuilder().permits(permits).build())
+				.permits()
+				.orElseThrow())
+			.waitTime(options.waitTime().orElse(LockRules.FOREVER))
+			.build();
+	}
+
+	@Override
+	public LockHandle acquire() {
+		return this.redlock.acquire(this.name, this.options);
+	}
+
+	@Override
+	public CompletableFuture<LockHandle> acquireAsync() {
+		return this.redlock.acquireAsync(this.name, this.options);
+	}
+
+	@Override
+	public Optional<LockHandle> tryAcquire() {
+		return this.redlock.tryAcquire(this.name,
+				this.options.toBuilder().waitTime(Duration.ZERO).interruptible(false).build());
+	}
+
+	@Override
+	public Optional<LockHandle> tryAcquire(Duration waitTime) {
+		return this.redlock.tryAcquire(this.name, this.options.toBuilder().waitTime(waitTime).build());
+	}
+
+	@Override
+	public CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Duration waitTime) {
+		return this.redlock.tryAcquireAsync(this.name, this.options.toBuilder().waitTime(waitTime).build());
+	}
+
+	@Override
+	public <X extends Throwable> void run(LockRunnable<X> callback) throws X {
+		this.redlock.run(this.name, this.options, callback);
+	}
+
+	@Override
+	public <T extends @Nullable Object, X extends Throwable> T using(LockCallback<T, X> callback) throws X {
+		return this.redlock.using(this.name, this.options, callback);
+	}
+
+	@Override
+	public <T> CompletableFuture<T> usingAsync(AsyncLockCallback<T> callback) {
+		return this.redlock.usingAsync(this.name, this.options, callback);
+	}
+
+	@Override
+	public int availablePermits() {
+		int permits = this.options.permits().orElseThrow();
+		return this.redlock.inspect(this.name)
+			.map((info) -> (info.permits() == 0) ? 0 : Math.max(permits - info.permits(), 0))
+			.orElse(permits);
+	}
+
+}

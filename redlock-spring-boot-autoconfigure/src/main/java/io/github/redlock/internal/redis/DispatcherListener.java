@@ -1,0 +1,23 @@
+package io.github.redlock.internal.redis;
+
+import io.github.redlock.internal.node.LockNode;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.redis.script.ScriptCall;
+
+/** Receives the events of a dispatcher on its threads. Methods must not block. */
+@FunctionalInterface
+interface DispatcherListener {
+
+	/** See {@link LockNode#onProgress}. */
+	void onProgress();
+
+	/** Called before the pending calls fail because there is no connection. */
+	default void onConnectionFailure(Vote.Failed failure) {
+	}
+
+	/** Take over a call that has received an error reply, or return {@code false}. */
+	default boolean redirect(ScriptCall call, Throwable error) {
+		return false;
+	}
+
+}

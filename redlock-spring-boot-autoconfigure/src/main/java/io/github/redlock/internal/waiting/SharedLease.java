@@ -1,0 +1,105 @@
+package io.github.redlock.internal.waiting;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.function.Consumer;
+
+import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.options.LockSettings;
+import io.github.redlock.internal.options.Validity;
+import io.github.redlock.internal.quorum.Lease;
+import io.github.redlock.internal.quorum.NodeGroup;
+import io.github.redlock.internal.quorum.VotingRound;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The lease of a read lock that other readers in this process can join without contacting
+ * the nodes. Joining bypasses the writers in other processes, so the limits of a
+ * {@link Handoff} apply. Each reader extends the lease independently, and the last reader
+ * to leave releases it.
+ * <p>
+ * Thread-safe. Requests are sent while holding this object's monitor, so that the last
+ * reader's release follows the requests of all other readers.
+ */
+public final class SharedLease {
+
+	/** The voting round in which a quorum granted the lease. */
+	public final VotingRound votes;
+
+	private final NodeGroup nodes;
+
+	private final Handoff offer;
+
+	private final Consumer<SharedLease> onClose;
+
+	private int readers = 1;
+
+	/** Whether readers may still join, subject to the limits. */
+	private boolean open = true;
+
+	/** The time until which former readers want the resource to remain locked. */
+	private long keepUntil;
+
+	/**
+	 * Create a lease with one reader.
+	 * @param onClose called when no further reader can join
+	 */
+	SharedLease(NodeGroup nodes, VotingRound votes, LockSettings settings, Consumer<SharedLease> onClose) {
+		Duration ttl = votes.request.ttl();
+		this.votes = votes;
+		this.nodes = nodes;
+		this.offer = new Handoff(votes, ttl, Validity.deadline(votes.start, ttl, settings.driftFactor()), settings,
+				() -> {
+				});
+		this.onClose = onClose;
+		this.keepUntil = votes.start;
+	}
+
+	/** Add a reader if the lease suits it, and return whether the reader was added. */
+	synchronized boolean join(LockSettings settings) {
+		long now = this.nodes.time.nanoTime();
+		if (!this.open || !Handoff.isWithinLimits(this.votes.lease, now) || !this.offer.suits(settings, now)) {
+			return false;
+		}
+		this.readers++;
+		this.votes.lease.recordHandoff();
+		return true;
+	}
+
+	/**
+	 * Prevent further readers from joining.
+	 * @return whether the lease belongs to its one remaining reader alone
+	 */
+	public synchronized boolean close() {
+		this.open = false;
+		this.onClose.accept(this);
+		return this.readers == 1 && this.keepUntil - this.nodes.time.nanoTime() <= 0;
+	}
+
+	/**
+	 * Remove a reader. The last reader releases the lease. Any other reader sends an
+	 * extension instead, which applies its delay and shows whether the keys still exist.
+	 * As in a handoff, that request is omitted if the lease has just been granted.
+	 * @param keep how long the resource must remain locked
+	 * @param owner receives the votes, or {@code null} to ignore them
+	 * @return whether a request was sent
+	 */
+	public synchronized boolean leave(Duration keep, VotingRound.@Nullable Owner owner) {
+		Lease lease = this.votes.lease;
+		long now = this.nodes.time.nanoTime();
+		this.keepUntil = now + Math.max(this.keepUntil - now, keep.toNanos());
+		if (--this.readers == 0) {
+			close();
+			this.nodes.release(lease, Duration.ofNanos(this.keepUntil - now).truncatedTo(ChronoUnit.MILLIS), owner);
+			return true;
+		}
+		if (keep.isZero() && (owner == null || (this.open && now - lease.requestedAt < Handoff.MAX_NANOS))) {
+			return false;
+		}
+		LockRequest request = lease.request().withTtl(keep.isZero() ? LockRequest.CHECK_ONLY : keep);
+		this.nodes.sendToAll(this.nodes.open(LockCommand.EXTEND, request, lease, owner));
+		return true;
+	}
+
+}

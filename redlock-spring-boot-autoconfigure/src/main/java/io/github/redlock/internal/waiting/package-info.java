@@ -1,0 +1,7 @@
+/**
+ * Waiting for a lock: the queues in this process, handoffs and the retry policy.
+ */
+@NullMarked
+package io.github.redlock.internal.waiting;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,118 @@
+package io.github.redlock.internal.lock;
+
+import java.time.Duration;
+import java.util.List;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockNotAcquiredException.Reason;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.FakeLockNode;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** Tests that a lock survives whatever the quorum survives, but no more. */
+class LockRepairTests {
+
+	private static final Duration TTL = Duration.ofSeconds(30);
+
+	private static final LockOptions RENEWED = LockOptions.builder().ttl(TTL).autoExtend(true).build();
+
+	private final FakeCluster cluster = new FakeCluster(3);
+
+	private final Redlock redlock = this.cluster.client();
+
+	private final Redlock other = this.cluster.client();
+
+	private void advance(int seconds) {
+		this.cluster.time().advance(Duration.ofSeconds(seconds));
+	}
+
+	/** Acquire a lock while node 0 is down, and then bring that node back. */
+	private LockHandle acquireOnBareQuorum(LockOptions options) {
+		this.cluster.node(0).refuse(true);
+		LockHandle lock = this.redlock.acquire("a", options);
+		this.cluster.node(0).refuse(false);
+		advance(3);
+		return lock;
+	}
+
+	private boolean isFree() {
+		return this.other.tryAcquire(List.of("a"), LockOptions.defaults()).isPresent();
+	}
+
+	@Test
+	void renewedLockSurvivesRollingRestart() {
+		LockHandle lock = this.redlock.acquire("a", RENEWED);
+		for (FakeLockNode node : this.cluster.nodes()) {
+			node.refuse(true);
+			advance(42);
+			node.refuse(false);
+		}
+		assertThat(lock.release()).isTrue();
+	}
+
+	@Test
+	void manualExtensionRepairsBareQuorum() {
+		LockHandle lock = acquireOnBareQuorum(LockOptions.defaults());
+		this.cluster.node(1).refuse(true);
+		assertThat(lock.extend().isValid()).isTrue();
+	}
+
+	@Test
+	void doesNotRepairKeyThatVanishedWhileAnotherNodeIsDown() {
+		LockHandle lock = acquireOnBareQuorum(RENEWED);
+		advance(10);
+		this.cluster.node(0).wipe();
+		this.cluster.node(1).wipe();
+		this.other.acquire("a").release();
+		this.cluster.node(1).refuse(true);
+		advance(30);
+		assertThat(lock.isValid()).isFalse();
+	}
+
+	@Test
+	void detachPutsTheLockOnAllAvailableNodes() {
+		String reference = acquireOnBareQuorum(LockOptions.defaults()).detach();
+		this.cluster.node(1).refuse(true);
+		assertThat(this.other.resume(reference).release()).isTrue();
+	}
+
+	@Test
+	void detachSurvivesLossOfOneNodeOfBareQuorum() {
+		LockHandle lock = acquireOnBareQuorum(LockOptions.defaults());
+		this.cluster.node(1).refuse(true);
+		assertThat(this.other.resume(lock.detach()).release()).isTrue();
+	}
+
+	@Test
+	void referenceStaysUsableAfterResumeLosesItsReplies() {
+		String reference = this.redlock.acquire("a", TTL).detach();
+		this.cluster.nodes().forEach((node) -> node.loseReplies(true));
+		assertThatExceptionOfType(LockNotAcquiredException.class)
+			.isThrownBy(() -> this.redlock.resume(reference, LockOptions.defaults().withTtl(Duration.ofSeconds(1))))
+			.extracting(LockNotAcquiredException::getReason)
+			.isEqualTo(Reason.NO_QUORUM);
+		this.cluster.nodes().forEach((node) -> node.loseReplies(false));
+		advance(10);
+		assertThat(isFree()).isFalse();
+		assertThat(this.other.resume(reference).release()).isTrue();
+	}
+
+	@Test
+	void failedResumeIsUndoneWhenItsNodesReturn() {
+		String reference = this.redlock.acquire("a", TTL).detach();
+		this.cluster.nodes().forEach((node) -> node.loseReplies(true));
+		this.cluster.time().schedule(1, () -> this.cluster.nodes().forEach((node) -> node.loseRequests(true)));
+		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> this.redlock.resume(reference));
+		advance(3);
+		this.cluster.nodes().forEach((node) -> node.loseReplies(false).loseRequests(false));
+		advance(5);
+		assertThat(this.other.resume(reference).release()).isTrue();
+	}
+
+}

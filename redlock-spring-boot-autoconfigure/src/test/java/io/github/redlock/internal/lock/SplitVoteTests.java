@@ -1,0 +1,135 @@
+package io.github.redlock.internal.lock;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import io.github.redlock.internal.concurrent.TimeSource;
+import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockNode;
+import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.node.NotificationSource;
+import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.node.VoteCallback;
+import io.github.redlock.internal.quorum.VotingRound;
+import io.github.redlock.internal.waiting.Backoff;
+import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.FakeLockNode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests for simultaneous callers in three regions, each next to one node. */
+class SplitVoteTests {
+
+	private final FakeCluster cluster = new FakeCluster(3);
+
+	@ParameterizedTest
+	@ValueSource(ints = { 2, 10, 30, 60, 100, 150, 190 })
+	void exactlyOneSimultaneousCallerWins(int roundTripMillis) {
+		List<Redlock> regions = IntStream.range(0, 3)
+			.mapToObj((region) -> client(region, Duration.ofMillis(roundTripMillis)))
+			.toList();
+		Random random = new Random(roundTripMillis);
+		for (int tick = 0; tick < 12; tick++) {
+			this.cluster.time().advance(Duration.ofSeconds(30));
+			List<CompletableFuture<Optional<LockHandle>>> calls = new ArrayList<>();
+			for (Redlock region : regions) {
+				calls.add(region.tryAcquireAsync(List.of("task" + tick), LockOptions.defaults()));
+				this.cluster.time().advance(Duration.ofNanos(random.nextInt(roundTripMillis * 200_000)));
+			}
+			this.cluster.time().advance(Duration.ofSeconds(3));
+			assertThat(calls).as("tick %d", tick).filteredOn((call) -> call.getNow(null).isPresent()).hasSize(1);
+		}
+	}
+
+	private Redlock client(int region, Duration roundTrip) {
+		List<LockNode> nodes = IntStream.range(0, 3)
+			.<LockNode>mapToObj((i) -> new DistantNode(this.cluster.node(i), this.cluster.time(),
+					(i == region) ? 100_000 : roundTrip.toNanos() / 2))
+			.toList();
+		return this.cluster.client((builder) -> builder.nodes(nodes));
+	}
+
+	/** Delays the messages between one client and a node. */
+	private record DistantNode(FakeLockNode node, TimeSource time,
+			long oneWayNanos) implements LockNode, NotificationSource {
+
+		private void travel(Runnable arrival) {
+			this.time.schedule(this.oneWayNanos, arrival);
+		}
+
+		@Override
+		public String name() {
+			return this.node.name();
+		}
+
+		@Override
+		public void send(LockCommand command, LockRequest request, VoteCallback callback) {
+			travel(() -> this.node.send(command, request, (vote) -> travel(() -> callback.accept(vote))));
+		}
+
+		@Override
+		public TimeSource.Cancellable subscribe(String client, Listener listener) {
+			Listener delayed = new Listener() {
+
+				@Override
+				public void onNotification(long ticket, int index) {
+					travel(() -> listener.onNotification(ticket, index));
+				}
+
+				@Override
+				public void onSubscribed() {
+					travel(listener::onSubscribed);
+				}
+
+			};
+			// Opening the subscription takes two round trips, and subscribing takes a
+			// third.
+			CompletableFuture<TimeSource.Cancellable> subscription = new CompletableFuture<>();
+			this.time.schedule(5 * this.oneWayNanos, () -> subscription.complete(this.node.subscribe(client, delayed)));
+			return () -> subscription.thenAccept(TimeSource.Cancellable::cancel);
+		}
+
+		@Override
+		public void close() {
+		}
+
+	}
+
+	/** Each letter is a vote: G for a grant, any other letter for that holder's key. */
+	@ParameterizedTest
+	@CsvSource({ "GXY, 0, WAIT_EXTENDED", "GXX, 0, NO_GRACE", "XY, 0, AWAIT_VOTES", "XYZ, 0, NO_GRACE",
+			"GXY, 1000, NO_GRACE" })
+	void extendsOnlyAnExhaustedWaitAndOnlyIfNoOtherCallerHasWon(String votes, long waitMillis,
+			SplitVote.Decision expected) {
+		Backoff backoff = new Backoff(
+				LockFixtures.settings(LockOptions.builder().waitTime(Duration.ofMillis(waitMillis))), 0);
+		VotingRound round = LockFixtures.voted(3, 1,
+				votes.chars()
+					.mapToObj((vote) -> (vote == 'G') ? Vote.Granted.INSTANCE
+							: new Vote.Held(Duration.ofSeconds(1), 0, "holder " + vote, ""))
+					.toArray(Vote[]::new));
+		assertThat(new SplitVote(backoff, 2, LockFixtures.TIMEOUT).resolve(round, 1)).isEqualTo(expected);
+		assertThat(backoff.isExhausted(1)).isEqualTo(waitMillis == 0 && expected != SplitVote.Decision.WAIT_EXTENDED);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1, 50", "30, 240", "1000, 1600" })
+	void gracePeriodGrowsWithRoundTripsUpToTheCommandTimeout(long roundTripMillis, long graceMillis) {
+		SplitVote splitVote = new SplitVote(new Backoff(LockFixtures.settings(LockOptions.builder()), 0), 2,
+				LockFixtures.TIMEOUT);
+		splitVote.resolve(LockFixtures.voted(3, 1), Duration.ofMillis(roundTripMillis).toNanos());
+		assertThat(Duration.ofNanos(splitVote.graceEnd())).hasMillis(graceMillis);
+	}
+
+}

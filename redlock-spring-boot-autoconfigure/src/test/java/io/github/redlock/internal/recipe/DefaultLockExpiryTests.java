@@ -1,0 +1,69 @@
+package io.github.redlock.internal.recipe;
+
+import java.time.Duration;
+import java.util.concurrent.locks.Lock;
+import java.util.stream.Stream;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import io.github.redlock.internal.scope.ThreadScopes;
+import io.github.redlock.support.FakeCluster;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** Tests for a {@link Lock} that its thread lets expire. */
+class DefaultLockExpiryTests {
+
+	private static final Duration TTL = Duration.ofSeconds(1);
+
+	private final FakeCluster cluster = new FakeCluster(3);
+
+	private final Redlock redlock = this.cluster.client();
+
+	static Stream<LockOptions> leases() {
+		return Stream.of(LockOptions.builder().ttl(TTL).autoExtend(false).build(),
+				LockOptions.builder().maxHold(TTL).build());
+	}
+
+	@Test
+	void lockThatExceedsMaxHoldIsStillReportedAsLostUntilItIsLockedAgain() {
+		Redlock limited = this.cluster
+			.client((builder) -> builder.defaults(LockOptions.builder().maxHold(TTL).build()));
+		limited.getLock("overrun").lock();
+		this.cluster.time().advance(TTL.multipliedBy(2));
+		assertThat(ThreadScopes.get().stack().scopes()).singleElement()
+			.matches((scope) -> scope.findLoss() != null && !scope.isExpiredLease());
+		limited.run("overrun", LockHandle::ensureValid);
+		assertThat(ThreadScopes.get().all()).isEmpty();
+	}
+
+	@Test
+	void leavesNothingOnItsThread() {
+		Lock lock = this.redlock.getLock("abandoned", LockOptions.builder().ttl(TTL).autoExtend(false).build());
+		lock.lock();
+		lock.lock();
+		this.cluster.time().advance(TTL.multipliedBy(2));
+		assertThat(ThreadScopes.get().all()).isEmpty();
+		assertThat(ThreadScopes.get().stack().current()).isEmpty();
+		this.redlock.run("abandoned", LockHandle::ensureValid);
+	}
+
+	@ParameterizedTest
+	@MethodSource("leases")
+	void lateUnlockStillReportsTheLoss(LockOptions lease) {
+		Lock lock = this.redlock.getLock("late", lease);
+		lock.lock();
+		this.cluster.time().advance(TTL.multipliedBy(2));
+		lock.lock();
+		lock.unlock();
+		assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::unlock);
+		assertThatExceptionOfType(IllegalMonitorStateException.class).isThrownBy(lock::unlock);
+	}
+
+}

@@ -1,0 +1,58 @@
+package io.github.redlock.support;
+
+import java.time.Duration;
+import java.util.List;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.github.redlock.internal.concurrent.BackgroundLogger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Captures log messages.
+ */
+public final class LogCapture {
+
+	private LogCapture() {
+	}
+
+	/** Return the warnings and errors that the library logs during the action. */
+	public static List<String> during(Runnable action) {
+		return during(Level.WARN, action);
+	}
+
+	/**
+	 * Return the messages that the library logs at the given level or higher while the
+	 * action runs.
+	 */
+	public static List<String> during(Level level, Runnable action) {
+		return during("io.github.redlock", level, action);
+	}
+
+	/**
+	 * Return the messages that the named logger receives at the given level or higher
+	 * while the action runs.
+	 */
+	public static List<String> during(String loggerName, Level level, Runnable action) {
+		BackgroundLogger.flush(Duration.ofMinutes(1));
+		Logger logger = (Logger) LoggerFactory.getLogger(loggerName);
+		ListAppender<ILoggingEvent> appender = new ListAppender<>();
+		appender.start();
+		logger.addAppender(appender);
+		logger.setLevel(level);
+		logger.setAdditive(false);
+		try {
+			action.run();
+			BackgroundLogger.flush(Duration.ofMinutes(1));
+			return appender.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+		}
+		finally {
+			logger.detachAppender(appender);
+			logger.setLevel(null);
+			logger.setAdditive(true);
+		}
+	}
+
+}

@@ -1,0 +1,66 @@
+package io.github.redlock.support;
+
+import java.time.Duration;
+
+import redis.clients.jedis.Jedis;
+
+import static org.awaitility.Awaitility.await;
+
+/** A replica whose replication link can be interrupted without the master noticing. */
+public final class RedisReplica implements AutoCloseable {
+
+	private final TcpProxy link;
+
+	private final RedisServer server;
+
+	/** Start a replica, and wait until the master has received its acknowledgment. */
+	public RedisReplica(RedisServer master) {
+		this.link = new TcpProxy(master.port());
+		this.server = new RedisServer();
+		follow(master, this.link.port(), this.server);
+	}
+
+	/**
+	 * Make a server replicate a master, and wait until it acknowledges writes.
+	 * @param port the port of the master, or of a proxy in front of it
+	 */
+	public static void follow(RedisServer master, int port, RedisServer replica) {
+		try (Jedis source = master.connect(); Jedis target = replica.connect()) {
+			source.configSet("repl-diskless-sync-delay", "0");
+			int connected = (int) source.info("replication")
+				.lines()
+				.filter((line) -> line.matches("slave\\d+:.*"))
+				.count();
+			int others = (int) source.waitReplicas(connected, 2000);
+			target.replicaof("127.0.0.1", port);
+			await().atMost(Duration.ofSeconds(30)).until(() -> {
+				source.set("replication-check", "");
+				source.del("replication-check");
+				return source.waitReplicas(others + 1, 100) > others;
+			});
+		}
+	}
+
+	public RedisServer server() {
+		return this.server;
+	}
+
+	/** Silently drop all further replication traffic. */
+	public void stall() {
+		this.link.blackHole(true);
+	}
+
+	/** Make this replica a master. The former master keeps accepting writes. */
+	public void promote() {
+		try (Jedis jedis = this.server.connect()) {
+			jedis.replicaofNoOne();
+		}
+	}
+
+	@Override
+	public void close() {
+		this.server.close();
+		this.link.close();
+	}
+
+}

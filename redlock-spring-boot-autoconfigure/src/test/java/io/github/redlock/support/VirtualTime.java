@@ -1,0 +1,153 @@
+package io.github.redlock.support;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.PriorityQueue;
+import java.util.concurrent.Executor;
+
+import io.github.redlock.internal.concurrent.TimeSource;
+
+/**
+ * A deterministic, single-threaded {@link TimeSource}. Time passes only when a test
+ * advances it or the code under test waits.
+ */
+public final class VirtualTime implements TimeSource {
+
+	/**
+	 * The initial value of {@link #nanoTime()}. The value is close to overflowing. The
+	 * overflow exposes code that compares timestamps with {@code <} instead of
+	 * subtracting them.
+	 */
+	private static final long ORIGIN = Long.MAX_VALUE - Duration.ofSeconds(5).toNanos();
+
+	/**
+	 * The longest wait that is not treated as a hang. A limit is needed because
+	 * unavailable nodes are probed forever, so the task queue may never become empty.
+	 */
+	private static final long LIMIT = Duration.ofHours(1).toNanos();
+
+	private final PriorityQueue<Task> tasks = new PriorityQueue<>(
+			Comparator.comparingLong((Task task) -> task.at - ORIGIN).thenComparingLong((task) -> task.number));
+
+	private long now = ORIGIN;
+
+	private long wallClockOffsetMicros = 1_700_000_000_000_000L;
+
+	private long count;
+
+	private Executor callbacks = (action) -> schedule(0, action);
+
+	@Override
+	public long nanoTime() {
+		return this.now;
+	}
+
+	@Override
+	public long wallClockMicros() {
+		return this.wallClockOffsetMicros + (this.now - ORIGIN) / 1000;
+	}
+
+	/** Shift the wall clock without affecting the monotonic clock. */
+	public void moveWallClock(Duration by) {
+		this.wallClockOffsetMicros += by.toNanos() / 1000;
+	}
+
+	@Override
+	public Cancellable schedule(long delayNanos, Runnable action) {
+		Task task = new Task(this.now + Math.max(delayNanos, 0), this.count++, action);
+		this.tasks.add(task);
+		return () -> this.tasks.remove(task);
+	}
+
+	/** Schedule the callback as a separate task instead of running it inline. */
+	@Override
+	public void execute(Runnable action) {
+		this.callbacks.execute(action);
+	}
+
+	/**
+	 * Advance time until the operation completes.
+	 * @throws AssertionError if no scheduled task completes the operation. In that case,
+	 * the call would hang in production
+	 */
+	@Override
+	public void await(Operation operation) throws InterruptedException {
+		long start = this.now;
+		while (!operation.advance()) {
+			while (!operation.isReady()) {
+				if (Thread.interrupted()) {
+					throw new InterruptedException();
+				}
+				if (!runNext() || this.now - start > LIMIT) {
+					throw new AssertionError("The wait would hang: no scheduled task completes it");
+				}
+			}
+		}
+	}
+
+	@Override
+	public void wake(Thread thread) {
+		// No wake-up is needed, because await() checks the operation after each task.
+	}
+
+	/** Advance time and run all tasks that become due. */
+	public void advance(Duration duration) {
+		long end = this.now + duration.toNanos();
+		while (!this.tasks.isEmpty() && this.tasks.peek().at - end <= 0) {
+			runNext();
+		}
+		this.now = end;
+	}
+
+	/** Advance time without running tasks, to simulate a process pause. */
+	public void pause(Duration duration) {
+		this.now += duration.toNanos();
+	}
+
+	/** Return the virtual time that has elapsed since this instance was created. */
+	public Duration elapsed() {
+		return Duration.ofNanos(this.now - ORIGIN);
+	}
+
+	/** Return the number of scheduled tasks. */
+	public int scheduled() {
+		return this.tasks.size();
+	}
+
+	private boolean runNext() {
+		Task task = this.tasks.poll();
+		if (task == null) {
+			return false;
+		}
+		if (task.at - this.now > 0) {
+			this.now = task.at;
+		}
+		task.action.run();
+		return true;
+	}
+
+	/**
+	 * Set the executor that runs application callbacks. By default, callbacks are
+	 * scheduled as tasks in virtual time.
+	 */
+	public void setCallbacks(Executor callbacks) {
+		this.callbacks = callbacks;
+	}
+
+	private static final class Task {
+
+		private final long at;
+
+		private final long number;
+
+		private final Runnable action;
+
+		private Task(long at, long number, Runnable action) {
+			this.at = at;
+			this.number = number;
+			this.action = action;
+		}
+
+	}
+
+}
