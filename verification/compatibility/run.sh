@@ -11,7 +11,7 @@
 #   verification/compatibility/run.sh '^3.5'    run the rows whose label matches (each label is printed before its row runs)
 #
 # Environment:
-#   JAVA_HOMES   space-separated JDK directories (default: the JDK that runs the build)
+#   JAVA_HOMES   space-separated JDK directories (default: the JDK of the build, and JDK 17 and 25 in /usr/lib/jvm)
 #   SERVERS      the directory created by scripts/servers.sh (default: target/servers)
 set -euo pipefail
 cd "$(dirname "$0")"
@@ -20,7 +20,9 @@ filter=${1:-.}
 boots=(3.5.16 4.0.9 4.1.2 4.2.0)
 newest=4.2.0
 build_java=${JAVA_HOME:-$(dirname "$(dirname "$(readlink -f "$(command -v javac)")")")}
-read -r -a homes <<< "${JAVA_HOMES:-$build_java}"
+shopt -s nullglob
+installed=$(realpath "$build_java" /usr/lib/jvm/*-{17,25}-* | sort -u | xargs)
+read -r -a homes <<< "${JAVA_HOMES:-$installed}"
 servers=$(realpath -m "${SERVERS:-../../target/servers}")
 # Install into a private repository to leave the user's local Maven repository unchanged.
 maven=(../../mvnw -Dmaven.repo.local="$PWD/target/repository"
@@ -29,6 +31,14 @@ failed=0
 
 mkdir -p target/logs
 table=target/table.md
+
+# Succeeds if one row of the compatibility page lists the Spring Boot, driver and server versions in the given file.
+is_documented() {
+	local boot jedis lettuce server
+	IFS='|' read -r boot _ _ jedis lettuce server <<< "$(sed 's/ //g; s/\.RELEASE//' "$1")"
+	server=${server##*[a-z]}
+	grep -qE "^\| $boot \|.*\| $jedis \| ${lettuce/#-/.*} \|.* ${server%.*}" ../../docs/reference/compatibility.md
+}
 
 # run <java home> <boot version> <bare|full|nodes> <server executable or ""> [maven option]...
 run() {
@@ -46,6 +56,7 @@ run() {
 	esac
 	local result=passed
 	JAVA_HOME=$home "${maven[@]}" "${options[@]}" "$@" test > "$log" 2>&1 || result="FAILED, see $log"
+	[[ $result != passed ]] || is_documented "$versions" || result="FAILED, not listed on the compatibility page"
 	[[ $result == passed ]] || failed=1
 	local count
 	count=$(sed -nE 's/^\[[A-Z]+\] Tests run: ([0-9]+),.*Skipped: ([0-9]+)$/\1 \2/p' "$log" |
@@ -69,9 +80,7 @@ for boot in "${boots[@]}"; do
 done
 for kind in full nodes; do
 	for server in "$servers"/*/redis-server; do
-		if [[ -x $server ]]; then
-			run "$build_java" "$newest" $kind "$server"
-		fi
+		run "$build_java" "$newest" $kind "$server"
 	done
 done
 exit $failed

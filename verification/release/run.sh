@@ -1,0 +1,43 @@
+#!/usr/bin/env bash
+# Stages the release artifacts in target/staging. Then builds the application in this directory against them, with Maven
+# and with Gradle, and runs both builds on a real server.
+#
+# Usage:
+#   verification/release/run.sh [Maven option for the staging build]...
+#
+# Environment:
+#   GRADLE         the Gradle executable (default: gradle)
+#   REDIS_SERVER   the server executable (default: redis-server)
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+root=$PWD
+
+rm -rf target/staging
+./mvnw -ntp -q deploy -Prelease -DskipTests -Dmaven.install.skip -pl redlock-spring-boot-starter -am "$@"
+version=$(basename target/staging/io/github/redlock/redlock-spring-boot-starter/*/)
+
+cd verification/release
+rm -rf target
+mkdir -p target/repository
+port=$((20000 + RANDOM % 10000))
+"${REDIS_SERVER:-redis-server}" --bind 127.0.0.1 --port $port --save "" --dir target > target/server.log &
+server=$!
+trap 'kill $server' EXIT
+
+# run <application command>...
+run() {
+	"$@" --redlock.nodes=127.0.0.1:$port --redlock.wait-time=10s > target/application.log 2>&1 || true
+	grep -F "Locked [order:42] with version $version" target/application.log || {
+		cat target/application.log
+		return 1
+	}
+}
+
+# Maven prefers its local repository to a remote one, so a private local repository must hide any installed copy.
+cp -r "$root/target/staging/io" target/repository
+"$root/mvnw" -ntp -q package "-Dredlock.version=$version" "-Dmaven.repo.local=$PWD/target/repository" \
+	"-Dmaven.repo.local.tail=${MAVEN_REPOSITORY:-$HOME/.m2/repository}"
+run java -jar target/consumer-1.jar
+
+"${GRADLE:-gradle}" --quiet --no-daemon --project-cache-dir target/gradle-cache installDist "-PredlockVersion=$version"
+run target/gradle/install/consumer/bin/consumer
