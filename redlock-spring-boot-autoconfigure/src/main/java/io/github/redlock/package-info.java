@@ -1,3 +1,8 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
 /**
  * The programmatic API. {@link io.github.redlock.Redlock} acquires locks, and a
  * {@link io.github.redlock.LockHandle} represents an acquired lock.

@@ -1,3 +1,8 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
 /**
  * Health indicator and Actuator endpoint. The classes in this package are thread-safe and
  * require the corresponding optional Spring Boot modules. In the health details and

@@ -1,3 +1,8 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
 /**
  * Adapters for the {@code LockProvider} of ShedLock and the {@code LockRegistry} of
  * Spring Integration. ShedLock or Spring Integration must be on the classpath only if you

@@ -1,3 +1,8 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
 /**
  * Annotations that run methods of Spring beans under a distributed lock:
  * {@link io.github.redlock.annotation.DistributedLock} for general use and

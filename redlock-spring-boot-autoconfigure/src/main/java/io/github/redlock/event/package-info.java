@@ -1,3 +1,8 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
 /**
  * Events that report changes to locks, nodes and the quorum. Receive these events with an
  * {@code @EventListener} method or a {@link io.github.redlock.RedlockListener}.

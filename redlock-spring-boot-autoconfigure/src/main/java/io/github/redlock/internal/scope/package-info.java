@@ -1,3 +1,8 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
 /**
  * Holds locks around work. Annotated methods, callbacks and {@code Lock} objects all use
  * a {@link io.github.redlock.internal.scope.LockScope}, which provides reentrancy, the

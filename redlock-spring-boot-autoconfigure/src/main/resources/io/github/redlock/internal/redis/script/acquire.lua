@@ -1,3 +1,6 @@
+-- Copyright 2026 the original author or authors.
+-- SPDX-License-Identifier: Apache-2.0
+
 -- Part of the LOCK script (see LockScript.java for all files). It follows owner.lua. It uses:
 --   request.lua: keys, firstCounter, resources, permits, waiter, firstToken, lastToken, commands
 --   holders.lua: callIfTypeMatches, readLock, conflicts, isIndexTaken, remainingTtl, hold

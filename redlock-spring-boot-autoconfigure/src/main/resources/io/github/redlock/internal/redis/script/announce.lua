@@ -1,3 +1,6 @@
+-- Copyright 2026 the original author or authors.
+-- SPDX-License-Identifier: Apache-2.0
+
 -- This file is a complete script.
 --
 -- Replace the heartbeat record of one application instance, and return the records of all instances.

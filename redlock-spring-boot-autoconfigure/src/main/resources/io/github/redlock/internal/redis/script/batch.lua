@@ -1,3 +1,6 @@
+-- Copyright 2026 the original author or authors.
+-- SPDX-License-Identifier: Apache-2.0
+
 -- Part of the LOCK script (see LockScript.java for all files). It follows uncontended.lua. It uses:
 --   uncontended.lua: GRANTED, fastPaths
 --

@@ -1,3 +1,6 @@
+-- Copyright 2026 the original author or authors.
+-- SPDX-License-Identifier: Apache-2.0
+
 -- This file is a complete script.
 --
 -- Set a fencing counter to the given token, unless the counter already has the same or a higher value.

@@ -1,3 +1,6 @@
+-- Copyright 2026 the original author or authors.
+-- SPDX-License-Identifier: Apache-2.0
+
 -- Part of the LOCK script (see LockScript.java for all files). It follows request.lua. It uses:
 --   request.lua: keys, firstCounter, value, ttl, permits, index, member, lastToken
 --

@@ -1,3 +1,6 @@
+-- Copyright 2026 the original author or authors.
+-- SPDX-License-Identifier: Apache-2.0
+
 -- This file is a complete script.
 --
 -- List the masters of a Redis Cluster. The client asks the server for this list, because the cluster topology that the

@@ -1,3 +1,6 @@
+-- Copyright 2026 the original author or authors.
+-- SPDX-License-Identifier: Apache-2.0
+
 -- Part of the LOCK and INSPECT scripts (see LockScript.java for all files). It uses no other file.
 --
 -- Extract the owner label from a lock value, which has the form "[<owner>:]<32 random hex digits>". Return an empty

@@ -1,3 +1,6 @@
+-- Copyright 2026 the original author or authors.
+-- SPDX-License-Identifier: Apache-2.0
+
 -- This file is a complete script.
 --
 -- Check that the node can run the commands that are needed for exclusive locks, queues and fencing counters.

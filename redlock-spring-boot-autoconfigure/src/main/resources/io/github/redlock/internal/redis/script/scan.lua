@@ -1,3 +1,6 @@
+-- Copyright 2026 the original author or authors.
+-- SPDX-License-Identifier: Apache-2.0
+
 -- This file is a complete script.
 --
 -- Return one page of matching key names from the server that runs this script.
