@@ -224,6 +224,9 @@
 					<version>3.5.0</version>
 					<configuration>
 						<archive>
+							<manifest>
+								<addDefaultImplementationEntries>true</addDefaultImplementationEntries>
+							</manifest>
 							<manifestEntries>
 								<Automatic-Module-Name>${redlock.module}</Automatic-Module-Name>
 							</manifestEntries>
