@@ -28,6 +28,7 @@ servers=$(realpath -m "${SERVERS:-../../target/servers}")
 maven=(../../mvnw -Dmaven.repo.local="$PWD/target/repository"
 	-Dmaven.repo.local.tail="${MAVEN_REPOSITORY:-$HOME/.m2/repository}")
 failed=0
+matched=0
 
 mkdir -p target/logs
 table=target/table.md
@@ -44,9 +45,12 @@ is_documented() {
 run() {
 	local home=$1 boot=$2 kind=$3 server=$4
 	shift 4
-	local label="$boot java-$(basename "$home") $kind ${server:+$(basename "$(dirname "$server")")} $*"
+	local label
+	label="$boot java-$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$home/release") $kind"
+	label+=" ${server:+$(basename "$(dirname "$server")")} $*"
 	[[ $label =~ $filter ]] || return 0
 	echo "$label" >&2
+	matched=1
 	local log="$PWD/target/logs/${label//[^A-Za-z0-9.-]/_}.log" versions=$PWD/target/versions
 	rm -f "$versions"
 	local options=("-Dspring-boot.version=$boot" "-DargLine=-Dversions.file=$versions${server:+ -Dredis.server=$server}")
@@ -57,7 +61,10 @@ run() {
 	local result=passed
 	JAVA_HOME=$home "${maven[@]}" "${options[@]}" "$@" test > "$log" 2>&1 || result="FAILED, see $log"
 	[[ $result != passed ]] || is_documented "$versions" || result="FAILED, not listed on the compatibility page"
-	[[ $result == passed ]] || failed=1
+	if [[ $result != passed ]]; then
+		failed=1
+		grep -a -A 10 '^\[ERROR\]' "$log" | tail -n 200 >&2 || true
+	fi
 	local count
 	count=$(sed -nE 's/^\[[A-Z]+\] Tests run: ([0-9]+),.*Skipped: ([0-9]+)$/\1 \2/p' "$log" |
 		awk '{ run += $1; skipped += $2 } END { printf "%d%s", run, skipped ? " (" skipped " skipped)" : "" }')
@@ -83,4 +90,8 @@ for kind in full nodes; do
 		run "$build_java" "$newest" $kind "$server"
 	done
 done
+if (( !matched )); then
+	echo "No row matches '$filter'." >&2
+	exit 1
+fi
 exit $failed

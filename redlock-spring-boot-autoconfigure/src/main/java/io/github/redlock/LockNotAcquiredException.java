@@ -129,7 +129,10 @@ public class LockNotAcquiredException extends RedlockException {
 		 */
 		HELD,
 
-		/** Too few nodes responded. The resource may be free. */
+		/**
+		 * Too few nodes responded, this instance has overloaded them, or no quorum
+		 * accepted a fencing token. The resource may be free.
+		 */
 		NO_QUORUM,
 
 		/**

@@ -302,7 +302,9 @@ public final class LockOptions {
 
 		/**
 		 * Set the maximum time to wait for the lock. A wait time takes precedence over
-		 * the retry count.
+		 * the retry count. If simultaneous callers split the votes for a free resource,
+		 * they retry for about 50ms even with a wait time of zero, so that one of them
+		 * wins.
 		 * @param waitTime zero (do not wait) or more; defaults to
 		 * {@code redlock.wait-time}, which is not set by default
 		 * @return this builder

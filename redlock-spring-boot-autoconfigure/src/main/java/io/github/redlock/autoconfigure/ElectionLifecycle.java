@@ -33,8 +33,6 @@ import org.springframework.context.event.SmartApplicationListener;
  */
 final class ElectionLifecycle implements SmartLifecycle, SmartApplicationListener {
 
-	static final String BEAN_NAME = "redlockElectionLifecycle";
-
 	private final ConfigurableApplicationContext context;
 
 	private final RedlockFactory factory;
@@ -79,13 +77,7 @@ final class ElectionLifecycle implements SmartLifecycle, SmartApplicationListene
 	public void start() {
 		this.running = true;
 		this.factory.deferElections(false);
-		// Within the last phase, a bean is stopped before the beans that it depends on.
-		ConfigurableListableBeanFactory beans = this.context.getBeanFactory();
-		for (String other : beans.getBeanNamesForType(Lifecycle.class, false, false)) {
-			if (!other.equals(BEAN_NAME) && !beans.isFactoryBean(other)) {
-				beans.registerDependentBean(other, BEAN_NAME);
-			}
-		}
+		FirstToStop.register(this.context.getBeanFactory());
 		if (!this.awaitingReadiness) {
 			startElections();
 		}
@@ -148,6 +140,40 @@ final class ElectionLifecycle implements SmartLifecycle, SmartApplicationListene
 	@Override
 	public boolean supportsAsyncExecution() {
 		return false;
+	}
+
+	/**
+	 * Stops the elections before the other beans of the last phase, by depending on those
+	 * beans. This is a separate bean without state, because Spring also destroys a bean
+	 * if the application removes one of its dependencies.
+	 */
+	record FirstToStop(ElectionLifecycle elections) implements SmartLifecycle {
+
+		static final String BEAN_NAME = "redlockElectionStop";
+
+		static void register(ConfigurableListableBeanFactory beans) {
+			for (String other : beans.getBeanNamesForType(Lifecycle.class, false, false)) {
+				if (!other.equals(BEAN_NAME) && !beans.isFactoryBean(other)) {
+					beans.registerDependentBean(other, BEAN_NAME);
+				}
+			}
+		}
+
+		@Override
+		public void start() {
+			// The context starts the ElectionLifecycle bean itself.
+		}
+
+		@Override
+		public void stop() {
+			this.elections.stop();
+		}
+
+		@Override
+		public boolean isRunning() {
+			return this.elections.isRunning();
+		}
+
 	}
 
 }

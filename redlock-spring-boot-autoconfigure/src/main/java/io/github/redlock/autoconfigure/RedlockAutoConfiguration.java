@@ -79,9 +79,14 @@ public final class RedlockAutoConfiguration {
 		return new RedlockLifecycle(context, redlockFactory);
 	}
 
-	@Bean(ElectionLifecycle.BEAN_NAME)
+	@Bean
 	ElectionLifecycle redlockElectionLifecycle(ConfigurableApplicationContext context, RedlockFactory redlockFactory) {
 		return new ElectionLifecycle(context, redlockFactory);
+	}
+
+	@Bean(ElectionLifecycle.FirstToStop.BEAN_NAME)
+	ElectionLifecycle.FirstToStop redlockElectionStop(ElectionLifecycle redlockElectionLifecycle) {
+		return new ElectionLifecycle.FirstToStop(redlockElectionLifecycle);
 	}
 
 	/**

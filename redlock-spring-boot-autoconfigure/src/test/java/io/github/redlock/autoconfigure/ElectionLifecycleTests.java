@@ -33,6 +33,7 @@ import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.support.GenericApplicationContext;
@@ -141,6 +142,19 @@ class ElectionLifecycleTests {
 			context.start();
 			awaitSteps("elected", "revoked", "stopped", "elected");
 		}
+	}
+
+	@Test
+	void electionStartsAfterRunnerHasRemovedAnotherLifecycleBean() {
+		ConfigurableApplicationContext context = run((beans) -> {
+			addElection(beans);
+			beans.registerBean("temporary", Lifecycle.class, () -> mock(Lifecycle.class));
+			beans.registerBean(ApplicationRunner.class, () -> (arguments) -> beans.removeBeanDefinition("temporary"));
+		});
+		try (context) {
+			awaitSteps("elected");
+		}
+		awaitSteps("elected", "revoked");
 	}
 
 	@Test

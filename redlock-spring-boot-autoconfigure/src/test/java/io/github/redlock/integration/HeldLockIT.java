@@ -24,6 +24,7 @@ import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.RedisServer;
 import io.github.redlock.support.TcpProxy;
+import io.github.redlock.support.Votes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -85,8 +86,9 @@ class HeldLockIT {
 		RedisLockNodes nodes = this.opened.add(TestConnections.nodes("redlock:"));
 		nodes.add(TestConnections.named("node"), TestConnections.to(this.server.port()));
 		LockNode node = nodes.nodes().get(0);
-		Function<String, Vote> repair = (
-				value) -> node.ask(LockCommand.REPAIR, new LockRequest(List.of("a"), value, lock.ttl(), 1)).join();
+		Function<String, Vote> repair = (value) -> Votes
+			.ask(node, LockCommand.REPAIR, new LockRequest(List.of("a"), value, lock.ttl(), 1))
+			.join();
 		assertThat(repair.apply(lock.value())).isInstanceOf(Vote.Held.class);
 		assertThat(repair.apply("another holder")).isEqualTo(Vote.Granted.INSTANCE);
 	}
@@ -105,10 +107,10 @@ class HeldLockIT {
 		RedisLockNodes nodes = this.opened.add(TestConnections.nodes("redlock:"));
 		nodes.add(TestConnections.named("node"), TestConnections.to(this.proxy.port()));
 		LockNode node = nodes.nodes().get(0);
-		await().until(() -> node.ask(LockCommand.PROBE, LockRequest.NOTHING).join() instanceof Vote.Granted);
+		await().until(() -> Votes.ask(node, LockCommand.PROBE, LockRequest.NOTHING).join() instanceof Vote.Granted);
 		this.proxy.swallow();
 		await().atMost(Duration.ofSeconds(30)).until(() -> !this.administrator.clientList().contains("user=default"));
-		assertThat(node.ask(LockCommand.PROBE, LockRequest.NOTHING).join()).isInstanceOf(Vote.Granted.class);
+		assertThat(Votes.ask(node, LockCommand.PROBE, LockRequest.NOTHING).join()).isInstanceOf(Vote.Granted.class);
 	}
 
 }

@@ -24,6 +24,7 @@ import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.RedisSentinel;
 import io.github.redlock.support.RedisServer;
+import io.github.redlock.support.Votes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -106,8 +107,8 @@ class MinimalPermissionsIT {
 				nodes.add(TestConnections.named("node"),
 						TestConnections.to(server.port(), "locker", "secret", 0, null));
 				// The first use of a script sends its source, so it needs no EVALSHA.
-				nodes.nodes().get(0).ask(LockCommand.PROBE, LockRequest.NOTHING).get();
-				assertThat(nodes.nodes().get(0).ask(LockCommand.PROBE, LockRequest.NOTHING).get())
+				Votes.ask(nodes.nodes().get(0), LockCommand.PROBE, LockRequest.NOTHING).get();
+				assertThat(Votes.ask(nodes.nodes().get(0), LockCommand.PROBE, LockRequest.NOTHING).get())
 					.as("without %s", permission)
 					.isInstanceOf(Vote.Failed.class);
 			}

@@ -352,7 +352,7 @@ public class FakeLockNode implements LockNode, NotificationSource {
 	}
 
 	private CompletionStage<Vote> submit(String description, LockCommand command, LockRequest request) {
-		return submit(description, () -> this.scripts.ask(command, request));
+		return submit(description, () -> Votes.ask(this.scripts, command, request));
 	}
 
 	private CompletionStage<Vote> submit(String description, Supplier<CompletionStage<Vote>> command) {

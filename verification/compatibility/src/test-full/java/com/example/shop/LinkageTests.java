@@ -49,6 +49,8 @@ class LinkageTests {
 
 	private static boolean isExpected(String className) {
 		return LIBRARIES.stream().anyMatch(className::startsWith)
+				// The library uses this class of Jedis 7.2 only if it is given an instance.
+				&& !(className.equals("redis/clients/jedis/RedisClient") && SpringBootVersion.getVersion().matches("(3|4\\.0)\\..*"))
 				// On Spring Boot 3, skip the Spring Boot 4 health API and the
 				// DistributedLock interface of Spring Integration 7. Those types do not
 				// exist in the older versions.

@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Assembles a {@link DefaultRedlock} from nodes of any kind. Applications use
- * {@link io.github.redlock.Redlock#builder()} instead. That builder documents and
- * validates the settings. Not thread-safe.
+ * {@link io.github.redlock.Redlock#builder()} instead. That builder documents the
+ * settings. Not thread-safe.
  */
 public final class RedlockAssembler {
 

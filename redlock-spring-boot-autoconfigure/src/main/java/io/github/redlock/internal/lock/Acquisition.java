@@ -313,9 +313,13 @@ final class Acquisition implements Awaiter.Operation, WaitQueue.Waiter, ActiveLo
 
 	private void onRejected(Attempt attempt, long now) {
 		this.backoff.quorumResponded();
-		if (this.splitVote.resolve(attempt.firstRound, now) == Decision.AWAIT_VOTES) {
+		Decision grace = this.splitVote.resolve(attempt.firstRound, now);
+		if (grace == Decision.AWAIT_VOTES) {
 			this.wakeup.at(this.splitVote.graceEnd());
 			return;
+		}
+		if (grace == Decision.EXTEND_WAIT) {
+			this.backoff.extendTo(this.splitVote.graceNanos());
 		}
 		attempt.token.learnCounters();
 		boolean correctable = attempt.isCorrectable();

@@ -47,7 +47,7 @@ final class SplitVote {
 		this.commandTimeout = commandTimeout;
 	}
 
-	/** Examine a rejected attempt, and extend the caller's wait if the vote was split. */
+	/** Decide whether a rejected attempt entitles the caller to the grace period. */
 	Decision resolve(VotingRound rejected, long now) {
 		if (this.graceNanos == 0) {
 			// A longer time than the command timeout includes the time to connect.
@@ -60,10 +60,13 @@ final class SplitVote {
 		// Check for missing votes first, because a vote can arrive at any time.
 		boolean complete = rejected.isComplete();
 		if (rejected.countEligible() > 0) {
-			this.backoff.extendTo(this.graceNanos);
-			return Decision.WAIT_EXTENDED;
+			return Decision.EXTEND_WAIT;
 		}
 		return complete ? Decision.NO_GRACE : Decision.AWAIT_VOTES;
+	}
+
+	long graceNanos() {
+		return this.graceNanos;
 	}
 
 	long graceEnd() {
@@ -89,7 +92,7 @@ final class SplitVote {
 		 * A node was free for this caller, which may now wait until the grace period
 		 * ends.
 		 */
-		WAIT_EXTENDED,
+		EXTEND_WAIT,
 
 		/** All votes so far are rejections, but a missing vote could show a split. */
 		AWAIT_VOTES

@@ -8,7 +8,6 @@ package io.github.redlock.internal.node;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * One independent voter in the quorum: a Redis server, a Sentinel-managed master or an
@@ -50,13 +49,6 @@ public interface LockNode extends AutoCloseable {
 	/** Return an {@link Inspectable} that reads the locks on this node. */
 	default Inspectable inspector() {
 		throw new UnsupportedOperationException("Node " + name() + " cannot be inspected");
-	}
-
-	/** Send a request and return its vote as a future. */
-	default CompletableFuture<Vote> ask(LockCommand command, LockRequest request) {
-		CompletableFuture<Vote> vote = new CompletableFuture<>();
-		send(command, request, vote::complete);
-		return vote;
 	}
 
 	/**

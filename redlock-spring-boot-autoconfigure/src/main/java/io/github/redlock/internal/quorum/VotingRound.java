@@ -26,6 +26,12 @@ import org.jspecify.annotations.Nullable;
  * records the vote and notifies the owner of the round. The {@link Owner} interprets the
  * votes. Votes that arrive after the outcome is known are still recorded for diagnostics.
  * <p>
+ * A round first {@linkplain #hasQuorumResponse() has a quorum response}, when a quorum
+ * has answered in any way. It is {@linkplain #isDecided() decided} when a quorum has set
+ * the keys or can no longer do so, and {@linkplain #isComplete() complete} when every
+ * node has voted. A release is {@linkplain #isSettled() settled} instead of decided,
+ * because it must also tell a lost lock from an outage.
+ * <p>
  * Thread-safe. The vote counts only increase, so once a method such as {@link #isWon()}
  * has returned {@code true}, it always returns {@code true}.
  */

@@ -38,6 +38,10 @@ public final class HeldLock {
 	@GuardedBy("this")
 	private final List<LockScope> users = new ArrayList<>(2);
 
+	/**
+	 * Whether a transaction has committed or has begun to commit under this lock. A
+	 * commit that fails can still have taken effect, so this flag is never reset.
+	 */
 	private volatile boolean committed;
 
 	private volatile boolean canceled;
@@ -222,7 +226,7 @@ public final class HeldLock {
 	static LockLostException afterCommit(LockLostException loss) {
 		return new LockLostException(loss.getResources(),
 				loss.getMessage()
-						+ ". A transaction has already committed under the lock, so a retry would repeat its work",
+						+ ". A transaction may have already committed under the lock, so a retry could repeat its work",
 				loss);
 	}
 

@@ -157,18 +157,25 @@ public final class LockScope {
 	 * Return whether this is the scope of a {@code Lock} that is not renewed.
 	 * Applications often let such a lock expire instead of unlocking it.
 	 */
-	boolean isLease() {
-		return this.tag != null && !this.claim.options().autoExtend().orElse(true);
+	boolean isUnrenewedLock() {
+		return belongsToLockObject() && !this.claim.options().autoExtend().orElse(true);
 	}
 
-	/** Return whether this is a {@linkplain #isLease() lease} that has expired. */
-	public boolean isExpiredLease() {
-		return isLease() && isExpiredLock();
+	private boolean belongsToLockObject() {
+		return this.tag != null;
+	}
+
+	/**
+	 * Return whether this is an {@linkplain #isUnrenewedLock() unrenewed lock} that has
+	 * expired.
+	 */
+	public boolean isExpiredUnrenewedLock() {
+		return isUnrenewedLock() && isExpiredLock();
 	}
 
 	/** Return whether this is the scope of a {@code Lock} that has ended as planned. */
 	boolean isExpiredLock() {
-		return this.tag != null && handle() instanceof Scopable lock && lock.hasExpired();
+		return belongsToLockObject() && handle() instanceof Scopable lock && lock.hasExpired();
 	}
 
 	/** Mark the work of this scope as ended, and return whether it was still running. */

@@ -140,7 +140,7 @@ public final class ThreadScopes {
 	public void bind(LockScope scope, Object tag) {
 		scope.tag(tag);
 		bind(scope);
-		if (scope.isLease() && !scope.isReentered()) {
+		if (scope.isUnrenewedLock() && !scope.isReentered()) {
 			Deque<List<String>> expired = EXPIRED.get();
 			String resource = scope.claim().resources().get(0);
 			scope.handle().lost().thenRun(() -> endExpiredLocks(resource, expired));

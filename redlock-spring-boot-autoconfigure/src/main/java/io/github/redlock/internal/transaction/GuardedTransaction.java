@@ -50,7 +50,7 @@ final class GuardedTransaction implements TransactionSynchronization {
 
 	private final TransactionLocks locks = new TransactionLocks();
 
-	private final TransactionSynchronization release = new Release();
+	private final TransactionSynchronization release = new ReleaseOnCompletion();
 
 	/** The database of the transaction, if it is known. */
 	private final @Nullable ManagedDatabase database;
@@ -117,12 +117,12 @@ final class GuardedTransaction implements TransactionSynchronization {
 	}
 
 	/**
-	 * Return the scopes whose work is running on this thread. A lease that has expired no
-	 * longer counts, because the application may never unlock it.
+	 * Return the scopes whose work is running on this thread. An unrenewed lock that has
+	 * expired no longer counts, because the application may never unlock it.
 	 */
 	private List<LockScope> runningScopes() {
 		List<LockScope> scopes = this.exempt ? List.of() : ThreadScopes.get().stack().scopes();
-		return scopes.isEmpty() ? scopes : scopes.stream().filter((scope) -> !scope.isExpiredLease()).toList();
+		return scopes.isEmpty() ? scopes : scopes.stream().filter((scope) -> !scope.isExpiredUnrenewedLock()).toList();
 	}
 
 	private List<LockScope> scopes() {
@@ -235,7 +235,7 @@ final class GuardedTransaction implements TransactionSynchronization {
 	}
 
 	/** Make the last check, directly before the commit is sent. */
-	void checkAndCommit() {
+	void checkBeforeCommit() {
 		this.fence.verifyOuterRows();
 		throwIfPresent(findObstacle());
 		markCommitted();
@@ -318,7 +318,7 @@ final class GuardedTransaction implements TransactionSynchronization {
 	}
 
 	/** Releases the locks, by default after the callbacks of the application. */
-	private final class Release implements TransactionSynchronization {
+	private final class ReleaseOnCompletion implements TransactionSynchronization {
 
 		@Override
 		public void afterCompletion(int status) {

@@ -159,7 +159,7 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 				if (!transaction.isReadOnly() && !transaction.isRollbackOnly() && flushesOnCommit()) {
 					((TransactionStatus) transaction).flush();
 				}
-				guarded.checkAndCommit();
+				guarded.checkBeforeCommit();
 				this.committing.put(transaction, guarded);
 			}
 		}
@@ -194,22 +194,22 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 			if (transaction == null) {
 				return invocation.proceed();
 			}
-			GuardedTransaction.throwIfPresent(rollBackIfNecessary(transaction));
+			GuardedTransaction.throwIfPresent(markRollbackOnlyIfNecessary(transaction));
 			Object result;
 			try {
 				result = invocation.proceed();
 			}
 			catch (Throwable ex) {
 				// The rollback rules may allow a commit for this exception.
-				RuntimeException obstacle = rollBackIfNecessary(transaction);
+				RuntimeException obstacle = markRollbackOnlyIfNecessary(transaction);
 				throw (obstacle != null && ex instanceof LockLostException) ? obstacle : ex;
 			}
-			GuardedTransaction.throwIfPresent(rollBackIfNecessary(transaction));
+			GuardedTransaction.throwIfPresent(markRollbackOnlyIfNecessary(transaction));
 			return result;
 		}
 
 		/** Mark the transaction as rollback-only if it cannot commit, and return why. */
-		private static @Nullable RuntimeException rollBackIfNecessary(GuardedTransaction transaction) {
+		private static @Nullable RuntimeException markRollbackOnlyIfNecessary(GuardedTransaction transaction) {
 			RuntimeException obstacle = transaction.findRunningObstacle();
 			if (obstacle == null) {
 				return null;

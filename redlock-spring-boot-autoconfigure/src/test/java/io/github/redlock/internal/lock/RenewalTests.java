@@ -27,6 +27,7 @@ import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeCluster.Recorder;
 import io.github.redlock.support.FakeLockNode;
+import io.github.redlock.support.Votes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -319,8 +320,8 @@ class RenewalTests {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		lock.extend(ms(3000));
 		LockRequest late = new LockRequest(List.of("a"), lock.value(), ms(300), lock.fencingToken());
-		this.cluster.nodes().forEach((node) -> node.ask(LockCommand.EXTEND, late));
-		this.cluster.nodes().forEach((node) -> node.ask(LockCommand.ACQUIRE, late));
+		this.cluster.nodes().forEach((node) -> Votes.ask(node, LockCommand.EXTEND, late));
+		this.cluster.nodes().forEach((node) -> Votes.ask(node, LockCommand.ACQUIRE, late));
 		advance(ms(400));
 		assertThat(lock.isValid()).isTrue();
 		assertThat(this.cluster.client().tryAcquire("a", Duration.ZERO, TTL)).isEmpty();

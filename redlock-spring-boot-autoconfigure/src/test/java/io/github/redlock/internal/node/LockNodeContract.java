@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 
 import io.github.redlock.LockOptions;
 import io.github.redlock.support.FuzzInput;
+import io.github.redlock.support.Votes;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -56,19 +57,19 @@ public abstract class LockNodeContract {
 	}
 
 	private Vote acquire(LockRequest request) {
-		return await(node().ask(LockCommand.ACQUIRE, request));
+		return await(Votes.ask(node(), LockCommand.ACQUIRE, request));
 	}
 
 	private Vote extend(LockRequest request) {
-		return await(node().ask(LockCommand.EXTEND, request));
+		return await(Votes.ask(node(), LockCommand.EXTEND, request));
 	}
 
 	private Vote repair(LockRequest request) {
-		return await(node().ask(LockCommand.REPAIR, request));
+		return await(Votes.ask(node(), LockCommand.REPAIR, request));
 	}
 
 	private Vote release(LockRequest request) {
-		return await(node().ask(LockCommand.RELEASE, request));
+		return await(Votes.ask(node(), LockCommand.RELEASE, request));
 	}
 
 	private static void assertHeld(Vote vote, Duration remaining) {
@@ -78,7 +79,7 @@ public abstract class LockNodeContract {
 
 	@Test
 	void respondsToProbeWithGrantedVote() {
-		assertThat(await(node().ask(LockCommand.PROBE, LockRequest.NOTHING))).isInstanceOf(Vote.Granted.class);
+		assertThat(await(Votes.ask(node(), LockCommand.PROBE, LockRequest.NOTHING))).isInstanceOf(Vote.Granted.class);
 	}
 
 	@Test
@@ -332,10 +333,10 @@ public abstract class LockNodeContract {
 	void delayedReleaseSetsRequestedTtl() {
 		LockRequest request = request("v1", 100, "a", "b");
 		acquire(request);
-		assertThat(await(node().ask(LockCommand.RELEASE_LATER, request.withTtl(Duration.ofSeconds(5)))))
+		assertThat(await(Votes.ask(node(), LockCommand.RELEASE_LATER, request.withTtl(Duration.ofSeconds(5)))))
 			.isInstanceOf(Vote.Granted.class);
 		assertThat(ttlOf("a")).as("shorter than before").isBetween(Duration.ofSeconds(3), Duration.ofSeconds(5));
-		assertThat(await(node().ask(LockCommand.RELEASE_LATER, request.withTtl(Duration.ofHours(2)))))
+		assertThat(await(Votes.ask(node(), LockCommand.RELEASE_LATER, request.withTtl(Duration.ofHours(2)))))
 			.isInstanceOf(Vote.Granted.class);
 		assertThat(ttlOf("b")).as("longer than before").isGreaterThan(Duration.ofMinutes(119));
 		assertHeld(acquire(request("v2", 200, "a")), Duration.ofHours(2));
@@ -347,13 +348,13 @@ public abstract class LockNodeContract {
 		acquire(request("v1", 100, "a", "b"));
 		delete("a");
 		hold("a", "other-client", Duration.ofSeconds(30));
-		assertThat(await(
-				node().ask(LockCommand.RELEASE_LATER, request("v1", 100, "a", "b").withTtl(Duration.ofSeconds(5)))))
+		assertThat(await(Votes.ask(node(), LockCommand.RELEASE_LATER,
+				request("v1", 100, "a", "b").withTtl(Duration.ofSeconds(5)))))
 			.isInstanceOf(Vote.Missing.class);
 		assertThat(ttlOf("a")).isGreaterThan(Duration.ofSeconds(27));
 		assertThat(ttlOf("b")).isLessThanOrEqualTo(Duration.ofSeconds(5));
 		delete("b");
-		assertThat(await(node().ask(LockCommand.RELEASE_LATER, request("v1", 100, "b"))))
+		assertThat(await(Votes.ask(node(), LockCommand.RELEASE_LATER, request("v1", 100, "b"))))
 			.isInstanceOf(Vote.Missing.class);
 		assertThat(valueOf("b")).isNull();
 	}
@@ -388,8 +389,10 @@ public abstract class LockNodeContract {
 	@Test
 	void rollbackDeletesTheKeys() {
 		acquire(request("v1", 100, "a"));
-		assertThat(await(node().ask(LockCommand.ROLLBACK, request("v1", 100, "a")))).isEqualTo(Vote.Granted.INSTANCE);
-		assertThat(await(node().ask(LockCommand.ROLLBACK, request("v1", 100, "a")))).isInstanceOf(Vote.Missing.class);
+		assertThat(await(Votes.ask(node(), LockCommand.ROLLBACK, request("v1", 100, "a"))))
+			.isEqualTo(Vote.Granted.INSTANCE);
+		assertThat(await(Votes.ask(node(), LockCommand.ROLLBACK, request("v1", 100, "a"))))
+			.isInstanceOf(Vote.Missing.class);
 		assertThat(valueOf("a")).isNull();
 	}
 
@@ -413,8 +416,8 @@ public abstract class LockNodeContract {
 		CompletionStage<Vote> last = null;
 		for (int i = 0; i < 500; i++) {
 			LockRequest request = request("v" + i, 1000 + i, "a");
-			node().ask(LockCommand.ACQUIRE, request);
-			last = node().ask(LockCommand.RELEASE, request);
+			Votes.ask(node(), LockCommand.ACQUIRE, request);
+			last = Votes.ask(node(), LockCommand.RELEASE, request);
 		}
 		assertThat(await(last)).isInstanceOf(Vote.Granted.class);
 		assertThat(valueOf("a")).isNull();
@@ -471,7 +474,8 @@ public abstract class LockNodeContract {
 	void delayedReleaseKeepsPermitTaken() {
 		acquire(permit("v1", 1, 2));
 		acquire(permit("v2", 2, 2));
-		assertThat(await(node().ask(LockCommand.RELEASE_LATER, permit("v1", 1, 2).withTtl(Duration.ofSeconds(20)))))
+		assertThat(
+				await(Votes.ask(node(), LockCommand.RELEASE_LATER, permit("v1", 1, 2).withTtl(Duration.ofSeconds(20)))))
 			.isInstanceOf(Vote.Granted.class);
 		assertHeld(acquire(permit("v3", 2, 2)), Duration.ofSeconds(20));
 	}
@@ -552,7 +556,7 @@ public abstract class LockNodeContract {
 	void rollbackRestoresQueuePositionOfWaiter() {
 		enqueue(writer(1), writer(2));
 		acquire(writer(1));
-		await(node().ask(LockCommand.ROLLBACK, writer(1)));
+		await(Votes.ask(node(), LockCommand.ROLLBACK, writer(1)));
 		assertThat(acquire(writer(2))).isInstanceOf(Vote.Held.class);
 		release(writer(1));
 		assertThat(acquire(writer(2))).isInstanceOf(Vote.Granted.class);
@@ -610,7 +614,7 @@ public abstract class LockNodeContract {
 	}
 
 	private Vote swap(LockRequest request) {
-		return await(node().ask(LockCommand.SWAP, request));
+		return await(Votes.ask(node(), LockCommand.SWAP, request));
 	}
 
 	@Test

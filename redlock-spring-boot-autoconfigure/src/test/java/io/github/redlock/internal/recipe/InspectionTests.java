@@ -30,6 +30,7 @@ import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.FakeLockNode;
 import io.github.redlock.support.VirtualTime;
+import io.github.redlock.support.Votes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -92,8 +93,9 @@ class InspectionTests {
 	@Test
 	void ignoresKeysPresentOnlyOnMinorityOfNodes() {
 		for (int node = 0; node < 2; node++) {
-			this.nodes.get(node)
-				.ask(LockCommand.ACQUIRE, new LockRequest(List.of("a"), "value" + node, TTL, LockRequest.NO_TOKEN))
+			Votes
+				.ask(this.nodes.get(node), LockCommand.ACQUIRE,
+						new LockRequest(List.of("a"), "value" + node, TTL, LockRequest.NO_TOKEN))
 				.join();
 		}
 		assertThat(this.first.inspect("a")).isEmpty();

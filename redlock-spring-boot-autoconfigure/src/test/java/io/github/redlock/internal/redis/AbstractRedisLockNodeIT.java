@@ -19,6 +19,7 @@ import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.support.RedisServer;
+import io.github.redlock.support.Votes;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -133,15 +134,16 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 	void lateForcedReleaseDoesNotAffectNextHolder() {
 		RedisLockNode node = (RedisLockNode) node();
 		LockRequest first = new LockRequest(List.of("a"), "v1", TTL, 1);
-		await(node.ask(LockCommand.ACQUIRE, first));
+		await(Votes.ask(node, LockCommand.ACQUIRE, first));
 		// Run the acquire and release scripts once to cache them on the server. No later
 		// command then has to be resent because of an uncached script.
-		await(node.ask(LockCommand.RELEASE, new LockRequest(List.of("b"), "v0", TTL, 1)));
+		await(Votes.ask(node, LockCommand.RELEASE, new LockRequest(List.of("b"), "v0", TTL, 1)));
 		node.inspector().inspect("a").join();
 		server.freeze();
 		CompletableFuture<?> freed = forceRelease(node.inspector());
-		node.ask(LockCommand.RELEASE, first);
-		CompletableFuture<Vote> next = node.ask(LockCommand.ACQUIRE, new LockRequest(List.of("a"), "v2", TTL, 2));
+		Votes.ask(node, LockCommand.RELEASE, first);
+		CompletableFuture<Vote> next = Votes.ask(node, LockCommand.ACQUIRE,
+				new LockRequest(List.of("a"), "v2", TTL, 2));
 		server.thaw();
 		CompletableFuture.allOf(freed, next).join();
 		assertThat(valueOf("a")).isEqualTo("v2");
@@ -149,11 +151,11 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 
 	@Test
 	void doesNotValidateIdleConnectionBeforeSendingScript() {
-		await(node().ask(LockCommand.PROBE, LockRequest.NOTHING));
+		await(Votes.ask(node(), LockCommand.PROBE, LockRequest.NOTHING));
 		// Each poll follows an idle period. Some polls overlap the check for replicas.
 		Awaitility.await().pollInterval(Duration.ofMillis(300)).untilAsserted(() -> {
 			this.jedis.configResetStat();
-			await(node().ask(LockCommand.PROBE, LockRequest.NOTHING));
+			await(Votes.ask(node(), LockCommand.PROBE, LockRequest.NOTHING));
 			assertThat(this.jedis.info("commandstats")).contains("cmdstat_evalsha:calls=1,")
 				.doesNotContain("cmdstat_ping", "cmdstat_info");
 		});
@@ -161,16 +163,16 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 
 	@Test
 	void retriesOnNewConnectionWhenIdleConnectionWasClosed() {
-		await(node().ask(LockCommand.PROBE, LockRequest.NOTHING));
+		await(Votes.ask(node(), LockCommand.PROBE, LockRequest.NOTHING));
 		this.jedis.clientKill(new ClientKillParams().type(ClientType.NORMAL));
-		assertThat(await(node().ask(LockCommand.ACQUIRE, new LockRequest(List.of("a"), "v1", TTL, 1))))
+		assertThat(await(Votes.ask(node(), LockCommand.ACQUIRE, new LockRequest(List.of("a"), "v1", TTL, 1))))
 			.isInstanceOf(Vote.Granted.class);
 	}
 
 	@Test
 	void scriptErrorContainsServerMessage() {
 		this.jedis.set(new LockKeys("redlock:").fenceKey("a"), "text");
-		Vote vote = await(node().ask(LockCommand.ACQUIRE, new LockRequest(List.of("a"), "v1", TTL, 1)));
+		Vote vote = await(Votes.ask(node(), LockCommand.ACQUIRE, new LockRequest(List.of("a"), "v1", TTL, 1)));
 		assertThat(((Vote.Failed) vote).error()).hasMessageContaining("does not hold a fencing token");
 	}
 

@@ -27,6 +27,7 @@ import io.github.redlock.internal.node.Vote;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.RedisCluster;
 import io.github.redlock.support.RedisServer;
+import io.github.redlock.support.Votes;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -118,15 +119,15 @@ class DriverNodeIT {
 		flushScripts();
 		List<CompletionStage<Vote>> acquired = new ArrayList<>();
 		for (int i = 0; i < REQUESTS; i++) {
-			acquired.add(node.ask(LockCommand.ACQUIRE, request("a" + i)));
+			acquired.add(Votes.ask(node, LockCommand.ACQUIRE, request("a" + i)));
 		}
 		assertThat(votes(acquired)).allMatch(Vote.Granted.class::isInstance);
 		flushScripts();
 		List<CompletionStage<Vote>> released = new ArrayList<>();
 		List<CompletionStage<Vote>> extended = new ArrayList<>();
 		for (int i = 0; i < REQUESTS; i++) {
-			extended.add(node.ask(LockCommand.EXTEND, request("missing" + i)));
-			released.add(node.ask(LockCommand.RELEASE, request("a" + i)));
+			extended.add(Votes.ask(node, LockCommand.EXTEND, request("missing" + i)));
+			released.add(Votes.ask(node, LockCommand.RELEASE, request("a" + i)));
 		}
 		assertThat(votes(released)).allMatch(Vote.Granted.class::isInstance);
 		assertThat(votes(extended)).containsOnly(Vote.Missing.INSTANCE);
@@ -139,8 +140,8 @@ class DriverNodeIT {
 		flushScripts();
 		List<CompletionStage<Vote>> all = new ArrayList<>();
 		for (int i = 0; i < REQUESTS; i++) {
-			all.add(node.ask(LockCommand.ACQUIRE, request("b" + i)));
-			all.add(node.ask(LockCommand.RELEASE, request("b" + i)));
+			all.add(Votes.ask(node, LockCommand.ACQUIRE, request("b" + i)));
+			all.add(Votes.ask(node, LockCommand.RELEASE, request("b" + i)));
 		}
 		assertThat(votes(all)).allMatch(Vote.Granted.class::isInstance);
 	}
@@ -154,13 +155,13 @@ class DriverNodeIT {
 		assertThat(listener.next()).isEqualTo("subscribed");
 		LockNode other = node(driver);
 		for (String resource : List.of("c", "d")) {
-			votes(List.of(other.ask(LockCommand.ACQUIRE, request(resource))));
+			votes(List.of(Votes.ask(other, LockCommand.ACQUIRE, request(resource))));
 			LockRequest waiter = new LockRequest(List.of(resource), "waiter", Duration.ofMinutes(1),
 					LockRequest.NO_TOKEN, 1, 1, 0, new Ticket(42, "client", 1, Duration.ofMinutes(1)));
-			assertThat(waiting.ask(LockCommand.ACQUIRE, waiter).join()).isInstanceOf(Vote.Held.class);
-			votes(List.of(other.ask(LockCommand.RELEASE, request(resource))));
+			assertThat(Votes.ask(waiting, LockCommand.ACQUIRE, waiter).join()).isInstanceOf(Vote.Held.class);
+			votes(List.of(Votes.ask(other, LockCommand.RELEASE, request(resource))));
 			assertThat(listener.next()).isEqualTo("ticket 42");
-			waiting.ask(LockCommand.RELEASE, waiter).join();
+			Votes.ask(waiting, LockCommand.RELEASE, waiter).join();
 		}
 		subscription.cancel();
 		await().until(() -> subscriberCount() == 0);
@@ -202,13 +203,13 @@ class DriverNodeIT {
 		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", twoSeconds, twoSeconds, twoSeconds));
 		nodes.add("driver", factory, null);
 		LockNode node = nodes.nodes().get(0);
-		await().until(() -> node.ask(LockCommand.PROBE, LockRequest.NOTHING).join() instanceof Vote.Granted);
+		await().until(() -> Votes.ask(node, LockCommand.PROBE, LockRequest.NOTHING).join() instanceof Vote.Granted);
 		restarted.kill();
 		restarted.start();
 		// Make the application's connection reconnect first. The lock node then sees no
 		// connection error and must detect the restart without one.
 		await().ignoreExceptions().until(() -> new StringRedisTemplate(factory).opsForValue().get("redlock:g") == null);
-		assertThat(node.ask(LockCommand.ACQUIRE, request("g")).join()).isInstanceOfSatisfying(Vote.Failed.class,
+		assertThat(Votes.ask(node, LockCommand.ACQUIRE, request("g")).join()).isInstanceOfSatisfying(Vote.Failed.class,
 				(vote) -> assertThat(vote.reason()).isEqualTo(FailureReason.QUARANTINED));
 	}
 

@@ -16,6 +16,7 @@ import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
+import io.github.redlock.support.Votes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -34,8 +35,8 @@ class HandshakeTimeoutTests {
 			nodes.add(TestConnections.named("silent"),
 					TestConnections.to(listener.getLocalPort(), null, "secret", 0, null));
 			for (int i = 0; i < 2; i++) {
-				assertUnreachable(
-						nodes.nodes().get(0).ask(LockCommand.PROBE, LockRequest.NOTHING).get(20, TimeUnit.SECONDS));
+				assertUnreachable(Votes.ask(nodes.nodes().get(0), LockCommand.PROBE, LockRequest.NOTHING)
+					.get(20, TimeUnit.SECONDS));
 				acceptOne(listener);
 			}
 		}

@@ -19,6 +19,7 @@ import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.internal.redis.script.ScriptCall;
 import io.github.redlock.internal.redis.script.VoteCall;
+import io.github.redlock.support.Votes;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -75,7 +76,7 @@ class PipelineTests {
 		answer(acquisition);
 		add(LockCommand.EXTEND, "a");
 		assertThat(this.pipeline.canSend()).isFalse();
-		new ImmediateLockNode("another client", this.server).ask(LockCommand.EXTEND, request("other"));
+		Votes.ask(new ImmediateLockNode("another client", this.server), LockCommand.EXTEND, request("other"));
 		answer(release);
 		answer(nextBatch());
 		assertThat(this.votes).containsExactly(Vote.Missing.INSTANCE, GRANTED, GRANTED, Vote.Missing.INSTANCE);

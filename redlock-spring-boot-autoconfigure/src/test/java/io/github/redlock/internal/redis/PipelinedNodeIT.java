@@ -20,6 +20,7 @@ import io.github.redlock.internal.redis.driver.JedisDriverConnection;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.RedisServer;
 import io.github.redlock.support.TcpProxy;
+import io.github.redlock.support.Votes;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,7 +65,7 @@ class PipelinedNodeIT {
 		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", Duration.ZERO, TIMEOUT, TIMEOUT));
 		nodes.add("node", factory, null);
 		LockNode node = nodes.nodes().get(0);
-		assertThat(node.ask(LockCommand.RELEASE, request("unused")).join()).isEqualTo(Vote.Missing.INSTANCE);
+		assertThat(Votes.ask(node, LockCommand.RELEASE, request("unused")).join()).isEqualTo(Vote.Missing.INSTANCE);
 		return node;
 	}
 
@@ -79,11 +80,11 @@ class PipelinedNodeIT {
 	void overlappingReleasesAreConfirmedAlthoughTheirRepliesAreLost(Driver driver) {
 		LockNode node = connect(driver);
 		List<String> resources = List.of("a", "b", "c");
-		resources.forEach((resource) -> node.ask(LockCommand.ACQUIRE, request(resource)).join());
+		resources.forEach((resource) -> Votes.ask(node, LockCommand.ACQUIRE, request(resource)).join());
 		this.proxy.swallowReplies();
 		List<CompletableFuture<Vote>> votes = new ArrayList<>();
 		for (String resource : resources) {
-			votes.add(node.ask(LockCommand.RELEASE, request(resource)));
+			votes.add(Votes.ask(node, LockCommand.RELEASE, request(resource)));
 			await().until(() -> !this.administrator.exists("redlock:" + resource));
 		}
 		assertThat(votes).noneMatch(CompletableFuture::isDone);
@@ -95,10 +96,10 @@ class PipelinedNodeIT {
 	@EnumSource
 	void repeatedReleaseStillReportsDeletedKey(Driver driver) {
 		LockNode node = connect(driver);
-		node.ask(LockCommand.ACQUIRE, request("a")).join();
+		Votes.ask(node, LockCommand.ACQUIRE, request("a")).join();
 		this.administrator.del("redlock:a");
 		this.proxy.swallow();
-		CompletableFuture<Vote> vote = node.ask(LockCommand.RELEASE, request("a"));
+		CompletableFuture<Vote> vote = Votes.ask(node, LockCommand.RELEASE, request("a"));
 		this.proxy.cut();
 		assertThat(vote.join()).isEqualTo(Vote.Missing.INSTANCE);
 	}
@@ -108,12 +109,12 @@ class PipelinedNodeIT {
 	void recoversFromOutageThatBreaksItsSocket(Driver driver) {
 		LockNode node = connect(driver);
 		this.proxy.swallowReplies();
-		CompletableFuture<Vote> vote = node.ask(LockCommand.ACQUIRE, request("a"));
+		CompletableFuture<Vote> vote = Votes.ask(node, LockCommand.ACQUIRE, request("a"));
 		await().until(() -> this.administrator.exists("redlock:a"));
 		this.server.kill();
 		assertThat(vote).succeedsWithin(TIMEOUT).isInstanceOf(Vote.Failed.class);
 		this.server.start();
-		assertThat(node.ask(LockCommand.ACQUIRE, request("a"))).succeedsWithin(TIMEOUT)
+		assertThat(Votes.ask(node, LockCommand.ACQUIRE, request("a"))).succeedsWithin(TIMEOUT)
 			.isEqualTo(Vote.Granted.INSTANCE);
 	}
 
@@ -124,7 +125,8 @@ class PipelinedNodeIT {
 		LockNode node = connect(driver);
 		int requests = 20_000;
 		List<CompletableFuture<Vote>> votes = IntStream.range(0, requests)
-			.mapToObj((i) -> node.ask((i % 3 == 0) ? LockCommand.ACQUIRE : LockCommand.EXTEND, request("r" + i / 2)))
+			.mapToObj((i) -> Votes.ask(node, (i % 3 == 0) ? LockCommand.ACQUIRE : LockCommand.EXTEND,
+					request("r" + i / 2)))
 			.toList();
 		for (int i = 0; i < requests; i++) {
 			boolean held = i % 3 == 0 || i % 6 == 1;
@@ -140,7 +142,7 @@ class PipelinedNodeIT {
 		LockNode node = connect(driver);
 		this.server.permit("resetkeys", "~redlock:[^x]*");
 		List<CompletableFuture<Vote>> votes = IntStream.range(0, 1000)
-			.mapToObj((i) -> node.ask(LockCommand.ACQUIRE, request(((i % 10 == 5) ? "x" : "r") + i)))
+			.mapToObj((i) -> Votes.ask(node, LockCommand.ACQUIRE, request(((i % 10 == 5) ? "x" : "r") + i)))
 			.toList();
 		for (int i = 0; i < votes.size(); i++) {
 			assertThat(votes.get(i).join()).isInstanceOf((i % 10 == 5) ? Vote.Failed.class : Vote.Granted.class);

@@ -18,6 +18,7 @@ import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.support.RedisServer;
+import io.github.redlock.support.Votes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,11 +43,11 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 
 	@Test
 	void resendsScriptAfterScriptFlush() {
-		assertThat(await(node().ask(LockCommand.ACQUIRE, request("v1", "a")))).isInstanceOf(Vote.Granted.class);
+		assertThat(await(Votes.ask(node(), LockCommand.ACQUIRE, request("v1", "a")))).isInstanceOf(Vote.Granted.class);
 		this.jedis.scriptFlush();
-		assertThat(await(node().ask(LockCommand.EXTEND, request("v1", "a")))).isInstanceOf(Vote.Granted.class);
+		assertThat(await(Votes.ask(node(), LockCommand.EXTEND, request("v1", "a")))).isInstanceOf(Vote.Granted.class);
 		this.jedis.scriptFlush();
-		assertThat(await(node().ask(LockCommand.RELEASE, request("v1", "a")))).isInstanceOf(Vote.Granted.class);
+		assertThat(await(Votes.ask(node(), LockCommand.RELEASE, request("v1", "a")))).isInstanceOf(Vote.Granted.class);
 		assertThat(valueOf("a")).isNull();
 	}
 
@@ -57,13 +58,13 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 	 */
 	@Test
 	void resentAcquisitionRunsBeforeItsRelease() {
-		await(node().ask(LockCommand.RELEASE, request("v0", "warm-up")));
+		await(Votes.ask(node(), LockCommand.RELEASE, request("v0", "warm-up")));
 		this.jedis.scriptFlush();
-		await(node().ask(LockCommand.RELEASE, request("v0", "warm-up")));
+		await(Votes.ask(node(), LockCommand.RELEASE, request("v0", "warm-up")));
 		server.freeze();
-		CompletionStage<Vote> blocker = node().ask(LockCommand.PROBE, LockRequest.NOTHING);
-		CompletionStage<Vote> acquisition = node().ask(LockCommand.ACQUIRE, request("v1", "a"));
-		CompletionStage<Vote> release = node().ask(LockCommand.RELEASE, request("v1", "a"));
+		CompletionStage<Vote> blocker = Votes.ask(node(), LockCommand.PROBE, LockRequest.NOTHING);
+		CompletionStage<Vote> acquisition = Votes.ask(node(), LockCommand.ACQUIRE, request("v1", "a"));
+		CompletionStage<Vote> release = Votes.ask(node(), LockCommand.RELEASE, request("v1", "a"));
 		server.thaw();
 		await(blocker);
 		assertThat(await(acquisition)).isInstanceOf(Vote.Granted.class);
@@ -78,13 +79,13 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 				Duration.ofSeconds(5));
 		ownNodes.add(TestConnections.named("own"), TestConnections.to(own.port()));
 		LockNode node = ownNodes.nodes().get(0);
-		assertThat(await(node.ask(LockCommand.PROBE, LockRequest.NOTHING))).isInstanceOf(Vote.Granted.class);
+		assertThat(await(Votes.ask(node, LockCommand.PROBE, LockRequest.NOTHING))).isInstanceOf(Vote.Granted.class);
 		own.kill();
-		Vote broken = await(node.ask(LockCommand.ACQUIRE, request("v1", "a")));
+		Vote broken = await(Votes.ask(node, LockCommand.ACQUIRE, request("v1", "a")));
 		assertThat(broken).isInstanceOf(Vote.Failed.class);
 		assertThat(((Vote.Failed) broken).reason()).isEqualTo(FailureReason.UNREACHABLE);
 		own.start();
-		assertThat(await(node.ask(LockCommand.ACQUIRE, request("v1", "a")))).isInstanceOf(Vote.Granted.class);
+		assertThat(await(Votes.ask(node, LockCommand.ACQUIRE, request("v1", "a")))).isInstanceOf(Vote.Granted.class);
 		ownNodes.close();
 		own.close();
 	}
@@ -96,9 +97,9 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 				Duration.ofSeconds(5));
 		ownNodes.add(TestConnections.named("right"), TestConnections.to(own.port(), null, "secret", 3, null));
 		ownNodes.add(TestConnections.named("wrong"), TestConnections.to(own.port(), null, "guess", 0, null));
-		assertThat(await(ownNodes.nodes().get(0).ask(LockCommand.PROBE, LockRequest.NOTHING)))
+		assertThat(await(Votes.ask(ownNodes.nodes().get(0), LockCommand.PROBE, LockRequest.NOTHING)))
 			.isInstanceOf(Vote.Granted.class);
-		Vote wrong = await(ownNodes.nodes().get(1).ask(LockCommand.PROBE, LockRequest.NOTHING));
+		Vote wrong = await(Votes.ask(ownNodes.nodes().get(1), LockCommand.PROBE, LockRequest.NOTHING));
 		assertThat(wrong).isInstanceOf(Vote.Failed.class);
 		assertThat(((Vote.Failed) wrong).reason()).isEqualTo(FailureReason.UNHEALTHY);
 		assertThat(((Vote.Failed) wrong).error()).hasStackTraceContaining("WRONGPASS");
@@ -109,18 +110,18 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 	@Test
 	void treatsKeyOfAnotherTypeAsHeldByAnotherClient() {
 		LockRequest both = new LockRequest(List.of("a", "b"), "v1", TTL, 100);
-		assertThat(await(node().ask(LockCommand.ACQUIRE, both))).isInstanceOf(Vote.Granted.class);
+		assertThat(await(Votes.ask(node(), LockCommand.ACQUIRE, both))).isInstanceOf(Vote.Granted.class);
 		this.jedis.del("redlock:a");
 		this.jedis.hset("redlock:a", "field", "value");
 		Vote.Held held = new Vote.Held(Vote.Held.WITHOUT_EXPIRY, 0, "", "");
-		assertThat(await(node().ask(LockCommand.ACQUIRE, request("v2", "a")))).isEqualTo(held);
-		assertThat(
-				await(node().ask(LockCommand.ACQUIRE, new LockRequest(List.of("a"), "v2", TTL, LockRequest.NO_TOKEN))))
+		assertThat(await(Votes.ask(node(), LockCommand.ACQUIRE, request("v2", "a")))).isEqualTo(held);
+		assertThat(await(
+				Votes.ask(node(), LockCommand.ACQUIRE, new LockRequest(List.of("a"), "v2", TTL, LockRequest.NO_TOKEN))))
 			.isEqualTo(held);
-		assertThat(await(node().ask(LockCommand.EXTEND, both))).isEqualTo(held);
-		assertThat(await(node().ask(LockCommand.REPAIR, both))).isEqualTo(held);
-		assertThat(await(node().ask(LockCommand.RELEASE_LATER, both))).isInstanceOf(Vote.Missing.class);
-		assertThat(await(node().ask(LockCommand.RELEASE, both))).isInstanceOf(Vote.Missing.class);
+		assertThat(await(Votes.ask(node(), LockCommand.EXTEND, both))).isEqualTo(held);
+		assertThat(await(Votes.ask(node(), LockCommand.REPAIR, both))).isEqualTo(held);
+		assertThat(await(Votes.ask(node(), LockCommand.RELEASE_LATER, both))).isInstanceOf(Vote.Missing.class);
+		assertThat(await(Votes.ask(node(), LockCommand.RELEASE, both))).isInstanceOf(Vote.Missing.class);
 		assertThat(valueOf("b")).isNull();
 		assertThat(this.jedis.hget("redlock:a", "field")).isEqualTo("value");
 	}
@@ -135,7 +136,7 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 		else {
 			this.jedis.zadd(key, Double.parseDouble(fence), "t");
 		}
-		Vote vote = await(node().ask(LockCommand.ACQUIRE, request("v1", "a")));
+		Vote vote = await(Votes.ask(node(), LockCommand.ACQUIRE, request("v1", "a")));
 		assertThat(vote).isInstanceOf(Vote.Failed.class);
 		assertThat(((Vote.Failed) vote).error()).hasStackTraceContaining(key);
 		assertThat(valueOf("a")).isNull();
@@ -146,14 +147,14 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 		String key = new LockKeys("redlock:").fenceKey("a");
 		this.jedis.zadd(key, -5, "t");
 		LockRequest request = request("v1", "a");
-		assertThat(await(node().ask(LockCommand.ACQUIRE, request))).isEqualTo(Vote.Granted.INSTANCE);
+		assertThat(await(Votes.ask(node(), LockCommand.ACQUIRE, request))).isEqualTo(Vote.Granted.INSTANCE);
 		assertThat(this.jedis.zscore(key, "t")).isEqualTo(request.token());
 	}
 
 	@Test
 	void treatsKeyWithoutTtlAsHeldIndefinitely() {
 		this.jedis.set("redlock:a", "other-client");
-		Vote vote = await(node().ask(LockCommand.ACQUIRE, request("v1", "a")));
+		Vote vote = await(Votes.ask(node(), LockCommand.ACQUIRE, request("v1", "a")));
 		assertThat(vote).isInstanceOf(Vote.Held.class);
 		assertThat(((Vote.Held) vote).remaining()).isEqualTo(Vote.Held.WITHOUT_EXPIRY);
 		assertThat(vote.toResult("n", Duration.ZERO, NodeResult.Status.GRANTED))
@@ -162,8 +163,8 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 
 	@Test
 	void closeSendsQueuedRequests() {
-		assertThat(await(node().ask(LockCommand.ACQUIRE, request("v1", "a")))).isInstanceOf(Vote.Granted.class);
-		CompletionStage<Vote> release = node().ask(LockCommand.RELEASE, request("v1", "a"));
+		assertThat(await(Votes.ask(node(), LockCommand.ACQUIRE, request("v1", "a")))).isInstanceOf(Vote.Granted.class);
+		CompletionStage<Vote> release = Votes.ask(node(), LockCommand.RELEASE, request("v1", "a"));
 		node().close();
 		assertThat(await(release)).isInstanceOf(Vote.Granted.class);
 		assertThat(valueOf("a")).isNull();
@@ -172,17 +173,17 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 	@Test
 	void failsRequestsAfterClose() {
 		node().close();
-		Vote vote = await(node().ask(LockCommand.ACQUIRE, request("v1", "a")));
+		Vote vote = await(Votes.ask(node(), LockCommand.ACQUIRE, request("v1", "a")));
 		assertThat(vote).isInstanceOf(Vote.Failed.class);
 	}
 
 	@Test
 	void storesUnusualResourceNamesUnchanged() {
 		for (String resource : List.of("ключ", "a b\tc\n", "\u0000", "💰", "x".repeat(100_000), "a}b", "a{b")) {
-			assertThat(await(node().ask(LockCommand.ACQUIRE, request("v1", resource)))).as(resource)
+			assertThat(await(Votes.ask(node(), LockCommand.ACQUIRE, request("v1", resource)))).as(resource)
 				.isInstanceOf(Vote.Granted.class);
 			assertThat(valueOf(resource)).isEqualTo("v1");
-			assertThat(await(node().ask(LockCommand.RELEASE, request("v1", resource))))
+			assertThat(await(Votes.ask(node(), LockCommand.RELEASE, request("v1", resource))))
 				.isInstanceOf(Vote.Granted.class);
 		}
 	}

@@ -19,6 +19,7 @@ import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.RedisReplica;
 import io.github.redlock.support.RedisServer;
 import io.github.redlock.support.TcpProxy;
+import io.github.redlock.support.Votes;
 import io.lettuce.core.ReadFrom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -70,7 +71,7 @@ class ReplicatedNodeIT {
 	}
 
 	private static Vote ask(LockNode node, LockCommand command, String resource, Duration ttl) {
-		return node.ask(command, new LockRequest(List.of(resource), "value", ttl, LockRequest.NO_TOKEN)).join();
+		return Votes.ask(node, command, new LockRequest(List.of(resource), "value", ttl, LockRequest.NO_TOKEN)).join();
 	}
 
 	private static Vote ask(LockNode node, LockCommand command, String resource) {

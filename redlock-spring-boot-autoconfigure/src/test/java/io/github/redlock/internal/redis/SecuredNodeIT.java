@@ -28,6 +28,7 @@ import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.RedisServer;
 import io.github.redlock.support.TcpProxy;
 import io.github.redlock.support.TlsServers;
+import io.github.redlock.support.Votes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -82,7 +83,7 @@ class SecuredNodeIT {
 	}
 
 	private static Vote probe(LockNode node) {
-		return node.ask(LockCommand.PROBE, LockRequest.NOTHING).join();
+		return Votes.ask(node, LockCommand.PROBE, LockRequest.NOTHING).join();
 	}
 
 	@Test
@@ -242,8 +243,9 @@ class SecuredNodeIT {
 		try (Jedis jedis = server.connect()) {
 			jedis.aclSetUser("locker", "on", ">secret", "~other:*", "+@all");
 		}
-		Vote vote = node(server, "locker", "secret", null)
-			.ask(LockCommand.ACQUIRE, new LockRequest(List.of("a"), "v", Duration.ofSeconds(30), 1))
+		Vote vote = Votes
+			.ask(node(server, "locker", "secret", null), LockCommand.ACQUIRE,
+					new LockRequest(List.of("a"), "v", Duration.ofSeconds(30), 1))
 			.join();
 		assertThat(vote).isInstanceOf(Vote.Failed.class);
 		assertThat(((Vote.Failed) vote).reason()).isEqualTo(FailureReason.ERROR_REPLY);

@@ -17,6 +17,7 @@ import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.support.TlsServers;
+import io.github.redlock.support.Votes;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -59,12 +60,12 @@ class TlsLockNodeIT extends RedisLockNodeIT {
 	@Test
 	@Timeout(60)
 	void completesRequestBurstsOnOneConnection() throws Exception {
-		await(node().ask(LockCommand.PROBE, LockRequest.NOTHING));
+		await(Votes.ask(node(), LockCommand.PROBE, LockRequest.NOTHING));
 		for (int round = 0; round < 5; round++) {
 			server.freeze();
 			List<CompletionStage<Vote>> votes = new ArrayList<>();
 			for (int i = 0; i < 5000; i++) {
-				votes.add(node().ask(LockCommand.ACQUIRE, request(round + "-" + i)));
+				votes.add(Votes.ask(node(), LockCommand.ACQUIRE, request(round + "-" + i)));
 			}
 			server.thaw();
 			for (CompletionStage<Vote> vote : votes) {
@@ -77,11 +78,11 @@ class TlsLockNodeIT extends RedisLockNodeIT {
 	@Test
 	@Timeout(60)
 	void readsAllRepliesOfLargeBacklog() throws Exception {
-		await(node().ask(LockCommand.PROBE, LockRequest.NOTHING));
+		await(Votes.ask(node(), LockCommand.PROBE, LockRequest.NOTHING));
 		server.freeze();
 		List<CompletionStage<Vote>> votes = new ArrayList<>();
 		for (int i = 0; i < 50_000; i++) {
-			votes.add(node().ask(LockCommand.EXTEND, request("missing" + i)));
+			votes.add(Votes.ask(node(), LockCommand.EXTEND, request("missing" + i)));
 		}
 		server.thaw();
 		for (CompletionStage<Vote> vote : votes) {

@@ -221,7 +221,7 @@ class TransactionGuardTests {
 				write();
 				wipe();
 			}))
-			.withMessageContaining("has already committed")
+			.withMessageContaining("may have already committed")
 			.matches((ex) -> !ex.isRolledBack()));
 		assertThat(rows()).isOne();
 	}

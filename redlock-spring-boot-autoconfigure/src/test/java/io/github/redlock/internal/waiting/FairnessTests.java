@@ -25,6 +25,7 @@ import io.github.redlock.internal.node.Ticket;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeLockNode;
 import io.github.redlock.support.Permits;
+import io.github.redlock.support.Votes;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -161,7 +162,7 @@ class FairnessTests {
 		for (int index = 1; index <= 250; index++) {
 			LockRequest dead = new LockRequest(List.of("a"), "dead" + index, Duration.ofSeconds(1),
 					LockRequest.NO_TOKEN, 1, 300, index, null);
-			this.cluster.nodes().forEach((node) -> node.ask(LockCommand.ACQUIRE, dead));
+			this.cluster.nodes().forEach((node) -> Votes.ask(node, LockCommand.ACQUIRE, dead));
 		}
 		LockHandle live = this.one.acquire("a", permits(300).withTtl(TTL));
 		advance(1100);
@@ -181,7 +182,7 @@ class FairnessTests {
 	void expiredReaderDoesNotBlockSingleWriteAttempt() {
 		LockRequest dead = new LockRequest(List.of("a"), "dead", Duration.ofSeconds(1), LockRequest.NO_TOKEN, 1,
 				LockRequest.SHARED, 0, null);
-		this.cluster.nodes().forEach((node) -> node.ask(LockCommand.ACQUIRE, dead));
+		this.cluster.nodes().forEach((node) -> Votes.ask(node, LockCommand.ACQUIRE, dead));
 		tryOnce(this.one, READ).orElseThrow().release();
 		advance(1100);
 		assertThat(tryOnce(this.two, WRITE)).isPresent();
@@ -192,7 +193,8 @@ class FairnessTests {
 		use(this.one, WRITE, 100);
 		LockRequest dead = new LockRequest(List.of("a", "b"), "dead", TTL, LockRequest.NO_TOKEN, 1, 1, 0,
 				new Ticket(1, "dead", 1, Duration.ofSeconds(5)));
-		this.cluster.nodes().forEach((node) -> node.hold("b", "other-client", TTL).ask(LockCommand.ACQUIRE, dead));
+		this.cluster.nodes()
+			.forEach((node) -> Votes.ask(node.hold("b", "other-client", TTL), LockCommand.ACQUIRE, dead));
 		CompletableFuture<Long> next = use(this.two, WRITE, 0);
 		advance(5010);
 		assertThat(next.getNow(-1L)).isBetween(600L, 620L);

@@ -20,6 +20,7 @@ import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeCluster.Recorder;
 import io.github.redlock.support.FakeLockNode;
+import io.github.redlock.support.Votes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -81,7 +82,7 @@ class WaitQueueTests {
 	 */
 	private void releaseForeignLock() {
 		LockRequest request = new LockRequest(List.of("a"), "other-client", TTL, LockRequest.NO_TOKEN);
-		this.cluster.nodes().forEach((node) -> node.ask(LockCommand.RELEASE, request));
+		this.cluster.nodes().forEach((node) -> Votes.ask(node, LockCommand.RELEASE, request));
 	}
 
 	private void addLatency() {

@@ -1,0 +1,28 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.support;
+
+import java.util.concurrent.CompletableFuture;
+
+import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockNode;
+import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.node.Vote;
+
+/** Sends single requests to a node. */
+public final class Votes {
+
+	private Votes() {
+	}
+
+	/** Send a request and return its vote as a future. */
+	public static CompletableFuture<Vote> ask(LockNode node, LockCommand command, LockRequest request) {
+		CompletableFuture<Vote> vote = new CompletableFuture<>();
+		node.send(command, request, vote::complete);
+		return vote;
+	}
+
+}
