@@ -8,6 +8,7 @@ package io.github.redlock.autoconfigure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -141,7 +142,8 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 	 */
 	private static RedisUrl address(String property, RedlockProperties.Node node) {
 		boolean hasUrl = StringUtils.hasText(node.url());
-		boolean hasHost = StringUtils.hasText(node.host());
+		String host = Objects.toString(node.host(), "").trim();
+		boolean hasHost = StringUtils.hasText(host);
 		rejectIf(hasUrl && (hasHost || node.port() != null),
 				property + " has both a URL and " + (hasHost ? "a host" : "a port") + ".",
 				"Remove either the URL or the host and port.");
@@ -151,7 +153,6 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 		if (hasUrl) {
 			return RedisUrl.parse(property + ".url", String.valueOf(node.url()));
 		}
-		String host = String.valueOf(node.host()).trim();
 		String[] parts = host.split(":", -1);
 		rejectIf(parts.length == 2, property + ".host = " + host + " must not include a port.", "Set " + property
 				+ ".host=" + parts[0] + " and " + property + ".port=" + parts[parts.length - 1] + ".");

@@ -110,7 +110,7 @@ class AcquirerTests {
 
 	private static Stream<List<Vote>> allVoteCombinations() {
 		Vote held = new Vote.Held(HOUR, 0, "", "");
-		Vote failed = new Vote.Failed(FailureReason.ERROR_REPLY, new IllegalStateException("LOADING"));
+		Vote failed = new Vote.Failed(FailureReason.ERROR_REPLY, new IllegalStateException("WRONGTYPE"));
 		Vote timedOut = new Vote.Failed(FailureReason.TIMEOUT, new IllegalStateException("silent"));
 		Vote stale = new Vote.Stale(1);
 		List<Vote> kinds = List.of(Vote.Granted.INSTANCE, held, failed, timedOut, stale);
@@ -168,7 +168,9 @@ class AcquirerTests {
 			return;
 		}
 		LockNotAcquiredException error = failure(() -> redlock.acquire("a", NO_WAIT.withTtl(TTL)));
-		assertThat(error.getReason()).isEqualTo((votes.size() - failed >= quorum) ? Reason.HELD : Reason.NO_QUORUM);
+		boolean rejected = votes.stream().anyMatch((vote) -> vote instanceof Vote.Failed failure && failure.isError());
+		Reason withoutQuorum = rejected ? Reason.ERROR : Reason.NO_QUORUM;
+		assertThat(error.getReason()).isEqualTo((votes.size() - failed >= quorum) ? Reason.HELD : withoutQuorum);
 		cluster.nodes().forEach(FakeLockNode::thaw);
 		// The retry after a split vote makes a hung node unavailable, so that node
 		// receives its release after the next probe.

@@ -190,6 +190,7 @@ class ReplicatedNodeIT {
 
 	@Test
 	void waitDoesNotBlockTheSharedConnectionOfTheApplication() {
+		this.master.permit("+client");
 		LockNode node = connect(Driver.LETTUCE, 1);
 		try (RedisConnection shared = this.factory.getConnection(); Jedis jedis = this.master.connect()) {
 			shared.serverCommands().setClientName("application".getBytes(StandardCharsets.UTF_8));
