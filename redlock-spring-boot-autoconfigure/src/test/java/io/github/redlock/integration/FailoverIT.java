@@ -91,7 +91,7 @@ class FailoverIT {
 					cluster.server(2).freeze();
 					assertThatExceptionOfType(LockNotAcquiredException.class)
 						.isThrownBy(() -> redlock.tryAcquire(List.of(replicated.next()), LockOptions.defaults()))
-						.withMessageContaining(FailureReason.UNREPLICATED.name())
+						.withMessageContaining("only 0 of 1 replica(s)")
 						.withMessageContaining("wait-for-replicas");
 					assertThat(redlock.tryAcquire(List.of(unreplicated.next()), LockOptions.defaults())
 						.orElseThrow()

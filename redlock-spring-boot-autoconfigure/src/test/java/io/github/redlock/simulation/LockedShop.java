@@ -22,7 +22,7 @@ interface LockedShop {
 	class Implementation implements LockedShop {
 
 		@Override
-		@DistributedLock(key = "#item", waitTime = 900)
+		@DistributedLock(key = "#item", waitTimeString = "900ms")
 		public void sell(String item, Work work) throws InterruptedException {
 			work.run();
 		}

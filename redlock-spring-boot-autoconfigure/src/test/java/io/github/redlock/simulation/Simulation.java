@@ -22,11 +22,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 import io.github.redlock.CurrentLock;
+import io.github.redlock.LockContentionException;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.LockReleaseException;
 import io.github.redlock.Redlock;
+import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.RedlockException;
 import io.github.redlock.internal.aop.DistributedLockAdvisor;
 import io.github.redlock.internal.node.LockRequest;
@@ -484,6 +486,9 @@ final class Simulation {
 						shop.sell(item, () -> checkReentered(lock));
 					}
 				}
+				catch (LockContentionException ex) {
+					this.world.fail("a nested method waited for the lock of its caller");
+				}
 				finally {
 					this.oracle.waited(reentering);
 				}
@@ -530,7 +535,7 @@ final class Simulation {
 		this.world.trace(() -> process + " received an error: " + cause.getMessage());
 		boolean expected = cause instanceof RedlockException || cause instanceof CancellationException
 				|| cause instanceof IllegalStateException;
-		if (!expected) {
+		if (!expected || cause instanceof RedlockConfigurationException) {
 			this.world.fail("unexpected " + cause);
 		}
 		if (String.valueOf(cause.getMessage()).contains("unexpected error")) {

@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 import io.github.redlock.LockHandle;
-import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
+import io.github.redlock.NoQuorumException;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails;
@@ -52,6 +52,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.data.redis.RedisConnectionFailureException;
 
 import static io.github.redlock.autoconfigure.TestConnections.trustBundle;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -240,8 +241,8 @@ class RotatedCredentialsIT {
 				assertCanLock(redlock);
 				administrator.configSet("tls-ca-cert-file", tls().certificateFile(after).toString());
 				killConnections(administrator);
-				assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> redlock.acquire("a", TTL))
-					.withMessageContaining("RedisConnectionFailureException");
+				assertThatExceptionOfType(NoQuorumException.class).isThrownBy(() -> redlock.acquire("a", TTL))
+					.withCauseInstanceOf(RedisConnectionFailureException.class);
 				Files.move(tls().keyFile(after), file, StandardCopyOption.ATOMIC_MOVE);
 				assertCanLock(redlock);
 				assertSubscribesAs(redlock, administrator, "default");
