@@ -165,7 +165,7 @@ final class Mutants {
 			Mutant.of("an extension counts from its decision")
 				.edit("Renewal.java", "confirmedAt = won.start;", "confirmedAt = this.nodes.time.nanoTime();"),
 			Mutant.of("a lock is granted without remaining validity")
-				.likelyFoundBy(18)
+				.likelyFoundBy(199)
 				.edit("Acquisition.java", "driftFactor()) - now > 0", "driftFactor()) - now != 0"),
 			Mutant.of("the drift allowance is zero")
 				.edit("Validity.java", "return (long) Math.ceil(ttl.toNanos() * driftFactor) + FIXED_DRIFT_NANOS;",
@@ -178,7 +178,7 @@ final class Mutants {
 								+ " public long wallClockMicros() { return real.wallClockMicros(); }"
 								+ " public Cancellable schedule(long delay, Runnable task) { return real.schedule(delay, task); } };"),
 			Mutant.of("isValid does not read the clock")
-				.likelyFoundBy(1)
+				.likelyFoundBy(5)
 				.edit("LockState.java", "this.state == State.HELD && this.renewal.remainingNanos() > 0",
 						"this.state == State.HELD"),
 			Mutant.of("a late extension shortens the TTL")
@@ -288,7 +288,7 @@ final class Mutants {
 				.likelyFoundBy(10)
 				.edit("extend.lua", "elseif missing then", "elseif false then"),
 			Mutant.of("a missing key counts as extended")
-				.likelyFoundBy(9)
+				.likelyFoundBy(10)
 				.edit("extend.lua", "{ 'MISSING' }", "{ 'GRANTED' }"),
 			Mutant.of("repair continues after the release")
 				.likelyFoundBy(7)
@@ -300,9 +300,6 @@ final class Mutants {
 				.likelyFoundBy(14)
 				.edit("Renewal.java", "if (checkHeld() && (", "if ((checkHeld() || this.retrying) && (")
 				.edit("Renewal.java", "if (this.timer != null)", "if (this.timer != null && !this.retrying)"),
-			Mutant.of("a failed extension is not retried")
-				.likelyFoundBy(54)
-				.edit("Renewal.java", "this.retrying = true;", ""),
 			Mutant.of("auto-extension never begins")
 				.likelyFoundBy(31)
 				.edit("Renewal.java", "return this.settings.autoExtend() &&", "return false &&"),
@@ -356,7 +353,7 @@ final class Mutants {
 				.likelyFoundBy(44)
 				.edit("PendingReleases.java", "this.pending.containsKey(lease)", "true"),
 			Mutant.of("requests to an unresponsive node never time out")
-				.likelyFoundBy(22)
+				.likelyFoundBy(172)
 				.edit("RequestTimeouts.java", "if (!this.ticking)", "if (false)"),
 			Mutant.of("an unavailable node never recovers")
 				.likelyFoundBy(4)
@@ -373,11 +370,11 @@ final class Mutants {
 				.likelyFoundBy(2)
 				.edit("batch.lua", "nextKey + options.keys", "ARGV[nextArgument + 4] and nextKey or 0"),
 			Mutant.of("a new request overtakes one that must be sent again")
-				.likelyFoundBy(54)
+				.likelyFoundBy(75)
 				.edit("Pipeline.java", "&& this.repeated.isEmpty()", "")
 				.edit("Pipeline.java", "(uncached || !this.repeated.isEmpty())", "uncached"),
 			Mutant.of("a release overtakes an acquisition that is sent again")
-				.likelyFoundBy(54)
+				.likelyFoundBy(75)
 				.edit("Pipeline.java", "this.replays.addFirst(", "this.replays.addLast("),
 			// Annotation
 			Mutant.of("reentry is shared across threads")
@@ -419,6 +416,7 @@ final class Mutants {
 
 	/** Bugs that affect the repair of a lock during a rolling restart. */
 	static final List<Mutant> RESTARTS = List.of(
+			Mutant.of("a failed extension is not retried").edit("Renewal.java", "this.retrying = true;", ""),
 			Mutant.of("a lock is repaired only after a successful extension")
 				.edit("Renewal.java", "this.repair.watchFailed(failed);", ""),
 			Mutant.of("a repair ignores a forced release").edit("repair.lua", "if revoked and", "if false and"));
