@@ -49,6 +49,9 @@ final class ServerDispatcher implements Dispatcher {
 	/** Longer than the heartbeat interval, so most connections never need a ping. */
 	private static final long KEEP_ALIVE_NANOS = Duration.ofSeconds(6).toNanos();
 
+	/** How long a failed {@link ServerCheck} is trusted. */
+	private static final long REJECTION_NANOS = Duration.ofMillis(200).toNanos();
+
 	private final String node;
 
 	private final ReplicaRequirement replicas;
@@ -77,6 +80,8 @@ final class ServerDispatcher implements Dispatcher {
 	private volatile @Nullable ServerSession session;
 
 	private @Nullable Thread writer;
+
+	private volatile long connectedAt;
 
 	private long lastBatchAt;
 
@@ -192,11 +197,12 @@ final class ServerDispatcher implements Dispatcher {
 	/**
 	 * Return whether to reconnect to a server that has failed the {@link ServerCheck}.
 	 * The quarantine may have ended, or the node's address may now resolve to a different
-	 * server.
+	 * server. An idle client sends no probes, so the result of the check also expires.
 	 */
 	private boolean needsNewServerCheck(ServerSession current) {
-		return current.rejection() != null && locked(() -> this.pipeline
-			.hasQueued((call) -> call.script == LockScript.PROBE || call.script == LockScript.INSPECT));
+		return current.rejection() != null
+				&& (this.clock.getAsLong() - this.connectedAt >= REJECTION_NANOS || locked(() -> this.pipeline
+					.hasQueued((call) -> call.script == LockScript.PROBE || call.script == LockScript.INSPECT)));
 	}
 
 	private ServerSession connect() {
@@ -204,6 +210,7 @@ final class ServerDispatcher implements Dispatcher {
 		try {
 			ServerSession opened = this.opener.get();
 			this.session = opened;
+			this.connectedAt = this.clock.getAsLong();
 			update(() -> this.pipeline.connected(opened.target));
 			this.listener.onProgress();
 			// At the thread limit, the dispatcher thread sends one batch at a time.

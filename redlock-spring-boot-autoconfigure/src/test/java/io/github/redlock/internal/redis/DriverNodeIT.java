@@ -10,12 +10,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 import io.github.redlock.RedlockStatus.FailureReason;
+import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockNode;
@@ -31,6 +34,7 @@ import io.github.redlock.support.Votes;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -211,6 +215,22 @@ class DriverNodeIT {
 		await().ignoreExceptions().until(() -> new StringRedisTemplate(factory).opsForValue().get("redlock:g") == null);
 		assertThat(Votes.ask(node, LockCommand.ACQUIRE, request("g")).join()).isInstanceOfSatisfying(Vote.Failed.class,
 				(vote) -> assertThat(vote.reason()).isEqualTo(FailureReason.QUARANTINED));
+	}
+
+	/** Heartbeats carry the fencing counters over to a server that has lost them. */
+	@Test
+	void idleClientSendsHeartbeatsToRestartedServerAfterQuarantine() {
+		RedisServer restarted = this.opened.add(new RedisServer());
+		Duration second = Duration.ofSeconds(1);
+		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", second, second, second));
+		nodes.add(TestConnections.named("idle"), TestConnections.to(restarted.port()));
+		MembershipStore store = (MembershipStore) nodes.nodes().get(0);
+		Supplier<CompletableFuture<?>> heartbeat = () -> store.exchange("set", "one", "a", second, "")
+			.toCompletableFuture();
+		assertThat(heartbeat.get()).failsWithin(Duration.ofSeconds(10))
+			.withThrowableThat()
+			.withMessageContaining("restarted recently");
+		await().ignoreExceptions().until(() -> heartbeat.get().join() != null);
 	}
 
 	@ParameterizedTest
