@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.concurrent.BackgroundLogger;
+import io.github.redlock.internal.concurrent.Nanos;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.redis.driver.Wait;
 import io.github.redlock.internal.redis.script.NodeErrors;
@@ -25,10 +26,10 @@ import org.springframework.util.StringUtils;
  * Decides how many replicas must acknowledge a write before the vote of one server
  * counts. Unless a number is configured, it follows the replicas that the server lists.
  * <p>
- * The number rises as soon as a replica is online. It falls only after a shortfall has
- * lasted {@link #GRACE_NANOS five seconds}, because a replica that has just left may have
- * been promoted. It also falls only on a new connection, which would have led to the
- * promoted replica. Thread-safe.
+ * The number rises as soon as a replica has acknowledged something. It falls only after a
+ * shortfall has lasted {@link #GRACE_NANOS five seconds}, because a replica that has just
+ * left may have been promoted. It also falls only on a new connection, which would have
+ * led to the promoted replica. Thread-safe.
  */
 final class ReplicaRequirement {
 
@@ -56,7 +57,7 @@ final class ReplicaRequirement {
 
 	private boolean lostLastReplica;
 
-	private long refreshedAt;
+	private long refreshAt;
 
 	private @Nullable String shortfall;
 
@@ -82,7 +83,7 @@ final class ReplicaRequirement {
 
 	/** Count the replicas of the server to which a new connection leads. */
 	synchronized void connected(ServerInfo info) {
-		this.refreshedAt = this.clock.getAsLong();
+		long now = this.clock.getAsLong();
 		this.unsupported = null;
 		String runId = info.get("run_id").orElse("");
 		int replicas = info.replicasToWaitFor();
@@ -90,9 +91,9 @@ final class ReplicaRequirement {
 			this.missingSince = null;
 		}
 		else if (this.missingSince == null) {
-			this.missingSince = this.refreshedAt;
+			this.missingSince = now;
 		}
-		boolean expired = this.missingSince != null && this.refreshedAt - this.missingSince >= GRACE_NANOS;
+		boolean expired = this.missingSince != null && now - this.missingSince >= GRACE_NANOS;
 		if (!runId.equals(this.server) || expired) {
 			endShortfall();
 			setCounted(replicas);
@@ -101,23 +102,23 @@ final class ReplicaRequirement {
 		refresh(info);
 	}
 
-	/**
-	 * Return whether the number follows the server, which must then be asked regularly.
-	 */
-	boolean isAutomatic() {
-		return this.configured == null;
+	/** Return the time until the replicas must be counted again. */
+	synchronized long nanosUntilRefresh() {
+		return (this.configured == null) ? this.refreshAt - this.clock.getAsLong() : Nanos.FOREVER;
 	}
 
 	/** Return whether to count the replicas again, and if so, start a new interval. */
 	synchronized boolean claimRefresh() {
-		long now = this.clock.getAsLong();
-		boolean due = this.configured == null && now - this.refreshedAt >= REFRESH_NANOS;
-		this.refreshedAt = due ? now : this.refreshedAt;
+		boolean due = nanosUntilRefresh() <= 0;
+		this.refreshAt = due ? this.clock.getAsLong() + REFRESH_NANOS : this.refreshAt;
 		return due;
 	}
 
 	/** Add the replicas that have come online, and return whether there are any. */
 	synchronized boolean refresh(ServerInfo info) {
+		// A replica reports its offset once per second. Asking more often protects a new
+		// deployment within two seconds of its first write.
+		this.refreshAt = this.clock.getAsLong() + (info.hasJoiningReplica() ? REFRESH_NANOS / 2 : REFRESH_NANOS);
 		int replicas = info.replicasToWaitFor();
 		boolean more = replicas > this.counted;
 		setCounted(Math.max(replicas, this.counted));

@@ -175,8 +175,8 @@ final class ServerDispatcher implements Dispatcher {
 	}
 
 	private Runnable keepAlive() {
-		long interval = this.replicas.isAutomatic() ? ReplicaRequirement.REFRESH_NANOS : KEEP_ALIVE_NANOS;
-		long remaining = this.lastBatchAt + interval - this.clock.getAsLong();
+		long remaining = Math.min(this.lastBatchAt + KEEP_ALIVE_NANOS - this.clock.getAsLong(),
+				this.replicas.nanosUntilRefresh());
 		if (remaining > 0) {
 			return pause(remaining);
 		}

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The output of the Redis {@code INFO} command. Managed services omit some fields, so
@@ -29,6 +30,13 @@ record ServerInfo(Map<String, String> fields) {
 
 	/** Matches a replica that has reported to its master within the last two seconds. */
 	private static final Pattern UP_TO_DATE = Pattern.compile(".*\\blag=[0-2]\\b.*");
+
+	/**
+	 * A master lists a replica as online as soon as it has sent the snapshot. Only this
+	 * offset shows that the replica is still loading, or is a client that never
+	 * acknowledges. A healthy replica has it too until its master has written something.
+	 */
+	private static final String NOTHING_ACKNOWLEDGED = ",offset=0,";
 
 	static ServerInfo parse(String text) {
 		return new ServerInfo(text.lines()
@@ -55,16 +63,24 @@ record ServerInfo(Map<String, String> fields) {
 	}
 
 	/**
-	 * Return the number of online replicas that do not lag. If all of them lag, return 1,
-	 * because one of them can still be promoted.
+	 * Return the number of replicas that have acknowledged something and do not lag. If
+	 * all of them lag, return 1, because one of them can still be promoted.
 	 */
 	int replicasToWaitFor() {
-		List<String> online = this.fields.entrySet()
+		List<String> synced = onlineReplicas().filter((replica) -> !replica.contains(NOTHING_ACKNOWLEDGED)).toList();
+		return synced.isEmpty() ? 0 : (int) Math.max(synced.stream().filter(UP_TO_DATE.asMatchPredicate()).count(), 1);
+	}
+
+	/** Return whether an online replica has yet to acknowledge its first write. */
+	boolean hasJoiningReplica() {
+		return onlineReplicas().anyMatch((replica) -> replica.contains(NOTHING_ACKNOWLEDGED));
+	}
+
+	private Stream<String> onlineReplicas() {
+		return this.fields.entrySet()
 			.stream()
 			.filter((field) -> REPLICA.matcher(field.getKey()).matches() && field.getValue().contains("state=online"))
-			.map(Map.Entry::getValue)
-			.toList();
-		return online.isEmpty() ? 0 : (int) Math.max(online.stream().filter(UP_TO_DATE.asMatchPredicate()).count(), 1);
+			.map(Map.Entry::getValue);
 	}
 
 	/**

@@ -55,6 +55,16 @@ class ReplicaRequirementTests {
 	}
 
 	@Test
+	void countsReplicaOnlyAfterItHasAcknowledgedSomething() {
+		this.requirement
+			.connected(ServerInfo.parse("run_id:a\nslave0:ip=10.0.0.1,port=6379,state=online,offset=0,lag=0"));
+		assertThat(required()).isZero();
+		assertThat(this.requirement.nanosUntilRefresh()).isEqualTo(ReplicaRequirement.REFRESH_NANOS / 2);
+		this.requirement.refresh(server("a", 0));
+		assertThat(required()).isOne();
+	}
+
+	@Test
 	void fallsOnlyOnNewConnectionAfterLastingShortfall() {
 		this.requirement.connected(server("a", 0));
 		assertThat(reply(0L).reason()).isEqualTo(FailureReason.UNREPLICATED);

@@ -173,6 +173,35 @@ class ReplicatedNodeIT {
 	}
 
 	@Test
+	void doesNotWaitForClientThatOnlyReadsTheReplicationStream() {
+		replica();
+		try (Jedis administrator = this.master.connect(); Jedis reader = this.master.connect()) {
+			reader.getConnection().sendCommand(() -> "PSYNC".getBytes(StandardCharsets.US_ASCII), "?", "-1");
+			reader.getConnection().getMany(0);
+			await().until(() -> administrator.info("replication").contains("state=online,offset=0,"));
+			assertThat(ask(connect(Driver.JEDIS_SOCKET, null), LockCommand.ACQUIRE, "a"))
+				.isEqualTo(Vote.Granted.INSTANCE);
+		}
+	}
+
+	@Test
+	void protectsNewDeploymentThatIsIdleAfterItsFirstLock() {
+		TcpProxy link = this.opened.add(new TcpProxy(this.master.port()));
+		try (Jedis jedis = this.master.connect()) {
+			jedis.configSet("repl-diskless-sync-delay", "0");
+			this.opened.add(new RedisServer("--replicaof", "127.0.0.1", String.valueOf(link.port())));
+			await().until(() -> jedis.info("replication").contains("state=online,offset=0,"));
+			LockNode node = connect(Driver.JEDIS_SOCKET, null);
+			assertThat(ask(node, LockCommand.ACQUIRE, "first")).isEqualTo(Vote.Granted.INSTANCE);
+			await().until(() -> !jedis.info("replication").contains(",offset=0,"));
+			jedis.configResetStat();
+			await("a script from the idle client").until(() -> jedis.info("commandstats").contains("cmdstat_eval:"));
+			link.blackHole(true);
+			assertUnreplicated(ask(node, LockCommand.ACQUIRE, "second"));
+		}
+	}
+
+	@Test
 	void fixedNumberOverridesTheReplicasThatAreOnline() {
 		assertUnreplicated(ask(connect(Driver.JEDIS, 1), LockCommand.ACQUIRE, "a"));
 		replica().stall();

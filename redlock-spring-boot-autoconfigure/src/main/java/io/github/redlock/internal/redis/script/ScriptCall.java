@@ -44,7 +44,7 @@ public abstract class ScriptCall {
 	 * {@code ServerCheck}.
 	 */
 	public boolean requiresServerCheck() {
-		return true;
+		return this.script != LockScript.PING;
 	}
 
 	/** Return whether the reply counts only if replicas have acknowledged the call. */
