@@ -27,9 +27,9 @@ import org.springframework.util.StringUtils;
  * counts. Unless a number is configured, it follows the replicas that the server lists.
  * <p>
  * The number rises as soon as a replica has acknowledged something. It falls only after a
- * shortfall has lasted {@link #GRACE_NANOS five seconds}, because a replica that has just
- * left may have been promoted. It also falls only on a new connection, which would have
- * led to the promoted replica. Thread-safe.
+ * replica has been missing for {@link #GRACE_NANOS five seconds}, because a replica that
+ * has just left may have been promoted. It also falls only on a new connection, which
+ * would have led to the promoted replica. Thread-safe.
  */
 final class ReplicaRequirement {
 
@@ -61,9 +61,7 @@ final class ReplicaRequirement {
 
 	private @Nullable String shortfall;
 
-	/**
-	 * When a new connection first showed, during a shortfall, that a replica has left.
-	 */
+	/** When the server first listed fewer replicas than are counted. */
 	private @Nullable Long missingSince;
 
 	/** Why the current connection cannot wait for replicas, if it cannot. */
@@ -83,23 +81,14 @@ final class ReplicaRequirement {
 
 	/** Count the replicas of the server to which a new connection leads. */
 	synchronized void connected(ServerInfo info) {
-		long now = this.clock.getAsLong();
 		this.unsupported = null;
 		String runId = info.get("run_id").orElse("");
-		int replicas = info.replicasToWaitFor();
-		if (this.shortfall == null || replicas >= this.counted) {
+		if (refresh(info) || !runId.equals(this.server)) {
+			this.shortfall = null;
 			this.missingSince = null;
-		}
-		else if (this.missingSince == null) {
-			this.missingSince = now;
-		}
-		boolean expired = this.missingSince != null && now - this.missingSince >= GRACE_NANOS;
-		if (!runId.equals(this.server) || expired) {
-			endShortfall();
-			setCounted(replicas);
+			setCounted(info.replicasToWaitFor());
 		}
 		this.server = runId;
-		refresh(info);
 	}
 
 	/** Return the time until the replicas must be counted again. */
@@ -114,20 +103,28 @@ final class ReplicaRequirement {
 		return due;
 	}
 
-	/** Add the replicas that have come online, and return whether there are any. */
+	/**
+	 * Count the replicas, and return whether the number must change. The caller must then
+	 * open a new connection.
+	 */
 	synchronized boolean refresh(ServerInfo info) {
+		long now = this.clock.getAsLong();
 		// A replica reports its offset once per second. Asking more often protects a new
 		// deployment within two seconds of its first write.
-		this.refreshAt = this.clock.getAsLong() + (info.hasJoiningReplica() ? REFRESH_NANOS / 2 : REFRESH_NANOS);
+		this.refreshAt = now + (info.hasJoiningReplica() ? REFRESH_NANOS / 2 : REFRESH_NANOS);
 		int replicas = info.replicasToWaitFor();
+		if (replicas < this.counted) {
+			this.missingSince = Objects.requireNonNullElse(this.missingSince, now);
+			return now - this.missingSince >= GRACE_NANOS;
+		}
 		boolean more = replicas > this.counted;
-		setCounted(Math.max(replicas, this.counted));
+		this.missingSince = null;
+		setCounted(replicas);
 		return more;
 	}
 
-	private void endShortfall() {
-		this.shortfall = null;
-		this.missingSince = null;
+	synchronized boolean isReplicaMissing() {
+		return this.missingSince != null;
 	}
 
 	private void setCounted(int replicas) {
@@ -154,7 +151,7 @@ final class ReplicaRequirement {
 	 */
 	synchronized Vote.@Nullable Failed check(Wait wait, @Nullable Object reply) {
 		if (reply instanceof Long acknowledged && acknowledged >= wait.replicas()) {
-			endShortfall();
+			this.shortfall = null;
 			return null;
 		}
 		if (this.configured == null && NodeErrors.isUnsupported(reply)) {

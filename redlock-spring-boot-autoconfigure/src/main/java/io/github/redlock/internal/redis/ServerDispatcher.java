@@ -10,7 +10,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -280,6 +279,10 @@ final class ServerDispatcher implements Dispatcher {
 	private void receive(Flight flight) {
 		ServerSession open = Objects.requireNonNull(this.session);
 		List<?> replies = flight.replies.get();
+		if (open.isOutdated()) {
+			reconnect();
+			return;
+		}
 		List<Outcome> outcomes = new ArrayList<>();
 		Throwable error = locked(() -> {
 			Throwable failure = this.pipeline.accept(replies, open.rejection(), outcomes);
@@ -297,10 +300,14 @@ final class ServerDispatcher implements Dispatcher {
 		else if (open.isUnreplicated()) {
 			// A new connection can lead to a promoted replica. It also avoids waiting for
 			// the missing replica once for each remaining batch.
-			ServerSession detached = locked(this::detachSession);
-			update(this.pipeline::replayAll);
-			Optional.ofNullable(detached).ifPresent(ServerSession::close);
+			reconnect();
 		}
+	}
+
+	/** Send the unanswered calls again on a new connection. */
+	private void reconnect() {
+		disconnect();
+		update(this.pipeline::replayAll);
 	}
 
 	/** Discard a failed connection, and either repeat or fail its calls. */

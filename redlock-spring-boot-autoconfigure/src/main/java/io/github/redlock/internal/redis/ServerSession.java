@@ -53,6 +53,8 @@ final class ServerSession {
 
 	private volatile Vote.@Nullable Failed rejection;
 
+	private volatile boolean outdated;
+
 	private ServerSession(String node, DriverConnection connection, ServerCheck check, String probeKey, boolean shard,
 			ReplicaRequirement replicas) {
 		this.node = node;
@@ -107,6 +109,14 @@ final class ServerSession {
 		return failure != null && failure.reason() == FailureReason.UNREPLICATED;
 	}
 
+	/**
+	 * Return whether the number of replicas has changed. The latest batch has then waited
+	 * for the wrong number, and must be repeated on a new connection.
+	 */
+	boolean isOutdated() {
+		return this.outdated;
+	}
+
 	boolean isStale() {
 		return this.connection.isStale();
 	}
@@ -139,7 +149,7 @@ final class ServerSession {
 			return () -> {
 				List<?> replies = sent.get();
 				checkServer(replies.listIterator(batch.size()), countsReplicas, wait);
-				if (confirmation != null && !isUnreplicated()) {
+				if (confirmation != null && !isUnreplicated() && !this.outdated) {
 					confirmation.run();
 				}
 				return replies.subList(0, batch.size());
@@ -156,10 +166,13 @@ final class ServerSession {
 	private void checkServer(Iterator<?> replies, boolean countsReplicas, @Nullable Wait wait) {
 		Vote.Failed failure = this.checksEveryBatch ? this.check.checkIdentity(this.node, parseInfo(replies.next()))
 				: null;
-		if (countsReplicas && this.replicas.refresh(parseInfo(replies.next()))) {
-			// Make the dispatcher repeat the batches that have not waited for the
-			// replica.
-			throw new RedisConnectionFailureException("A replica has come online");
+		// A missing replica may have been promoted. Without a WAIT, which would fail,
+		// only
+		// a new connection can reveal that before the next lock call.
+		if (countsReplicas && (this.replicas.refresh(parseInfo(replies.next()))
+				|| (wait == null && this.replicas.isReplicaMissing()))) {
+			this.outdated = true;
+			return;
 		}
 		reject(failure);
 		if (wait != null) {

@@ -65,7 +65,7 @@ class ReplicaRequirementTests {
 	}
 
 	@Test
-	void fallsOnlyOnNewConnectionAfterLastingShortfall() {
+	void fallsOnlyOnNewConnectionAfterGracePeriod() {
 		this.requirement.connected(server("a", 0));
 		assertThat(reply(0L).reason()).isEqualTo(FailureReason.UNREPLICATED);
 		this.requirement.connected(server("a"));
@@ -83,11 +83,20 @@ class ReplicaRequirementTests {
 	}
 
 	@Test
-	void acknowledgmentEndsTheShortfall() {
+	void gracePeriodElapsesWithoutLockRequests() {
+		this.requirement.connected(server("a", 0, 0));
+		assertThat(this.requirement.refresh(server("a", 0))).isFalse();
+		this.now += ReplicaRequirement.GRACE_NANOS;
+		assertThat(this.requirement.refresh(server("a", 0))).isTrue();
 		this.requirement.connected(server("a", 0));
-		reply(0L);
-		this.requirement.connected(server("a"));
-		assertThat(reply(1L)).isNull();
+		assertThat(required()).isOne();
+	}
+
+	@Test
+	void returningReplicaEndsTheGracePeriod() {
+		this.requirement.connected(server("a", 0));
+		this.requirement.refresh(server("a"));
+		this.requirement.refresh(server("a", 0));
 		this.now += ReplicaRequirement.GRACE_NANOS;
 		this.requirement.connected(server("a"));
 		assertThat(required()).isOne();
