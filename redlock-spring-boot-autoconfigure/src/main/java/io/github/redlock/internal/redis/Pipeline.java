@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockScript;
@@ -163,8 +164,8 @@ final class Pipeline {
 			if (!repeatIfNecessary(invocation, reply)) {
 				for (int i = 0; i < parts.size(); i++) {
 					ScriptCall call = invocation.calls.get(i);
-					outcomes.add(new Outcome(call,
-							(rejection != null && call.requiresServerCheck()) ? rejection : parts.get(i)));
+					Object part = parts.get(i);
+					outcomes.add(new Outcome(call, replaces(rejection, call, part) ? rejection : part));
 				}
 			}
 		}
@@ -172,6 +173,15 @@ final class Pipeline {
 			replayAll();
 		}
 		return null;
+	}
+
+	/**
+	 * Return whether a rejection replaces a reply. A failed {@code WAIT} replaces only
+	 * votes. It must not hide an error such as {@code MOVED}, which explains the failure.
+	 */
+	private static boolean replaces(Vote.@Nullable Failed rejection, ScriptCall call, @Nullable Object reply) {
+		return rejection != null && ((rejection.reason() == FailureReason.UNREPLICATED)
+				? call.requiresReplicas() && !(reply instanceof Throwable) : call.requiresServerCheck());
 	}
 
 	private boolean repeatIfNecessary(Invocation invocation, @Nullable Object reply) {

@@ -162,14 +162,23 @@ final class ReplicaRequirement {
 			}
 			return null;
 		}
-		this.shortfall = (reply instanceof Long acknowledged) ? "only " + acknowledged + " of " + wait.replicas()
-				+ " replica(s) of " + this.name + " acknowledged a lock within " + wait.timeoutMillis()
-				+ "ms. Restore or remove the replica, increase redlock.command-timeout if"
-				+ " it is slow, or set wait-for-replicas to a lower number and accept that a failover can lose locks"
-				: "the WAIT command failed on " + this.name + ". " + fix(reply)
-						+ ", or set wait-for-replicas to 0 and accept that a failover can lose locks";
+		this.shortfall = describe(wait, reply);
+
 		return new Vote.Failed(FailureReason.UNREPLICATED,
 				new IllegalStateException(this.shortfall, (reply instanceof Throwable error) ? error : null));
+	}
+
+	private String describe(Wait wait, @Nullable Object reply) {
+		if (reply instanceof Long acknowledged) {
+			return "only " + acknowledged + " of " + wait.replicas() + " replica(s) of " + this.name
+					+ " acknowledged a lock within " + wait.timeoutMillis()
+					+ "ms. Restore or remove the replica, increase redlock.command-timeout if it is slow, or set"
+					+ " wait-for-replicas to a lower number and accept that a failover can lose locks";
+		}
+		return "the WAIT command failed on " + this.name + ". "
+				+ (NodeErrors.isUnsupported(reply)
+						? fix(reply) + ", or set wait-for-replicas to 0 and accept that a failover can lose locks"
+						: "This is expected during a failover; otherwise, check that the server is the master");
 	}
 
 	private static String fix(@Nullable Object reply) {

@@ -156,6 +156,19 @@ class PipelineTests {
 	}
 
 	@Test
+	void failedWaitReplacesVotesButNotErrors() {
+		add(LockCommand.ACQUIRE, "granted");
+		List<Object> replies = new ArrayList<>(execute(nextBatch()));
+		add(LockCommand.ACQUIRE, "moved");
+		nextBatch();
+		Exception moved = new IllegalStateException("MOVED 1 127.0.0.1:7000");
+		replies.add(moved);
+		Vote.Failed unreplicated = new Vote.Failed(FailureReason.UNREPLICATED, new IllegalStateException());
+		this.pipeline.accept(replies, unreplicated, this.outcomes);
+		assertThat(this.outcomes).map(Pipeline.Outcome::reply).containsExactly(unreplicated, moved);
+	}
+
+	@Test
 	void limitsQueuedCallsAndCallsInFlight() {
 		ScriptCall call = new VoteCall(new LockKeys(""), LockCommand.EXTEND, request("a"), this.votes::add);
 		IntStream.range(0, Pipeline.MAX_QUEUED).forEach((i) -> this.pipeline.add(call));

@@ -146,7 +146,9 @@ class ReplicaRequirementTests {
 	@Test
 	void otherErrorDoesNotCountAsAcknowledgment() {
 		this.requirement.connected(server("a", 0));
-		assertThat(reply(new IllegalStateException("ERR WAIT cannot be used with replica instances"))).isNotNull();
+		assertThat(reply(new IllegalStateException("ERR WAIT cannot be used with replica instances")).error())
+			.hasMessageContaining("failover")
+			.hasMessageNotContaining("+wait");
 	}
 
 }
