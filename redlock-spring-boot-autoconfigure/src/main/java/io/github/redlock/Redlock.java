@@ -806,6 +806,15 @@ public interface Redlock extends AutoCloseable {
 		Builder waitForReplicas(int replicas);
 
 		/**
+		 * Set the time allowed for the replicas of a node to acknowledge a lock. This
+		 * time does not count toward the command timeout.
+		 * @param replicaTimeout between 1ms and 1d, and far below the TTL; 1s by default
+		 * @return this builder
+		 * @throws IllegalArgumentException if the timeout is out of range
+		 */
+		Builder replicaTimeout(Duration replicaTimeout);
+
+		/**
 		 * Set the fraction of the TTL after which a lock is extended automatically.
 		 * @param fraction above 0 and at most 0.9; one third by default
 		 * @return this builder

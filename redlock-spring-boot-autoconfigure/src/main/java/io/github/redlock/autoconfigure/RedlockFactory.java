@@ -225,6 +225,7 @@ final class RedlockFactory {
 			.defaultOptions(this.properties.defaultOptions())
 			.connectTimeout(this.properties.connectTimeout())
 			.commandTimeout(this.properties.commandTimeout())
+			.replicaTimeout(this.properties.replicaTimeout())
 			.restartQuarantine(this.properties.restartQuarantine())
 			.extendAfter(this.properties.autoExtend().after())
 			.fencing(this.properties.fencing().enabled())

@@ -48,6 +48,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param waitForReplicas Number of replicas that must acknowledge a lock before a node's
  * vote counts. By default, the replicas that are online must do so. Set to 0 to accept
  * that a failover can lose locks.
+ * @param replicaTimeout Timeout for the acknowledgment of a lock by the replicas of a
+ * node. Applies in addition to the command timeout.
  * @param clientType Type of Redis client to use. By default, Jedis is used if it is on
  * the classpath, and Lettuce otherwise.
  * @param ownerInValues Whether to include the application name, host name and process ID
@@ -80,10 +82,10 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 		@DefaultValue("0.01") double driftFactor, @Nullable Duration waitTime, @Nullable Duration failFastAfter,
 		@DefaultValue("1s") Duration connectTimeout, @DefaultValue("200ms") Duration commandTimeout,
 		@DefaultValue("0s") Duration restartQuarantine, @Nullable Integer waitForReplicas,
-		@Nullable ClientType clientType, @DefaultValue("true") boolean ownerInValues,
-		@DefaultValue("false") boolean lockEvents, @DefaultValue("false") boolean asyncRelease,
-		@DefaultValue("fail") OnConflictingNodes onConflictingNodes, @Nullable Duration maxHold,
-		@DefaultValue Map<String, Lock> locks, @DefaultValue Map<String, NodeSet> sets,
+		@DefaultValue("1s") Duration replicaTimeout, @Nullable ClientType clientType,
+		@DefaultValue("true") boolean ownerInValues, @DefaultValue("false") boolean lockEvents,
+		@DefaultValue("false") boolean asyncRelease, @DefaultValue("fail") OnConflictingNodes onConflictingNodes,
+		@Nullable Duration maxHold, @DefaultValue Map<String, Lock> locks, @DefaultValue Map<String, NodeSet> sets,
 		@DefaultValue Map<String, Credentials> credentials, @DefaultValue Annotation annotation,
 		@DefaultValue Retry retry, @DefaultValue AutoExtend autoExtend, @DefaultValue Fencing fencing,
 		@DefaultValue Transactions transactions) {

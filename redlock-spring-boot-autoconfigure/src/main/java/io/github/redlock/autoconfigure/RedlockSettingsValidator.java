@@ -31,10 +31,11 @@ final class RedlockSettingsValidator {
 	 * Maps each duration property to the smallest number that may be written without a
 	 * unit.
 	 */
-	private static final Map<String, Long> MIN_WITHOUT_UNIT = Map.of("ttl", 1000L, "max-hold", Long.MAX_VALUE,
-			"restart-quarantine", Long.MAX_VALUE, "wait-time", 100L, "connect-timeout", 100L, "command-timeout", 100L,
-			"retry.delay", 10L, "retry.jitter", 10L, "hold-at-least", Long.MAX_VALUE, "fail-fast-after",
-			Long.MAX_VALUE);
+	private static final Map<String, Long> MIN_WITHOUT_UNIT = Map.ofEntries(Map.entry("ttl", 1000L),
+			Map.entry("max-hold", Long.MAX_VALUE), Map.entry("restart-quarantine", Long.MAX_VALUE),
+			Map.entry("wait-time", 100L), Map.entry("connect-timeout", 100L), Map.entry("command-timeout", 100L),
+			Map.entry("replica-timeout", 100L), Map.entry("retry.delay", 10L), Map.entry("retry.jitter", 10L),
+			Map.entry("hold-at-least", Long.MAX_VALUE), Map.entry("fail-fast-after", Long.MAX_VALUE));
 
 	private RedlockSettingsValidator() {
 	}
@@ -89,6 +90,7 @@ final class RedlockSettingsValidator {
 		require("redlock.ttl", properties.ttl(), LockRules::ttl);
 		require("redlock.connect-timeout", properties.connectTimeout(), LockRules::timeout);
 		require("redlock.command-timeout", properties.commandTimeout(), LockRules::timeout);
+		require("redlock.replica-timeout", properties.replicaTimeout(), LockRules::timeout);
 		require("redlock.restart-quarantine", properties.restartQuarantine(), LockRules::restartQuarantine);
 		if (properties.waitForReplicas() != null) {
 			require("redlock.wait-for-replicas", properties.waitForReplicas(), LockRules::waitForReplicas);

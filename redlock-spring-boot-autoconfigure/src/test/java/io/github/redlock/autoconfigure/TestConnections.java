@@ -60,7 +60,8 @@ public final class TestConnections {
 
 	/** Create an empty set of nodes with the default timeouts. */
 	public static RedisLockNodes nodes(String keyPrefix) {
-		return new RedisLockNodes(keyPrefix, Duration.ZERO, Duration.ofSeconds(1), Duration.ofMillis(200));
+		return new RedisLockNodes(keyPrefix, Duration.ZERO, Duration.ofSeconds(1), Duration.ofMillis(200),
+				Duration.ofSeconds(1));
 	}
 
 	/** Return the default settings of a standalone node. */

@@ -177,7 +177,7 @@ public class FakeLockNode implements LockNode, NotificationSource {
 	}
 
 	@Override
-	public boolean isConnecting() {
+	public boolean isDelayed() {
 		return this.connecting;
 	}
 
@@ -187,7 +187,7 @@ public class FakeLockNode implements LockNode, NotificationSource {
 	}
 
 	@Override
-	public Duration connectTime() {
+	public Duration maxDelay() {
 		return Duration.ofSeconds(1);
 	}
 

@@ -50,6 +50,11 @@ public final class RedisReplica implements AutoCloseable {
 		return this.server;
 	}
 
+	/** Delay the replication traffic in each direction. */
+	public void delay(Duration oneWay) {
+		this.link.delay(oneWay);
+	}
+
 	/** Silently drop all further replication traffic. */
 	public void stall() {
 		this.link.blackHole(true);

@@ -51,6 +51,8 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 
 	private Duration commandTimeout = Duration.ofMillis(200);
 
+	private Duration replicaTimeout = Duration.ofSeconds(1);
+
 	private Duration restartQuarantine = Duration.ZERO;
 
 	private @Nullable Integer waitForReplicas;
@@ -133,6 +135,12 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 	}
 
 	@Override
+	public Redlock.Builder replicaTimeout(Duration replicaTimeout) {
+		this.replicaTimeout = LockRules.require("replicaTimeout", replicaTimeout, LockRules::timeout);
+		return this;
+	}
+
+	@Override
 	public Redlock.Builder extendAfter(double fraction) {
 		this.core.extendAfter(fraction);
 		return this;
@@ -182,7 +190,7 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 	public RedlockSet start() {
 		this.nodes.check(!this.restartQuarantine.isZero());
 		RedisLockNodes redis = new RedisLockNodes(this.keyPrefix, this.restartQuarantine, this.connectTimeout,
-				this.commandTimeout);
+				this.commandTimeout, this.replicaTimeout);
 		Runnable closeDriver = this.nodes.connect(redis, this.connectTimeout, this.commandTimeout,
 				this.waitForReplicas);
 		return new RedlockSet(this.name, start(redis.nodes(), () -> {

@@ -58,16 +58,19 @@ public interface LockNode extends AutoCloseable {
 	@Override
 	void close();
 
-	/** Return whether requests are waiting for a connection to be opened. */
-	default boolean isConnecting() {
+	/**
+	 * Return whether requests are waiting for something that has its own time limit, such
+	 * as a new connection or the acknowledgment of a replica.
+	 */
+	default boolean isDelayed() {
 		return false;
 	}
 
 	/**
-	 * Return how long a request can wait for a connection to be opened before the command
-	 * timeout starts to apply.
+	 * Return how long a request can be {@linkplain #isDelayed() delayed} before the
+	 * command timeout starts to apply.
 	 */
-	default Duration connectTime() {
+	default Duration maxDelay() {
 		return Duration.ZERO;
 	}
 
@@ -80,8 +83,9 @@ public interface LockNode extends AutoCloseable {
 	}
 
 	/**
-	 * Register a listener that is called when the node has connected, or when it sends
-	 * requests again. The command timeout of those requests is measured from that moment.
+	 * Register a listener that is called when a {@linkplain #isDelayed() delay} has
+	 * ended, or when the node sends requests again. The command timeout of the pending
+	 * requests is measured from that moment.
 	 * @param listener the listener, which can be called on any thread and must not block
 	 * or throw an exception
 	 */

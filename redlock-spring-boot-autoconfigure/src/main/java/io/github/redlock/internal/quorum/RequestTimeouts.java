@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  * timeout.
  * <p>
  * The timeout is meant to detect a slow node rather than delays in this process. It
- * therefore excludes the time that a request waits for the connection, or behind earlier
- * requests that the node is answering. It also excludes process pauses, such as garbage
- * collection: a periodic timer checks the requests, and time stops counting while that
- * timer is overdue. A pause of any length therefore uses up at most one timer interval of
- * the timeout.
+ * therefore excludes the time that a request waits for the connection, for replicas, or
+ * behind earlier requests that the node is answering. It also excludes process pauses,
+ * such as garbage collection: a periodic timer checks the requests, and time stops
+ * counting while that timer is overdue. A pause of any length therefore uses up at most
+ * one timer interval of the timeout.
  * <p>
  * Thread-safe. Votes are delivered without holding this object's monitor.
  */
@@ -46,7 +46,7 @@ public final class RequestTimeouts {
 
 	private final LockNode node;
 
-	private final long maxConnectNanos;
+	private final long maxDelayNanos;
 
 	/** The requests from the oldest unanswered one onward. Later ones may be settled. */
 	private final Deque<Request> unanswered = new ArrayDeque<>();
@@ -58,7 +58,7 @@ public final class RequestTimeouts {
 	private long pausedNanos;
 
 	/**
-	 * The last time at which the node was connecting or started to send requests again,
+	 * The last time at which the node was delayed or started to send requests again,
 	 * according to {@link #clock()}.
 	 */
 	private long progressAt;
@@ -70,7 +70,7 @@ public final class RequestTimeouts {
 		this.time = time;
 		this.timeoutNanos = Nanos.of(timeout);
 		this.node = node;
-		this.maxConnectNanos = Nanos.of(node.connectTime());
+		this.maxDelayNanos = Nanos.of(node.maxDelay());
 		this.progressAt = time.nanoTime();
 		this.answeredAt = this.progressAt;
 		node.onProgress(this::recordProgress);
@@ -126,7 +126,7 @@ public final class RequestTimeouts {
 
 	private void tick() {
 		try {
-			if (this.node.isConnecting()) {
+			if (this.node.isDelayed()) {
 				recordProgress();
 			}
 			Request overdue = findOverdue();
@@ -148,8 +148,8 @@ public final class RequestTimeouts {
 
 	private long dueAt(Request request) {
 		long start = request.sentAt + Math.max(this.answeredAt - request.sentAt, 0);
-		long connecting = Math.min(Math.max(this.progressAt - start, 0), this.maxConnectNanos);
-		return start + connecting + this.timeoutNanos;
+		long delay = Math.min(Math.max(this.progressAt - start, 0), this.maxDelayNanos);
+		return start + delay + this.timeoutNanos;
 	}
 
 	/** A request that awaits its response. */

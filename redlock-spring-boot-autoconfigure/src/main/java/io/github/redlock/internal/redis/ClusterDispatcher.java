@@ -254,10 +254,10 @@ final class ClusterDispatcher implements Dispatcher {
 	}
 
 	@Override
-	public boolean isConnecting() {
+	public boolean isDelayed() {
 		return !this.loaded || this.shards.values()
 			.stream()
-			.anyMatch((shard) -> shard.error == null && shard.dispatcher.isConnecting());
+			.anyMatch((shard) -> shard.error == null && shard.dispatcher.isDelayed());
 	}
 
 	@Override

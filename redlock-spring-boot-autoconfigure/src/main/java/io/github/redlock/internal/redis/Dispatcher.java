@@ -20,8 +20,8 @@ interface Dispatcher {
 	/** See {@link LockNode#linger()}. */
 	void linger();
 
-	/** Return whether calls are waiting for a connection to be opened. */
-	boolean isConnecting();
+	/** See {@link LockNode#isDelayed()}. */
+	boolean isDelayed();
 
 	/** Return whether the node is known to be a Redis Cluster. */
 	boolean isCluster();

@@ -6,6 +6,7 @@
 package io.github.redlock.internal.redis;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -42,31 +43,31 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 
 	private final ServerCheck check;
 
-	private final Duration connectTime;
+	private final Duration maxDelay;
 
 	private final String address;
 
 	RedisLockNode(NodeConnector connector, NodeSettings settings, LockKeys keys, ServerCheck check,
-			Duration connectTime) {
+			Duration replicaTimeout) {
 		super(connector.node(), keys);
 		this.connector = connector;
+		// The connect timeout applies to the socket and again to the handshake. The
+		// replica timeout applies to the preceding batch and again to the request's own.
+		this.maxDelay = Collections.max(List.of(connector.connectTimeout(), replicaTimeout)).multipliedBy(2);
 		Function<Runnable, Dispatcher> dispatchers = (onProgress) -> createDispatcher(connector, settings, keys, check,
-				onProgress);
+				replicaTimeout, onProgress);
 		this.dispatcher = dispatchers.apply(() -> this.progressListeners.forEach(Runnable::run));
 		this.inspector = new NodeInspector(this, () -> dispatchers.apply(() -> {
-		}), connectTime.plus(connector.readTimeout()));
+		}), this.maxDelay.plus(connector.readTimeout()));
 		this.check = check;
-		this.connectTime = connectTime;
 		this.address = settings.address();
 	}
 
 	private static Dispatcher createDispatcher(NodeConnector connector, NodeSettings settings, LockKeys keys,
-			ServerCheck check, Runnable onProgress) {
+			ServerCheck check, Duration replicaTimeout, Runnable onProgress) {
 		LongSupplier clock = SystemTimeSource::systemNanoTime;
-		// Wait for half of the command timeout, and leave the rest for the round trip.
-		Duration timeout = connector.readTimeout().dividedBy(4);
 		Function<String, ReplicaRequirement> requirements = (server) -> new ReplicaRequirement(server,
-				settings.waitForReplicas(), timeout, clock);
+				settings.waitForReplicas(), replicaTimeout, clock);
 		if (settings.cluster()) {
 			return new ClusterDispatcher(new ClusterConnector(connector), keys, check, requirements, clock, onProgress);
 		}
@@ -96,8 +97,8 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 	}
 
 	@Override
-	public boolean isConnecting() {
-		return this.dispatcher.isConnecting();
+	public boolean isDelayed() {
+		return this.dispatcher.isDelayed();
 	}
 
 	@Override
@@ -137,8 +138,8 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 	}
 
 	@Override
-	public Duration connectTime() {
-		return this.connectTime;
+	public Duration maxDelay() {
+		return this.maxDelay;
 	}
 
 	@Override

@@ -28,12 +28,6 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
  */
 public final class RedisLockNodes implements AutoCloseable {
 
-	/**
-	 * The number of times that the connect timeout can elapse while a connection is
-	 * opened: once for the socket and once for the handshake.
-	 */
-	private static final int CONNECT_PHASES = 2;
-
 	private final LockKeys keys;
 
 	private final List<RedisLockNode> nodes = new ArrayList<>();
@@ -48,6 +42,8 @@ public final class RedisLockNodes implements AutoCloseable {
 
 	private final Duration readTimeout;
 
+	private final Duration replicaTimeout;
+
 	/**
 	 * Create an empty set of nodes.
 	 * @param keyPrefix the prefix of all keys
@@ -56,12 +52,14 @@ public final class RedisLockNodes implements AutoCloseable {
 	 * to the handshake
 	 * @param commandTimeout the timeout for lock commands. A connection is replaced if no
 	 * reply arrives within twice this time
+	 * @param replicaTimeout how long a server waits for its replicas
 	 */
 	public RedisLockNodes(String keyPrefix, Duration restartQuarantine, Duration connectTimeout,
-			Duration commandTimeout) {
+			Duration commandTimeout, Duration replicaTimeout) {
 		this.keys = new LockKeys(keyPrefix);
 		this.connectTimeout = LockRules.require("connectTimeout", connectTimeout, LockRules::timeout);
 		this.readTimeout = LockRules.require("commandTimeout", commandTimeout, LockRules::timeout).multipliedBy(2);
+		this.replicaTimeout = LockRules.require("replicaTimeout", replicaTimeout, LockRules::timeout);
 		// Computing the hash tags for the key names is slow, so start the computation in
 		// the background instead of delaying the first lock request.
 		DaemonThreads.create("redlock-keys", () -> this.keys.fenceKey(0)).start();
@@ -102,8 +100,7 @@ public final class RedisLockNodes implements AutoCloseable {
 
 	private void add(NodeConnector connector, NodeSettings settings, ServerCheck check) {
 		this.identities.expect(connector.node());
-		this.nodes.add(new RedisLockNode(connector, settings, this.keys, check,
-				this.connectTimeout.multipliedBy(CONNECT_PHASES)));
+		this.nodes.add(new RedisLockNode(connector, settings, this.keys, check, this.replicaTimeout));
 	}
 
 	/**

@@ -172,7 +172,7 @@ final class ReplicaRequirement {
 		if (reply instanceof Long acknowledged) {
 			return "only " + acknowledged + " of " + wait.replicas() + " replica(s) of " + this.name
 					+ " acknowledged a lock within " + wait.timeoutMillis()
-					+ "ms. Restore or remove the replica, increase redlock.command-timeout if it is slow, or set"
+					+ "ms. Restore or remove the replica, increase redlock.replica-timeout if it is slow, or set"
 					+ " wait-for-replicas to a lower number and accept that a failover can lose locks";
 		}
 		return "the WAIT command failed on " + this.name + ". "

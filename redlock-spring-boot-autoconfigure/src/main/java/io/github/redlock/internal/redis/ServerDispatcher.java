@@ -20,6 +20,7 @@ import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.concurrent.DaemonThreads;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.redis.Pipeline.Outcome;
+import io.github.redlock.internal.redis.driver.Wait;
 import io.github.redlock.internal.redis.script.ConnectionFailure;
 import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockScript;
@@ -36,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * them. If no batch is in flight, this thread also sends the next one. While it waits for
  * replies, the <em>writer thread</em> of the connection sends further batches. Neither
  * thread holds the lock during I/O or while it delivers a reply.
+ * <p>
+ * A {@code WAIT} command blocks the connection, so no batch is sent behind it. The calls
+ * that arrive in the meantime share the next batch and its {@code WAIT} command.
  * <p>
  * An idle connection is pinged regularly, so that new replicas are counted, firewalls
  * keep it open, and a dropped connection is discarded before it is needed. If a
@@ -96,6 +100,9 @@ final class ServerDispatcher implements Dispatcher {
 
 	private volatile boolean connecting;
 
+	/** Whether the last batch in flight ends with a {@code WAIT} command. */
+	private volatile boolean awaitingReplicas;
+
 	private volatile boolean linger;
 
 	ServerDispatcher(String node, ReplicaRequirement replicas, Supplier<ServerSession> opener, LongSupplier clock,
@@ -128,7 +135,7 @@ final class ServerDispatcher implements Dispatcher {
 		if (!this.pipeline.hasInFlight()) {
 			wakeDispatcher();
 		}
-		else if (this.pipeline.queueLength() == 1) {
+		else if (this.pipeline.queueLength() == 1 && !this.awaitingReplicas) {
 			LockSupport.unpark(this.writer);
 		}
 		return null;
@@ -150,7 +157,7 @@ final class ServerDispatcher implements Dispatcher {
 	private @Nullable Runnable nextStep() {
 		Flight oldest = this.flights.peek();
 		if (oldest != null) {
-			if (this.pipeline.canSend()) {
+			if (this.pipeline.canSend() && !this.awaitingReplicas) {
 				LockSupport.unpark(this.writer);
 			}
 			return () -> receive(oldest);
@@ -233,7 +240,8 @@ final class ServerDispatcher implements Dispatcher {
 			return null;
 		}
 		this.writer = Thread.currentThread();
-		if (this.writing || this.flights.isEmpty() || !this.pipeline.canSend() || !own.canSendAhead()) {
+		if (this.writing || this.awaitingReplicas || this.flights.isEmpty() || !this.pipeline.canSend()
+				|| !own.canSendAhead()) {
 			return pause(Long.MAX_VALUE);
 		}
 		long delay = this.pacing.delay(this.clock.getAsLong());
@@ -249,13 +257,15 @@ final class ServerDispatcher implements Dispatcher {
 		this.pacing.recordBatch(now);
 		this.lastBatchAt = now;
 		this.writing = !batch.isEmpty();
+		Wait wait = batch.stream().anyMatch(Invocation::requiresReplicas) ? this.replicas.nextWait() : null;
+		this.awaitingReplicas = wait != null;
 		this.linger = false;
 		return () -> {
 			if (replay) {
 				this.listener.onProgress();
 			}
 			if (!batch.isEmpty()) {
-				register(open, new Flight(now, open.send(batch)));
+				register(open, new Flight(now, wait != null, open.send(batch, wait)));
 			}
 			deliver(unsent);
 		};
@@ -279,6 +289,9 @@ final class ServerDispatcher implements Dispatcher {
 	private void receive(Flight flight) {
 		ServerSession open = Objects.requireNonNull(this.session);
 		List<?> replies = flight.replies.get();
+		if (flight.waits) {
+			this.listener.onProgress();
+		}
 		if (open.isOutdated()) {
 			reconnect();
 			return;
@@ -289,6 +302,7 @@ final class ServerDispatcher implements Dispatcher {
 			if (failure == null) {
 				this.flights.remove();
 				this.established = true;
+				this.awaitingReplicas &= !flight.waits;
 				this.pacing.recordRoundTrip(this.clock.getAsLong() - flight.sentAt);
 			}
 			return failure;
@@ -346,6 +360,7 @@ final class ServerDispatcher implements Dispatcher {
 		this.session = null;
 		this.writing = false;
 		this.established = false;
+		this.awaitingReplicas = false;
 		this.flights.clear();
 		LockSupport.unpark(this.writer);
 		return unused;
@@ -365,8 +380,8 @@ final class ServerDispatcher implements Dispatcher {
 	}
 
 	@Override
-	public boolean isConnecting() {
-		return this.connecting;
+	public boolean isDelayed() {
+		return this.connecting || this.awaitingReplicas;
 	}
 
 	@Override
@@ -429,8 +444,13 @@ final class ServerDispatcher implements Dispatcher {
 		};
 	}
 
-	/** A batch that has been written, with the function that waits for its replies. */
-	private record Flight(long sentAt, Supplier<List<?>> replies) {
+	/**
+	 * A batch that has been written.
+	 *
+	 * @param waits whether the batch ends with a {@code WAIT} command
+	 * @param replies the function that waits for the replies
+	 */
+	private record Flight(long sentAt, boolean waits, Supplier<List<?>> replies) {
 	}
 
 }

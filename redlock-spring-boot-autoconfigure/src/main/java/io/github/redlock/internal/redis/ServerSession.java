@@ -19,7 +19,6 @@ import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockScript;
 import io.github.redlock.internal.redis.script.NodeErrors;
 import io.github.redlock.internal.redis.script.QueryCall;
-import io.github.redlock.internal.redis.script.ScriptCall;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.data.redis.RedisConnectionFailureException;
@@ -127,15 +126,14 @@ final class ServerSession {
 
 	/**
 	 * Write a batch, followed by the commands that decide whether its votes count.
+	 * @param wait the command that waits for the replicas, or {@code null}
 	 * @return a function that waits for the replies to the batch, and updates the
 	 * {@link #rejection()}. If the write has failed, the function throws the exception
 	 */
-	Supplier<List<?>> send(List<Invocation> batch) {
+	Supplier<List<?>> send(List<Invocation> batch, @Nullable Wait wait) {
 		try {
-			boolean grants = batch.stream()
-				.anyMatch((each) -> each.calls.stream().anyMatch(ScriptCall::requiresReplicas));
 			boolean countsReplicas = this.replicas.claimRefresh();
-			Wait wait = grants ? this.replicas.nextWait() : null;
+
 			List<Invocation> all = new ArrayList<>(batch);
 			if (this.checksEveryBatch) {
 				all.add(info("server"));

@@ -177,7 +177,7 @@ class ManagedNodeTests {
 	void requestTimesOutWhenConnectionNeverOpens() {
 		this.node.freeze().connecting(true);
 		send(LockCommand.ACQUIRE, "v1");
-		this.time.advance(this.node.connectTime().plus(TIMEOUT).minusNanos(1));
+		this.time.advance(this.node.maxDelay().plus(TIMEOUT).minusNanos(1));
 		assertThat(this.votes).isEmpty();
 		this.time.advance(Duration.ofNanos(1));
 		assertThat(failure(0).reason()).isEqualTo(FailureReason.TIMEOUT);

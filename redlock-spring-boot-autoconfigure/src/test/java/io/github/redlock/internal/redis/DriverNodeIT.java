@@ -88,8 +88,8 @@ class DriverNodeIT {
 				? new RedisClusterConfiguration(List.of("127.0.0.1:" + cluster.server(0).port()))
 				: new RedisStandaloneConfiguration("127.0.0.1", server.port()));
 		this.opened.add(((DisposableBean) factory)::destroy);
-		RedisLockNodes nodes = this.opened
-			.add(new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(5), Duration.ofSeconds(5)));
+		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(5),
+				Duration.ofSeconds(5), Duration.ofSeconds(1)));
 		nodes.add("driver", factory, null);
 		return nodes.nodes().get(0);
 	}
@@ -204,7 +204,8 @@ class DriverNodeIT {
 			.connect(new RedisStandaloneConfiguration("127.0.0.1", restarted.port()));
 		this.opened.add(((DisposableBean) factory)::destroy);
 		Duration twoSeconds = Duration.ofSeconds(2);
-		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", twoSeconds, twoSeconds, twoSeconds));
+		RedisLockNodes nodes = this.opened
+			.add(new RedisLockNodes("redlock:", twoSeconds, twoSeconds, twoSeconds, Duration.ofSeconds(1)));
 		nodes.add("driver", factory, null);
 		LockNode node = nodes.nodes().get(0);
 		await().until(() -> Votes.ask(node, LockCommand.PROBE, LockRequest.NOTHING).join() instanceof Vote.Granted);
@@ -222,7 +223,8 @@ class DriverNodeIT {
 	void idleClientSendsHeartbeatsToRestartedServerAfterQuarantine() {
 		RedisServer restarted = this.opened.add(new RedisServer());
 		Duration second = Duration.ofSeconds(1);
-		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", second, second, second));
+		RedisLockNodes nodes = this.opened
+			.add(new RedisLockNodes("redlock:", second, second, second, Duration.ofSeconds(1)));
 		nodes.add(TestConnections.named("idle"), TestConnections.to(restarted.port()));
 		MembershipStore store = (MembershipStore) nodes.nodes().get(0);
 		Supplier<CompletableFuture<?>> heartbeat = () -> store.exchange("set", "one", "a", second, "")

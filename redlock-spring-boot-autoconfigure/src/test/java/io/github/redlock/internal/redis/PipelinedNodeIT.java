@@ -62,7 +62,8 @@ class PipelinedNodeIT {
 		RedisConnectionFactory factory = driver
 			.connect(new RedisStandaloneConfiguration("127.0.0.1", this.proxy.port()));
 		this.opened.add(((DisposableBean) factory)::destroy);
-		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", Duration.ZERO, TIMEOUT, TIMEOUT));
+		RedisLockNodes nodes = this.opened
+			.add(new RedisLockNodes("redlock:", Duration.ZERO, TIMEOUT, TIMEOUT, Duration.ofSeconds(1)));
 		nodes.add("node", factory, null);
 		LockNode node = nodes.nodes().get(0);
 		assertThat(Votes.ask(node, LockCommand.RELEASE, request("unused")).join()).isEqualTo(Vote.Missing.INSTANCE);

@@ -8,7 +8,13 @@ package io.github.redlock.internal.redis;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockNode;
@@ -60,8 +66,8 @@ class ReplicatedNodeIT {
 	private LockNode connect(RedisConnectionFactory factory, Integer waitForReplicas) {
 		this.factory = factory;
 		this.opened.add(((DisposableBean) this.factory)::destroy);
-		RedisLockNodes nodes = this.opened
-			.add(new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(5), Duration.ofSeconds(1)));
+		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(5),
+				Duration.ofSeconds(1), Duration.ofMillis(500)));
 		nodes.add("node", this.factory, waitForReplicas);
 		return nodes.nodes().get(0);
 	}
@@ -199,6 +205,24 @@ class ReplicatedNodeIT {
 			link.blackHole(true);
 			assertUnreplicated(ask(node, LockCommand.ACQUIRE, "second"));
 		}
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void replicaThatIsSlowerThanTheCommandTimeoutFailsNoCall(Driver driver) {
+		replica().delay(Duration.ofMillis(350));
+		RedisConnectionFactory shared = driver
+			.connect(new RedisStandaloneConfiguration("127.0.0.1", this.master.port()));
+		this.opened.add(((DisposableBean) shared)::destroy);
+		Redlock redlock = this.opened.add(Redlock.builder()
+			.node("node", shared)
+			.commandTimeout(Duration.ofMillis(300))
+			.replicaTimeout(Duration.ofSeconds(3))
+			.build());
+		List<CompletableFuture<Optional<LockHandle>>> calls = IntStream.range(0, 200)
+			.mapToObj((i) -> redlock.tryAcquireAsync(List.of("r" + i), LockOptions.defaults()))
+			.toList();
+		assertThat(calls).allMatch((call) -> call.join().orElseThrow().release());
 	}
 
 	@Test

@@ -7,6 +7,7 @@ package io.github.redlock.internal.redis;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.LockCommand;
@@ -25,6 +27,7 @@ import io.github.redlock.internal.redis.driver.DriverConnection;
 import io.github.redlock.internal.redis.driver.Wait;
 import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockKeys;
+import io.github.redlock.internal.redis.script.LockScript;
 import io.github.redlock.internal.redis.script.VoteCall;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -51,14 +54,22 @@ class ServerDispatcherTests {
 
 	private volatile CompletableFuture<Void> writable = CompletableFuture.completedFuture(null);
 
-	private final ReplicaRequirement replicas = new ReplicaRequirement("node", 0, Duration.ofSeconds(1),
-			this.clock::get);
+	private ServerDispatcher dispatcher = dispatcher(0);
 
-	private final ServerDispatcher dispatcher = new ServerDispatcher(
-			"node", this.replicas, () -> ServerSession.open("node", this::open,
-					new ServerCheck(Duration.ZERO, new ServerIdentities(), false), "probe", false, this.replicas),
-			this.clock::get, () -> {
-			});
+	private ServerDispatcher dispatcher(int waitForReplicas) {
+		ReplicaRequirement replicas = new ReplicaRequirement("node", waitForReplicas, Duration.ofSeconds(1),
+				this.clock::get);
+		return new ServerDispatcher("node", replicas,
+				() -> ServerSession.open("node", this::open,
+						new ServerCheck(Duration.ZERO, new ServerIdentities(), false), "probe", false, replicas),
+				this.clock::get, () -> {
+				});
+	}
+
+	private void waitForOneReplica() {
+		close();
+		this.dispatcher = dispatcher(1);
+	}
 
 	@AfterEach
 	void close() {
@@ -76,6 +87,24 @@ class ServerDispatcherTests {
 		assertThat(second).isNotDone();
 		secondBatch.grant();
 		assertThat(second.join()).isEqualTo(GRANTED);
+	}
+
+	@Test
+	void callsThatArriveDuringWaitShareTheNextWait() throws Exception {
+		waitForOneReplica();
+		send(LockCommand.ACQUIRE);
+		SentBatch first = this.sent.take();
+		assertThat(this.dispatcher.isDelayed()).isTrue();
+		this.clock.addAndGet(Duration.ofSeconds(1).toNanos());
+		send(LockCommand.ACQUIRE);
+		assertThat(this.sent.poll(100, TimeUnit.MILLISECONDS)).isNull();
+		CompletableFuture<Vote> last = send(LockCommand.ACQUIRE);
+		first.grant();
+		SentBatch second = this.sent.take();
+		assertThat(second.invocations).hasSize(2);
+		second.grant();
+		assertThat(last.join()).isEqualTo(GRANTED);
+		assertThat(this.dispatcher.isDelayed()).isFalse();
 	}
 
 	@Test
@@ -177,7 +206,7 @@ class ServerDispatcherTests {
 			@Override
 			public Supplier<List<?>> send(List<Invocation> invocations, Wait wait) {
 				CompletableFuture<Void> written = ServerDispatcherTests.this.writable;
-				SentBatch batch = new SentBatch(invocations, new CompletableFuture<>());
+				SentBatch batch = new SentBatch(invocations, wait != null, new CompletableFuture<>());
 				ServerDispatcherTests.this.sent.add(batch);
 				written.join();
 				return batch.replies::join;
@@ -186,11 +215,21 @@ class ServerDispatcherTests {
 		};
 	}
 
-	private record SentBatch(List<Invocation> invocations, CompletableFuture<List<?>> replies) {
+	private record SentBatch(List<Invocation> invocations, boolean waits, CompletableFuture<List<?>> replies) {
 
 		void grant() {
-			this.replies
-				.complete(this.invocations.stream().map((each) -> List.of(each.arguments().get(0), 1L)).toList());
+			grant(1);
+		}
+
+		void grant(long acknowledgments) {
+			List<Object> all = new ArrayList<>();
+			this.invocations.forEach((each) -> all.add((each.script == LockScript.LOCK)
+					? Stream.concat(Stream.of(each.arguments().get(0)), each.calls.stream().map((call) -> 1L)).toList()
+					: List.of("PONG")));
+			if (this.waits) {
+				all.add(acknowledgments);
+			}
+			this.replies.complete(all);
 		}
 
 	}

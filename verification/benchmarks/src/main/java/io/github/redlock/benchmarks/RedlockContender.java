@@ -101,7 +101,7 @@ final class RedlockContender implements Contender {
 	}
 
 	private static RedisLockNodes noNodes() {
-		return new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(1), Duration.ofMillis(200));
+		return new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(1), Duration.ofMillis(200), Duration.ofSeconds(1));
 	}
 
 	DefaultRedlock redlock() {

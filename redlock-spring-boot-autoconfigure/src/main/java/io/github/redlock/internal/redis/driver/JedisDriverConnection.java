@@ -146,26 +146,44 @@ public final class JedisDriverConnection extends DriverConnection {
 		}
 		// Read zero replies, because Jedis has no public method that only flushes.
 		socket.getMany(0);
-		return () -> read(socket, batch.size() + ((wait != null) ? 1 : 0), wait);
+		return () -> read(socket, batch.size(), wait);
 	}
 
-	private List<?> read(Connection socket, int count, @Nullable Wait wait) {
-		List<@Nullable Object> replies = new ArrayList<>(count);
-		while (replies.size() < count) {
-			try {
-				replies.add(socket.getUnflushedObject());
-			}
-			catch (JedisDataException ex) {
-				replies.add(ex);
-			}
+	private List<?> read(Connection socket, int scripts, @Nullable Wait wait) {
+		List<@Nullable Object> replies = new ArrayList<>(scripts + 1);
+		while (replies.size() < scripts) {
+			replies.add(read(socket));
 		}
-		if (wait != null && replies.get(count - 1) instanceof Long replicas && replicas < wait.replicas()) {
+		if (wait != null) {
+			replies.add(readAcknowledgment(socket, wait));
+		}
+		endBatch();
+		return replies;
+	}
+
+	private static @Nullable Object read(Connection socket) {
+		try {
+			return socket.getUnflushedObject();
+		}
+		catch (JedisDataException ex) {
+			return ex;
+		}
+	}
+
+	/** Read the reply to {@code WAIT}, whose time limit adds to the read timeout. */
+	private static @Nullable Object readAcknowledgment(Connection socket, Wait wait) {
+		int timeout = socket.getSoTimeout();
+		// A timeout of zero is infinite. After an exception, the socket is not used
+		// again.
+		socket.setSoTimeout((timeout > 0) ? (int) Math.min(timeout + wait.timeoutMillis(), Integer.MAX_VALUE) : 0);
+		Object reply = read(socket);
+		socket.setSoTimeout(timeout);
+		if (reply instanceof Long replicas && replicas < wait.replicas()) {
 			// The socket may lead to a former master, so a pool must not provide it
 			// again.
 			socket.setBroken();
 		}
-		endBatch();
-		return replies;
+		return reply;
 	}
 
 	private synchronized Connection beginBatch() {

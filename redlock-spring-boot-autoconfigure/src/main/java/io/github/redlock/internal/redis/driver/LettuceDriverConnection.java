@@ -116,7 +116,11 @@ final class LettuceDriverConnection extends DriverConnection {
 				&& lettuce.getClientConfiguration().getReadFrom().isEmpty()
 				&& lettuce.getNativeClient() instanceof RedisClient client) {
 			try {
-				return client.connect(ByteArrayCodec.INSTANCE);
+				StatefulRedisConnection<byte[], byte[]> own = client.connect(ByteArrayCodec.INSTANCE);
+				// The application's timeout can be shorter than a WAIT command may take.
+				// This class applies its own timeouts.
+				own.setTimeout(Duration.ofDays(1));
+				return own;
 			}
 			catch (IllegalStateException ex) {
 				// The client of a static master/replica configuration has no address.
@@ -193,7 +197,7 @@ final class LettuceDriverConnection extends DriverConnection {
 			return super.info();
 		}
 		CompletableFuture<List<String>> info = this.own.async().info().thenApply(List::of).toCompletableFuture();
-		await(info);
+		await(info, this.timeout);
 		return Objects.requireNonNull(replyOf(info));
 	}
 
@@ -216,7 +220,12 @@ final class LettuceDriverConnection extends DriverConnection {
 			failUnread();
 		}
 		return () -> {
-			await(CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new)));
+			CompletableFuture<?> scripts = CompletableFuture
+				.allOf(sent.subList(0, batch.size()).toArray(CompletableFuture<?>[]::new));
+			await(scripts, this.timeout);
+			if (wait != null && scripts.isDone()) {
+				await(sent.get(batch.size()), this.timeout.plusMillis(wait.timeoutMillis()));
+			}
 			this.unread.remove();
 			return sent.stream().map(this::replyOf).toList();
 		};
@@ -230,10 +239,10 @@ final class LettuceDriverConnection extends DriverConnection {
 				: this.commands.evalsha(invocation.script.sha(), type, keys, arguments);
 	}
 
-	private void await(Future<?> all) {
+	private static void await(Future<?> all, Duration timeout) {
 		for (int part = 0; part < TIMEOUT_PARTS && !all.isDone(); part++) {
 			try {
-				all.get(this.timeout.toNanos() / TIMEOUT_PARTS, TimeUnit.NANOSECONDS);
+				all.get(timeout.toNanos() / TIMEOUT_PARTS, TimeUnit.NANOSECONDS);
 			}
 			catch (ExecutionException | TimeoutException ex) {
 				// Ignore the exception here, because 'replyOf()' reports the outcome of

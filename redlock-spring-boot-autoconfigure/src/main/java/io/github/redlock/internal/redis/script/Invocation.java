@@ -74,6 +74,11 @@ public final class Invocation {
 		return this.calls.add(call);
 	}
 
+	/** See {@link ScriptCall#requiresReplicas()}. */
+	public boolean requiresReplicas() {
+		return this.calls.stream().anyMatch(ScriptCall::requiresReplicas);
+	}
+
 	public List<String> keys() {
 		List<String> keys = new ArrayList<>();
 		String receipt = null;
