@@ -19,4 +19,11 @@ public interface VoteCallback {
 		return false;
 	}
 
+	/**
+	 * Called after the vote on a release if the node's replicas have not acknowledged the
+	 * release. A promoted replica may still have the keys. This method must not block.
+	 */
+	default void onUnreplicated() {
+	}
+
 }

@@ -42,6 +42,9 @@ public final class Lease {
 	/** The longest time for which a node may have been asked to keep the keys. */
 	volatile Duration longestTtl;
 
+	/** The start of the latest voting round, not counting repeated releases. */
+	volatile long lastRequestAt;
+
 	/** Whether a request to delete the keys has been sent. */
 	volatile boolean released;
 

@@ -76,6 +76,7 @@ public final class ManagedNode {
 	 * from this node. If the node is unavailable or times out, that vote is a failure.
 	 */
 	void send(VotingRound round) {
+		round.lease.lastRequestAt = round.start;
 		if (round.request.ttl().compareTo(round.lease.longestTtl) > 0) {
 			round.lease.longestTtl = round.request.ttl();
 		}
@@ -254,20 +255,24 @@ public final class ManagedNode {
 
 		/**
 		 * Process the node's response. A late response still confirms a release, even if
-		 * the request has already timed out. A server that has lost its replica cannot
-		 * confirm a release, because that replica may be promoted with the keys.
+		 * the request has already timed out.
 		 */
 		@Override
 		public void accept(Vote response) {
 			if (this.round.isRelease() && !(response instanceof Vote.Failed)) {
-				if (ManagedNode.this.health.isUnreplicated()) {
-					ManagedNode.this.releases.add(this.round);
-				}
-				else {
-					this.round.lease.keys[ManagedNode.this.index] = null;
-				}
+				this.round.lease.keys[ManagedNode.this.index] = null;
 			}
 			ManagedNode.this.timeouts.settle(this, response);
+		}
+
+		/** Repeat the release, until a replica's copy of the keys would have expired. */
+		@Override
+		public void onUnreplicated() {
+			Lease lease = this.round.lease;
+			if (ManagedNode.this.time.nanoTime() - lease.lastRequestAt < lease.longestTtl.toNanos()) {
+				lease.keys[ManagedNode.this.index] = Lease.Keys.REQUESTED;
+				ManagedNode.this.releases.add(this.round);
+			}
 		}
 
 		/**

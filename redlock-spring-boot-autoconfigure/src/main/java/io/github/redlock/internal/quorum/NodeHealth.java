@@ -174,12 +174,6 @@ public final class NodeHealth {
 		return !this.closed && last != null && !last.isUnanswered() && last.reason() != FailureReason.QUARANTINED;
 	}
 
-	/** Return whether the node is unavailable because its replicas do not acknowledge. */
-	boolean isUnreplicated() {
-		Vote.Failed last = this.lastFailure;
-		return !this.available.get() && last != null && last.reason() == FailureReason.UNREPLICATED;
-	}
-
 	/**
 	 * Return the vote for a request that is not sent because the node is unavailable.
 	 */

@@ -77,6 +77,8 @@ final class ServerDispatcher implements Dispatcher {
 
 	private final Pacing pacing = new Pacing();
 
+	private final UnreplicatedReleases releases = new UnreplicatedReleases();
+
 	/** The batches that have been written to the current connection, oldest first. */
 	private final Queue<Flight> flights = new ArrayDeque<>();
 
@@ -181,8 +183,9 @@ final class ServerDispatcher implements Dispatcher {
 	}
 
 	private Runnable keepAlive() {
-		long remaining = Math.min(this.lastBatchAt + KEEP_ALIVE_NANOS - this.clock.getAsLong(),
-				this.replicas.nanosUntilRefresh());
+		long now = this.clock.getAsLong();
+		long remaining = Math.min(this.lastBatchAt + KEEP_ALIVE_NANOS - now,
+				Math.min(this.replicas.nanosUntilRefresh(), this.releases.nanosUntilDue(now)));
 		if (remaining > 0) {
 			return pause(remaining);
 		}
@@ -257,7 +260,9 @@ final class ServerDispatcher implements Dispatcher {
 		this.pacing.recordBatch(now);
 		this.lastBatchAt = now;
 		this.writing = !batch.isEmpty();
-		Wait wait = batch.stream().anyMatch(Invocation::requiresReplicas) ? this.replicas.nextWait() : null;
+		boolean waits = this.writing
+				&& (this.releases.nanosUntilDue(now) <= 0 || batch.stream().anyMatch(Invocation::requiresReplicas));
+		Wait wait = waits ? this.replicas.nextWait() : null;
 		this.awaitingReplicas = wait != null;
 		this.linger = false;
 		return () -> {
@@ -298,12 +303,17 @@ final class ServerDispatcher implements Dispatcher {
 		}
 		List<Outcome> outcomes = new ArrayList<>();
 		Throwable error = locked(() -> {
+			long now = this.clock.getAsLong();
 			Throwable failure = this.pipeline.accept(replies, open.rejection(), outcomes);
 			if (failure == null) {
 				this.flights.remove();
 				this.established = true;
 				this.awaitingReplicas &= !flight.waits;
-				this.pacing.recordRoundTrip(this.clock.getAsLong() - flight.sentAt);
+				this.pacing.recordRoundTrip(now - flight.sentAt);
+			}
+			this.releases.addAll(outcomes, now);
+			if (this.replicas.nextWait() == null || (failure == null && flight.waits && !open.isUnreplicated())) {
+				this.releases.clear();
 			}
 			return failure;
 		});
@@ -312,8 +322,7 @@ final class ServerDispatcher implements Dispatcher {
 			recover(error);
 		}
 		else if (open.isUnreplicated()) {
-			// A new connection can lead to a promoted replica. It also avoids waiting for
-			// the missing replica once for each remaining batch.
+			// A new connection can lead to a promoted replica.
 			reconnect();
 		}
 	}
@@ -338,15 +347,20 @@ final class ServerDispatcher implements Dispatcher {
 			update(() -> this.pipeline.failAll(failure, outcomes));
 		}
 		deliver(outcomes);
-		if (failed != null) {
-			failed.close();
-		}
+		discard(failed);
 	}
 
 	private void disconnect() {
-		ServerSession open = locked(this::detachSession);
-		if (open != null) {
-			open.close();
+		discard(locked(this::detachSession));
+	}
+
+	/**
+	 * Close a detached connection, and report the releases that it leaves unreplicated.
+	 */
+	private void discard(@Nullable ServerSession detached) {
+		locked(this.releases::drain).forEach(ScriptCall::onUnreplicated);
+		if (detached != null) {
+			detached.close();
 		}
 	}
 

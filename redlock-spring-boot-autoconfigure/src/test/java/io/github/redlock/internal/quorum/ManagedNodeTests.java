@@ -112,11 +112,30 @@ class ManagedNodeTests {
 		this.time.advance(Duration.ZERO);
 		assertThat(queued).as("acquisition, rollback and probe").hasSize(3);
 		queued.get(1).accept(Vote.Granted.INSTANCE);
+		queued.get(1).onUnreplicated();
 		queued.get(2).accept(Vote.Granted.INSTANCE);
 		assertThat(queued).as("release for the promoted replica").hasSize(4);
 		queued.get(3).accept(Vote.Granted.INSTANCE);
 		this.time.advance(Duration.ofSeconds(5));
 		assertThat(queued).hasSize(4);
+	}
+
+	@Test
+	void unreplicatedReleaseIsRepeatedOnlyUntilItsKeysHaveExpired() {
+		List<VoteCallback> queued = new ArrayList<>();
+		ManagedNode shard = manageQueue(queued);
+		LockRequest request = request("a", "v1").withTtl(Duration.ofSeconds(1));
+		send(shard, LockCommand.ACQUIRE, request, this.votes::add);
+		queued.remove(0).accept(Vote.Granted.INSTANCE);
+		send(shard, LockCommand.RELEASE, request, this.votes::add);
+		int releases = 0;
+		for (; !queued.isEmpty() && releases < 100; releases++) {
+			VoteCallback release = queued.remove(0);
+			release.accept(Vote.Granted.INSTANCE);
+			release.onUnreplicated();
+			this.time.advance(ms(100));
+		}
+		assertThat(releases).isEqualTo(11);
 	}
 
 	@Test

@@ -225,6 +225,25 @@ class ReplicatedNodeIT {
 		assertThat(calls).allMatch((call) -> call.join().orElseThrow().release());
 	}
 
+	@ParameterizedTest
+	@EnumSource
+	void repeatsReleaseThatThePromotedReplicaHasMissed(Driver driver) {
+		RedisReplica replica = replica();
+		RedisConnectionFactory shared = driver
+			.connect(new RedisStandaloneConfiguration("127.0.0.1", this.endpoint.port()));
+		this.opened.add(((DisposableBean) shared)::destroy);
+		Redlock redlock = this.opened
+			.add(Redlock.builder().node("node", shared).commandTimeout(Duration.ofSeconds(1)).build());
+		LockHandle lock = redlock.acquire("a", Duration.ofMinutes(5));
+		replica.promote();
+		assertThat(lock.release()).isTrue();
+		try (Jedis promoted = replica.server().connect()) {
+			assertThat(promoted.exists("redlock:a")).isTrue();
+			this.endpoint.setTarget(replica.server().port());
+			await().until(() -> !promoted.exists("redlock:a"));
+		}
+	}
+
 	@Test
 	void fixedNumberOverridesTheReplicasThatAreOnline() {
 		assertUnreplicated(ask(connect(Driver.JEDIS, 1), LockCommand.ACQUIRE, "a"));

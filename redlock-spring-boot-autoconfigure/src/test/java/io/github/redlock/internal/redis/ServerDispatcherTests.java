@@ -23,6 +23,7 @@ import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.node.VoteCallback;
 import io.github.redlock.internal.redis.driver.DriverConnection;
 import io.github.redlock.internal.redis.driver.Wait;
 import io.github.redlock.internal.redis.script.Invocation;
@@ -32,6 +33,8 @@ import io.github.redlock.internal.redis.script.VoteCall;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.mockito.Mockito;
 
 import org.springframework.data.redis.connection.RedisConnection;
@@ -49,6 +52,8 @@ class ServerDispatcherTests {
 	private final BlockingQueue<SentBatch> sent = new LinkedBlockingQueue<>();
 
 	private final AtomicInteger closedConnections = new AtomicInteger();
+
+	private final AtomicInteger unreplicated = new AtomicInteger();
 
 	private final AtomicLong clock = new AtomicLong();
 
@@ -105,6 +110,33 @@ class ServerDispatcherTests {
 		second.grant();
 		assertThat(last.join()).isEqualTo(GRANTED);
 		assertThat(this.dispatcher.isDelayed()).isFalse();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1, 0", "0, 1" })
+	void releaseIsAnsweredImmediatelyAndAcknowledgedLater(long acknowledgments, int reported) throws Exception {
+		waitForOneReplica();
+		CompletableFuture<Vote> released = send(LockCommand.RELEASE);
+		SentBatch release = this.sent.take();
+		assertThat(release.waits).isFalse();
+		release.grant();
+		assertThat(released.join()).isEqualTo(GRANTED);
+		this.clock.addAndGet(UnreplicatedReleases.MAX_DELAY_NANOS);
+		SentBatch ping = this.sent.take();
+		assertThat(ping.waits).isTrue();
+		ping.grant(acknowledgments);
+		this.dispatcher.close(Duration.ofSeconds(20));
+		assertThat(this.unreplicated).hasValue(reported);
+	}
+
+	@Test
+	void reportsUnacknowledgedReleaseWhenItsConnectionFails() throws Exception {
+		waitForOneReplica();
+		send(LockCommand.RELEASE);
+		this.sent.take().grant();
+		send(LockCommand.ACQUIRE);
+		this.sent.take().replies.completeExceptionally(new IOException("Connection reset"));
+		await().until(() -> this.unreplicated.get() == 1);
 	}
 
 	@Test
@@ -185,7 +217,19 @@ class ServerDispatcherTests {
 	private CompletableFuture<Vote> send(LockCommand command) {
 		LockRequest request = new LockRequest(List.of("a"), "v", Duration.ofSeconds(1), 1);
 		CompletableFuture<Vote> vote = new CompletableFuture<>();
-		this.dispatcher.send(new VoteCall(new LockKeys(""), command, request, vote::complete));
+		this.dispatcher.send(new VoteCall(new LockKeys(""), command, request, new VoteCallback() {
+
+			@Override
+			public void accept(Vote received) {
+				vote.complete(received);
+			}
+
+			@Override
+			public void onUnreplicated() {
+				ServerDispatcherTests.this.unreplicated.incrementAndGet();
+			}
+
+		}));
 		return vote.orTimeout(20, TimeUnit.SECONDS);
 	}
 

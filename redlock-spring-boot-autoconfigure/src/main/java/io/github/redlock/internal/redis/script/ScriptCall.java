@@ -52,6 +52,15 @@ public abstract class ScriptCall {
 		return this.script == LockScript.PROBE;
 	}
 
+	/** Return whether this call deletes keys or shortens their TTL. */
+	public boolean isRelease() {
+		return false;
+	}
+
+	/** See {@link io.github.redlock.internal.node.VoteCallback#onUnreplicated()}. */
+	public void onUnreplicated() {
+	}
+
 	/** Return whether it is no longer useful to send this call. */
 	public boolean isExpired() {
 		return false;

@@ -59,7 +59,8 @@ public final class VoteCall extends ScriptCall {
 		this.callback = callback;
 	}
 
-	private boolean isRelease() {
+	@Override
+	public boolean isRelease() {
 		return this.command == LockCommand.RELEASE || this.command == LockCommand.RELEASE_LATER
 				|| this.command == LockCommand.ROLLBACK;
 	}
@@ -72,6 +73,11 @@ public final class VoteCall extends ScriptCall {
 	@Override
 	public boolean requiresReplicas() {
 		return !isRelease();
+	}
+
+	@Override
+	public void onUnreplicated() {
+		this.callback.onUnreplicated();
 	}
 
 	@Override

@@ -41,6 +41,8 @@ local function applyReceipt(key)
 		for position in string.gmatch(redis.call('GET', key), '%d+') do
 			replies[tonumber(position)] = GRANTED
 		end
+		-- Write something, because a WAIT command on a new connection would otherwise not cover the releases.
+		redis.call('PEXPIRE', key, RECEIPT_TTL)
 	end
 end
 
