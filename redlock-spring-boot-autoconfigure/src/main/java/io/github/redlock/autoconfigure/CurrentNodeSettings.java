@@ -56,8 +56,9 @@ final class CurrentNodeSettings {
 	Node get(String name) {
 		Node last = Objects.requireNonNull(this.known.get(name), name);
 		Node current = current(last);
-		if (current.database() != last.database() || (current.sslBundle() == null) != (last.sslBundle() == null)) {
-			throw new IllegalStateException("The database index or TLS setting of node " + name
+		if (current.database() != last.database() || (current.sslBundle() == null) != (last.sslBundle() == null)
+				|| current.topology().getClass() != last.topology().getClass()) {
+			throw new IllegalStateException("The topology, database index or TLS setting of node " + name
 					+ " has changed; restart the application to apply this change");
 		}
 		this.known.put(name, current);

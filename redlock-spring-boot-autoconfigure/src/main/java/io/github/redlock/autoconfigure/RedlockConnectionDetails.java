@@ -26,7 +26,8 @@ public interface RedlockConnectionDetails extends ConnectionDetails {
 	 * Return the nodes. This method is called at startup and again before each connection
 	 * is opened, so changes to the username, password, host, port and SSL bundle apply to
 	 * the next connection. You must restart the application to add, remove or rename a
-	 * node, to change its database or number of replicas, or to enable or disable TLS.
+	 * node, to change its topology, database or number of replicas, or to enable or
+	 * disable TLS.
 	 * <p>
 	 * Implementations must be thread-safe. This method may block, but the node that needs
 	 * the new connection is unavailable until the method returns. If a call after startup

@@ -41,7 +41,7 @@ public final class TestConnections {
 		NodeConnection node = NodeTopology.of(new Node("test", "127.0.0.1", port, username, password, database, ssl));
 		Duration timeout = Duration.ofSeconds((ssl != null) ? 3 : 1);
 		return () -> new JedisDriver((name, builder) -> {
-		}).create(node, timeout, timeout);
+		}).create(node, timeout);
 	}
 
 	public static SslBundle trustBundle(KeyStore server) throws Exception {
@@ -66,7 +66,7 @@ public final class TestConnections {
 
 	/** Return the default settings of a standalone node. */
 	public static NodeSettings named(String name) {
-		return new NodeSettings(name, name, false, null);
+		return new NodeSettings(name, name, NodeSettings.Topology.DIRECT, null);
 	}
 
 }

@@ -191,8 +191,7 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 		this.nodes.check(!this.restartQuarantine.isZero());
 		RedisLockNodes redis = new RedisLockNodes(this.keyPrefix, this.restartQuarantine, this.connectTimeout,
 				this.commandTimeout, this.replicaTimeout);
-		Runnable closeDriver = this.nodes.connect(redis, this.connectTimeout, this.commandTimeout,
-				this.waitForReplicas);
+		Runnable closeDriver = this.nodes.connect(redis, this.connectTimeout, this.waitForReplicas);
 		return new RedlockSet(this.name, start(redis.nodes(), () -> {
 			redis.close();
 			closeDriver.run();

@@ -13,9 +13,7 @@ import javax.net.ssl.SSLParameters;
 import io.github.redlock.internal.redis.driver.JedisDriverConnection;
 
 import org.springframework.boot.ssl.SslBundle;
-import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
-import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisClientConfiguration.JedisClientConfigurationBuilder;
 
@@ -35,19 +33,18 @@ public final class JedisDriver implements NodeDriver {
 	}
 
 	@Override
-	public RedisConnectionFactory create(NodeConnection node, Duration connectTimeout, Duration readTimeout) {
-		RedisConfiguration servers = node.servers();
-		// A standalone connection uses the connect timeout as its read timeout during
-		// the handshake, and switches to the shorter read timeout afterward.
+	public RedisConnectionFactory create(NodeConnection node, Duration connectTimeout) {
+		// A connection uses the connect timeout as its read timeout during the handshake,
+		// and switches to the shorter read timeout afterward.
 		JedisClientConfigurationBuilder builder = JedisClientConfiguration.builder()
 			.clientName("redlock")
 			.connectTimeout(connectTimeout)
-			.readTimeout((servers instanceof RedisStandaloneConfiguration) ? connectTimeout : readTimeout);
+			.readTimeout(connectTimeout);
 		if (node.sslBundle() != null) {
 			applySsl(node.sslBundle(), builder);
 		}
 		this.customizer.accept(node.name(), builder);
-		return JedisDriverConnection.createFactory(servers, builder.build());
+		return JedisDriverConnection.createFactory(node.servers(), builder.build());
 	}
 
 	private static void applySsl(SslBundle bundle, JedisClientConfigurationBuilder builder) {

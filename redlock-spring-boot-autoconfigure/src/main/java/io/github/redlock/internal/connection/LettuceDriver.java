@@ -10,13 +10,12 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
+import io.github.redlock.internal.redis.NodeSettings;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.ClientOptions.DisconnectedBehavior;
 import io.lettuce.core.SocketOptions;
 import io.lettuce.core.SslOptions;
 import io.lettuce.core.TimeoutOptions;
-import io.lettuce.core.cluster.ClusterClientOptions;
-import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
 import io.lettuce.core.resource.ClientResources;
 import io.lettuce.core.resource.Transports;
 
@@ -32,19 +31,8 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
  * Commands are rejected while a node is disconnected, because Lettuce would otherwise
  * send them after the caller has stopped waiting. Automatic reconnection is disabled,
  * because a restarted server must be checked before it is used again.
- * <p>
- * For Redis Cluster, commands are not rejected and automatic reconnection stays enabled.
- * Lettuce connects to cluster members on demand and, since version 7.8, would reject the
- * first command for a member because the connection is not yet open. Cluster commands are
- * therefore buffered while disconnected.
  */
 public final class LettuceDriver implements NodeDriver {
-
-	/**
-	 * The interval between periodic refreshes of the cluster topology. Redirects trigger
-	 * additional refreshes.
-	 */
-	private static final Duration TOPOLOGY_REFRESH_INTERVAL = Duration.ofSeconds(2);
 
 	/**
 	 * The client resources that all connections share. The I/O threads of these resources
@@ -66,7 +54,7 @@ public final class LettuceDriver implements NodeDriver {
 	}
 
 	@Override
-	public RedisConnectionFactory create(NodeConnection node, Duration connectTimeout, Duration readTimeout) {
+	public RedisConnectionFactory create(NodeConnection node, Duration connectTimeout) {
 		LettuceClientConfigurationBuilder builder = LettuceClientConfiguration.builder()
 			.clientName("redlock")
 			.clientResources(this.resources)
@@ -81,19 +69,17 @@ public final class LettuceDriver implements NodeDriver {
 		this.customizer.accept(node.name(), builder);
 		LettuceConnectionFactory factory = new LettuceConnectionFactory(node.servers(), builder.build());
 		factory.setShareNativeConnection(false);
-		factory.afterPropertiesSet();
+		// A factory for Sentinel or a Redis Cluster only supplies the settings.
+		if (node.topology() == NodeSettings.Topology.DIRECT) {
+			factory.afterPropertiesSet();
+		}
 		return factory;
 	}
 
 	private static ClientOptions options(NodeConnection node, Duration connectTimeout) {
-		boolean cluster = node.isCluster();
-		ClientOptions.Builder options = cluster ? ClusterClientOptions.builder()
-			.topologyRefreshOptions(
-					ClusterTopologyRefreshOptions.builder().enablePeriodicRefresh(TOPOLOGY_REFRESH_INTERVAL).build())
-				: ClientOptions.builder();
-		options
-			.disconnectedBehavior(cluster ? DisconnectedBehavior.ACCEPT_COMMANDS : DisconnectedBehavior.REJECT_COMMANDS)
-			.autoReconnect(cluster)
+		ClientOptions.Builder options = ClientOptions.builder()
+			.disconnectedBehavior(DisconnectedBehavior.REJECT_COMMANDS)
+			.autoReconnect(false)
 			.socketOptions(SocketOptions.builder().connectTimeout(connectTimeout).build())
 			// Disable Lettuce's command timeout, because Lettuce would mistake a pause of
 			// this process for an unresponsive server.

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 
 import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.internal.redis.NodeSettings;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.ssl.SslBundle;
@@ -53,6 +54,11 @@ public record NodeConnection(String name, String host, int port, RedisConfigurat
 
 	boolean isCluster() {
 		return this.servers instanceof RedisClusterConfiguration;
+	}
+
+	NodeSettings.Topology topology() {
+		return isCluster() ? NodeSettings.Topology.CLUSTER : (this.servers instanceof RedisSentinelConfiguration)
+				? NodeSettings.Topology.SENTINEL : NodeSettings.Topology.DIRECT;
 	}
 
 	int database() {

@@ -21,9 +21,9 @@ public interface NodeDriver {
 	String JEDIS = "redis.clients.jedis.Connection";
 
 	/**
-	 * Create a connection factory. This method may block while it contacts the servers.
+	 * Create a connection factory without contacting the servers.
 	 */
-	RedisConnectionFactory create(NodeConnection node, Duration connectTimeout, Duration readTimeout);
+	RedisConnectionFactory create(NodeConnection node, Duration connectTimeout);
 
 	/** Release the resources that the factories share. */
 	default void close() {

@@ -152,17 +152,14 @@ public final class NodeList {
 	 * @param waitForReplicas the default number of replicas, or {@code null} to detect it
 	 * @return the action that releases the driver after the nodes have been closed
 	 */
-	public Runnable connect(RedisLockNodes target, Duration connectTimeout, Duration commandTimeout,
-			@Nullable Integer waitForReplicas) {
+	public Runnable connect(RedisLockNodes target, Duration connectTimeout, @Nullable Integer waitForReplicas) {
 		Optional<NodeDriver> driver = this.dedicated.isEmpty() ? Optional.empty() : Optional.of(this.drivers.get());
 		for (Dedicated each : this.dedicated) {
 			NodeConnection node = each.initial();
 			String address = node.address() + ((node.database() != 0) ? "/" + node.database() : "");
 			Integer replicas = (node.waitForReplicas() != null) ? node.waitForReplicas() : waitForReplicas;
-			target.add(new NodeSettings(node.name(), address, node.isCluster(), replicas),
-					() -> driver.orElseThrow()
-						.create(HostNames.withCurrentAddress(each.current().get()), connectTimeout,
-								commandTimeout.multipliedBy(2)));
+			target.add(new NodeSettings(node.name(), address, node.topology(), replicas), () -> driver.orElseThrow()
+				.create(HostNames.withCurrentAddress(each.current().get()), connectTimeout));
 		}
 		this.factories.forEach((each) -> target.add(each.getKey(), each.getValue(), waitForReplicas));
 		return () -> driver.ifPresent(NodeDriver::close);

@@ -7,7 +7,7 @@ package io.github.redlock.internal.redis;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,8 +30,8 @@ import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.concurrent.BackgroundLogger;
 import io.github.redlock.internal.concurrent.DaemonThreads;
 import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.redis.driver.Address;
 import io.github.redlock.internal.redis.driver.ClusterConnector;
-import io.github.redlock.internal.redis.driver.ClusterConnector.Address;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.internal.redis.script.LockScript;
 import io.github.redlock.internal.redis.script.NodeErrors;
@@ -98,7 +98,7 @@ final class ClusterDispatcher implements Dispatcher {
 
 	ClusterDispatcher(ClusterConnector connector, LockKeys keys, ServerCheck check,
 			Function<String, ReplicaRequirement> replicas, LongSupplier clock, Runnable onProgress) {
-		this.node = connector.cluster().node();
+		this.node = connector.node();
 		this.connector = connector;
 		this.keys = keys;
 		this.check = check;
@@ -199,7 +199,7 @@ final class ClusterDispatcher implements Dispatcher {
 	/** Reload the topology, and return the shards that no longer serve any slot. */
 	private List<Shard> refresh() {
 		try {
-			Map<Address, int[]> topology = this.connector.readTopology(this.shards.keySet());
+			Map<Address, BitSet> topology = this.connector.readTopology(addresses(true), addresses(false));
 			List<Shard> removed = replaceShards(topology);
 			for (ScriptCall call = nextEarlyCall(true); call != null; call = nextEarlyCall(true)) {
 				route(call);
@@ -214,8 +214,16 @@ final class ClusterDispatcher implements Dispatcher {
 		}
 	}
 
-	private synchronized List<Shard> replaceShards(Map<Address, int[]> topology) {
-		topology.forEach((address, served) -> Arrays.stream(served).forEach((slot) -> assign(slot, address)));
+	private List<Address> addresses(boolean available) {
+		return this.shards.values()
+			.stream()
+			.filter((shard) -> (shard.error == null) == available)
+			.map((shard) -> shard.address)
+			.toList();
+	}
+
+	private synchronized List<Shard> replaceShards(Map<Address, BitSet> topology) {
+		topology.forEach((address, served) -> served.stream().forEach((slot) -> assign(slot, address)));
 		List<Shard> removed = this.shards.values()
 			.stream()
 			.filter((shard) -> !topology.containsKey(shard.address))

@@ -5,7 +5,11 @@
 
 package io.github.redlock.internal.redis;
 
+import io.github.redlock.internal.redis.driver.ClusterConnector;
+import io.github.redlock.internal.redis.driver.SentinelConnector;
 import org.jspecify.annotations.Nullable;
+
+import org.springframework.data.redis.connection.RedisConnectionFactory;
 
 /**
  * The settings of one node that do not change while it is in use.
@@ -13,9 +17,25 @@ import org.jspecify.annotations.Nullable;
  * @param name the unique node name
  * @param address identifies the server when node lists are compared; instances must not
  * use the same address for different servers
- * @param cluster whether the node is a Redis Cluster
+ * @param topology how the servers are found
  * @param waitForReplicas the number of replicas that must acknowledge a lock, or
  * {@code null} to wait for the replicas that are online
  */
-public record NodeSettings(String name, String address, boolean cluster, @Nullable Integer waitForReplicas) {
+public record NodeSettings(String name, String address, Topology topology, @Nullable Integer waitForReplicas) {
+
+	/** How the library finds the servers of a node. */
+	public enum Topology {
+
+		/** The connection factory leads to the server. */
+		DIRECT,
+
+		SENTINEL, CLUSTER;
+
+		static Topology of(RedisConnectionFactory factory) {
+			return ClusterConnector.supports(factory) ? CLUSTER
+					: SentinelConnector.supports(factory) ? SENTINEL : DIRECT;
+		}
+
+	}
+
 }

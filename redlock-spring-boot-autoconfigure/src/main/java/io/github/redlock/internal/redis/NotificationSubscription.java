@@ -9,12 +9,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 import io.github.redlock.internal.concurrent.DaemonThreads;
 import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.node.NotificationSource;
 import io.github.redlock.internal.redis.driver.DriverConnection;
-import io.github.redlock.internal.redis.driver.NodeConnector;
 import io.github.redlock.internal.redis.script.ServerError;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,7 +43,9 @@ final class NotificationSubscription implements Cancellable {
 
 	private static final Logger logger = LoggerFactory.getLogger(NotificationSubscription.class);
 
-	private final NodeConnector connector;
+	private final String node;
+
+	private final Supplier<DriverConnection> opener;
 
 	private final String channel;
 
@@ -57,19 +59,20 @@ final class NotificationSubscription implements Cancellable {
 
 	private final CountDownLatch canceled = new CountDownLatch(1);
 
-	NotificationSubscription(NodeConnector connector, String channel, NotificationSource.Listener listener,
-			AtomicInteger denials) {
-		this.connector = connector;
+	NotificationSubscription(String node, Supplier<DriverConnection> opener, String channel,
+			NotificationSource.Listener listener, AtomicInteger denials) {
+		this.node = node;
+		this.opener = opener;
 		this.channel = channel;
 		this.listener = listener;
 		this.denials = denials;
-		DaemonThreads.create("redlock-subscribe-" + connector.node(), this::run).start();
+		DaemonThreads.create("redlock-subscribe-" + node, this::run).start();
 	}
 
 	private void run() {
 		try {
 			while (this.canceled.getCount() > 0) {
-				try (DriverConnection connection = this.connector.openForSubscription()) {
+				try (DriverConnection connection = this.opener.get()) {
 					new Session().maintain(connection);
 				}
 				catch (RuntimeException ex) {
@@ -90,7 +93,7 @@ final class NotificationSubscription implements Cancellable {
 	private long reportFailure(RuntimeException error) {
 		int denied = (ServerError.of(error) == ServerError.NOPERM) ? this.denials.incrementAndGet() : 0;
 		logger.atLevel((denied == 1) ? Level.WARN : Level.DEBUG)
-			.log("Cannot subscribe to notifications on Redis node {}; waiters poll instead: {}", this.connector.node(),
+			.log("Cannot subscribe to notifications on Redis node {}; waiters poll instead: {}", this.node,
 					NestedExceptionUtils.getMostSpecificCause(error).getMessage());
 		return Math.min((denied + 1) * RETRY_MILLIS, MAX_RETRY_MILLIS);
 	}

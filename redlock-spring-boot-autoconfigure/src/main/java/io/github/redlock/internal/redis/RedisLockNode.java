@@ -13,6 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.github.redlock.internal.concurrent.SystemTimeSource;
@@ -21,7 +22,9 @@ import io.github.redlock.internal.node.Inspectable;
 import io.github.redlock.internal.node.MembershipStore;
 import io.github.redlock.internal.node.NotificationSource;
 import io.github.redlock.internal.redis.driver.ClusterConnector;
+import io.github.redlock.internal.redis.driver.DriverConnection;
 import io.github.redlock.internal.redis.driver.NodeConnector;
+import io.github.redlock.internal.redis.driver.SentinelConnector;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.internal.redis.script.ScriptCall;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 final class RedisLockNode extends ScriptLockNode implements MembershipStore, NotificationSource {
 
 	private final NodeConnector connector;
+
+	private final Supplier<DriverConnection> subscriptions;
 
 	private final AtomicInteger deniedSubscriptions = new AtomicInteger();
 
@@ -54,8 +59,17 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 		// The connect timeout applies to the socket and again to the handshake. The
 		// replica timeout applies to the preceding batch and again to the request's own.
 		this.maxDelay = Collections.max(List.of(connector.connectTimeout(), replicaTimeout)).multipliedBy(2);
-		Function<Runnable, Dispatcher> dispatchers = (onProgress) -> createDispatcher(connector, settings, keys, check,
-				replicaTimeout, onProgress);
+		ClusterConnector cluster = new ClusterConnector(connector);
+		SentinelConnector sentinel = new SentinelConnector(connector);
+		this.subscriptions = switch (settings.topology()) {
+			case DIRECT -> connector::openForSubscription;
+			case SENTINEL -> sentinel::openForSubscription;
+			case CLUSTER -> cluster::openForSubscription;
+		};
+		Supplier<DriverConnection> scripts = (settings.topology() == NodeSettings.Topology.SENTINEL)
+				? sentinel::openForScripts : connector::openForScripts;
+		Function<Runnable, Dispatcher> dispatchers = (onProgress) -> createDispatcher(scripts, cluster, settings, keys,
+				check, replicaTimeout, onProgress);
 		this.dispatcher = dispatchers.apply(() -> this.progressListeners.forEach(Runnable::run));
 		this.inspector = new NodeInspector(this, () -> dispatchers.apply(() -> {
 		}), this.maxDelay.plus(connector.readTimeout()));
@@ -63,19 +77,19 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 		this.address = settings.address();
 	}
 
-	private static Dispatcher createDispatcher(NodeConnector connector, NodeSettings settings, LockKeys keys,
-			ServerCheck check, Duration replicaTimeout, Runnable onProgress) {
+	private static Dispatcher createDispatcher(Supplier<DriverConnection> scripts, ClusterConnector cluster,
+			NodeSettings settings, LockKeys keys, ServerCheck check, Duration replicaTimeout, Runnable onProgress) {
 		LongSupplier clock = SystemTimeSource::systemNanoTime;
 		Function<String, ReplicaRequirement> requirements = (server) -> new ReplicaRequirement(server,
 				settings.waitForReplicas(), replicaTimeout, clock);
-		if (settings.cluster()) {
-			return new ClusterDispatcher(new ClusterConnector(connector), keys, check, requirements, clock, onProgress);
+		if (settings.topology() == NodeSettings.Topology.CLUSTER) {
+			return new ClusterDispatcher(cluster, keys, check, requirements, clock, onProgress);
 		}
 		String name = settings.name();
 		ReplicaRequirement replicas = requirements.apply(name);
 		return new ServerDispatcher(name, replicas,
-				() -> ServerSession.open(name, connector::openForScripts, check, keys.probeKey(), false, replicas),
-				clock, onProgress::run);
+				() -> ServerSession.open(name, scripts, check, keys.probeKey(), false, replicas), clock,
+				onProgress::run);
 	}
 
 	@Override
@@ -90,8 +104,8 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 
 	@Override
 	public Cancellable subscribe(String client, Listener listener) {
-		Cancellable started = new NotificationSubscription(this.connector, this.keys.channel(client), listener,
-				this.deniedSubscriptions);
+		Cancellable started = new NotificationSubscription(name(), this.subscriptions, this.keys.channel(client),
+				listener, this.deniedSubscriptions);
 		this.subscription = started;
 		return started;
 	}

@@ -14,7 +14,6 @@ import java.util.function.Supplier;
 import io.github.redlock.internal.concurrent.DaemonThreads;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.options.LockRules;
-import io.github.redlock.internal.redis.driver.ClusterConnector;
 import io.github.redlock.internal.redis.driver.NodeConnector;
 import io.github.redlock.internal.redis.script.LockKeys;
 import org.jspecify.annotations.Nullable;
@@ -81,17 +80,17 @@ public final class RedisLockNodes implements AutoCloseable {
 	 * @param waitForReplicas see {@link NodeSettings#waitForReplicas()}
 	 */
 	public void add(String name, RedisConnectionFactory connectionFactory, @Nullable Integer waitForReplicas) {
-		add(NodeConnector.of(name, connectionFactory, this.connectTimeout, this.readTimeout),
-				new NodeSettings(name, name, ClusterConnector.supports(connectionFactory), waitForReplicas),
-				this.check);
+		add(new NodeConnector(name, () -> connectionFactory, false, this.connectTimeout, this.readTimeout),
+				new NodeSettings(name, name, NodeSettings.Topology.of(connectionFactory), waitForReplicas), this.check);
 	}
 
 	/**
 	 * Add a node that creates a new connection factory for each connection and destroys
 	 * the factory when the connection is closed. Addresses, credentials and certificates
 	 * can therefore change while locks are in use.
-	 * @param connectionFactories creates a started factory. The supplier must be
-	 * thread-safe and may block. If it throws an exception, the connection attempt fails
+	 * @param connectionFactories creates a factory, which must be started unless it is
+	 * for Sentinel or a Redis Cluster. The supplier must be thread-safe and may block. If
+	 * it throws an exception, the connection attempt fails
 	 */
 	public void add(NodeSettings settings, Supplier<? extends RedisConnectionFactory> connectionFactories) {
 		add(new NodeConnector(settings.name(), connectionFactories, true, this.connectTimeout, this.readTimeout),

@@ -109,11 +109,11 @@ final class ServerSession {
 	}
 
 	/**
-	 * Return whether the number of replicas has changed. The latest batch has then waited
-	 * for the wrong number, and must be repeated on a new connection.
+	 * Return whether the latest batch must be repeated on a new connection, because it
+	 * has waited for the wrong number of replicas or for those of a former master.
 	 */
 	boolean isOutdated() {
-		return this.outdated;
+		return this.outdated || (isUnreplicated() && isStale());
 	}
 
 	boolean isStale() {

@@ -6,18 +6,20 @@
 package io.github.redlock.internal.redis;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 
 import io.github.redlock.LockHandle;
+import io.github.redlock.NoQuorumException;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.RedisSentinel;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.params.ClientKillParams;
 
@@ -29,6 +31,8 @@ import org.springframework.data.redis.connection.RedisSentinelConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -59,12 +63,36 @@ class SentinelNodeIT {
 		});
 	}
 
-	@Test
-	void lettuceFollowsFailoverAfterSentinelPasswordRotation() {
+	@ParameterizedTest
+	@ValueSource(strings = { "jedis", "lettuce" })
+	void outageOfMasterLeavesNoThreadsOrSentinelConnections(String driver) {
+		RedisSentinel sentinel = this.opened.add(new RedisSentinel());
+		Jedis administrator = this.opened.add(new Jedis("127.0.0.1", sentinel.port()));
+		administrator.sentinelSet(RedisSentinel.MASTER, Map.of("down-after-milliseconds", "60000"));
+		runner(sentinel, driver, false).run((context) -> {
+			Redlock redlock = context.getBean(Redlock.class);
+			await().ignoreExceptions().until(() -> redlock.acquire("before").release());
+			sentinel.first().kill();
+			assertThatExceptionOfType(NoQuorumException.class).isThrownBy(() -> redlock.acquire("during"));
+			sentinel.first().start();
+			await().atMost(Duration.ofSeconds(30)).ignoreExceptions().until(() -> redlock.acquire("after").release());
+			await().untilAsserted(() -> {
+				assertThat(administrator.clientList().lines()).filteredOn((client) -> client.contains("name=redlock"))
+					.hasSize(1);
+				assertThat(Thread.getAllStackTraces().keySet()).map(Thread::getName)
+					.filteredOn((name) -> name.matches("redlock-sentinel.*|MasterListener.*"))
+					.hasSize(1);
+			});
+		});
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "jedis", "lettuce" })
+	void followsFailoverAfterSentinelPasswordRotation(String driver) {
 		RedisSentinel sentinel = this.opened.add(new RedisSentinel());
 		Jedis administrator = this.opened.add(new Jedis("127.0.0.1", sentinel.port()));
 		administrator.aclSetUser("app", "on", ">one", "+@all");
-		runner(sentinel, "lettuce", false)
+		runner(sentinel, driver, false)
 			.withPropertyValues("redlock.nodes[0].sentinel.username=app", "redlock.nodes[0].sentinel.password=one")
 			.run((context) -> {
 				Redlock redlock = context.getBean(Redlock.class);

@@ -71,7 +71,7 @@ final class RedlockContender implements Contender {
 		RedisLockNodes nodes = noNodes();
 		for (int port : ports) {
 			String name = Nodes.HOST + ":" + port;
-			nodes.add(new NodeSettings(name, name, false, null), () -> {
+			nodes.add(new NodeSettings(name, name, NodeSettings.Topology.DIRECT, null), () -> {
 				JedisConnectionFactory factory = new JedisConnectionFactory(
 						new RedisStandaloneConfiguration(Nodes.HOST, port), client);
 				factory.setUseUnifiedJedis(false);
@@ -87,21 +87,14 @@ final class RedlockContender implements Contender {
 		RedisClusterConfiguration servers = new RedisClusterConfiguration(
 				ports.stream().map((port) -> Nodes.HOST + ":" + port).toList());
 		RedisLockNodes nodes = noNodes();
-		nodes.add(new NodeSettings("cluster", "cluster", true, null), () -> {
-			if (lettuce) {
-				LettuceConnectionFactory factory = new LettuceConnectionFactory(servers);
-				factory.afterPropertiesSet();
-				return factory;
-			}
-			JedisConnectionFactory factory = new JedisConnectionFactory(servers);
-			factory.afterPropertiesSet();
-			return factory;
-		});
+		nodes.add(new NodeSettings("cluster", "cluster", NodeSettings.Topology.CLUSTER, null),
+				() -> lettuce ? new LettuceConnectionFactory(servers) : new JedisConnectionFactory(servers));
 		return nodes;
 	}
 
 	private static RedisLockNodes noNodes() {
-		return new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(1), Duration.ofMillis(200), Duration.ofSeconds(1));
+		return new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(1), Duration.ofMillis(200),
+				Duration.ofSeconds(1));
 	}
 
 	DefaultRedlock redlock() {

@@ -5,115 +5,120 @@
 
 package io.github.redlock.internal.redis.driver;
 
-import java.time.Duration;
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Function;
+import java.util.Set;
 import java.util.stream.Stream;
 
+import io.github.redlock.internal.redis.script.QueryCall;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.data.redis.connection.RedisClusterConfiguration;
-import org.springframework.data.redis.connection.RedisClusterConnection;
-import org.springframework.data.redis.connection.RedisClusterNode;
-import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
-import org.springframework.data.redis.connection.RedisNode;
-import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
-import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
-import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
-import org.springframework.util.StringUtils;
 
 /**
- * Reads the topology of a Redis Cluster through the driver, and connects to its shards.
+ * Reads the topology of a Redis Cluster, and connects to its servers. The servers of the
+ * latest topology are asked before the configured seeds, which may have left the cluster.
+ * Thread-safe.
  *
- * @param cluster the connector for the cluster as a whole
+ * @see <a href="https://redis.io/docs/latest/commands/cluster-slots/">CLUSTER SLOTS</a>
  */
-public record ClusterConnector(NodeConnector cluster) {
+public final class ClusterConnector {
+
+	private final NodeConnector connector;
+
+	/** The masters and replicas in the latest topology. */
+	private volatile List<Address> members = List.of();
+
+	public ClusterConnector(NodeConnector connector) {
+		this.connector = connector;
+	}
 
 	/** Return whether a factory is a Jedis or Lettuce factory for a Redis Cluster. */
 	public static boolean supports(RedisConnectionFactory factory) {
-		return configurationOf(factory) != null;
+		return NodeConnector.clusterOf(factory) != null;
 	}
 
-	private static @Nullable RedisClusterConfiguration configurationOf(RedisConnectionFactory factory) {
-		return (factory instanceof LettuceConnectionFactory lettuce) ? lettuce.getClusterConfiguration()
-				: (factory instanceof JedisConnectionFactory jedis) ? jedis.getClusterConfiguration() : null;
+	public String node() {
+		return this.connector.node();
 	}
 
 	/**
-	 * Return the hash slots of each master that serves any. This method blocks. It uses a
-	 * new client, because an existing client can have an outdated topology.
-	 * @param known the servers to ask in addition to the configured seeds
+	 * Return the hash slots of each master that serves any. This method blocks.
+	 * @param healthy the servers to ask first
+	 * @param failed the servers to ask last
 	 */
-	public Map<Address, int[]> readTopology(Collection<Address> known) {
-		NodeConnector connector = connectorFor((configured) -> {
-			RedisClusterConfiguration servers = new RedisClusterConfiguration();
-			servers.setClusterNodes(configured.getClusterNodes());
-			known.forEach((address) -> servers.clusterNode(address.host, address.port));
-			return servers;
-		});
-		return connector.withFactory((factory) -> {
-			Map<Address, int[]> masters = new HashMap<>();
-			try (RedisClusterConnection connection = (RedisClusterConnection) connector.connect(factory)) {
-				for (RedisClusterNode server : connection.clusterGetNodes()) {
-					int[] slots = server.getSlotRange().getSlotsArray();
-					if (slots.length > 0) {
-						masters.put(addressOf(server, factory), slots);
-					}
+	public Map<Address, BitSet> readTopology(List<Address> healthy, List<Address> failed) {
+		return this.connector.withSettings((settings) -> {
+			Stream<Address> candidates = Stream.concat(shuffled(healthy), candidates(settings))
+				.sorted(Comparator.comparing(failed::contains));
+			return NodeConnector.tryEach(candidates, (address) -> {
+				try (DriverConnection connection = this.connector.openServer(settings, address, Purpose.DISCOVERY)) {
+					return parse(connection.query("CLUSTER", "SLOTS"), address);
 				}
-			}
-			return masters;
+			});
 		});
 	}
 
-	/**
-	 * Return the address of a server. With TLS, Jedis connects to the announced host
-	 * name, if any, because the certificate is issued for that name. The only server of a
-	 * cluster may not know its own address.
-	 */
-	private static Address addressOf(RedisClusterNode server, RedisConnectionFactory factory) {
-		boolean byName = factory instanceof JedisConnectionFactory jedis && jedis.isUseSsl();
-		RedisNode seed = Objects.requireNonNull(configurationOf(factory)).getClusterNodes().iterator().next();
-		String host = Stream.of(byName ? server.getName() : null, server.getHost(), seed.getHost())
-			.filter(StringUtils::hasText)
-			.findFirst()
-			.orElseThrow();
-		return new Address(host, Objects.requireNonNull(server.getPort()));
+	private Stream<Address> candidates(RedisConnectionFactory settings) {
+		return Stream.concat(shuffled(this.members),
+				Objects.requireNonNull(NodeConnector.clusterOf(settings)).getClusterNodes().stream().map(Address::of));
 	}
 
-	/**
-	 * Open a connection to one shard. The connection has the cluster's current settings,
-	 * but does not follow redirects.
-	 */
-	public DriverConnection openShard(Address address) {
-		return connectorFor((configured) -> new RedisStandaloneConfiguration(address.host, address.port))
-			.openForScripts();
+	/** Vary the order, so that a server with an outdated view is not asked every time. */
+	private static Stream<Address> shuffled(List<Address> addresses) {
+		List<Address> copy = new ArrayList<>(addresses);
+		Collections.shuffle(copy);
+		return copy.stream();
 	}
 
-	/** Create a connector for other addresses that has the cluster's current settings. */
-	private <T extends RedisConfiguration & RedisConfiguration.WithAuthentication> NodeConnector connectorFor(
-			Function<RedisClusterConfiguration, T> addresses) {
-		Duration connectTimeout = this.cluster.connectTimeout();
-		return new NodeConnector(this.cluster.node(), () -> this.cluster.withFactory((factory) -> {
-			RedisClusterConfiguration configured = Objects.requireNonNull(configurationOf(factory));
-			T servers = addresses.apply(configured);
-			servers.setUsername(configured.getUsername());
-			servers.setPassword(configured.getPassword());
-			return NodeConnector.copy(factory, servers, connectTimeout);
-		}), true, connectTimeout, this.cluster.readTimeout());
-	}
-
-	/** The address of one server in the cluster. */
-	public record Address(String host, int port) {
-
-		@Override
-		public String toString() {
-			return this.host + ":" + this.port;
+	/** Parse ranges of the form {@code [first slot, last slot, master, replica...]}. */
+	private Map<Address, BitSet> parse(@Nullable Object reply, Address source) {
+		if (!(reply instanceof List<?> ranges) || ranges.isEmpty()) {
+			throw new IllegalStateException(
+					"Server " + source + " does not belong to a cluster with assigned hash slots");
 		}
+		Map<Address, BitSet> masters = new HashMap<>();
+		Set<Address> found = new LinkedHashSet<>();
+		for (Object each : ranges) {
+			List<?> range = (List<?>) each;
+			List<Address> servers = range.stream()
+				.skip(2)
+				.map((server) -> addressOf((List<?>) server, source))
+				.toList();
+			masters.computeIfAbsent(servers.get(0), (master) -> new BitSet())
+				.set(number(range.get(0)), number(range.get(1)) + 1);
+			found.addAll(servers);
+		}
+		this.members = List.copyOf(found);
+		return masters;
+	}
 
+	/** A server omits the host if the client must keep using the same one. */
+	private static Address addressOf(List<?> server, Address source) {
+		String host = (server.get(0) != null) ? QueryCall.text(server.get(0)) : "";
+		return new Address(host.isEmpty() ? source.host() : host, number(server.get(1)));
+	}
+
+	private static int number(Object field) {
+		return ((Number) field).intValue();
+	}
+
+	/** Open a connection to one shard, with the cluster's current settings. */
+	public DriverConnection openShard(Address address) {
+		return this.connector.withSettings((settings) -> this.connector.openServer(settings, address, Purpose.SCRIPTS));
+	}
+
+	/** Connect to any server, because a cluster delivers each message to all of them. */
+	public DriverConnection openForSubscription() {
+		return this.connector.withSettings((settings) -> NodeConnector.tryEach(candidates(settings),
+				(address) -> this.connector.openServer(settings, address, Purpose.SUBSCRIPTION)));
 	}
 
 }

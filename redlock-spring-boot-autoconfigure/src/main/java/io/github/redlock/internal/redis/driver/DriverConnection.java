@@ -8,6 +8,7 @@ package io.github.redlock.internal.redis.driver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.function.Supplier;
 
@@ -36,6 +37,9 @@ public class DriverConnection implements AutoCloseable {
 	final RedisConnection connection;
 
 	private final Runnable onClose;
+
+	/** Watches for a failover if Sentinel has supplied the address of this connection. */
+	volatile @Nullable FailoverWatcher watcher;
 
 	public DriverConnection(RedisConnection connection, Runnable onClose) {
 		this.connection = connection;
@@ -95,6 +99,11 @@ public class DriverConnection implements AutoCloseable {
 		}
 	}
 
+	/** Run a command whose reply consists of nested lists, and wait for the reply. */
+	@Nullable Object query(String command, String... arguments) {
+		return this.connection.execute(command, LockKeys.bytes(List.of(arguments)));
+	}
+
 	public final boolean isCluster() {
 		return this.connection instanceof RedisClusterConnection;
 	}
@@ -120,7 +129,8 @@ public class DriverConnection implements AutoCloseable {
 	 * that is no longer the master.
 	 */
 	public boolean isStale() {
-		return false;
+		FailoverWatcher current = this.watcher;
+		return current != null && current.hasMasterChanged();
 	}
 
 	/**
@@ -141,6 +151,7 @@ public class DriverConnection implements AutoCloseable {
 
 	@Override
 	public void close() {
+		Optional.ofNullable(this.watcher).ifPresent(FailoverWatcher::stop);
 		try {
 			this.connection.close();
 		}
@@ -154,6 +165,15 @@ public class DriverConnection implements AutoCloseable {
 	public interface Listener extends MessageListener, SubscriptionListener {
 
 		void onFailure(RuntimeException error);
+
+	}
+
+	/** Detects that the server of a connection is no longer the master. */
+	interface FailoverWatcher {
+
+		boolean hasMasterChanged();
+
+		void stop();
 
 	}
 

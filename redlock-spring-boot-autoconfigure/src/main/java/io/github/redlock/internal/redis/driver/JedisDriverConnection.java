@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
@@ -38,17 +37,10 @@ import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
  * another thread reads from it, as in a Jedis subscriber. This class is loaded only if
  * Jedis is in use.
  * <p>
- * With Sentinel or {@link RedisClient}, the socket is borrowed from a pool for as long as
- * replies are outstanding.
+ * With {@link RedisClient}, the socket is borrowed from a pool for as long as replies are
+ * outstanding.
  */
 public final class JedisDriverConnection extends DriverConnection {
-
-	/**
-	 * The number of batches after which a borrowed socket is returned even under load.
-	 * After a Sentinel failover, the pool provides sockets to the new master, but a
-	 * borrowed socket stays on the former master.
-	 */
-	private static final int MAX_BATCHES_PER_LOAN = 64;
 
 	private static final Logger logger = BackgroundLogger.of(JedisDriverConnection.class);
 
@@ -62,8 +54,6 @@ public final class JedisDriverConnection extends DriverConnection {
 	@GuardedBy("this")
 	private int unreadBatches;
 
-	private final AtomicInteger batchesOfLoan = new AtomicInteger();
-
 	private JedisDriverConnection(RedisConnection connection, Runnable onClose, boolean pooled, Supplier<Loan> lender) {
 		super(connection, onClose);
 		this.lender = lender;
@@ -75,13 +65,9 @@ public final class JedisDriverConnection extends DriverConnection {
 	 * @param readTimeout replaces the timeout of the connection handshake, or
 	 * {@code null} to keep the application's timeout
 	 */
-	static DriverConnection of(RedisConnectionFactory factory, RedisConnection connection,
-			@Nullable Duration readTimeout, Runnable onClose) {
+	static DriverConnection of(RedisConnection connection, @Nullable Duration readTimeout, Runnable onClose) {
 		Object client = connection.getNativeConnection();
 		if (client instanceof Jedis jedis) {
-			if (factory instanceof JedisConnectionFactory known && known.isRedisSentinelAware()) {
-				return new JedisDriverConnection(connection, onClose, true, () -> Loan.from(factory));
-			}
 			if (readTimeout != null) {
 				jedis.getConnection().setSoTimeout(Math.toIntExact(readTimeout.toMillis()));
 			}
@@ -97,24 +83,17 @@ public final class JedisDriverConnection extends DriverConnection {
 	}
 
 	/**
-	 * Create a connection factory whose connections expose their sockets. This method may
-	 * contact the servers. A factory for a Redis Cluster is not started yet.
+	 * Create a connection factory whose connections expose their sockets. A factory for
+	 * Sentinel or a Redis Cluster is not started, because it only supplies the settings.
 	 */
 	public static RedisConnectionFactory createFactory(RedisConfiguration servers, JedisClientConfiguration client) {
-		JedisConnectionFactory factory;
-		if (servers instanceof RedisClusterConfiguration cluster) {
-			factory = new JedisConnectionFactory(cluster, client);
-			// Starting would contact the seeds, although often only the settings are
-			// needed.
-			factory.setEarlyStartup(false);
+		if (servers instanceof RedisStandaloneConfiguration server) {
+			JedisConnectionFactory factory = new SingleSocketFactory(server, client);
+			factory.afterPropertiesSet();
+			return factory;
 		}
-		else {
-			factory = (servers instanceof RedisSentinelConfiguration sentinel)
-					? new SingleSocketFactory(sentinel, client)
-					: new SingleSocketFactory((RedisStandaloneConfiguration) servers, client);
-		}
-		factory.afterPropertiesSet();
-		return factory;
+		return (servers instanceof RedisSentinelConfiguration sentinels) ? new JedisConnectionFactory(sentinels, client)
+				: new JedisConnectionFactory((RedisClusterConfiguration) servers, client);
 	}
 
 	@Override
@@ -124,7 +103,7 @@ public final class JedisDriverConnection extends DriverConnection {
 
 	@Override
 	public boolean canSendAhead() {
-		return !this.pooled || this.batchesOfLoan.get() < MAX_BATCHES_PER_LOAN;
+		return !isStale();
 	}
 
 	@Override
@@ -189,10 +168,8 @@ public final class JedisDriverConnection extends DriverConnection {
 	private synchronized Connection beginBatch() {
 		if (this.loan == null) {
 			this.loan = this.lender.get();
-			this.batchesOfLoan.set(0);
 		}
 		this.unreadBatches++;
-		this.batchesOfLoan.incrementAndGet();
 		return this.loan.socket;
 	}
 
@@ -227,11 +204,6 @@ public final class JedisDriverConnection extends DriverConnection {
 	/** A socket, and the action that returns the socket to its pool. */
 	private record Loan(Connection socket, Runnable giveBack) {
 
-		static Loan from(RedisConnectionFactory factory) {
-			RedisConnection connection = factory.getConnection();
-			return new Loan(((Jedis) connection.getNativeConnection()).getConnection(), connection::close);
-		}
-
 		static Loan from(RedisClient client) {
 			Connection socket = client.getPool().getResource();
 			return new Loan(socket, socket::close);
@@ -244,10 +216,6 @@ public final class JedisDriverConnection extends DriverConnection {
 
 		SingleSocketFactory(RedisStandaloneConfiguration server, JedisClientConfiguration client) {
 			super(server, client);
-		}
-
-		SingleSocketFactory(RedisSentinelConfiguration sentinel, JedisClientConfiguration client) {
-			super(sentinel, client);
 		}
 
 		/** Override the getter, because Spring Data Redis 3.5 has no such setter. */

@@ -20,7 +20,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-import io.github.redlock.internal.concurrent.DaemonThreads;
 import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.lettuce.core.AbstractRedisAsyncCommands;
@@ -28,21 +27,26 @@ import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisConnectionStateListener;
+import io.lettuce.core.RedisCredentialsProvider;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.TimeoutOptions;
 import io.lettuce.core.api.StatefulConnection;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.cluster.api.async.RedisClusterAsyncCommands;
 import io.lettuce.core.codec.ByteArrayCodec;
+import io.lettuce.core.output.ArrayOutput;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.data.redis.RedisConnectionFailureException;
 import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.data.redis.connection.RedisSentinelConfiguration;
+import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration.LettuceClientConfigurationBuilder;
 import org.springframework.data.redis.connection.lettuce.LettuceConnection;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.data.redis.connection.lettuce.RedisCredentialsProviderFactory;
 
 /**
  * A connection that uses the asynchronous Lettuce API directly. A Spring Data Redis
@@ -68,8 +72,6 @@ final class LettuceDriverConnection extends DriverConnection {
 
 	private final Duration timeout;
 
-	private final @Nullable SentinelWatcher watcher;
-
 	/** The batches whose replies have not been read, oldest first. */
 	private final Queue<List<CompletableFuture<?>>> unread = new ConcurrentLinkedQueue<>();
 
@@ -89,20 +91,14 @@ final class LettuceDriverConnection extends DriverConnection {
 
 	private volatile boolean disconnected;
 
-	LettuceDriverConnection(String node, RedisConnectionFactory factory, boolean dedicated,
-			LettuceConnection connection, Duration timeout, Runnable onClose) {
+	LettuceDriverConnection(RedisConnectionFactory factory, boolean dedicated, LettuceConnection connection,
+			Duration timeout, Runnable onClose) {
 		super(connection, onClose);
 		this.timeout = timeout;
-		// Look up the master's address before connecting. In the opposite order, a
-		// failover between the two steps would go undetected.
-		this.watcher = SentinelWatcher.of(factory);
 		this.own = dedicated ? null : connectWithClientOf(factory);
 		this.routed = !dedicated && this.own == null;
 		this.commands = (this.own != null) ? this.own.async() : unsharedCommands(connection);
 		socket().ifPresent((socket) -> socket.addListener(this.listener));
-		if (this.watcher != null) {
-			DaemonThreads.create("redlock-sentinel-" + node, this.watcher).start();
-		}
 	}
 
 	/**
@@ -141,8 +137,8 @@ final class LettuceDriverConnection extends DriverConnection {
 	 * Create a factory for dedicated connections that has the client settings of another
 	 * factory, but does not reconnect automatically.
 	 */
-	static RedisConnectionFactory dedicatedCopy(LettuceConnectionFactory original, RedisConfiguration servers,
-			Duration connectTimeout) {
+	static RedisConnectionFactory dedicatedCopy(LettuceConnectionFactory original, RedisStandaloneConfiguration server,
+			Purpose purpose, Duration connectTimeout) {
 		LettuceClientConfiguration client = original.getClientConfiguration();
 		ClientOptions options = client.getClientOptions().orElseGet(ClientOptions::create);
 		LettuceClientConfigurationBuilder builder = LettuceClientConfiguration.builder()
@@ -155,14 +151,31 @@ final class LettuceDriverConnection extends DriverConnection {
 				.socketOptions(options.getSocketOptions().mutate().connectTimeout(connectTimeout).build())
 				.build());
 		client.getClientResources().ifPresent(builder::clientResources);
-		client.getRedisCredentialsProviderFactory().ifPresent(builder::redisCredentialsProviderFactory);
+		client.getRedisCredentialsProviderFactory()
+			.map((credentials) -> credentialsFor(purpose, original, credentials))
+			.ifPresent(builder::redisCredentialsProviderFactory);
 		if (client.isUseSsl()) {
 			builder.useSsl().verifyPeer(client.getVerifyMode());
 		}
-		LettuceConnectionFactory copy = new LettuceConnectionFactory(servers, builder.build());
+		LettuceConnectionFactory copy = new LettuceConnectionFactory(server, builder.build());
 		copy.setShareNativeConnection(false);
 		copy.afterPropertiesSet();
 		return copy;
+	}
+
+	/** Use the application's credentials for Sentinel if a connection leads to one. */
+	private static RedisCredentialsProviderFactory credentialsFor(Purpose purpose, LettuceConnectionFactory original,
+			RedisCredentialsProviderFactory credentials) {
+		RedisSentinelConfiguration sentinels = original.getSentinelConfiguration();
+		return (sentinels == null) ? credentials : new RedisCredentialsProviderFactory() {
+
+			@Override
+			public @Nullable RedisCredentialsProvider createCredentialsProvider(RedisConfiguration server) {
+				return (purpose == Purpose.DISCOVERY) ? credentials.createSentinelCredentialsProvider(sentinels)
+						: credentials.createCredentialsProvider(sentinels);
+			}
+
+		};
 	}
 
 	/** Return the connection to a single server, unless a proxy or a cluster hides it. */
@@ -188,7 +201,7 @@ final class LettuceDriverConnection extends DriverConnection {
 
 	@Override
 	public boolean isStale() {
-		return this.disconnected || (this.watcher != null && this.watcher.hasMasterChanged());
+		return this.disconnected || super.isStale();
 	}
 
 	@Override
@@ -199,6 +212,12 @@ final class LettuceDriverConnection extends DriverConnection {
 		CompletableFuture<List<String>> info = this.own.async().info().thenApply(List::of).toCompletableFuture();
 		await(info, this.timeout);
 		return Objects.requireNonNull(replyOf(info));
+	}
+
+	@Override
+	@Nullable Object query(String command, String... arguments) {
+		return ((LettuceConnection) this.connection).execute(command, new ArrayOutput<>(ByteArrayCodec.INSTANCE),
+				LockKeys.bytes(List.of(arguments)));
 	}
 
 	@Override
@@ -267,9 +286,6 @@ final class LettuceDriverConnection extends DriverConnection {
 	public void close() {
 		failUnread();
 		socket().ifPresent((socket) -> socket.removeListener(this.listener));
-		if (this.watcher != null) {
-			this.watcher.stop();
-		}
 		if (this.own != null) {
 			CompletableFuture<Void> unused = this.own.closeAsync();
 		}

@@ -6,24 +6,31 @@
 package io.github.redlock.internal.redis.driver;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.github.redlock.internal.concurrent.BackgroundLogger;
 import io.github.redlock.internal.redis.script.ConnectionFailure;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.context.Lifecycle;
-import org.springframework.data.redis.connection.RedisConfiguration;
+import org.springframework.data.redis.connection.RedisClusterConfiguration;
+import org.springframework.data.redis.connection.RedisConfiguration.WithAuthentication;
 import org.springframework.data.redis.connection.RedisConnection;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.data.redis.connection.RedisSentinelConfiguration;
+import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceConnection;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 /**
- * Opens connections to one node.
+ * Opens connections to one node. With Jedis and Lettuce, every connection leads to a
+ * single server. The factory of a Sentinel or cluster node only supplies the settings,
+ * because the drivers' clients for these topologies bring their own pools and threads.
  *
  * @param node the node name
  * @param factories supplies a factory for each connection
@@ -38,65 +45,76 @@ public record NodeConnector(String node, Supplier<? extends RedisConnectionFacto
 
 	private static final Logger logger = BackgroundLogger.of(NodeConnector.class);
 
-	/**
-	 * Create a connector for a connection factory of the application. With Sentinel, the
-	 * connector uses dedicated copies of the factory. A shared Lettuce connection would
-	 * stay on the former master after a failover, and a shared Jedis client does not
-	 * always support pipelining.
-	 */
-	public static NodeConnector of(String node, RedisConnectionFactory factory, Duration connectTimeout,
-			Duration readTimeout) {
-		RedisConfiguration sentinel = (factory instanceof LettuceConnectionFactory lettuce)
-				? lettuce.getSentinelConfiguration()
+	static @Nullable RedisSentinelConfiguration sentinelsOf(RedisConnectionFactory factory) {
+		return (factory instanceof LettuceConnectionFactory lettuce) ? lettuce.getSentinelConfiguration()
 				: (factory instanceof JedisConnectionFactory jedis) ? jedis.getSentinelConfiguration() : null;
-		return new NodeConnector(node, () -> (sentinel != null) ? copy(factory, sentinel, connectTimeout) : factory,
-				sentinel != null, connectTimeout, readTimeout);
 	}
 
-	/** Create a factory for other servers that has the same driver and settings. */
-	static RedisConnectionFactory copy(RedisConnectionFactory original, RedisConfiguration servers,
-			Duration connectTimeout) {
-		return (original instanceof LettuceConnectionFactory lettuce)
-				? LettuceDriverConnection.dedicatedCopy(lettuce, servers, connectTimeout) : JedisDriverConnection
-					.createFactory(servers, ((JedisConnectionFactory) original).getClientConfiguration());
+	static @Nullable RedisClusterConfiguration clusterOf(RedisConnectionFactory factory) {
+		return (factory instanceof LettuceConnectionFactory lettuce) ? lettuce.getClusterConfiguration()
+				: (factory instanceof JedisConnectionFactory jedis) ? jedis.getClusterConfiguration() : null;
 	}
 
 	/** Apply a function to a factory that has the node's current settings. */
-	<T> T withFactory(Function<RedisConnectionFactory, T> action) {
+	<T> T withSettings(Function<RedisConnectionFactory, T> action) {
 		RedisConnectionFactory factory = this.factories.get();
 		try {
 			return action.apply(factory);
 		}
 		finally {
-			destroy(factory);
+			destroy(factory, this.dedicated);
 		}
 	}
 
 	public DriverConnection openForScripts() {
-		return open(true);
+		return open(this.factories.get(), this.dedicated, Purpose.SCRIPTS);
 	}
 
 	public DriverConnection openForSubscription() {
-		return open(false);
+		return open(this.factories.get(), this.dedicated, Purpose.SUBSCRIPTION);
 	}
 
-	private DriverConnection open(boolean forScripts) {
-		RedisConnectionFactory factory = this.factories.get();
-		Runnable onClose = () -> destroy(factory);
+	/**
+	 * Open a connection to one server of a Sentinel or cluster node. The connection does
+	 * not follow redirects or failovers.
+	 * @param settings supplies the driver, the credentials and the TLS settings
+	 */
+	DriverConnection openServer(RedisConnectionFactory settings, Address address, Purpose purpose) {
+		RedisStandaloneConfiguration server = new RedisStandaloneConfiguration(address.host(), address.port());
+		RedisSentinelConfiguration sentinels = sentinelsOf(settings);
+		if (sentinels != null && purpose == Purpose.DISCOVERY) {
+			server.setUsername(sentinels.getSentinelUsername());
+			server.setPassword(sentinels.getSentinelPassword());
+		}
+		else {
+			WithAuthentication configured = (sentinels != null) ? sentinels
+					: Objects.requireNonNull(clusterOf(settings));
+			server.setUsername(configured.getUsername());
+			server.setPassword(configured.getPassword());
+			server.setDatabase((sentinels != null) ? sentinels.getDatabase() : 0);
+		}
+		RedisConnectionFactory factory = (settings instanceof LettuceConnectionFactory lettuce)
+				? LettuceDriverConnection.dedicatedCopy(lettuce, server, purpose, this.connectTimeout)
+				: JedisDriverConnection.createFactory(server,
+						((JedisConnectionFactory) settings).getClientConfiguration());
+		return open(factory, true, purpose);
+	}
+
+	private DriverConnection open(RedisConnectionFactory factory, boolean owned, Purpose purpose) {
+		Runnable onClose = () -> destroy(factory, owned);
 		try {
-			RedisConnection connection = connect(factory);
-			if (connection instanceof LettuceConnection lettuce && forScripts) {
-				return new LettuceDriverConnection(this.node, factory, this.dedicated, lettuce, this.readTimeout,
-						onClose);
+			RedisConnection connection = factory.getConnection();
+			if (connection instanceof LettuceConnection lettuce && purpose != Purpose.SUBSCRIPTION) {
+				return new LettuceDriverConnection(factory, owned, lettuce, this.readTimeout, onClose);
 			}
 			// Detect Jedis by the class of the native connection, which also works if
 			// the Spring Data Redis connection is wrapped in a decorator.
-			if (connection instanceof LettuceConnection
+			if (purpose == Purpose.DISCOVERY || connection instanceof LettuceConnection
 					|| !connection.getNativeConnection().getClass().getName().startsWith("redis.clients.")) {
 				return new DriverConnection(connection, onClose);
 			}
-			return forScripts
-					? JedisDriverConnection.of(factory, connection, this.dedicated ? this.readTimeout : null, onClose)
+			return (purpose == Purpose.SCRIPTS)
+					? JedisDriverConnection.of(connection, owned ? this.readTimeout : null, onClose)
 					: new JedisSubscription(this.node, connection, onClose);
 		}
 		catch (RuntimeException ex) {
@@ -107,16 +125,26 @@ public record NodeConnector(String node, Supplier<? extends RedisConnectionFacto
 		}
 	}
 
-	/** Open a connection, and start the factory first if it is a dedicated one. */
-	RedisConnection connect(RedisConnectionFactory factory) {
-		if (this.dedicated && factory instanceof Lifecycle lifecycle && !lifecycle.isRunning()) {
-			lifecycle.start();
+	/**
+	 * Apply a function to one address after another, and return its first result.
+	 * @throws RuntimeException the failure of the first address, if all have failed
+	 */
+	static <T> T tryEach(Stream<Address> addresses, Function<Address, T> action) {
+		RuntimeException first = null;
+		for (Address address : addresses.distinct().toList()) {
+			try {
+				return action.apply(address);
+			}
+			catch (RuntimeException ex) {
+				logger.debug("Failed to query {}", address, ex);
+				first = Objects.requireNonNullElse(first, ex);
+			}
 		}
-		return factory.getConnection();
+		throw Objects.requireNonNull(first, "No address is configured");
 	}
 
-	private void destroy(RedisConnectionFactory factory) {
-		if (this.dedicated && factory instanceof DisposableBean disposable) {
+	private void destroy(RedisConnectionFactory factory, boolean owned) {
+		if (owned && factory instanceof DisposableBean disposable) {
 			try {
 				disposable.destroy();
 			}
@@ -125,4 +153,5 @@ public record NodeConnector(String node, Supplier<? extends RedisConnectionFacto
 			}
 		}
 	}
+
 }

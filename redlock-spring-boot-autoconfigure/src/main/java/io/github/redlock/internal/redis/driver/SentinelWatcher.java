@@ -5,113 +5,160 @@
 
 package io.github.redlock.internal.redis.driver;
 
-import java.net.SocketAddress;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
-import io.github.redlock.internal.redis.script.NodeErrors;
-import io.lettuce.core.RedisClient;
-import io.lettuce.core.sentinel.api.StatefulRedisSentinelConnection;
+import io.github.redlock.internal.concurrent.BackgroundLogger;
+import io.github.redlock.internal.concurrent.DaemonThreads;
+import io.github.redlock.internal.redis.script.QueryCall;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-import org.springframework.data.redis.connection.NamedNode;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
-import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.data.redis.connection.RedisSentinelConfiguration;
 
 /**
- * Detects failovers by polling Sentinel for the address of the master. This is necessary
- * because Lettuce looks up the address only when it connects, and the former master keeps
+ * Asks Sentinel for the address of the master, and then polls it for as long as one
+ * connection to that master is open. This is necessary because the former master keeps
  * accepting writes for about ten seconds after a planned failover. Polling is used
  * instead of a subscription because polling also detects an unresponsive Sentinel.
  */
-final class SentinelWatcher implements Runnable {
+final class SentinelWatcher implements DriverConnection.FailoverWatcher {
 
 	private static final long POLL_MILLIS = 200;
 
-	private static final Logger logger = LoggerFactory.getLogger(SentinelWatcher.class);
+	/** The longest interval between connection attempts while no Sentinel responds. */
+	private static final long MAX_BACKOFF_MILLIS = 2000;
+
+	private static final Logger logger = BackgroundLogger.of(SentinelWatcher.class);
+
+	private final NodeConnector connector;
+
+	/** The Sentinel that has answered last. All watchers of a node share this value. */
+	private final AtomicReference<@Nullable Address> responsive;
+
+	private final String masterName;
 
 	private final CountDownLatch stopped = new CountDownLatch(1);
 
-	private final RedisClient client;
-
-	private final String master;
-
-	private final SocketAddress address;
-
-	/**
-	 * The connection to Sentinel. The connection is closed when the Lettuce client shuts
-	 * down.
-	 */
-	private StatefulRedisSentinelConnection<String, String> sentinel;
+	private @Nullable DriverConnection sentinel;
 
 	private volatile boolean changed;
 
-	private SentinelWatcher(RedisClient client, String master) {
-		this.client = client;
-		this.master = master;
-		this.sentinel = client.connectSentinel();
-		this.address = Objects.requireNonNull(this.sentinel.sync().getMasterAddrByName(master),
-				"Sentinel does not monitor a master named '" + master + "'");
+	SentinelWatcher(NodeConnector connector, RedisSentinelConfiguration sentinels,
+			AtomicReference<@Nullable Address> responsive) {
+		this.connector = connector;
+		this.responsive = responsive;
+		this.masterName = Objects.requireNonNull(Objects.requireNonNull(sentinels.getMaster()).getName());
 	}
 
 	/**
-	 * Create a watcher for the factory's current master, or return {@code null} if the
-	 * factory does not use Sentinel.
+	 * Open a connection to the current master, and watch it unless it is a subscription.
 	 */
-	static @Nullable SentinelWatcher of(RedisConnectionFactory factory) {
-		if (factory instanceof LettuceConnectionFactory lettuce && lettuce.getSentinelConfiguration() != null) {
-			NamedNode master = Objects.requireNonNull(lettuce.getSentinelConfiguration().getMaster());
-			return new SentinelWatcher((RedisClient) lettuce.getRequiredNativeClient(),
-					Objects.requireNonNull(master.getName()));
+	DriverConnection openMaster(RedisConnectionFactory settings, Purpose purpose) {
+		Address master = connect(settings);
+		DriverConnection connection = null;
+		try {
+			connection = this.connector.openServer(settings, master, purpose);
+			if (purpose == Purpose.SCRIPTS) {
+				connection.watcher = this;
+				DaemonThreads.create("redlock-sentinel-" + this.connector.node(), () -> watch(master)).start();
+			}
+			else {
+				disconnect();
+			}
+			return connection;
 		}
-		return null;
+		catch (RuntimeException | Error ex) {
+			disconnect();
+			Optional.ofNullable(connection).ifPresent(DriverConnection::close);
+			throw ex;
+		}
 	}
 
-	boolean hasMasterChanged() {
+	/** Connect to the first Sentinel that knows the master, and return its answer. */
+	private Address connect(RedisConnectionFactory settings) {
+		Address last = this.responsive.get();
+		Stream<Address> addresses = Objects.requireNonNull(NodeConnector.sentinelsOf(settings))
+			.getSentinels()
+			.stream()
+			.map(Address::of)
+			.sorted(Comparator.comparing((address) -> !address.equals(last)));
+		return NodeConnector.tryEach(addresses, (address) -> {
+			this.sentinel = this.connector.openServer(settings, address, Purpose.DISCOVERY);
+			Address master = askForMaster(this.sentinel);
+			this.responsive.set(address);
+			return master;
+		});
+	}
+
+	private Address askForMaster(DriverConnection connection) {
+		try {
+			List<String> fields = QueryCall
+				.texts(connection.query("SENTINEL", "get-master-addr-by-name", this.masterName));
+			if (fields.size() != 2) {
+				throw new IllegalStateException("Sentinel does not monitor a master named '" + this.masterName + "'");
+			}
+			return new Address(fields.get(0), Integer.parseInt(fields.get(1)));
+		}
+		catch (RuntimeException ex) {
+			disconnect();
+			throw ex;
+		}
+	}
+
+	private void watch(Address master) {
+		try {
+			long delay = POLL_MILLIS;
+			while (!this.changed && !this.stopped.await(delay, TimeUnit.MILLISECONDS)) {
+				delay = poll(master) ? POLL_MILLIS : Math.min(2 * delay, MAX_BACKOFF_MILLIS);
+			}
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+		finally {
+			this.changed = true;
+			disconnect();
+		}
+	}
+
+	/**
+	 * Check whether the master has changed, and return whether a Sentinel has answered.
+	 */
+	private boolean poll(Address master) {
+		try {
+			// A new connection uses the current settings, such as a rotated password.
+			this.changed = !master.equals(
+					(this.sentinel != null) ? askForMaster(this.sentinel) : this.connector.withSettings(this::connect));
+			return true;
+		}
+		catch (RuntimeException ex) {
+			logger.debug("No Sentinel of master '{}' has answered; retrying", this.masterName, ex);
+			return false;
+		}
+	}
+
+	private void disconnect() {
+		if (this.sentinel != null) {
+			this.sentinel.close();
+			this.sentinel = null;
+		}
+	}
+
+	@Override
+	public boolean hasMasterChanged() {
 		return this.changed;
 	}
 
 	@Override
-	public void run() {
-		try {
-			while (!this.changed && !this.stopped.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-				poll();
-			}
-		}
-		catch (InterruptedException ex) {
-			this.changed = true;
-			Thread.currentThread().interrupt();
-		}
-	}
-
-	private void poll() {
-		try {
-			this.changed = !this.address.equals(this.sentinel.sync().getMasterAddrByName(this.master));
-		}
-		catch (RuntimeException ex) {
-			reconnect();
-		}
-	}
-
-	private void reconnect() {
-		try {
-			StatefulRedisSentinelConnection<String, String> failed = this.sentinel;
-			this.sentinel = this.client.connectSentinel();
-			failed.close();
-		}
-		catch (RuntimeException ex) {
-			// If the credentials may have been rotated, report a change of master. This
-			// makes the node reconnect, which is the only way to pick up the new
-			// credentials.
-			this.changed = NodeErrors.requiresReconnect(ex);
-			logger.debug("No Sentinel of master '{}' is reachable; retrying", this.master, ex);
-		}
-	}
-
-	void stop() {
+	public void stop() {
 		this.stopped.countDown();
 	}
 

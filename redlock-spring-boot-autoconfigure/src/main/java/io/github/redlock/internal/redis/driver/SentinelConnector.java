@@ -1,0 +1,47 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.redis.driver;
+
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.data.redis.connection.RedisConnectionFactory;
+
+/** Connects to the master that Sentinel currently names. Thread-safe. */
+public final class SentinelConnector {
+
+	private final NodeConnector connector;
+
+	/** The Sentinel that has answered last, which is asked first. */
+	private final AtomicReference<@Nullable Address> responsive = new AtomicReference<>();
+
+	public SentinelConnector(NodeConnector connector) {
+		this.connector = connector;
+	}
+
+	/** Return whether a factory is a Jedis or Lettuce factory for Sentinel. */
+	public static boolean supports(RedisConnectionFactory factory) {
+		return NodeConnector.sentinelsOf(factory) != null;
+	}
+
+	/** Open a connection that becomes stale when Sentinel names another master. */
+	public DriverConnection openForScripts() {
+		return open(Purpose.SCRIPTS);
+	}
+
+	public DriverConnection openForSubscription() {
+		return open(Purpose.SUBSCRIPTION);
+	}
+
+	private DriverConnection open(Purpose purpose) {
+		return this.connector.withSettings((settings) -> new SentinelWatcher(this.connector,
+				Objects.requireNonNull(NodeConnector.sentinelsOf(settings)), this.responsive)
+			.openMaster(settings, purpose));
+	}
+
+}
