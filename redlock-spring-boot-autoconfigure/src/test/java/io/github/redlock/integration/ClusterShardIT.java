@@ -137,6 +137,24 @@ class ClusterShardIT {
 
 	@ParameterizedTest
 	@EnumSource
+	void idleClientBacksOffWhileShardIsDead(ClientType client) {
+		try (Jedis healthy = this.cluster.server(1).connect()) {
+			healthy.configSet("cluster-node-timeout", "60000");
+			runner(client).run((context) -> {
+				context.getBean(Redlock.class).acquire("a", RENEWED).release();
+				healthy.configResetStat();
+				long start = System.nanoTime();
+				this.cluster.server(0).kill();
+				await().atMost(Duration.ofSeconds(30))
+					.until(() -> healthy.info("stats").matches("(?s).*total_connections_received:([7-9]|\\d\\d).*"));
+				assertThat(Duration.ofNanos(System.nanoTime() - start)).as("time for seven connections")
+					.isGreaterThan(Duration.ofSeconds(4));
+			});
+		}
+	}
+
+	@ParameterizedTest
+	@EnumSource
 	void reshardingUnderLoadLosesNoLock(ClientType client) {
 		runner(client).run((context) -> {
 			Redlock redlock = context.getBean(Redlock.class);

@@ -60,6 +60,9 @@ final class ClusterDispatcher implements Dispatcher {
 
 	private static final long REFRESH_INTERVAL_MILLIS = 200;
 
+	/** The interval to which consecutive reloads back off, as during an outage. */
+	private static final long MAX_REFRESH_INTERVAL_MILLIS = 1000;
+
 	private static final int MAX_REDIRECTS = 5;
 
 	private static final Pattern MOVED = Pattern.compile("MOVED (\\d{1,5}) (.*):(\\d{1,5})");
@@ -178,13 +181,18 @@ final class ClusterDispatcher implements Dispatcher {
 
 	private void maintainTopology() {
 		try {
+			long interval = REFRESH_INTERVAL_MILLIS;
 			while (!isClosed()) {
-				this.refreshRequests.acquire();
+				if (!this.refreshRequests.tryAcquire(MAX_REFRESH_INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
+					interval = REFRESH_INTERVAL_MILLIS;
+					this.refreshRequests.acquire();
+				}
 				this.refreshRequested = false;
 				List<Shard> removed = isClosed() ? List.of() : refresh();
 				// Close removed shards only after the pause, because a caller may just
 				// have looked one up.
-				boolean unused = this.closed.await(REFRESH_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+				boolean unused = this.closed.await(interval, TimeUnit.MILLISECONDS);
+				interval = Math.min(2 * interval, MAX_REFRESH_INTERVAL_MILLIS);
 				removed.forEach((shard) -> shard.dispatcher.close(Duration.ZERO));
 				this.shards.values().forEach(Shard::probeIfFailed);
 			}
