@@ -19,7 +19,9 @@ import io.github.redlock.Redlock;
 import io.github.redlock.RedlockListener;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
+import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.node.NotificationSource;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.RedisCluster;
 import org.junit.jupiter.api.AfterEach;
@@ -36,6 +38,8 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.BDDMockito.then;
+import static org.mockito.Mockito.mock;
 
 /** Tests for a Redis Cluster that is the only node. */
 @Tag("long")
@@ -151,6 +155,26 @@ class ClusterShardIT {
 					.isGreaterThan(Duration.ofSeconds(4));
 			});
 		}
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void inspectsAndSubscribesAfterTheOnlySeedHasLeft(ClientType client) {
+		runner(client).withPropertyValues("redlock.nodes[0].cluster.nodes=127.0.0.1:" + this.cluster.server(0).port())
+			.run((context) -> {
+				Redlock redlock = context.getBean(Redlock.class);
+				redlock.acquire("warm", RENEWED).release();
+				this.cluster.removeFirstShard();
+				String resource = resourcesOfShard(0, "item").findFirst().orElseThrow();
+				LockHandle lock = redlock.acquire(resource, RENEWED);
+				assertThat(redlock.inspect(resource)).isPresent();
+				assertThat(redlock.findLocks("item", 10)).hasSize(1);
+
+				NotificationSource.Listener listener = mock();
+				((NotificationSource) TestConnections.nodes(context).nodes().get(0)).subscribe("client", listener);
+				await().untilAsserted(() -> then(listener).should().onSubscribed());
+				lock.release();
+			});
 	}
 
 	@ParameterizedTest

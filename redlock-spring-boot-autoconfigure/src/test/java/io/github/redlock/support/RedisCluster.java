@@ -111,6 +111,19 @@ public final class RedisCluster implements AutoCloseable {
 		}
 	}
 
+	/** Give all slots of the first master to the second master, and stop the first. */
+	public void removeFirstShard() {
+		try (Jedis first = server(0).connect();
+				Jedis second = server(1).connect();
+				Jedis replica = server(2).connect()) {
+			String id = first.clusterMyId();
+			server(0).kill();
+			second.clusterForget(id);
+			replica.clusterForget(id);
+		}
+		assign(1, 0, SLOTS / 2 - 1);
+	}
+
 	@Override
 	public void close() {
 		this.servers.forEach(RedisServer::close);

@@ -45,7 +45,7 @@ import org.springframework.data.redis.RedisConnectionFailureException;
 import org.springframework.data.redis.connection.ClusterSlotHashUtil;
 
 /**
- * Routes each call to the {@link ServerDispatcher} of a Redis Cluster shard. Every shard
+ * Routes each call to the {@link ServerConnections} of a Redis Cluster shard. Every shard
  * has its own connection, queue and health, so a failed shard does not delay the others.
  * <p>
  * Calls for a shard that has lost its connection fail immediately. A background thread
@@ -308,7 +308,7 @@ final class ClusterDispatcher implements Dispatcher {
 
 		private final Address address;
 
-		private final ServerDispatcher dispatcher;
+		private final Dispatcher dispatcher;
 
 		private final AtomicBoolean probing = new AtomicBoolean();
 
@@ -324,9 +324,9 @@ final class ClusterDispatcher implements Dispatcher {
 			ClusterDispatcher cluster = ClusterDispatcher.this;
 			this.address = address;
 			ReplicaRequirement replicas = cluster.replicas.apply(cluster.node + " (shard " + address + ")");
-			this.dispatcher = new ServerDispatcher(cluster.node + "-" + address, replicas,
-					() -> ServerSession.open(cluster.node, () -> cluster.connector.openShard(address), cluster.check,
-							cluster.keys.probeKey(), true, replicas),
+			this.dispatcher = new ServerConnections(cluster.node + "-" + address, replicas,
+					(required) -> ServerSession.open(cluster.node, () -> cluster.connector.openShard(address),
+							cluster.check, cluster.keys.probeKey(), true, required),
 					cluster.clock, this);
 		}
 

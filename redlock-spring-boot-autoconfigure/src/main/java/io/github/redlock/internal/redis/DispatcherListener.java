@@ -25,4 +25,20 @@ interface DispatcherListener {
 		return false;
 	}
 
+	/** Return a listener that takes over calls as this one does, and ignores the rest. */
+	default DispatcherListener redirectsOnly() {
+		return new DispatcherListener() {
+
+			@Override
+			public void onProgress() {
+			}
+
+			@Override
+			public boolean redirect(ScriptCall call, Throwable error) {
+				return DispatcherListener.this.redirect(call, error);
+			}
+
+		};
+	}
+
 }

@@ -7,15 +7,12 @@ package io.github.redlock.internal.redis;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import io.github.redlock.internal.node.Inspectable;
@@ -28,11 +25,9 @@ import io.github.redlock.internal.redis.script.LockScript;
 import io.github.redlock.internal.redis.script.NodeErrors;
 import io.github.redlock.internal.redis.script.QueryCall;
 import io.github.redlock.internal.redis.script.ScriptCall;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the locks of one node over a separate connection, so that a slow or failed
- * inspection never delays or fails a lock request. The connection is opened on first use.
+ * Reads the locks of one node over a {@linkplain ServerConnections separate connection}.
  * A forced release uses the connection of the lock requests instead.
  */
 final class NodeInspector implements Inspectable {
@@ -41,18 +36,14 @@ final class NodeInspector implements Inspectable {
 
 	private final LockKeys keys;
 
-	private final Supplier<Dispatcher> dispatchers;
+	private final Dispatcher dispatcher;
 
 	private final Duration timeout;
 
-	private volatile @Nullable Dispatcher dispatcher;
-
-	private boolean closed;
-
-	NodeInspector(ScriptLockNode node, Supplier<Dispatcher> dispatchers, Duration timeout) {
+	NodeInspector(ScriptLockNode node, Dispatcher dispatcher, Duration timeout) {
 		this.node = node;
 		this.keys = node.keys;
-		this.dispatchers = dispatchers;
+		this.dispatcher = dispatcher;
 		this.timeout = timeout;
 	}
 
@@ -119,7 +110,7 @@ final class NodeInspector implements Inspectable {
 	 * one shard of a cluster, so only that shard is scanned.
 	 */
 	private CompletableFuture<List<Shard>> findShards() {
-		if (!Objects.requireNonNull(this.dispatcher).isCluster() || this.keys.prefix.contains("{")) {
+		if (!this.dispatcher.isCluster() || this.keys.prefix.contains("{")) {
 			return CompletableFuture.completedFuture(List.of(new Shard("", this.keys.probeKey())));
 		}
 		return query(this::send, new QueryCall(LockScript.MASTERS, List.of(this.keys.probeKey())))
@@ -167,25 +158,9 @@ final class NodeInspector implements Inspectable {
 		});
 	}
 
-	private synchronized void send(ScriptCall call) {
-		if (this.closed) {
-			call.fail(NodeErrors.unreachable(new IllegalStateException("The node is closed")));
-			return;
-		}
-		Dispatcher open = Objects.requireNonNullElseGet(this.dispatcher, this.dispatchers);
-		this.dispatcher = open;
-		open.send(call);
-	}
-
-	void disconnect() {
-		Optional.ofNullable(this.dispatcher).ifPresent(Dispatcher::disconnectWhenIdle);
-	}
-
-	void close(Duration wait) {
-		synchronized (this) {
-			this.closed = true;
-		}
-		Optional.ofNullable(this.dispatcher).ifPresent((open) -> open.close(wait));
+	private void send(ScriptCall call) {
+		call.inspection = true;
+		this.dispatcher.send(call);
 	}
 
 	/** A server to scan. Scripts that use the given key are routed to this server. */

@@ -59,37 +59,28 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 		// The connect timeout applies to the socket and again to the handshake. The
 		// replica timeout applies to the preceding batch and again to the request's own.
 		this.maxDelay = Collections.max(List.of(connector.connectTimeout(), replicaTimeout)).multipliedBy(2);
-		ClusterConnector cluster = new ClusterConnector(connector);
-		SentinelConnector sentinel = new SentinelConnector(connector);
-		this.subscriptions = switch (settings.topology()) {
-			case DIRECT -> connector::openForSubscription;
-			case SENTINEL -> sentinel::openForSubscription;
-			case CLUSTER -> cluster::openForSubscription;
-		};
-		Supplier<DriverConnection> scripts = (settings.topology() == NodeSettings.Topology.SENTINEL)
-				? sentinel::openForScripts : connector::openForScripts;
-		Function<Runnable, Dispatcher> dispatchers = (onProgress) -> createDispatcher(scripts, cluster, settings, keys,
-				check, replicaTimeout, onProgress);
-		this.dispatcher = dispatchers.apply(() -> this.progressListeners.forEach(Runnable::run));
-		this.inspector = new NodeInspector(this, () -> dispatchers.apply(() -> {
-		}), this.maxDelay.plus(connector.readTimeout()));
+		LongSupplier clock = SystemTimeSource::systemNanoTime;
+		Function<String, ReplicaRequirement> replicas = (server) -> new ReplicaRequirement(server,
+				settings.waitForReplicas(), replicaTimeout, clock);
+		Runnable onProgress = () -> this.progressListeners.forEach(Runnable::run);
+		String name = settings.name();
+		if (settings.topology() == NodeSettings.Topology.CLUSTER) {
+			ClusterConnector cluster = new ClusterConnector(connector);
+			this.dispatcher = new ClusterDispatcher(cluster, keys, check, replicas, clock, onProgress);
+			this.subscriptions = cluster::openForSubscription;
+		}
+		else {
+			SentinelConnector sentinel = new SentinelConnector(connector);
+			boolean direct = settings.topology() == NodeSettings.Topology.DIRECT;
+			Supplier<DriverConnection> scripts = direct ? connector::openForScripts : sentinel::openForScripts;
+			this.dispatcher = new ServerConnections(name, replicas.apply(name),
+					(required) -> ServerSession.open(name, scripts, check, keys.probeKey(), false, required), clock,
+					onProgress::run);
+			this.subscriptions = direct ? connector::openForSubscription : sentinel::openForSubscription;
+		}
+		this.inspector = new NodeInspector(this, this.dispatcher, this.maxDelay.plus(connector.readTimeout()));
 		this.check = check;
 		this.address = settings.address();
-	}
-
-	private static Dispatcher createDispatcher(Supplier<DriverConnection> scripts, ClusterConnector cluster,
-			NodeSettings settings, LockKeys keys, ServerCheck check, Duration replicaTimeout, Runnable onProgress) {
-		LongSupplier clock = SystemTimeSource::systemNanoTime;
-		Function<String, ReplicaRequirement> requirements = (server) -> new ReplicaRequirement(server,
-				settings.waitForReplicas(), replicaTimeout, clock);
-		if (settings.topology() == NodeSettings.Topology.CLUSTER) {
-			return new ClusterDispatcher(cluster, keys, check, requirements, clock, onProgress);
-		}
-		String name = settings.name();
-		ReplicaRequirement replicas = requirements.apply(name);
-		return new ServerDispatcher(name, replicas,
-				() -> ServerSession.open(name, scripts, check, keys.probeKey(), false, replicas), clock,
-				onProgress::run);
 	}
 
 	@Override
@@ -163,14 +154,12 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 
 	void closeConnection() {
 		this.dispatcher.disconnectWhenIdle();
-		this.inspector.disconnect();
 	}
 
 	@Override
 	public void close() {
 		Optional.ofNullable(this.subscription).ifPresent(Cancellable::cancel);
 		this.dispatcher.close(this.connector.readTimeout());
-		this.inspector.close(this.connector.readTimeout());
 	}
 
 }

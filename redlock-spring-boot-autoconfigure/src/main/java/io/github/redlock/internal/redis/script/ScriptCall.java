@@ -23,6 +23,9 @@ public abstract class ScriptCall {
 	/** The number of times that a Redis Cluster has redirected this call. */
 	public int redirects;
 
+	/** Whether this call is sent on the separate connection for inspections. */
+	public boolean inspection;
+
 	ScriptCall(LockScript script) {
 		this.script = script;
 	}
