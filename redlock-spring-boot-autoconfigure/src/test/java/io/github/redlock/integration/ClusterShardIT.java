@@ -6,8 +6,10 @@
 package io.github.redlock.integration;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -15,6 +17,7 @@ import java.util.stream.Stream;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
+import io.github.redlock.NoQuorumException;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockListener;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
@@ -36,6 +39,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.BDDMockito.then;
@@ -175,6 +179,30 @@ class ClusterShardIT {
 				await().untilAsserted(() -> then(listener).should().onSubscribed());
 				lock.release();
 			});
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void callWaitsForShortMoveOfItsSlotAndReportsLongMoveAsOutage(ClientType client) {
+		runner(client).withPropertyValues("redlock.command-timeout=200ms").run((context) -> {
+			Redlock redlock = context.getBean(Redlock.class);
+			String resource = resourcesOfShard(0, "r").findFirst().orElseThrow();
+			redlock.acquire(resource, RENEWED).release();
+			List<CompletableFuture<Optional<LockHandle>>> calls = new ArrayList<>();
+			Iterator<Runnable> steps = List.<Runnable>of(() -> assertThatExceptionOfType(NoQuorumException.class)
+				.isThrownBy(() -> redlock.tryAcquire(resource))
+				.withMessageContaining("is being moved"), () -> {
+					try (Jedis source = this.cluster.server(0).connect()) {
+						source.configResetStat();
+						calls.add(redlock.tryAcquireAsync(List.of("{redlock:" + resource + "}other"),
+								LockOptions.defaults()));
+						await().pollInterval(Duration.ofMillis(10))
+							.until(() -> source.info("errorstats").matches("(?s).*(ASK|TRYAGAIN):count=\\d\\d.*"));
+					}
+				}).iterator();
+			this.cluster.migrateSlot(slot(resource), () -> steps.next().run());
+			assertThat(calls.get(0).join().orElseThrow().release()).isTrue();
+		});
 	}
 
 	@ParameterizedTest

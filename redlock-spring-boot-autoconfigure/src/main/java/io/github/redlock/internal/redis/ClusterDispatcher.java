@@ -52,9 +52,8 @@ import org.springframework.data.redis.connection.ClusterSlotHashUtil;
  * then reloads the topology and probes the shard, until the shard responds or another
  * server has taken over its slots. The topology is also reloaded after a redirect.
  * <p>
- * Only {@code MOVED} redirects are followed. Following {@code ASK} would be useless for a
- * lock request, because a server that imports a slot runs a script with several keys only
- * if all of them exist. The caller retries such a request after the slot has moved.
+ * Only {@code MOVED} redirects are followed. After an {@code ASK} redirect, a call waits
+ * in {@link MovingSlots}.
  */
 final class ClusterDispatcher implements Dispatcher {
 
@@ -83,6 +82,8 @@ final class ClusterDispatcher implements Dispatcher {
 
 	private final Runnable onProgress;
 
+	private final MovingSlots moving;
+
 	private final Map<Address, Shard> shards = new ConcurrentHashMap<>();
 
 	private final AtomicReferenceArray<@Nullable Shard> slots = new AtomicReferenceArray<>(
@@ -108,6 +109,7 @@ final class ClusterDispatcher implements Dispatcher {
 		this.replicas = replicas;
 		this.clock = clock;
 		this.onProgress = onProgress;
+		this.moving = new MovingSlots((call) -> sendToShard(call.slot(), call), clock, onProgress);
 		DaemonThreads.create("redlock-cluster-" + this.node, this::maintainTopology).start();
 	}
 
@@ -133,9 +135,16 @@ final class ClusterDispatcher implements Dispatcher {
 	}
 
 	private void sendToShard(ScriptCall call) {
-		Shard shard = this.slots.get(call.slot());
+		int slot = call.slot();
+		if (!this.moving.queueBehindEarlierCalls(slot, call)) {
+			sendToShard(slot, call);
+		}
+	}
+
+	private void sendToShard(int slot, ScriptCall call) {
+		Shard shard = this.slots.get(slot);
 		Throwable error = (shard != null) ? shard.error
-				: new IllegalStateException("No known shard of node " + this.node + " serves hash slot " + call.slot());
+				: new IllegalStateException("No known shard of node " + this.node + " serves hash slot " + slot);
 		if (shard != null && error == null) {
 			shard.dispatcher.send(call);
 			return;
@@ -350,17 +359,30 @@ final class ClusterDispatcher implements Dispatcher {
 		@Override
 		public boolean redirect(ScriptCall call, Throwable error) {
 			ServerError known = ServerError.of(error);
-			if (known == ServerError.MOVED || known == ServerError.CLUSTERDOWN) {
-				requestRefresh();
-			}
 			Matcher moved = MOVED.matcher(String.valueOf(error.getMessage()));
-			if (!moved.matches() || call.redirects++ >= MAX_REDIRECTS || isClosed()) {
+			if (moved.matches() && !isClosed()) {
+				// A server omits the host if the client must keep using the same one.
+				String host = moved.group(2).isEmpty() ? this.address.host() : moved.group(2);
+				assign(call.slot(), new Address(host, Integer.parseInt(moved.group(3))));
+				requestRefresh();
+				if (call.redirects++ < MAX_REDIRECTS) {
+					sendToShard(call);
+				}
+				else {
+					// The shards disagree until both have learned the end of a move.
+					ClusterDispatcher.this.moving.retryLater(call, error);
+				}
+			}
+			else if (known == ServerError.TRYAGAIN) {
+				ClusterDispatcher.this.moving.retryLater(call, error);
+			}
+			else if (known == ServerError.CLUSTERDOWN) {
+				requestRefresh();
+				call.fail(NodeErrors.unreachable(error));
+			}
+			else {
 				return false;
 			}
-			// A server omits the host if the client must keep using the same one.
-			String host = moved.group(2).isEmpty() ? this.address.host() : moved.group(2);
-			assign(call.slot(), new Address(host, Integer.parseInt(moved.group(3))));
-			sendToShard(call);
 			return true;
 		}
 

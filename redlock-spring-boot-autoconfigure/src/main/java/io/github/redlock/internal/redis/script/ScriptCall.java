@@ -23,6 +23,9 @@ public abstract class ScriptCall {
 	/** The number of times that a Redis Cluster has redirected this call. */
 	public int redirects;
 
+	/** When a Redis Cluster first rejected this call because its slot was being moved. */
+	public @Nullable Long firstDeferredAt;
+
 	/** Whether this call is sent on the separate connection for inspections. */
 	public boolean inspection;
 

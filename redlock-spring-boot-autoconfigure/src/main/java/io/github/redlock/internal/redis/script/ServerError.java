@@ -53,6 +53,9 @@ public enum ServerError {
 
 	CLUSTERDOWN("CLUSTERDOWN", false, "the Redis Cluster is down; check the state of its shards"),
 
+	TRYAGAIN("TRYAGAIN|ASK \\d+", false,
+			"the hash slot of the resource is being moved to another shard; retry, and if this lasts, complete the resharding"),
+
 	MOVED("MOVED", false, "the server belongs to a Redis Cluster; configure the node with cluster.nodes"),
 
 	UNKNOWN_COMMAND("unknown command|Unknown Redis command", false,

@@ -39,7 +39,7 @@ public final class VoteCall extends ScriptCall {
 	private static final Long GRANTED = 1L;
 
 	private static final Set<ServerError> REQUEST_SPECIFIC = EnumSet.of(ServerError.NOPERM, ServerError.UNKNOWN_COMMAND,
-			ServerError.CLUSTERDOWN, ServerError.MOVED);
+			ServerError.CLUSTERDOWN, ServerError.TRYAGAIN, ServerError.MOVED);
 
 	private static final Logger logger = BackgroundLogger.of(VoteCall.class);
 
