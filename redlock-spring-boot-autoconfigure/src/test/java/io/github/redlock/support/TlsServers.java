@@ -14,6 +14,7 @@ import java.security.KeyStore;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.UUID;
 
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLContext;
@@ -64,8 +65,8 @@ public final class TlsServers {
 		Path store = Files.createTempDirectory(this.directory, "store").resolve("key.p12");
 		Path keytool = Path.of(System.getProperty("java.home"), "bin", "keytool");
 		Process process = new ProcessBuilder(keytool.toString(), "-genkeypair", "-alias", "redis", "-keyalg", "RSA",
-				"-dname", "CN=redis", "-ext", "san=" + subjectAlternativeName, "-validity", "2", "-storetype", "PKCS12",
-				"-keystore", store.toString(), "-storepass", new String(PASSWORD))
+				"-dname", "CN=redis,OU=" + UUID.randomUUID(), "-ext", "san=" + subjectAlternativeName, "-validity", "2",
+				"-storetype", "PKCS12", "-keystore", store.toString(), "-storepass", new String(PASSWORD))
 			.inheritIO()
 			.start();
 		assertThat(process.waitFor()).isZero();

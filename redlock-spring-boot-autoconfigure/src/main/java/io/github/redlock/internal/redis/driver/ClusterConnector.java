@@ -7,14 +7,13 @@ package io.github.redlock.internal.redis.driver;
 
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Stream;
 
 import io.github.redlock.internal.redis.script.QueryCall;
@@ -33,8 +32,11 @@ public final class ClusterConnector {
 
 	private final NodeConnector connector;
 
-	/** The masters and replicas in the latest topology. */
-	private volatile List<Address> members = List.of();
+	/**
+	 * The masters and replicas in the latest topology, each with the host name that it
+	 * announces in addition to its address, or an empty string.
+	 */
+	private volatile Map<Address, String> members = Map.of();
 
 	public ClusterConnector(NodeConnector connector) {
 		this.connector = connector;
@@ -59,7 +61,7 @@ public final class ClusterConnector {
 			Stream<Address> candidates = Stream.concat(shuffled(healthy), candidates(settings))
 				.sorted(Comparator.comparing(failed::contains));
 			return NodeConnector.tryEach(candidates, (address) -> {
-				try (DriverConnection connection = this.connector.openServer(settings, address, Purpose.DISCOVERY)) {
+				try (DriverConnection connection = open(settings, address, Purpose.DISCOVERY)) {
 					return parse(connection.query("CLUSTER", "SLOTS"), address);
 				}
 			});
@@ -67,12 +69,15 @@ public final class ClusterConnector {
 	}
 
 	private Stream<Address> candidates(RedisConnectionFactory settings) {
-		return Stream.concat(shuffled(this.members),
-				Objects.requireNonNull(NodeConnector.clusterOf(settings)).getClusterNodes().stream().map(Address::of));
+		return Stream.concat(shuffled(this.members.keySet()), seeds(settings));
+	}
+
+	private static Stream<Address> seeds(RedisConnectionFactory settings) {
+		return Objects.requireNonNull(NodeConnector.clusterOf(settings)).getClusterNodes().stream().map(Address::of);
 	}
 
 	/** Vary the order, so that a server with an outdated view is not asked every time. */
-	private static Stream<Address> shuffled(List<Address> addresses) {
+	private static Stream<Address> shuffled(Collection<Address> addresses) {
 		List<Address> copy = new ArrayList<>(addresses);
 		Collections.shuffle(copy);
 		return copy.stream();
@@ -85,19 +90,31 @@ public final class ClusterConnector {
 					"Server " + source + " does not belong to a cluster with assigned hash slots");
 		}
 		Map<Address, BitSet> masters = new HashMap<>();
-		Set<Address> found = new LinkedHashSet<>();
+		Map<Address, String> found = new HashMap<>();
 		for (Object each : ranges) {
 			List<?> range = (List<?>) each;
-			List<Address> servers = range.stream()
-				.skip(2)
-				.map((server) -> addressOf((List<?>) server, source))
-				.toList();
-			masters.computeIfAbsent(servers.get(0), (master) -> new BitSet())
+			masters.computeIfAbsent(addressOf((List<?>) range.get(2), source), (master) -> new BitSet())
 				.set(number(range.get(0)), number(range.get(1)) + 1);
-			found.addAll(servers);
+			for (Object server : range.subList(2, range.size())) {
+				found.put(addressOf((List<?>) server, source), hostNameOf((List<?>) server));
+			}
 		}
-		this.members = List.copyOf(found);
+		this.members = found;
 		return masters;
+	}
+
+	/**
+	 * Read the metadata of a server, which Redis 7.0 has added. Depending on the driver
+	 * and the protocol, it is a list of either entries or alternating keys and values.
+	 */
+	private static String hostNameOf(List<?> server) {
+		List<String> metadata = ((server.size() > 3) ? (List<?>) server.get(3) : List.of()).stream()
+			.flatMap((field) -> (field instanceof Map.Entry<?, ?> entry) ? Stream.of(entry.getKey(), entry.getValue())
+					: Stream.of(field))
+			.map(QueryCall::text)
+			.toList();
+		int key = metadata.indexOf("hostname");
+		return (key >= 0) ? metadata.get(key + 1) : "";
 	}
 
 	/** A server omits the host if the client must keep using the same one. */
@@ -112,13 +129,19 @@ public final class ClusterConnector {
 
 	/** Open a connection to one shard, with the cluster's current settings. */
 	public DriverConnection openShard(Address address) {
-		return this.connector.withSettings((settings) -> this.connector.openServer(settings, address, Purpose.SCRIPTS));
+		return this.connector.withSettings((settings) -> open(settings, address, Purpose.SCRIPTS));
 	}
 
 	/** Connect to any server, because a cluster delivers each message to all of them. */
 	public DriverConnection openForSubscription() {
 		return this.connector.withSettings((settings) -> NodeConnector.tryEach(candidates(settings),
-				(address) -> this.connector.openServer(settings, address, Purpose.SUBSCRIPTION)));
+				(address) -> open(settings, address, Purpose.SUBSCRIPTION)));
+	}
+
+	private DriverConnection open(RedisConnectionFactory settings, Address address, Purpose purpose) {
+		Stream<String> names = Stream.concat(Stream.of(this.members.getOrDefault(address, "")),
+				seeds(settings).map(Address::host));
+		return this.connector.openServer(settings, address, names, purpose);
 	}
 
 }

@@ -5,6 +5,7 @@
 
 package io.github.redlock.internal.redis.driver;
 
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,6 +95,26 @@ public final class JedisDriverConnection extends DriverConnection {
 		}
 		return (servers instanceof RedisSentinelConfiguration sentinels) ? new JedisConnectionFactory(sentinels, client)
 				: new JedisConnectionFactory((RedisClusterConfiguration) servers, client);
+	}
+
+	/**
+	 * Create a factory for one server that has the client settings of another factory.
+	 */
+	static RedisConnectionFactory dedicatedCopy(JedisConnectionFactory original, RedisStandaloneConfiguration server,
+			@Nullable ServerName name) {
+		JedisClientConfiguration client = original.getClientConfiguration();
+		// Add no parameters if there are none, because they would replace Jedis's default
+		// verification.
+		if (name == null || client.getSslParameters().isEmpty()) {
+			return createFactory(server, client);
+		}
+		// Use a proxy, because the other settings differ between Spring Data Redis
+		// versions.
+		Object named = Proxy.newProxyInstance(JedisClientConfiguration.class.getClassLoader(),
+				new Class<?>[] { JedisClientConfiguration.class },
+				(proxy, method, arguments) -> method.getName().equals("getSslParameters")
+						? client.getSslParameters().map(name::addTo) : method.invoke(client, arguments));
+		return createFactory(server, (JedisClientConfiguration) named);
 	}
 
 	@Override

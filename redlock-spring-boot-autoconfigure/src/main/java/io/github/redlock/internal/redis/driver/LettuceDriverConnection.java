@@ -29,6 +29,7 @@ import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisConnectionStateListener;
 import io.lettuce.core.RedisCredentialsProvider;
 import io.lettuce.core.ScriptOutputType;
+import io.lettuce.core.SslOptions;
 import io.lettuce.core.TimeoutOptions;
 import io.lettuce.core.api.StatefulConnection;
 import io.lettuce.core.api.StatefulRedisConnection;
@@ -138,15 +139,18 @@ final class LettuceDriverConnection extends DriverConnection {
 	 * factory, but does not reconnect automatically.
 	 */
 	static RedisConnectionFactory dedicatedCopy(LettuceConnectionFactory original, RedisStandaloneConfiguration server,
-			Purpose purpose, Duration connectTimeout) {
+			@Nullable ServerName name, Purpose purpose, Duration connectTimeout) {
 		LettuceClientConfiguration client = original.getClientConfiguration();
 		ClientOptions options = client.getClientOptions().orElseGet(ClientOptions::create);
+		SslOptions ssl = options.getSslOptions();
 		LettuceClientConfigurationBuilder builder = LettuceClientConfiguration.builder()
 			.clientName("redlock")
 			.commandTimeout(connectTimeout)
 			.shutdownQuietPeriod(Duration.ZERO)
 			.clientOptions(options.mutate()
 				.autoReconnect(false)
+				.sslOptions((name != null)
+						? ssl.mutate().sslParameters(() -> name.addTo(ssl.createSSLParameters())).build() : ssl)
 				.timeoutOptions(TimeoutOptions.create())
 				.socketOptions(options.getSocketOptions().mutate().connectTimeout(connectTimeout).build())
 				.build());

@@ -78,8 +78,11 @@ public record NodeConnector(String node, Supplier<? extends RedisConnectionFacto
 	 * Open a connection to one server of a Sentinel or cluster node. The connection does
 	 * not follow redirects or failovers.
 	 * @param settings supplies the driver, the credentials and the TLS settings
+	 * @param names the host names that may stand for an IP address, see
+	 * {@link ServerName}
 	 */
-	DriverConnection openServer(RedisConnectionFactory settings, Address address, Purpose purpose) {
+	DriverConnection openServer(RedisConnectionFactory settings, Address address, Stream<String> names,
+			Purpose purpose) {
 		RedisStandaloneConfiguration server = new RedisStandaloneConfiguration(address.host(), address.port());
 		RedisSentinelConfiguration sentinels = sentinelsOf(settings);
 		if (sentinels != null && purpose == Purpose.DISCOVERY) {
@@ -93,10 +96,10 @@ public record NodeConnector(String node, Supplier<? extends RedisConnectionFacto
 			server.setPassword(configured.getPassword());
 			server.setDatabase((sentinels != null) ? sentinels.getDatabase() : 0);
 		}
+		ServerName name = ServerName.of(address, names).orElse(null);
 		RedisConnectionFactory factory = (settings instanceof LettuceConnectionFactory lettuce)
-				? LettuceDriverConnection.dedicatedCopy(lettuce, server, purpose, this.connectTimeout)
-				: JedisDriverConnection.createFactory(server,
-						((JedisConnectionFactory) settings).getClientConfiguration());
+				? LettuceDriverConnection.dedicatedCopy(lettuce, server, name, purpose, this.connectTimeout)
+				: JedisDriverConnection.dedicatedCopy((JedisConnectionFactory) settings, server, name);
 		return open(factory, true, purpose);
 	}
 

@@ -65,7 +65,7 @@ final class SentinelWatcher implements DriverConnection.FailoverWatcher {
 		Address master = connect(settings);
 		DriverConnection connection = null;
 		try {
-			connection = this.connector.openServer(settings, master, purpose);
+			connection = this.connector.openServer(settings, master, sentinels(settings).map(Address::host), purpose);
 			if (purpose == Purpose.SCRIPTS) {
 				connection.watcher = this;
 				DaemonThreads.create("redlock-sentinel-" + this.connector.node(), () -> watch(master)).start();
@@ -85,17 +85,18 @@ final class SentinelWatcher implements DriverConnection.FailoverWatcher {
 	/** Connect to the first Sentinel that knows the master, and return its answer. */
 	private Address connect(RedisConnectionFactory settings) {
 		Address last = this.responsive.get();
-		Stream<Address> addresses = Objects.requireNonNull(NodeConnector.sentinelsOf(settings))
-			.getSentinels()
-			.stream()
-			.map(Address::of)
+		Stream<Address> addresses = sentinels(settings)
 			.sorted(Comparator.comparing((address) -> !address.equals(last)));
 		return NodeConnector.tryEach(addresses, (address) -> {
-			this.sentinel = this.connector.openServer(settings, address, Purpose.DISCOVERY);
+			this.sentinel = this.connector.openServer(settings, address, Stream.empty(), Purpose.DISCOVERY);
 			Address master = askForMaster(this.sentinel);
 			this.responsive.set(address);
 			return master;
 		});
+	}
+
+	private static Stream<Address> sentinels(RedisConnectionFactory settings) {
+		return Objects.requireNonNull(NodeConnector.sentinelsOf(settings)).getSentinels().stream().map(Address::of);
 	}
 
 	private Address askForMaster(DriverConnection connection) {
