@@ -253,7 +253,7 @@ final class Candidate {
 
 	private void interrupt() {
 		Thread running = this.thread;
-		if (this.interruptible && running != null && !running.equals(Thread.currentThread())) {
+		if (this.interruptible && running != null) {
 			running.interrupt();
 		}
 	}

@@ -14,6 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -128,6 +129,25 @@ class DefaultLeaderElectionTests {
 		this.memory.lose("job");
 		expect("returned", "revoked", "elected on redlock-leader-job");
 		assertThat(tokens.get(1)).isGreaterThan(tokens.get(0));
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void leaderThatEndsItsOwnTermIsInterruptedAndElectedAgain(boolean resigns) throws Exception {
+		LeaderElection election = this.redlock.getLeaderElection("job");
+		AtomicBoolean firstTerm = new AtomicBoolean(true);
+		election.onElected((lock) -> {
+			this.events.add("elected");
+			if (firstTerm.getAndSet(false)) {
+				// The fencing table reports a loss in the same way, on the calling
+				// thread.
+				Runnable end = resigns ? election::resign
+						: () -> ((DefaultLockHandle) lock).state.lose("simulated", null);
+				end.run();
+			}
+			new CountDownLatch(1).await();
+		}).onRevoked(() -> this.events.add("revoked")).start();
+		expect("elected", "revoked", "elected");
 	}
 
 	@Test
