@@ -96,15 +96,17 @@ final class ElectionLifecycle implements SmartLifecycle, SmartApplicationListene
 
 	@Override
 	public void stop() {
+		boolean closing = this.context.isClosed();
 		List<DefaultLeaderElection> elections;
 		synchronized (this) {
-			elections = this.running ? elections() : List.of();
+			elections = (this.running || closing) ? elections() : List.of();
 			this.running = false;
 			this.factory.deferElections(true);
 			elections.forEach(DefaultLeaderElection::suspend);
 		}
 		Duration timeout = this.factory.shutdownPhaseTimeout();
-		elections.forEach((election) -> election.awaitRelease(timeout));
+		elections.forEach(closing ? (election) -> election.awaitReleaseOrAbandon(timeout)
+				: (election) -> election.awaitRelease(timeout));
 	}
 
 	/**

@@ -6,16 +6,20 @@
 package io.github.redlock.autoconfigure;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 import io.github.redlock.LeaderElection;
+import io.github.redlock.LockHandle;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockStatus.ElectionStatus;
 import io.github.redlock.actuate.RedlockEndpoint;
 import io.github.redlock.event.LeaderElectedEvent;
 import io.github.redlock.event.LeaderRevokedEvent;
 import io.github.redlock.internal.memory.InMemoryNodes;
+import io.github.redlock.support.Jvm;
+import io.github.redlock.support.LogCapture;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -171,6 +175,54 @@ class ElectionLifecycleTests {
 	}
 
 	@Test
+	void closingContextWaitsOnceForBlockedCallbackAndThenStopsRenewing() {
+		CompletableFuture<Boolean> proceed = new CompletableFuture<>();
+		CompletableFuture<LockHandle> lock = new CompletableFuture<>();
+		ConfigurableApplicationContext started = run((context) -> {
+			context.registerBean(LeaderElection.class,
+					() -> context.getBean(Redlock.class)
+						.getLeaderElection("job")
+						.onElected(lock::complete)
+						.onRevoked(proceed::join));
+			context.addApplicationListener((event) -> {
+				if (event instanceof ContextClosedEvent) {
+					this.steps.add("valid " + lock.join().isValid() + ", held "
+							+ context.getBean(InMemoryNodes.class).isHeld("job"));
+				}
+			});
+		}, "spring.lifecycle.timeout-per-shutdown-phase=200ms");
+		lock.join();
+		assertThat(LogCapture.during(started::close)).filteredOn((line) -> line.contains("did not return")).hasSize(1);
+		assertThat(this.steps).containsExactly("valid false, held true");
+		proceed.complete(true);
+	}
+
+	@Test
+	void callbackThatClosesTheContextIsNotWaitedFor() {
+		run((context) -> context.registerBean(LeaderElection.class,
+				() -> context.getBean(Redlock.class).getLeaderElection("job").onElected((lock) -> {
+					context.close();
+					this.steps.add("closed");
+				})), "spring.lifecycle.timeout-per-shutdown-phase=1h");
+		awaitSteps("closed");
+	}
+
+	@Test
+	void callbackThatExitsTheJvmIsNotWaitedFor() throws Exception {
+		Process process = new ProcessBuilder(Jvm.command(ExitingLeader.class))
+
+			.redirectErrorStream(true)
+			.redirectOutput(ProcessBuilder.Redirect.DISCARD)
+			.start();
+		try {
+			assertThat(process.waitFor()).isEqualTo(ExitingLeader.STATUS);
+		}
+		finally {
+			process.destroyForcibly();
+		}
+	}
+
+	@Test
 	void leadershipIsReportedAsEventsGaugeAndEndpointEntry() {
 		MeterRegistry meters = new SimpleMeterRegistry();
 		List<Object> events = new CopyOnWriteArrayList<>();
@@ -194,6 +246,21 @@ class ElectionLifecycleTests {
 
 	@ImportAutoConfiguration({ RedlockAutoConfiguration.class, RedlockMetricsAutoConfiguration.class })
 	static class Application {
+
+	}
+
+	/** A leader that resigns, and ends its process when it is revoked. */
+	static final class ExitingLeader {
+
+		static final int STATUS = 7;
+
+		public static void main(String[] arguments) {
+			ConfigurableApplicationContext context = new ElectionLifecycleTests().run((beans) -> {
+			}, "spring.lifecycle.timeout-per-shutdown-phase=1h", "spring.main.keep-alive=true",
+					"spring.docker.compose.enabled=false");
+			LeaderElection election = context.getBean(Redlock.class).getLeaderElection("job");
+			election.onElected((lock) -> election.resign()).onRevoked(() -> System.exit(STATUS)).start();
+		}
 
 	}
 

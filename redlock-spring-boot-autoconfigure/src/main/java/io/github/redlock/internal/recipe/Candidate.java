@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.github.redlock.LeaderElection;
 import io.github.redlock.LockHandle;
@@ -43,6 +44,8 @@ final class Candidate {
 
 	private static final long MAX_BACKOFF_NANOS = Duration.ofSeconds(30).toNanos();
 
+	private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
+
 	private static final Logger logger = LoggerFactory.getLogger(LeaderElection.class);
 
 	private final String name;
@@ -66,7 +69,7 @@ final class Candidate {
 	/** Opens when the current round has ended. */
 	private volatile CountDownLatch round = new CountDownLatch(0);
 
-	/** The time at which this candidate last became inactive. */
+	/** The time at which this candidate was last told to withdraw, if it is inactive. */
 	private volatile long withdrawnAt;
 
 	private boolean interruptible;
@@ -81,6 +84,7 @@ final class Candidate {
 	/** Join or leave the election, without waiting for the callbacks. */
 	synchronized void setActive(boolean active) {
 		boolean withdrawing = this.active && !active;
+		this.withdrawnAt = this.nodes.time.nanoTime();
 		this.active = active;
 		if (active && this.thread == null) {
 			Thread created = DaemonThreads.create("redlock-leader-" + this.name, this::run);
@@ -89,7 +93,6 @@ final class Candidate {
 			this.thread = created;
 		}
 		else if (withdrawing) {
-			this.withdrawnAt = this.nodes.time.nanoTime();
 			endTerm(End.STOPPED);
 			interrupt();
 			notifyAll();
@@ -111,24 +114,49 @@ final class Candidate {
 
 	/**
 	 * Wait for the callbacks and the release, for the given time since the withdrawal.
+	 * @param abandon whether to stop renewing the lock if a callback does not return
 	 */
-	void awaitRelease(Duration timeout) {
+	void awaitRelease(Duration timeout, boolean abandon) {
 		CountDownLatch current = this.round;
-		if (this.active || Thread.currentThread().equals(this.thread)) {
-			return;
-		}
+		LeadershipTerm last = this.term;
+		long deadline = this.withdrawnAt + Nanos.of(timeout);
 		try {
-			if (!current.await(this.withdrawnAt + Nanos.of(timeout) - this.nodes.time.nanoTime(),
-					TimeUnit.NANOSECONDS)) {
-				logger.warn(
-						"A callback of leader election '{}' did not return within {}, so the lock is still held."
-								+ " Check where thread 'redlock-leader-{}' is blocked",
-						this.name, LockRules.format(timeout), this.name);
+			while (!this.active && !isCallbackWaitingForCaller() && deadline - this.nodes.time.nanoTime() > 0) {
+				if (current.await(Math.min(deadline - this.nodes.time.nanoTime(), POLL_NANOS), TimeUnit.NANOSECONDS)) {
+					return;
+				}
 			}
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
+			return;
 		}
+		if (this.active || current.getCount() == 0) {
+			return;
+		}
+		if (!isCallbackWaitingForCaller()) {
+			logger.warn(
+					"A callback of leader election '{}' did not return within {}, so the lock {}."
+							+ " Check where thread 'redlock-leader-{}' is blocked",
+					this.name, LockRules.format(timeout), abandon ? "is left to expire" : "is still held", this.name);
+		}
+		if (abandon) {
+			// Do not release the lock, because the leader's work may still be running.
+			Optional.ofNullable(last).ifPresent(LeadershipTerm::abandonLock);
+			current.countDown();
+		}
+	}
+
+	/**
+	 * Return whether a callback cannot return before the current thread stops waiting.
+	 * The callback is then either the caller, or has called {@link System#exit}, which
+	 * waits for the shutdown hooks and never returns.
+	 */
+	private boolean isCallbackWaitingForCaller() {
+		Thread running = this.thread;
+		return running != null && (running.equals(Thread.currentThread()) || Stream.of(running.getStackTrace())
+			.anyMatch((frame) -> frame.getClassName().equals(Runtime.class.getName())
+					&& frame.getMethodName().equals("exit")));
 	}
 
 	private void run() {

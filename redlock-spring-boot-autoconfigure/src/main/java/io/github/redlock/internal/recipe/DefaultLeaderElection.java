@@ -188,7 +188,19 @@ public final class DefaultLeaderElection implements LeaderElection {
 	 * Wait for the callbacks and the release, for the given time since the withdrawal.
 	 */
 	public void awaitRelease(Duration timeout) {
-		this.candidate.awaitRelease(timeout);
+		this.candidate.awaitRelease(timeout, false);
+	}
+
+	/**
+	 * Wait like {@link #awaitRelease}, and then stop renewing the lock, so that the later
+	 * steps of a shutdown do not wait for the same callback again.
+	 */
+	public void awaitReleaseOrAbandon(Duration timeout) {
+		this.candidate.awaitRelease(timeout, true);
+	}
+
+	Duration ttl() {
+		return this.ttl;
 	}
 
 	@Override

@@ -60,6 +60,7 @@ public final class Elections implements DefaultLeaderElection.Registry {
 	public void close() {
 		this.closed = true;
 		this.started.forEach(DefaultLeaderElection::suspend);
+		this.started.forEach((election) -> election.awaitReleaseOrAbandon(election.ttl()));
 		this.started.forEach(DefaultLeaderElection::close);
 	}
 

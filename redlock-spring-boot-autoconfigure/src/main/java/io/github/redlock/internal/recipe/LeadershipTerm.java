@@ -77,6 +77,11 @@ final class LeadershipTerm {
 		this.end.complete(reason);
 	}
 
+	/** Stop renewing the lock, and let its keys expire. */
+	void abandonLock() {
+		this.lock.abandon();
+	}
+
 	/** Wait uninterruptibly until this term has ended. */
 	End awaitEnd() {
 		return this.end.join();
