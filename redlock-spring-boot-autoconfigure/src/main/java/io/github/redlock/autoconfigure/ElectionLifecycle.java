@@ -9,15 +9,21 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.github.redlock.LeaderElection;
 import io.github.redlock.internal.recipe.DefaultLeaderElection;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -33,9 +39,16 @@ import org.springframework.context.event.SmartApplicationListener;
  */
 final class ElectionLifecycle implements SmartLifecycle, SmartApplicationListener {
 
+	private static final long SLOW_RUNNERS_SECONDS = 10;
+
+	private static final Logger logger = LoggerFactory.getLogger(LeaderElection.class);
+
 	private final ConfigurableApplicationContext context;
 
 	private final RedlockFactory factory;
+
+	/** Runs a task when the application's runners count as slow. */
+	private final Executor later;
 
 	private volatile boolean running;
 
@@ -45,6 +58,12 @@ final class ElectionLifecycle implements SmartLifecycle, SmartApplicationListene
 	private volatile boolean awaitingReadiness;
 
 	ElectionLifecycle(ConfigurableApplicationContext context, RedlockFactory factory) {
+		this(context, factory,
+				CompletableFuture.delayedExecutor(SLOW_RUNNERS_SECONDS, TimeUnit.SECONDS, Runnable::run));
+	}
+
+	ElectionLifecycle(ConfigurableApplicationContext context, RedlockFactory factory, Executor later) {
+		this.later = later;
 		this.context = context;
 		this.factory = factory;
 		this.awaitingReadiness = context.getBeanFactory().containsSingleton("springApplicationArguments");
@@ -71,6 +90,32 @@ final class ElectionLifecycle implements SmartLifecycle, SmartApplicationListene
 			this.awaitingReadiness = false;
 			startElections();
 		}
+		else if (this.awaitingReadiness && event instanceof AvailabilityChangeEvent<?> change
+				&& change.getState() == LivenessState.CORRECT && !waitingElections().isEmpty()) {
+			// This event precedes the runners.
+			this.later.execute(this::warnIfStillWaiting);
+		}
+	}
+
+	private void warnIfStillWaiting() {
+		List<String> waiting = (this.awaitingReadiness && this.running) ? waitingElections() : List.of();
+		if (!waiting.isEmpty()) {
+			logger.warn("Leader elections {} have not started, because the application is not ready after {}s."
+					+ " They start when all runners and ApplicationReadyEvent listeners have returned. If one of those"
+					+ " never returns, call start() on the election from there", waiting, SLOW_RUNNERS_SECONDS);
+		}
+	}
+
+	/**
+	 * Return the elections that wait for readiness, using the bean name of a lazy one.
+	 */
+	private List<String> waitingElections() {
+		Stream<String> lazy = Stream.of(this.context.getBeanNamesForType(LeaderElection.class, false, false))
+			.filter((bean) -> !this.context.getBeanFactory().containsSingleton(bean));
+		return Stream
+			.concat(elections().stream().filter(DefaultLeaderElection::isPending).map(DefaultLeaderElection::name),
+					lazy)
+			.toList();
 	}
 
 	@Override

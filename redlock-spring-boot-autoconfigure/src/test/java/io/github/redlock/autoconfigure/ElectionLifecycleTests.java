@@ -5,11 +5,13 @@
 
 package io.github.redlock.autoconfigure;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
+import ch.qos.logback.classic.Level;
 import io.github.redlock.LeaderElection;
 import io.github.redlock.LockHandle;
 import io.github.redlock.Redlock;
@@ -32,6 +34,8 @@ import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationContext;
@@ -220,6 +224,26 @@ class ElectionLifecycleTests {
 		finally {
 			process.destroyForcibly();
 		}
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "false, 1", "true, 0" })
+	void warnsIfElectionWaitsForSlowRunner(boolean startedByRunner, int warnings) {
+		List<Runnable> timers = new ArrayList<>();
+		run((context) -> {
+			addElection(context);
+			context.registerBean(ApplicationRunner.class, () -> (arguments) -> {
+				ElectionLifecycle lifecycle = new ElectionLifecycle(context, context.getBean(RedlockFactory.class),
+						timers::add);
+				lifecycle.start();
+				lifecycle.onApplicationEvent(new AvailabilityChangeEvent<>(context, LivenessState.CORRECT));
+				if (startedByRunner) {
+					context.getBean(LeaderElection.class).start();
+				}
+				assertThat(LogCapture.during(Level.WARN, timers.get(0))).hasSize(warnings)
+					.allMatch((line) -> line.contains("[job] have not started") && line.contains("runners"));
+			});
+		}).close();
 	}
 
 	@Test

@@ -95,7 +95,7 @@ public final class DefaultLeaderElection implements LeaderElection {
 			.build();
 	}
 
-	String name() {
+	public String name() {
 		return this.name;
 	}
 
@@ -146,6 +146,13 @@ public final class DefaultLeaderElection implements LeaderElection {
 			if (this.state == State.NEW) {
 				start();
 			}
+		}
+	}
+
+	/** Return whether this election is waiting to be started or resumed. */
+	public boolean isPending() {
+		synchronized (this.monitor) {
+			return this.state == State.NEW || (this.state == State.STARTED && this.suspended);
 		}
 	}
 
