@@ -393,7 +393,7 @@ final class Acquisition implements Awaiter.Operation, WaitQueue.Waiter, ActiveLo
 		// queue before this lock can be released.
 		this.position.leaveAsHolder(votes.lease, this.result.isContended());
 		Optional.ofNullable(this.attempt).ifPresent(Attempt::ignoreVotes);
-		this.result.hold(votes, heldSince, shared);
+		this.result.hold(votes, heldSince, shared, this.splitVote.nanosUntilLosersGiveUp(heldSince));
 		end();
 	}
 

@@ -113,12 +113,14 @@ public final class AcquisitionResult {
 	 * Start holding the lock.
 	 * @param votes the voting round in which a quorum granted the lock
 	 * @param shared the lease that the caller shares with other readers, or {@code null}
+	 * @param contestedNanos how long the losers of a split vote keep trying
 	 */
-	void hold(VotingRound votes, long heldSince, @Nullable SharedLease shared) {
+	void hold(VotingRound votes, long heldSince, @Nullable SharedLease shared, long contestedNanos) {
 		addRound(votes);
 		LockState acquired = new LockState(this.client, votes, this.resources, heldSince, this.settings, this.rounds,
 				this.caller, shared);
 		acquired.renewal.undelivered = isAsynchronous();
+		acquired.lengthenMinimumHold(contestedNanos);
 		acquired.start();
 		this.lock = acquired;
 	}

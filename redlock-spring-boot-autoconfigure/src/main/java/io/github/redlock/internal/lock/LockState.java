@@ -81,6 +81,8 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 	 */
 	final CompletableFuture<@Nullable RedlockException> released = new CompletableFuture<>();
 
+	private volatile long minimumHoldNanos;
+
 	private volatile State state = State.HELD;
 
 	private volatile @Nullable LockLostException loss;
@@ -100,6 +102,7 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 		this.resources = resources;
 		this.token = votes.lease.token();
 		this.settings = settings;
+		this.minimumHoldNanos = Nanos.of(settings.holdAtLeast());
 		this.attempts = attempts;
 		this.caller = caller;
 		this.renewal = new Renewal(this, client, votes.lease, heldSince, settings);
@@ -336,15 +339,20 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 		ended.thenRun(action);
 	}
 
+	/** If this lock has a minimum hold time, raise it to the given time. */
+	void lengthenMinimumHold(long nanos) {
+		long configured = Nanos.of(this.settings.holdAtLeast());
+		this.minimumHoldNanos = (configured > 0) ? Math.max(configured, nanos) : 0;
+	}
+
 	/**
-	 * Return how long the nodes must keep the keys after the release. The result is the
+	 * * Return how long the nodes must keep the keys after the release. The result is the
 	 * requested time or the remainder of {@code holdAtLeast}, whichever is longer. A
 	 * positive result also includes the drift allowance and is rounded down to whole
 	 * milliseconds.
 	 */
 	public Duration timeToKeep(Duration wanted) {
-		long left = Math.max(
-				this.renewal.heldSince + Nanos.of(this.settings.holdAtLeast()) - this.nodes.time.nanoTime(),
+		long left = Math.max(this.renewal.heldSince + this.minimumHoldNanos - this.nodes.time.nanoTime(),
 				Nanos.of(wanted));
 		if (left <= 0) {
 			return Duration.ZERO;

@@ -18,8 +18,10 @@ import io.github.redlock.internal.waiting.Backoff;
  * Decides whether a caller keeps trying although its wait time is over. Simultaneous
  * callers can split the votes on a free resource so that none has a quorum. If all of
  * them gave up, the work would run nowhere. They therefore retry with a queue ticket
- * during a short grace period, and the order of the tickets determines the winner. Not
- * thread-safe.
+ * during a short grace period, and the order of the tickets determines the winner.
+ * <p>
+ * The losers would inherit the lock if it became free during that period. A winner with a
+ * minimum hold time therefore keeps the lock until the period has ended. Not thread-safe.
  */
 final class SplitVote {
 
@@ -41,6 +43,9 @@ final class SplitVote {
 	/** The length of the grace period, which the first rejected attempt determines. */
 	private long graceNanos;
 
+	/** Whether the caller has taken part in a split vote. */
+	private boolean split;
+
 	SplitVote(Backoff backoff, int quorum, Duration commandTimeout) {
 		this.backoff = backoff;
 		this.quorum = quorum;
@@ -60,6 +65,7 @@ final class SplitVote {
 		// Check for missing votes first, because a vote can arrive at any time.
 		boolean complete = rejected.isComplete();
 		if (rejected.countEligible() > 0) {
+			this.split = true;
 			return Decision.EXTEND_WAIT;
 		}
 		return complete ? Decision.NO_GRACE : Decision.AWAIT_VOTES;
@@ -71,6 +77,17 @@ final class SplitVote {
 
 	long graceEnd() {
 		return this.backoff.startedAt + this.graceNanos;
+	}
+
+	/**
+	 * Return how much longer the losers of a split vote can reach the nodes, or zero if
+	 * there was no split. A loser's round trip is at most twice this caller's, which is
+	 * the detour through this caller. Its last attempt takes one more round trip.
+	 */
+	long nanosUntilLosersGiveUp(long now) {
+		long roundTrip = Math.min(2 * this.graceNanos / GRACE_ROUND_TRIPS, Nanos.of(this.commandTimeout));
+		long end = this.backoff.startedAt + Math.max(GRACE_ROUND_TRIPS * roundTrip, MIN_GRACE_NANOS) + roundTrip;
+		return this.split ? Math.max(end - now, 0) : 0;
 	}
 
 	/** Return whether a quorum of nodes reports one and the same other holder. */

@@ -7,11 +7,15 @@ package io.github.redlock.internal.lock;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
@@ -42,7 +46,8 @@ class SplitVoteTests {
 	@ValueSource(ints = { 2, 10, 30, 60, 100, 150, 190 })
 	void exactlyOneSimultaneousCallerWins(int roundTripMillis) {
 		List<Redlock> regions = IntStream.range(0, 3)
-			.mapToObj((region) -> client(region, Duration.ofMillis(roundTripMillis)))
+			.mapToObj(
+					(region) -> client(IntStream.range(0, 3).map((i) -> (i == region) ? 0 : roundTripMillis).toArray()))
 			.toList();
 		Random random = new Random(roundTripMillis);
 		for (int tick = 0; tick < 12; tick++) {
@@ -57,10 +62,37 @@ class SplitVoteTests {
 		}
 	}
 
-	private Redlock client(int region, Duration roundTrip) {
+	/**
+	 * The numbers are the round-trip times between regions 0 and 1, 1 and 2, and 2 and 0.
+	 */
+	@ParameterizedTest
+	@CsvSource({ "2, 2, 2", "30, 30, 30", "110, 110, 110", "190, 190, 190", "10, 110, 110", "60, 70, 120",
+			"90, 90, 180" })
+	void taskWithShortMinimumHoldTimeRunsExactlyOncePerTick(int first, int second, int third) {
+		int[][] millis = { { 0, first, third }, { first, 0, second }, { third, second, 0 } };
+		List<Redlock> regions = new ArrayList<>(Stream.of(millis).map(this::client).toList());
+		LockOptions options = LockOptions.builder().holdAtLeast(Duration.ofMillis(300)).build();
+		Random random = new Random(first);
+		for (int tick = 0; tick < 12; tick++) {
+			AtomicInteger runs = new AtomicInteger();
+			Collections.shuffle(regions, random);
+			for (Redlock region : regions) {
+				CompletionStage<Optional<LockHandle>> call = region.tryAcquireAsync(List.of("task"), options);
+				call.thenAccept((lock) -> lock.ifPresent((held) -> {
+					runs.incrementAndGet();
+					CompletableFuture<?> unused = held.releaseAsync();
+				}));
+				this.cluster.time().advance(Duration.ofNanos(random.nextInt(first * 200_000)));
+			}
+			this.cluster.time().advance(Duration.ofSeconds(4));
+			assertThat(runs).as("tick %d", tick).hasValue(1);
+		}
+	}
+
+	private Redlock client(int... roundTripMillis) {
 		List<LockNode> nodes = IntStream.range(0, 3)
 			.<LockNode>mapToObj((i) -> new DistantNode(this.cluster.node(i), this.cluster.time(),
-					(i == region) ? 100_000 : roundTrip.toNanos() / 2))
+					Math.max(roundTripMillis[i] * 500_000L, 100_000)))
 			.toList();
 		return this.cluster.client((builder) -> builder.nodes(nodes));
 	}
