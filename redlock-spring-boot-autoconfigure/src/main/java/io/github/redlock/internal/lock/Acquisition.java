@@ -20,6 +20,7 @@ import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.options.LockSettings;
 import io.github.redlock.internal.options.Validity;
+import io.github.redlock.internal.quorum.CallLimit;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.VotingRound;
 import io.github.redlock.internal.waiting.AdmissionControl;
@@ -87,6 +88,8 @@ final class Acquisition implements Awaiter.Operation, WaitQueue.Waiter, ActiveLo
 	private volatile State state = State.NEW;
 
 	private volatile @Nullable Attempt attempt;
+
+	private @Nullable CallLimit limit;
 
 	/** When the wait in the state FOLLOWING, AWAITING_ADMISSION or PAUSING ends. */
 	private long dueAt;
@@ -241,8 +244,18 @@ final class Acquisition implements Awaiter.Operation, WaitQueue.Waiter, ActiveLo
 		Attempt next = new Attempt(this.nodes, this.client.tokens(), nextRequest(), this::voted);
 		this.attempt = next;
 		this.state = State.ATTEMPTING;
+		if (this.limit == null || this.settings.waitTime() == null) {
+			restartLimit(next.round.start);
+		}
 		this.result.addRound(next.round);
 		this.nodes.sendToAll(next.round);
+	}
+
+	/** Limit the whole call if it has a wait time, and otherwise each attempt. */
+	private void restartLimit(long now) {
+		Optional.ofNullable(this.limit).ifPresent(CallLimit::cancel);
+		long waitNanos = (this.settings.waitTime() != null) ? Math.max(this.backoff.remainingNanos(now), 0) : 0;
+		this.limit = this.nodes.limit(waitNanos, this::wake);
 	}
 
 	private LockRequest nextRequest() {
@@ -286,6 +299,9 @@ final class Acquisition implements Awaiter.Operation, WaitQueue.Waiter, ActiveLo
 			case PENDING -> {
 			}
 		}
+		if (this.state == State.ATTEMPTING && Objects.requireNonNull(this.limit).isExceeded()) {
+			fail(AcquisitionFailure.tooSlow(attempt.round));
+		}
 	}
 
 	// Step 4: succeed, wait or fail
@@ -320,6 +336,7 @@ final class Acquisition implements Awaiter.Operation, WaitQueue.Waiter, ActiveLo
 		}
 		if (grace == Decision.EXTEND_WAIT) {
 			this.backoff.extendTo(this.splitVote.graceNanos());
+			restartLimit(now);
 		}
 		attempt.token.learnCounters();
 		boolean correctable = attempt.isCorrectable();
@@ -373,6 +390,9 @@ final class Acquisition implements Awaiter.Operation, WaitQueue.Waiter, ActiveLo
 	}
 
 	private void pause(Attempt attempt, long now) {
+		if (this.settings.waitTime() == null) {
+			Objects.requireNonNull(this.limit).cancel();
+		}
 		this.dueAt = now + this.backoff.nextPauseNanos(attempt.nanosUntilFree(), this.client.queues().countPolling(),
 				now, this.nodes.random);
 		this.state = State.PAUSING;
@@ -413,6 +433,7 @@ final class Acquisition implements Awaiter.Operation, WaitQueue.Waiter, ActiveLo
 
 	private void end() {
 		this.wakeup.cancelTimer();
+		Optional.ofNullable(this.limit).ifPresent(CallLimit::cancel);
 		this.client.active().ended(this);
 		this.state = State.ENDED;
 		this.result.deliver();

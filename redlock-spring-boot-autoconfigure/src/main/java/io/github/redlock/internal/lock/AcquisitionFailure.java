@@ -81,6 +81,12 @@ record AcquisitionFailure(Reason reason, String detail, @Nullable String owner, 
 				null, round.lastError());
 	}
 
+	static AcquisitionFailure tooSlow(VotingRound round) {
+		return new AcquisitionFailure(Reason.NO_QUORUM,
+				"too few nodes answered in time (" + round.describeFailures() + ")" + CHECK_NODES, null,
+				round.lastError());
+	}
+
 	static AcquisitionFailure longOutage(VotingRound round) {
 		return new AcquisitionFailure(Reason.NO_QUORUM,
 				"no quorum of nodes has been available for longer than fail-fast-after (" + round.describeFailures()

@@ -8,14 +8,18 @@ package io.github.redlock.internal.quorum;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 
+import io.github.redlock.RedlockStatus.FailureReason;
+import io.github.redlock.internal.concurrent.Nanos;
 import io.github.redlock.internal.concurrent.TimeSource;
 import io.github.redlock.internal.event.EventDispatcher;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.node.Vote;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +42,9 @@ public final class NodeGroup {
 
 	public final TtlValidator ttls;
 
+	/** The longest of the command timeout and the timeouts that can delay a request. */
+	private final long longestTimeoutNanos;
+
 	public NodeGroup(String client, List<? extends LockNode> nodes, Duration commandTimeout, TimeSource time,
 			RandomGenerator random, EventDispatcher events) {
 		this.quorum = new Quorum(client, nodes.stream().map(LockNode::name).toList());
@@ -46,6 +53,9 @@ public final class NodeGroup {
 		this.random = random;
 		this.events = events;
 		this.ttls = new TtlValidator(commandTimeout, nodes);
+		this.longestTimeoutNanos = nodes.stream()
+			.mapToLong((node) -> Nanos.of(node.maxDelay()) / 2)
+			.reduce(Nanos.of(commandTimeout), Math::max);
 		List<ManagedNode> members = new ArrayList<>();
 		for (LockNode node : nodes) {
 			members.add(new ManagedNode(node, members.size(), this.quorum, commandTimeout, time, events));
@@ -82,6 +92,44 @@ public final class NodeGroup {
 		this.members.forEach((member) -> member.send(round));
 	}
 
+	/**
+	 * Send a request whose votes a caller is waiting for. A node that has not voted
+	 * within the {@link CallLimit} counts as failed, although it still receives the
+	 * request.
+	 * @param owner the object to notify of each vote, or {@code null} to ignore the votes
+	 */
+	public void sendToAll(LockCommand command, LockRequest request, Lease lease, VotingRound.@Nullable Owner owner) {
+		VotingRound round = open(command, request, lease, null);
+		if (owner != null) {
+			CallLimit limit = limit(0, () -> failMissingVotes(round));
+			round.setOwner((votes, node, vote) -> {
+				if (votes.isComplete()) {
+					limit.cancel();
+				}
+				owner.voted(votes, node, vote);
+			});
+		}
+		sendToAll(round);
+	}
+
+	/**
+	 * Start the time limit of a call.
+	 * @param waitNanos the time that the caller allows in addition to the limit
+	 * @param onExceeded a non-blocking action
+	 */
+	public CallLimit limit(long waitNanos, Runnable onExceeded) {
+		return new CallLimit(this.time, waitNanos, this.longestTimeoutNanos, onExceeded);
+	}
+
+	private void failMissingVotes(VotingRound round) {
+		Vote overdue = new Vote.Failed(FailureReason.TIMEOUT, new TimeoutException("still busy with earlier requests"));
+		for (int node = 0; node < this.members.size(); node++) {
+			if (round.voteOf(node) == null) {
+				round.vote(node, overdue, this.time.nanoTime());
+			}
+		}
+	}
+
 	public void sendTo(int node, VotingRound round) {
 		this.members.get(node).send(round);
 	}
@@ -105,8 +153,12 @@ public final class NodeGroup {
 	 * @param owner the object to notify of each vote, or {@code null} to ignore the votes
 	 */
 	public void release(Lease lease, Duration keep, VotingRound.@Nullable Owner owner) {
-		sendToAll(keep.isZero() ? open(LockCommand.RELEASE, lease.request(), lease, owner)
-				: open(LockCommand.RELEASE_LATER, lease.request().withTtl(keep), lease, owner));
+		if (keep.isZero()) {
+			sendToAll(LockCommand.RELEASE, lease.request(), lease, owner);
+		}
+		else {
+			sendToAll(LockCommand.RELEASE_LATER, lease.request().withTtl(keep), lease, owner);
+		}
 	}
 
 }

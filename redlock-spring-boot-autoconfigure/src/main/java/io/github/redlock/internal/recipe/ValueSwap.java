@@ -47,12 +47,11 @@ final class ValueSwap {
 	 */
 	VotingRound run(boolean awaitAll) {
 		CompletableFuture<VotingRound> settled = new CompletableFuture<>();
-		this.nodes
-			.sendToAll(this.nodes.open(LockCommand.SWAP, this.lease.request(), this.lease, (round, node, vote) -> {
-				if (awaitAll ? round.isComplete() : round.isSettled()) {
-					settled.complete(round);
-				}
-			}));
+		this.nodes.sendToAll(LockCommand.SWAP, this.lease.request(), this.lease, (round, node, vote) -> {
+			if (awaitAll ? round.isComplete() : round.isSettled()) {
+				settled.complete(round);
+			}
+		});
 		this.nodes.time.join(settled);
 		return settled.join();
 	}

@@ -103,7 +103,7 @@ public final class SharedLease {
 			return false;
 		}
 		LockRequest request = lease.request().withTtl(keep.isZero() ? LockRequest.CHECK_ONLY : keep);
-		this.nodes.sendToAll(this.nodes.open(LockCommand.EXTEND, request, lease, owner));
+		this.nodes.sendToAll(LockCommand.EXTEND, request, lease, owner);
 		return true;
 	}
 
