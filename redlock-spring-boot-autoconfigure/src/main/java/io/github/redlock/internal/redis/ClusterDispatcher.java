@@ -218,6 +218,7 @@ final class ClusterDispatcher implements Dispatcher {
 		try {
 			Map<Address, BitSet> topology = this.connector.readTopology(addresses(true), addresses(false));
 			List<Shard> removed = replaceShards(topology);
+			this.shards.values().forEach(Shard::connectOnce);
 			for (ScriptCall call = nextEarlyCall(true); call != null; call = nextEarlyCall(true)) {
 				route(call);
 			}
@@ -321,6 +322,8 @@ final class ClusterDispatcher implements Dispatcher {
 
 		private final AtomicBoolean probing = new AtomicBoolean();
 
+		private final AtomicBoolean connected = new AtomicBoolean();
+
 		private volatile long nextProbeAt = ClusterDispatcher.this.clock.getAsLong();
 
 		/** One of the slots that the shard serves. */
@@ -377,8 +380,9 @@ final class ClusterDispatcher implements Dispatcher {
 				ClusterDispatcher.this.moving.retryLater(call, error);
 			}
 			else if (known == ServerError.CLUSTERDOWN) {
+				// A server that has been removed from the cluster gives this reply too.
 				requestRefresh();
-				call.fail(NodeErrors.unreachable(error));
+				ClusterDispatcher.this.moving.retryLater(call, error);
 			}
 			else {
 				return false;
@@ -389,6 +393,16 @@ final class ClusterDispatcher implements Dispatcher {
 		private List<String> warnings() {
 			Throwable current = this.error;
 			return (current != null) ? List.of(String.valueOf(current.getMessage())) : this.dispatcher.warnings();
+		}
+
+		/**
+		 * Connect before the first call, so that an idle client notices if the shard
+		 * leaves.
+		 */
+		private void connectOnce() {
+			if (this.connected.compareAndSet(false, true)) {
+				this.dispatcher.send(new QueryCall(LockScript.PING, List.of()));
+			}
 		}
 
 		private void probeIfFailed() {

@@ -57,8 +57,10 @@ final class MovingSlots {
 		long now = this.clock.getAsLong();
 		call.firstDeferredAt = Objects.requireNonNullElse(call.firstDeferredAt, now);
 		if (now - call.firstDeferredAt >= MAX_WAIT_NANOS) {
+			ServerError cause = (ServerError.of(error) == ServerError.CLUSTERDOWN) ? ServerError.CLUSTERDOWN
+					: ServerError.TRYAGAIN;
 			call.fail(new Vote.Failed(FailureReason.UNHEALTHY,
-					new DataAccessResourceFailureException(ServerError.TRYAGAIN.description(), error)));
+					new DataAccessResourceFailureException(cause.description(), error)));
 			return;
 		}
 		synchronized (this) {
