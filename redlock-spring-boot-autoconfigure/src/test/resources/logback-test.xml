@@ -5,6 +5,7 @@
 			<pattern>%d{HH:mm:ss.SSS} %-5level [%thread] %logger{20} - %msg%n</pattern>
 		</encoder>
 	</appender>
+	<logger name="io.github.redlock.integration.MaintenanceIT" level="INFO"/>
 	<root level="${test.log.level:-ERROR}">
 		<appender-ref ref="console"/>
 	</root>

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.params.MigrateParams;
 
 import static org.awaitility.Awaitility.await;
@@ -38,10 +39,9 @@ public final class RedisCluster implements AutoCloseable {
 			throw new UncheckedIOException(ex);
 		}
 		for (int i = 0; i < 3; i++) {
-			this.servers.add(new RedisServer("--cluster-enabled", "yes", "--cluster-node-timeout", "1000",
-					"--cluster-require-full-coverage", "no", "--dir", this.directory.toString(),
-					"--cluster-config-file", "nodes-" + i + ".conf"));
+			addServer();
 		}
+
 		assign(0, 0, SLOTS / 2 - 1);
 		assign(1, SLOTS / 2, SLOTS - 1);
 		for (int i = 1; i < 3; i++) {
@@ -59,6 +59,25 @@ public final class RedisCluster implements AutoCloseable {
 		await().ignoreExceptions().until(this::isComplete);
 	}
 
+	private RedisServer addServer() {
+		RedisServer server = new RedisServer("--cluster-enabled", "yes", "--cluster-node-timeout", "1000",
+				"--cluster-require-full-coverage", "no", "--dir", this.directory.toString(), "--cluster-config-file",
+				"nodes-" + this.servers.size() + ".conf");
+		this.servers.add(server);
+		return server;
+	}
+
+	/** Add a master without slots, which becomes server 3. */
+	public RedisServer addShard() {
+		RedisServer added = addServer();
+		try (Jedis jedis = added.connect()) {
+			jedis.configSet("cluster-node-timeout", "15000");
+			jedis.clusterMeet("127.0.0.1", server(0).port());
+		}
+		await().ignoreExceptions().until(this::isComplete);
+		return added;
+	}
+
 	private void assign(int index, int first, int last) {
 		try (Jedis jedis = server(index).connect()) {
 			jedis.clusterAddSlots(IntStream.rangeClosed(first, last).toArray());
@@ -69,7 +88,8 @@ public final class RedisCluster implements AutoCloseable {
 		return this.servers.stream().allMatch((server) -> {
 			try (Jedis jedis = server.connect()) {
 				String info = jedis.clusterInfo();
-				return info.contains("cluster_state:ok") && info.contains("cluster_known_nodes:3")
+				return info.contains("cluster_state:ok") && !jedis.clusterNodes().contains("handshake")
+						&& info.contains("cluster_known_nodes:" + this.servers.size())
 						&& info.contains("cluster_slots_assigned:" + SLOTS);
 			}
 		});
@@ -96,18 +116,30 @@ public final class RedisCluster implements AutoCloseable {
 	 * the slot is reassigned
 	 */
 	public void migrateSlot(int slot, Runnable between) {
-		try (Jedis first = server(0).connect(); Jedis second = server(1).connect()) {
+		migrateSlot(slot, server(0), server(1), between);
+	}
+
+	public void migrateSlot(int slot, RedisServer source, RedisServer target, Runnable between) {
+		try (Jedis first = source.connect(); Jedis second = target.connect()) {
 			second.clusterSetSlotImporting(slot, first.clusterMyId());
 			first.clusterSetSlotMigrating(slot, second.clusterMyId());
 			between.run();
 			MigrateParams asAdministrator = MigrateParams.migrateParams()
 				.auth2(RedisServer.ADMINISTRATOR, RedisServer.ADMINISTRATOR);
 			for (String key : first.clusterGetKeysInSlot(slot, 1000)) {
-				first.migrate("127.0.0.1", server(1).port(), 5000, asAdministrator, key);
+				first.migrate("127.0.0.1", target.port(), 5000, asAdministrator, key);
 			}
 			between.run();
 			second.clusterSetSlotNode(slot, second.clusterMyId());
-			first.clusterSetSlotNode(slot, second.clusterMyId());
+			try {
+				first.clusterSetSlotNode(slot, second.clusterMyId());
+			}
+			catch (JedisDataException ex) {
+				// A master that has just lost its last slot may already be a replica.
+				if (!first.info("replication").contains("role:slave")) {
+					throw ex;
+				}
+			}
 		}
 	}
 

@@ -39,8 +39,9 @@ public final class RedisReplica implements AutoCloseable {
 			int others = (int) source.waitReplicas(connected, 2000);
 			target.replicaof("127.0.0.1", port);
 			await().atMost(Duration.ofSeconds(30)).until(() -> {
-				source.set("replication-check", "");
-				source.del("replication-check");
+				// The hash tag selects the second shard of a RedisCluster.
+				source.set("{a}replication-check", "");
+				source.del("{a}replication-check");
 				return source.waitReplicas(others + 1, 100) > others;
 			});
 		}
