@@ -5,6 +5,7 @@
 
 package io.github.redlock.internal.redis.driver;
 
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -103,18 +104,21 @@ public final class JedisDriverConnection extends DriverConnection {
 	static RedisConnectionFactory dedicatedCopy(JedisConnectionFactory original, RedisStandaloneConfiguration server,
 			@Nullable ServerName name) {
 		JedisClientConfiguration client = original.getClientConfiguration();
-		// Add no parameters if there are none, because they would replace Jedis's default
-		// verification.
-		if (name == null || client.getSslParameters().isEmpty()) {
+		if (name == null && !client.isUsePooling()) {
 			return createFactory(server, client);
 		}
 		// Use a proxy, because the other settings differ between Spring Data Redis
 		// versions.
-		Object named = Proxy.newProxyInstance(JedisClientConfiguration.class.getClassLoader(),
-				new Class<?>[] { JedisClientConfiguration.class },
-				(proxy, method, arguments) -> method.getName().equals("getSslParameters")
-						? client.getSslParameters().map(name::addTo) : method.invoke(client, arguments));
-		return createFactory(server, (JedisClientConfiguration) named);
+		InvocationHandler overrides = (proxy, method, arguments) -> switch (method.getName()) {
+			case "isUsePooling" -> false;
+			// Add no parameters if there are none, because they would replace Jedis's
+			// default verification.
+			case "getSslParameters" -> client.getSslParameters().map((ssl) -> (name != null) ? name.addTo(ssl) : ssl);
+			default -> method.invoke(client, arguments);
+		};
+		return createFactory(server,
+				(JedisClientConfiguration) Proxy.newProxyInstance(JedisClientConfiguration.class.getClassLoader(),
+						new Class<?>[] { JedisClientConfiguration.class }, overrides));
 	}
 
 	@Override
