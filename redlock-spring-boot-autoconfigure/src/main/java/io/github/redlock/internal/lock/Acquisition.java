@@ -225,6 +225,10 @@ final class Acquisition implements Awaiter.Operation, WaitQueue.Waiter, ActiveLo
 
 	/** Send an attempt as soon as the nodes have capacity for it. */
 	private void startAttempt() {
+		if (this.splitVote.hadWinner()) {
+			fail(AcquisitionFailure.held(this.settings, this.attempt));
+			return;
+		}
 		if (this.client.admission().isOpen()) {
 			sendAttempt();
 			return;

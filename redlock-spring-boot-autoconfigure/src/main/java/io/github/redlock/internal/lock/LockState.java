@@ -346,7 +346,7 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 	}
 
 	/**
-	 * * Return how long the nodes must keep the keys after the release. The result is the
+	 * Return how long the nodes must keep the keys after the release. The result is the
 	 * requested time or the remainder of {@code holdAtLeast}, whichever is longer. A
 	 * positive result also includes the drift allowance and is rounded down to whole
 	 * milliseconds.

@@ -13,6 +13,7 @@ import io.github.redlock.internal.concurrent.Nanos;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.quorum.VotingRound;
 import io.github.redlock.internal.waiting.Backoff;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a caller keeps trying although its wait time is over. Simultaneous
@@ -43,8 +44,8 @@ final class SplitVote {
 	/** The length of the grace period, which the first rejected attempt determines. */
 	private long graceNanos;
 
-	/** Whether the caller has taken part in a split vote. */
-	private boolean split;
+	/** The voting round that has entitled the caller to the grace period, if any. */
+	private @Nullable VotingRound split;
 
 	SplitVote(Backoff backoff, int quorum, Duration commandTimeout) {
 		this.backoff = backoff;
@@ -65,7 +66,7 @@ final class SplitVote {
 		// Check for missing votes first, because a vote can arrive at any time.
 		boolean complete = rejected.isComplete();
 		if (rejected.countEligible() > 0) {
-			this.split = true;
+			this.split = rejected;
 			return Decision.EXTEND_WAIT;
 		}
 		return complete ? Decision.NO_GRACE : Decision.AWAIT_VOTES;
@@ -80,6 +81,14 @@ final class SplitVote {
 	}
 
 	/**
+	 * Return whether late votes have shown that the vote was not split after all. That
+	 * winner has seen no split, and does not keep its lock for the grace period.
+	 */
+	boolean hadWinner() {
+		return this.split != null && hasOtherWinner(this.split);
+	}
+
+	/**
 	 * Return how much longer the losers of a split vote can reach the nodes, or zero if
 	 * there was no split. A loser's round trip is at most twice this caller's, which is
 	 * the detour through this caller. Its last attempt takes one more round trip.
@@ -87,7 +96,7 @@ final class SplitVote {
 	long nanosUntilLosersGiveUp(long now) {
 		long roundTrip = Math.min(2 * this.graceNanos / GRACE_ROUND_TRIPS, Nanos.of(this.commandTimeout));
 		long end = this.backoff.startedAt + Math.max(GRACE_ROUND_TRIPS * roundTrip, MIN_GRACE_NANOS) + roundTrip;
-		return this.split ? Math.max(end - now, 0) : 0;
+		return (this.split != null) ? Math.max(end - now, 0) : 0;
 	}
 
 	/** Return whether a quorum of nodes reports one and the same other holder. */

@@ -31,6 +31,7 @@ import io.github.redlock.internal.quorum.VotingRound;
 import io.github.redlock.internal.waiting.Backoff;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeLockNode;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,8 +47,8 @@ class SplitVoteTests {
 	@ValueSource(ints = { 2, 10, 30, 60, 100, 150, 190 })
 	void exactlyOneSimultaneousCallerWins(int roundTripMillis) {
 		List<Redlock> regions = IntStream.range(0, 3)
-			.mapToObj(
-					(region) -> client(IntStream.range(0, 3).map((i) -> (i == region) ? 0 : roundTripMillis).toArray()))
+			.mapToObj((region) -> client(this.cluster,
+					IntStream.range(0, 3).map((i) -> (i == region) ? 0 : roundTripMillis).toArray()))
 			.toList();
 		Random random = new Random(roundTripMillis);
 		for (int tick = 0; tick < 12; tick++) {
@@ -70,18 +71,14 @@ class SplitVoteTests {
 			"90, 90, 180" })
 	void taskWithShortMinimumHoldTimeRunsExactlyOncePerTick(int first, int second, int third) {
 		int[][] millis = { { 0, first, third }, { first, 0, second }, { third, second, 0 } };
-		List<Redlock> regions = new ArrayList<>(Stream.of(millis).map(this::client).toList());
+		List<Redlock> regions = new ArrayList<>(Stream.of(millis).map((each) -> client(this.cluster, each)).toList());
 		LockOptions options = LockOptions.builder().holdAtLeast(Duration.ofMillis(300)).build();
 		Random random = new Random(first);
 		for (int tick = 0; tick < 12; tick++) {
 			AtomicInteger runs = new AtomicInteger();
 			Collections.shuffle(regions, random);
 			for (Redlock region : regions) {
-				CompletionStage<Optional<LockHandle>> call = region.tryAcquireAsync(List.of("task"), options);
-				call.thenAccept((lock) -> lock.ifPresent((held) -> {
-					runs.incrementAndGet();
-					CompletableFuture<?> unused = held.releaseAsync();
-				}));
+				runTask(region, options, runs);
 				this.cluster.time().advance(Duration.ofNanos(random.nextInt(first * 200_000)));
 			}
 			this.cluster.time().advance(Duration.ofSeconds(4));
@@ -89,12 +86,40 @@ class SplitVoteTests {
 		}
 	}
 
-	private Redlock client(int... roundTripMillis) {
-		List<LockNode> nodes = IntStream.range(0, 3)
-			.<LockNode>mapToObj((i) -> new DistantNode(this.cluster.node(i), this.cluster.time(),
+	/**
+	 * The first caller wins three of five nodes, and the others hear from one of those
+	 * last.
+	 */
+	@Test
+	void callerThatLearnsOfWinnerLateDoesNotInheritTheLock() {
+		FakeCluster five = new FakeCluster(5);
+		LockOptions options = LockOptions.builder().holdAtLeast(Duration.ofMillis(300)).build();
+		AtomicInteger runs = new AtomicInteger();
+		List<Redlock> regions = Stream
+			.of(new int[] { 0, 0, 0, 150, 150 }, new int[] { 100, 100, 150, 0, 100 },
+					new int[] { 100, 100, 150, 100, 0 })
+			.map((millis) -> client(five, millis))
+			.toList();
+		five.time().advance(Duration.ofSeconds(1));
+		regions.forEach((region) -> runTask(region, options, runs));
+		five.time().advance(Duration.ofSeconds(4));
+		assertThat(runs).hasValue(1);
+	}
+
+	private static void runTask(Redlock region, LockOptions options, AtomicInteger runs) {
+		CompletionStage<Optional<LockHandle>> call = region.tryAcquireAsync(List.of("task"), options);
+		call.thenAccept((lock) -> lock.ifPresent((held) -> {
+			runs.incrementAndGet();
+			CompletableFuture<?> unused = held.releaseAsync();
+		}));
+	}
+
+	private static Redlock client(FakeCluster cluster, int... roundTripMillis) {
+		List<LockNode> nodes = IntStream.range(0, roundTripMillis.length)
+			.<LockNode>mapToObj((i) -> new DistantNode(cluster.node(i), cluster.time(),
 					Math.max(roundTripMillis[i] * 500_000L, 100_000)))
 			.toList();
-		return this.cluster.client((builder) -> builder.nodes(nodes));
+		return cluster.client((builder) -> builder.nodes(nodes));
 	}
 
 	/** Delays the messages between one client and a node. */
