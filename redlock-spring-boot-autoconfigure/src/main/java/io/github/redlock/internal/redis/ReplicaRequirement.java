@@ -61,8 +61,13 @@ final class ReplicaRequirement {
 
 	private @Nullable String shortfall;
 
-	/** When the server first listed fewer replicas than are counted. */
+	/** When a replica last left, if the server lists fewer than are counted. */
 	private @Nullable Long missingSince;
+
+	/**
+	 * The lowest number of replicas that the server has listed since one went missing.
+	 */
+	private int fewest;
 
 	/** Why the current connection cannot wait for replicas, if it cannot. */
 	private @Nullable String unsupported;
@@ -114,7 +119,10 @@ final class ReplicaRequirement {
 		this.refreshAt = now + (info.hasJoiningReplica() ? REFRESH_NANOS / 2 : REFRESH_NANOS);
 		int replicas = info.replicasToWaitFor();
 		if (replicas < this.counted) {
-			this.missingSince = Objects.requireNonNullElse(this.missingSince, now);
+			if (this.missingSince == null || replicas < this.fewest) {
+				this.missingSince = now;
+				this.fewest = replicas;
+			}
 			return now - this.missingSince >= GRACE_NANOS;
 		}
 		boolean more = replicas > this.counted;
