@@ -327,10 +327,16 @@ final class ServerDispatcher implements Dispatcher {
 		}
 	}
 
-	/** Send the unanswered calls again on a new connection. */
+	/** Open a new connection, and send the unanswered calls again. */
 	private void reconnect() {
 		disconnect();
-		update(this.pipeline::replayAll);
+		update(() -> {
+			this.pipeline.replayAll();
+			if (!this.pipeline.canSend() && !this.closed) {
+				// Only an open connection keeps counting the replicas.
+				this.pipeline.add(new QueryCall(LockScript.PING, List.of()));
+			}
+		});
 	}
 
 	/** Discard a failed connection, and either repeat or fail its calls. */

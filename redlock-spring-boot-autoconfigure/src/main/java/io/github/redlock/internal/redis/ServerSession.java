@@ -164,11 +164,8 @@ final class ServerSession {
 	private void checkServer(Iterator<?> replies, boolean countsReplicas, @Nullable Wait wait) {
 		Vote.Failed failure = this.checksEveryBatch ? this.check.checkIdentity(this.node, parseInfo(replies.next()))
 				: null;
-		// A missing replica may have been promoted. Without a WAIT, which would fail,
-		// only
-		// a new connection can reveal that before the next lock call.
-		if (countsReplicas && (this.replicas.refresh(parseInfo(replies.next()))
-				|| (wait == null && this.replicas.isReplicaMissing()))) {
+		if (countsReplicas && needsNewConnection(parseInfo(replies.next()), wait != null)) {
+
 			this.outdated = true;
 			return;
 		}
@@ -176,6 +173,15 @@ final class ServerSession {
 		if (wait != null) {
 			checkReplicas(wait, replies.next());
 		}
+	}
+
+	/**
+	 * Count the replicas. If one is missing, it may have been promoted. A {@code WAIT}
+	 * then fails and ends the connection, but an idle client sends none and must
+	 * reconnect too.
+	 */
+	private boolean needsNewConnection(ServerInfo info, boolean waited) {
+		return this.replicas.refresh(info) || (!waited && this.replicas.isReplicaMissing());
 	}
 
 	/**

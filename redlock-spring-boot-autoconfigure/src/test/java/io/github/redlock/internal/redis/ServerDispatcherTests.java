@@ -125,6 +125,10 @@ class ServerDispatcherTests {
 		SentBatch ping = this.sent.take();
 		assertThat(ping.waits).isTrue();
 		ping.grant(acknowledgments);
+		if (reported > 0) {
+			SentBatch onNewConnection = this.sent.take();
+			onNewConnection.grant();
+		}
 		this.dispatcher.close(Duration.ofSeconds(20));
 		assertThat(this.unreplicated).hasValue(reported);
 	}
