@@ -206,9 +206,9 @@ class ElectionLifecycleTests {
 		run((context) -> context.registerBean(LeaderElection.class,
 				() -> context.getBean(Redlock.class).getLeaderElection("job").onElected((lock) -> {
 					context.close();
-					this.steps.add("closed");
+					this.steps.add("closed, interrupted " + Thread.currentThread().isInterrupted());
 				})), "spring.lifecycle.timeout-per-shutdown-phase=1h");
-		awaitSteps("closed");
+		awaitSteps("closed, interrupted false");
 	}
 
 	@Test

@@ -281,7 +281,9 @@ final class Candidate {
 
 	private void interrupt() {
 		Thread running = this.thread;
-		if (this.interruptible && running != null) {
+		// A callback that stops the election may be closing the application, and an
+		// interrupt would cut every wait of that shutdown short.
+		if (this.interruptible && running != null && (this.active || !running.equals(Thread.currentThread()))) {
 			running.interrupt();
 		}
 	}
