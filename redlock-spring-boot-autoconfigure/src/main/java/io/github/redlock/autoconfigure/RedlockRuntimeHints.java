@@ -8,8 +8,10 @@ package io.github.redlock.autoconfigure;
 import io.github.redlock.internal.connection.NodeDriver;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
+import org.springframework.aot.hint.TypeReference;
 
 /**
  * Registers the resources and reflection hints that a native image requires.
@@ -23,6 +25,11 @@ final class RedlockRuntimeHints implements RuntimeHintsRegistrar {
 		// The Jedis connection class is looked up by name.
 		hints.reflection().registerTypeIfPresent(classLoader, NodeDriver.JEDIS, (hint) -> {
 		});
+		// The Jedis settings for one server of a Sentinel or cluster node are a proxy.
+		TypeReference settings = TypeReference
+			.of("org.springframework.data.redis.connection.jedis.JedisClientConfiguration");
+		hints.proxies().registerJdkProxy(settings);
+		hints.reflection().registerType(settings, MemberCategory.INVOKE_PUBLIC_METHODS);
 	}
 
 }

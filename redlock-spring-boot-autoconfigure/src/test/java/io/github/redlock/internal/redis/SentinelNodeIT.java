@@ -10,12 +10,15 @@ import java.util.Map;
 import java.util.Set;
 
 import io.github.redlock.LockHandle;
+import io.github.redlock.LockOptions;
 import io.github.redlock.NoQuorumException;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.RedisSentinel;
+import io.github.redlock.support.TcpProxy;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +31,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.RedisSentinelConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
@@ -84,6 +88,21 @@ class SentinelNodeIT {
 					.hasSize(1);
 			});
 		});
+	}
+
+	@Test
+	void hungSentinelDelaysSharedJedisFactoryOnlyByTheConnectTimeout() {
+		RedisSentinel sentinel = this.opened.add(new RedisSentinel());
+		TcpProxy hung = this.opened.add(new TcpProxy(sentinel.port()));
+		hung.blackHole(true);
+		RedisSentinelConfiguration servers = new RedisSentinelConfiguration().master(RedisSentinel.MASTER)
+			.sentinel("127.0.0.1", hung.port())
+			.sentinel("127.0.0.1", sentinel.port());
+		JedisConnectionFactory shared = new JedisConnectionFactory(servers,
+				JedisClientConfiguration.builder().readTimeout(Duration.ofMinutes(1)).build());
+		Redlock redlock = this.opened.add(Redlock.builder().node("shared", shared).build());
+		assertThat(redlock.acquire("a", LockOptions.builder().waitTime(Duration.ofSeconds(10)).build()).release())
+			.isTrue();
 	}
 
 	@ParameterizedTest

@@ -102,15 +102,13 @@ public final class JedisDriverConnection extends DriverConnection {
 	 * Create a factory for one server that has the client settings of another factory.
 	 */
 	static RedisConnectionFactory dedicatedCopy(JedisConnectionFactory original, RedisStandaloneConfiguration server,
-			@Nullable ServerName name) {
+			@Nullable ServerName name, Duration connectTimeout) {
 		JedisClientConfiguration client = original.getClientConfiguration();
-		if (name == null && !client.isUsePooling()) {
-			return createFactory(server, client);
-		}
 		// Use a proxy, because the other settings differ between Spring Data Redis
 		// versions.
 		InvocationHandler overrides = (proxy, method, arguments) -> switch (method.getName()) {
 			case "isUsePooling" -> false;
+			case "getConnectTimeout", "getReadTimeout" -> connectTimeout;
 			// Add no parameters if there are none, because they would replace Jedis's
 			// default verification.
 			case "getSslParameters" -> client.getSslParameters().map((ssl) -> (name != null) ? name.addTo(ssl) : ssl);

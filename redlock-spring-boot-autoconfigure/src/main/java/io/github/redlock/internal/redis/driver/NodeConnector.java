@@ -99,7 +99,8 @@ public record NodeConnector(String node, Supplier<? extends RedisConnectionFacto
 		ServerName name = ServerName.of(address, names).orElse(null);
 		RedisConnectionFactory factory = (settings instanceof LettuceConnectionFactory lettuce)
 				? LettuceDriverConnection.dedicatedCopy(lettuce, server, name, purpose, this.connectTimeout)
-				: JedisDriverConnection.dedicatedCopy((JedisConnectionFactory) settings, server, name);
+				: JedisDriverConnection.dedicatedCopy((JedisConnectionFactory) settings, server, name,
+						this.connectTimeout);
 		return open(factory, true, purpose);
 	}
 

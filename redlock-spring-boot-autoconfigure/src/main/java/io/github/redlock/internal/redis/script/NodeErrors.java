@@ -71,7 +71,7 @@ public final class NodeErrors {
 	/**
 	 * Return whether a reply shows that the address or the credentials may be outdated.
 	 */
-	public static boolean requiresReconnect(Object reply) {
+	private static boolean requiresReconnect(Object reply) {
 		ServerError known = (reply instanceof Throwable error) ? ServerError.of(error) : null;
 		return known != null && known.requiresReconnect();
 	}
