@@ -797,7 +797,7 @@ public interface Redlock extends AutoCloseable {
 
 		/**
 		 * Set the number of replicas that must acknowledge a lock before the vote of a
-		 * node counts. By default, the replicas that are online must acknowledge it.
+		 * node counts. By default, the replicas that are in sync must acknowledge it.
 		 * @param replicas a fixed number for all nodes, or zero to accept that a failover
 		 * can lose locks
 		 * @return this builder

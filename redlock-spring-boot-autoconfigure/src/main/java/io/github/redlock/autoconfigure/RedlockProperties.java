@@ -46,7 +46,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * granting a lock that is still held. Must be at least the longest TTL in use. Set to 0
  * to disable the quarantine.
  * @param waitForReplicas Number of replicas that must acknowledge a lock before a node's
- * vote counts. By default, the replicas that are online must do so. Set to 0 to accept
+ * vote counts. By default, the replicas that are in sync must do so. Set to 0 to accept
  * that a failover can lose locks.
  * @param replicaTimeout Timeout for the acknowledgment of a lock by the replicas of a
  * node. Applies in addition to the command timeout.

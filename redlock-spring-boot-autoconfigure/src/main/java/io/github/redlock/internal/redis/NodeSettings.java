@@ -19,7 +19,7 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
  * use the same address for different servers
  * @param topology how the servers are found
  * @param waitForReplicas the number of replicas that must acknowledge a lock, or
- * {@code null} to wait for the replicas that are online
+ * {@code null} to wait for the replicas that are in sync
  */
 public record NodeSettings(String name, String address, Topology topology, @Nullable Integer waitForReplicas) {
 

@@ -18,9 +18,9 @@ import io.github.redlock.internal.redis.script.ScriptCall;
  * failover would undo these releases, and their resources would stay locked for a whole
  * TTL.
  * <p>
- * No caller waits for this acknowledgment. The next {@code WAIT} command on the same
- * connection covers all earlier releases, and one is sent if none has followed within
- * {@link #MAX_DELAY_NANOS 100ms}. Not thread-safe.
+ * The vote on a release does not depend on this acknowledgment. The next {@code WAIT}
+ * command on the same connection covers all earlier releases, and one is sent if none has
+ * followed within {@link #MAX_DELAY_NANOS 100ms}. Not thread-safe.
  */
 final class UnreplicatedReleases {
 
