@@ -7,7 +7,10 @@ package io.github.redlock.internal.redis;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -26,10 +29,11 @@ import org.springframework.util.StringUtils;
  * Decides how many replicas must acknowledge a write before the vote of one server
  * counts. Unless a number is configured, it follows the replicas that the server lists.
  * <p>
- * The number rises as soon as a replica has acknowledged something. It falls only after a
- * replica has been missing for {@link #GRACE_NANOS five seconds}, because a replica that
- * has just left may have been promoted. It also falls only on a new connection, which
- * would have led to the promoted replica. Thread-safe.
+ * The number rises as soon as a replica has loaded its data and caught up with the
+ * master. It falls only after a replica has been missing, silent or far behind for
+ * {@link #GRACE_NANOS five seconds}, because a replica that has just left may have been
+ * promoted. It also falls only on a new connection, which would have led to the promoted
+ * replica. Thread-safe.
  */
 final class ReplicaRequirement {
 
@@ -37,8 +41,13 @@ final class ReplicaRequirement {
 
 	static final long REFRESH_NANOS = Duration.ofSeconds(1).toNanos();
 
+	/** The interval while the server lists a replica that is not yet counted. */
+	static final long JOINING_REFRESH_NANOS = REFRESH_NANOS / 4;
+
 	private static final String NO_REPLICA = "no replica is online anymore, so a failover can lose held locks"
 			+ " (restore the replica)";
+
+	private static final String CATCHING_UP = "no replica has caught up with the master yet, so a failover can lose held locks";
 
 	private static final Logger logger = BackgroundLogger.of(ReplicaRequirement.class);
 
@@ -53,9 +62,16 @@ final class ReplicaRequirement {
 	/** The {@code run_id} of the server whose replicas are counted. */
 	private String server = "";
 
+	/**
+	 * The recent replication offsets of that server, by the time of their observation.
+	 */
+	private final NavigableMap<Long, Long> offsets = new TreeMap<>((first, second) -> Long.signum(first - second));
+
 	private int counted;
 
 	private boolean lostLastReplica;
+
+	private boolean catchingUp;
 
 	private long refreshAt;
 
@@ -88,12 +104,18 @@ final class ReplicaRequirement {
 	synchronized void connected(ServerInfo info) {
 		this.unsupported = null;
 		String runId = info.get("run_id").orElse("");
-		if (refresh(info) || !runId.equals(this.server)) {
+		boolean otherServer = !runId.equals(this.server);
+		this.server = runId;
+		if (otherServer) {
+			this.offsets.clear();
+		}
+		int before = this.counted;
+		if ((refresh(info) && this.counted == before) || otherServer) {
 			this.shortfall = null;
 			this.missingSince = null;
-			setCounted(info.replicasToWaitFor());
+			this.catchingUp = false;
+			setCounted(countRemaining(info, this.clock.getAsLong()));
 		}
-		this.server = runId;
 	}
 
 	/** Return the time until the replicas must be counted again. */
@@ -114,21 +136,44 @@ final class ReplicaRequirement {
 	 */
 	synchronized boolean refresh(ServerInfo info) {
 		long now = this.clock.getAsLong();
-		// A replica reports its offset once per second. Asking more often protects a new
-		// deployment within two seconds of its first write.
-		this.refreshAt = now + (info.hasJoiningReplica() ? REFRESH_NANOS / 2 : REFRESH_NANOS);
-		int replicas = info.replicasToWaitFor();
-		if (replicas < this.counted) {
-			if (this.missingSince == null || replicas < this.fewest) {
+		this.offsets.put(now, info.masterOffset());
+		this.refreshAt = now + ((info.countOnlineReplicas() > this.counted) ? JOINING_REFRESH_NANOS : REFRESH_NANOS);
+		int remaining = countRemaining(info, now);
+		if (remaining < this.counted) {
+			if (this.missingSince == null || remaining < this.fewest) {
 				this.missingSince = now;
-				this.fewest = replicas;
+				this.fewest = remaining;
 			}
 			return now - this.missingSince >= GRACE_NANOS;
 		}
-		boolean more = replicas > this.counted;
 		this.missingSince = null;
-		setCounted(replicas);
-		return more;
+		int before = this.counted;
+		// A replica that is further behind would make every WAIT fail.
+		int caughtUp = info.countReplicasAt(offsetAt(now - allowedLagNanos() + JOINING_REFRESH_NANOS));
+		setCounted(Math.max(caughtUp, before));
+		this.catchingUp = this.configured == null && this.counted == 0 && remaining > 0;
+		return this.counted > before;
+	}
+
+	/**
+	 * Count the replicas that are neither silent nor far behind. The result is never zero
+	 * while the server lists a replica that could be promoted.
+	 */
+	private int countRemaining(ServerInfo info, long now) {
+		long longAgo = now - allowedLagNanos() - 2 * REFRESH_NANOS;
+		this.offsets.headMap(Objects.requireNonNullElse(this.offsets.floorKey(longAgo), longAgo)).clear();
+		return Math.max(info.countReplicasAt(offsetAt(longAgo)), info.hasReplicaWithData() ? 1 : 0);
+	}
+
+	/** Unless it is asked, a replica reports its offset only once per second. */
+	private long allowedLagNanos() {
+		return Math.max(this.timeout.toNanos(), REFRESH_NANOS);
+	}
+
+	/** Return an offset that the server had reached by the given time. */
+	private long offsetAt(long time) {
+		Map.Entry<Long, Long> observed = this.offsets.floorEntry(time);
+		return (observed != null) ? observed.getValue() : 0;
 	}
 
 	synchronized boolean isReplicaMissing() {
@@ -195,7 +240,9 @@ final class ReplicaRequirement {
 	}
 
 	synchronized List<String> warnings() {
-		return Stream.of(this.unsupported, this.shortfall, this.lostLastReplica ? NO_REPLICA : null)
+		return Stream
+			.of(this.unsupported, this.shortfall,
+					this.catchingUp ? CATCHING_UP : this.lostLastReplica ? NO_REPLICA : null)
 			.filter(Objects::nonNull)
 			.toList();
 	}

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,12 +32,7 @@ record ServerInfo(Map<String, String> fields) {
 	/** Matches a replica that has reported to its master within the last two seconds. */
 	private static final Pattern UP_TO_DATE = Pattern.compile(".*\\blag=[0-2]\\b.*");
 
-	/**
-	 * A master lists a replica as online as soon as it has sent the snapshot. Only this
-	 * offset shows that the replica is still loading, or is a client that never
-	 * acknowledges. A healthy replica has it too until its master has written something.
-	 */
-	private static final String NOTHING_ACKNOWLEDGED = ",offset=0,";
+	private static final Pattern OFFSET = Pattern.compile("\\boffset=(\\d{1,18})");
 
 	static ServerInfo parse(String text) {
 		return new ServerInfo(text.lines()
@@ -62,18 +58,36 @@ record ServerInfo(Map<String, String> fields) {
 		return mode().equals("standalone") && get("run_id").isPresent();
 	}
 
-	/**
-	 * Return the number of replicas that have acknowledged something and do not lag. If
-	 * all of them lag, return 1, because one of them can still be promoted.
-	 */
-	int replicasToWaitFor() {
-		List<String> synced = onlineReplicas().filter((replica) -> !replica.contains(NOTHING_ACKNOWLEDGED)).toList();
-		return synced.isEmpty() ? 0 : (int) Math.max(synced.stream().filter(UP_TO_DATE.asMatchPredicate()).count(), 1);
+	/** Return the master's position in its replication stream, or 0 if it is unknown. */
+	long masterOffset() {
+		return get("master_repl_offset").map(Long::parseLong).orElse(0L);
 	}
 
-	/** Return whether an online replica has yet to acknowledge its first write. */
-	boolean hasJoiningReplica() {
-		return onlineReplicas().anyMatch((replica) -> replica.contains(NOTHING_ACKNOWLEDGED));
+	/**
+	 * Return the number of replicas that the master lists as online. It does so as soon
+	 * as it has sent the snapshot, and also for a client that only reads the stream.
+	 */
+	int countOnlineReplicas() {
+		return (int) onlineReplicas().count();
+	}
+
+	/** Return whether any replica has acknowledged something, and could be promoted. */
+	boolean hasReplicaWithData() {
+		return onlineReplicas().anyMatch((replica) -> offsetOf(replica) > 0);
+	}
+
+	/**
+	 * Return the number of replicas that respond and have acknowledged the given offset.
+	 */
+	int countReplicasAt(long offset) {
+		return (int) onlineReplicas().filter(UP_TO_DATE.asMatchPredicate())
+			.filter((replica) -> offsetOf(replica) >= Math.max(offset, 1))
+			.count();
+	}
+
+	private static long offsetOf(String replica) {
+		Matcher offset = OFFSET.matcher(replica);
+		return offset.find() ? Long.parseLong(offset.group(1)) : 0;
 	}
 
 	private Stream<String> onlineReplicas() {

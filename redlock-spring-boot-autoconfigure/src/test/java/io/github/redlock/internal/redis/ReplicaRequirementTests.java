@@ -59,7 +59,7 @@ class ReplicaRequirementTests {
 		this.requirement
 			.connected(ServerInfo.parse("run_id:a\nslave0:ip=10.0.0.1,port=6379,state=online,offset=0,lag=0"));
 		assertThat(required()).isZero();
-		assertThat(this.requirement.nanosUntilRefresh()).isEqualTo(ReplicaRequirement.REFRESH_NANOS / 2);
+		assertThat(this.requirement.nanosUntilRefresh()).isEqualTo(ReplicaRequirement.JOINING_REFRESH_NANOS);
 		this.requirement.refresh(server("a", 0));
 		assertThat(required()).isOne();
 	}
@@ -89,6 +89,54 @@ class ReplicaRequirementTests {
 		this.now += ReplicaRequirement.GRACE_NANOS;
 		assertThat(this.requirement.refresh(server("a", 0))).isTrue();
 		this.requirement.connected(server("a", 0));
+		assertThat(required()).isOne();
+	}
+
+	/**
+	 * Describe a busy server whose replicas are the given number of milliseconds behind.
+	 */
+	private ServerInfo busyServer(long... millisBehind) {
+		long offset = 1_000_000 + this.now / 1_000_000;
+		StringBuilder info = new StringBuilder("run_id:a\nmaster_repl_offset:" + offset);
+		for (int i = 0; i < millisBehind.length; i++) {
+			info.append("\nslave" + i + ":state=online,offset=" + (offset - millisBehind[i]) + ",lag=0");
+		}
+		return ServerInfo.parse(info.toString());
+	}
+
+	/** Count the replicas regularly, and reconnect when necessary. */
+	private void observe(int seconds, long... millisBehind) {
+		for (long end = this.now + Duration.ofSeconds(seconds).toNanos(); this.now < end;) {
+			this.now += this.requirement.nanosUntilRefresh();
+			if (this.requirement.refresh(busyServer(millisBehind))) {
+				this.requirement.connected(busyServer(millisBehind));
+			}
+		}
+	}
+
+	@Test
+	void countsJoiningReplicaOnlyAfterItHasCaughtUp() {
+		this.requirement.connected(busyServer());
+		observe(2);
+		observe(30, 20_000);
+		assertThat(required()).isZero();
+		assertThat(this.requirement.warnings()).singleElement().asString().startsWith("no replica has caught up");
+		observe(1, 500);
+		observe(5, 500, 20_000);
+		observe(30, 500, 1500);
+		assertThat(required()).isOne();
+		assertThat(this.requirement.warnings()).isEmpty();
+		observe(1, 500, 500);
+		assertThat(required()).isEqualTo(2);
+	}
+
+	@Test
+	void stopsWaitingForReplicaThatIsFarBehindUnlessItIsTheLast() {
+		this.requirement.connected(busyServer(0, 20_000));
+		assertThat(required()).isEqualTo(2);
+		observe(9, 0, 20_000);
+		assertThat(required()).isOne();
+		observe(30, 20_000);
 		assertThat(required()).isOne();
 	}
 
