@@ -119,7 +119,7 @@ final class Pipeline {
 		while (!this.queued.isEmpty() && this.callsInFlight < limit) {
 			ScriptCall call = this.queued.remove();
 			Vote.Failed failure = call.isExpired() ? Vote.Failed.EXPIRED
-					: call.requiresServerCheck() ? rejection : null;
+					: (rejection != null && call.isRejectedFor(rejection.reason())) ? rejection : null;
 			if (failure != null) {
 				outcomes.add(new Outcome(call, failure));
 				continue;
@@ -180,8 +180,8 @@ final class Pipeline {
 	 * votes. It must not hide an error such as {@code MOVED}, which explains the failure.
 	 */
 	private static boolean replaces(Vote.@Nullable Failed rejection, ScriptCall call, @Nullable Object reply) {
-		return rejection != null && ((rejection.reason() == FailureReason.UNREPLICATED)
-				? call.requiresReplicas() && !(reply instanceof Throwable) : call.requiresServerCheck());
+		return rejection != null && call.isRejectedFor(rejection.reason())
+				&& !(rejection.reason() == FailureReason.UNREPLICATED && reply instanceof Throwable);
 	}
 
 	private boolean repeatIfNecessary(Invocation invocation, @Nullable Object reply) {

@@ -10,12 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.autoconfigure.TestConnections;
@@ -220,19 +218,18 @@ class DriverNodeIT {
 
 	/** Heartbeats carry the fencing counters over to a server that has lost them. */
 	@Test
-	void idleClientSendsHeartbeatsToRestartedServerAfterQuarantine() {
+	void quarantinedServerAcceptsHeartbeatsAndLaterLocksWithoutProbe() {
 		RedisServer restarted = this.opened.add(new RedisServer());
 		Duration second = Duration.ofSeconds(1);
 		RedisLockNodes nodes = this.opened
-			.add(new RedisLockNodes("redlock:", second, second, second, Duration.ofSeconds(1)));
+			.add(new RedisLockNodes("redlock:", Duration.ofSeconds(3), second, second, second));
 		nodes.add(TestConnections.named("idle"), TestConnections.to(restarted.port()));
-		MembershipStore store = (MembershipStore) nodes.nodes().get(0);
-		Supplier<CompletableFuture<?>> heartbeat = () -> store.exchange("set", "one", "a", second, "")
-			.toCompletableFuture();
-		assertThat(heartbeat.get()).failsWithin(Duration.ofSeconds(10))
-			.withThrowableThat()
-			.withMessageContaining("restarted recently");
-		await().ignoreExceptions().until(() -> heartbeat.get().join() != null);
+		LockNode node = nodes.nodes().get(0);
+		MembershipStore store = (MembershipStore) node;
+		assertThat(store.exchange("set", "one", "a", second, "").toCompletableFuture().join()).containsExactly("");
+		assertThat(store.raiseFence(0, 7).toCompletableFuture().join()).isEqualTo(7);
+		assertThat(Votes.ask(node, LockCommand.ACQUIRE, request("a")).join()).isInstanceOf(Vote.Failed.class);
+		await().until(() -> Votes.ask(node, LockCommand.ACQUIRE, request("a")).join() instanceof Vote.Granted);
 	}
 
 	@ParameterizedTest

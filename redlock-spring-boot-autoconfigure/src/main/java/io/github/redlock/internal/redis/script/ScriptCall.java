@@ -7,6 +7,7 @@ package io.github.redlock.internal.redis.script;
 
 import java.util.List;
 
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.Vote;
 import org.jspecify.annotations.Nullable;
 
@@ -46,11 +47,21 @@ public abstract class ScriptCall {
 	public abstract void fail(Vote.Failed failure);
 
 	/**
-	 * Return whether the reply to this call may be used only if the server has passed the
-	 * {@code ServerCheck}.
+	 * Return whether this call fails if the server has been rejected for the given
+	 * reason.
 	 */
-	public boolean requiresServerCheck() {
-		return this.script != LockScript.PING;
+	public boolean isRejectedFor(FailureReason reason) {
+		return switch (reason) {
+			case UNREPLICATED -> requiresReplicas();
+			// The fencing counters must be restored before the server grants locks again.
+			case QUARANTINED ->
+				this.script != LockScript.ANNOUNCE && this.script != LockScript.FENCE && requiresServerCheck();
+			default -> requiresServerCheck();
+		};
+	}
+
+	private boolean requiresServerCheck() {
+		return this.script != LockScript.PING && !isRelease();
 	}
 
 	/** Return whether the reply counts only if replicas have acknowledged the call. */

@@ -66,11 +66,6 @@ public final class VoteCall extends ScriptCall {
 	}
 
 	@Override
-	public boolean requiresServerCheck() {
-		return !isRelease();
-	}
-
-	@Override
 	public boolean requiresReplicas() {
 		return !isRelease();
 	}
