@@ -94,7 +94,7 @@ final class Candidate {
 		}
 		else if (withdrawing) {
 			endTerm(End.STOPPED);
-			interrupt();
+			interrupt(End.STOPPED);
 			notifyAll();
 		}
 	}
@@ -217,14 +217,13 @@ final class Candidate {
 		}
 		End end = current.awaitEnd();
 		setInterruptible(false);
-		boolean planned = end == End.STOPPED || end == End.RESIGNED;
 		logger.atLevel((end == End.NOT_RENEWED) ? Level.WARN : Level.INFO)
 			.log("No longer the leader of '{}': {}", this.name, end.description);
 		this.nodes.events.fire(LeaderRevokedEvent.class,
 				(set) -> new LeaderRevokedEvent(set, this.name, end.description));
 		Runnable revoked = this.callbacks.onRevoked;
 		invoke("onRevoked", (revoked != null) ? (unused) -> revoked.run() : null, lock);
-		return planned || this.nodes.time.nanoTime() - start >= MAX_BACKOFF_NANOS;
+		return end.isPlanned() || this.nodes.time.nanoTime() - start >= MAX_BACKOFF_NANOS;
 	}
 
 	private synchronized boolean beginTerm(LeadershipTerm next) {
@@ -234,10 +233,10 @@ final class Candidate {
 		setInterruptible(true);
 		this.term = next;
 		CountDownLatch roundOfTerm = this.round;
-		next.start(() -> {
+		next.start((end) -> {
 			synchronized (this) {
 				if (roundOfTerm.equals(this.round)) {
-					interrupt();
+					interrupt(end);
 				}
 			}
 		});
@@ -279,11 +278,11 @@ final class Candidate {
 		Thread.interrupted();
 	}
 
-	private void interrupt() {
+	private void interrupt(End reason) {
 		Thread running = this.thread;
-		// A callback that stops the election may be closing the application, and an
-		// interrupt would cut every wait of that shutdown short.
-		if (this.interruptible && running != null && (this.active || !running.equals(Thread.currentThread()))) {
+		// A callback that steps down itself may go on to close the application context,
+		// which Spring does not do on an interrupted thread.
+		if (this.interruptible && running != null && !(reason.isPlanned() && running.equals(Thread.currentThread()))) {
 			running.interrupt();
 		}
 	}

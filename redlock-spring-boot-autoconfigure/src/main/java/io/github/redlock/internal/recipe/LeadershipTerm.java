@@ -8,6 +8,7 @@ package io.github.redlock.internal.recipe;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 import io.github.redlock.internal.concurrent.TimeSource;
 import io.github.redlock.internal.lock.LockState;
@@ -43,9 +44,9 @@ final class LeadershipTerm {
 	 * Start confirming the lock.
 	 * @param onEnd a non-blocking action that runs when this term ends
 	 */
-	void start(Runnable onEnd) {
+	void start(Consumer<End> onEnd) {
 		CompletionStage<End> ended = this.end;
-		ended.thenRun(onEnd);
+		ended.thenAccept(onEnd);
 		this.lock.whenEnded(() -> end(End.LOST));
 		scheduleConfirmation();
 	}
@@ -104,6 +105,11 @@ final class LeadershipTerm {
 
 		End(String description) {
 			this.description = description;
+		}
+
+		/** Return whether the application has asked for the term to end. */
+		boolean isPlanned() {
+			return this == STOPPED || this == RESIGNED;
 		}
 
 	}

@@ -131,23 +131,29 @@ class DefaultLeaderElectionTests {
 		assertThat(tokens.get(1)).isGreaterThan(tokens.get(0));
 	}
 
-	@ParameterizedTest
-	@ValueSource(booleans = { false, true })
-	void leaderThatEndsItsOwnTermIsInterruptedAndElectedAgain(boolean resigns) throws Exception {
-		LeaderElection election = this.redlock.getLeaderElection("job");
+	@Test
+	void leaderThatNoticesTheLossItselfIsInterruptedAndElectedAgain() throws Exception {
 		AtomicBoolean firstTerm = new AtomicBoolean(true);
-		election.onElected((lock) -> {
+		this.redlock.getLeaderElection("job").onElected((lock) -> {
 			this.events.add("elected");
 			if (firstTerm.getAndSet(false)) {
 				// The fencing table reports a loss in the same way, on the calling
 				// thread.
-				Runnable end = resigns ? election::resign
-						: () -> ((DefaultLockHandle) lock).state.lose("simulated", null);
-				end.run();
+				((DefaultLockHandle) lock).state.lose("simulated", null);
 			}
 			new CountDownLatch(1).await();
 		}).onRevoked(() -> this.events.add("revoked")).start();
 		expect("elected", "revoked", "elected");
+	}
+
+	@Test
+	void leaderThatResignsFromItsCallbackIsNotInterrupted() throws Exception {
+		LeaderElection election = this.redlock.getLeaderElection("job");
+		election.onElected((lock) -> {
+			election.resign();
+			this.events.add("interrupted " + Thread.currentThread().isInterrupted());
+		}).start();
+		expect("interrupted false");
 	}
 
 	@Test
