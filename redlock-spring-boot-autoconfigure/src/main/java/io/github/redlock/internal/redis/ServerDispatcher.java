@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -38,8 +39,10 @@ import org.jspecify.annotations.Nullable;
  * replies, the <em>writer thread</em> of the connection sends further batches. Neither
  * thread holds the lock during I/O or while it delivers a reply.
  * <p>
- * A {@code WAIT} command blocks the connection, so no batch is sent behind it. The calls
- * that arrive in the meantime share the next batch and its {@code WAIT} command.
+ * A {@code WAIT} command blocks the connection, so the delays of slow replicas would add
+ * up. A batch is therefore sent behind one only while the replicas are known to be fast.
+ * Otherwise, the calls that arrive in the meantime share the next batch and its
+ * {@code WAIT} command.
  * <p>
  * An idle connection is pinged regularly, so that new replicas are counted, firewalls
  * keep it open, and a dropped connection is discarded before it is needed. If a
@@ -54,6 +57,15 @@ final class ServerDispatcher implements Dispatcher {
 
 	/** How long a failed {@link ServerCheck} is trusted. */
 	private static final long REJECTION_NANOS = Duration.ofMillis(200).toNanos();
+
+	/**
+	 * The longest round trip, including its {@code WAIT}, at which replicas count as
+	 * fast.
+	 */
+	private static final long FAST_WAIT_NANOS = Duration.ofMillis(100).toNanos();
+
+	/** Limits the delay if fast replicas suddenly become slow. */
+	private static final int MAX_WAITS_IN_FLIGHT = 4;
 
 	private final String node;
 
@@ -102,8 +114,10 @@ final class ServerDispatcher implements Dispatcher {
 
 	private volatile boolean connecting;
 
-	/** Whether the last batch in flight ends with a {@code WAIT} command. */
-	private volatile boolean awaitingReplicas;
+	/** The number of batches in flight that end with a {@code WAIT} command. */
+	private final AtomicInteger waits = new AtomicInteger();
+
+	private int allowedWaits = 1;
 
 	private volatile boolean linger;
 
@@ -137,7 +151,7 @@ final class ServerDispatcher implements Dispatcher {
 		if (!this.pipeline.hasInFlight()) {
 			wakeDispatcher();
 		}
-		else if (this.pipeline.queueLength() == 1 && !this.awaitingReplicas) {
+		else if (this.pipeline.queueLength() == 1 && !isBlockedByWait()) {
 			LockSupport.unpark(this.writer);
 		}
 		return null;
@@ -159,7 +173,7 @@ final class ServerDispatcher implements Dispatcher {
 	private @Nullable Runnable nextStep() {
 		Flight oldest = this.flights.peek();
 		if (oldest != null) {
-			if (this.pipeline.canSend() && !this.awaitingReplicas) {
+			if (this.pipeline.canSend() && !isBlockedByWait()) {
 				LockSupport.unpark(this.writer);
 			}
 			return () -> receive(oldest);
@@ -243,12 +257,16 @@ final class ServerDispatcher implements Dispatcher {
 			return null;
 		}
 		this.writer = Thread.currentThread();
-		if (this.writing || this.awaitingReplicas || this.flights.isEmpty() || !this.pipeline.canSend()
+		if (this.writing || isBlockedByWait() || this.flights.isEmpty() || !this.pipeline.canSend()
 				|| !own.canSendAhead()) {
 			return pause(Long.MAX_VALUE);
 		}
 		long delay = this.pacing.delay(this.clock.getAsLong());
 		return (delay > 0 && this.pipeline.queueLength() < Pipeline.MAX_BATCH) ? pause(delay) : takeBatch(own);
+	}
+
+	private boolean isBlockedByWait() {
+		return this.waits.get() >= this.allowedWaits;
 	}
 
 	/** Take the next batch from the pipeline, and return the task that writes it. */
@@ -260,10 +278,12 @@ final class ServerDispatcher implements Dispatcher {
 		this.pacing.recordBatch(now);
 		this.lastBatchAt = now;
 		this.writing = !batch.isEmpty();
-		boolean waits = this.writing
+		boolean needsWait = this.writing
 				&& (this.releases.nanosUntilDue(now) <= 0 || batch.stream().anyMatch(Invocation::requiresReplicas));
-		Wait wait = waits ? this.replicas.nextWait() : null;
-		this.awaitingReplicas = wait != null;
+		Wait wait = needsWait ? this.replicas.nextWait() : null;
+		if (wait != null) {
+			this.waits.incrementAndGet();
+		}
 		this.linger = false;
 		return () -> {
 			if (replay) {
@@ -308,7 +328,10 @@ final class ServerDispatcher implements Dispatcher {
 			if (failure == null) {
 				this.flights.remove();
 				this.established = true;
-				this.awaitingReplicas &= !flight.waits;
+				if (flight.waits) {
+					this.waits.decrementAndGet();
+					this.allowedWaits = (now - flight.sentAt <= FAST_WAIT_NANOS) ? MAX_WAITS_IN_FLIGHT : 1;
+				}
 				this.pacing.recordRoundTrip(now - flight.sentAt);
 			}
 			this.releases.addAll(outcomes, now);
@@ -380,7 +403,8 @@ final class ServerDispatcher implements Dispatcher {
 		this.session = null;
 		this.writing = false;
 		this.established = false;
-		this.awaitingReplicas = false;
+		this.waits.set(0);
+		this.allowedWaits = 1;
 		this.flights.clear();
 		LockSupport.unpark(this.writer);
 		return unused;
@@ -401,7 +425,7 @@ final class ServerDispatcher implements Dispatcher {
 
 	@Override
 	public boolean isDelayed() {
-		return this.connecting || this.awaitingReplicas;
+		return this.connecting || this.waits.get() > 0;
 	}
 
 	@Override

@@ -144,6 +144,25 @@ class ServerDispatcherTests {
 	}
 
 	@Test
+	void sendsBatchBehindWaitOnlyWhileReplicasAreFast() throws Exception {
+		waitForOneReplica();
+		establishConnection();
+		send(LockCommand.ACQUIRE);
+		SentBatch first = this.sent.take();
+		CompletableFuture<Vote> overlapping = send(LockCommand.ACQUIRE);
+		SentBatch second = takeOverlapping();
+		first.grant();
+		this.clock.addAndGet(Duration.ofSeconds(1).toNanos());
+		second.grant();
+		assertThat(overlapping.join()).isEqualTo(GRANTED);
+		send(LockCommand.ACQUIRE);
+		this.sent.take();
+		this.clock.addAndGet(Duration.ofSeconds(2).toNanos());
+		send(LockCommand.ACQUIRE);
+		assertThat(this.sent.poll(100, TimeUnit.MILLISECONDS)).isNull();
+	}
+
+	@Test
 	void repeatsAllBatchesInFlightOnNewConnection() throws Exception {
 		establishConnection();
 		CompletableFuture<Vote> acquired = send(LockCommand.ACQUIRE);
