@@ -80,10 +80,8 @@ final class ReplicaRequirement {
 	/** When a replica last left, if the server lists fewer than are counted. */
 	private @Nullable Long missingSince;
 
-	/**
-	 * The lowest number of replicas that the server has listed since one went missing.
-	 */
-	private int fewest;
+	/** The number of replicas that remained when they were last counted. */
+	private int lastRemaining;
 
 	/** Why the current connection cannot wait for replicas, if it cannot. */
 	private @Nullable String unsupported;
@@ -139,10 +137,11 @@ final class ReplicaRequirement {
 		this.offsets.put(now, info.masterOffset());
 		this.refreshAt = now + ((info.countOnlineReplicas() > this.counted) ? JOINING_REFRESH_NANOS : REFRESH_NANOS);
 		int remaining = countRemaining(info, now);
+		boolean departure = remaining < this.lastRemaining;
+		this.lastRemaining = remaining;
 		if (remaining < this.counted) {
-			if (this.missingSince == null || remaining < this.fewest) {
+			if (this.missingSince == null || departure) {
 				this.missingSince = now;
-				this.fewest = remaining;
 			}
 			return now - this.missingSince >= GRACE_NANOS;
 		}

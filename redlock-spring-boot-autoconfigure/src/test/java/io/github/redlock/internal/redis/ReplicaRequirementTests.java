@@ -150,6 +150,16 @@ class ReplicaRequirementTests {
 	}
 
 	@Test
+	void replicaThatReturnsAndLeavesAgainHasANewGracePeriod() {
+		this.requirement.connected(server("a", 0, 0));
+		this.requirement.refresh(server("a"));
+		this.requirement.refresh(server("a", 0));
+		this.now += ReplicaRequirement.GRACE_NANOS;
+		this.requirement.connected(server("a"));
+		assertThat(required()).isPositive();
+	}
+
+	@Test
 	void returningReplicaEndsTheGracePeriod() {
 		this.requirement.connected(server("a", 0));
 		this.requirement.refresh(server("a"));
