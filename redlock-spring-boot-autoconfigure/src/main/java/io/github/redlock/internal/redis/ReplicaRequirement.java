@@ -67,11 +67,16 @@ final class ReplicaRequirement {
 	 */
 	private final NavigableMap<Long, Long> offsets = new TreeMap<>((first, second) -> Long.signum(first - second));
 
+	private @Nullable FormerServer former;
+
 	private int counted;
 
 	private boolean lostLastReplica;
 
-	private boolean catchingUp;
+	/** Since when the server has had replicas with data, none of which is counted. */
+	private @Nullable Long catchingUpSince;
+
+	private boolean catchingUpLogged;
 
 	private long refreshAt;
 
@@ -102,18 +107,33 @@ final class ReplicaRequirement {
 	synchronized void connected(ServerInfo info) {
 		this.unsupported = null;
 		String runId = info.get("run_id").orElse("");
-		boolean otherServer = !runId.equals(this.server);
-		this.server = runId;
-		if (otherServer) {
-			this.offsets.clear();
-		}
+		long now = this.clock.getAsLong();
+		boolean unknownServer = !runId.equals(this.server) && !switchTo(runId, now);
 		int before = this.counted;
-		if ((refresh(info) && this.counted == before) || otherServer) {
+		if ((refresh(info) && this.counted == before) || unknownServer) {
 			this.shortfall = null;
 			this.missingSince = null;
-			this.catchingUp = false;
-			setCounted(countRemaining(info, this.clock.getAsLong()));
+			this.catchingUpSince = null;
+			setCounted(countRemaining(info, now));
 		}
+	}
+
+	/**
+	 * Start observing another server, and return whether it was in use a moment ago.
+	 * While an address changes, it can lead back to the former master, which keeps its
+	 * number.
+	 */
+	private boolean switchTo(String runId, long now) {
+		FormerServer former = this.former;
+		this.former = new FormerServer(this.server, this.counted, now);
+		this.server = runId;
+		this.offsets.clear();
+		if (former == null || !former.runId.equals(runId) || now - former.leftAt >= GRACE_NANOS) {
+			return false;
+		}
+		this.missingSince = null;
+		setCounted(former.counted);
+		return true;
 	}
 
 	/** Return the time until the replicas must be counted again. */
@@ -150,7 +170,7 @@ final class ReplicaRequirement {
 		// A replica that is further behind would make every WAIT fail.
 		int caughtUp = info.countReplicasAt(offsetAt(now - allowedLagNanos() + JOINING_REFRESH_NANOS));
 		setCounted(Math.max(caughtUp, before));
-		this.catchingUp = this.configured == null && this.counted == 0 && remaining > 0;
+		trackCatchingUp(this.configured == null && this.counted == 0 && remaining > 0, now);
 		return this.counted > before;
 	}
 
@@ -162,6 +182,15 @@ final class ReplicaRequirement {
 		long longAgo = now - allowedLagNanos() - 2 * REFRESH_NANOS;
 		this.offsets.headMap(Objects.requireNonNullElse(this.offsets.floorKey(longAgo), longAgo)).clear();
 		return Math.max(info.countReplicasAt(offsetAt(longAgo)), info.hasReplicaWithData() ? 1 : 0);
+	}
+
+	private void trackCatchingUp(boolean catchingUp, long now) {
+		this.catchingUpSince = catchingUp ? Objects.requireNonNullElse(this.catchingUpSince, now) : null;
+		boolean lasting = this.catchingUpSince != null && now - this.catchingUpSince >= GRACE_NANOS;
+		if (lasting && !this.catchingUpLogged) {
+			logger.warn("Redis node {} may be unsafe for locks: {}", this.name, CATCHING_UP);
+		}
+		this.catchingUpLogged = lasting;
 	}
 
 	/** Unless it is asked, a replica reports its offset only once per second. */
@@ -241,9 +270,12 @@ final class ReplicaRequirement {
 	synchronized List<String> warnings() {
 		return Stream
 			.of(this.unsupported, this.shortfall,
-					this.catchingUp ? CATCHING_UP : this.lostLastReplica ? NO_REPLICA : null)
+					(this.catchingUpSince != null) ? CATCHING_UP : this.lostLastReplica ? NO_REPLICA : null)
 			.filter(Objects::nonNull)
 			.toList();
+	}
+
+	private record FormerServer(String runId, int counted, long leftAt) {
 	}
 
 }

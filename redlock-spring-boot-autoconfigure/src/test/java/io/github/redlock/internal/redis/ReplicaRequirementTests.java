@@ -10,7 +10,10 @@ import java.time.Duration;
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.redis.driver.Wait;
+import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -118,7 +121,8 @@ class ReplicaRequirementTests {
 	void countsJoiningReplicaOnlyAfterItHasCaughtUp() {
 		this.requirement.connected(busyServer());
 		observe(2);
-		observe(30, 20_000);
+		assertThat(LogCapture.during(() -> observe(30, 20_000))).filteredOn((line) -> line.contains("caught up"))
+			.hasSize(1);
 		assertThat(required()).isZero();
 		assertThat(this.requirement.warnings()).singleElement().asString().startsWith("no replica has caught up");
 		observe(1, 500);
@@ -157,6 +161,16 @@ class ReplicaRequirementTests {
 		this.now += ReplicaRequirement.GRACE_NANOS;
 		this.requirement.connected(server("a"));
 		assertThat(required()).isPositive();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "4, 1", "5, 0" })
+	void formerMasterKeepsItsNumberIfTheAddressSoonLeadsBackToIt(long seconds, int expected) {
+		this.requirement.connected(server("a", 0));
+		this.requirement.connected(server("b"));
+		this.now += Duration.ofSeconds(seconds).toNanos();
+		this.requirement.connected(server("a"));
+		assertThat(required()).isEqualTo(expected);
 	}
 
 	@Test
