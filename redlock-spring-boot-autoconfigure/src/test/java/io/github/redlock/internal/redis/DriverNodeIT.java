@@ -227,6 +227,7 @@ class DriverNodeIT {
 		LockNode node = nodes.nodes().get(0);
 		MembershipStore store = (MembershipStore) node;
 		assertThat(store.exchange("set", "one", "a", second, "").toCompletableFuture().join()).containsExactly("");
+		assertThat(store.exchange("set", "one", "a", second, "marker").toCompletableFuture()).failsWithin(second);
 		assertThat(store.raiseFence(0, 7).toCompletableFuture().join()).isEqualTo(7);
 		assertThat(Votes.ask(node, LockCommand.ACQUIRE, request("a")).join()).isInstanceOf(Vote.Failed.class);
 		await().until(() -> Votes.ask(node, LockCommand.ACQUIRE, request("a")).join() instanceof Vote.Granted);

@@ -53,11 +53,19 @@ public abstract class ScriptCall {
 	public boolean isRejectedFor(FailureReason reason) {
 		return switch (reason) {
 			case UNREPLICATED -> requiresReplicas();
-			// The fencing counters must be restored before the server grants locks again.
-			case QUARANTINED ->
-				this.script != LockScript.ANNOUNCE && this.script != LockScript.FENCE && requiresServerCheck();
+			case QUARANTINED -> requiresServerCheck() && !restoresCounters();
 			default -> requiresServerCheck();
 		};
+	}
+
+	/**
+	 * Return whether this call helps to restore the fencing counters, which must happen
+	 * before a restarted server grants locks. A heartbeat that marks the counters as
+	 * complete must wait, so that a node that is briefly unreachable can still
+	 * contribute.
+	 */
+	private boolean restoresCounters() {
+		return this.script == LockScript.FENCE || (this.script == LockScript.ANNOUNCE && arguments().get(3).isEmpty());
 	}
 
 	private boolean requiresServerCheck() {
