@@ -208,7 +208,7 @@ class NodeFailureIT extends AbstractQuorumIT {
 			}
 			redlock.acquire("a", TTL).release();
 			await().until(() -> this.servers.holding("redlock:a") == 0);
-			assertThat(IntStream.range(0, 3).mapToObj(this::scriptsSent)).containsExactly(2L, 0L, 0L);
+			assertThat(IntStream.range(0, 3).mapToObj(this::scriptsSent)).containsExactly(1L, 0L, 0L);
 		});
 	}
 
