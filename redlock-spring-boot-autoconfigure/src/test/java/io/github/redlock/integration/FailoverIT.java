@@ -21,6 +21,7 @@ import io.github.redlock.autoconfigure.RedlockMetricsAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
 import io.github.redlock.support.RedisCluster;
 import io.github.redlock.support.RedisSentinel;
+import io.github.redlock.support.RedisServer;
 import io.github.redlock.support.RedisServers;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Tag;
@@ -52,10 +53,19 @@ class FailoverIT {
 			.withPropertyValues("redlock.client-type=" + client, "redlock.command-timeout=500ms");
 	}
 
+	/** The replica of a new master counts only after it has acknowledged a write. */
+	private static void awaitFirstAcknowledgment(RedisServer master) {
+		try (Jedis jedis = master.connect()) {
+			jedis.set("{a}first-write", "");
+			await().until(() -> jedis.waitReplicas(1, 100) == 1);
+		}
+	}
+
 	@ParameterizedTest
 	@EnumSource
 	void plannedSentinelFailoverUnderLoadLosesNoLock(ClientType client) {
 		try (RedisSentinel sentinel = new RedisSentinel()) {
+			awaitFirstAcknowledgment(sentinel.first());
 			runner(client)
 				.withPropertyValues("redlock.nodes[0].sentinel.master=" + RedisSentinel.MASTER,
 						"redlock.nodes[0].sentinel.nodes=127.0.0.1:" + sentinel.port())
@@ -80,6 +90,7 @@ class FailoverIT {
 	@EnumSource
 	void eachClusterShardWaitsForItsOwnReplicas(ClientType client) {
 		try (RedisCluster cluster = new RedisCluster()) {
+			awaitFirstAcknowledgment(cluster.server(1));
 			runner(client).withBean(SimpleMeterRegistry.class)
 				.withConfiguration(AutoConfigurations.of(RedlockMetricsAutoConfiguration.class))
 				.withPropertyValues("redlock.nodes[0].cluster.nodes=127.0.0.1:" + cluster.server(0).port())
