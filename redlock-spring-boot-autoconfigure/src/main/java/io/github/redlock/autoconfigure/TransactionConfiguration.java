@@ -5,6 +5,9 @@
 
 package io.github.redlock.autoconfigure;
 
+import java.util.List;
+import java.util.stream.Stream;
+
 import javax.sql.DataSource;
 
 import io.github.redlock.RedlockConfigurationException;
@@ -81,19 +84,37 @@ final class TransactionConfiguration {
 				ObjectProvider<PlatformTransactionManager> managers) {
 			Fencing fencing = Binder.get(environment).bindOrCreate("redlock.fencing", Fencing.class);
 			RedlockSettingsValidator.check(fencing);
-			PlatformTransactionManager manager = managers.getIfUnique();
-			DataSource dataSource = (manager != null) ? ManagedDatabase.dataSourceOf(manager) : null;
-			if (dataSource == null) {
-				throw new RedlockConfigurationException(
-						FENCING_TABLE + " is true, but there is no single JDBC or JPA transaction manager.",
-						"Add spring-boot-starter-jdbc or spring-boot-starter-data-jpa, and mark one transaction manager"
-								+ " as @Primary if there are several. The fencing table does not support R2DBC.");
-			}
+			DataSource dataSource = dataSource(managers);
 			return FencingTable.open(dataSource, (embedded) -> switch (fencing.jdbc().initializeSchema()) {
 				case ALWAYS -> true;
 				case EMBEDDED -> embedded;
 				case NEVER -> false;
 			});
+		}
+
+		/**
+		 * Return the data source of the primary manager, or else the only data source.
+		 */
+		private static DataSource dataSource(ObjectProvider<PlatformTransactionManager> managers) {
+			PlatformTransactionManager primary = managers.getIfUnique();
+			DataSource preferred = (primary != null) ? ManagedDatabase.dataSourceOf(primary) : null;
+			List<DataSource> candidates = (preferred != null) ? List.of(preferred)
+					: managers.stream()
+						.flatMap((manager) -> Stream.ofNullable(ManagedDatabase.dataSourceOf(manager)))
+						.distinct()
+						.toList();
+			if (candidates.isEmpty()) {
+				throw new RedlockConfigurationException(
+						FENCING_TABLE + " is true, but there is no JDBC or JPA transaction manager.",
+						"Add spring-boot-starter-jdbc or spring-boot-starter-data-jpa. The fencing table does not support JTA or R2DBC.");
+			}
+			if (candidates.size() > 1) {
+				throw new RedlockConfigurationException(
+						FENCING_TABLE + " is true, but the transaction managers use " + candidates.size()
+								+ " data sources.",
+						"Mark the transaction manager whose database contains the fencing table as @Primary.");
+			}
+			return candidates.get(0);
 		}
 
 		@Bean

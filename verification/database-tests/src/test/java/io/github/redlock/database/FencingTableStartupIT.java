@@ -16,6 +16,8 @@ import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.internal.transaction.FencingTable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
@@ -24,6 +26,9 @@ import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerA
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
+import org.springframework.transaction.PlatformTransactionManager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.BDDMockito.given;
@@ -83,7 +88,31 @@ class FencingTableStartupIT {
 
 	@Test
 	void rejectsApplicationWithoutTransactionManager() {
-		assertFails(this.withoutDatabase, "no single JDBC or JPA transaction manager", "R2DBC");
+		assertFails(this.withoutDatabase, "no JDBC or JPA transaction manager", "R2DBC");
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void ignoresTransactionManagerWithoutDataSource(boolean primary) {
+		this.withoutDatabase.withBean(DataSourceTransactionManager.class, database())
+			.withBean("messaging", PlatformTransactionManager.class, () -> mock(PlatformTransactionManager.class),
+					(definition) -> definition.setPrimary(primary))
+			.run((context) -> assertThat(context).hasSingleBean(FencingTable.class));
+	}
+
+	@Test
+	void needsPrimaryTransactionManagerToChooseAmongDatabases() {
+		ApplicationContextRunner one = this.withoutDatabase.withBean("first", DataSourceTransactionManager.class,
+				database());
+		assertFails(one.withBean("second", DataSourceTransactionManager.class, database()), "2 data sources",
+				"@Primary");
+		one.withBean("second", DataSourceTransactionManager.class, () -> new DataSourceTransactionManager(database()),
+				(definition) -> definition.setPrimary(true))
+			.run((context) -> assertThat(context).hasSingleBean(FencingTable.class));
+	}
+
+	private static DataSource database() {
+		return new EmbeddedDatabaseBuilder().setType(EmbeddedDatabaseType.H2).generateUniqueName(true).build();
 	}
 
 	@Test
