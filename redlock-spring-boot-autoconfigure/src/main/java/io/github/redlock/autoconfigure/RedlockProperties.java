@@ -352,14 +352,18 @@ public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultV
 		 *
 		 * @param enabled Whether to fence every read-write JDBC or JPA transaction under
 		 * an exclusive lock. Requires the table "redlock_fence" in the database of the
-		 * primary transaction manager.
+		 * (primary) JDBC or JPA transaction manager.
 		 * @param initializeSchema When to create the table at startup.
 		 * @param retention Time after which the row of a resource that has not been
 		 * locked again is deleted. This is the longest pause of a holder that fencing
 		 * covers. Must be at least one minute.
+		 * @param routedBeforeTransaction Whether the application chooses the database or
+		 * schema of a locked transaction before that transaction begins. Must be
+		 * confirmed if the data source connects lazily and may route its connections.
 		 */
 		public record Jdbc(@DefaultValue("false") boolean enabled,
-				@DefaultValue("embedded") InitializeSchema initializeSchema, @DefaultValue("1d") Duration retention) {
+				@DefaultValue("embedded") InitializeSchema initializeSchema, @DefaultValue("1d") Duration retention,
+				@DefaultValue("false") boolean routedBeforeTransaction) {
 		}
 
 		/**

@@ -15,6 +15,7 @@ import io.github.redlock.autoconfigure.RedlockProperties.Fencing;
 import io.github.redlock.internal.concurrent.SystemTimeSource;
 import io.github.redlock.internal.transaction.FencingTable;
 import io.github.redlock.internal.transaction.FencingTableCleanup;
+import io.github.redlock.internal.transaction.LazyRouting;
 import io.github.redlock.internal.transaction.ManagedDatabase;
 import io.github.redlock.internal.transaction.StaleEntityDetector;
 import io.github.redlock.internal.transaction.TransactionGuard;
@@ -85,6 +86,9 @@ final class TransactionConfiguration {
 			Fencing fencing = Binder.get(environment).bindOrCreate("redlock.fencing", Fencing.class);
 			RedlockSettingsValidator.check(fencing);
 			DataSource dataSource = dataSource(managers);
+			if (!fencing.jdbc().routedBeforeTransaction()) {
+				rejectLazyRouting(managers, dataSource);
+			}
 			return FencingTable.open(dataSource, (embedded) -> switch (fencing.jdbc().initializeSchema()) {
 				case ALWAYS -> true;
 				case EMBEDDED -> embedded;
@@ -115,6 +119,19 @@ final class TransactionConfiguration {
 						"Mark the transaction manager whose database contains the fencing table as @Primary.");
 			}
 			return candidates.get(0);
+		}
+
+		private static void rejectLazyRouting(ObjectProvider<PlatformTransactionManager> managers,
+				DataSource dataSource) {
+			if (managers.stream()
+				.anyMatch((manager) -> dataSource.equals(ManagedDatabase.dataSourceOf(manager))
+						&& LazyRouting.isPossible(manager, dataSource))) {
+				throw new RedlockConfigurationException(
+						"The data source of the fencing table connects lazily and may route its connections. A fenced"
+								+ " transaction connects as soon as it begins, so a tenant that is chosen inside the transaction would be ignored.",
+						"Set redlock.fencing.jdbc.routed-before-transaction=true if there is only one route, if the route depends only on the"
+								+ " read-only flag, or if it is chosen before each locked transaction begins.");
+			}
 		}
 
 		@Bean

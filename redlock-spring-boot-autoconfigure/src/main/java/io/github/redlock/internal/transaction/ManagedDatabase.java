@@ -25,7 +25,7 @@ import org.springframework.util.ClassUtils;
  */
 public final class ManagedDatabase {
 
-	private static final boolean JPA = ClassUtils.isPresent("org.springframework.orm.jpa.JpaTransactionManager",
+	static final boolean JPA = ClassUtils.isPresent("org.springframework.orm.jpa.JpaTransactionManager",
 			ManagedDatabase.class.getClassLoader());
 
 	private final DataSource dataSource;

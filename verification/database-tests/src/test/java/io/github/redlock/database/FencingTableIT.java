@@ -69,8 +69,8 @@ class FencingTableIT {
 		@Override
 		SpringApplicationBuilder application() {
 			return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
-				.properties(WITHOUT_JPA, "redlock.fencing.jdbc.enabled=true",
-						"redlock.fencing.jdbc.initialize-schema=always");
+				.properties(WITHOUT_JPA)
+				.properties(FENCED);
 		}
 
 		@BeforeEach

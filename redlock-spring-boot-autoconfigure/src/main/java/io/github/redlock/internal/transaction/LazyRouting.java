@@ -1,0 +1,69 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.transaction;
+
+import java.sql.SQLException;
+import java.util.Set;
+
+import javax.sql.DataSource;
+
+import jakarta.persistence.EntityManagerFactory;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Recognizes setups in which the first statement of a transaction decides which database
+ * or schema the transaction uses. In a fenced transaction, that statement belongs to the
+ * fencing table and precedes the code of the application.
+ */
+public final class LazyRouting {
+
+	/** Data sources that always connect to the same database. Subclasses may not. */
+	private static final Set<String> FIXED = Set.of("com.zaxxer.hikari.HikariDataSource",
+			"org.apache.commons.dbcp2.BasicDataSource", "org.apache.tomcat.jdbc.pool.DataSource",
+			"com.mchange.v2.c3p0.ComboPooledDataSource", "org.springframework.jdbc.datasource.DriverManagerDataSource",
+			"org.springframework.jdbc.datasource.SimpleDriverDataSource");
+
+	private LazyRouting() {
+	}
+
+	/**
+	 * Return whether code inside a transaction of the manager could still choose its
+	 * route.
+	 */
+	public static boolean isPossible(PlatformTransactionManager manager, DataSource dataSource) {
+		DataSource lazyTarget = lazyTarget(dataSource);
+		return (lazyTarget != null) ? !isFixed(lazyTarget) : !isFixed(dataSource) && connectsLazily(manager);
+	}
+
+	private static @Nullable DataSource lazyTarget(DataSource dataSource) {
+		try {
+			return dataSource.isWrapperFor(LazyConnectionDataSourceProxy.class)
+					? dataSource.unwrap(LazyConnectionDataSourceProxy.class).getTargetDataSource() : null;
+		}
+		catch (SQLException ex) {
+			// Some data sources do not support unwrapping.
+			return null;
+		}
+	}
+
+	private static boolean isFixed(DataSource dataSource) {
+		return dataSource instanceof EmbeddedDatabase || FIXED.contains(ClassUtils.getUserClass(dataSource).getName());
+	}
+
+	/** With this setting, Hibernate begins a transaction without a connection. */
+	private static boolean connectsLazily(PlatformTransactionManager manager) {
+		return ManagedDatabase.JPA && manager instanceof JpaTransactionManager jpa
+				&& jpa.getResourceFactory() instanceof EntityManagerFactory factory && Boolean.parseBoolean(String
+					.valueOf(factory.getProperties().get("hibernate.connection.provider_disables_autocommit")));
+	}
+
+}
