@@ -18,23 +18,30 @@ enum FencingDialect {
 	POSTGRESQL("""
 			INSERT INTO redlock_fence AS f (resource_key, token, version) VALUES (?, ?, 1)
 			ON CONFLICT (resource_key) DO UPDATE SET token = GREATEST(f.token, ?), version = f.version + 1
-			RETURNING token, version"""),
+			RETURNING token, version""",
+			"SELECT CONCAT_WS(' ', EXTRACT(EPOCH FROM pg_postmaster_start_time()), current_database(), to_regclass('redlock_fence')::oid)"),
 
 	MYSQL("""
 			INSERT INTO redlock_fence (resource_key, token, version) VALUES (?, ?, 1)
-			ON DUPLICATE KEY UPDATE token = GREATEST(token, ?), version = version + 1"""),
+			ON DUPLICATE KEY UPDATE token = GREATEST(token, ?), version = version + 1""",
+			"SELECT CONCAT_WS(' ', @@hostname, @@port, DATABASE())"),
 
 	H2("""
 			MERGE INTO redlock_fence f USING (VALUES (CAST(? AS VARCHAR(64)), CAST(? AS BIGINT))) n (resource_key, token)
 			ON f.resource_key = n.resource_key
 			WHEN MATCHED THEN UPDATE SET token = GREATEST(f.token, ?), version = f.version + 1
-			WHEN NOT MATCHED THEN INSERT (resource_key, token, version) VALUES (n.resource_key, n.token, 1)""");
+			WHEN NOT MATCHED THEN INSERT (resource_key, token, version) VALUES (n.resource_key, n.token, 1)""",
+			"SELECT CONCAT_WS(' ', DATABASE_PATH(), DATABASE(), CURRENT_SCHEMA)");
 
 	/** The statement that locks a row. Its parameters are the key and twice the token. */
 	final String upsert;
 
-	FencingDialect(String upsert) {
+	/** The query that identifies the table to which the name refers on a connection. */
+	final String location;
+
+	FencingDialect(String upsert, String location) {
 		this.upsert = upsert;
+		this.location = location;
 	}
 
 	/** Return the dialect for the product name that a JDBC driver reports. */

@@ -180,9 +180,18 @@ public final class FencingTable {
 			.requireNonNull(TransactionSynchronizationManager.getResource(this.dataSource))).getConnection();
 	}
 
+	/** Return a text that is equal for two connections if they use the same table. */
+	String location(Connection connection) {
+		return String.valueOf(on(connection).queryForObject(this.dialect.location, String.class));
+	}
+
 	/** Read a row in the transaction of the given connection. */
 	static @Nullable Row read(Connection connection, String key) {
-		return read(new JdbcTemplate(new SingleConnectionDataSource(connection, true)), key);
+		return read(on(connection), key);
+	}
+
+	private static JdbcTemplate on(Connection connection) {
+		return new JdbcTemplate(new SingleConnectionDataSource(connection, true));
 	}
 
 	/** A locking read does not create a snapshot, which would hide later commits. */

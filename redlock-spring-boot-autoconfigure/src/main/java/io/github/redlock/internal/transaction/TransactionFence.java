@@ -56,6 +56,8 @@ final class TransactionFence {
 
 	private @Nullable RuntimeException failure;
 
+	private @Nullable String location;
+
 	/**
 	 * Create the fence of the transaction that has just begun.
 	 * @param database the database, or {@code null} if the transaction is not fenced
@@ -126,12 +128,8 @@ final class TransactionFence {
 		SortedMap<String, LockHandle> missing = new TreeMap<>();
 		for (LockHandle lock : locks) {
 			for (String key : keys(lock)) {
-				LockedRow row = find(key);
-				if (row == null) {
+				if (!this.rows.containsKey(key) && !relyOnOuterRow(table, key)) {
 					missing.put(key, lock);
-				}
-				else if (!this.rows.containsKey(key)) {
-					this.outerRows.put(key, row);
 				}
 			}
 		}
@@ -190,13 +188,27 @@ final class TransactionFence {
 	}
 
 	/**
-	 * Return a row that this transaction or a suspended one has locked. An inner
-	 * transaction would wait forever for a row of a suspended transaction, and that row
-	 * already keeps other holders out.
+	 * Rely on the row of a suspended transaction, and return whether there is one. This
+	 * transaction would wait forever for that row, which already keeps other holders out.
+	 * With a routing data source, the row may be in another tenant's table.
 	 */
-	private @Nullable LockedRow find(String key) {
-		LockedRow row = this.rows.get(key);
-		return (row == null && this.outer != null) ? this.outer.find(key) : row;
+	private boolean relyOnOuterRow(FencingTable table, String key) {
+		for (TransactionFence each = this.outer; each != null; each = each.outer) {
+			LockedRow row = each.rows.get(key);
+			if (row != null
+					&& each.location(table, row.connection).equals(location(table, table.currentConnection()))) {
+				this.outerRows.put(key, row);
+				return true;
+			}
+		}
+		return false;
+	}
+
+	private String location(FencingTable table, Connection connection) {
+		if (this.location == null) {
+			this.location = table.location(connection);
+		}
+		return this.location;
 	}
 
 	/**

@@ -150,6 +150,12 @@ class RoutingIT {
 		}
 
 		@Test
+		void innerTransactionOfAnotherTenantLocksItsOwnRow() {
+			stock().locked(() -> asTenant(() -> stock().newTransaction(stock()::sell)));
+			assertFencedSaleOfTenant();
+		}
+
+		@Test
 		void readOnlyTransactionUsesReplica() {
 			stock().readOnly(() -> assertThat(stock().read()).isEqualTo(10));
 			stock().locked(() -> assertThat(stock().read()).isZero());

@@ -44,6 +44,11 @@ class Stock {
 		body.run();
 	}
 
+	@Transactional(propagation = Propagation.REQUIRES_NEW)
+	public void newTransaction(Runnable body) {
+		body.run();
+	}
+
 	@DistributedLock("item")
 	@Transactional
 	public void locked(Runnable body) {
