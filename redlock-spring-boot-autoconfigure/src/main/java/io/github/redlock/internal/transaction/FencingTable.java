@@ -74,7 +74,10 @@ public final class FencingTable {
 
 	private final FencingDialect dialect;
 
-	private FencingTable(DataSource dataSource, FencingDialect dialect) {
+	private final boolean autoCommit;
+
+	private FencingTable(DataSource dataSource, FencingDialect dialect, boolean autoCommit) {
+		this.autoCommit = autoCommit;
 		this.dataSource = dataSource;
 		this.jdbc = new JdbcTemplate(dataSource);
 		this.dialect = dialect;
@@ -96,11 +99,13 @@ public final class FencingTable {
 						"The fencing table does not support the database " + product + ".",
 						"Use PostgreSQL, MySQL, MariaDB or H2, or set redlock.fencing.jdbc.enabled=false and check"
 								+ " fencing tokens in your own statements."));
+			boolean autoCommit = connection.getAutoCommit();
 			connection.setAutoCommit(true);
 			boolean embedded = dialect == FencingDialect.H2 && metadata.getURL().contains(":mem:");
 			check(connection, dialect, initialize.test(embedded) ? create(connection, dialect) : null);
 			logger.info("Transactions under exclusive locks are fenced in the table redlock_fence ({})", product);
-			return new FencingTable(dataSource, dialect);
+			connection.setAutoCommit(autoCommit);
+			return new FencingTable(dataSource, dialect, autoCommit);
 		}
 		catch (SQLException ex) {
 			throw new RedlockConfigurationException("Cannot connect to the database of the fencing table.",
@@ -172,6 +177,19 @@ public final class FencingTable {
 	long versionInSnapshot(String key) {
 		List<Row> rows = this.jdbc.query(SELECT, ROW, key);
 		return rows.isEmpty() ? 0 : rows.get(0).version();
+	}
+
+	/**
+	 * Return whether a transaction can begin with the snapshot of an earlier query.
+	 * Without auto-commit, a query outside a transaction starts one that nothing ends.
+	 */
+	boolean inheritsSnapshots() {
+		return !this.autoCommit;
+	}
+
+	/** End the snapshot of a transaction that has just begun. */
+	void endSnapshot() {
+		this.jdbc.execute("COMMIT");
 	}
 
 	/** Return the connection of the current transaction. */

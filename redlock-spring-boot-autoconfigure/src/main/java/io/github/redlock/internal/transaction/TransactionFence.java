@@ -133,11 +133,14 @@ final class TransactionFence {
 				}
 			}
 		}
-		for (Map.Entry<String, LockHandle> row : missing.entrySet()) {
-			boolean snapshot = late && table.hidesStaleSnapshots()
-					&& database.isolation(this.declaredIsolation) == TransactionDefinition.ISOLATION_REPEATABLE_READ;
-			store(table, row.getKey(), row.getValue(), snapshot);
+		boolean hasSnapshot = (late ? !missing.isEmpty() : table.inheritsSnapshots()) && table.hidesStaleSnapshots()
+				&& database.isolation(this.declaredIsolation) == TransactionDefinition.ISOLATION_REPEATABLE_READ;
+		if (hasSnapshot && !late) {
+			// Checking the snapshot instead would create one, which would hide the
+			// commits of inner transactions and of the holders of later locks.
+			table.endSnapshot();
 		}
+		missing.forEach((key, lock) -> store(table, key, lock, hasSnapshot && late));
 	}
 
 	private void store(FencingTable table, String key, LockHandle lock, boolean checkSnapshot) {

@@ -36,10 +36,13 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -224,6 +227,23 @@ class FencingTableIT {
 				stock().locked(stock()::sell);
 			}));
 			assertThat(sold()).isEqualTo(3);
+		}
+
+		@Test
+		void transactionUnderLockDoesNotUseSnapshotOfEarlierQuery() {
+			// Open-in-view keeps one connection for the controller and the service.
+			SingleConnectionDataSource connection = new SingleConnectionDataSource(this.database.url(),
+					DatabaseServer.USER, "", true);
+			connection.setAutoCommit(false);
+			try (ConfigurableApplicationContext other = run(
+					application().initializers((context) -> ((GenericApplicationContext) context)
+						.registerBean(DataSource.class, () -> connection)))) {
+				Stock stock = other.getBean(Stock.class);
+				stock.read();
+				sellAsRival();
+				stock.locked(stock::sell);
+			}
+			assertThat(sold()).isEqualTo(2);
 		}
 
 		@Test
