@@ -10,6 +10,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Collections;
@@ -29,6 +30,7 @@ import org.springframework.core.io.ClassPathResource;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.dao.support.DataAccessUtils;
+import org.springframework.jdbc.core.ArgumentPreparedStatementSetter;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.RowMapper;
 import org.springframework.jdbc.datasource.ConnectionHolder;
@@ -240,6 +242,25 @@ public final class FencingTable {
 			this.jdbc.update(this.dialect.upsert, key, token, token);
 		}
 		return Objects.requireNonNull(read(this.jdbc, key));
+	}
+
+	/**
+	 * Store a token in a separate transaction, on the connection of one that has ended.
+	 */
+	void storeAfterRollback(Connection connection, String key, long token) {
+		on(connection).execute(this.dialect.upsert, (PreparedStatement upsert) -> {
+			boolean manual = !connection.getAutoCommit();
+			if (manual) {
+				// Never commit the work of a transaction whose rollback has failed.
+				connection.rollback();
+			}
+			new ArgumentPreparedStatementSetter(new Object[] { key, token, token }).setValues(upsert);
+			upsert.execute();
+			if (manual) {
+				connection.commit();
+			}
+			return key;
+		});
 	}
 
 	/**

@@ -303,18 +303,18 @@ final class GuardedTransaction implements TransactionSynchronization {
 	@Override
 	public void afterCommit() {
 		markCommitted();
-		this.fence.end();
+		this.fence.committed();
 	}
 
 	@Override
 	public void afterCompletion(int status) {
 		this.completed = true;
-		this.fence.end();
 		GuardedTransaction innermost = INNERMOST.get();
 		while (innermost != null && innermost.completed) {
 			innermost = innermost.outer;
 		}
 		INNERMOST.set(innermost);
+		this.fence.completed();
 	}
 
 	/** Releases the locks, by default after the callbacks of the application. */

@@ -51,6 +51,9 @@ final class TransactionFence {
 	/** The rows of suspended transactions on which this transaction relies, by key. */
 	private final Map<String, LockedRow> outerRows = new HashMap<>();
 
+	/** The rows of this transaction on which inner transactions have relied, by key. */
+	private final Map<String, LockedRow> lentRows = new HashMap<>();
+
 	/** The number of rows that were locked when each savepoint was created. */
 	private final Map<Object, Integer> savepoints = new HashMap<>();
 
@@ -201,6 +204,7 @@ final class TransactionFence {
 			if (row != null
 					&& each.location(table, row.connection).equals(location(table, table.currentConnection()))) {
 				this.outerRows.put(key, row);
+				each.lentRows.put(key, row);
 				return true;
 			}
 		}
@@ -242,9 +246,30 @@ final class TransactionFence {
 		this.rows.values().removeIf((row) -> row.position >= count);
 	}
 
-	/** Record that the database has unlocked all rows. */
-	void end() {
+	/** Record that the transaction has committed, which has unlocked its rows. */
+	void committed() {
+		this.lentRows.keySet().removeAll(this.rows.keySet());
 		this.rows.clear();
+	}
+
+	/**
+	 * Record that the transaction has ended. The commit of an inner transaction must
+	 * leave its mark in the table even if the row on which it relied was rolled back.
+	 * Otherwise, a later holder would not notice that its snapshot is stale.
+	 */
+	void completed() {
+		this.rows.clear();
+		FencingTable table = (this.database != null && !this.lentRows.isEmpty()) ? this.database.fencingTable() : null;
+		if (table != null) {
+			try {
+				this.lentRows.forEach((key, row) -> table.storeAfterRollback(row.connection, key, row.state.token()));
+			}
+			catch (DataAccessException ex) {
+				logger.warn(
+						"Failed to record an inner transaction in the fencing table. A transaction that has read its data before acquiring the lock may overwrite that update: {}",
+						ex.toString());
+			}
+		}
 	}
 
 	/**

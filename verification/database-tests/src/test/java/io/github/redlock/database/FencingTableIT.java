@@ -273,6 +273,26 @@ class FencingTableIT {
 		}
 
 		@Test
+		void rejectsSnapshotThatPredatesInnerCommitOfRolledBackTransaction() {
+			stock().locked(stock()::read);
+			Runnable attempt = () -> assertThatIllegalStateException().isThrownBy(() -> stock().locked(() -> {
+				stock().newTransaction(stock()::sell);
+				stock().audit("attempted");
+				throw new IllegalStateException();
+			}));
+			LogCapture.during(() -> assertThatExceptionOfType(ConcurrencyFailureException.class)
+				.isThrownBy(() -> transaction(TransactionDefinition.PROPAGATION_REQUIRED,
+						TransactionDefinition.ISOLATION_REPEATABLE_READ)
+					.executeWithoutResult((status) -> {
+						stock().read();
+						inBackground(attempt).join();
+						stock().locked(() -> stock().write(100));
+					})));
+			assertThat(sold()).isOne();
+			assertThat(this.admin.queryForObject("SELECT version FROM redlock_fence", Long.class)).isEqualTo(2);
+		}
+
+		@Test
 		void storesTokenAgainAfterRollbackToSavepoint() {
 			TransactionTemplate nested = transaction(TransactionDefinition.PROPAGATION_NESTED, -1);
 			LogCapture.during(() -> stock().transaction(() -> {
