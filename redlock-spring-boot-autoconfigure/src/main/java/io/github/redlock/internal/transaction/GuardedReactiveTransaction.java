@@ -26,11 +26,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
 
-import org.springframework.r2dbc.connection.ConnectionHolder;
-import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.reactive.TransactionContext;
 import org.springframework.transaction.reactive.TransactionSynchronization;
-import org.springframework.util.ClassUtils;
 
 /**
  * The locks that protect one reactive transaction. They are the locks in the Reactor
@@ -40,9 +37,6 @@ import org.springframework.util.ClassUtils;
  * Reactor.
  */
 public final class GuardedReactiveTransaction implements TransactionSynchronization {
-
-	private static final boolean R2DBC = ClassUtils.isPresent("org.springframework.r2dbc.connection.ConnectionHolder",
-			GuardedReactiveTransaction.class.getClassLoader());
 
 	/** How often to check for a transaction that has ended without a callback. */
 	private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -85,7 +79,7 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 
 	/** Return the guard of the transaction in a Reactor context, if there is one. */
 	public static @Nullable GuardedReactiveTransaction current(ContextView context) {
-		return current(context, new Warnings(false));
+		return current(context, Warnings.WITHOUT_CONTEXT);
 	}
 
 	static @Nullable GuardedReactiveTransaction current(ContextView view, Warnings warnings) {
@@ -120,24 +114,12 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 	/** Add a scope that was entered inside this transaction. */
 	public void join(LockScope scope) {
 		if (!scope.isReentered() && scope.claim().isExclusive() && !scope.claim().suspendsTransaction()
-				&& !this.context.isCurrentTransactionReadOnly() && this.warnings.isEnabled() && hasRepeatableReads()) {
-			this.warnings.staleSnapshot(scope);
+				&& !this.context.isCurrentTransactionReadOnly()) {
+			this.warnings.lateLock(scope);
 		}
 		if (scope.claim().isKeptByTransaction()) {
 			retain(scope);
 		}
-	}
-
-	private boolean hasRepeatableReads() {
-		Integer level = this.context.getCurrentTransactionIsolationLevel();
-		if (level != null) {
-			return level >= TransactionDefinition.ISOLATION_REPEATABLE_READ;
-		}
-		return R2DBC && List.copyOf(this.context.getResources().values())
-			.stream()
-			.anyMatch((resource) -> resource instanceof ConnectionHolder holder
-					&& String.valueOf(holder.getConnection().getTransactionIsolationLevel())
-						.matches(".*(REPEATABLE|SERIALIZABLE).*"));
 	}
 
 	private synchronized void retain(LockScope scope) {

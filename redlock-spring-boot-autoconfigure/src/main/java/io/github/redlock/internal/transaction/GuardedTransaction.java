@@ -17,7 +17,6 @@ import io.github.redlock.internal.scope.LockScope;
 import io.github.redlock.internal.scope.ThreadScopes;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -52,8 +51,7 @@ final class GuardedTransaction implements TransactionSynchronization {
 
 	private final TransactionSynchronization release = new ReleaseOnCompletion();
 
-	/** The database of the transaction, if it is known. */
-	private final @Nullable ManagedDatabase database;
+	private final GuardedManager manager;
 
 	private final @Nullable Object connection;
 
@@ -71,8 +69,9 @@ final class GuardedTransaction implements TransactionSynchronization {
 	/** A loss that was revealed by releasing the locks after the commit. */
 	private @Nullable LockLostException lateLoss;
 
-	private GuardedTransaction(@Nullable ManagedDatabase database) {
-		this.database = database;
+	private GuardedTransaction(GuardedManager manager) {
+		ManagedDatabase database = manager.database();
+		this.manager = manager;
 		this.connection = (database != null) ? database.boundConnection() : null;
 		this.fence = new TransactionFence((this.readOnly || this.exempt) ? null : database,
 				(this.outer != null) ? this.outer.fence : null);
@@ -85,8 +84,8 @@ final class GuardedTransaction implements TransactionSynchronization {
 	}
 
 	/** Start guarding the transaction that has just begun on the current thread. */
-	static GuardedTransaction begin(@Nullable ManagedDatabase database) {
-		GuardedTransaction transaction = new GuardedTransaction(database);
+	static GuardedTransaction begin(GuardedManager manager) {
+		GuardedTransaction transaction = new GuardedTransaction(manager);
 		TransactionSynchronizationManager.registerSynchronization(transaction);
 		INNERMOST.set(transaction);
 		List<LockScope> running = transaction.runningScopes();
@@ -113,7 +112,7 @@ final class GuardedTransaction implements TransactionSynchronization {
 		if (found != null && !found.completing) {
 			return found;
 		}
-		return isActive() ? begin(null) : null;
+		return isActive() ? begin(GuardedManager.UNKNOWN) : null;
 	}
 
 	/**
@@ -137,14 +136,12 @@ final class GuardedTransaction implements TransactionSynchronization {
 
 	/** Add a scope that was entered inside this transaction. */
 	void join(LockScope scope) {
-		if (this.database != null && !this.readOnly && !scope.isReentered() && scope.claim().isExclusive()) {
-			Warnings warnings = this.database.warnings();
+		if (!this.readOnly && !scope.isReentered() && scope.claim().isExclusive()) {
 			if (scope.claim().suspendsTransaction()) {
-				warnings.suspendedTransaction(scope);
+				this.manager.warnings().suspendedTransaction(scope);
 			}
-			else if (warnings.isEnabled() && this.database.isolation(TransactionSynchronizationManager
-				.getCurrentTransactionIsolationLevel()) >= TransactionDefinition.ISOLATION_REPEATABLE_READ) {
-				warnings.staleSnapshot(scope);
+			else {
+				this.manager.warnings().lateLock(scope);
 			}
 		}
 		if (!scope.claim().suspendsTransaction()) {
@@ -165,8 +162,9 @@ final class GuardedTransaction implements TransactionSynchronization {
 	 * another manager suspends its synchronizations, but not its connection.
 	 */
 	private boolean isJoinable() {
-		return !this.completing && this.database != null && this.connection != null
-				&& this.connection.equals(this.database.boundConnection());
+		ManagedDatabase database = this.manager.database();
+		return !this.completing && database != null && this.connection != null
+				&& this.connection.equals(database.boundConnection());
 	}
 
 	private void keep(LockScope scope) {

@@ -30,16 +30,14 @@ public final class ManagedDatabase {
 
 	private final DataSource dataSource;
 
-	private final Warnings warnings;
-
 	private final Supplier<@Nullable FencingTable> table;
 
 	/** The default isolation level, which is cached because reading it costs a query. */
 	private volatile @Nullable Integer defaultIsolation;
 
-	ManagedDatabase(DataSource dataSource, Warnings warnings, Supplier<@Nullable FencingTable> table) {
+	ManagedDatabase(DataSource dataSource, Supplier<@Nullable FencingTable> table) {
 		this.dataSource = dataSource;
-		this.warnings = warnings;
+
 		this.table = table;
 	}
 
@@ -55,10 +53,6 @@ public final class ManagedDatabase {
 	/** Return the holder of the connection that is bound to this thread, if any. */
 	@Nullable Object boundConnection() {
 		return TransactionSynchronizationManager.getResource(this.dataSource);
-	}
-
-	Warnings warnings() {
-		return this.warnings;
 	}
 
 	/** Return the fencing table, or {@code null} if this database does not have one. */

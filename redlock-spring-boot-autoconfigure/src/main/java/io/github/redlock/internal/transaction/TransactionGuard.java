@@ -91,7 +91,7 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 				&& !(bean instanceof ScopedObject)) {
 			// Copy the listeners, because the existing collection may be unmodifiable.
 			List<TransactionExecutionListener> listeners = new ArrayList<>(owner.getTransactionExecutionListeners());
-			listeners.add(new Listener(manager));
+			listeners.add(new Listener(manager, beanName));
 			owner.setTransactionExecutionListeners(listeners);
 		}
 		if (bean instanceof Advised proxy && !proxy.isFrozen()) {
@@ -116,7 +116,7 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 		private final Map<TransactionExecution, GuardedTransaction> committing = Collections
 			.synchronizedMap(new WeakHashMap<>());
 
-		private final @Nullable ManagedDatabase database;
+		private final GuardedManager manager;
 
 		/**
 		 * The factory of the sessions that send their writes only at the commit, as in
@@ -124,10 +124,11 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 		 */
 		private final @Nullable Object sessionFactory;
 
-		private Listener(PlatformTransactionManager manager) {
+		private Listener(PlatformTransactionManager manager, String beanName) {
 			DataSource dataSource = ManagedDatabase.dataSourceOf(manager);
-			this.database = (dataSource != null) ? new ManagedDatabase(dataSource, TransactionGuard.this.warnings,
-					TransactionGuard.this.fencingTable) : null;
+			this.manager = new GuardedManager("the transaction manager '" + beanName + "'",
+					(dataSource != null) ? new ManagedDatabase(dataSource, TransactionGuard.this.fencingTable) : null,
+					TransactionGuard.this.warnings);
 			this.sessionFactory = (dataSource != null && manager instanceof ResourceTransactionManager owner
 					&& !(owner.getResourceFactory() instanceof DataSource)) ? owner.getResourceFactory() : null;
 		}
@@ -135,7 +136,7 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 		@Override
 		public void afterBegin(TransactionExecution transaction, @Nullable Throwable beginFailure) {
 			if (beginFailure == null && isSynchronized(transaction)) {
-				GuardedTransaction.begin(this.database);
+				GuardedTransaction.begin(this.manager);
 			}
 		}
 

@@ -21,6 +21,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class Warnings implements Serializable {
 
+	/** For transactions whose application context, and thus its settings, are unknown. */
+	static final Warnings WITHOUT_CONTEXT = new Warnings(false);
+
 	private static final long serialVersionUID = 1L;
 
 	private static final Logger logger = LoggerFactory.getLogger(Warnings.class);
@@ -35,15 +38,12 @@ public final class Warnings implements Serializable {
 		this.enabled = enabled;
 	}
 
-	boolean isEnabled() {
-		return this.enabled;
-	}
-
-	/** Report a lock that was first acquired inside a repeatable-read transaction. */
-	void staleSnapshot(LockScope scope) {
-		warn(scope, "snapshot", "{} acquired the lock on {} inside a transaction with repeatable reads. If the"
-				+ " transaction has already read data, it does not see the changes of the previous holder and can"
-				+ " overwrite them. Acquire the lock before the transaction begins, or use READ_COMMITTED isolation");
+	/** Report a lock that was first acquired inside a read-write transaction. */
+	void lateLock(LockScope scope) {
+		warn(scope, "late", "{} acquired the lock on {} inside a running transaction. The lock does not protect what"
+				+ " that transaction has read before, and a session cache (JPA, MyBatis) or a repeatable-read snapshot"
+				+ " can return the old data again. Acquire the lock before the transaction begins. Otherwise, load the"
+				+ " data only under the lock and with READ_COMMITTED isolation, or add @Version");
 	}
 
 	/** Report a lock whose method suspends the caller's transaction. */

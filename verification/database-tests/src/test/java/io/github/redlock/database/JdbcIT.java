@@ -6,7 +6,6 @@
 package io.github.redlock.database;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
 
@@ -28,8 +27,6 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
-import org.springframework.transaction.PlatformTransactionManager;
-import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -150,25 +147,19 @@ class JdbcIT {
 		}
 
 		@Test
-		void warnsOncePerMethodAboutLockInsideRepeatableReadTransaction() {
-			TransactionTemplate repeatable = new TransactionTemplate(
-					this.context.getBean(PlatformTransactionManager.class));
-			repeatable.setIsolationLevel(TransactionDefinition.ISOLATION_REPEATABLE_READ);
-			Runnable call = () -> repeatable.executeWithoutResult((status) -> stock().exempt(stock()::sell));
+		void warnsOncePerMethodAboutLockInsideTransaction() {
+			Runnable call = () -> stock().transaction(() -> stock().exempt(stock()::sell));
 			assertThat(LogCapture.during(call)).singleElement()
 				.asString()
-				.contains("Stock.exempt(Runnable)", "[item]", "repeatable reads", "before the transaction begins");
+				.contains("Stock.exempt(Runnable)", "[item]", "MyBatis", "before the transaction begins", "@Version");
 			assertThat(LogCapture.during(call)).isEmpty();
-			assertThat(LogCapture.during(() -> this.redlock.run("item",
-					(lock) -> repeatable.executeWithoutResult((status) -> stock().locked(stock()::sell)))))
-				.as("warnings about a lock that precedes the transaction")
-				.isEmpty();
 		}
 
 		@Test
-		void warnsAboutLockInsideTransactionOnlyIfDefaultIsolationIsRepeatableRead() {
-			List<String> warnings = LogCapture.during(() -> stock().transaction(() -> stock().tolerant(stock()::sell)));
-			assertThat(warnings).hasSize(this.database.url().contains("mariadb") ? 1 : 0);
+		void doesNotWarnAboutLockThatPrecedesTransaction() {
+			assertThat(LogCapture.during(() -> this.redlock.run("item",
+					(lock) -> stock().transaction(() -> stock().tolerant(stock()::sell)))))
+				.isEmpty();
 		}
 
 		@Test

@@ -36,7 +36,6 @@ import org.springframework.data.r2dbc.repository.R2dbcRepository;
 import org.springframework.data.r2dbc.repository.config.EnableR2dbcRepositories;
 import org.springframework.r2dbc.core.DatabaseClient;
 import org.springframework.transaction.ReactiveTransactionManager;
-import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.reactive.TransactionalOperator;
@@ -97,11 +96,6 @@ class R2dbcIT {
 
 		@Transactional(propagation = Propagation.NOT_SUPPORTED)
 		public Mono<Void> withoutTransaction(Mono<?> work) {
-			return work.then();
-		}
-
-		@Transactional(isolation = Isolation.REPEATABLE_READ)
-		public Mono<Void> repeatableRead(Mono<?> work) {
 			return work.then();
 		}
 
@@ -272,12 +266,11 @@ class R2dbcIT {
 		}
 
 		@Test
-		void warnsAboutLockInsideRepeatableReadTransaction() {
-			assertThat(LogCapture.during(() -> shop().transaction(shop().lockedLate(sell())).block(TIMEOUT))).isEmpty();
-			assertThat(LogCapture.during(() -> shop().repeatableRead(shop().lockedLate(sell())).block(TIMEOUT)))
+		void warnsAboutLockInsideTransaction() {
+			assertThat(LogCapture.during(() -> shop().transaction(shop().lockedLate(sell())).block(TIMEOUT)))
 				.singleElement()
 				.asString()
-				.contains("lockedLate", "repeatable reads");
+				.contains("lockedLate", "inside a running transaction");
 		}
 
 	}

@@ -12,6 +12,7 @@ import javax.sql.DataSource;
 import com.zaxxer.hikari.HikariDataSource;
 import io.github.redlock.CurrentLock;
 import io.github.redlock.support.DatabaseServer;
+import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
@@ -153,6 +154,12 @@ class RoutingIT {
 		void innerTransactionOfAnotherTenantLocksItsOwnRow() {
 			stock().locked(() -> asTenant(() -> stock().newTransaction(stock()::sell)));
 			assertFencedSaleOfTenant();
+		}
+
+		@Test
+		void lockInsideTransactionDoesNotFixRouteUnlessItIsFenced() {
+			LogCapture.during(() -> stock().transaction(() -> stock().exempt(() -> asTenant(stock()::sell))));
+			assertThat(sold()).isZero();
 		}
 
 		@Test

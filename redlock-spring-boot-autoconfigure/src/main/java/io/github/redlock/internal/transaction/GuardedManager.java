@@ -1,0 +1,25 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.transaction;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the guard knows about the manager of a transaction.
+ *
+ * @param description the manager, as messages refer to it
+ * @param database the database of the manager, if it has one
+ * @param warnings the warnings of its application context
+ */
+record GuardedManager(String description, @Nullable ManagedDatabase database, Warnings warnings) {
+
+	/**
+	 * A manager that does not report its transactions to the {@link TransactionGuard}.
+	 */
+	static final GuardedManager UNKNOWN = new GuardedManager(
+			"a transaction manager that is not a bean or accepts no listeners", null, Warnings.WITHOUT_CONTEXT);
+
+}
