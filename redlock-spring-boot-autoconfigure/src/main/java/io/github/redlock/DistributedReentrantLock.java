@@ -10,6 +10,9 @@ import java.util.concurrent.locks.Lock;
 /**
  * A reentrant {@link Lock} that is shared by all instances of an application. Instances
  * are thread-safe.
+ * <p>
+ * With the fencing table, a fenced lock must be unlocked even if it has expired. Until
+ * then, transactions and reentry on its thread throw a {@link LockLostException}.
  *
  * @since 1.0.0
  * @see Redlock#getLock(String, LockOptions)

@@ -80,7 +80,7 @@ class ArchitectureTests {
 					options       | concurrent node
 					event         | concurrent node
 					scope         | concurrent options event
-					transaction   | concurrent event scope
+					transaction   | concurrent options event scope
 					quorum        | concurrent node event
 					membership    | concurrent node event quorum
 					waiting       | concurrent node options quorum

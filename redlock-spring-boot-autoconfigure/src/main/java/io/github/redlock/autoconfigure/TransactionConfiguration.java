@@ -58,7 +58,7 @@ final class TransactionConfiguration {
 		Binder binder = Binder.get(environment);
 		Warnings warnings = new Warnings(binder.bind(DETECT_STALE_READS, Boolean.class).orElseGet(() -> true));
 		return new TransactionGuard(warnings, binder.bind(FENCING_TABLE, Boolean.class).orElseGet(() -> false)
-				? SingletonSupplier.of(table::getObject)::obtain : () -> null);
+				? SingletonSupplier.of(table::getObject)::obtain : null);
 	}
 
 	@Configuration(proxyBeanMethods = false)

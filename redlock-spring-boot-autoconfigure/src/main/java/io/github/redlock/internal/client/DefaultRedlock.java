@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -76,6 +77,8 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 	private static final Logger logger = BackgroundLogger.of(DefaultRedlock.class);
 
 	private final LockContext client;
+
+	private final AtomicBoolean fencingTable = new AtomicBoolean();
 
 	private final NodeGroup nodes;
 
@@ -288,6 +291,16 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 	@Override
 	public LockOverrides overrides() {
 		return this.config.overrides;
+	}
+
+	@Override
+	public void enableFencingTable() {
+		this.fencingTable.set(true);
+	}
+
+	@Override
+	public boolean hasFencingTable() {
+		return this.fencingTable.get();
 	}
 
 	@Override

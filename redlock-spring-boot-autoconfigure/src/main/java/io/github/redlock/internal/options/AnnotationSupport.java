@@ -29,4 +29,10 @@ public interface AnnotationSupport {
 	/** Record that a method runs without the named lock because of its policy. */
 	void proceeded(String name, Reason reason);
 
+	/** Record that transactions store the tokens of this client in a fencing table. */
+	void enableFencingTable();
+
+	/** Return whether this client is known to be used with a fencing table. */
+	boolean hasFencingTable();
+
 }

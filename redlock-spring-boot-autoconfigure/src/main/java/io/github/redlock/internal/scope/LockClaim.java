@@ -22,6 +22,7 @@ import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
 import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.internal.concurrent.CallbackFuture;
+import io.github.redlock.internal.options.AnnotationSupport;
 import io.github.redlock.internal.options.LockRules;
 import org.jspecify.annotations.Nullable;
 
@@ -102,6 +103,13 @@ public record LockClaim(@Nullable Redlock redlock, List<String> resources, LockO
 	/** Return whether transactions store the lock's token in the fencing table. */
 	public boolean isFenced() {
 		return isExclusive() && guardsCommit() && this.options.fenced().or(() -> defaults().fenced()).orElse(true);
+	}
+
+	/**
+	 * Return whether the lock {@link #isFenced() is fenced} and a fencing table exists.
+	 */
+	public boolean usesFencingTable() {
+		return this.redlock instanceof AnnotationSupport support && support.hasFencingTable() && isFenced();
 	}
 
 	LockOptions defaults() {

@@ -167,10 +167,19 @@ public final class LockScope {
 
 	/**
 	 * Return whether this is an {@linkplain #isUnrenewedLock() unrenewed lock} that has
-	 * expired.
+	 * expired and no longer guards new transactions.
 	 */
-	public boolean isExpiredUnrenewedLock() {
-		return isUnrenewedLock() && isExpiredLock();
+	public boolean isForgotten() {
+		return isUnrenewedLock() && isExpiredLock() && !mustBeUnlocked();
+	}
+
+	/**
+	 * Return whether this is an expired {@code Lock} that keeps guarding its thread. A
+	 * late holder cannot be told from the next task of a pooled thread, and the fencing
+	 * table must stop the former.
+	 */
+	boolean mustBeUnlocked() {
+		return this.running && isExpiredLock() && this.claim.usesFencingTable();
 	}
 
 	/** Return whether this is the scope of a {@code Lock} that has ended as planned. */
@@ -200,7 +209,16 @@ public final class LockScope {
 
 	/** Return a new exception for the first lost lock of this scope, if any. */
 	public @Nullable LockLostException findLoss() {
-		return this.locks.stream().map(HeldLock::findLoss).filter(Objects::nonNull).findFirst().orElse(null);
+		LockLostException loss = this.locks.stream()
+			.map(HeldLock::findLoss)
+			.filter(Objects::nonNull)
+			.findFirst()
+			.orElse(null);
+		return (loss != null && mustBeUnlocked()) ? new LockLostException(loss.getResources(), "The Lock on "
+				+ loss.getResources()
+				+ " expired without being unlocked. Because it uses the fencing table, transactions and reentry on this thread"
+				+ " fail until unlock() is called. To keep a name locked on purpose, use holdAtLeast and unlock it",
+				loss) : loss;
 	}
 
 	/**

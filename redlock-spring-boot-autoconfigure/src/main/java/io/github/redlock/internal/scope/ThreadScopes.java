@@ -76,7 +76,10 @@ public final class ThreadScopes {
 	 */
 	public @Nullable LockScope enter(LockClaim claim, Supplier<@Nullable LockHandle> acquire, TransactionHook hook) {
 		if (!this.owned.isEmpty()) {
-			claim.resources().forEach((resource) -> endExpiredLocks(resource, EXPIRED.get()));
+			for (String resource : claim.resources()) {
+				endExpiredLocks(resource, EXPIRED.get());
+				rejectExpiredLock(claim, resource);
+			}
 		}
 		LockScope scope = LockScope.reenter(claim, find(claim.redlock(), claim.resources()));
 		if (scope == null) {
@@ -96,6 +99,17 @@ public final class ThreadScopes {
 			throw ex;
 		}
 		return scope;
+	}
+
+	private void rejectExpiredLock(LockClaim claim, String resource) {
+		for (LockScope scope : scopesOn(resource)) {
+			if (scope.mustBeUnlocked() && scope.locks().get(0).overlaps(claim)) {
+				LockLostException loss = scope.findLoss();
+				if (loss != null) {
+					throw loss;
+				}
+			}
+		}
 	}
 
 	/**
@@ -134,7 +148,8 @@ public final class ThreadScopes {
 	 * Bind the scope of a {@code Lock} until it is {@linkplain #exit exited}. A lease is
 	 * also ended when it expires, so that it does not stay on a pooled thread. A lock
 	 * that exceeds its maximum hold time still guards transactions until it is locked
-	 * again.
+	 * again. Neither applies to a lock that {@linkplain LockScope#mustBeUnlocked() must
+	 * be unlocked}.
 	 * @param tag the object by which {@link #unlock} finds the scope
 	 */
 	public void bind(LockScope scope, Object tag) {
@@ -149,7 +164,7 @@ public final class ThreadScopes {
 
 	private void endExpiredLocks(String resource, Deque<List<String>> expired) {
 		for (LockScope scope : scopesOn(resource)) {
-			if (scope.isExpiredLock()) {
+			if (scope.isExpiredLock() && !scope.mustBeUnlocked()) {
 				endIfLost(scope, resource, expired);
 			}
 		}

@@ -117,11 +117,12 @@ final class GuardedTransaction implements TransactionSynchronization {
 
 	/**
 	 * Return the scopes whose work is running on this thread. An unrenewed lock that has
-	 * expired no longer counts, because the application may never unlock it.
+	 * expired no longer counts, because the application may never unlock it, unless it
+	 * uses the fencing table.
 	 */
 	private List<LockScope> runningScopes() {
 		List<LockScope> scopes = this.exempt ? List.of() : ThreadScopes.get().stack().scopes();
-		return scopes.isEmpty() ? scopes : scopes.stream().filter((scope) -> !scope.isExpiredUnrenewedLock()).toList();
+		return scopes.isEmpty() ? scopes : scopes.stream().filter((scope) -> !scope.isForgotten()).toList();
 	}
 
 	private List<LockScope> scopes() {

@@ -30,12 +30,12 @@ public final class ManagedDatabase {
 
 	private final DataSource dataSource;
 
-	private final Supplier<@Nullable FencingTable> table;
+	private final @Nullable Supplier<FencingTable> table;
 
 	/** The default isolation level, which is cached because reading it costs a query. */
 	private volatile @Nullable Integer defaultIsolation;
 
-	ManagedDatabase(DataSource dataSource, Supplier<@Nullable FencingTable> table) {
+	ManagedDatabase(DataSource dataSource, @Nullable Supplier<FencingTable> table) {
 		this.dataSource = dataSource;
 
 		this.table = table;
@@ -57,7 +57,7 @@ public final class ManagedDatabase {
 
 	/** Return the fencing table, or {@code null} if this database does not have one. */
 	@Nullable FencingTable fencingTable() {
-		FencingTable table = this.table.get();
+		FencingTable table = (this.table != null) ? this.table.get() : null;
 		return (table != null && table.isIn(this.dataSource)) ? table : null;
 	}
 

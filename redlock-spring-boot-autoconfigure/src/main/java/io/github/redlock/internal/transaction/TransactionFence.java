@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockMode;
 import io.github.redlock.internal.event.RedlockObserver.Fencing;
+import io.github.redlock.internal.options.AnnotationSupport;
 import io.github.redlock.internal.scope.HeldLock;
 import io.github.redlock.internal.scope.LockScope;
 import io.github.redlock.internal.scope.Scopable;
@@ -91,6 +92,7 @@ final class TransactionFence {
 		try {
 			FencingTable table = locks.isEmpty() ? null : this.database.fencingTable();
 			if (table != null) {
+				scopes.forEach(TransactionFence::enableFencingTable);
 				store(this.database, table, locks, late);
 			}
 		}
@@ -99,6 +101,13 @@ final class TransactionFence {
 			// transaction, so the caller can get a different exception.
 			logger.warn("Failed to fence a transaction, which will be rolled back: {}", ex.toString());
 			this.failure = ex;
+		}
+	}
+
+	/** A client that is not a bean learns of the table from its first transaction. */
+	private static void enableFencingTable(LockScope scope) {
+		if (scope.claim().redlock() instanceof AnnotationSupport redlock) {
+			redlock.enableFencingTable();
 		}
 	}
 

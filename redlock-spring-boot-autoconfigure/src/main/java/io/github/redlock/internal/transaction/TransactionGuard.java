@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import io.github.redlock.LockLostException;
+import io.github.redlock.internal.options.AnnotationSupport;
 import io.github.redlock.internal.scope.LockScope;
 import io.github.redlock.internal.scope.ThreadScopes;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -64,14 +65,14 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 
 	private final Warnings warnings;
 
-	private final Supplier<@Nullable FencingTable> fencingTable;
+	private final @Nullable Supplier<FencingTable> fencingTable;
 
 	/**
 	 * Create a guard.
 	 * @param fencingTable supplies the fencing table lazily, or {@code null} if it is
 	 * disabled
 	 */
-	public TransactionGuard(Warnings warnings, Supplier<@Nullable FencingTable> fencingTable) {
+	public TransactionGuard(Warnings warnings, @Nullable Supplier<FencingTable> fencingTable) {
 		this.warnings = warnings;
 		this.fencingTable = fencingTable;
 	}
@@ -93,6 +94,9 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 			List<TransactionExecutionListener> listeners = new ArrayList<>(owner.getTransactionExecutionListeners());
 			listeners.add(new Listener(manager, beanName));
 			owner.setTransactionExecutionListeners(listeners);
+		}
+		if (this.fencingTable != null && bean instanceof AnnotationSupport redlock) {
+			redlock.enableFencingTable();
 		}
 		if (bean instanceof Advised proxy && !proxy.isFrozen()) {
 			for (Advisor advisor : proxy.getAdvisors()) {

@@ -43,7 +43,7 @@ class DefaultLockExpiryTests {
 		limited.getLock("overrun").lock();
 		this.cluster.time().advance(TTL.multipliedBy(2));
 		assertThat(ThreadScopes.get().stack().scopes()).singleElement()
-			.matches((scope) -> scope.findLoss() != null && !scope.isExpiredUnrenewedLock());
+			.matches((scope) -> scope.findLoss() != null && !scope.isForgotten());
 		limited.run("overrun", LockHandle::ensureValid);
 		assertThat(ThreadScopes.get().all()).isEmpty();
 	}

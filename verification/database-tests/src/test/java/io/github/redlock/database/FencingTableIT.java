@@ -10,11 +10,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
 import java.util.stream.IntStream;
 
 import javax.sql.DataSource;
 
 import io.github.redlock.CurrentLock;
+import io.github.redlock.DistributedReentrantLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockMode;
@@ -32,6 +34,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -158,6 +162,45 @@ class FencingTableIT {
 			}));
 			assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
 			assertThat(sold()).isOne();
+		}
+
+		private DistributedReentrantLock expire(LockOptions.Builder options) {
+			DistributedReentrantLock lock = this.redlock.getLock("item", options.ttl(Duration.ofMillis(500)).build());
+			lock.lock();
+			LockHandle handle = CurrentLock.get();
+			assertThat(handle.lost()).succeedsWithin(TIMEOUT);
+			return lock;
+		}
+
+		@ParameterizedTest
+		@ValueSource(booleans = { false, true })
+		void expiredLockStopsItsThreadUntilItIsUnlocked(boolean renewed) {
+			Lock lock = expire(renewed ? LockOptions.builder().maxHold(Duration.ofMillis(600))
+					: LockOptions.builder().autoExtend(false));
+			inBackground(this::sellAsRival).join();
+			Runnable write = () -> stock().transaction(() -> stock().write(100));
+			for (Runnable refused : List.of(write, lock::lock, () -> stock().locked(stock()::sell), write)) {
+				assertThatExceptionOfType(LockLostException.class).isThrownBy(refused::run)
+					.withMessageContainingAll("expired without being unlocked", "holdAtLeast");
+			}
+			assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::unlock);
+			stock().locked(stock()::sell);
+			assertThat(sold()).isEqualTo(2);
+		}
+
+		@Test
+		void expiredLockLeavesItsThreadIfHolderIsToldOfLoss() {
+			assertThat(expire(LockOptions.builder().autoExtend(false)).isHeldByCurrentThread()).isFalse();
+			stock().locked(stock()::sell);
+			assertThat(sold()).isOne();
+		}
+
+		@Test
+		void expiredLockIsForgottenIfItIsNotFenced() {
+			expire(LockOptions.builder().autoExtend(false).fenced(false));
+			stock().transaction(stock()::sell);
+			stock().locked(stock()::sell);
+			assertThat(sold()).isEqualTo(2);
 		}
 
 		@Test
