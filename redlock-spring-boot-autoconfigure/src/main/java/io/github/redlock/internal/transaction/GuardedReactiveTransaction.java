@@ -124,6 +124,9 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 
 	private synchronized void retain(LockScope scope) {
 		this.locks.retain(scope);
+		if (!this.context.isCurrentTransactionReadOnly()) {
+			this.warnings.unfenced(List.of(scope), "a reactive transaction manager");
+		}
 		if (this.check == null && scope.handle() instanceof Scopable timer) {
 			scheduleCheck(timer, scope.handle().ttl());
 		}

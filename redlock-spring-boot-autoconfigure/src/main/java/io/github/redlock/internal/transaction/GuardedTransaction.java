@@ -92,7 +92,7 @@ final class GuardedTransaction implements TransactionSynchronization {
 		for (int i = running.size() - 1; i >= 0; i--) {
 			transaction.retain(running.get(i));
 		}
-		transaction.fence.store(running, false);
+		transaction.store(running, false);
 		return transaction;
 	}
 
@@ -170,8 +170,14 @@ final class GuardedTransaction implements TransactionSynchronization {
 
 	private void keep(LockScope scope) {
 		retain(scope);
-		this.fence.store(List.of(scope), true);
+		store(List.of(scope), true);
 		throwIfPresent(this.fence.failure());
+	}
+
+	private void store(List<LockScope> scopes, boolean late) {
+		if (!this.fence.store(scopes, late) && !this.readOnly && !this.exempt) {
+			this.manager.warnings().unfenced(scopes, this.manager.description());
+		}
 	}
 
 	/** Store the token of a lock that has no scope. */

@@ -78,10 +78,14 @@ final class TransactionFence {
 	/**
 	 * Store the tokens of the given scopes, if they are fenced.
 	 * @param late whether the transaction may already have read data
+	 * @return {@code false} if this transaction has no access to the fencing table
 	 */
-	void store(List<LockScope> scopes, boolean late) {
-		if (this.database == null || this.failure != null || scopes.isEmpty()) {
-			return;
+	boolean store(List<LockScope> scopes, boolean late) {
+		if (this.failure != null || scopes.isEmpty()) {
+			return true;
+		}
+		if (this.database == null) {
+			return false;
 		}
 		List<LockHandle> locks = scopes.stream()
 			.filter((scope) -> scope.claim().isFenced())
@@ -95,12 +99,14 @@ final class TransactionFence {
 				scopes.forEach(TransactionFence::enableFencingTable);
 				store(this.database, table, locks, late);
 			}
+			return table != null || locks.isEmpty();
 		}
 		catch (RuntimeException ex) {
 			// Log the cause now. Some databases reject all further statements of the
 			// transaction, so the caller can get a different exception.
 			logger.warn("Failed to fence a transaction, which will be rolled back: {}", ex.toString());
 			this.failure = ex;
+			return true;
 		}
 	}
 

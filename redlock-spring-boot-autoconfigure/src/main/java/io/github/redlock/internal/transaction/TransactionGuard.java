@@ -156,6 +156,9 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 			GuardedTransaction guarded = isSynchronized(transaction) ? GuardedTransaction.find() : null;
 			if (guarded == null) {
 				List<LockScope> scopes = ThreadScopes.get().stack().scopes();
+				if (!transaction.isReadOnly()) {
+					this.manager.warnings().unfenced(scopes, this.manager.description());
+				}
 				GuardedTransaction.throwIfPresent(TransactionLocks.findLoss(scopes));
 				TransactionLocks.markCommitted(scopes);
 			}

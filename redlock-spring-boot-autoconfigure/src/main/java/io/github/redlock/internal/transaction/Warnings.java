@@ -81,6 +81,22 @@ public final class Warnings implements Serializable {
 		}
 	}
 
+	/**
+	 * Report a read-write transaction that cannot store the tokens of the given scopes.
+	 * This is logged once per manager, even if the other warnings are disabled.
+	 */
+	void unfenced(List<LockScope> scopes, String manager) {
+		for (LockScope scope : scopes) {
+			if (scope.claim().usesFencingTable() && this.logged.add("unfenced " + manager)) {
+				logger
+					.warn("A transaction of {} runs under the lock on {} but is not fenced, because it has no access to"
+							+ " the fencing table. A paused holder can overwrite its updates. Check CurrentLock.get().fencingToken()"
+							+ " in that data store, or set fenced = false if the lock does not protect it", manager,
+							scope.handle().resources());
+			}
+		}
+	}
+
 	private void warn(LockScope scope, String kind, String message) {
 		if (this.enabled) {
 			String method = method(scope);

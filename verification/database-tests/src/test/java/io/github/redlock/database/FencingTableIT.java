@@ -37,18 +37,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.batch.infrastructure.support.transaction.ResourcelessTransactionManager;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -65,6 +71,18 @@ class FencingTableIT {
 	@EnableAutoConfiguration
 	@Import(Stock.class)
 	static class Application {
+
+		@Bean(defaultCandidate = false)
+		PlatformTransactionManager archive() {
+			return new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:"));
+		}
+
+		@Bean(defaultCandidate = false)
+		PlatformTransactionManager messaging() {
+			ResourcelessTransactionManager manager = new ResourcelessTransactionManager();
+			manager.setTransactionSynchronization(AbstractPlatformTransactionManager.SYNCHRONIZATION_NEVER);
+			return manager;
+		}
 
 	}
 
@@ -360,6 +378,22 @@ class FencingTableIT {
 			this.redlock.run("item", LockOptions.builder().permits(2).build(), (lock) -> sell.run());
 			this.redlock.run("item", (lock) -> CurrentLock.runUnguarded(sell));
 			assertThat(tokens()).isEmpty();
+		}
+
+		@ParameterizedTest
+		@ValueSource(strings = { "archive", "messaging" })
+		void warnsOnceAboutTransactionOfAnotherManager(String manager) {
+			TransactionTemplate other = new TransactionTemplate(
+					this.context.getBean(manager, PlatformTransactionManager.class));
+			Runnable work = () -> other.executeWithoutResult(TransactionStatus::flush);
+			assertThat(LogCapture.during(() -> {
+				work.run();
+				stock().exempt(work);
+				stock().locked(stock()::sell);
+			})).isEmpty();
+			Runnable locked = () -> this.redlock.run("item", (lock) -> work.run());
+			assertThat(LogCapture.during(locked)).singleElement().asString().contains(manager, "[item]", "not fenced");
+			assertThat(LogCapture.during(locked)).isEmpty();
 		}
 
 		@Test
