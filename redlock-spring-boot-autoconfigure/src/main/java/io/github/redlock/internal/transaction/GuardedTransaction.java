@@ -60,6 +60,12 @@ final class GuardedTransaction implements TransactionSynchronization {
 	/** The exclusive scopes that this transaction retained first and last. */
 	private final List<LockScope> firstAndLast = new ArrayList<>(2);
 
+	private @Nullable Runnable flush;
+
+	private @Nullable RuntimeException flushFailure;
+
+	private boolean committing;
+
 	private boolean suspended;
 
 	private boolean completing;
@@ -239,8 +245,18 @@ final class GuardedTransaction implements TransactionSynchronization {
 				: null;
 	}
 
+	/**
+	 * Flush after the {@code beforeCommit} callbacks if this transaction is locked. With
+	 * JTA, Spring closes the sessions before the last check, and they are flushed after
+	 * it.
+	 */
+	void flushBeforeCompletion(Runnable flush) {
+		this.flush = flush;
+	}
+
 	/** Make the last check, directly before the commit is sent. */
 	void checkBeforeCommit() {
+		throwIfPresent(this.flushFailure);
 		this.fence.verifyOuterRows();
 		throwIfPresent(findObstacle());
 		markCommitted();
@@ -298,11 +314,23 @@ final class GuardedTransaction implements TransactionSynchronization {
 		// Store the tokens again if the rollback to a savepoint has removed them.
 		this.fence.store(runningScopes(), true);
 		throwIfPresent(findObstacle());
+		this.committing = true;
 	}
 
 	@Override
 	public void beforeCompletion() {
-		this.completing = true;
+		try {
+			if (this.flush != null && this.committing && !this.readOnly && isLocked()) {
+				this.flush.run();
+			}
+		}
+		catch (RuntimeException ex) {
+			// Spring ignores exceptions from this callback.
+			this.flushFailure = ex;
+		}
+		finally {
+			this.completing = true;
+		}
 	}
 
 	@Override

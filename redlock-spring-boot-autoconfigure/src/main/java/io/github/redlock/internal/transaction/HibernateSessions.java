@@ -7,9 +7,9 @@ package io.github.redlock.internal.transaction;
 
 import org.hibernate.FlushMode;
 import org.hibernate.Session;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.orm.jpa.EntityManagerHolder;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Inspects the session of a transaction. This class requires Hibernate and Spring ORM.
@@ -19,9 +19,9 @@ final class HibernateSessions {
 	private HibernateSessions() {
 	}
 
-	/** Return whether the commit of the current transaction discards pending changes. */
-	static boolean isFlushedManually(Object entityManagerFactory) {
-		return TransactionSynchronizationManager.getResource(entityManagerFactory) instanceof EntityManagerHolder holder
+	/** Return whether the commit discards the pending changes of a bound resource. */
+	static boolean isFlushedManually(@Nullable Object resource) {
+		return resource instanceof EntityManagerHolder holder
 				&& holder.getEntityManager().getDelegate() instanceof Session session
 				&& session.getHibernateFlushMode() == FlushMode.MANUAL;
 	}

@@ -38,8 +38,10 @@ import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
+import org.springframework.transaction.jta.JtaTransactionObject;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.ResourceTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -140,7 +142,21 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 		@Override
 		public void afterBegin(TransactionExecution transaction, @Nullable Throwable beginFailure) {
 			if (beginFailure == null && isSynchronized(transaction)) {
-				GuardedTransaction.begin(this.manager);
+				GuardedTransaction guarded = GuardedTransaction.begin(this.manager);
+				if (transaction instanceof DefaultTransactionStatus status
+						&& status.getTransaction() instanceof JtaTransactionObject) {
+					guarded.flushBeforeCompletion(() -> flushJta(status));
+				}
+			}
+		}
+
+		/** A JTA transaction can only flush all of its sessions together. */
+		private static void flushJta(TransactionStatus status) {
+			if (!status.isRollbackOnly() && !(HIBERNATE && TransactionSynchronizationManager.getResourceMap()
+				.values()
+				.stream()
+				.anyMatch(HibernateSessions::isFlushedManually))) {
+				status.flush();
 			}
 		}
 
@@ -173,8 +189,8 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 		}
 
 		private boolean flushesOnCommit() {
-			return this.sessionFactory != null
-					&& !(HIBERNATE && HibernateSessions.isFlushedManually(this.sessionFactory));
+			return this.sessionFactory != null && !(HIBERNATE && HibernateSessions
+				.isFlushedManually(TransactionSynchronizationManager.getResource(this.sessionFactory)));
 		}
 
 		@Override
