@@ -68,6 +68,9 @@ public final class FencingTable {
 
 	private static final String SELECT = "SELECT token, version FROM redlock_fence WHERE resource_key = ?";
 
+	private static final String LOCK = "INSERT INTO redlock_fence (resource_key, token, version) VALUES (?, 0, 0)"
+			+ " ON DUPLICATE KEY UPDATE version = version";
+
 	private static final RowMapper<Row> ROW = (row, number) -> new Row(row.getLong(1), row.getLong(2));
 
 	private final DataSource dataSource;
@@ -174,9 +177,13 @@ public final class FencingTable {
 	}
 
 	/**
-	 * Return the version of a row in the transaction's snapshot, or 0 if it is absent.
+	 * Lock a row of MySQL or MariaDB, and return its version in the transaction's
+	 * snapshot. An update that changes nothing stays invisible to that snapshot. The row
+	 * is locked first because the query may create the snapshot, which must not predate
+	 * the wait.
 	 */
 	long versionInSnapshot(String key) {
+		this.jdbc.update(LOCK, key);
 		List<Row> rows = this.jdbc.query(SELECT, ROW, key);
 		return rows.isEmpty() ? 0 : rows.get(0).version();
 	}

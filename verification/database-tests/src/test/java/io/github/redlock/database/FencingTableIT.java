@@ -429,6 +429,15 @@ class FencingTableIT {
 		}
 
 		@Test
+		void workersOfOneLockTakeTurns() {
+			this.redlock.run("item", (lock) -> assertThat(callConcurrently(() -> stock().transaction(() -> {
+				lock.fenceTransaction();
+				stock().sell();
+			}), LockLostException.class)).isEqualTo(60));
+			assertThat(sold()).isEqualTo(60);
+		}
+
+		@Test
 		void transactionIsRolledBackIfFencingStatementFails() {
 			this.admin.execute("ALTER TABLE redlock_fence RENAME TO renamed");
 			try {
