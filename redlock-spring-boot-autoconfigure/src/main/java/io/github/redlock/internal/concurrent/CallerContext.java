@@ -18,12 +18,19 @@ public final class CallerContext implements Executor {
 
 	public final String threadName = Thread.currentThread().getName();
 
+	private final long threadId = Thread.currentThread().getId();
+
 	private final @Nullable ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
 
 	private final Executor callbacks;
 
 	public CallerContext(Executor callbacks) {
 		this.callbacks = callbacks;
+	}
+
+	/** Return whether the current thread is the one that requested the lock. */
+	public boolean isCurrentThread() {
+		return Thread.currentThread().getId() == this.threadId;
 	}
 
 	@Override

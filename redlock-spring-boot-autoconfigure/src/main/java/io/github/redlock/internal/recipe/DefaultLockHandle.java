@@ -258,6 +258,11 @@ public final class DefaultLockHandle implements LockHandle, Scopable {
 	}
 
 	@Override
+	public boolean isRequestedByCurrentThread() {
+		return this.state.caller.isCurrentThread();
+	}
+
+	@Override
 	public Cancellable schedule(Duration delay, Runnable task) {
 		return this.client.nodes().time.scheduleForWaiter(Nanos.of(delay), () -> this.state.caller.execute(task));
 	}

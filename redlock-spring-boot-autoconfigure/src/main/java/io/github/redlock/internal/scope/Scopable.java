@@ -38,6 +38,9 @@ public interface Scopable {
 	 */
 	boolean hasExpired();
 
+	/** Return whether the current thread has requested this lock. */
+	boolean isRequestedByCurrentThread();
+
 	/** Run a task on the callback executor after the given delay. */
 	Cancellable schedule(Duration delay, Runnable task);
 

@@ -13,6 +13,7 @@ import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
@@ -182,8 +183,8 @@ public final class FencingTable {
 	 * is locked first because the query may create the snapshot, which must not predate
 	 * the wait.
 	 */
-	long versionInSnapshot(String key) {
-		this.jdbc.update(LOCK, key);
+	long versionInSnapshot(String key, @Nullable Duration timeout) {
+		withTimeout(timeout).update(LOCK, key);
 		List<Row> rows = this.jdbc.query(SELECT, ROW, key);
 		return rows.isEmpty() ? 0 : rows.get(0).version();
 	}
@@ -234,21 +235,34 @@ public final class FencingTable {
 				? cause.getErrorCode() == MARIADB_RECORD_CHANGED : "40001".equals(cause.getSQLState()));
 	}
 
-	/** Lock a row, raise its token to the given one, and return its current state. */
-	Row store(String key, long token) {
+	/**
+	 * Lock a row, raise its token to the given one, and return its current state.
+	 * @param timeout how long to wait for the row, unless the transaction has a timeout
+	 */
+	Row store(String key, long token, @Nullable Duration timeout) {
 		Assert.state(TransactionSynchronizationManager.hasResource(this.dataSource),
 				"The transaction manager does not expose its JDBC connection. Configure a JpaDialect that supports it");
+		JdbcTemplate jdbc = withTimeout(timeout);
 		if (this.dialect == FencingDialect.POSTGRESQL) {
-			return this.jdbc.query(this.dialect.upsert, ROW, key, token, token).get(0);
+			return jdbc.query(this.dialect.upsert, ROW, key, token, token).get(0);
 		}
 		try {
-			this.jdbc.update(this.dialect.upsert, key, token, token);
+			jdbc.update(this.dialect.upsert, key, token, token);
 		}
 		catch (DuplicateKeyException ex) {
 			// The MERGE statement of H2 fails if another transaction inserts the row.
-			this.jdbc.update(this.dialect.upsert, key, token, token);
+			jdbc.update(this.dialect.upsert, key, token, token);
 		}
 		return Objects.requireNonNull(read(this.jdbc, key));
+	}
+
+	private JdbcTemplate withTimeout(@Nullable Duration timeout) {
+		if (timeout == null) {
+			return this.jdbc;
+		}
+		JdbcTemplate jdbc = new JdbcTemplate(this.dataSource);
+		jdbc.setQueryTimeout((int) Math.min(timeout.plusMillis(999).toSeconds(), Integer.MAX_VALUE));
+		return jdbc;
 	}
 
 	/**

@@ -6,16 +6,20 @@
 package io.github.redlock.internal.transaction;
 
 import java.sql.Connection;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockMode;
 import io.github.redlock.internal.event.RedlockObserver.Fencing;
 import io.github.redlock.internal.options.AnnotationSupport;
+import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.scope.HeldLock;
 import io.github.redlock.internal.scope.LockScope;
 import io.github.redlock.internal.scope.Scopable;
@@ -23,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.transaction.TransactionDefinition;
@@ -38,6 +43,9 @@ final class TransactionFence {
 
 	private static final Logger logger = LoggerFactory.getLogger(TransactionFence.class);
 
+	/** The open transaction of each lock's holder, as opposed to those of its workers. */
+	private static final Map<LockHandle, TransactionFence> HOLDERS = new ConcurrentHashMap<>();
+
 	private final @Nullable ManagedDatabase database;
 
 	/** The fence of the suspended transaction, if any. */
@@ -45,6 +53,8 @@ final class TransactionFence {
 
 	private final @Nullable Integer declaredIsolation = TransactionSynchronizationManager
 		.getCurrentTransactionIsolationLevel();
+
+	private final Thread thread = Thread.currentThread();
 
 	/** The locked rows by key. */
 	private final Map<String, LockedRow> rows = new HashMap<>();
@@ -54,6 +64,9 @@ final class TransactionFence {
 
 	/** The rows of this transaction on which inner transactions have relied, by key. */
 	private final Map<String, LockedRow> lentRows = new HashMap<>();
+
+	/** The locks for which this transaction is one of the {@link #HOLDERS}. */
+	private final List<LockHandle> held = new ArrayList<>(1);
 
 	/** The number of rows that were locked when each savepoint was created. */
 	private final Map<Object, Integer> savepoints = new HashMap<>();
@@ -97,6 +110,7 @@ final class TransactionFence {
 			FencingTable table = locks.isEmpty() ? null : this.database.fencingTable();
 			if (table != null) {
 				scopes.forEach(TransactionFence::enableFencingTable);
+				locks.forEach(this::registerHolder);
 				store(this.database, table, locks, late);
 			}
 			return table != null || locks.isEmpty();
@@ -132,6 +146,9 @@ final class TransactionFence {
 		}
 		try {
 			lock.ensureValid();
+			if (((Scopable) lock).isRequestedByCurrentThread()) {
+				registerHolder(lock);
+			}
 			store(this.database, table, List.of(lock), true);
 			lock.ensureValid();
 		}
@@ -139,6 +156,21 @@ final class TransactionFence {
 			this.failure = ex;
 			throw ex;
 		}
+	}
+
+	private void registerHolder(LockHandle lock) {
+		if (HOLDERS.putIfAbsent(lock, this) == null) {
+			this.held.add(lock);
+		}
+	}
+
+	/**
+	 * Return whether the holder's own transaction is open on another thread. That
+	 * transaction may be waiting for this one, which the database cannot know.
+	 */
+	private boolean isWorkerOfOpenTransaction(LockHandle lock) {
+		TransactionFence holder = HOLDERS.get(lock);
+		return holder != null && !holder.thread.equals(this.thread);
 	}
 
 	private void store(ManagedDatabase database, FencingTable table, List<LockHandle> locks, boolean late) {
@@ -164,10 +196,11 @@ final class TransactionFence {
 	private void store(FencingTable table, String key, LockHandle lock, boolean checkSnapshot) {
 		Scopable scopable = (Scopable) lock;
 		long token = lock.fencingToken();
+		Duration timeout = isWorkerOfOpenTransaction(lock) ? lock.ttl() : null;
 		Fencing outcome = Fencing.FAILED;
 		try {
-			long expectedVersion = checkSnapshot ? table.versionInSnapshot(key) + 1 : 0;
-			FencingTable.Row row = table.store(key, token);
+			long expectedVersion = checkSnapshot ? table.versionInSnapshot(key, timeout) + 1 : 0;
+			FencingTable.Row row = table.store(key, token, timeout);
 			this.rows.put(key, new LockedRow(this.rows.size(), row, table.currentConnection()));
 			if (row.token() > token) {
 				outcome = Fencing.STALE_TOKEN;
@@ -187,6 +220,14 @@ final class TransactionFence {
 			if (table.isSerializationFailure(ex)) {
 				outcome = Fencing.STALE_SNAPSHOT;
 				throw staleSnapshot(lock, ex);
+			}
+			if (timeout != null && isWorkerOfOpenTransaction(lock)) {
+				throw new CannotAcquireLockException(
+						"Cannot fence " + lock.resources() + ": the holder's own transaction is still open on another"
+								+ " thread and keeps the row of the fencing table. A worker waits for at most one TTL ("
+								+ LockRules.format(timeout)
+								+ "), because the holder may be waiting for it. Wait for workers outside a transaction",
+						ex);
 			}
 			throw ex;
 		}
@@ -264,7 +305,12 @@ final class TransactionFence {
 	/** Record that the transaction has committed, which has unlocked its rows. */
 	void committed() {
 		this.lentRows.keySet().removeAll(this.rows.keySet());
+		unlockRows();
+	}
+
+	private void unlockRows() {
 		this.rows.clear();
+		this.held.forEach((lock) -> HOLDERS.remove(lock, this));
 	}
 
 	/**
@@ -273,7 +319,7 @@ final class TransactionFence {
 	 * Otherwise, a later holder would not notice that its snapshot is stale.
 	 */
 	void completed() {
-		this.rows.clear();
+		unlockRows();
 		FencingTable table = (this.database != null && !this.lentRows.isEmpty()) ? this.database.fencingTable() : null;
 		if (table != null) {
 			try {

@@ -9,8 +9,10 @@ import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 import javax.sql.DataSource;
@@ -64,6 +66,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 /** Tests the fencing table with a JDBC transaction manager. */
 class FencingTableIT {
@@ -435,6 +438,53 @@ class FencingTableIT {
 				stock().sell();
 			}), LockLostException.class)).isEqualTo(60));
 			assertThat(sold()).isEqualTo(60);
+		}
+
+		private CompletableFuture<Void> asWorker(LockHandle lock, Runnable work) {
+			return inBackground(() -> stock().transaction(() -> {
+				lock.fenceTransaction();
+				work.run();
+			}));
+		}
+
+		@ParameterizedTest
+		@ValueSource(booleans = { false, true })
+		void workerFailsIfTransactionOfHolderWaitsForIt(boolean scoped) {
+			assumeFalse(this.database.url().contains("h2"), "H2 applies only its own lock timeout");
+			Consumer<LockHandle> holder = (lock) -> stock().transaction(() -> {
+				lock.fenceTransaction();
+				assertThat(asWorker(lock, stock()::sell)).failsWithin(TIMEOUT)
+					.withThrowableThat()
+					.withMessageContaining("the holder's own transaction is still open");
+				stock().sell();
+			});
+			LockOptions options = WAIT.toBuilder().ttl(Duration.ofSeconds(2)).autoExtend(true).build();
+			if (scoped) {
+				this.redlock.run("item", options, holder::accept);
+			}
+			else {
+				try (LockHandle lock = this.redlock.acquire("item", options)) {
+					holder.accept(lock);
+				}
+			}
+			assertThat(sold()).isOne();
+		}
+
+		@Test
+		void workerWaitsForAnotherWorkerWithoutLimit() {
+			assumeFalse(this.database.url().contains("h2"), "H2 applies only its own lock timeout");
+			this.redlock.run("item", WAIT.withTtl(Duration.ofSeconds(2)), (lock) -> {
+				stock().transaction(stock()::sell);
+				CompletableFuture<CompletableFuture<Void>> second = new CompletableFuture<>();
+				asWorker(lock, () -> {
+					second.complete(asWorker(lock, stock()::sell));
+					assertThat(second.join()).failsWithin(Duration.ofSeconds(3))
+						.withThrowableOfType(TimeoutException.class);
+					stock().sell();
+				}).join();
+				second.join().join();
+			});
+			assertThat(sold()).isEqualTo(3);
 		}
 
 		@Test
