@@ -17,7 +17,8 @@ public enum LockLossPolicy {
 	 * Let the method finish, roll back transactions that have not yet committed, and
 	 * throw a {@link io.github.redlock.LockLostException} instead of returning the
 	 * result. If the method throws an exception, the {@code LockLostException} is added
-	 * to that exception as a suppressed exception.
+	 * to that exception as a suppressed exception. A method that is itself a transaction
+	 * returns its result if it has committed with all of its locks in the fencing table.
 	 */
 	FAIL,
 

@@ -99,7 +99,7 @@ class TransactionGuideTests {
 
 		};
 		this.accounts.afterNextWrite = () -> TransactionSynchronizationManager.registerSynchronization(loseAfterCommit);
-		assertThatExceptionOfType(LockLostException.class).isThrownBy(this::withdrawWithRetry);
+		withdrawWithRetry();
 		assertThat(this.accounts.getBalance("alice")).isEqualTo(90);
 	}
 

@@ -157,7 +157,7 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 
 	private @Nullable Object run(LockedCall call, CriticalSection section) throws Throwable {
 		try {
-			return section.<@Nullable Object, Throwable>run(() -> finished(call, section, call.proceed()),
+			return section.<@Nullable Object, Throwable>run(() -> finished(call, section, call.proceed(section)),
 					this.transactions);
 		}
 		catch (LockNotAcquiredException ex) {
@@ -167,7 +167,8 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 
 	private static CompletableFuture<@Nullable Object> runAsync(LockedCall call, CriticalSection section) {
 		FutureSection<@Nullable Object> futures = new FutureSection<>(section);
-		Work<CompletionStage<@Nullable Object>, Throwable> work = () -> toStage(call, section, futures, call.proceed());
+		Work<CompletionStage<@Nullable Object>, Throwable> work = () -> toStage(call, section, futures,
+				call.proceed(section));
 		Fallback<CompletionStage<@Nullable Object>> fallback = (error) -> toStage(call, section, futures,
 				call.notAcquired(section, error));
 		return futures.run(work, fallback);

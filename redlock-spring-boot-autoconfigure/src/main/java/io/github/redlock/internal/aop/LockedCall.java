@@ -17,6 +17,8 @@ import io.github.redlock.internal.event.LockObservation;
 import io.github.redlock.internal.options.AnnotationSupport;
 import io.github.redlock.internal.scope.CriticalSection;
 import io.github.redlock.internal.scope.LockClaim;
+import io.github.redlock.internal.scope.LockScope;
+import io.github.redlock.internal.transaction.TransactionGuard;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import org.aopalliance.intercept.MethodInvocation;
@@ -52,6 +54,24 @@ record LockedCall(MethodInvocation invocation, List<DistributedLockAttributes> d
 	 */
 	CriticalSection newSection(ObservationRegistry registry, @Nullable Observation parent) {
 		return new CriticalSection(this.claims, LockObservation.start(registry, this.claims.get(0).options(), parent));
+	}
+
+	/**
+	 * Invoke the method under the locks of a section. If the method is one fenced
+	 * transaction, its commit is valid even if a lock turns out to be lost.
+	 */
+	@Nullable Object proceed(CriticalSection section) throws Throwable {
+		if (!this.claims.stream().allMatch(LockClaim::usesFencingTable)) {
+			return proceed();
+		}
+		List<LockScope> scopes = section.stack().scopes();
+		ProxyMethodInvocation call = (ProxyMethodInvocation) this.invocation;
+		TransactionGuard.observe(call);
+		Object result = proceed();
+		if ((result == null || !ResultKind.isUnfinished(result)) && TransactionGuard.hasCommittedFenced(call, scopes)) {
+			scopes.forEach(LockScope::ignoreLoss);
+		}
+		return result;
 	}
 
 	/** Invoke the method. */

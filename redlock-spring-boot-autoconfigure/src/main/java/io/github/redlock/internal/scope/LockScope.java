@@ -42,6 +42,8 @@ public final class LockScope {
 
 	private volatile boolean running = true;
 
+	private volatile boolean lossIgnored;
+
 	private volatile @Nullable Object tag;
 
 	/** Removes this scope from the thread that owns it. */
@@ -324,11 +326,19 @@ public final class LockScope {
 	}
 
 	/**
+	 * Record that the fencing table has protected all work of this scope, and that this
+	 * work is committed. A loss then no longer fails the call.
+	 */
+	public void ignoreLoss() {
+		this.lossIgnored = true;
+	}
+
+	/**
 	 * Decide which exception the caller of this scope receives.
 	 * @see LockClaim#outcome
 	 */
 	@Nullable Throwable outcome(@Nullable Throwable error, @Nullable RedlockException problem) {
-		Throwable outcome = this.claim.outcome(error, problem);
+		Throwable outcome = this.claim.outcome(error, (this.lossIgnored && error == null) ? null : problem);
 		// The rollback of a nested transaction does not undo an earlier commit.
 		return (outcome instanceof LockLostException loss && loss.isRolledBack()
 				&& this.locks.stream().anyMatch(HeldLock::isCommitted)) ? HeldLock.afterCommit(loss) : outcome;

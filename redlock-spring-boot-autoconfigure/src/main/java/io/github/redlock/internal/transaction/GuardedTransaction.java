@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
+import io.github.redlock.internal.scope.HeldLock;
 import io.github.redlock.internal.scope.LockScope;
 import io.github.redlock.internal.scope.ThreadScopes;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,9 @@ final class GuardedTransaction implements TransactionSynchronization {
 
 	/** The exclusive scopes that this transaction retained first and last. */
 	private final List<LockScope> firstAndLast = new ArrayList<>(2);
+
+	/** The {@linkplain HeldLock#sequence() latest lock} when this transaction began. */
+	private final long sequenceAtBegin = HeldLock.latestSequence();
 
 	private @Nullable Runnable flush;
 
@@ -271,6 +275,13 @@ final class GuardedTransaction implements TransactionSynchronization {
 		}
 	}
 
+	/**
+	 * Return whether this transaction has committed with the tokens of all given scopes.
+	 */
+	boolean hasCommittedFenced(List<LockScope> scopes) {
+		return scopes.stream().allMatch(this.fence::hasCommitted);
+	}
+
 	/** Report a loss that was detected only after the commit. */
 	void throwLateLoss() {
 		throwIfPresent(this.lateLoss);
@@ -358,10 +369,19 @@ final class GuardedTransaction implements TransactionSynchronization {
 			for (LockScope scope : GuardedTransaction.this.locks.drain()) {
 				// Spring ignores exceptions from this callback, so the transaction guard
 				// reports a loss to the caller instead.
-				if (scope.release() instanceof LockLostException loss && scope.claim().guardsCommit()) {
+				if (scope.release() instanceof LockLostException loss && scope.claim().guardsCommit()
+						&& !isCoveredByCommit(scope)) {
 					GuardedTransaction.this.lateLoss = loss;
 				}
 			}
+		}
+
+		/**
+		 * Return whether the lock was held only inside this transaction, and fenced it.
+		 */
+		private boolean isCoveredByCommit(LockScope scope) {
+			return scope.locks().stream().allMatch((lock) -> lock.sequence() > GuardedTransaction.this.sequenceAtBegin)
+					&& GuardedTransaction.this.fence.hasCommitted(scope);
 		}
 
 	}

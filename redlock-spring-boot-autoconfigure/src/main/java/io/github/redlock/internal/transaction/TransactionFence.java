@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -70,6 +71,9 @@ final class TransactionFence {
 
 	/** The number of rows that were locked when each savepoint was created. */
 	private final Map<Object, Integer> savepoints = new HashMap<>();
+
+	/** The keys of the rows that this transaction has committed. */
+	private Set<String> committedKeys = Set.of();
 
 	private @Nullable RuntimeException failure;
 
@@ -291,6 +295,15 @@ final class TransactionFence {
 		return !this.rows.isEmpty() && this.rows.keySet().containsAll(keys(lock));
 	}
 
+	/** Return whether the commit included the token of each lock of the given scope. */
+	boolean hasCommitted(LockScope scope) {
+		return !this.committedKeys.isEmpty() && scope.claim().isFenced()
+				&& scope.locks()
+					.stream()
+					.map(HeldLock::handle)
+					.allMatch((lock) -> lock instanceof Scopable && this.committedKeys.containsAll(keys(lock)));
+	}
+
 	void savepoint(Object savepoint) {
 		if (!this.rows.isEmpty()) {
 			this.savepoints.put(savepoint, this.rows.size());
@@ -304,7 +317,10 @@ final class TransactionFence {
 
 	/** Record that the transaction has committed, which has unlocked its rows. */
 	void committed() {
-		this.lentRows.keySet().removeAll(this.rows.keySet());
+		if (!this.rows.isEmpty()) {
+			this.committedKeys = Set.copyOf(this.rows.keySet());
+			this.lentRows.keySet().removeAll(this.committedKeys);
+		}
 		unlockRows();
 	}
 

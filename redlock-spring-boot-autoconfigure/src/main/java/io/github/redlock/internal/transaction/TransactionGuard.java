@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.Advisor;
 import org.springframework.aop.PointcutAdvisor;
+import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
@@ -65,6 +66,9 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 		.of("org.hibernate.Session", "org.springframework.orm.jpa.EntityManagerHolder")
 		.allMatch((name) -> ClassUtils.isPresent(name, TransactionGuard.class.getClassLoader()));
 
+	/** The attribute of an invocation that receives the transaction of its method. */
+	private static final String TRANSACTION = GuardedTransaction.class.getName();
+
 	private final Warnings warnings;
 
 	private final @Nullable Supplier<FencingTable> fencingTable;
@@ -77,6 +81,21 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 	public TransactionGuard(Warnings warnings, @Nullable Supplier<FencingTable> fencingTable) {
 		this.warnings = warnings;
 		this.fencingTable = fencingTable;
+	}
+
+	/** Ask the advice to record the transaction in which the given call will run. */
+	public static void observe(ProxyMethodInvocation call) {
+		call.setUserAttribute(TRANSACTION, false);
+	}
+
+	/**
+	 * Return whether an {@linkplain #observe observed} call was itself a transaction that
+	 * has committed with the tokens of all given scopes. The transaction of a caller is
+	 * still open when the call returns.
+	 */
+	public static boolean hasCommittedFenced(ProxyMethodInvocation call, List<LockScope> scopes) {
+		return call.getUserAttribute(TRANSACTION) instanceof GuardedTransaction transaction
+				&& transaction.hasCommittedFenced(scopes);
 	}
 
 	@Override
@@ -219,6 +238,9 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 				return invocation.proceed();
 			}
 			GuardedTransaction.throwIfPresent(markRollbackOnlyIfNecessary(transaction));
+			if (invocation instanceof ProxyMethodInvocation call && call.getUserAttribute(TRANSACTION) != null) {
+				call.setUserAttribute(TRANSACTION, transaction);
+			}
 			Object result;
 			try {
 				result = invocation.proceed();

@@ -9,6 +9,7 @@ import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
@@ -228,7 +229,7 @@ class FencingTableIT {
 		void successorWaitsForOpenTransactionOfFormerHolder() {
 			CompletableFuture<Void> successorHasLock = new CompletableFuture<>();
 			CompletableFuture<CompletableFuture<Void>> successor = new CompletableFuture<>();
-			assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> stock().locked(() -> {
+			stock().locked(() -> {
 				long sold = stock().read();
 				this.redis.flushAll();
 				successor.complete(inBackground(() -> this.rival.run("item", (lock) -> {
@@ -238,8 +239,53 @@ class FencingTableIT {
 				successorHasLock.join();
 				assertThat(successor.join()).failsWithin(Duration.ofMillis(300));
 				stock().write(sold + 1);
-			})).matches((ex) -> !ex.isRolledBack());
+			});
 			await().untilAsserted(() -> assertThat(sold()).isEqualTo(2));
+		}
+
+		private void sellAndLoseKeys() {
+			stock().sell();
+			this.redis.flushAll();
+		}
+
+		@Test
+		void fencedCommitSucceedsAlthoughItsLockWasLost() {
+			CompletableFuture<CompletionStage<LockLostException>> loss = new CompletableFuture<>();
+			assertThat(LogCapture.during(() -> stock().locked(() -> {
+				loss.complete(CurrentLock.get().lost());
+				sellAndLoseKeys();
+			}))).singleElement().asString().contains("Lost the lock on [item]");
+			assertThat(loss.join()).succeedsWithin(TIMEOUT);
+			stock().lockedUntil(this::sellAndLoseKeys, CompletableFuture.completedFuture(null)).join();
+			stock().transaction(() -> stock().locked(this::sellAndLoseKeys));
+			assertThat(sold()).isEqualTo(3);
+		}
+
+		@Test
+		void lossFailsCallIfFencedCommitWasNotAllOfItsWork() {
+			Lock lock = this.redlock.getLock("item");
+			List<Runnable> calls = List.of(() -> stock().exempt(this::sellAndLoseKeys),
+					() -> stock().partlyFenced(this::sellAndLoseKeys),
+					() -> stock().lockedWithoutTransaction(() -> stock().transaction(this::sellAndLoseKeys)),
+					() -> stock().lockedWithoutTransaction(() -> stock().locked(this::sellAndLoseKeys)), () -> {
+						lock.lock();
+						stock().transaction(() -> {
+							sellAndLoseKeys();
+							lock.unlock();
+						});
+					});
+			calls.forEach((call) -> assertThatExceptionOfType(LockLostException.class).isThrownBy(call::run)
+				.matches((ex) -> !ex.isRolledBack()));
+			assertThat(sold()).isEqualTo(calls.size());
+		}
+
+		@Test
+		void lossFailsFutureThatOutlastsFencedCommit() {
+			CompletableFuture<Void> work = new CompletableFuture<>();
+			CompletableFuture<Void> call = stock().lockedUntil(this::sellAndLoseKeys, work);
+			await().until(() -> work.getNumberOfDependents() > 0);
+			work.complete(null);
+			assertThat(call).failsWithin(TIMEOUT).withThrowableThat().withCauseInstanceOf(LockLostException.class);
 		}
 
 		@Test

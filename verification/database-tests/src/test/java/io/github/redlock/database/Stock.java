@@ -5,6 +5,8 @@
 
 package io.github.redlock.database;
 
+import java.util.concurrent.CompletableFuture;
+
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.LockLossPolicy;
 
@@ -52,6 +54,25 @@ class Stock {
 	@DistributedLock("item")
 	@Transactional
 	public void locked(Runnable body) {
+		body.run();
+	}
+
+	@DistributedLock("item")
+	@Transactional
+	public CompletableFuture<Void> lockedUntil(Runnable body, CompletableFuture<Void> result) {
+		body.run();
+		return result;
+	}
+
+	@DistributedLock("item")
+	@DistributedLock(key = "report", fenced = false)
+	@Transactional
+	public void partlyFenced(Runnable body) {
+		body.run();
+	}
+
+	@DistributedLock("item")
+	public void lockedWithoutTransaction(Runnable body) {
 		body.run();
 	}
 
