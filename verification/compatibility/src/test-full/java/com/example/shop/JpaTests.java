@@ -53,12 +53,8 @@ class JpaTests {
 	}
 
 	private void test(Redlock redlock, TransactionTemplate transaction, EntityManager entities) {
-		Item detached = entities.find(Item.class, 1L);
 		redlock.run("item", (lock) -> transaction.execute((status) -> entities.find(Item.class, 1L).sold += 5));
 		assertThat(this.jdbc.queryForList("SELECT token FROM redlock_fence")).hasSize(1);
-		detached.sold++;
-		assertThatExceptionOfType(OptimisticLockingFailureException.class)
-			.isThrownBy(() -> redlock.run("item", (lock) -> transaction.execute((status) -> entities.merge(detached))));
 		assertThatExceptionOfType(OptimisticLockingFailureException.class)
 			.isThrownBy(() -> transaction.executeWithoutResult((status) -> {
 				Item managed = entities.find(Item.class, 1L);

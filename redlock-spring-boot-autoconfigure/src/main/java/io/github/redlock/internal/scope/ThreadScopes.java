@@ -299,6 +299,11 @@ public final class ThreadScopes {
 					.toList();
 	}
 
+	/** Return whether work on this thread, or its transaction, holds any lock. */
+	public boolean holdsLock() {
+		return !this.bound.isEmpty() || !this.owned.isEmpty();
+	}
+
 	/** Return whether a transaction keeps a lock whose work on this thread has ended. */
 	public boolean keepsLock() {
 		return all().stream().anyMatch((scope) -> !scope.isRunning());

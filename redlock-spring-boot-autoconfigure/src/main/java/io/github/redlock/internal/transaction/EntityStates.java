@@ -20,19 +20,24 @@ import java.time.temporal.ChronoField;
 import java.time.temporal.Temporal;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntFunction;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.FlushModeType;
 import jakarta.persistence.Tuple;
 import org.hibernate.annotations.DynamicInsert;
+import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.event.spi.EventSource;
+import org.hibernate.metamodel.mapping.AttributeMapping;
 import org.hibernate.metamodel.mapping.EmbeddableMappingType;
 import org.hibernate.metamodel.mapping.SelectableMapping;
 import org.hibernate.persister.entity.EntityPersister;
@@ -44,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.annotation.AnnotationUtils;
 
-/** Copies the state of Hibernate entities and compares it with their rows. */
+/** Compares the loaded state of Hibernate entities with their rows. */
 final class EntityStates {
 
 	/** Stands for an attribute whose value is not known, and which is not compared. */
@@ -58,37 +63,36 @@ final class EntityStates {
 	}
 
 	/**
-	 * Return the immutable basic values of an entity, including those of embeddables.
-	 * Other values can change later, or can refer to the entity and prevent its
-	 * collection. Their getters are not called, because they can trigger lazy loading.
+	 * Return the attributes that Hibernate writes if the given ones have changed. It
+	 * updates each affected table completely, unless the entity has dynamic updates.
 	 */
-	static @Nullable Object[] immutableState(Object entity, EntityPersister persister) {
-		boolean[] lazy = persister.getPropertyLaziness();
-		return immutablePart(persister.getPropertyTypes(), (i) -> lazy[i] ? UNKNOWN : persister.getValue(entity, i));
+	static BitSet writtenWith(BitSet changed, EntityPersister persister) {
+		BitSet written = (BitSet) changed.clone();
+		if (AnnotationUtils.findAnnotation(persister.getMappedClass(), DynamicUpdate.class) == null) {
+			String[] names = persister.getPropertyNames();
+			Set<String> tables = changed.stream()
+				.mapToObj((i) -> table(names[i], persister))
+				.collect(Collectors.toSet());
+			IntStream.range(0, names.length)
+				.filter((i) -> tables.contains(table(names[i], persister)))
+				.forEach(written::set);
+		}
+		return written;
 	}
 
-	private static @Nullable Object[] immutablePart(Type[] types, IntFunction<@Nullable Object> values) {
-		@Nullable Object[] part = new Object[types.length];
-		for (int i = 0; i < types.length; i++) {
-			if (types[i] instanceof ComponentType embeddable) {
-				Object value = values.apply(i);
-				part[i] = (value == null || UNKNOWN.equals(value)) ? value
-						: immutablePart(embeddable.getSubtypes(), (j) -> embeddable.getPropertyValue(value, j));
-			}
-			else {
-				part[i] = (types[i] instanceof BasicType<?> && !types[i].isMutable()) ? values.apply(i) : UNKNOWN;
-			}
-		}
-		return part;
+	private static String table(String attribute, EntityPersister persister) {
+		AttributeMapping mapping = persister.findAttributeMapping(attribute);
+		return (mapping != null && !mapping.isPluralAttributeMapping()) ? mapping.getContainingTableExpression() : "";
 	}
 
 	/**
-	 * Return the name of an updatable attribute in which the row differs from the given
+	 * Return the name of an updatable attribute in which the row differs from the loaded
 	 * state, or {@code null} if there is none.
+	 * @param compared the indexes of the attributes to compare
 	 * @param written whether the state was written to the row instead of read from it
 	 */
-	static @Nullable String findChange(@Nullable Object @Nullable [] state, boolean written, EntityEntry entry,
-			EventSource session) {
+	static @Nullable String findChange(BitSet compared, boolean written, EntityEntry entry, EventSource session) {
+		@Nullable Object[] state = entry.getLoadedState();
 		if (state == null) {
 			return null;
 		}
@@ -97,7 +101,8 @@ final class EntityStates {
 		boolean omitsNulls = AnnotationUtils.findAnnotation(persister.getMappedClass(), DynamicInsert.class) != null;
 		List<Attribute> attributes = new ArrayList<>();
 		for (int i = 0; i < state.length; i++) {
-			if (persister.getPropertyUpdateability()[i] && (!written || persister.getPropertyInsertability()[i])) {
+			if (compared.get(i) && persister.getPropertyUpdateability()[i]
+					&& (!written || persister.getPropertyInsertability()[i])) {
 				flatten(persister.getPropertyNames()[i], persister.getPropertyTypes()[i], state[i], attributes);
 			}
 		}

@@ -24,6 +24,10 @@ public final class Warnings implements Serializable {
 	/** For transactions whose application context, and thus its settings, are unknown. */
 	static final Warnings WITHOUT_CONTEXT = new Warnings(false);
 
+	static final String STALE_ENTITY_FIX = "Load the entity under the lock, or add @Version. If it is already in the"
+			+ " persistence context, call EntityManager.refresh() under the lock, or acquire the lock before the"
+			+ " transaction begins and set spring.jpa.open-in-view=false";
+
 	private static final long serialVersionUID = 1L;
 
 	private static final Logger logger = LoggerFactory.getLogger(Warnings.class);
@@ -54,17 +58,18 @@ public final class Warnings implements Serializable {
 	}
 
 	/** Report the update of an entity that was loaded before the lock was acquired. */
-	void staleEntity(LockScope scope, String entity, boolean detached) {
+	void staleEntity(LockScope scope, String entity) {
 		warn(scope, entity,
 				"{} updates a " + entity + " entity that was loaded before the lock on {} was acquired,"
-						+ " so the call fails whenever the row has changed in between. " + staleEntityFix(detached)
-						+ (detached ? "" : ". Requests that wait for the lock can also exhaust the connection pool"));
+						+ " so the call fails whenever the row has changed in between. " + STALE_ENTITY_FIX
+						+ ". Requests that wait for the lock can also exhaust the connection pool");
 	}
 
-	static String staleEntityFix(boolean detached) {
-		return detached ? "Pass the ID instead of the detached entity, and load the entity under the lock"
-				: "Acquire the lock before the transaction begins and make sure that spring.jpa.open-in-view=false, or"
-						+ " call EntityManager.refresh() under the lock";
+	/** Report the merge of an entity that was not loaded under the lock. */
+	void detachedEntity(LockScope scope, String entity) {
+		warn(scope, "detached " + entity, "{} merges a " + entity
+				+ " entity that was not loaded under the lock on {}, so it"
+				+ " silently overwrites any change since it was read. Pass its ID and load the entity under the lock, or add @Version");
 	}
 
 	/**

@@ -67,7 +67,6 @@ import org.springframework.web.client.RestClient;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /** Tests locks with JPA and Spring Boot's defaults, which include open-in-view. */
 class JpaIT {
@@ -349,16 +348,21 @@ class JpaIT {
 			assertThat(sold()).isOne();
 		}
 
-		/** After one other sale, the merged state equals the row, so it is not dirty. */
-		@ParameterizedTest
-		@ValueSource(ints = { 1, 5 })
-		void rejectsMergeOfDetachedEntityThatChangedBeforeLock(int otherSales) {
-			Item stale = item();
-			this.admin.update("UPDATE item SET sold = ?", otherSales);
-			LogCapture.during(() -> assertConflict(() -> shop().buy(stale)));
-			Item current = item();
-			LogCapture.during(() -> shop().buy(current));
-			assertThat(sold()).isEqualTo(otherSales + 1);
+		@Test
+		void warnsOnceAboutDetachedEntityThatWasNotLoadedUnderLock() {
+			Runnable call = () -> shop().buy(item());
+			assertThat(LogCapture.during(call)).singleElement()
+				.asString()
+				.contains("Shop.buy(Item)", "JpaIT$Item", "load the entity under the lock", "@Version");
+			assertThat(LogCapture.during(call)).isEmpty();
+			assertThat(sold()).isEqualTo(2);
+		}
+
+		@Test
+		void doesNotWarnAboutMergeOfNewOrManagedEntity() {
+			Invoices invoices = this.context.getBean(Invoices.class);
+			assertThat(LogCapture.during(() -> stock().partlyFenced(() -> invoices.save(invoices.save(new Invoice())))))
+				.isEmpty();
 		}
 
 		@Test
@@ -482,39 +486,16 @@ class JpaIT {
 		}
 
 		@Test
-		void detachedEntityCanBeMergedAgainAfterRollbackAndAfterCommit() {
-			Items items = this.context.getBean(Items.class);
-			Item detached = item();
-			detached.sold++;
-			LogCapture.during(() -> {
-				assertThatIllegalStateException().isThrownBy(() -> stock().locked(() -> {
-					items.saveAndFlush(detached);
-					throw new IllegalStateException();
+		void checksEachPartialUpdateUnderLock() {
+			inView((entities) -> {
+				Shipment shipment = new Shipment();
+				stock().transaction(() -> entities.persist(shipment));
+				this.admin.execute("UPDATE shipment SET parcels = 1");
+				assertConflict(() -> stock().locked(() -> {
+					shipment.status = "packed";
+					entities.flush();
+					shipment.parcels++;
 				}));
-				stock().locked(() -> items.save(detached));
-				shop().buy(detached);
-			});
-			assertThat(sold()).isEqualTo(2);
-		}
-
-		@Test
-		void detachedEntityStaysStaleIfItsCopyIsRefreshed() {
-			Item stale = item();
-			inView((entities) -> stock().locked(() -> {
-				Item copy = entities.merge(stale);
-				entities.refresh(copy);
-				copy.sold++;
-			}));
-			LogCapture.during(() -> assertConflict(() -> shop().buy(stale)));
-		}
-
-		@Test
-		void detachedEntityBecomesStaleIfOnlyItsCopyIsChanged() {
-			Item detached = item();
-			Runnable sell = () -> stock().locked(() -> this.context.getBean(Items.class).save(detached).sold++);
-			LogCapture.during(() -> {
-				sell.run();
-				assertConflict(sell);
 			});
 		}
 
@@ -563,7 +544,6 @@ class JpaIT {
 				.properties("redlock.transactions.detect-stale-reads=false", "redlock.fencing.jdbc.enabled=true",
 						"redlock.fencing.jdbc.initialize-schema=always"))) {
 				Item stale = other.getBean(Items.class).findById(1L).orElseThrow();
-				this.admin.execute("UPDATE item SET sold = 5");
 				assertThat(LogCapture.during(() -> other.getBean(Shop.class).buy(stale))).isEmpty();
 				assertThat(sold()).isOne();
 				this.admin.execute("UPDATE redlock_fence SET token = token + 1000000000");
