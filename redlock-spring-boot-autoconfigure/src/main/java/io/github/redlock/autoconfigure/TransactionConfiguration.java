@@ -21,6 +21,8 @@ import io.github.redlock.internal.transaction.StaleEntityDetector;
 import io.github.redlock.internal.transaction.TransactionGuard;
 import io.github.redlock.internal.transaction.Warnings;
 import jakarta.persistence.EntityManagerFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -47,6 +49,8 @@ import org.springframework.util.function.SingletonSupplier;
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 final class TransactionConfiguration {
 
+	private static final Logger logger = LoggerFactory.getLogger(TransactionConfiguration.class);
+
 	private static final String DETECT_STALE_READS = "redlock.transactions.detect-stale-reads";
 
 	private static final String FENCING_TABLE = "redlock.fencing.jdbc.enabled";
@@ -70,6 +74,20 @@ final class TransactionConfiguration {
 		SmartInitializingSingleton distributedLockStaleEntityDetection(ListableBeanFactory beanFactory) {
 			return () -> StaleEntityDetector
 				.register(beanFactory.getBeansOfType(EntityManagerFactory.class, false, true).values());
+		}
+
+		@Bean
+		@Lazy(false)
+		@ConditionalOnBooleanProperty(FENCING_TABLE)
+		SmartInitializingSingleton distributedLockOpenInViewCheck(ListableBeanFactory beanFactory) {
+			return () -> {
+				if (beanFactory.containsBean("openEntityManagerInViewInterceptor")) {
+					logger
+						.warn("The fencing table and spring.jpa.open-in-view are both enabled. A locked method reuses the entities"
+								+ " that its request has already loaded, and the fencing table cannot protect those. Set"
+								+ " spring.jpa.open-in-view=false and load each entity under the lock, or add @Version");
+				}
+			};
 		}
 
 	}

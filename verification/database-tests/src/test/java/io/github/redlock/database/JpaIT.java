@@ -42,12 +42,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -58,6 +61,7 @@ import org.springframework.http.HttpStatus;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.StringUtils;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.ResponseStatus;
@@ -536,6 +540,15 @@ class JpaIT {
 				item.afterUpdate = () -> lose(lock);
 			})).matches(LockLostException::isRolledBack);
 			assertThat(sold()).isZero();
+		}
+
+		@ParameterizedTest
+		@ValueSource(booleans = { false, true })
+		@ExtendWith(OutputCaptureExtension.class)
+		void warnsAtStartupIfFencingTableIsUsedWithOpenInView(boolean openInView, CapturedOutput output) {
+			run(application().properties(FENCED).properties("spring.jpa.open-in-view=" + openInView)).close();
+			assertThat(StringUtils.countOccurrencesOf(output.getAll(), "open-in-view are both enabled"))
+				.isEqualTo(openInView ? 1 : 0);
 		}
 
 		@Test
