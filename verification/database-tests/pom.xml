@@ -10,7 +10,7 @@
 
 	<artifactId>redlock-database-tests</artifactId>
 	<name>Redlock for Spring Boot: database tests</name>
-	<description>Tests locks together with JDBC, JPA, R2DBC and Spring Batch on H2, PostgreSQL and MariaDB. Not published.</description>
+	<description>Tests locks together with JDBC, JPA, JTA, MyBatis, jOOQ, R2DBC and Spring Batch on H2, PostgreSQL and MariaDB. Not published.</description>
 
 	<dependencies>
 		<dependency>
@@ -46,6 +46,35 @@
 		<dependency>
 			<groupId>org.springframework.batch</groupId>
 			<artifactId>spring-batch-core</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.hibernate.orm</groupId>
+			<artifactId>hibernate-jcache</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>com.github.ben-manes.caffeine</groupId>
+			<artifactId>jcache</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.mybatis</groupId>
+			<artifactId>mybatis</artifactId>
+			<version>3.5.19</version>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.mybatis</groupId>
+			<artifactId>mybatis-spring</artifactId>
+			<version>4.1.0</version>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.jooq</groupId>
+			<artifactId>jooq</artifactId>
+			<!-- Later versions need Java 21. -->
+			<version>3.19.40</version>
 			<scope>test</scope>
 		</dependency>
 		<dependency>

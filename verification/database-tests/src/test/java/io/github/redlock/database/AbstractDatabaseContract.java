@@ -116,6 +116,15 @@ abstract class AbstractDatabaseContract {
 		await().untilAsserted(() -> assertThat(this.redlock.status().held()).isEmpty());
 	}
 
+	/** Create a second client, as another instance of the application has. */
+	Redlock newRival() {
+		return Redlock.builder()
+			.node("redis://127.0.0.1:" + this.redis.server(0).port())
+			.commandTimeout(Duration.ofSeconds(5))
+			.defaultOptions(WAIT)
+			.build();
+	}
+
 	long sold() {
 		return this.admin.queryForObject("SELECT sold FROM item WHERE id = 1", Long.class);
 	}

@@ -105,11 +105,8 @@ class FencingTableIT {
 		@BeforeEach
 		void startRival() {
 			this.admin.execute("DELETE FROM redlock_fence");
-			this.rival = Redlock.builder()
-				.node("redis://127.0.0.1:" + this.redis.server(0).port())
-				.commandTimeout(Duration.ofSeconds(5))
-				.defaultOptions(WAIT)
-				.build();
+			this.rival = newRival();
+
 		}
 
 		@AfterEach

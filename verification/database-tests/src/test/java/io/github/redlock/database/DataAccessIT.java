@@ -1,0 +1,278 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.database;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
+import io.github.redlock.Redlock;
+import io.github.redlock.database.JpaIT.Item;
+import io.github.redlock.support.DatabaseServer;
+import io.github.redlock.support.LogCapture;
+import jakarta.persistence.Entity;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.Id;
+import jakarta.persistence.Table;
+import org.apache.ibatis.annotations.Select;
+import org.apache.ibatis.annotations.Update;
+import org.hibernate.annotations.Cache;
+import org.hibernate.annotations.CacheConcurrencyStrategy;
+import org.jooq.DSLContext;
+import org.jooq.impl.DSL;
+import org.jooq.tools.jdbc.JDBCUtils;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.mybatis.spring.SqlSessionFactoryBean;
+import org.mybatis.spring.SqlSessionTemplate;
+
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.junit.jupiter.api.Named.named;
+
+/**
+ * Tests what the fencing table does and does not protect with JDBC, JPA, MyBatis and
+ * jOOQ.
+ */
+class DataAccessIT {
+
+	@EnableAutoConfiguration
+	@Import(Stock.class)
+	static class Application {
+
+		@Bean
+		ItemMapper itemMapper(DataSource dataSource) throws Exception {
+			SqlSessionFactoryBean factory = new SqlSessionFactoryBean();
+			factory.setDataSource(dataSource);
+			SqlSessionTemplate sessions = new SqlSessionTemplate(factory.getObject());
+			sessions.getConfiguration().addMapper(ItemMapper.class);
+			return sessions.getMapper(ItemMapper.class);
+		}
+
+	}
+
+	interface ItemMapper {
+
+		@Select("SELECT sold FROM item")
+		long read();
+
+		@Update("UPDATE item SET sold = #{sold}")
+		void write(long sold);
+
+	}
+
+	@Entity(name = "cached_item")
+	@Table(name = "item")
+	@Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+	static class CachedItem {
+
+		@Id
+		long id;
+
+		long sold;
+
+	}
+
+	/** Reads and writes the number of sales with one library. */
+	record Sales(LongSupplier reader, LongConsumer writer) {
+
+		void sell() {
+			sell(() -> {
+			});
+		}
+
+		void sell(Runnable betweenReadAndWrite) {
+			long sold = this.reader.getAsLong();
+			betweenReadAndWrite.run();
+			this.writer.accept(sold + 1);
+		}
+
+	}
+
+	abstract static class Contract extends AbstractDatabaseContract {
+
+		/** Another instance, which does not queue behind this one's holders. */
+		private Redlock rival;
+
+		@Override
+		SpringApplicationBuilder application() {
+			return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
+				.properties(FENCED)
+				.properties(WITHOUT_R2DBC, "spring.jpa.hibernate.ddl-auto=none");
+		}
+
+		@BeforeEach
+		void startRival() {
+			this.rival = newRival();
+		}
+
+		@AfterEach
+		void stopRival() {
+			this.rival.close();
+		}
+
+		private Stock stock() {
+			return this.context.getBean(Stock.class);
+		}
+
+		private EntityManager entities() {
+			return this.context.getBean(EntityManager.class);
+		}
+
+		private Sales myBatis() {
+			ItemMapper mapper = this.context.getBean(ItemMapper.class);
+			return new Sales(mapper::read, mapper::write);
+		}
+
+		Stream<Named<Sales>> libraries() {
+			DSLContext jooq = DSL.using(new TransactionAwareDataSourceProxy(this.context.getBean(DataSource.class)),
+					JDBCUtils.dialect(this.database.url()));
+			return Stream.of(named("JDBC", new Sales(stock()::read, stock()::write)),
+					named("JPA",
+							new Sales(() -> entities().find(Item.class, 1L).sold,
+									(sold) -> entities().find(Item.class, 1L).sold = sold)),
+					named("MyBatis", myBatis()),
+					named("jOOQ", new Sales(() -> jooq.fetchSingle("SELECT sold FROM item").get(0, Long.class),
+							(sold) -> jooq.execute("UPDATE item SET sold = ?", sold))));
+		}
+
+		private void sellAsSuccessor(Sales sales) {
+			this.redis.flushAll();
+			inBackground(() -> this.rival.run("item", (lock) -> stock().transaction(sales::sell))).join();
+		}
+
+		@ParameterizedTest
+		@MethodSource("libraries")
+		void formerHolderCannotCommitAfterItsSuccessor(Sales sales) {
+			LogCapture.during(() -> assertThatExceptionOfType(LockLostException.class)
+				.isThrownBy(() -> stock().lockedWithoutTransaction(() -> {
+					sellAsSuccessor(sales);
+					stock().transaction(sales::sell);
+				}))
+				.matches(LockLostException::isRolledBack));
+			assertThat(sold()).isOne();
+		}
+
+		@ParameterizedTest
+		@MethodSource("libraries")
+		void eachSuccessfulCallIsRecordedOnceWhileRedisKeepsLosingItsKeys(Sales sales) {
+			AtomicInteger calls = new AtomicInteger();
+			AtomicInteger successes = new AtomicInteger();
+			LogCapture.during(() -> callConcurrently(() -> {
+				if (calls.incrementAndGet() % 2 == 0) {
+					stock().locked(() -> sales.sell(this.redis::flushAll));
+					successes.incrementAndGet();
+				}
+				else {
+					this.rival.run("item", (lock) -> {
+						stock().transaction(sales::sell);
+						successes.incrementAndGet();
+					});
+				}
+			}, LockLostException.class));
+			assertThat(sold()).isPositive().isEqualTo(successes.get());
+		}
+
+		@Test
+		void sessionCacheOfEarlierReadIsReported() {
+			TransactionTemplate transaction = new TransactionTemplate(
+					this.context.getBean(PlatformTransactionManager.class));
+			transaction.setIsolationLevel(TransactionDefinition.ISOLATION_READ_COMMITTED);
+			Sales sales = myBatis();
+			assertThat(LogCapture.during(() -> transaction.executeWithoutResult((status) -> {
+				sales.reader.getAsLong();
+				sellAsSuccessor(sales);
+				stock().locked(sales::sell);
+			}))).singleElement().asString().contains("inside a running transaction", "MyBatis");
+			assertThat(sold()).isOne();
+		}
+
+		@Test
+		void releaseOfHandleBeforeCommitIsReported() {
+			assertThat(LogCapture.during(() -> stock().transaction(() -> this.redlock.acquire("item").close())))
+				.singleElement()
+				.asString()
+				.contains("released inside a read-write transaction");
+		}
+
+		@ParameterizedTest
+		@MethodSource("libraries")
+		void readInEarlierTransactionIsNotProtected(Sales sales) {
+			long sold = sales.reader.getAsLong();
+			sellAsSuccessor(sales);
+			stock().locked(() -> sales.writer.accept(sold + 1));
+			assertThat(sold()).isOne();
+		}
+
+		@Test
+		void writeOutsideFencedTransactionIsNotProtected() {
+			Sales sales = myBatis();
+			Runnable sell = () -> sales.sell(() -> sellAsSuccessor(sales));
+			LogCapture.during(() -> {
+				assertThatExceptionOfType(LockLostException.class)
+					.isThrownBy(() -> stock().lockedWithoutTransaction(sell));
+				LockHandle lock = this.redlock.acquire("item");
+				stock().transaction(sell);
+				assertThat(lock.release()).isFalse();
+			});
+			assertThat(sold()).as("two of four sales").isEqualTo(2);
+		}
+
+		@Test
+		void localSecondLevelCacheIsNotProtected() {
+			Runnable sell = () -> stock().locked(() -> entities().find(CachedItem.class, 1L).sold++);
+			sell.run();
+			sellAsSuccessor(myBatis());
+			sell.run();
+			assertThat(sold()).as("two of three sales").isEqualTo(2);
+		}
+
+	}
+
+	@Nested
+	@Tag("long")
+	class PostgreSql extends Contract {
+
+		@Override
+		DatabaseServer startDatabase() {
+			return DatabaseServer.postgresql();
+		}
+
+	}
+
+	@Nested
+	@Tag("long")
+	class MariaDb extends Contract {
+
+		@Override
+		DatabaseServer startDatabase() {
+			return DatabaseServer.mariadb();
+		}
+
+	}
+
+}
