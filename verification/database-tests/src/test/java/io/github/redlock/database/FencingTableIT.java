@@ -50,6 +50,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -238,6 +239,20 @@ class FencingTableIT {
 				stock().write(sold + 1);
 			});
 			await().untilAsserted(() -> assertThat(sold()).isEqualTo(2));
+		}
+
+		@Test
+		void databaseTimeoutEndsOpenTransactionOfPausedHolder() {
+			assumeFalse(this.database.url().contains("h2"), "H2 does not end idle transactions");
+			LogCapture.during(() -> assertThatRuntimeException().isThrownBy(() -> stock().locked(() -> {
+				this.context.getBean(JdbcTemplate.class)
+					.execute(this.database.url().contains("postgresql")
+							? "SET idle_in_transaction_session_timeout = '1s'" : "SET idle_transaction_timeout = 1");
+				this.redis.flushAll();
+				assertThat(inBackground(this::sellAsRival)).succeedsWithin(TIMEOUT);
+				stock().write(100);
+			})));
+			assertThat(sold()).isOne();
 		}
 
 		private void sellAndLoseKeys() {
