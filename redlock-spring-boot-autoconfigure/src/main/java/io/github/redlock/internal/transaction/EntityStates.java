@@ -68,7 +68,7 @@ final class EntityStates {
 	 */
 	static BitSet writtenWith(BitSet changed, EntityPersister persister) {
 		BitSet written = (BitSet) changed.clone();
-		if (AnnotationUtils.findAnnotation(persister.getMappedClass(), DynamicUpdate.class) == null) {
+		if (persister.getMappedClass().getDeclaredAnnotation(DynamicUpdate.class) == null) {
 			String[] names = persister.getPropertyNames();
 			Set<String> tables = changed.stream()
 				.mapToObj((i) -> table(names[i], persister))

@@ -194,7 +194,15 @@ public final class FencingTable {
 	 * Without auto-commit, a query outside a transaction starts one that nothing ends.
 	 */
 	boolean inheritsSnapshots() {
-		return !this.autoCommit;
+		return !this.autoCommit && hidesStaleSnapshots();
+	}
+
+	/**
+	 * Return whether the database can end a transaction and then accept further
+	 * statements, as MySQL does after a deadlock or a {@code TRUNCATE} statement.
+	 */
+	boolean endsTransactionsImplicitly() {
+		return this.dialect == FencingDialect.MYSQL;
 	}
 
 	/** End the snapshot of a transaction that has just begun. */

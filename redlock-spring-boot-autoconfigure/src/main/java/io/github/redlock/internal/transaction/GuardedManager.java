@@ -18,8 +18,11 @@ record GuardedManager(String description, @Nullable ManagedDatabase database, Wa
 
 	/**
 	 * A manager that does not report its transactions to the {@link TransactionGuard}.
+	 * Code that joins a completed transaction is not reported either.
 	 */
 	static final GuardedManager UNKNOWN = new GuardedManager(
-			"a transaction manager that is not a bean or accepts no listeners", null, Warnings.WITHOUT_CONTEXT);
+			"an unknown transaction manager (one that is not a bean, or whose transaction has already completed;"
+					+ " use REQUIRES_NEW in an after-commit listener)",
+			null, Warnings.WITHOUT_CONTEXT);
 
 }

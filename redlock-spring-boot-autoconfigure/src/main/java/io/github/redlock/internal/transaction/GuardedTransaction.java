@@ -102,8 +102,22 @@ final class GuardedTransaction implements TransactionSynchronization {
 		for (int i = running.size() - 1; i >= 0; i--) {
 			transaction.retain(running.get(i));
 		}
-		transaction.store(running, false);
+		transaction.store(running, transaction.joinsOuterConnection());
 		return transaction;
+	}
+
+	/**
+	 * Return whether this transaction uses the connection of an outer one, and tell the
+	 * fence of that one. A JDBC transaction manager does so inside a JPA transaction.
+	 */
+	private boolean joinsOuterConnection() {
+		for (GuardedTransaction each = this.outer; each != null; each = each.outer) {
+			if (this.connection != null && this.connection.equals(each.connection)) {
+				each.fence.mayEndEarly();
+				return true;
+			}
+		}
+		return false;
 	}
 
 	/** Return the guard of the current transaction, even if it is already completing. */
@@ -261,7 +275,7 @@ final class GuardedTransaction implements TransactionSynchronization {
 	/** Make the last check, directly before the commit is sent. */
 	void checkBeforeCommit() {
 		throwIfPresent(this.flushFailure);
-		this.fence.verifyOuterRows();
+		this.fence.verifyRows();
 		throwIfPresent(findObstacle());
 		markCommitted();
 	}

@@ -75,6 +75,8 @@ final class TransactionFence {
 	/** The keys of the rows that this transaction has committed. */
 	private Set<String> committedKeys = Set.of();
 
+	private boolean mayEndEarly;
+
 	private @Nullable RuntimeException failure;
 
 	private @Nullable String location;
@@ -187,14 +189,16 @@ final class TransactionFence {
 				}
 			}
 		}
-		boolean hasSnapshot = (late ? !missing.isEmpty() : table.inheritsSnapshots()) && table.hidesStaleSnapshots()
-				&& database.isolation(this.declaredIsolation) == TransactionDefinition.ISOLATION_REPEATABLE_READ;
-		if (hasSnapshot && !late) {
+		if (!late && table.inheritsSnapshots()) {
 			// Checking the snapshot instead would create one, which would hide the
 			// commits of inner transactions and of the holders of later locks.
 			table.endSnapshot();
 		}
-		missing.forEach((key, lock) -> store(table, key, lock, hasSnapshot && late));
+		// An inherited transaction ignores the isolation level that is declared later.
+		boolean checkSnapshot = late && !missing.isEmpty() && table.hidesStaleSnapshots() && (table.inheritsSnapshots()
+				|| database.isolation(this.declaredIsolation) == TransactionDefinition.ISOLATION_REPEATABLE_READ);
+		missing.forEach((key, lock) -> store(table, key, lock, checkSnapshot));
+		this.mayEndEarly |= table.endsTransactionsImplicitly();
 	}
 
 	private void store(FencingTable table, String key, LockHandle lock, boolean checkSnapshot) {
@@ -279,16 +283,29 @@ final class TransactionFence {
 	}
 
 	/**
-	 * Fail if a suspended transaction no longer locks a row on which this one relies. The
-	 * database can end that transaction, for example because it is idle.
+	 * Record that something else can end this transaction, which unlocks its rows.
 	 */
-	void verifyOuterRows() {
-		this.outerRows.forEach((key, row) -> {
-			if (!row.state.equals(FencingTable.read(row.connection, key))) {
-				throw new OptimisticLockingFailureException("The database has ended the suspended transaction that"
-						+ " fences this one. Retry both transactions");
-			}
-		});
+	void mayEndEarly() {
+		this.mayEndEarly = true;
+	}
+
+	/**
+	 * Fail if a row on which this transaction relies was unlocked and has changed. The
+	 * database can end a suspended transaction, for example because it is idle.
+	 */
+	void verifyRows() {
+		this.outerRows.forEach(TransactionFence::verify);
+		if (this.mayEndEarly) {
+			this.rows.forEach(TransactionFence::verify);
+		}
+	}
+
+	private static void verify(String key, LockedRow row) {
+		if (!row.state.equals(FencingTable.read(row.connection, key))) {
+			throw new OptimisticLockingFailureException(
+					"The transaction that had stored the fencing token has ended too"
+							+ " early, for example after a deadlock, a timeout or an implicit commit. The remaining work was rolled back");
+		}
 	}
 
 	boolean hasStored(LockHandle lock) {

@@ -88,11 +88,13 @@ public final class Warnings implements Serializable {
 
 	/**
 	 * Report a read-write transaction that cannot store the tokens of the given scopes.
-	 * This is logged once per manager, even if the other warnings are disabled.
+	 * This is logged once per manager, or once per lock name if the manager is unknown,
+	 * even if the other warnings are disabled.
 	 */
 	void unfenced(List<LockScope> scopes, String manager) {
 		for (LockScope scope : scopes) {
-			if (scope.claim().usesFencingTable() && this.logged.add("unfenced " + manager)) {
+			if (scope.claim().usesFencingTable() && this.logged
+				.add("unfenced " + manager + (equals(WITHOUT_CONTEXT) ? scope.claim().options().name() : ""))) {
 				logger
 					.warn("A transaction of {} runs under the lock on {} but is not fenced, because it has no access to"
 							+ " the fencing table. A paused holder can overwrite its updates. Check CurrentLock.get().fencingToken()"

@@ -43,8 +43,11 @@ import org.mybatis.spring.SqlSessionTemplate;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
@@ -52,6 +55,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.junit.jupiter.api.Named.named;
 
 /**
@@ -71,6 +75,12 @@ class DataAccessIT {
 			SqlSessionTemplate sessions = new SqlSessionTemplate(factory.getObject());
 			sessions.getConfiguration().addMapper(ItemMapper.class);
 			return sessions.getMapper(ItemMapper.class);
+		}
+
+		/** Hides the bean type, which would disable the auto-configured JPA manager. */
+		@Bean(defaultCandidate = false)
+		Object jdbcTransactions(DataSource dataSource) {
+			return new DataSourceTransactionManager(dataSource);
 		}
 
 	}
@@ -195,6 +205,42 @@ class DataAccessIT {
 				}
 			}, LockLostException.class));
 			assertThat(sold()).isPositive().isEqualTo(successes.get());
+		}
+
+		/**
+		 * Inside a JPA transaction, such a template ends the transaction of its
+		 * connection.
+		 */
+		private TransactionTemplate jdbcTransaction(ConfigurableApplicationContext context) {
+			return new TransactionTemplate(context.getBean("jdbcTransactions", PlatformTransactionManager.class));
+		}
+
+		@Test
+		void transactionIsRolledBackIfCommitOfOtherManagerHasLetSuccessorIn() {
+			Runnable inner = () -> jdbcTransaction(this.context).executeWithoutResult((status) -> stock().read());
+			stock().locked(inner);
+			LogCapture.during(() -> assertThatExceptionOfType(OptimisticLockingFailureException.class)
+				.isThrownBy(() -> stock().locked(() -> {
+					inner.run();
+					sellAsSuccessor(myBatis());
+					stock().write(100);
+				})));
+			assertThat(sold()).isOne();
+		}
+
+		@Test
+		void transactionOfOtherManagerDoesNotCommitWorkOnSharedConnection() {
+			try (ConfigurableApplicationContext other = run(
+					application().properties("spring.datasource.hikari.auto-commit=false"))) {
+				Stock stock = other.getBean(Stock.class);
+				assertThatIllegalStateException().isThrownBy(() -> stock.locked(() -> {
+					stock.sell();
+					jdbcTransaction(other).executeWithoutResult((status) -> {
+						throw new IllegalStateException();
+					});
+				}));
+			}
+			assertThat(sold()).isZero();
 		}
 
 		@Test

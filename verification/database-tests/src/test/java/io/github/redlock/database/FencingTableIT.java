@@ -50,6 +50,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.dao.DataAccessException;
+import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DataSourceUtils;
@@ -59,6 +60,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -69,6 +71,7 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Tests the fencing table with a JDBC transaction manager. */
 class FencingTableIT {
@@ -351,8 +354,9 @@ class FencingTableIT {
 			assertThat(sold()).isEqualTo(3);
 		}
 
-		@Test
-		void transactionUnderLockDoesNotUseSnapshotOfEarlierQuery() {
+		@ParameterizedTest
+		@ValueSource(ints = { TransactionDefinition.ISOLATION_DEFAULT, TransactionDefinition.ISOLATION_READ_COMMITTED })
+		void transactionUnderLockDoesNotUseSnapshotOfEarlierQuery(int isolation) {
 			// Open-in-view keeps one connection for the controller and the service.
 			SingleConnectionDataSource connection = new SingleConnectionDataSource(this.database.url(),
 					DatabaseServer.USER, "", true);
@@ -363,7 +367,9 @@ class FencingTableIT {
 				Stock stock = other.getBean(Stock.class);
 				stock.read();
 				sellAsRival();
-				stock.locked(stock::sell);
+				TransactionTemplate transaction = other.getBean(TransactionTemplate.class);
+				transaction.setIsolationLevel(isolation);
+				stock.lockedWithoutTransaction(() -> transaction.executeWithoutResult((status) -> stock.sell()));
 			}
 			assertThat(sold()).isEqualTo(2);
 		}
@@ -412,6 +418,41 @@ class FencingTableIT {
 					})));
 			assertThat(sold()).isOne();
 			assertThat(this.admin.queryForObject("SELECT version FROM redlock_fence", Long.class)).isEqualTo(2);
+		}
+
+		@Test
+		void transactionIsRolledBackIfImplicitCommitHasLetSuccessorIn() {
+			assumeTrue(this.database.url().contains("mariadb"), "Only MariaDB commits implicitly");
+			Runnable truncate = () -> this.context.getBean(JdbcTemplate.class).execute("TRUNCATE TABLE audit");
+			stock().locked(truncate);
+			LogCapture.during(() -> assertThatExceptionOfType(OptimisticLockingFailureException.class)
+				.isThrownBy(() -> stock().locked(() -> {
+					truncate.run();
+					this.redis.flushAll();
+					inBackground(this::sellAsRival).join();
+					stock().write(100);
+				})));
+			assertThat(sold()).isOne();
+		}
+
+		@Test
+		void warnsAboutLockedMethodThatJoinsCompletedTransaction() {
+			String name = getClass().getSimpleName();
+			TransactionSynchronization listener = new TransactionSynchronization() {
+
+				@Override
+				public void afterCompletion(int status) {
+					Contract.this.redlock.run("item", LockOptions.builder().name(name).build(),
+							(lock) -> stock().transaction(stock()::sell));
+				}
+
+			};
+
+			assertThat(LogCapture.during(() -> stock()
+				.transaction(() -> TransactionSynchronizationManager.registerSynchronization(listener))))
+				.singleElement()
+				.asString()
+				.contains("not fenced", "REQUIRES_NEW");
 		}
 
 		@Test

@@ -30,6 +30,7 @@ import jakarta.persistence.FetchType;
 import jakarta.persistence.Id;
 import jakarta.persistence.JoinColumn;
 import jakarta.persistence.ManyToOne;
+import jakarta.persistence.MappedSuperclass;
 import jakarta.persistence.OneToMany;
 import jakarta.persistence.OrderBy;
 import jakarta.persistence.PostLoad;
@@ -84,11 +85,18 @@ class StaleEntityIT {
 
 	}
 
-	@Entity(name = "account")
-	static class Account {
+	/** Hibernate ignores an inherited {@code @DynamicUpdate}. */
+	@MappedSuperclass
+	@DynamicUpdate
+	static class Identified {
 
 		@Id
 		long id;
+
+	}
+
+	@Entity(name = "account")
+	static class Account extends Identified {
 
 		String name;
 
