@@ -147,7 +147,8 @@ final class TransactionConfiguration {
 				throw new RedlockConfigurationException(
 						"The data source of the fencing table connects lazily and may route its connections. A fenced"
 								+ " transaction connects as soon as it begins, so a tenant that is chosen inside the transaction would be ignored.",
-						"Set redlock.fencing.jdbc.routed-before-transaction=true if there is only one route, if the route depends only on the"
+						"Set redlock.fencing.jdbc.routed-before-transaction=true if there is only one route (a logging"
+								+ " or tracing wrapper does not route), if the route depends only on the"
 								+ " read-only flag, or if it is chosen before each fenced transaction begins.");
 			}
 		}

@@ -93,7 +93,8 @@ final class EntityStates {
 	 */
 	static @Nullable String findChange(BitSet compared, boolean written, EntityEntry entry, EventSource session) {
 		@Nullable Object[] state = entry.getLoadedState();
-		if (state == null) {
+		// Hibernate cannot read the snapshot of a row with an @Any reference.
+		if (state == null || Arrays.stream(entry.getPersister().getPropertyTypes()).anyMatch(Type::isAnyType)) {
 			return null;
 		}
 		EntityPersister persister = entry.getPersister();

@@ -243,6 +243,11 @@ public final class FencingTable {
 				? cause.getErrorCode() == MARIADB_RECORD_CHANGED : "40001".equals(cause.getSQLState()));
 	}
 
+	/** Return whether PostgreSQL has refused a statement because of an earlier error. */
+	static boolean isAborted(DataAccessException error) {
+		return error.getCause() instanceof SQLException cause && "25P02".equals(cause.getSQLState());
+	}
+
 	/**
 	 * Lock a row, raise its token to the given one, and return its current state.
 	 * @param timeout how long to wait for the row, unless the transaction has a timeout
@@ -274,22 +279,37 @@ public final class FencingTable {
 	}
 
 	/**
-	 * Store a token in a separate transaction, on the connection of one that has ended.
+	 * Store a token in a separate transaction.
+	 * @param connection the connection of the transaction that has ended
+	 * @param location the {@link #location} of that connection
 	 */
-	void storeAfterRollback(Connection connection, String key, long token) {
+	void storeAfterRollback(Connection connection, String location, String key, long token) throws SQLException {
+		if (!connection.isClosed()) {
+			storeAndCommit(connection, key, token);
+			return;
+		}
+		// Hibernate can be configured to release the connection immediately.
+		try (Connection other = this.dataSource.getConnection()) {
+			if (!location.equals(location(other))) {
+				throw new SQLException("The data source no longer leads to the same table");
+			}
+			storeAndCommit(other, key, token);
+		}
+	}
+
+	private void storeAndCommit(Connection connection, String key, long token) throws SQLException {
+		boolean manual = !connection.getAutoCommit();
+		if (manual) {
+			// Never commit the work of a transaction whose rollback has failed.
+			connection.rollback();
+		}
 		on(connection).execute(this.dialect.upsert, (PreparedStatement upsert) -> {
-			boolean manual = !connection.getAutoCommit();
-			if (manual) {
-				// Never commit the work of a transaction whose rollback has failed.
-				connection.rollback();
-			}
 			new ArgumentPreparedStatementSetter(new Object[] { key, token, token }).setValues(upsert);
-			upsert.execute();
-			if (manual) {
-				connection.commit();
-			}
-			return key;
+			return upsert.execute();
 		});
+		if (manual) {
+			connection.commit();
+		}
 	}
 
 	/**

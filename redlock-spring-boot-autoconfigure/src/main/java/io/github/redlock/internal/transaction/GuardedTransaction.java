@@ -48,6 +48,9 @@ final class GuardedTransaction implements TransactionSynchronization {
 	private final boolean exempt = Objects.toString(TransactionSynchronizationManager.getCurrentTransactionName())
 		.startsWith(JOB_REPOSITORY);
 
+	/** Whether a commit callback has used a lock, which alone needs no fence. */
+	private final boolean afterCommit = this.outer != null && this.outer.completing && !this.outer.suspended;
+
 	private final TransactionLocks locks = new TransactionLocks();
 
 	private final TransactionSynchronization release = new ReleaseOnCompletion();
@@ -199,8 +202,21 @@ final class GuardedTransaction implements TransactionSynchronization {
 	}
 
 	private void store(List<LockScope> scopes, boolean late) {
-		if (!this.fence.store(scopes, late) && !this.readOnly && !this.exempt) {
+		if (!this.fence.store(scopes, late) && !this.afterCommit) {
+			warnUnfenced(scopes);
+		}
+	}
+
+	private void warnUnfenced(List<LockScope> scopes) {
+		if (!this.readOnly && !this.exempt) {
 			this.manager.warnings().unfenced(scopes, this.manager.description());
+		}
+	}
+
+	/** Record that a transactional method runs in this transaction. */
+	void methodStarted() {
+		if (this.afterCommit) {
+			warnUnfenced(runningScopes());
 		}
 	}
 

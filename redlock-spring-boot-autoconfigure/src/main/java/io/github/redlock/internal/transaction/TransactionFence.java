@@ -6,6 +6,7 @@
 package io.github.redlock.internal.transaction;
 
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -204,7 +205,10 @@ final class TransactionFence {
 	private void store(FencingTable table, String key, LockHandle lock, boolean checkSnapshot) {
 		Scopable scopable = (Scopable) lock;
 		long token = lock.fencingToken();
-		Duration timeout = isWorkerOfOpenTransaction(lock) ? lock.ttl() : null;
+		// A savepoint that Spring does not know can keep the row of an aborted
+		// transaction.
+		boolean bounded = isWorkerOfOpenTransaction(lock) || (this.outer != null && this.outer.rows.containsKey(key));
+		Duration timeout = bounded ? lock.ttl() : null;
 		Fencing outcome = Fencing.FAILED;
 		try {
 			long expectedVersion = checkSnapshot ? table.versionInSnapshot(key, timeout) + 1 : 0;
@@ -232,7 +236,7 @@ final class TransactionFence {
 			if (timeout != null && isWorkerOfOpenTransaction(lock)) {
 				throw new CannotAcquireLockException(
 						"Cannot fence " + lock.resources() + ": the holder's own transaction is still open on another"
-								+ " thread and keeps the row of the fencing table. A worker waits for at most one TTL ("
+								+ " thread and needs the row of the fencing table. A worker waits for at most one TTL ("
 								+ LockRules.format(timeout)
 								+ "), because the holder may be waiting for it. Wait for workers outside a transaction",
 						ex);
@@ -265,8 +269,7 @@ final class TransactionFence {
 	private boolean relyOnOuterRow(FencingTable table, String key) {
 		for (TransactionFence each = this.outer; each != null; each = each.outer) {
 			LockedRow row = each.rows.get(key);
-			if (row != null
-					&& each.location(table, row.connection).equals(location(table, table.currentConnection()))) {
+			if (row != null && each.keepsRowIn(table, row, location(table))) {
 				this.outerRows.put(key, row);
 				each.lentRows.put(key, row);
 				return true;
@@ -275,11 +278,26 @@ final class TransactionFence {
 		return false;
 	}
 
-	private String location(FencingTable table, Connection connection) {
+	private String location(FencingTable table) {
 		if (this.location == null) {
-			this.location = table.location(connection);
+			this.location = table.location(table.currentConnection());
 		}
 		return this.location;
+	}
+
+	/** Return whether this suspended transaction still locks a row in the given table. */
+	private boolean keepsRowIn(FencingTable table, LockedRow row, String location) {
+		try {
+			this.location = table.location(row.connection);
+			return this.location.equals(location);
+		}
+		catch (DataAccessException ex) {
+			// After an error, PostgreSQL unlocks the rows since the last savepoint.
+			if (this.savepoints.isEmpty() && FencingTable.isAborted(ex)) {
+				return false;
+			}
+			throw ex;
+		}
 	}
 
 	/**
@@ -356,9 +374,12 @@ final class TransactionFence {
 		FencingTable table = (this.database != null && !this.lentRows.isEmpty()) ? this.database.fencingTable() : null;
 		if (table != null) {
 			try {
-				this.lentRows.forEach((key, row) -> table.storeAfterRollback(row.connection, key, row.state.token()));
+				for (Map.Entry<String, LockedRow> lent : this.lentRows.entrySet()) {
+					table.storeAfterRollback(lent.getValue().connection, String.valueOf(this.location), lent.getKey(),
+							lent.getValue().state.token());
+				}
 			}
-			catch (DataAccessException ex) {
+			catch (DataAccessException | SQLException ex) {
 				logger.warn(
 						"Failed to record an inner transaction in the fencing table. A transaction that has read its data before acquiring the lock may overwrite that update: {}",
 						ex.toString());

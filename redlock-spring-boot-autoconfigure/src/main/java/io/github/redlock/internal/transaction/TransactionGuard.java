@@ -238,6 +238,7 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 				return invocation.proceed();
 			}
 			GuardedTransaction.throwIfPresent(markRollbackOnlyIfNecessary(transaction));
+			transaction.methodStarted();
 			if (invocation instanceof ProxyMethodInvocation call && call.getUserAttribute(TRANSACTION) != null) {
 				call.setUserAttribute(TRANSACTION, transaction);
 			}

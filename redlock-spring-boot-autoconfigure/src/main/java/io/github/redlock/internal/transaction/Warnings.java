@@ -69,7 +69,7 @@ public final class Warnings implements Serializable {
 	void detachedEntity(LockScope scope, String entity) {
 		warn(scope, "detached " + entity, "{} merges a " + entity
 				+ " entity that was not loaded under the lock on {}, so it"
-				+ " silently overwrites any change since it was read. Pass its ID and load the entity under the lock, or add @Version");
+				+ " may overwrite any change since it was read. Pass its ID and load the entity under the lock, or add @Version");
 	}
 
 	/**

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.mybatis.spring.SqlSessionFactoryBean;
 import org.mybatis.spring.SqlSessionTemplate;
 
@@ -241,6 +242,21 @@ class DataAccessIT {
 				}));
 			}
 			assertThat(sold()).isZero();
+		}
+
+		@ParameterizedTest
+		@ValueSource(strings = { "HOLD", "RELEASE_AFTER_TRANSACTION" })
+		void innerCommitIsRecordedAfterRollbackOfJpaTransaction(String handling) {
+			this.admin.execute("DELETE FROM redlock_fence");
+			try (ConfigurableApplicationContext other = run(application().properties(
+					"spring.jpa.properties.hibernate.connection.handling_mode=DELAYED_ACQUISITION_AND_" + handling))) {
+				Stock stock = other.getBean(Stock.class);
+				assertThatIllegalStateException().isThrownBy(() -> stock.locked(() -> {
+					stock.audit("attempted");
+					throw new IllegalStateException();
+				}));
+			}
+			assertThat(this.admin.queryForList("SELECT * FROM redlock_fence")).hasSize(1);
 		}
 
 		@Test

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 import javax.sql.DataSource;
@@ -50,6 +51,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.dao.DataAccessException;
+import org.springframework.dao.DuplicateKeyException;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -453,6 +455,37 @@ class FencingTableIT {
 				.singleElement()
 				.asString()
 				.contains("not fenced", "REQUIRES_NEW");
+		}
+
+		@Test
+		void innerTransactionCanRecordErrorOfSuspendedTransaction() {
+			assertThatExceptionOfType(DuplicateKeyException.class).isThrownBy(() -> stock().locked(() -> {
+				try {
+					this.context.getBean(JdbcTemplate.class).update("INSERT INTO item VALUES (1, 0)");
+				}
+				finally {
+					stock().audit("failed");
+				}
+			}));
+			assertThat(audit()).containsExactly("failed");
+		}
+
+		@Test
+		void commitCallbackCanUseLockWithoutWarning() {
+			LockOptions options = LockOptions.builder().name("callback of " + getClass().getSimpleName()).build();
+			Function<Runnable, List<String>> afterCommit = (work) -> LogCapture.during(() -> stock().transaction(
+					() -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+
+						@Override
+						public void afterCommit() {
+							Contract.this.redlock.run("item", options, (lock) -> work.run());
+						}
+
+					})));
+			assertThat(afterCommit.apply(stock()::read)).isEmpty();
+			assertThat(afterCommit.apply(() -> stock().transaction(stock()::sell))).singleElement()
+				.asString()
+				.contains("REQUIRES_NEW");
 		}
 
 		@Test

@@ -41,6 +41,9 @@ import jakarta.persistence.Version;
 import org.hibernate.Hibernate;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
+import org.hibernate.annotations.Any;
+import org.hibernate.annotations.AnyDiscriminatorValue;
+import org.hibernate.annotations.AnyKeyJavaClass;
 import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.annotations.Immutable;
 import org.hibernate.stat.Statistics;
@@ -241,6 +244,23 @@ class StaleEntityIT {
 		public String convertToEntityAttribute(String column) {
 			return column;
 		}
+
+	}
+
+	@Entity(name = "remark")
+	static class Remark {
+
+		@Id
+		long id;
+
+		long likes;
+
+		@Any
+		@AnyKeyJavaClass(Long.class)
+		@AnyDiscriminatorValue(discriminator = "account", entity = Account.class)
+		@Column(name = "kind")
+		@JoinColumn(name = "subject_id")
+		Object subject;
 
 	}
 
@@ -558,6 +578,18 @@ class StaleEntityIT {
 				otherAdds10();
 				code.accept(account);
 			})::run);
+		}
+
+		@Test
+		void skipsEntityWithAnyReference() {
+			this.admin.batchUpdate(
+					"CREATE TABLE remark (id BIGINT PRIMARY KEY, likes BIGINT, kind VARCHAR(9), subject_id BIGINT)",
+					"INSERT INTO remark VALUES (1, 0, 'account', 1)");
+			LogCapture.during(inRequest(() -> {
+				Remark remark = entities().find(Remark.class, 1L);
+				lock(() -> remark.likes++);
+			}));
+			assertThat(this.admin.queryForObject("SELECT likes FROM remark", Long.class)).isOne();
 		}
 
 		@Test
