@@ -5,12 +5,12 @@
 
 package io.github.redlock.autoconfigure;
 
-import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
+import redis.clients.jedis.DefaultJedisClientConfig;
 
 /**
  * Customizes the Jedis client of a node after the properties have been applied. The
- * customizer is called on an I/O thread each time a connection is opened. Implementations
- * must be thread-safe.
+ * customizer is called on an I/O thread each time a connection is opened, including
+ * connections to Sentinels. Implementations must be thread-safe.
  *
  * @since 1.0.0
  */
@@ -24,6 +24,6 @@ public interface RedlockJedisClientCustomizer {
 	 * @param node the name of the node
 	 * @param builder the builder to customize
 	 */
-	void customize(String set, String node, JedisClientConfiguration.JedisClientConfigurationBuilder builder);
+	void customize(String set, String node, DefaultJedisClientConfig.Builder builder);
 
 }

@@ -25,7 +25,7 @@ final class RedlockRuntimeHints implements RuntimeHintsRegistrar {
 		// The Jedis connection class is looked up by name.
 		hints.reflection().registerTypeIfPresent(classLoader, NodeDriver.JEDIS, (hint) -> {
 		});
-		// The Jedis settings for one server of a Sentinel or cluster node are a proxy.
+		// The settings for one server of an application's Jedis factory are a proxy.
 		TypeReference settings = TypeReference
 			.of("org.springframework.data.redis.connection.jedis.JedisClientConfiguration");
 		hints.proxies().registerJdkProxy(settings);

@@ -17,31 +17,54 @@ import io.github.redlock.internal.connection.JedisDriver;
 import io.github.redlock.internal.connection.NodeConnection;
 import io.github.redlock.internal.redis.NodeSettings;
 import io.github.redlock.internal.redis.RedisLockNodes;
+import io.github.redlock.internal.redis.driver.ConnectionSource;
 import io.github.redlock.support.TlsServers;
 
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslStoreBundle;
 import org.springframework.context.ApplicationContext;
-import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 
 /**
- * Creates Jedis connection factories for local servers, as the auto-configuration does.
+ * Creates Jedis connection sources for local servers, as the auto-configuration does.
  */
 public final class TestConnections {
 
 	private TestConnections() {
 	}
 
-	public static Supplier<RedisConnectionFactory> to(int port) {
+	public static Supplier<ConnectionSource> to(int port) {
 		return to(port, null, null, 0, null);
 	}
 
-	public static Supplier<RedisConnectionFactory> to(int port, String username, String password, int database,
+	public static Supplier<ConnectionSource> to(int port, String username, String password, int database,
 			SslBundle ssl) {
 		NodeConnection node = NodeTopology.of(new Node("test", "127.0.0.1", port, username, password, database, ssl));
 		Duration timeout = Duration.ofSeconds((ssl != null) ? 3 : 1);
 		return () -> new JedisDriver((name, builder) -> {
 		}).create(node, timeout);
+	}
+
+	/** Create a started factory whose connections expose their sockets. */
+	public static JedisConnectionFactory factory(RedisStandaloneConfiguration server, JedisClientConfiguration client) {
+		JedisConnectionFactory factory = new JedisConnectionFactory(server, client) {
+
+			/** Override the getter, because Spring Data Redis 3.5 has no such setter. */
+			@Override
+			public boolean isUseUnifiedJedis() {
+				return false;
+			}
+
+		};
+		factory.afterPropertiesSet();
+		return factory;
+	}
+
+	public static JedisConnectionFactory factory(int port) {
+		return factory(new RedisStandaloneConfiguration("127.0.0.1", port),
+				JedisClientConfiguration.defaultConfiguration());
 	}
 
 	public static SslBundle trustBundle(KeyStore server) throws Exception {

@@ -84,7 +84,7 @@ class BuilderIT {
 
 	@Test
 	void connectionFactoryStaysOpenAfterClose() throws Exception {
-		RedisConnectionFactory factory = TestConnections.to(SERVERS.server(2).port()).get();
+		RedisConnectionFactory factory = TestConnections.factory(SERVERS.server(2).port());
 		try {
 			Redlock redlock = Redlock.builder()
 				.node(url(0))
@@ -110,7 +110,7 @@ class BuilderIT {
 	@Test
 	void rejectsTwoNodesThatAreSameServer() throws Exception {
 		assertRejected(() -> Redlock.builder().node(url(0)).node(url(1)).node(url(0) + "/1").build(), "twice");
-		RedisConnectionFactory factory = TestConnections.to(SERVERS.server(0).port()).get();
+		RedisConnectionFactory factory = TestConnections.factory(SERVERS.server(0).port());
 		try {
 			assertRejected(() -> Redlock.builder().node("a", factory).node("a", factory).build(), "name a twice");
 			assertRejected(() -> Redlock.builder().node(url(0)).node(url(1)).node("alias", factory).build(),

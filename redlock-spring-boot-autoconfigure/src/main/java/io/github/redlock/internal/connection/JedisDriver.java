@@ -8,52 +8,29 @@ package io.github.redlock.internal.connection;
 import java.time.Duration;
 import java.util.function.BiConsumer;
 
-import javax.net.ssl.SSLParameters;
-
-import io.github.redlock.internal.redis.driver.JedisDriverConnection;
-
-import org.springframework.boot.ssl.SslBundle;
-import org.springframework.data.redis.connection.RedisConnectionFactory;
-import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
-import org.springframework.data.redis.connection.jedis.JedisClientConfiguration.JedisClientConfigurationBuilder;
+import io.github.redlock.internal.redis.driver.ConnectionSource;
+import io.github.redlock.internal.redis.driver.JedisSource;
+import redis.clients.jedis.DefaultJedisClientConfig;
 
 /**
- * Creates Jedis connection factories. This class is loaded only if Jedis is in use.
+ * Creates the sources of Jedis connections. This class is loaded only if Jedis is in use.
  */
 public final class JedisDriver implements NodeDriver {
 
-	private final BiConsumer<String, JedisClientConfigurationBuilder> customizer;
+	private final BiConsumer<String, DefaultJedisClientConfig.Builder> customizer;
 
 	/**
 	 * Create a driver.
 	 * @param customizer receives the name of a node and the builder of its client
 	 */
-	public JedisDriver(BiConsumer<String, JedisClientConfigurationBuilder> customizer) {
+	public JedisDriver(BiConsumer<String, DefaultJedisClientConfig.Builder> customizer) {
 		this.customizer = customizer;
 	}
 
 	@Override
-	public RedisConnectionFactory create(NodeConnection node, Duration connectTimeout) {
-		// A connection uses the connect timeout as its read timeout during the handshake,
-		// and switches to the shorter read timeout afterward.
-		JedisClientConfigurationBuilder builder = JedisClientConfiguration.builder()
-			.clientName("redlock")
-			.connectTimeout(connectTimeout)
-			.readTimeout(connectTimeout);
-		if (node.sslBundle() != null) {
-			applySsl(node.sslBundle(), builder);
-		}
-		this.customizer.accept(node.name(), builder);
-		return JedisDriverConnection.createFactory(node.servers(), builder.build());
-	}
-
-	private static void applySsl(SslBundle bundle, JedisClientConfigurationBuilder builder) {
-		SSLParameters parameters = new SSLParameters(bundle.getOptions().getCiphers(),
-				bundle.getOptions().getEnabledProtocols());
-		// Enable host name verification explicitly, because some Jedis versions do not
-		// enable it by default.
-		parameters.setEndpointIdentificationAlgorithm("HTTPS");
-		builder.useSsl().sslSocketFactory(bundle.createSslContext().getSocketFactory()).sslParameters(parameters);
+	public ConnectionSource create(NodeConnection node, Duration connectTimeout) {
+		return new JedisSource(node.servers(), node.sslBundle(), connectTimeout,
+				(builder) -> this.customizer.accept(node.name(), builder));
 	}
 
 }

@@ -11,6 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 import io.github.redlock.internal.redis.NodeSettings;
+import io.github.redlock.internal.redis.driver.ConnectionSource;
+import io.github.redlock.internal.redis.driver.FactorySource;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.ClientOptions.DisconnectedBehavior;
 import io.lettuce.core.SocketOptions;
@@ -20,7 +22,6 @@ import io.lettuce.core.resource.ClientResources;
 import io.lettuce.core.resource.Transports;
 
 import org.springframework.boot.ssl.SslBundle;
-import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration.LettuceClientConfigurationBuilder;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
@@ -54,7 +55,7 @@ public final class LettuceDriver implements NodeDriver {
 	}
 
 	@Override
-	public RedisConnectionFactory create(NodeConnection node, Duration connectTimeout) {
+	public ConnectionSource create(NodeConnection node, Duration connectTimeout) {
 		LettuceClientConfigurationBuilder builder = LettuceClientConfiguration.builder()
 			.clientName("redlock")
 			.clientResources(this.resources)
@@ -73,7 +74,7 @@ public final class LettuceDriver implements NodeDriver {
 		if (node.topology() == NodeSettings.Topology.DIRECT) {
 			factory.afterPropertiesSet();
 		}
-		return factory;
+		return FactorySource.dedicated(factory);
 	}
 
 	private static ClientOptions options(NodeConnection node, Duration connectTimeout) {

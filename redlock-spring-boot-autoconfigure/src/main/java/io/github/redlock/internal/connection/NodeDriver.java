@@ -9,23 +9,23 @@ import java.time.Duration;
 import java.util.Objects;
 
 import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.internal.redis.driver.ConnectionSource;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.util.ClassUtils;
 
-/** Creates connection factories with one Redis client library. Thread-safe. */
+/** Creates connection sources with one Redis client library. Thread-safe. */
 public interface NodeDriver {
 
 	/** The name of a class whose presence indicates that Jedis is on the classpath. */
 	String JEDIS = "redis.clients.jedis.Connection";
 
 	/**
-	 * Create a connection factory without contacting the servers.
+	 * Create a source without contacting the servers.
 	 */
-	RedisConnectionFactory create(NodeConnection node, Duration connectTimeout);
+	ConnectionSource create(NodeConnection node, Duration connectTimeout);
 
-	/** Release the resources that the factories share. */
+	/** Release the resources that the sources share. */
 	default void close() {
 	}
 

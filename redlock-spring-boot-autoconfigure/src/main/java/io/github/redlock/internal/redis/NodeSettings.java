@@ -5,11 +5,8 @@
 
 package io.github.redlock.internal.redis;
 
-import io.github.redlock.internal.redis.driver.ClusterConnector;
-import io.github.redlock.internal.redis.driver.SentinelConnector;
+import io.github.redlock.internal.redis.driver.ConnectionSource;
 import org.jspecify.annotations.Nullable;
-
-import org.springframework.data.redis.connection.RedisConnectionFactory;
 
 /**
  * The settings of one node that do not change while it is in use.
@@ -26,14 +23,13 @@ public record NodeSettings(String name, String address, Topology topology, @Null
 	/** How the library finds the servers of a node. */
 	public enum Topology {
 
-		/** The connection factory leads to the server. */
+		/** The configured address leads to the server. */
 		DIRECT,
 
 		SENTINEL, CLUSTER;
 
-		static Topology of(RedisConnectionFactory factory) {
-			return ClusterConnector.supports(factory) ? CLUSTER
-					: SentinelConnector.supports(factory) ? SENTINEL : DIRECT;
+		static Topology of(ConnectionSource source) {
+			return (source.cluster() != null) ? CLUSTER : (source.sentinels() != null) ? SENTINEL : DIRECT;
 		}
 
 	}

@@ -14,6 +14,8 @@ import java.util.function.Supplier;
 import io.github.redlock.internal.concurrent.DaemonThreads;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.options.LockRules;
+import io.github.redlock.internal.redis.driver.ConnectionSource;
+import io.github.redlock.internal.redis.driver.FactorySource;
 import io.github.redlock.internal.redis.driver.NodeConnector;
 import io.github.redlock.internal.redis.script.LockKeys;
 import org.jspecify.annotations.Nullable;
@@ -80,21 +82,20 @@ public final class RedisLockNodes implements AutoCloseable {
 	 * @param waitForReplicas see {@link NodeSettings#waitForReplicas()}
 	 */
 	public void add(String name, RedisConnectionFactory connectionFactory, @Nullable Integer waitForReplicas) {
-		add(new NodeConnector(name, () -> connectionFactory, false, this.connectTimeout, this.readTimeout),
-				new NodeSettings(name, name, NodeSettings.Topology.of(connectionFactory), waitForReplicas), this.check);
+		ConnectionSource source = FactorySource.shared(connectionFactory);
+		add(new NodeConnector(name, () -> source, this.connectTimeout, this.readTimeout),
+				new NodeSettings(name, name, NodeSettings.Topology.of(source), waitForReplicas), this.check);
 	}
 
 	/**
-	 * Add a node that creates a new connection factory for each connection and destroys
-	 * the factory when the connection is closed. Addresses, credentials and certificates
-	 * can therefore change while locks are in use.
-	 * @param connectionFactories creates a factory, which must be started unless it is
-	 * for Sentinel or a Redis Cluster. The supplier must be thread-safe and may block. If
-	 * it throws an exception, the connection attempt fails
+	 * Add a node that asks for a new source for each connection. Addresses, credentials
+	 * and certificates can therefore change while locks are in use.
+	 * @param sources a thread-safe supplier, which may block. If it throws an exception,
+	 * the connection attempt fails
 	 */
-	public void add(NodeSettings settings, Supplier<? extends RedisConnectionFactory> connectionFactories) {
-		add(new NodeConnector(settings.name(), connectionFactories, true, this.connectTimeout, this.readTimeout),
-				settings, this.standaloneCheck);
+	public void add(NodeSettings settings, Supplier<ConnectionSource> sources) {
+		add(new NodeConnector(settings.name(), sources, this.connectTimeout, this.readTimeout), settings,
+				this.standaloneCheck);
 	}
 
 	private void add(NodeConnector connector, NodeSettings settings, ServerCheck check) {

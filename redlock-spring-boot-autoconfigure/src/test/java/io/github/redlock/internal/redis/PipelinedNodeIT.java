@@ -12,11 +12,11 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
+import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
-import io.github.redlock.internal.redis.driver.JedisDriverConnection;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.RedisServer;
 import io.github.redlock.support.TcpProxy;
@@ -177,7 +177,7 @@ class PipelinedNodeIT {
 				.usePooling()
 				.build();
 			if (this == JEDIS_SOCKET) {
-				return JedisDriverConnection.createFactory(server, client);
+				return TestConnections.factory(server, client);
 			}
 			JedisConnectionFactory factory = new JedisConnectionFactory(server, client);
 			factory.afterPropertiesSet();

@@ -25,6 +25,7 @@ import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.node.VoteCallback;
 import io.github.redlock.internal.redis.driver.DriverConnection;
+import io.github.redlock.internal.redis.driver.SpringDataConnection;
 import io.github.redlock.internal.redis.driver.Wait;
 import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockKeys;
@@ -262,7 +263,7 @@ class ServerDispatcherTests {
 	}
 
 	private DriverConnection open() {
-		return new DriverConnection(mock(RedisConnection.class, Mockito.RETURNS_MOCKS),
+		return new SpringDataConnection(mock(RedisConnection.class, Mockito.RETURNS_MOCKS),
 				this.closedConnections::incrementAndGet) {
 
 			@Override

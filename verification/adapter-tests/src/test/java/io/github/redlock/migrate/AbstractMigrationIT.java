@@ -23,8 +23,6 @@ import io.github.redlock.support.RedisServers;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
-import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
-import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -57,12 +55,7 @@ abstract class AbstractMigrationIT {
 		Duration ttl = Duration.ofSeconds(3);
 		RedisLockNodes nodes = TestConnections.nodes("redlock:");
 		for (int port : ports) {
-			nodes.add(TestConnections.named("node-" + port), () -> {
-				JedisConnectionFactory factory = new JedisConnectionFactory(
-						new RedisStandaloneConfiguration("localhost", port));
-				factory.afterPropertiesSet();
-				return factory;
-			});
+			nodes.add(TestConnections.named("node-" + port), TestConnections.to(port));
 		}
 		DefaultRedlock redlock = new RedlockAssembler().nodes(nodes.nodes()).defaultTtl(ttl).build();
 		redlock.acquire("warm-up").close();

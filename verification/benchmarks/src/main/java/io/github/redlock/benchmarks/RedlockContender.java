@@ -17,6 +17,7 @@ import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.redis.NodeSettings;
 import io.github.redlock.internal.redis.RedisLockNodes;
+import io.github.redlock.internal.redis.driver.FactorySource;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
@@ -76,7 +77,7 @@ final class RedlockContender implements Contender {
 						new RedisStandaloneConfiguration(Nodes.HOST, port), client);
 				factory.setUseUnifiedJedis(false);
 				factory.afterPropertiesSet();
-				return factory;
+				return FactorySource.dedicated(factory);
 			});
 		}
 		return nodes;
@@ -88,7 +89,7 @@ final class RedlockContender implements Contender {
 				ports.stream().map((port) -> Nodes.HOST + ":" + port).toList());
 		RedisLockNodes nodes = noNodes();
 		nodes.add(new NodeSettings("cluster", "cluster", NodeSettings.Topology.CLUSTER, null),
-				() -> lettuce ? new LettuceConnectionFactory(servers) : new JedisConnectionFactory(servers));
+				() -> FactorySource.dedicated(lettuce ? new LettuceConnectionFactory(servers) : new JedisConnectionFactory(servers)));
 		return nodes;
 	}
 

@@ -19,8 +19,6 @@ import java.util.stream.Stream;
 import io.github.redlock.internal.redis.script.QueryCall;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.data.redis.connection.RedisConnectionFactory;
-
 /**
  * Reads the topology of a Redis Cluster, and connects to its servers. The servers of the
  * latest topology are asked before the configured seeds, which may have left the cluster.
@@ -40,11 +38,6 @@ public final class ClusterConnector {
 
 	public ClusterConnector(NodeConnector connector) {
 		this.connector = connector;
-	}
-
-	/** Return whether a factory is a Jedis or Lettuce factory for a Redis Cluster. */
-	public static boolean supports(RedisConnectionFactory factory) {
-		return NodeConnector.clusterOf(factory) != null;
 	}
 
 	public String node() {
@@ -68,12 +61,12 @@ public final class ClusterConnector {
 		});
 	}
 
-	private Stream<Address> candidates(RedisConnectionFactory settings) {
+	private Stream<Address> candidates(ConnectionSource settings) {
 		return Stream.concat(shuffled(this.members.keySet()), seeds(settings));
 	}
 
-	private static Stream<Address> seeds(RedisConnectionFactory settings) {
-		return Objects.requireNonNull(NodeConnector.clusterOf(settings)).getClusterNodes().stream().map(Address::of);
+	private static Stream<Address> seeds(ConnectionSource settings) {
+		return Objects.requireNonNull(settings.cluster()).getClusterNodes().stream().map(Address::of);
 	}
 
 	/** Vary the order, so that a server with an outdated view is not asked every time. */
@@ -138,7 +131,7 @@ public final class ClusterConnector {
 				(address) -> open(settings, address, Purpose.SUBSCRIPTION)));
 	}
 
-	private DriverConnection open(RedisConnectionFactory settings, Address address, Purpose purpose) {
+	private DriverConnection open(ConnectionSource settings, Address address, Purpose purpose) {
 		Stream<String> names = Stream.concat(Stream.of(this.members.getOrDefault(address, "")),
 				seeds(settings).map(Address::host));
 		return this.connector.openServer(settings, address, names, purpose);

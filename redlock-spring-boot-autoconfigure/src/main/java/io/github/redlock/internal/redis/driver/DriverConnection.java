@@ -5,44 +5,35 @@
 
 package io.github.redlock.internal.redis.driver;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.function.Supplier;
 
 import io.github.redlock.internal.concurrent.BackgroundLogger;
 import io.github.redlock.internal.redis.script.Invocation;
-import io.github.redlock.internal.redis.script.LockKeys;
-import io.github.redlock.internal.redis.script.NodeErrors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-import org.springframework.dao.DataAccessException;
 import org.springframework.data.redis.connection.MessageListener;
-import org.springframework.data.redis.connection.RedisClusterConnection;
-import org.springframework.data.redis.connection.RedisConnection;
 import org.springframework.data.redis.connection.SubscriptionListener;
 
 /**
- * A connection to one server. This class works with any Spring Data Redis driver;
- * subclasses add pipelining. Each connection is used either for scripts or for a
+ * A connection to one server. Each connection is used either for scripts or for a
  * subscription. A connection that has failed is discarded.
  */
-public class DriverConnection implements AutoCloseable {
+public abstract class DriverConnection implements AutoCloseable {
 
 	private static final Logger logger = BackgroundLogger.of(DriverConnection.class);
 
-	final RedisConnection connection;
+	private final Runnable disconnect;
 
 	private final Runnable onClose;
 
 	/** Watches for a failover if Sentinel has supplied the address of this connection. */
 	volatile @Nullable FailoverWatcher watcher;
 
-	public DriverConnection(RedisConnection connection, Runnable onClose) {
-		this.connection = connection;
+	DriverConnection(Runnable disconnect, Runnable onClose) {
+		this.disconnect = disconnect;
 		this.onClose = onClose;
 	}
 
@@ -52,27 +43,7 @@ public class DriverConnection implements AutoCloseable {
 	 * @return a function that waits for one reply per command, with each error reply
 	 * represented by an exception. These functions must be called in order
 	 */
-	public Supplier<List<?>> send(List<Invocation> batch, @Nullable Wait wait) {
-		List<@Nullable Object> replies = new ArrayList<>();
-		Object reply = null;
-		for (Invocation invocation : batch) {
-			reply = NodeErrors.endsConnection(reply) ? reply : execute(invocation);
-			replies.add(reply);
-		}
-		if (wait != null) {
-			replies.add(new UnsupportedOperationException("The driver may send WAIT on another connection"));
-		}
-		return () -> replies;
-	}
-
-	private @Nullable Object execute(Invocation invocation) {
-		try {
-			return invocation.execute(this.connection.scriptingCommands());
-		}
-		catch (DataAccessException ex) {
-			return ex;
-		}
-	}
+	public abstract Supplier<List<?>> send(List<Invocation> batch, @Nullable Wait wait);
 
 	/**
 	 * Return whether {@link #send} may be called while another thread waits for the
@@ -86,26 +57,13 @@ public class DriverConnection implements AutoCloseable {
 	 * Run the {@code INFO} command and return the lines of its output, or return the
 	 * exception if the command fails.
 	 */
-	public Object info() {
-		try {
-			return Objects.requireNonNullElseGet(this.connection.serverCommands().info(), Properties::new)
-				.entrySet()
-				.stream()
-				.map((field) -> field.getKey() + ":" + field.getValue())
-				.toList();
-		}
-		catch (DataAccessException ex) {
-			return ex;
-		}
-	}
+	public abstract Object info();
 
 	/** Run a command whose reply consists of nested lists, and wait for the reply. */
-	@Nullable Object query(String command, String... arguments) {
-		return this.connection.execute(command, LockKeys.bytes(List.of(arguments)));
-	}
+	abstract @Nullable Object query(String command, String... arguments);
 
-	public final boolean isCluster() {
-		return this.connection instanceof RedisClusterConnection;
+	public boolean isCluster() {
+		return false;
 	}
 
 	/**
@@ -137,23 +95,19 @@ public class DriverConnection implements AutoCloseable {
 	 * Subscribe to a channel. The listener is notified when the server confirms the
 	 * subscription.
 	 */
-	public void listen(String channel, Listener listener) {
-		this.connection.subscribe(listener, LockKeys.bytes(channel));
-	}
+	public abstract void listen(String channel, Listener listener);
 
 	/**
 	 * Subscribe to the same channel again. The server then sends another confirmation to
 	 * the listener.
 	 */
-	public void resubscribe(String channel) {
-		Objects.requireNonNull(this.connection.getSubscription()).subscribe(LockKeys.bytes(channel));
-	}
+	public abstract void resubscribe(String channel);
 
 	@Override
 	public void close() {
 		Optional.ofNullable(this.watcher).ifPresent(FailoverWatcher::stop);
 		try {
-			this.connection.close();
+			this.disconnect.run();
 		}
 		catch (RuntimeException ex) {
 			logger.debug("Failed to close a Redis connection", ex);

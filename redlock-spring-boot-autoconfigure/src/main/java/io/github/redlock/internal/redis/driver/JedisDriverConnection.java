@@ -5,8 +5,6 @@
 
 package io.github.redlock.internal.redis.driver;
 
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +13,10 @@ import java.util.function.Supplier;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.redlock.internal.concurrent.BackgroundLogger;
+import io.github.redlock.internal.concurrent.DaemonThreads;
 import io.github.redlock.internal.redis.script.Invocation;
+import io.github.redlock.internal.redis.script.LockKeys;
+import io.github.redlock.internal.redis.script.QueryCall;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import redis.clients.jedis.CommandArguments;
@@ -24,15 +25,9 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
 import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.exceptions.JedisDataException;
+import redis.clients.jedis.exceptions.JedisException;
 
-import org.springframework.data.redis.connection.RedisClusterConfiguration;
-import org.springframework.data.redis.connection.RedisConfiguration;
-import org.springframework.data.redis.connection.RedisConnection;
-import org.springframework.data.redis.connection.RedisConnectionFactory;
-import org.springframework.data.redis.connection.RedisSentinelConfiguration;
-import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
-import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
-import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
+import org.springframework.data.redis.RedisConnectionFailureException;
 
 /**
  * Pipelines scripts directly on a Jedis socket. One thread can write to the socket while
@@ -42,13 +37,13 @@ import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
  * With {@link RedisClient}, the socket is borrowed from a pool for as long as replies are
  * outstanding.
  */
-public final class JedisDriverConnection extends DriverConnection {
+final class JedisDriverConnection extends DriverConnection {
 
 	private static final Logger logger = BackgroundLogger.of(JedisDriverConnection.class);
 
-	private final Supplier<Loan> lender;
+	private final String node;
 
-	private final boolean pooled;
+	private final Object client;
 
 	@GuardedBy("this")
 	private @Nullable Loan loan;
@@ -56,72 +51,76 @@ public final class JedisDriverConnection extends DriverConnection {
 	@GuardedBy("this")
 	private int unreadBatches;
 
-	private JedisDriverConnection(RedisConnection connection, Runnable onClose, boolean pooled, Supplier<Loan> lender) {
-		super(connection, onClose);
-		this.lender = lender;
-		this.pooled = pooled;
-	}
+	private @Nullable JedisSubscriber subscriber;
 
 	/**
-	 * Wrap a connection, with pipelining if the Jedis client exposes its sockets.
-	 * @param readTimeout replaces the timeout of the connection handshake, or
-	 * {@code null} to keep the application's timeout
+	 * Create a connection.
+	 * @param client a {@link Jedis} socket, a {@link RedisClient} or, for a subscription
+	 * only, any other Jedis client
 	 */
-	static DriverConnection of(RedisConnection connection, @Nullable Duration readTimeout, Runnable onClose) {
-		Object client = connection.getNativeConnection();
-		if (client instanceof Jedis jedis) {
-			if (readTimeout != null) {
-				jedis.getConnection().setSoTimeout(Math.toIntExact(readTimeout.toMillis()));
-			}
-			Loan permanent = new Loan(jedis.getConnection(), () -> {
-			});
-			return new JedisDriverConnection(connection, onClose, false, () -> permanent);
-		}
+	JedisDriverConnection(String node, Object client, Runnable disconnect, Runnable onClose) {
+		super(disconnect, onClose);
+		this.node = node;
+		this.client = client;
+	}
+
+	/** Return whether a native connection is a Jedis client that suits the purpose. */
+	static boolean supports(Object client, Purpose purpose) {
 		// Compare the class name, because RedisClient was added in Jedis 7.2.
-		if (client.getClass().getName().equals("redis.clients.jedis.RedisClient")) {
-			return new JedisDriverConnection(connection, onClose, true, () -> Loan.from((RedisClient) client));
-		}
-		return new DriverConnection(connection, onClose);
+		return purpose == Purpose.SUBSCRIPTION || client instanceof Jedis
+				|| client.getClass().getName().equals("redis.clients.jedis.RedisClient");
 	}
 
-	/**
-	 * Create a connection factory whose connections expose their sockets. A factory for
-	 * Sentinel or a Redis Cluster is not started, because it only supplies the settings.
-	 */
-	public static RedisConnectionFactory createFactory(RedisConfiguration servers, JedisClientConfiguration client) {
-		if (servers instanceof RedisStandaloneConfiguration server) {
-			JedisConnectionFactory factory = new SingleSocketFactory(server, client);
-			factory.afterPropertiesSet();
-			return factory;
+	/** Replace the timeout of the connection handshake. */
+	void setReadTimeout(Duration timeout) {
+		if (this.client instanceof Jedis jedis) {
+			jedis.getConnection().setSoTimeout(Math.toIntExact(timeout.toMillis()));
 		}
-		return (servers instanceof RedisSentinelConfiguration sentinels) ? new JedisConnectionFactory(sentinels, client)
-				: new JedisConnectionFactory((RedisClusterConfiguration) servers, client);
 	}
 
-	/**
-	 * Create a factory for one server that has the client settings of another factory.
-	 */
-	static RedisConnectionFactory dedicatedCopy(JedisConnectionFactory original, RedisStandaloneConfiguration server,
-			@Nullable ServerName name, Duration connectTimeout) {
-		JedisClientConfiguration client = original.getClientConfiguration();
-		// Use a proxy, because the other settings differ between Spring Data Redis
-		// versions.
-		InvocationHandler overrides = (proxy, method, arguments) -> switch (method.getName()) {
-			case "isUsePooling" -> false;
-			case "getConnectTimeout", "getReadTimeout" -> connectTimeout;
-			// Add no parameters if there are none, because they would replace Jedis's
-			// default verification.
-			case "getSslParameters" -> client.getSslParameters().map((ssl) -> (name != null) ? name.addTo(ssl) : ssl);
-			default -> method.invoke(client, arguments);
-		};
-		return createFactory(server,
-				(JedisClientConfiguration) Proxy.newProxyInstance(JedisClientConfiguration.class.getClassLoader(),
-						new Class<?>[] { JedisClientConfiguration.class }, overrides));
+	@Override
+	public Object info() {
+		try {
+			return List.of(QueryCall.text(query("INFO")));
+		}
+		catch (JedisDataException ex) {
+			return ex;
+		}
+		catch (JedisException ex) {
+			return new RedisConnectionFailureException(String.valueOf(ex.getMessage()), ex);
+		}
+	}
+
+	@Override
+	@Nullable Object query(String command, String... arguments) {
+		Connection socket = beginBatch();
+		try {
+			socket.sendCommand(Protocol.Command.valueOf(command), arguments);
+			return socket.getOne();
+		}
+		finally {
+			endBatch();
+		}
+	}
+
+	@Override
+	public void listen(String channel, Listener listener) {
+		JedisSubscriber started = new JedisSubscriber(this.client, listener);
+		this.subscriber = started;
+		DaemonThreads.create("redlock-notices-" + this.node, () -> {
+			started.read(channel);
+			super.close();
+		}).start();
+	}
+
+	@Override
+	public void resubscribe(String channel) {
+		Objects.requireNonNull(this.subscriber).write((open) -> open.subscribe(LockKeys.bytes(channel)));
 	}
 
 	@Override
 	public boolean reconnectsSilently() {
-		return this.pooled;
+		return !(this.client instanceof Jedis);
 	}
 
 	@Override
@@ -190,7 +189,8 @@ public final class JedisDriverConnection extends DriverConnection {
 
 	private synchronized Connection beginBatch() {
 		if (this.loan == null) {
-			this.loan = this.lender.get();
+			this.loan = (this.client instanceof Jedis jedis) ? new Loan(jedis.getConnection(), () -> {
+			}) : Loan.from((RedisClient) this.client);
 		}
 		this.unreadBatches++;
 		return this.loan.socket;
@@ -216,6 +216,11 @@ public final class JedisDriverConnection extends DriverConnection {
 
 	@Override
 	public synchronized void close() {
+		if (this.subscriber != null) {
+			// The subscriber's thread closes the connection.
+			this.subscriber.stop();
+			return;
+		}
 		if (this.loan != null) {
 			// Replies are outstanding, so no pool may reuse the socket.
 			this.loan.socket.setBroken();
@@ -230,21 +235,6 @@ public final class JedisDriverConnection extends DriverConnection {
 		static Loan from(RedisClient client) {
 			Connection socket = client.getPool().getResource();
 			return new Loan(socket, socket::close);
-		}
-
-	}
-
-	/** A factory that creates one {@link Jedis} instance for each connection. */
-	private static final class SingleSocketFactory extends JedisConnectionFactory {
-
-		SingleSocketFactory(RedisStandaloneConfiguration server, JedisClientConfiguration client) {
-			super(server, client);
-		}
-
-		/** Override the getter, because Spring Data Redis 3.5 has no such setter. */
-		@Override
-		public boolean isUseUnifiedJedis() {
-			return false;
 		}
 
 	}

@@ -54,7 +54,7 @@ import org.springframework.data.redis.connection.lettuce.RedisCredentialsProvide
  * pipeline is unsuitable, because it discards all replies if any reply is an error. This
  * class is loaded only if Lettuce is in use.
  */
-final class LettuceDriverConnection extends DriverConnection {
+final class LettuceDriverConnection extends SpringDataConnection {
 
 	/**
 	 * The number of shorter waits into which the read timeout is divided. A long process

@@ -13,65 +13,45 @@ import java.util.stream.Stream;
 
 import io.github.redlock.internal.concurrent.BackgroundLogger;
 import io.github.redlock.internal.redis.script.ConnectionFailure;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-import org.springframework.beans.factory.DisposableBean;
-import org.springframework.data.redis.connection.RedisClusterConfiguration;
 import org.springframework.data.redis.connection.RedisConfiguration.WithAuthentication;
-import org.springframework.data.redis.connection.RedisConnection;
-import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.RedisSentinelConfiguration;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
-import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
-import org.springframework.data.redis.connection.lettuce.LettuceConnection;
-import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 /**
  * Opens connections to one node. With Jedis and Lettuce, every connection leads to a
- * single server. The factory of a Sentinel or cluster node only supplies the settings,
+ * single server. The source of a Sentinel or cluster node only supplies the settings,
  * because the drivers' clients for these topologies bring their own pools and threads.
  *
  * @param node the node name
- * @param factories supplies a factory for each connection
- * @param dedicated whether a new factory is created for each connection and destroyed
- * when that connection is closed. This lets each new connection use the current address
- * and credentials
+ * @param sources supplies the source of each connection. A new source lets that
+ * connection use the current address and credentials
  * @param connectTimeout the timeout for opening a socket, and for the handshake
  * @param readTimeout how long to wait for a reply before closing the connection
  */
-public record NodeConnector(String node, Supplier<? extends RedisConnectionFactory> factories, boolean dedicated,
-		Duration connectTimeout, Duration readTimeout) {
+public record NodeConnector(String node, Supplier<ConnectionSource> sources, Duration connectTimeout,
+		Duration readTimeout) {
 
 	private static final Logger logger = BackgroundLogger.of(NodeConnector.class);
 
-	static @Nullable RedisSentinelConfiguration sentinelsOf(RedisConnectionFactory factory) {
-		return (factory instanceof LettuceConnectionFactory lettuce) ? lettuce.getSentinelConfiguration()
-				: (factory instanceof JedisConnectionFactory jedis) ? jedis.getSentinelConfiguration() : null;
-	}
-
-	static @Nullable RedisClusterConfiguration clusterOf(RedisConnectionFactory factory) {
-		return (factory instanceof LettuceConnectionFactory lettuce) ? lettuce.getClusterConfiguration()
-				: (factory instanceof JedisConnectionFactory jedis) ? jedis.getClusterConfiguration() : null;
-	}
-
-	/** Apply a function to a factory that has the node's current settings. */
-	<T> T withSettings(Function<RedisConnectionFactory, T> action) {
-		RedisConnectionFactory factory = this.factories.get();
+	/** Apply a function to the node's current settings. */
+	<T> T withSettings(Function<ConnectionSource, T> action) {
+		ConnectionSource source = this.sources.get();
 		try {
-			return action.apply(factory);
+			return action.apply(source);
 		}
 		finally {
-			destroy(factory, this.dedicated);
+			source.release();
 		}
 	}
 
 	public DriverConnection openForScripts() {
-		return open(this.factories.get(), this.dedicated, Purpose.SCRIPTS);
+		return open(this.sources.get(), Purpose.SCRIPTS);
 	}
 
 	public DriverConnection openForSubscription() {
-		return open(this.factories.get(), this.dedicated, Purpose.SUBSCRIPTION);
+		return open(this.sources.get(), Purpose.SUBSCRIPTION);
 	}
 
 	/**
@@ -81,51 +61,31 @@ public record NodeConnector(String node, Supplier<? extends RedisConnectionFacto
 	 * @param names the host names that may stand for an IP address, see
 	 * {@link ServerName}
 	 */
-	DriverConnection openServer(RedisConnectionFactory settings, Address address, Stream<String> names,
-			Purpose purpose) {
+	DriverConnection openServer(ConnectionSource settings, Address address, Stream<String> names, Purpose purpose) {
 		RedisStandaloneConfiguration server = new RedisStandaloneConfiguration(address.host(), address.port());
-		RedisSentinelConfiguration sentinels = sentinelsOf(settings);
+		RedisSentinelConfiguration sentinels = settings.sentinels();
 		if (sentinels != null && purpose == Purpose.DISCOVERY) {
 			server.setUsername(sentinels.getSentinelUsername());
 			server.setPassword(sentinels.getSentinelPassword());
 		}
 		else {
 			WithAuthentication configured = (sentinels != null) ? sentinels
-					: Objects.requireNonNull(clusterOf(settings));
+					: Objects.requireNonNull(settings.cluster());
 			server.setUsername(configured.getUsername());
 			server.setPassword(configured.getPassword());
 			server.setDatabase((sentinels != null) ? sentinels.getDatabase() : 0);
 		}
 		ServerName name = ServerName.of(address, names).orElse(null);
-		RedisConnectionFactory factory = (settings instanceof LettuceConnectionFactory lettuce)
-				? LettuceDriverConnection.dedicatedCopy(lettuce, server, name, purpose, this.connectTimeout)
-				: JedisDriverConnection.dedicatedCopy((JedisConnectionFactory) settings, server, name,
-						this.connectTimeout);
-		return open(factory, true, purpose);
+		return open(settings.forServer(server, name, purpose, this.connectTimeout), purpose);
 	}
 
-	private DriverConnection open(RedisConnectionFactory factory, boolean owned, Purpose purpose) {
-		Runnable onClose = () -> destroy(factory, owned);
+	private DriverConnection open(ConnectionSource source, Purpose purpose) {
 		try {
-			RedisConnection connection = factory.getConnection();
-			if (connection instanceof LettuceConnection lettuce && purpose != Purpose.SUBSCRIPTION) {
-				return new LettuceDriverConnection(factory, owned, lettuce, this.readTimeout, onClose);
-			}
-			// Detect Jedis by the class of the native connection, which also works if
-			// the Spring Data Redis connection is wrapped in a decorator.
-			if (purpose == Purpose.DISCOVERY || connection instanceof LettuceConnection
-					|| !connection.getNativeConnection().getClass().getName().startsWith("redis.clients.")) {
-				return new DriverConnection(connection, onClose);
-			}
-			return (purpose == Purpose.SCRIPTS)
-					? JedisDriverConnection.of(connection, owned ? this.readTimeout : null, onClose)
-					: new JedisSubscription(this.node, connection, onClose);
+			return source.open(this.node, purpose, this.readTimeout);
 		}
 		catch (RuntimeException ex) {
-			onClose.run();
-			boolean tls = (factory instanceof LettuceConnectionFactory lettuce) ? lettuce.isUseSsl()
-					: (factory instanceof JedisConnectionFactory jedis && jedis.isUseSsl());
-			throw ConnectionFailure.onOpening(ex, tls);
+			source.release();
+			throw ConnectionFailure.onOpening(ex, source.usesTls());
 		}
 	}
 
@@ -145,17 +105,6 @@ public record NodeConnector(String node, Supplier<? extends RedisConnectionFacto
 			}
 		}
 		throw Objects.requireNonNull(first, "No address is configured");
-	}
-
-	private void destroy(RedisConnectionFactory factory, boolean owned) {
-		if (owned && factory instanceof DisposableBean disposable) {
-			try {
-				disposable.destroy();
-			}
-			catch (Exception ex) {
-				logger.debug("Failed to destroy the connection factory of node {}", this.node, ex);
-			}
-		}
 	}
 
 }

@@ -10,8 +10,6 @@ import java.util.concurrent.atomic.AtomicReference;
 
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.data.redis.connection.RedisConnectionFactory;
-
 /** Connects to the master that Sentinel currently names. Thread-safe. */
 public final class SentinelConnector {
 
@@ -22,11 +20,6 @@ public final class SentinelConnector {
 
 	public SentinelConnector(NodeConnector connector) {
 		this.connector = connector;
-	}
-
-	/** Return whether a factory is a Jedis or Lettuce factory for Sentinel. */
-	public static boolean supports(RedisConnectionFactory factory) {
-		return NodeConnector.sentinelsOf(factory) != null;
 	}
 
 	/** Open a connection that becomes stale when Sentinel names another master. */
@@ -40,7 +33,7 @@ public final class SentinelConnector {
 
 	private DriverConnection open(Purpose purpose) {
 		return this.connector.withSettings((settings) -> new SentinelWatcher(this.connector,
-				Objects.requireNonNull(NodeConnector.sentinelsOf(settings)), this.responsive)
+				Objects.requireNonNull(settings.sentinels()), this.responsive)
 			.openMaster(settings, purpose));
 	}
 

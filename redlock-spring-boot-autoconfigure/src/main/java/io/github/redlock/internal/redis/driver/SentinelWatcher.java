@@ -20,7 +20,6 @@ import io.github.redlock.internal.redis.script.QueryCall;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.RedisSentinelConfiguration;
 
 /**
@@ -61,7 +60,7 @@ final class SentinelWatcher implements DriverConnection.FailoverWatcher {
 	/**
 	 * Open a connection to the current master, and watch it unless it is a subscription.
 	 */
-	DriverConnection openMaster(RedisConnectionFactory settings, Purpose purpose) {
+	DriverConnection openMaster(ConnectionSource settings, Purpose purpose) {
 		Address master = connect(settings);
 		DriverConnection connection = null;
 		try {
@@ -83,7 +82,7 @@ final class SentinelWatcher implements DriverConnection.FailoverWatcher {
 	}
 
 	/** Connect to the first Sentinel that knows the master, and return its answer. */
-	private Address connect(RedisConnectionFactory settings) {
+	private Address connect(ConnectionSource settings) {
 		Address last = this.responsive.get();
 		Stream<Address> addresses = sentinels(settings)
 			.sorted(Comparator.comparing((address) -> !address.equals(last)));
@@ -95,8 +94,8 @@ final class SentinelWatcher implements DriverConnection.FailoverWatcher {
 		});
 	}
 
-	private static Stream<Address> sentinels(RedisConnectionFactory settings) {
-		return Objects.requireNonNull(NodeConnector.sentinelsOf(settings)).getSentinels().stream().map(Address::of);
+	private static Stream<Address> sentinels(ConnectionSource settings) {
+		return Objects.requireNonNull(settings.sentinels()).getSentinels().stream().map(Address::of);
 	}
 
 	private Address askForMaster(DriverConnection connection) {

@@ -1,0 +1,112 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.redis.driver;
+
+import java.time.Duration;
+
+import io.github.redlock.internal.concurrent.BackgroundLogger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.data.redis.connection.RedisClusterConfiguration;
+import org.springframework.data.redis.connection.RedisConnection;
+import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.data.redis.connection.RedisSentinelConfiguration;
+import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
+import org.springframework.data.redis.connection.lettuce.LettuceConnection;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+
+/** Opens connections with a Spring Data Redis factory. */
+public final class FactorySource extends ConnectionSource {
+
+	private static final Logger logger = BackgroundLogger.of(FactorySource.class);
+
+	private final RedisConnectionFactory factory;
+
+	private final boolean owned;
+
+	private FactorySource(RedisConnectionFactory factory, boolean owned) {
+		this.factory = factory;
+		this.owned = owned;
+	}
+
+	/** Use a started factory that belongs to the application. */
+	public static ConnectionSource shared(RedisConnectionFactory factory) {
+		return new FactorySource(factory, false);
+	}
+
+	/**
+	 * Use a factory for one connection, and destroy it afterward.
+	 * @param factory a factory that is started, unless it only supplies the settings of
+	 * Sentinel or a Redis Cluster
+	 */
+	public static ConnectionSource dedicated(RedisConnectionFactory factory) {
+		return new FactorySource(factory, true);
+	}
+
+	@Override
+	public @Nullable RedisSentinelConfiguration sentinels() {
+		return (this.factory instanceof LettuceConnectionFactory lettuce) ? lettuce.getSentinelConfiguration()
+				: (this.factory instanceof JedisConnectionFactory jedis) ? jedis.getSentinelConfiguration() : null;
+	}
+
+	@Override
+	public @Nullable RedisClusterConfiguration cluster() {
+		return (this.factory instanceof LettuceConnectionFactory lettuce) ? lettuce.getClusterConfiguration()
+				: (this.factory instanceof JedisConnectionFactory jedis) ? jedis.getClusterConfiguration() : null;
+	}
+
+	@Override
+	boolean usesTls() {
+		return (this.factory instanceof LettuceConnectionFactory lettuce) ? lettuce.isUseSsl()
+				: (this.factory instanceof JedisConnectionFactory jedis && jedis.isUseSsl());
+	}
+
+	@Override
+	DriverConnection open(String node, Purpose purpose, Duration readTimeout) {
+		RedisConnection connection = this.factory.getConnection();
+		if (connection instanceof LettuceConnection lettuce) {
+			return (purpose != Purpose.SUBSCRIPTION)
+					? new LettuceDriverConnection(this.factory, this.owned, lettuce, readTimeout, this::release)
+					: new SpringDataConnection(connection, this::release);
+		}
+		// Detect Jedis by the class of the native connection, which also works if the
+		// Spring Data Redis connection is wrapped in a decorator.
+		Object client = connection.getNativeConnection();
+		if (!client.getClass().getName().startsWith("redis.clients.")
+				|| !JedisDriverConnection.supports(client, purpose)) {
+			return new SpringDataConnection(connection, this::release);
+		}
+		JedisDriverConnection jedis = new JedisDriverConnection(node, client, connection::close, this::release);
+		if (this.owned && purpose == Purpose.SCRIPTS) {
+			jedis.setReadTimeout(readTimeout);
+		}
+		return jedis;
+	}
+
+	@Override
+	ConnectionSource forServer(RedisStandaloneConfiguration server, @Nullable ServerName name, Purpose purpose,
+			Duration connectTimeout) {
+		return dedicated((this.factory instanceof LettuceConnectionFactory lettuce)
+				? LettuceDriverConnection.dedicatedCopy(lettuce, server, name, purpose, connectTimeout)
+				: JedisFactories.dedicatedCopy((JedisConnectionFactory) this.factory, server, name, connectTimeout));
+	}
+
+	@Override
+	void release() {
+		if (this.owned && this.factory instanceof DisposableBean disposable) {
+			try {
+				disposable.destroy();
+			}
+			catch (Exception ex) {
+				logger.debug("Failed to destroy a connection factory", ex);
+			}
+		}
+	}
+
+}

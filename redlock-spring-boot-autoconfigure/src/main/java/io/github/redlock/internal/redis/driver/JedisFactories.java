@@ -1,0 +1,66 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.redis.driver;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
+
+/**
+ * Connects to single servers with the settings of an application's Jedis factory. This
+ * class requires Jedis and its optional pool classes.
+ */
+final class JedisFactories {
+
+	private JedisFactories() {
+	}
+
+	/**
+	 * Create a factory for one server that has the client settings of another factory.
+	 */
+	static RedisConnectionFactory dedicatedCopy(JedisConnectionFactory original, RedisStandaloneConfiguration server,
+			@Nullable ServerName name, Duration connectTimeout) {
+		JedisClientConfiguration client = original.getClientConfiguration();
+		// Use a proxy, because the other settings differ between Spring Data Redis
+		// versions.
+		InvocationHandler overrides = (proxy, method, arguments) -> switch (method.getName()) {
+			case "isUsePooling" -> false;
+			case "getConnectTimeout", "getReadTimeout" -> connectTimeout;
+			// Add no parameters if there are none, because they would replace Jedis's
+			// default verification.
+			case "getSslParameters" -> client.getSslParameters().map((ssl) -> (name != null) ? name.addTo(ssl) : ssl);
+			default -> method.invoke(client, arguments);
+		};
+		JedisConnectionFactory factory = new SingleSocketFactory(server,
+				(JedisClientConfiguration) Proxy.newProxyInstance(JedisClientConfiguration.class.getClassLoader(),
+						new Class<?>[] { JedisClientConfiguration.class }, overrides));
+		factory.afterPropertiesSet();
+		return factory;
+	}
+
+	/** A factory that creates one {@link Jedis} instance for each connection. */
+	private static final class SingleSocketFactory extends JedisConnectionFactory {
+
+		SingleSocketFactory(RedisStandaloneConfiguration server, JedisClientConfiguration client) {
+			super(server, client);
+		}
+
+		/** Override the getter, because Spring Data Redis 3.5 has no such setter. */
+		@Override
+		public boolean isUseUnifiedJedis() {
+			return false;
+		}
+
+	}
+
+}
