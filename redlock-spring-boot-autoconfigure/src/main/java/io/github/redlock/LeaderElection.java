@@ -16,7 +16,7 @@ import java.util.Optional;
  * maximum of 30s.
  * <p>
  * An application context starts its election beans when the application is ready, and
- * stops them before any other component. Without Spring, call {@link #start()} and
+ * closes them before any other component. Without Spring, call {@link #start()} and
  * {@link #close()}.
  * <p>
  * Instances are thread-safe. The callbacks run one at a time on a dedicated daemon thread

@@ -21,13 +21,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.SmartApplicationListener;
@@ -35,7 +33,8 @@ import org.springframework.context.event.SmartApplicationListener;
 /**
  * Lets leader elections run only while the application can work. Election beans are
  * started when the application is ready. All elections are suspended before any other
- * component stops, and resumed when the context is restarted.
+ * component if the context is closed, and in the first phase if it is only stopped. They
+ * are resumed when the context is restarted.
  */
 final class ElectionLifecycle implements SmartLifecycle, SmartApplicationListener {
 
@@ -122,7 +121,7 @@ final class ElectionLifecycle implements SmartLifecycle, SmartApplicationListene
 	public void start() {
 		this.running = true;
 		this.factory.deferElections(false);
-		FirstToStop.register(this.context.getBeanFactory());
+
 		if (!this.awaitingReadiness) {
 			startElections();
 		}
@@ -187,40 +186,6 @@ final class ElectionLifecycle implements SmartLifecycle, SmartApplicationListene
 	@Override
 	public boolean supportsAsyncExecution() {
 		return false;
-	}
-
-	/**
-	 * Stops the elections before the other beans of the last phase, by depending on those
-	 * beans. This is a separate bean without state, because Spring also destroys a bean
-	 * if the application removes one of its dependencies.
-	 */
-	record FirstToStop(ElectionLifecycle elections) implements SmartLifecycle {
-
-		static final String BEAN_NAME = "redlockElectionStop";
-
-		static void register(ConfigurableListableBeanFactory beans) {
-			for (String other : beans.getBeanNamesForType(Lifecycle.class, false, false)) {
-				if (!other.equals(BEAN_NAME) && !beans.isFactoryBean(other)) {
-					beans.registerDependentBean(other, BEAN_NAME);
-				}
-			}
-		}
-
-		@Override
-		public void start() {
-			// The context starts the ElectionLifecycle bean itself.
-		}
-
-		@Override
-		public void stop() {
-			this.elections.stop();
-		}
-
-		@Override
-		public boolean isRunning() {
-			return this.elections.isRunning();
-		}
-
 	}
 
 }

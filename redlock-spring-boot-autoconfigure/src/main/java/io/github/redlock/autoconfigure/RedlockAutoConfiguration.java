@@ -84,11 +84,6 @@ public final class RedlockAutoConfiguration {
 		return new ElectionLifecycle(context, redlockFactory);
 	}
 
-	@Bean(ElectionLifecycle.FirstToStop.BEAN_NAME)
-	ElectionLifecycle.FirstToStop redlockElectionStop(ElectionLifecycle redlockElectionLifecycle) {
-		return new ElectionLifecycle.FirstToStop(redlockElectionLifecycle);
-	}
-
 	/**
 	 * Configures the primary {@link Redlock} from {@code redlock.nodes}.
 	 */

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.mockito.Mockito;
 
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.Banner;
@@ -130,9 +131,9 @@ class ElectionLifecycleTests {
 	}
 
 	@Test
-	void stoppedContextWithdrawsBeforeOtherComponentsAndResumesOnStart() {
+	void stoppedContextWithdrawsInFirstPhaseAndResumesOnStart() {
 		SmartLifecycle consumer = mock();
-		given(consumer.getPhase()).willReturn(SmartLifecycle.DEFAULT_PHASE);
+		given(consumer.getPhase()).willReturn(SmartLifecycle.DEFAULT_PHASE - 1);
 		given(consumer.isRunning()).willReturn(true);
 		willAnswer((call) -> {
 			this.steps.add("stopped");
@@ -153,16 +154,16 @@ class ElectionLifecycleTests {
 	}
 
 	@Test
-	void electionStartsAfterRunnerHasRemovedAnotherLifecycleBean() {
-		ConfigurableApplicationContext context = run((beans) -> {
+	void plainLifecycleBeanIsNotStarted() {
+		Lifecycle consumer = mock();
+		try (ConfigurableApplicationContext context = run((beans) -> {
 			addElection(beans);
-			beans.registerBean("temporary", Lifecycle.class, () -> mock(Lifecycle.class));
-			beans.registerBean(ApplicationRunner.class, () -> (arguments) -> beans.removeBeanDefinition("temporary"));
-		});
-		try (context) {
+			beans.registerBean("consumer", Lifecycle.class, () -> consumer);
+		})) {
 			awaitSteps("elected");
+			assertThat(context.isRunning()).isTrue();
+			Mockito.verify(consumer, Mockito.never()).start();
 		}
-		awaitSteps("elected", "revoked");
 	}
 
 	@Test
