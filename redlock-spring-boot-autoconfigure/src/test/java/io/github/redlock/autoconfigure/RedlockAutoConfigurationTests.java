@@ -134,7 +134,6 @@ class RedlockAutoConfigurationTests {
 			.during(() -> this.runner.withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class))
 				.withPropertyValues("spring.data.redis.client-type=jedis")
 				.run((context) -> assertThat(context).hasNotFailed())))
-			.anyMatch((warning) -> warning.contains("only one Redis node"))
 			.noneMatch((warning) -> warning.contains("even number"));
 	}
 
@@ -338,10 +337,10 @@ class RedlockAutoConfigurationTests {
 	}
 
 	@Test
-	void singleNodeIsAllowedWithWarning() {
+	void singleNodeCausesNoWarning() {
 		List<String> warnings = LogCapture.during(() -> this.runner.withPropertyValues(Arrays.copyOf(THREE_NODES, 2))
 			.run((context) -> assertThat(context).hasSingleBean(Redlock.class)));
-		assertThat(warnings).anyMatch((warning) -> warning.contains("only one Redis node"));
+		assertThat(warnings).noneMatch((warning) -> warning.contains("redlock.nodes"));
 	}
 
 	@ParameterizedTest

@@ -137,11 +137,7 @@ public final class NodeList {
 						"Give each node a unique name.");
 			}
 		}
-		if (names.size() == 1) {
-			logger.warn("{}: only one Redis node is in use, so locking pauses while it is down or fails over."
-					+ " Three or five independent nodes tolerate such a failure.", this.property);
-		}
-		else if (names.size() % 2 == 0) {
+		if (names.size() % 2 == 0) {
 			logger.warn("{} has an even number of nodes ({}). Removing one node would not reduce fault tolerance."
 					+ " Use an odd number of nodes.", this.property, names.size());
 		}
