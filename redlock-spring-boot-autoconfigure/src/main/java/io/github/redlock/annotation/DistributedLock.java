@@ -205,8 +205,9 @@ public @interface DistributedLock {
 	/**
 	 * The unit of the TTL and the wait time if they are plain numbers. To catch a
 	 * forgotten unit, a positive number of milliseconds is rejected if it is less than
-	 * 1000 (100 for the wait time), or a multiple of 60 but not of 500, such as 3600.
-	 * Write such a duration as a string with a unit, for example {@code "500ms"}.
+	 * 1000, or a multiple of 60 but not of 500, such as 3600. A wait time is only
+	 * rejected below 100. Write such a duration as a string with a unit, for example
+	 * {@code "500ms"}.
 	 * @return the unit, milliseconds by default
 	 */
 	TimeUnit timeUnit() default TimeUnit.MILLISECONDS;

@@ -59,8 +59,7 @@ final class RedlockSettingsValidator {
 				.map(Object::toString)
 				.orElseGet(() -> "");
 			long number = text.trim().matches("\\d{1,18}") ? Long.parseLong(text.trim()) : 0;
-			boolean mayBeMinutes = name.equals("ttl") || name.equals("wait-time");
-			if (mayBeMinutes ? LockRules.looksLikeSeconds(number, minimum) : (number > 0 && number < minimum)) {
+			if ((number > 0 && number < minimum) || (name.equals("ttl") && LockRules.looksLikeSeconds(number))) {
 				throw new RedlockConfigurationException(
 						prefix.append(name) + " = " + number + " has no unit, so it would be read as milliseconds.",
 						"Add a unit: " + number + "s for seconds, or " + number + "ms for milliseconds.");

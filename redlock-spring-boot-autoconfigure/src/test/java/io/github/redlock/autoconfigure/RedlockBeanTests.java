@@ -7,6 +7,7 @@ package io.github.redlock.autoconfigure;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.Redlock;
+import io.github.redlock.annotation.DistributedLock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,7 +56,7 @@ class RedlockBeanTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "max-hold=3600", "max-hold=86400", "restart-quarantine=3600", "ttl=30", "ttl=3600",
-			"wait-time=5", "wait-time=600", "command-timeout=1" })
+			"wait-time=5", "command-timeout=1" })
 	void implausibleDurationWithoutUnitIsRejected(String property) {
 		this.runner.withPropertyValues("redlock." + property)
 			.run((context) -> assertThat(context).getFailure()
@@ -76,6 +77,29 @@ class RedlockBeanTests {
 		@Override
 		public Object postProcessAfterInitialization(Object bean, String beanName) {
 			return (bean instanceof Redlock) ? new ProxyFactory(bean).getProxy() : bean;
+		}
+
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 100, 300, 900 })
+	void acceptsWaitTimeInMillisecondsWithoutUnit(int millis) {
+		new ApplicationContextRunner()
+			.withConfiguration(
+					AutoConfigurations.of(RedlockAutoConfiguration.class, DistributedLockAutoConfiguration.class))
+			.withPropertyValues("redlock.mode=in-memory", "redlock.wait-time=" + millis, "wait=" + millis)
+			.withBean(ShortWaits.class)
+			.run((context) -> assertThat(context).hasNotFailed());
+	}
+
+	static class ShortWaits {
+
+		@DistributedLock(key = "a", waitTime = 300)
+		public void number() {
+		}
+
+		@DistributedLock(key = "a", waitTimeString = "${wait}")
+		public void text() {
 		}
 
 	}

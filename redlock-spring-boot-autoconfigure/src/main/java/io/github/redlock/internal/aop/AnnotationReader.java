@@ -279,14 +279,17 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 					"Use a value such as 10s, 500ms or PT10S", ex);
 		}
 
-		long minimumMillis = attribute.startsWith("waitTime") ? 100 : 1000;
-		if (plain && unit == TimeUnit.MILLISECONDS && LockRules.looksLikeSeconds(value.toMillis(), minimumMillis)) {
+		if (plain && unit == TimeUnit.MILLISECONDS && needsUnit(attribute, value.toMillis())) {
 			throw description().invalid(attribute, text, "means " + text + " milliseconds",
 					attribute.endsWith("String") ? "Add a unit, as in " + text + "s or " + text + "ms"
 							: "Use " + attribute + "String with a unit, as in \"" + text + "s\" or \"" + text + "ms\""
 									+ (description().scheduled() ? "" : ", or add timeUnit = TimeUnit.SECONDS"));
 		}
 		return value;
+	}
+
+	private static boolean needsUnit(String attribute, long millis) {
+		return attribute.startsWith("waitTime") ? millis > 0 && millis < 100 : LockRules.looksLikeSeconds(millis);
 	}
 
 	private String resolve(String attribute, String text) {

@@ -118,13 +118,12 @@ public final class LockRules {
 	}
 
 	/**
-	 * Return whether a duration without a unit was probably meant as seconds, although it
-	 * is read as milliseconds.
-	 * @param minimum the smallest plausible number of milliseconds
+	 * Return whether a TTL or a hold time without a unit was probably meant as seconds,
+	 * although it is read as milliseconds. Such a mistake can cost the lock.
 	 */
-	public static boolean looksLikeSeconds(long number, long minimum) {
-		// A multiple of 60, such as 600 or 3600, is rarely meant as milliseconds.
-		return number > 0 && (number < minimum || (number % 60 == 0 && number % 500 != 0));
+	public static boolean looksLikeSeconds(long number) {
+		// A multiple of 60, such as 1800 or 3600, is rarely meant as milliseconds.
+		return number > 0 && (number < 1000 || (number % 60 == 0 && number % 500 != 0));
 	}
 
 	public static Optional<Violation> readPermits(int permits) {
