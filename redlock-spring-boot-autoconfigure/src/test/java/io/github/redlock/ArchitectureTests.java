@@ -203,8 +203,7 @@ class ArchitectureTests {
 			.resideInAPackage(ROOT + "..")
 			.and()
 			.doNotHaveSimpleName("SystemTimeSource")
-			.and()
-			.doNotHaveSimpleName("DisabledLockHandle")
+
 			.should()
 			.callMethod(System.class, "nanoTime")
 			.orShould()

@@ -111,9 +111,7 @@ import org.springframework.core.annotation.AliasFor;
  * <p>
  * As with {@code @Transactional}, self-invocation bypasses the proxy, so no lock is
  * acquired; {@link io.github.redlock.CurrentLock#assertLocked(String...)} can detect such
- * calls. Annotating a private, static or final method fails startup. If
- * {@code redlock.enabled} is {@code false}, methods run without locking and
- * {@code CurrentLock} returns a handle that is never lost.
+ * calls. Annotating a private, static or final method fails startup.
  *
  * @since 1.0.0
  */

@@ -209,8 +209,8 @@ final class RedlockFactory {
 							          port: 6380
 							        - url: rediss://user:password@redis3.example.com:6379
 
-							Alternatively, configure spring.data.redis.* (requires spring-boot-starter-data-redis), set
-							redlock.mode=in-memory in tests, or disable locking with redlock.enabled=false.""");
+							Alternatively, configure spring.data.redis.* (requires spring-boot-starter-data-redis), or set
+							redlock.mode=in-memory in tests.""");
 		}
 		logger.info("redlock.nodes is empty; using the application's Redis connection as the only node");
 		return factory;

@@ -23,8 +23,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * Configuration properties for Redlock.
  *
- * @param enabled Whether to enable locking. When disabled, no Redlock bean is created and
- * annotated methods run without a lock.
  * @param mode Storage for locks. In-memory locks apply only within one application
  * context and are intended for tests.
  * @param nodes Independent Redis nodes, preferably three or five. When empty, the
@@ -77,8 +75,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @since 1.0.0
  */
 @ConfigurationProperties("redlock")
-public record RedlockProperties(@DefaultValue("true") boolean enabled, @DefaultValue("redis") Mode mode,
-		@DefaultValue List<Node> nodes, @DefaultValue("redlock:") String keyPrefix, @DefaultValue("30s") Duration ttl,
+public record RedlockProperties(@DefaultValue("redis") Mode mode, @DefaultValue List<Node> nodes,
+		@DefaultValue("redlock:") String keyPrefix, @DefaultValue("30s") Duration ttl,
 		@DefaultValue("0.01") double driftFactor, @Nullable Duration waitTime, @Nullable Duration failFastAfter,
 		@DefaultValue("1s") Duration connectTimeout, @DefaultValue("200ms") Duration commandTimeout,
 		@DefaultValue("0s") Duration restartQuarantine, @Nullable Integer waitForReplicas,

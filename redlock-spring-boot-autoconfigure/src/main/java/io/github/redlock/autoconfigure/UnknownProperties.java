@@ -20,6 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.PropertyMatches;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -62,6 +63,11 @@ final class UnknownProperties {
 	 * @throws RedlockConfigurationException if a property is unknown
 	 */
 	static void check(Environment environment) {
+		if (Binder.get(environment).bind("redlock.enabled", String.class).isBound()) {
+			throw new RedlockConfigurationException(
+					"redlock.enabled is not supported, because locked methods must never run without a lock.",
+					"Remove the property. To run without Redis, for example in tests, set redlock.mode=in-memory.");
+		}
 		for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
 			if (source instanceof IterableConfigurationPropertySource names) {
 				names.filter(PREFIX::isAncestorOf).forEach((name) -> check(name, source));

@@ -39,8 +39,7 @@ record RedlockContextCustomizer(boolean inMemory) implements ContextCustomizer {
 	}
 
 	private static void warnIfLockingIsInactive(ConfigurableApplicationContext context) {
-		boolean enabled = context.getEnvironment().getProperty("redlock.enabled", Boolean.class, true);
-		if (!enabled || context.getBeanProvider(DistributedLockValidator.class).stream().findAny().isPresent()) {
+		if (context.getBeanProvider(DistributedLockValidator.class).stream().findAny().isPresent()) {
 			return;
 		}
 		String[] locked = DistributedLockValidator.namesOfLockedBeans(context.getBeanFactory());

@@ -83,11 +83,6 @@ class OptionalLibrariesTests {
 			.withPropertyValues("management.health.redlock.enabled=false", "management.endpoint.redlock.access=NONE")
 			.run((context) -> assertThat(context).doesNotHaveBean(HealthContributor.class)
 				.doesNotHaveBean(RedlockEndpoint.class));
-		this.runner.withPropertyValues("redlock.enabled=false")
-			.run((context) -> assertThat(context).hasNotFailed()
-				.doesNotHaveBean(HealthContributor.class)
-				.doesNotHaveBean(RedlockMetrics.class)
-				.doesNotHaveBean(RedlockEndpoint.class));
 	}
 
 	@Test

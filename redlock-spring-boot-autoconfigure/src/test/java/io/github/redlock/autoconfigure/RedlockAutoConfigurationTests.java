@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 import ch.qos.logback.classic.Level;
 import io.github.redlock.LockHandle;
@@ -144,8 +145,7 @@ class RedlockAutoConfigurationTests {
 			assertThat(analysis.getDescription()).contains("redlock.nodes is empty").contains("no Redis connection");
 			assertThat(analysis.getAction()).contains("redlock:\n")
 				.contains("nodes:")
-				.contains("redlock.mode=in-memory")
-				.contains("redlock.enabled=false");
+				.contains("redlock.mode=in-memory");
 		});
 	}
 
@@ -163,10 +163,12 @@ class RedlockAutoConfigurationTests {
 	}
 
 	@Test
-	void backsOffWhenDisabled() {
-		this.runner.withPropertyValues("redlock.enabled=false")
-			.run((context) -> assertThat(context).doesNotHaveBean(Redlock.class)
-				.doesNotHaveBean(DistributedLockAdvisor.class));
+	void refusesToRunWithoutLocks() {
+		Stream
+			.of(this.runner.withPropertyValues("redlock.enabled=false"),
+					this.runner.withSystemProperties("redlock.enabled=false"))
+			.forEach((each) -> each
+				.run((context) -> assertThat(analysis(context).getAction()).contains("redlock.mode=in-memory")));
 	}
 
 	@Test

@@ -40,16 +40,7 @@ public final class DistributedLockAdvisor extends DefaultPointcutAdvisor {
 	 * @param beanFactory resolves placeholders and bean references in expressions
 	 */
 	public DistributedLockAdvisor(Supplier<Redlock> redlock, ConfigurableListableBeanFactory beanFactory) {
-		this(redlock, beanFactory, true);
-	}
-
-	/**
-	 * Create an advisor that can be disabled. A disabled advisor acquires no locks and
-	 * runs annotated methods with a placeholder lock handle.
-	 */
-	public DistributedLockAdvisor(Supplier<Redlock> redlock, ConfigurableListableBeanFactory beanFactory,
-			boolean enabled) {
-		super(new LockedMethods(), new DistributedLockInterceptor(redlock, beanFactory, enabled));
+		super(new LockedMethods(), new DistributedLockInterceptor(redlock, beanFactory));
 		setOrder(ORDER);
 	}
 

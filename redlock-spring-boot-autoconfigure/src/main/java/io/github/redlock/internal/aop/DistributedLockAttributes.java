@@ -76,14 +76,12 @@ public record DistributedLockAttributes(MethodDescription description, ResultKin
 
 	/**
 	 * Evaluate the expressions of the annotation for one method call.
-	 * @param enabled whether locking is enabled
 	 */
-	LockClaim claim(MethodInvocation invocation, BeanFactory beanFactory, boolean enabled) {
+	LockClaim claim(MethodInvocation invocation, BeanFactory beanFactory) {
 		List<String> resources = resources(invocation, beanFactory);
 		LockOptions declared = withPermits(this.options, invocation, beanFactory);
-		return new LockClaim(enabled ? this.redlock.get() : null, resources,
-				enabled ? effectiveOptions(declared, resources) : declared, this.policies.onLost(), this.description,
-				this.suspendsTransaction);
+		return new LockClaim(this.redlock.get(), resources, effectiveOptions(declared, resources),
+				this.policies.onLost(), this.description, this.suspendsTransaction);
 	}
 
 	/**

@@ -49,19 +49,16 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 
 	private final ConfigurableListableBeanFactory beanFactory;
 
-	private final boolean enabled;
-
 	private final TransactionHook transactions = new ThreadTransactions();
 
 	private final Map<MethodClassKey, List<DistributedLockAttributes>> attributes = new ConcurrentHashMap<>();
 
 	private final Supplier<ObservationRegistry> observationRegistry;
 
-	DistributedLockInterceptor(Supplier<Redlock> redlock, ConfigurableListableBeanFactory beanFactory,
-			boolean enabled) {
+	DistributedLockInterceptor(Supplier<Redlock> redlock, ConfigurableListableBeanFactory beanFactory) {
 		this.redlock = redlock;
 		this.beanFactory = beanFactory;
-		this.enabled = enabled;
+
 		this.observationRegistry = SingletonSupplier.of(() -> beanFactory.getBeanProvider(ObservationRegistry.class)
 			.getIfAvailable(() -> ObservationRegistry.NOOP));
 	}
@@ -84,7 +81,7 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 				return invocation.proceed();
 			}
 			List<LockClaim> claims = applicable.stream()
-				.map((each) -> each.claim(invocation, this.beanFactory, this.enabled))
+				.map((each) -> each.claim(invocation, this.beanFactory))
 				.toList();
 			return execute(new LockedCall(invocation, applicable, claims, () -> {
 			}, this::execute));
@@ -99,7 +96,7 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 	}
 
 	private @Nullable Object execute(LockedCall call) throws Throwable {
-		ObservationRegistry registry = this.enabled ? this.observationRegistry.get() : ObservationRegistry.NOOP;
+		ObservationRegistry registry = this.observationRegistry.get();
 		if (call.kind() == ResultKind.PUBLISHER) {
 			return ReactiveSection.run(call, registry);
 		}

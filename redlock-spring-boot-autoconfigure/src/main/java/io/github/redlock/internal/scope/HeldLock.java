@@ -30,7 +30,7 @@ public final class HeldLock {
 
 	private final long sequence = ACQUISITIONS.incrementAndGet();
 
-	private final @Nullable Redlock redlock;
+	private final Redlock redlock;
 
 	private final LockHandle handle;
 
@@ -46,7 +46,7 @@ public final class HeldLock {
 
 	private volatile boolean canceled;
 
-	HeldLock(@Nullable Redlock redlock, LockHandle handle) {
+	HeldLock(Redlock redlock, LockHandle handle) {
 		this.redlock = redlock;
 		this.handle = handle;
 		if (handle instanceof Scopable scopable) {
@@ -70,12 +70,11 @@ public final class HeldLock {
 
 	/** Return whether this lock covers any resource of the given claim. */
 	public boolean overlaps(LockClaim claim) {
-		return this.redlock != null && isFrom(claim.redlock())
-				&& !Collections.disjoint(claim.resources(), this.handle.resources());
+		return isFrom(claim.redlock()) && !Collections.disjoint(claim.resources(), this.handle.resources());
 	}
 
-	boolean isFrom(@Nullable Redlock redlock) {
-		return redlock != null && redlock.equals(this.redlock);
+	boolean isFrom(Redlock redlock) {
+		return redlock.equals(this.redlock);
 	}
 
 	/** Return whether only transactions still need this lock. */

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +20,6 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
 import io.github.redlock.annotation.LockLossPolicy;
-import io.github.redlock.internal.concurrent.CallbackFuture;
 import io.github.redlock.internal.options.AnnotationSupport;
 import io.github.redlock.internal.options.LockRules;
 import org.jspecify.annotations.Nullable;
@@ -29,8 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request to hold a lock around some work.
  *
- * @param redlock the {@link Redlock} that acquires the lock, or {@code null} if locking
- * is disabled
+ * @param redlock the {@link Redlock} that acquires the lock
  * @param resources the names of the resources to lock
  * @param options the lock options
  * @param onLost the policy to apply if the lock is lost
@@ -38,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * form appears in warnings
  * @param suspendsTransaction whether the work runs outside the caller's transaction
  */
-public record LockClaim(@Nullable Redlock redlock, List<String> resources, LockOptions options, LockLossPolicy onLost,
+public record LockClaim(Redlock redlock, List<String> resources, LockOptions options, LockLossPolicy onLost,
 		@Nullable Object method, boolean suspendsTransaction) {
 
 	/**
@@ -64,7 +61,7 @@ public record LockClaim(@Nullable Redlock redlock, List<String> resources, LockO
 	}
 
 	private boolean covers(LockClaim other) {
-		return Objects.equals(this.redlock, other.redlock) && maxHolders() <= other.maxHolders()
+		return this.redlock.equals(other.redlock) && maxHolders() <= other.maxHolders()
 				&& Set.copyOf(this.resources).containsAll(other.resources);
 	}
 
@@ -81,7 +78,7 @@ public record LockClaim(@Nullable Redlock redlock, List<String> resources, LockO
 	}
 
 	public boolean isExclusive() {
-		return this.redlock != null && maxHolders() == 1;
+		return maxHolders() == 1;
 	}
 
 	/** Return whether losing the lock prevents transactions from committing. */
@@ -91,7 +88,7 @@ public record LockClaim(@Nullable Redlock redlock, List<String> resources, LockO
 
 	/** Return whether an open transaction keeps the lock after the work has ended. */
 	public boolean isKeptByTransaction() {
-		return this.redlock != null && isKeptByTransaction(this.options, defaults());
+		return isKeptByTransaction(this.options, defaults());
 	}
 
 	/** Return whether an open transaction keeps a lock with the given options. */
@@ -113,17 +110,15 @@ public record LockClaim(@Nullable Redlock redlock, List<String> resources, LockO
 	}
 
 	LockOptions defaults() {
-		return (this.redlock != null) ? this.redlock.defaultOptions() : LockOptions.defaults();
+		return this.redlock.defaultOptions();
 	}
 
 	LockHandle acquire() {
-		return (this.redlock == null) ? new DisabledLockHandle(this.resources, this.options)
-				: this.redlock.acquire(this.resources, this.options);
+		return this.redlock.acquire(this.resources, this.options);
 	}
 
 	CompletableFuture<LockHandle> acquireAsync(LockOptions options) {
-		return (this.redlock == null) ? new CallbackFuture<LockHandle>(Runnable::run).completeAsync(this::acquire)
-				: this.redlock.acquireAsync(this.resources, options);
+		return this.redlock.acquireAsync(this.resources, options);
 	}
 
 	/**

@@ -289,7 +289,7 @@ public final class ThreadScopes {
 	}
 
 	/** Return the locks that this thread owns on any of the given resources. */
-	public List<HeldLock> find(@Nullable Redlock redlock, List<String> resources) {
+	public List<HeldLock> find(Redlock redlock, List<String> resources) {
 		return this.owned.isEmpty() ? List.of()
 				: resources.stream()
 					.flatMap((resource) -> scopesOn(resource).stream()

@@ -35,7 +35,8 @@ final class StartupTime {
 		try (Nodes nodes = new Nodes(3); Nodes oneDown = new Nodes(3)) {
 			oneDown.kill(1);
 			Map<String, List<String>> scenarios = new LinkedHashMap<>();
-			scenarios.put("Redlock disabled", List.of("--redlock.enabled=false"));
+			scenarios.put("Without Redlock",
+					List.of("--spring.autoconfigure.exclude=io.github.redlock.autoconfigure.RedlockAutoConfiguration"));
 			scenarios.put("3 nodes", nodes.properties());
 			scenarios.put("3 nodes, one unavailable", oneDown.properties());
 			for (int i = 0; i < RUNS; i++) {
