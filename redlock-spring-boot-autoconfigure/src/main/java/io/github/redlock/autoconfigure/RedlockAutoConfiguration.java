@@ -44,7 +44,8 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
 @ConditionalOnClass(RedisConnectionFactory.class)
 @EnableConfigurationProperties(RedlockProperties.class)
 @Import({ RedlockAutoConfiguration.InMemoryConfiguration.class,
-		RedlockAutoConfiguration.PrimaryRedlockConfiguration.class, NodeSetRegistrar.class })
+		RedlockAutoConfiguration.PrimaryRedlockConfiguration.class, NodeSetRegistrar.class,
+		BuildTimeSettings.Registrar.class })
 @ImportRuntimeHints(RedlockRuntimeHints.class)
 public final class RedlockAutoConfiguration {
 

@@ -51,9 +51,9 @@ final class TransactionConfiguration {
 
 	private static final Logger logger = LoggerFactory.getLogger(TransactionConfiguration.class);
 
-	private static final String DETECT_STALE_READS = "redlock.transactions.detect-stale-reads";
+	static final String DETECT_STALE_READS = "redlock.transactions.detect-stale-reads";
 
-	private static final String FENCING_TABLE = "redlock.fencing.jdbc.enabled";
+	static final String FENCING_TABLE = "redlock.fencing.jdbc.enabled";
 
 	@Bean
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)

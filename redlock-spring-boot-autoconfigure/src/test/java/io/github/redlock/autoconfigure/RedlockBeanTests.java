@@ -5,8 +5,11 @@
 
 package io.github.redlock.autoconfigure;
 
+import java.util.function.Consumer;
+
 import io.github.redlock.LockHandle;
 import io.github.redlock.Redlock;
+import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.annotation.DistributedLock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -15,11 +18,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.aot.AotDetector;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.SpringProperties;
+import org.springframework.core.type.AnnotationMetadata;
+import org.springframework.mock.env.MockEnvironment;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
@@ -102,6 +111,31 @@ class RedlockBeanTests {
 		public void text() {
 		}
 
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "redlock.mode=in-memory", "redlock.sets.other.key-prefix=x",
+			"redlock.fencing.jdbc.enabled=true", "redlock.transactions.detect-stale-reads=false" })
+	void settingThatSelectsBeansCannotChangeAfterAotProcessing(String setting) {
+		MockEnvironment build = new MockEnvironment().withProperty(setting.split("=")[0], setting.split("=")[1]);
+		Consumer<MockEnvironment> start = (runtime) -> {
+			try (GenericApplicationContext context = new GenericApplicationContext()) {
+				context.setEnvironment(runtime);
+				new BuildTimeSettings.Registrar(build)
+					.registerBeanDefinitions(AnnotationMetadata.introspect(getClass()), context);
+				context.refresh();
+			}
+		};
+		SpringProperties.setFlag(AotDetector.AOT_ENABLED);
+		try {
+			start.accept(build);
+			assertThatExceptionOfType(RedlockConfigurationException.class)
+				.isThrownBy(() -> start.accept(new MockEnvironment()))
+				.withMessageContainingAll(setting.substring(0, 12), "ahead of time");
+		}
+		finally {
+			SpringProperties.setProperty(AotDetector.AOT_ENABLED, null);
+		}
 	}
 
 }
