@@ -13,6 +13,7 @@ import javax.sql.DataSource;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.autoconfigure.RedlockProperties.Fencing;
 import io.github.redlock.internal.concurrent.SystemTimeSource;
+import io.github.redlock.internal.memory.InMemoryNodes;
 import io.github.redlock.internal.transaction.FencingTable;
 import io.github.redlock.internal.transaction.FencingTableCleanup;
 import io.github.redlock.internal.transaction.LazyRouting;
@@ -97,7 +98,7 @@ final class TransactionConfiguration {
 	static final class FencingTableConfiguration {
 
 		@Bean
-		@Lazy(false)
+		@Lazy
 		@DependsOnDatabaseInitialization
 		FencingTable distributedLockFencingTable(Environment environment,
 				ObjectProvider<PlatformTransactionManager> managers) {
@@ -153,12 +154,19 @@ final class TransactionConfiguration {
 			}
 		}
 
+		/**
+		 * Open the table at startup, and delete its old rows until the context is closed.
+		 */
 		@Bean
 		@Lazy(false)
-		DisposableBean distributedLockFencingTableCleanup(FencingTable table, Environment environment) {
+		DisposableBean distributedLockFencingTableCleanup(ObjectProvider<FencingTable> table, Environment environment,
+				ObjectProvider<InMemoryNodes> inMemory, ObjectProvider<PlatformTransactionManager> managers) {
 			Fencing fencing = Binder.get(environment).bindOrCreate("redlock.fencing", Fencing.class);
 			SystemTimeSource time = new SystemTimeSource();
-			new FencingTableCleanup(table, fencing.jdbc().retention(), time).schedule();
+			// A test slice such as @WebMvcTest has no transactions to fence.
+			if (inMemory.getIfAvailable() == null || managers.stream().findAny().isPresent()) {
+				new FencingTableCleanup(table.getObject(), fencing.jdbc().retention(), time).schedule();
+			}
 			return time::close;
 		}
 

@@ -88,7 +88,13 @@ class FencingTableStartupIT {
 
 	@Test
 	void rejectsApplicationWithoutTransactionManager() {
-		assertFails(this.withoutDatabase, "no JDBC or JPA transaction manager", "R2DBC");
+		assertFails(this.withoutDatabase.withPropertyValues("redlock.mode=redis", "redlock.nodes=127.0.0.1:1"),
+				"no JDBC or JPA transaction manager", "R2DBC");
+	}
+
+	@Test
+	void testSliceNeedsNoTransactionManager() {
+		this.withoutDatabase.run((context) -> assertThat(context).hasNotFailed());
 	}
 
 	@ParameterizedTest
