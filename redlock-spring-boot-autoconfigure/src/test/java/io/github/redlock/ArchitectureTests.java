@@ -95,7 +95,7 @@ class ArchitectureTests {
 					metrics       | event lock client
 					aop.key       | options
 					aop           | event options scope transaction aop.key
-					aop.validation| options transaction aop aop.key
+					aop.validation| options scope transaction aop aop.key
 					""")
 	void internalPackageDependsOnlyOnLowerLayers(String name, String allowed) {
 		String[] packages = Stream.of((name + " " + Objects.toString(allowed, "")).split(" "))

@@ -110,15 +110,25 @@ public record LockClaim(Redlock redlock, List<String> resources, LockOptions opt
 	}
 
 	LockOptions defaults() {
-		return this.redlock.defaultOptions();
+		return requireStubbed(this.redlock.defaultOptions());
 	}
 
 	LockHandle acquire() {
-		return this.redlock.acquire(this.resources, this.options);
+		return requireStubbed(this.redlock.acquire(this.resources, this.options));
 	}
 
 	CompletableFuture<LockHandle> acquireAsync(LockOptions options) {
-		return this.redlock.acquireAsync(this.resources, options);
+		return requireStubbed(this.redlock.acquireAsync(this.resources, options));
+	}
+
+	/** Explain a {@code null} that only a mock of the {@link Redlock} can return. */
+	public static <T> T requireStubbed(@Nullable T result) {
+		if (result == null) {
+			throw new IllegalStateException(
+					"The Redlock bean returned null, so it is probably a mock. Annotated methods need a"
+							+ " working Redlock. Replace @MockitoBean Redlock with @AutoConfigureRedlock, and use InMemoryLocks to simulate failures");
+		}
+		return result;
 	}
 
 	/**

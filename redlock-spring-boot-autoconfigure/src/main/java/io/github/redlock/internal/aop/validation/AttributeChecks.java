@@ -15,6 +15,7 @@ import io.github.redlock.internal.aop.DistributedLockAttributes;
 import io.github.redlock.internal.options.AnnotationSupport;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.options.LockSettings;
+import io.github.redlock.internal.scope.LockClaim;
 
 /** Checks the attributes of an annotation together with the configured properties. */
 final class AttributeChecks {
@@ -58,7 +59,8 @@ final class AttributeChecks {
 		if (attributes.policies().onContention() != LockFailurePolicy.SKIP || holdAtLeast.isZero()) {
 			return;
 		}
-		LockOptions defaults = attributes.redlock().get().defaultOptions().withDefaults(LockSettings.DEFAULTS);
+		LockOptions defaults = LockClaim.requireStubbed(attributes.redlock().get().defaultOptions())
+			.withDefaults(LockSettings.DEFAULTS);
 		Duration longestWait = Duration.ofNanos(LockSettings.of(options, defaults).maxWaitNanos());
 		if (holdAtLeast.compareTo(longestWait) <= 0) {
 			throw attributes.description()
