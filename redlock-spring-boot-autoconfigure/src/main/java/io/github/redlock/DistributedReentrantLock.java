@@ -5,6 +5,7 @@
 
 package io.github.redlock;
 
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 
 /**
@@ -18,6 +19,32 @@ import java.util.concurrent.locks.Lock;
  * @see Redlock#getLock(String, LockOptions)
  */
 public interface DistributedReentrantLock extends Lock {
+
+	/**
+	 * Acquire the lock like {@link #lock()}, but for a fixed lease. A reentrant call
+	 * keeps the lease of the outermost call. Unlock the lock even if its lease has ended.
+	 * @param leaseTime the time after which the lock expires, which must be a whole
+	 * number of milliseconds. With -1, or any other value that is not positive, the lock
+	 * is renewed until it is unlocked
+	 * @param unit the unit of the lease
+	 * @throws IllegalArgumentException if the lease is not a valid TTL; nothing is locked
+	 * @throws LockNotAcquiredException if the wait has ended for a reason other than
+	 * contention; nothing is locked
+	 */
+	void lock(long leaseTime, TimeUnit unit);
+
+	/**
+	 * Acquire the lock like {@link #tryLock(long, TimeUnit)}, but for a fixed lease.
+	 * @param waitTime the maximum time to wait, or zero or less for a single attempt
+	 * @param leaseTime the lease, as described for {@link #lock(long, TimeUnit)}
+	 * @param unit the unit of both times
+	 * @return whether the lock was acquired
+	 * @throws InterruptedException if the thread is interrupted; nothing is locked
+	 * @throws IllegalArgumentException if the lease is not a valid TTL; nothing is locked
+	 * @throws LockNotAcquiredException if the wait has ended for a reason other than
+	 * contention; nothing is locked
+	 */
+	boolean tryLock(long waitTime, long leaseTime, TimeUnit unit) throws InterruptedException;
 
 	/**
 	 * Return whether the current thread has locked this lock and the lock is still valid,

@@ -132,20 +132,6 @@ public interface Redlock extends AutoCloseable {
 	}
 
 	/**
-	 * Try to acquire a lock within the given time.
-	 * @param resource the resource to lock
-	 * @param waitTime the maximum time to wait, zero or more
-	 * @param ttl how long the nodes keep the lock unless it is extended
-	 * @return the lock, or empty if another caller holds it or is ahead in the queue
-	 * @throws LockNotAcquiredException if the acquisition fails for a reason other than
-	 * contention, such as a missing quorum
-	 * @see #tryAcquire(Collection, LockOptions)
-	 */
-	default Optional<LockHandle> tryAcquire(String resource, Duration waitTime, Duration ttl) {
-		return tryAcquire(resource, LockOptions.builder().waitTime(waitTime).ttl(ttl).build());
-	}
-
-	/**
 	 * Try to acquire a lock using the given options.
 	 * @param resource the resource to lock
 	 * @param options the settings that differ from the defaults
@@ -220,19 +206,6 @@ public interface Redlock extends AutoCloseable {
 	 */
 	default CompletableFuture<Optional<LockHandle>> tryAcquireAsync(String resource) {
 		return tryAcquireAsync(resource, LockOptions.defaults());
-	}
-
-	/**
-	 * Try to acquire a lock asynchronously within the given time.
-	 * @param resource the resource to lock
-	 * @param waitTime the maximum time to wait, zero or more
-	 * @param ttl how long the nodes keep the lock unless it is extended
-	 * @return a future that completes with the lock, an empty result or a
-	 * {@link LockNotAcquiredException}
-	 * @see #tryAcquireAsync(Collection, LockOptions)
-	 */
-	default CompletableFuture<Optional<LockHandle>> tryAcquireAsync(String resource, Duration waitTime, Duration ttl) {
-		return tryAcquireAsync(resource, LockOptions.builder().waitTime(waitTime).ttl(ttl).build());
 	}
 
 	/**

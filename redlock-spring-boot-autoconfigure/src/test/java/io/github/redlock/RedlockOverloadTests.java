@@ -7,6 +7,7 @@ package io.github.redlock;
 
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -31,12 +32,14 @@ class RedlockOverloadTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "acquire", "tryAcquire", "acquireAsync", "tryAcquireAsync", "run", "using", "usingAsync" })
 	void everyOperationHasSameOverloads(String name) {
+		List<List<Class<?>>> expected = new ArrayList<>(List.of(List.of(String.class),
+				List.of(String.class, LockOptions.class), List.of(Collection.class, LockOptions.class)));
+		if (!name.startsWith("try")) {
+			expected.add(List.of(String.class, Duration.class));
+		}
 		assertThat(Stream.of(Redlock.class.getMethods()).filter((method) -> method.getName().equals(name)))
 			.map(RedlockOverloadTests::parametersWithoutCallback)
-			.containsExactlyInAnyOrder(List.of(String.class),
-					name.startsWith("try") ? List.of(String.class, Duration.class, Duration.class)
-							: List.of(String.class, Duration.class),
-					List.of(String.class, LockOptions.class), List.of(Collection.class, LockOptions.class));
+			.containsExactlyInAnyOrderElementsOf(expected);
 	}
 
 	private static List<Class<?>> parametersWithoutCallback(Method method) {

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
@@ -115,7 +116,7 @@ class ApplicationContextIT {
 				try (Jedis jedis = this.own.connect()) {
 					assertThat(jedis.get("redlock:a")).isEqualTo(lock.value());
 				}
-				assertThat(redlock.tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
+				assertThat(redlock.tryAcquire("a", LockOptions.defaults().withTtl(TTL))).isEmpty();
 				assertThat(lock.release()).isTrue();
 			});
 	}
@@ -208,7 +209,7 @@ class ApplicationContextIT {
 			await().until(() -> events.has(NodeErrorEvent.class) && events.has(NodeDownEvent.class));
 			this.servers.server(0).start();
 			await().atMost(Duration.ofSeconds(15)).until(() -> events.has(NodeUpEvent.class));
-			assertThat(redlock.tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
+			assertThat(redlock.tryAcquire("a", LockOptions.defaults().withTtl(TTL))).isEmpty();
 			await().until(() -> events.has(LockNotAcquiredEvent.class));
 			this.servers.flushAll();
 			assertThat(lock.release()).isFalse();

@@ -170,7 +170,7 @@ class ClosedContextIT {
 			int alone = threads().size();
 			this.runner.run((second) -> {
 				Redlock redlock = second.getBean(Redlock.class);
-				assertThat(redlock.tryAcquire("a", Duration.ZERO, ttl)).isEmpty();
+				assertThat(redlock.tryAcquire("a", LockOptions.defaults().withTtl(ttl))).isEmpty();
 				assertThat(redlock.acquire("b", ttl).release()).isTrue();
 				assertThat(first.getBean(Redlock.class).acquire("b", ttl).release()).isTrue();
 			});

@@ -132,7 +132,7 @@ class MinimalPermissionsIT {
 				assertThatExceptionOfType(LockNotAcquiredException.class)
 					.isThrownBy(() -> redlock.acquire("a", five.withTtl(TTL)))
 					.withMessageContaining("+time");
-				assertThat(redlock.tryAcquire("shared by others", Duration.ZERO, TTL)).isEmpty();
+				assertThat(redlock.tryAcquire("shared by others", LockOptions.defaults().withTtl(TTL))).isEmpty();
 				assertLocks(redlock);
 			});
 	}

@@ -282,7 +282,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 				await().until(() -> usedConnectionsOf(server) == 1);
 			}
 			killConnections();
-			Optional<LockHandle> lock = redlock.tryAcquire("a", Duration.ZERO, TTL);
+			Optional<LockHandle> lock = redlock.tryAcquire("a", LockOptions.defaults().withTtl(TTL));
 			assertThat(lock).as("round %d", round).isPresent();
 			assertThat(lock.get().release()).isTrue();
 		}
@@ -313,7 +313,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 		for (RedisServer server : this.servers.servers()) {
 			server.kill();
 			server.start();
-			Optional<LockHandle> lock = redlock.tryAcquire("a", Duration.ZERO, TTL);
+			Optional<LockHandle> lock = redlock.tryAcquire("a", LockOptions.defaults().withTtl(TTL));
 			assertThat(lock).isPresent();
 			assertThat(lock.get().release()).isTrue();
 		}

@@ -96,7 +96,7 @@ class NodeFailureIT extends AbstractQuorumIT {
 		await().atMost(Duration.ofSeconds(20)).until(() -> recorder.events("extended").size() >= 4);
 		assertThat(lock.isValid()).isTrue();
 		assertThat(recorder.events("lost")).isEmpty();
-		assertThat(client().tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
+		assertThat(client().tryAcquire("a", LockOptions.defaults().withTtl(TTL))).isEmpty();
 		assertThat(lock.release()).isTrue();
 	}
 
@@ -143,7 +143,7 @@ class NodeFailureIT extends AbstractQuorumIT {
 		// Allow for one command timeout and half a second of scheduling delay.
 		assertThat(Duration.ofNanos(System.nanoTime() - start)).isBetween(waitTime, waitTime.plusMillis(700));
 		assertThatExceptionOfType(LockNotAcquiredException.class)
-			.isThrownBy(() -> redlock.tryAcquire("a", Duration.ZERO, TTL))
+			.isThrownBy(() -> redlock.tryAcquire("a", LockOptions.defaults().withTtl(TTL)))
 			.satisfies((ex) -> assertThat(ex.getReason()).isEqualTo(Reason.NO_QUORUM));
 	}
 
@@ -282,12 +282,12 @@ class NodeFailureIT extends AbstractQuorumIT {
 		redlock.using("a", ttl, (lock) -> {
 			long end = System.nanoTime() + ttl.multipliedBy(10).toNanos();
 			while (System.nanoTime() - end < 0) {
-				assertThat(second.tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
+				assertThat(second.tryAcquire("a", LockOptions.defaults().withTtl(TTL))).isEmpty();
 				lock.ensureValid();
 			}
 			return null;
 		});
-		assertThat(second.tryAcquire("a", Duration.ZERO, TTL)).isPresent();
+		assertThat(second.tryAcquire("a", LockOptions.defaults().withTtl(TTL))).isPresent();
 	}
 
 	@Tag("long")

@@ -98,11 +98,11 @@ class NodeRedlockIT {
 			lock.extend();
 			assertThat(lock.release()).isTrue();
 			assertThat(theirs(answers, "acquire locks:account:1")).as("node-redlock acquires a free lock").isTrue();
-			assertThat(ours.tryAcquire("locks:account:1", Duration.ZERO, TTL)).isEmpty();
+			assertThat(ours.tryAcquire("locks:account:1", LockOptions.defaults().withTtl(TTL))).isEmpty();
 			assertThat(theirs(answers, "extend")).isTrue();
-			assertThat(ours.tryAcquire("locks:account:1", Duration.ZERO, TTL)).isEmpty();
+			assertThat(ours.tryAcquire("locks:account:1", LockOptions.defaults().withTtl(TTL))).isEmpty();
 			assertThat(theirs(answers, "release")).isTrue();
-			assertThat(ours.tryAcquire("locks:account:1", Duration.ZERO, TTL)).isPresent();
+			assertThat(ours.tryAcquire("locks:account:1", LockOptions.defaults().withTtl(TTL))).isPresent();
 		}
 	}
 

@@ -141,12 +141,12 @@ class NodeTopologyIT {
 				DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
 				await().atMost(Duration.ofSeconds(20))
 					.ignoreExceptions()
-					.until(() -> redlock.tryAcquire("before", Duration.ZERO, TTL).isPresent());
+					.until(() -> redlock.tryAcquire("before", LockOptions.defaults().withTtl(TTL)).isPresent());
 				server.kill();
 				server.start();
 				await().atMost(Duration.ofSeconds(20))
 					.ignoreExceptions()
-					.until(() -> redlock.tryAcquire("before", Duration.ZERO, TTL).isPresent());
+					.until(() -> redlock.tryAcquire("before", LockOptions.defaults().withTtl(TTL)).isPresent());
 				try (Jedis jedis = server.connect()) {
 					assertThat(jedis.info("server").lines()).filteredOn((line) -> line.startsWith("uptime_in_seconds:"))
 						.singleElement()

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.support.Jvm;
@@ -110,7 +111,9 @@ class PausedProcessIT {
 		private static void lockForever(Redlock redlock) {
 			while (true) {
 				try {
-					redlock.tryAcquire("free-" + calls.incrementAndGet(), Duration.ZERO, Duration.ofSeconds(30))
+					redlock
+						.tryAcquire("free-" + calls.incrementAndGet(),
+								LockOptions.defaults().withTtl(Duration.ofSeconds(30)))
 						.orElseThrow()
 						.release();
 				}

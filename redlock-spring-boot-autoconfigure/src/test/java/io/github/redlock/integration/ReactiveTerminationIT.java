@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 import io.github.redlock.LockHandle;
+import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
@@ -131,7 +132,7 @@ class ReactiveTerminationIT {
 		int rejected = 0;
 		for (int i = 0; i < TIMES; i++) {
 			((i % 2 == 0) ? read : readOfAnotherThread).run();
-			Optional<LockHandle> next = redlock.tryAcquire("numbers", Duration.ZERO, TTL);
+			Optional<LockHandle> next = redlock.tryAcquire("numbers", LockOptions.defaults().withTtl(TTL));
 			rejected += next.isEmpty() ? 1 : 0;
 			next.orElseGet(() -> redlock.acquire("numbers", TTL)).release();
 		}

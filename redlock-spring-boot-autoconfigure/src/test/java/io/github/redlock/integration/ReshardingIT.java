@@ -92,7 +92,7 @@ class ReshardingIT {
 				// extended at least once per step.
 				this.cluster.migrateSlot(slot(resource), () -> {
 					await().during(TTL.plusMillis(500)).atMost(TTL.multipliedBy(3)).until(lock::isValid);
-					assertThat(redlock.tryAcquire(resource, Duration.ZERO, TTL)).isEmpty();
+					assertThat(redlock.tryAcquire(resource, LockOptions.defaults().withTtl(TTL))).isEmpty();
 				});
 				await().during(TTL.plusMillis(500)).atMost(TTL.multipliedBy(3)).until(lock::isValid);
 				await().atMost(Duration.ofSeconds(10)).untilAsserted(() -> {

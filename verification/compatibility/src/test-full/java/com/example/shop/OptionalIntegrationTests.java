@@ -14,6 +14,7 @@ import java.time.Duration;
 
 import com.example.shop.Shops.Driver;
 import io.github.redlock.LockHandle;
+import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import org.junit.jupiter.api.AfterEach;
@@ -146,10 +147,10 @@ class OptionalIntegrationTests {
 		Sinks.One<String> result = Sinks.one();
 		Mono<String> mail = this.context.getBean(Desk.class).mail(result.asMono()).cache();
 		mail.subscribe();
-		await().atMost(TTL).until(() -> this.redlock.tryAcquire("mail", Duration.ZERO, TTL).map(LockHandle::release).isEmpty());
+		await().atMost(TTL).until(() -> this.redlock.tryAcquire("mail", LockOptions.defaults().withTtl(TTL)).map(LockHandle::release).isEmpty());
 		result.tryEmitValue("sent");
 		assertThat(mail.block(TTL)).isEqualTo("sent");
-		await().atMost(TTL).until(() -> this.redlock.tryAcquire("mail", Duration.ZERO, TTL).map(LockHandle::release).isPresent());
+		await().atMost(TTL).until(() -> this.redlock.tryAcquire("mail", LockOptions.defaults().withTtl(TTL)).map(LockHandle::release).isPresent());
 	}
 
 }

@@ -125,10 +125,10 @@ class LockingTests {
 
 	private static void assertLockCanBeExtendedAndReleased(Redlock redlock, Redlock other) {
 		LockHandle lock = redlock.acquire("b", TTL);
-		assertThat(other.tryAcquire("b", Duration.ZERO, TTL)).isEmpty();
+		assertThat(other.tryAcquire("b", LockOptions.defaults().withTtl(TTL))).isEmpty();
 		assertThat(lock.extend(TTL.multipliedBy(2)).remainingValidity()).isGreaterThan(TTL);
 		assertThat(lock.release()).isTrue();
-		LockHandle next = await().atMost(TTL).until(() -> other.tryAcquire("b", Duration.ZERO, TTL), Optional::isPresent).get();
+		LockHandle next = await().atMost(TTL).until(() -> other.tryAcquire("b", LockOptions.defaults().withTtl(TTL)), Optional::isPresent).get();
 		assertThat(next.fencingToken()).isGreaterThan(lock.fencingToken());
 		assertThat(next.release()).isTrue();
 	}

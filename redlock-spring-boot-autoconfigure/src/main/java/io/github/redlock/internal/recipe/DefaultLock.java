@@ -35,6 +35,10 @@ public final class DefaultLock implements DistributedReentrantLock {
 
 	private final Id id;
 
+	private final LockOptions options;
+
+	private final LockOverrides overrides;
+
 	private final LockClaim claim;
 
 	private final TransactionHook transactions;
@@ -47,7 +51,9 @@ public final class DefaultLock implements DistributedReentrantLock {
 		}
 		this.id = new Id(redlock, LockRules.require("name", name, LockRules::resource),
 				options.mode().orElse(LockMode.EXCLUSIVE), options.permits().orElse(1));
-		this.claim = LockClaim.of(redlock, List.of(name), overrides.apply(List.of(name), options));
+		this.options = options;
+		this.overrides = overrides;
+		this.claim = claim(options);
 		this.transactions = transactions;
 	}
 
@@ -63,30 +69,57 @@ public final class DefaultLock implements DistributedReentrantLock {
 
 	@Override
 	public void lock() {
-		enter(LockRules.FOREVER, false);
+		enter(this.claim, LockRules.FOREVER, false);
+	}
+
+	@Override
+	public void lock(long leaseTime, TimeUnit unit) {
+		enter(lease(leaseTime, unit), LockRules.FOREVER, false);
 	}
 
 	@Override
 	public void lockInterruptibly() throws InterruptedException {
-		enterInterruptibly(LockRules.FOREVER);
+		enterInterruptibly(this.claim, LockRules.FOREVER);
 	}
 
 	@Override
 	public boolean tryLock() {
-		return enter(Duration.ZERO, false);
+		return enter(this.claim, Duration.ZERO, false);
 	}
 
 	@Override
 	public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
-		return enterInterruptibly(Duration.ofNanos(unit.toNanos(Math.max(time, 0))));
+		return enterInterruptibly(this.claim, duration(time, unit));
 	}
 
-	private boolean enterInterruptibly(Duration waitTime) throws InterruptedException {
+	@Override
+	public boolean tryLock(long waitTime, long leaseTime, TimeUnit unit) throws InterruptedException {
+		return enterInterruptibly(lease(leaseTime, unit), duration(waitTime, unit));
+	}
+
+	private static Duration duration(long time, TimeUnit unit) {
+		return Duration.ofNanos(unit.toNanos(Math.max(time, 0)));
+	}
+
+	private LockClaim lease(long leaseTime, TimeUnit unit) {
+		LockOptions.Builder options = this.options.toBuilder().autoExtend(leaseTime <= 0);
+		if (leaseTime > 0) {
+			options.ttl(LockRules.require("leaseTime", duration(leaseTime, unit), LockRules::ttl));
+		}
+		return claim(options.build());
+	}
+
+	private LockClaim claim(LockOptions options) {
+		List<String> resources = LockRules.requireResources(List.of(this.id.name));
+		return LockClaim.of(this.id.redlock, resources, this.overrides.apply(resources, options));
+	}
+
+	private boolean enterInterruptibly(LockClaim claim, Duration waitTime) throws InterruptedException {
 		if (Thread.interrupted()) {
 			throw new InterruptedException();
 		}
 		try {
-			return enter(waitTime, true);
+			return enter(claim, waitTime, true);
 		}
 		catch (LockNotAcquiredException ex) {
 			if (ex.getReason() == Reason.INTERRUPTED && Thread.interrupted()) {
@@ -96,11 +129,11 @@ public final class DefaultLock implements DistributedReentrantLock {
 		}
 	}
 
-	private boolean enter(Duration waitTime, boolean interruptible) {
+	private boolean enter(LockClaim claim, Duration waitTime, boolean interruptible) {
 		StackReserve.check();
-		LockOptions options = this.claim.options().toBuilder().waitTime(waitTime).interruptible(interruptible).build();
+		LockOptions options = claim.options().toBuilder().waitTime(waitTime).interruptible(interruptible).build();
 		ThreadScopes thread = ThreadScopes.get();
-		LockScope scope = thread.enter(this.claim, () -> this.id.redlock.tryAcquire(this.id.name, options).orElse(null),
+		LockScope scope = thread.enter(claim, () -> this.id.redlock.tryAcquire(this.id.name, options).orElse(null),
 				this.transactions);
 		if (scope == null) {
 			return false;

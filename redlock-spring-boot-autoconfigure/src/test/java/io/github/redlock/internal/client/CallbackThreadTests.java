@@ -20,6 +20,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.github.redlock.LockHandle;
+import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockListener;
 import io.github.redlock.event.RedlockEvent;
 import io.github.redlock.support.FakeCluster;
@@ -142,7 +143,7 @@ class CallbackThreadTests {
 			test.advance(Duration.ofSeconds(3));
 		}));
 		scenarios.add(new Scenario("tryAcquireAsync", (test, redlock) -> {
-			redlock.tryAcquireAsync("a", Duration.ZERO, TTL).thenRun(test::userCode);
+			redlock.tryAcquireAsync("a", LockOptions.defaults().withTtl(TTL)).thenRun(test::userCode);
 			test.advance(TICK);
 		}));
 		scenarios.add(new Scenario("dependent stage without an executor", (test, redlock) -> {
@@ -191,7 +192,7 @@ class CallbackThreadTests {
 		events.add(new Scenario("acquired", (test, redlock) -> redlock.acquire("a", TTL)));
 		events.add(new Scenario("acquireFailed", (test, redlock) -> {
 			test.holdOnAllNodes();
-			redlock.tryAcquire("a", Duration.ZERO, TTL);
+			redlock.tryAcquire("a", LockOptions.defaults().withTtl(TTL));
 		}));
 		events.add(new Scenario("extended", (test, redlock) -> redlock.acquire("a", TTL).extend(TTL)));
 		events.add(new Scenario("lost", (test, redlock) -> {

@@ -36,7 +36,7 @@ class InvalidArgumentTests {
 			DefaultRedlock redlock = cluster.client();
 			String name = input.text();
 			try (LockHandle lock = redlock.acquire(name, TTL)) {
-				assertThat(cluster.client().tryAcquire(name, Duration.ZERO, TTL)).isEmpty();
+				assertThat(cluster.client().tryAcquire(name, LockOptions.defaults().withTtl(TTL))).isEmpty();
 				try (LockHandle other = redlock.acquire(name + "x", TTL)) {
 					assertThat(other.isValid() && lock.isValid()).isTrue();
 				}

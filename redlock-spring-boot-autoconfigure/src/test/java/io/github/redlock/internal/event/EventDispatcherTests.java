@@ -19,6 +19,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
+import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockListener;
 import io.github.redlock.event.LockAcquiredEvent;
 import io.github.redlock.event.LockExtendedEvent;
@@ -170,7 +171,7 @@ class EventDispatcherTests {
 		List<RedlockEvent> events = new ArrayList<>();
 		DefaultRedlock redlock = this.cluster.client((builder) -> builder.name("orders").listener(events::add));
 		LockHandle lock = redlock.acquire("a", TTL);
-		assertThat(redlock.tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
+		assertThat(redlock.tryAcquire("a", LockOptions.defaults().withTtl(TTL))).isEmpty();
 		lock.extend();
 		this.cluster.time().advance(TTL.multipliedBy(2));
 		assertThat(events)

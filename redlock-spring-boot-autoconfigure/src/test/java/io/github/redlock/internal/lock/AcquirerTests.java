@@ -186,7 +186,7 @@ class AcquirerTests {
 		Redlock redlock = cluster.client();
 		cluster.node(2).hold("a", "other-client", HOUR);
 		cluster.node(3).hold("a", "other-client", HOUR);
-		assertThat(redlock.tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
+		assertThat(redlock.tryAcquire("a", LockOptions.defaults().withTtl(TTL))).isEmpty();
 		assertThat(cluster.time().elapsed()).isEqualTo(ms(50));
 	}
 
@@ -211,7 +211,7 @@ class AcquirerTests {
 		cluster.node(0).freeze();
 		cluster.node(1).hold("a", "other-client", HOUR);
 		cluster.node(2).hold("a", "other-client", HOUR);
-		assertThat(redlock.tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
+		assertThat(redlock.tryAcquire("a", LockOptions.defaults().withTtl(TTL))).isEmpty();
 		assertThat(cluster.time().elapsed()).isZero();
 	}
 
@@ -226,7 +226,7 @@ class AcquirerTests {
 		cluster.node(0).hold("a", "other-client", HOUR);
 		cluster.node(1).failWith(FailureReason.UNHEALTHY, new IllegalStateException("LOADING"));
 		cluster.node(2).freeze();
-		LockNotAcquiredException error = failure(() -> redlock.tryAcquire("a", Duration.ZERO, TTL));
+		LockNotAcquiredException error = failure(() -> redlock.tryAcquire("a", LockOptions.defaults().withTtl(TTL)));
 		assertThat(error.getReason()).isEqualTo(Reason.NO_QUORUM);
 		assertThat(cluster.time().elapsed()).isEqualTo(FakeCluster.COMMAND_TIMEOUT);
 	}
@@ -294,7 +294,7 @@ class AcquirerTests {
 		cluster.node(0).freeze();
 		cluster.node(1).hold("a", "other-client", HOUR);
 		cluster.node(2).hold("a", "other-client", HOUR);
-		assertThat(redlock.tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
+		assertThat(redlock.tryAcquire("a", LockOptions.defaults().withTtl(TTL))).isEmpty();
 		cluster.time().advance(ms(1));
 		cluster.node(0).thaw();
 		cluster.time().advance(ms(1));
@@ -412,7 +412,7 @@ class AcquirerTests {
 		LockNotAcquiredException error = failure(() -> redlock.acquire("a", NO_WAIT.withTtl(TTL)));
 		assertThat(error.getAttempts()).hasSize(1);
 		assertThat(cluster.time().elapsed()).isZero();
-		assertThat(redlock.tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
+		assertThat(redlock.tryAcquire("a", LockOptions.defaults().withTtl(TTL))).isEmpty();
 		assertThat(cluster.time().elapsed()).isZero();
 	}
 
@@ -546,7 +546,7 @@ class AcquirerTests {
 		assertThatIllegalArgumentException().isThrownBy(() -> redlock.acquire((String) null))
 			.withMessageContaining("one of the resources = null is null or blank");
 		assertThatIllegalArgumentException()
-			.isThrownBy(() -> redlock.tryAcquireAsync((String) null, Duration.ZERO, TTL));
+			.isThrownBy(() -> redlock.tryAcquireAsync((String) null, LockOptions.defaults()));
 		assertThatIllegalArgumentException().isThrownBy(() -> redlock.using((String) null, TTL, (lock) -> ""));
 		assertThat(catchThrowable(() -> redlock.acquire("a", (LockOptions) null))).hasMessageContaining("options");
 		assertThat(catchThrowable(() -> redlock.acquire("a", (Duration) null))).hasMessageContaining("ttl");
@@ -633,7 +633,7 @@ class AcquirerTests {
 		LockOptions waitingOptions = LockOptions.builder().waitTime(Duration.ofSeconds(2)).build();
 		Redlock redlock = cluster.client((builder) -> builder.defaults(waitingOptions));
 		cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofSeconds(3)));
-		assertThat(redlock.tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
+		assertThat(redlock.tryAcquire("a", LockOptions.defaults().withTtl(TTL))).isEmpty();
 		assertThat(cluster.time().elapsed()).isZero();
 		assertThat(redlock.tryAcquire(List.of("a"), waitingOptions.withTtl(TTL))).isEmpty();
 		assertThat(cluster.time().elapsed()).isBetween(Duration.ofSeconds(2), ms(2200));
@@ -657,11 +657,12 @@ class AcquirerTests {
 		Redlock redlock = cluster.client();
 		cluster.node(0).hold("b", "other-client", HOUR);
 		cluster.node(1).hold("b", "other-client", HOUR);
-		assertThat(redlock.tryAcquire("b", Duration.ZERO, TTL)).as("the holder has a bare quorum").isEmpty();
+		assertThat(redlock.tryAcquire("b", LockOptions.defaults().withTtl(TTL))).as("the holder has a bare quorum")
+			.isEmpty();
 		assertThat(cluster.time().elapsed()).isZero();
 		cluster.node(0).hold("a", "other-client", ms(5));
 		cluster.node(1).hold("a", "third-client", ms(5));
-		assertThat(redlock.tryAcquire("a", Duration.ZERO, TTL)).isPresent();
+		assertThat(redlock.tryAcquire("a", LockOptions.defaults().withTtl(TTL))).isPresent();
 		assertThat(cluster.node(2).valueOf("b")).isNull();
 	}
 
@@ -776,7 +777,8 @@ class AcquirerTests {
 		CompletableFuture<LockHandle> won = redlock.acquireAsync("a", TTL);
 		cluster.time().advance(ms(1));
 		assertThat(won).isCompletedWithValueMatching(LockHandle::isValid);
-		CompletableFuture<Optional<LockHandle>> empty = redlock.tryAcquireAsync("a", Duration.ZERO, TTL);
+		CompletableFuture<Optional<LockHandle>> empty = redlock.tryAcquireAsync("a",
+				LockOptions.defaults().withTtl(TTL));
 		CompletableFuture<LockHandle> lost = redlock.acquireAsync("a", TTL);
 		cluster.time().advance(Duration.ofSeconds(2));
 		assertThat(empty).isCompletedWithValue(Optional.empty());
@@ -945,7 +947,7 @@ class AcquirerTests {
 		cluster.node(slow).latency(Duration.ZERO, ms(30));
 		cluster.nodes().forEach((node) -> node.hold("a", "competitor on " + node.name(), ms(20)));
 		cluster.node(slow).delete("a");
-		assertThat(redlock.tryAcquire("a", Duration.ZERO, TTL)).isPresent();
+		assertThat(redlock.tryAcquire("a", LockOptions.defaults().withTtl(TTL))).isPresent();
 	}
 
 }

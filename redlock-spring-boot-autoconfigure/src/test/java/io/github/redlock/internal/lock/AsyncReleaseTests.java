@@ -44,7 +44,7 @@ class AsyncReleaseTests {
 	@Test
 	void acquireAndReleaseTakeOneRoundTripAndAllowImmediateReacquisition() {
 		this.redlock.acquire("a", TTL).close();
-		assertThat(this.redlock.tryAcquire("a", Duration.ZERO, TTL).orElseThrow().release()).isTrue();
+		assertThat(this.redlock.tryAcquire("a", LockOptions.defaults().withTtl(TTL)).orElseThrow().release()).isTrue();
 		assertThat(this.cluster.time().elapsed()).isEqualTo(ROUND_TRIP.multipliedBy(2));
 	}
 

@@ -162,7 +162,7 @@ class FencingTokenGeneratorTests {
 		this.cluster.node(0).fence("a", this.cluster.time().wallClockMicros() + 1000);
 		this.cluster.node(1).hold("a", "other-client", TTL);
 		this.cluster.node(2).hold("a", "other-client", TTL);
-		assertThat(redlock.tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
+		assertThat(redlock.tryAcquire("a", LockOptions.defaults().withTtl(TTL))).isEmpty();
 		assertThat(this.cluster.node(0).log()).filteredOn("acquire [a]"::equals).hasSizeLessThanOrEqualTo(2);
 	}
 

@@ -324,7 +324,7 @@ class RenewalTests {
 		this.cluster.nodes().forEach((node) -> Votes.ask(node, LockCommand.ACQUIRE, late));
 		advance(ms(400));
 		assertThat(lock.isValid()).isTrue();
-		assertThat(this.cluster.client().tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
+		assertThat(this.cluster.client().tryAcquire("a", LockOptions.defaults().withTtl(TTL))).isEmpty();
 	}
 
 	@Test
@@ -353,11 +353,11 @@ class RenewalTests {
 		Redlock second = this.cluster.client();
 		for (int i = 0; i < 900; i++) {
 			advance(ms(100));
-			assertThat(second.tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
+			assertThat(second.tryAcquire("a", LockOptions.defaults().withTtl(TTL))).isEmpty();
 		}
 		assertThat(lock.isValid()).isTrue();
 		assertThat(lock.release()).isTrue();
-		assertThat(second.tryAcquire("a", Duration.ZERO, TTL)).isPresent();
+		assertThat(second.tryAcquire("a", LockOptions.defaults().withTtl(TTL))).isPresent();
 	}
 
 	@Test
@@ -540,7 +540,7 @@ class RenewalTests {
 		lock.extendAsync(ms(60_000));
 		advance(ms(1500));
 		this.cluster.node(1).refuse(false);
-		boolean second = this.cluster.client().tryAcquire("a", Duration.ZERO, TTL).isPresent();
+		boolean second = this.cluster.client().tryAcquire("a", LockOptions.defaults().withTtl(TTL)).isPresent();
 		assertThat(lock.isValid() && second).as("two holders").isFalse();
 	}
 

@@ -60,7 +60,7 @@ class UnevenNodesTests {
 		raiseCounterContinuously();
 		for (int i = 0; i < 20; i++) {
 			long before = this.cluster.node(0).fencingCounterOf("a");
-			try (LockHandle lock = this.redlock.tryAcquire("a", Duration.ZERO, TTL).orElseThrow()) {
+			try (LockHandle lock = this.redlock.tryAcquire("a", LockOptions.defaults().withTtl(TTL)).orElseThrow()) {
 				assertThat(lock.fencingToken()).isStrictlyBetween(before, this.cluster.time().wallClockMicros());
 			}
 		}

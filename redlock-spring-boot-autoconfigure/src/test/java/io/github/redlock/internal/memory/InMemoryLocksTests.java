@@ -84,7 +84,7 @@ class InMemoryLocksTests {
 	void locksAreExclusiveAndFencingTokensIncrease() {
 		run((redlock, locks, service) -> {
 			LockHandle first = redlock.acquire("a", TTL);
-			assertThat(redlock.tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
+			assertThat(redlock.tryAcquire("a", LockOptions.defaults().withTtl(TTL))).isEmpty();
 			assertThat(locks.isHeld("a")).isTrue();
 			first.release();
 			assertThat(locks.isHeld("a")).isFalse();

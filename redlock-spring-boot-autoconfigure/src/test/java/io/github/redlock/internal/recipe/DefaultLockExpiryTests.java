@@ -6,9 +6,12 @@
 package io.github.redlock.internal.recipe;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.stream.Stream;
 
+import io.github.redlock.DistributedReentrantLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
@@ -17,10 +20,13 @@ import io.github.redlock.internal.scope.ThreadScopes;
 import io.github.redlock.support.FakeCluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 /** Tests for a {@link Lock} that its thread lets expire. */
 class DefaultLockExpiryTests {
@@ -69,6 +75,28 @@ class DefaultLockExpiryTests {
 		lock.unlock();
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::unlock);
 		assertThatExceptionOfType(IllegalMonitorStateException.class).isThrownBy(lock::unlock);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1000, false", "-1, true" })
+	void leaseExpiresUnlessItIsMinusOne(long lease, boolean renewed) throws InterruptedException {
+		DistributedReentrantLock first = this.redlock.getLock("first");
+		DistributedReentrantLock second = this.redlock.getLock("second");
+		first.lock(lease, TimeUnit.MILLISECONDS);
+		assertThat(second.tryLock(0, lease, TimeUnit.MILLISECONDS)).isTrue();
+		assertThat(this.cluster.client().getLock("second").tryLock(-1, lease, TimeUnit.MILLISECONDS)).isFalse();
+		this.cluster.time().advance(renewed ? Duration.ofMinutes(2) : TTL);
+		for (DistributedReentrantLock lock : List.of(first, second)) {
+			assertThat(lock.isHeldByCurrentThread()).isEqualTo(renewed);
+			assertThat(catchThrowableOfType(LockLostException.class, lock::unlock) == null).isEqualTo(renewed);
+		}
+	}
+
+	@Test
+	void rejectsLeaseThatIsNotValidTtl() {
+		assertThatIllegalArgumentException().isThrownBy(() -> this.redlock.getLock("a").lock(1, TimeUnit.NANOSECONDS))
+			.withMessageContaining("leaseTime");
+		assertThat(ThreadScopes.get().all()).isEmpty();
 	}
 
 }

@@ -92,7 +92,7 @@ class DetachmentTests {
 		advance(5000);
 		assertThat(lock.lost().toCompletableFuture()).isNotDone();
 		assertThat(this.recorder.events()).containsExactly("acquired [a]", "released [a] true");
-		assertThat(this.second.tryAcquire("a", Duration.ZERO, TTL)).isEmpty();
+		assertThat(this.second.tryAcquire("a", LockOptions.defaults().withTtl(TTL))).isEmpty();
 		assertThat(this.second.resume(reference).isValid()).isTrue();
 	}
 

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.client.DefaultRedlock;
@@ -111,7 +112,7 @@ class SecuredNodeIT {
 			redlock.acquire("a", Duration.ofSeconds(30)).close();
 			assertThat(jedis.clientKill(new ClientKillParams().type(ClientType.NORMAL))).isPositive();
 		}
-		LockHandle lock = redlock.tryAcquire("a", Duration.ZERO, Duration.ofSeconds(30)).orElseThrow();
+		LockHandle lock = redlock.tryAcquire("a", LockOptions.defaults().withTtl(Duration.ofSeconds(30))).orElseThrow();
 		assertThat(lock.release()).isTrue();
 	}
 
@@ -144,10 +145,10 @@ class SecuredNodeIT {
 		redlock.acquire("a", Duration.ofSeconds(30)).close();
 		proxy.swallow();
 		assertThatExceptionOfType(LockNotAcquiredException.class)
-			.isThrownBy(() -> redlock.tryAcquire("b", Duration.ZERO, Duration.ofSeconds(30)));
+			.isThrownBy(() -> redlock.tryAcquire("b", LockOptions.defaults().withTtl(Duration.ofSeconds(30))));
 		await().atMost(Duration.ofSeconds(20))
 			.ignoreExceptionsInstanceOf(LockNotAcquiredException.class)
-			.until(() -> redlock.tryAcquire("c", Duration.ZERO, Duration.ofSeconds(30))
+			.until(() -> redlock.tryAcquire("c", LockOptions.defaults().withTtl(Duration.ofSeconds(30)))
 				.map(LockHandle::release)
 				.isPresent());
 	}
@@ -207,8 +208,8 @@ class SecuredNodeIT {
 			proxy.hold();
 			DefaultRedlock redlock = this.opened
 				.add(new RedlockAssembler().nodes(List.of(node(proxy.port(), tls))).build());
-			CompletableFuture<Optional<LockHandle>> attempt = redlock.tryAcquireAsync("a", Duration.ZERO,
-					Duration.ofSeconds(30));
+			CompletableFuture<Optional<LockHandle>> attempt = redlock.tryAcquireAsync("a",
+					LockOptions.defaults().withTtl(Duration.ofSeconds(30)));
 			await().during(Duration.ofMillis(600)).until(() -> !attempt.isDone());
 			proxy.unblock();
 			assertThat(attempt.get(20, TimeUnit.SECONDS)).isPresent();

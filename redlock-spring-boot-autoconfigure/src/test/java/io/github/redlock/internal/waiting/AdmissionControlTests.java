@@ -139,7 +139,7 @@ class AdmissionControlTests {
 		this.cluster.clearLogs();
 		advance(TTL.dividedBy(3).plus(LATENCY));
 		assertThat(this.cluster.node(0).log()).hasSize(BURST_SIZE);
-		CompletableFuture<?> late = this.redlock.tryAcquireAsync("late", Duration.ZERO, TTL);
+		CompletableFuture<?> late = this.redlock.tryAcquireAsync("late", LockOptions.defaults().withTtl(TTL));
 		advance(LATENCY.multipliedBy(2));
 		assertThat(late).isCompleted();
 		advance(Duration.ofMillis(200));
@@ -150,7 +150,7 @@ class AdmissionControlTests {
 	void queuedAcquisitionFailsWhenItsWaitTimeElapses() {
 		startBurst();
 		this.cluster.nodes().forEach((node) -> node.connecting(true).freeze());
-		CompletableFuture<?> late = this.redlock.tryAcquireAsync("late", Duration.ZERO, TTL);
+		CompletableFuture<?> late = this.redlock.tryAcquireAsync("late", LockOptions.defaults().withTtl(TTL));
 		advance(FakeCluster.COMMAND_TIMEOUT);
 		assertThat(late).isCompletedExceptionally();
 	}

@@ -23,7 +23,6 @@ import io.github.redlock.support.RedisServers;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**

@@ -129,8 +129,8 @@ class RedissonIT extends AbstractMigrationIT {
 		assertWaits((work) -> shop.callPartner(() -> other.callPartner(work)), other::callPartner);
 		shop.pay(() -> shop.pay(() -> steps.add("reentered")));
 		shop.browse(() -> CompletableFuture.runAsync(() -> other.browse(() -> steps.add("shared"))).join());
-		boolean exported = shop.export(() -> steps
-			.add("second export " + CompletableFuture.supplyAsync(() -> other.export(steps::clear)).join()));
+		boolean exported = exportUninterrupted(shop, () -> steps.add("second export "
+				+ CompletableFuture.supplyAsync(() -> exportUninterrupted(other, steps::clear)).join()));
 		assertThat(exported).isTrue();
 		assertThat(steps).containsExactly("reentered", "shared", "second export false");
 	}
@@ -150,6 +150,15 @@ class RedissonIT extends AbstractMigrationIT {
 			.node("redisson", new RedissonConnectionFactory(redisson))
 			.commandTimeout(Duration.ofSeconds(2))
 			.build();
+	}
+
+	private static boolean exportUninterrupted(Shop shop, Runnable work) {
+		try {
+			return shop.export(work);
+		}
+		catch (InterruptedException ex) {
+			throw new IllegalStateException(ex);
+		}
 	}
 
 }

@@ -29,9 +29,9 @@ record RedissonShop(RedissonClient redisson) implements Shop {
 	}
 
 	@Override
-	public boolean export(Runnable work) {
+	public boolean export(Runnable work) throws InterruptedException {
 		RLock lock = this.redisson.getLock("export");
-		if (!lock.tryLockAsync(300, 10_000, TimeUnit.MILLISECONDS).toCompletableFuture().join()) {
+		if (!lock.tryLock(300, 10_000, TimeUnit.MILLISECONDS)) {
 			return false;
 		}
 		try {

@@ -5,8 +5,7 @@
 
 package io.github.redlock.migrate;
 
-import java.time.Duration;
-import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 import io.github.redlock.DistributedReentrantLock;
 import io.github.redlock.LockHandle;
@@ -30,15 +29,17 @@ record RedlockShop(Redlock redlock) implements Shop {
 	}
 
 	@Override
-	public boolean export(Runnable work) {
-		Optional<LockHandle> lease = this.redlock.tryAcquire("export", Duration.ofMillis(300), Duration.ofSeconds(10));
-		if (lease.isEmpty()) {
+	public boolean export(Runnable work) throws InterruptedException {
+		DistributedReentrantLock lock = this.redlock.getLock("export");
+		if (!lock.tryLock(300, 10_000, TimeUnit.MILLISECONDS)) {
 			return false;
 		}
-		LockHandle lock = lease.get();
-		try (lock) {
+		try {
 			work.run();
 			return true;
+		}
+		finally {
+			lock.unlock();
 		}
 	}
 

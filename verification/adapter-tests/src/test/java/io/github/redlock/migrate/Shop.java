@@ -14,7 +14,7 @@ interface Shop {
 	void pay(Runnable work);
 
 	/** Run under a lease, and return whether it was acquired and lasted. */
-	boolean export(Runnable work);
+	boolean export(Runnable work) throws InterruptedException;
 
 	/** Run under a fair lock. */
 	void ship(Runnable work);

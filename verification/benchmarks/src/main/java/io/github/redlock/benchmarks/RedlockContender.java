@@ -88,8 +88,8 @@ final class RedlockContender implements Contender {
 		RedisClusterConfiguration servers = new RedisClusterConfiguration(
 				ports.stream().map((port) -> Nodes.HOST + ":" + port).toList());
 		RedisLockNodes nodes = noNodes();
-		nodes.add(new NodeSettings("cluster", "cluster", NodeSettings.Topology.CLUSTER, null),
-				() -> FactorySource.dedicated(lettuce ? new LettuceConnectionFactory(servers) : new JedisConnectionFactory(servers)));
+		nodes.add(new NodeSettings("cluster", "cluster", NodeSettings.Topology.CLUSTER, null), () -> FactorySource
+			.dedicated(lettuce ? new LettuceConnectionFactory(servers) : new JedisConnectionFactory(servers)));
 		return nodes;
 	}
 
