@@ -262,10 +262,11 @@ public @interface DistributedLock {
 	 * The fallback method must have the same parameters as the annotated method,
 	 * optionally followed by a {@link io.github.redlock.LockNotAcquiredException}
 	 * parameter. If only one policy calls the method, that parameter can have the
-	 * corresponding subclass. The fallback method must also have a compatible return type
-	 * and must not have a lock annotation. The fallback method is called through the
-	 * proxy if possible, so that its own advice, such as {@code @Transactional}, applies.
-	 * A private fallback method is called directly on the target bean.
+	 * corresponding subclass. It may also take only that exception. The fallback method
+	 * must have a compatible return type and must not have a lock annotation. The
+	 * fallback method is called through the proxy if possible, so that its own advice,
+	 * such as {@code @Transactional}, applies. A private fallback method is called
+	 * directly on the target bean.
 	 * @return the method name, empty by default
 	 */
 	String fallback() default "";

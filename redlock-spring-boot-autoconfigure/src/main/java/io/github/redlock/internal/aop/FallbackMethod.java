@@ -6,6 +6,7 @@
 package io.github.redlock.internal.aop;
 
 import java.lang.reflect.Method;
+import java.lang.reflect.TypeVariable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -31,13 +32,14 @@ import org.springframework.util.ReflectionUtils;
  *
  * @param method the fallback method
  * @param exceptionIndex the index of the exception parameter, or -1 if there is none
+ * @param takesArguments whether the method receives the arguments of the call
  */
-record FallbackMethod(Method method, int exceptionIndex) {
+record FallbackMethod(Method method, int exceptionIndex, boolean takesArguments) {
 
 	/**
 	 * Find a fallback method that has the given name and whose signature is compatible
 	 * with the locked method. An overload with a {@link LockNotAcquiredException}
-	 * parameter is preferred.
+	 * parameter is preferred, and one that takes only the exception comes last.
 	 * @param thrown the type of the exceptions that the method must accept
 	 * @throws io.github.redlock.RedlockConfigurationException if no method matches
 	 */
@@ -50,8 +52,9 @@ record FallbackMethod(Method method, int exceptionIndex) {
 			.toList();
 		int exceptionIndex = KotlinDetector.isSuspendingFunction(locked) ? locked.getParameterCount() - 1
 				: locked.getParameterCount();
-		return Stream.of(exceptionIndex, -1)
-			.flatMap((at) -> named.stream().map((method) -> new FallbackMethod(method, at)))
+		Stream<FallbackMethod> withArguments = Stream.of(exceptionIndex, -1)
+			.flatMap((at) -> named.stream().map((method) -> new FallbackMethod(method, at, true)));
+		return Stream.concat(withArguments, named.stream().map((method) -> new FallbackMethod(method, 0, false)))
 			.filter((fallback) -> fallback.hasParametersOf(locked, thrown)
 					&& fallback.returnsSameAs(locked, targetClass))
 			.findFirst()
@@ -60,7 +63,7 @@ record FallbackMethod(Method method, int exceptionIndex) {
 							: "has an incompatible signature: " + named.stream().map(MethodDescription::new).toList(),
 					"Declare a method '" + name + "' in " + targetClass.getSimpleName()
 							+ " that has the same parameters, optionally followed by a LockNotAcquiredException,"
-							+ " and returns " + locked.getGenericReturnType().getTypeName()));
+							+ " or only that exception, and returns " + locked.getGenericReturnType().getTypeName()));
 	}
 
 	private boolean hasParametersOf(Method locked, Class<?> thrown) {
@@ -72,11 +75,22 @@ record FallbackMethod(Method method, int exceptionIndex) {
 				return false;
 			}
 		}
-		return types.equals(List.of(locked.getParameterTypes()));
+		return types.equals(passed(List.of(locked.getParameterTypes()), locked));
+	}
+
+	/** Return the parameters or arguments of the locked method that are passed on. */
+	private <T extends @Nullable Object> List<T> passed(List<T> all, Method locked) {
+		int continuation = KotlinDetector.isSuspendingFunction(locked) ? 1 : 0;
+		return this.takesArguments ? all : all.subList(all.size() - continuation, all.size());
 	}
 
 	private boolean returnsSameAs(Method locked, Class<?> targetClass) {
 		ResolvableType result = ResolvableType.forMethodReturnType(this.method, targetClass);
+		if (!this.takesArguments && this.method.getGenericReturnType() instanceof TypeVariable<?> type
+				&& type.getGenericDeclaration().equals(this.method) && this.method.getReturnType() == Object.class) {
+			// Such a method can only throw or return null, so it suits any result.
+			return !KotlinDetector.isSuspendingFunction(locked);
+		}
 		if (locked.getReturnType() == void.class) {
 			return !ResultKind.mayBeUnfinished(result);
 		}
@@ -87,6 +101,7 @@ record FallbackMethod(Method method, int exceptionIndex) {
 	@Nullable Object invoke(MethodInvocation invocation, LockNotAcquiredException error) throws Throwable {
 		List<@Nullable Object> arguments = new ArrayList<>();
 		Collections.<@Nullable Object>addAll(arguments, invocation.getArguments());
+		arguments = this.<@Nullable Object>passed(arguments, invocation.getMethod());
 		if (this.exceptionIndex >= 0) {
 			arguments.add(this.exceptionIndex, error);
 		}
