@@ -79,24 +79,42 @@ public interface DistributedSemaphore {
 	/**
 	 * Run a callback without a result under a permit. See {@link #using(LockCallback)}.
 	 * @param callback the work
+	 */
+	default void run(LockRunnable<RuntimeException> callback) {
+		runChecked(callback);
+	}
+
+	/**
+	 * Like {@link #run(LockRunnable)}, but the callback may throw a checked exception.
+	 * @param callback the work
 	 * @param <X> the exception that the callback may throw
 	 * @throws X if the callback throws it
 	 */
-	<X extends Throwable> void run(LockRunnable<X> callback) throws X;
+	<X extends Throwable> void runChecked(LockRunnable<X> callback) throws X;
 
 	/**
 	 * Compute a result under a permit, which is released afterwards. This method waits
 	 * like {@link #acquire()}. A nested call on the same thread reenters the permit.
 	 * @param callback the work
 	 * @param <T> the result type
-	 * @param <X> the exception that the callback may throw
 	 * @return the result of the callback
-	 * @throws X if the callback throws it
 	 * @throws LockNotAcquiredException if no permit was acquired; the callback did not
 	 * run
 	 * @throws LockLostException if the permit was lost while the callback ran
 	 */
-	<T extends @Nullable Object, X extends Throwable> T using(LockCallback<T, X> callback) throws X;
+	default <T extends @Nullable Object> T using(LockCallback<T, RuntimeException> callback) {
+		return usingChecked(callback);
+	}
+
+	/**
+	 * Like {@link #using(LockCallback)}, but the callback may throw a checked exception.
+	 * @param callback the work
+	 * @param <T> the result type
+	 * @param <X> the exception that the callback may throw
+	 * @return the result of the callback
+	 * @throws X if the callback throws it
+	 */
+	<T extends @Nullable Object, X extends Throwable> T usingChecked(LockCallback<T, X> callback) throws X;
 
 	/**
 	 * Run an asynchronous callback under a permit, without blocking.

@@ -234,12 +234,22 @@ public interface Redlock extends AutoCloseable {
 	 * Run a callback under a lock that uses the default options.
 	 * @param resource the resource to lock
 	 * @param callback the critical section
-	 * @param <X> the exception that the callback may throw
-	 * @throws X if the callback throws it
 	 * @see #run(Collection, LockOptions, LockRunnable)
 	 */
-	default <X extends Throwable> void run(String resource, LockRunnable<X> callback) throws X {
-		run(resource, LockOptions.defaults(), callback);
+	default void run(String resource, LockRunnable<RuntimeException> callback) {
+		runChecked(resource, callback);
+	}
+
+	/**
+	 * Like {@link #run(String, LockRunnable)}, but the callback may throw a checked
+	 * exception.
+	 * @param resource the resource to lock
+	 * @param callback the critical section
+	 * @param <X> the exception that the callback may throw
+	 * @throws X if the callback throws it
+	 */
+	default <X extends Throwable> void runChecked(String resource, LockRunnable<X> callback) throws X {
+		runChecked(resource, LockOptions.defaults(), callback);
 	}
 
 	/**
@@ -247,11 +257,9 @@ public interface Redlock extends AutoCloseable {
 	 * @param resource the resource to lock
 	 * @param ttl how long the nodes keep the lock unless it is extended
 	 * @param callback the critical section
-	 * @param <X> the exception that the callback may throw
-	 * @throws X if the callback throws it
 	 * @see #run(Collection, LockOptions, LockRunnable)
 	 */
-	default <X extends Throwable> void run(String resource, Duration ttl, LockRunnable<X> callback) throws X {
+	default void run(String resource, Duration ttl, LockRunnable<RuntimeException> callback) {
 		run(resource, LockOptions.defaults().withTtl(ttl), callback);
 	}
 
@@ -260,12 +268,24 @@ public interface Redlock extends AutoCloseable {
 	 * @param resource the resource to lock
 	 * @param options the settings that differ from the defaults
 	 * @param callback the critical section
-	 * @param <X> the exception that the callback may throw
-	 * @throws X if the callback throws it
 	 * @see #run(Collection, LockOptions, LockRunnable)
 	 */
-	default <X extends Throwable> void run(String resource, LockOptions options, LockRunnable<X> callback) throws X {
-		run(Collections.singletonList(resource), options, callback);
+	default void run(String resource, LockOptions options, LockRunnable<RuntimeException> callback) {
+		runChecked(resource, options, callback);
+	}
+
+	/**
+	 * Like {@link #run(String, LockOptions, LockRunnable)}, but the callback may throw a
+	 * checked exception.
+	 * @param resource the resource to lock
+	 * @param options the settings that differ from the defaults
+	 * @param callback the critical section
+	 * @param <X> the exception that the callback may throw
+	 * @throws X if the callback throws it
+	 */
+	default <X extends Throwable> void runChecked(String resource, LockOptions options, LockRunnable<X> callback)
+			throws X {
+		runChecked(Collections.singletonList(resource), options, callback);
 	}
 
 	/**
@@ -274,8 +294,6 @@ public interface Redlock extends AutoCloseable {
 	 * @param resources the resources to lock together, at least one
 	 * @param options the settings that differ from the defaults
 	 * @param callback the critical section
-	 * @param <X> the exception that the callback may throw
-	 * @throws X if the callback throws it
 	 * @throws LockNotAcquiredException if the lock was not acquired; the callback did not
 	 * run
 	 * @throws LockLostException if the lock was lost while the callback ran
@@ -284,10 +302,23 @@ public interface Redlock extends AutoCloseable {
 	 * holds only some of the resources, or is running an asynchronous callback or method
 	 * that has locked one of the resources
 	 */
-	default <X extends Throwable> void run(Collection<String> resources, LockOptions options, LockRunnable<X> callback)
-			throws X {
+	default void run(Collection<String> resources, LockOptions options, LockRunnable<RuntimeException> callback) {
+		runChecked(resources, options, callback);
+	}
+
+	/**
+	 * Like {@link #run(Collection, LockOptions, LockRunnable)}, but the callback may
+	 * throw a checked exception.
+	 * @param resources the resources to lock together, at least one
+	 * @param options the settings that differ from the defaults
+	 * @param callback the critical section
+	 * @param <X> the exception that the callback may throw
+	 * @throws X if the callback throws it
+	 */
+	default <X extends Throwable> void runChecked(Collection<String> resources, LockOptions options,
+			LockRunnable<X> callback) throws X {
 		Objects.requireNonNull(callback, "callback must not be null");
-		this.<Boolean, X>using(resources, options, (lock) -> {
+		this.<Boolean, X>usingChecked(resources, options, (lock) -> {
 			callback.run(lock);
 			return true;
 		});
@@ -298,14 +329,26 @@ public interface Redlock extends AutoCloseable {
 	 * @param resource the resource to lock
 	 * @param callback the critical section
 	 * @param <T> the result type
+	 * @return the result of the callback
+	 * @see #using(Collection, LockOptions, LockCallback)
+	 */
+	default <T extends @Nullable Object> T using(String resource, LockCallback<T, RuntimeException> callback) {
+		return usingChecked(resource, callback);
+	}
+
+	/**
+	 * Like {@link #using(String, LockCallback)}, but the callback may throw a checked
+	 * exception.
+	 * @param resource the resource to lock
+	 * @param callback the critical section
+	 * @param <T> the result type
 	 * @param <X> the exception that the callback may throw
 	 * @return the result of the callback
 	 * @throws X if the callback throws it
-	 * @see #using(Collection, LockOptions, LockCallback)
 	 */
-	default <T extends @Nullable Object, X extends Throwable> T using(String resource, LockCallback<T, X> callback)
-			throws X {
-		return using(resource, LockOptions.defaults(), callback);
+	default <T extends @Nullable Object, X extends Throwable> T usingChecked(String resource,
+			LockCallback<T, X> callback) throws X {
+		return usingChecked(resource, LockOptions.defaults(), callback);
 	}
 
 	/**
@@ -314,13 +357,11 @@ public interface Redlock extends AutoCloseable {
 	 * @param ttl how long the nodes keep the lock unless it is extended
 	 * @param callback the critical section
 	 * @param <T> the result type
-	 * @param <X> the exception that the callback may throw
 	 * @return the result of the callback
-	 * @throws X if the callback throws it
 	 * @see #using(Collection, LockOptions, LockCallback)
 	 */
-	default <T extends @Nullable Object, X extends Throwable> T using(String resource, Duration ttl,
-			LockCallback<T, X> callback) throws X {
+	default <T extends @Nullable Object> T using(String resource, Duration ttl,
+			LockCallback<T, RuntimeException> callback) {
 		return using(resource, LockOptions.defaults().withTtl(ttl), callback);
 	}
 
@@ -330,14 +371,28 @@ public interface Redlock extends AutoCloseable {
 	 * @param options the settings that differ from the defaults
 	 * @param callback the critical section
 	 * @param <T> the result type
+	 * @return the result of the callback
+	 * @see #using(Collection, LockOptions, LockCallback)
+	 */
+	default <T extends @Nullable Object> T using(String resource, LockOptions options,
+			LockCallback<T, RuntimeException> callback) {
+		return usingChecked(resource, options, callback);
+	}
+
+	/**
+	 * Like {@link #using(String, LockOptions, LockCallback)}, but the callback may throw
+	 * a checked exception.
+	 * @param resource the resource to lock
+	 * @param options the settings that differ from the defaults
+	 * @param callback the critical section
+	 * @param <T> the result type
 	 * @param <X> the exception that the callback may throw
 	 * @return the result of the callback
 	 * @throws X if the callback throws it
-	 * @see #using(Collection, LockOptions, LockCallback)
 	 */
-	default <T extends @Nullable Object, X extends Throwable> T using(String resource, LockOptions options,
+	default <T extends @Nullable Object, X extends Throwable> T usingChecked(String resource, LockOptions options,
 			LockCallback<T, X> callback) throws X {
-		return using(Collections.singletonList(resource), options, callback);
+		return usingChecked(Collections.singletonList(resource), options, callback);
 	}
 
 	/**
@@ -357,9 +412,7 @@ public interface Redlock extends AutoCloseable {
 	 * @param options the settings that differ from the defaults
 	 * @param callback the critical section
 	 * @param <T> the result type
-	 * @param <X> the exception that the callback may throw
 	 * @return the result of the callback
-	 * @throws X if the callback throws it
 	 * @throws LockNotAcquiredException if the lock was not acquired; the callback did not
 	 * run
 	 * @throws LockLostException if the lock was lost while the callback ran
@@ -368,7 +421,23 @@ public interface Redlock extends AutoCloseable {
 	 * holds only some of the resources, or is running an asynchronous callback or method
 	 * that has locked one of the resources
 	 */
-	<T extends @Nullable Object, X extends Throwable> T using(Collection<String> resources, LockOptions options,
+	default <T extends @Nullable Object> T using(Collection<String> resources, LockOptions options,
+			LockCallback<T, RuntimeException> callback) {
+		return usingChecked(resources, options, callback);
+	}
+
+	/**
+	 * Like {@link #using(Collection, LockOptions, LockCallback)}, but the callback may
+	 * throw a checked exception.
+	 * @param resources the resources to lock together, at least one
+	 * @param options the settings that differ from the defaults
+	 * @param callback the critical section
+	 * @param <T> the result type
+	 * @param <X> the exception that the callback may throw
+	 * @return the result of the callback
+	 * @throws X if the callback throws it
+	 */
+	<T extends @Nullable Object, X extends Throwable> T usingChecked(Collection<String> resources, LockOptions options,
 			LockCallback<T, X> callback) throws X;
 
 	/**

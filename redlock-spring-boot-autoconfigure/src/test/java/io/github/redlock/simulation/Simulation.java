@@ -445,7 +445,7 @@ final class Simulation {
 		Call call = waiting(process, "using", spec.bound);
 		try {
 			process.redlock()
-				.<Void, InterruptedException>using(spec.resources, spec.options.withTtl(spec.ttl), (lock) -> {
+				.<Void, InterruptedException>usingChecked(spec.resources, spec.options.withTtl(spec.ttl), (lock) -> {
 					this.oracle.waited(call);
 					work(caller, lock, spec);
 					return null;

@@ -92,7 +92,7 @@ class DemoTicketService {
 	 * @throws LockLostException if the show is not sold out
 	 */
 	public boolean sellWithPause(String show, int buyer) throws InterruptedException {
-		return this.redlock.using("show:" + show, NO_RENEWAL, (lock) -> {
+		return this.redlock.usingChecked("show:" + show, NO_RENEWAL, (lock) -> {
 			Show current = this.shows.find(show);
 			if (current.available() <= 0) {
 				return false;

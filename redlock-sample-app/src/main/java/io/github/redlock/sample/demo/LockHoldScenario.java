@@ -74,7 +74,7 @@ class LockHoldScenario {
 	}
 
 	private void hold(String resource, Duration time) throws InterruptedException {
-		this.redlock.run(resource, OPTIONS, (lock) -> {
+		this.redlock.runChecked(resource, OPTIONS, (lock) -> {
 			long start = System.nanoTime();
 			while (lock.isValid() && System.nanoTime() - start < time.toNanos()) {
 				Thread.sleep(POLL_MILLIS);

@@ -171,8 +171,8 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 	}
 
 	@Override
-	public <T extends @Nullable Object, X extends Throwable> T using(Collection<String> resources, LockOptions options,
-			LockCallback<T, X> callback) throws X {
+	public <T extends @Nullable Object, X extends Throwable> T usingChecked(Collection<String> resources,
+			LockOptions options, LockCallback<T, X> callback) throws X {
 		Objects.requireNonNull(callback, "callback must not be null");
 		LockObservation observation = startObservation(options);
 		return observation.<T, X>observe(() -> {

@@ -76,13 +76,13 @@ public final class DefaultSemaphore implements DistributedSemaphore {
 	}
 
 	@Override
-	public <X extends Throwable> void run(LockRunnable<X> callback) throws X {
-		this.redlock.run(this.name, this.options, callback);
+	public <X extends Throwable> void runChecked(LockRunnable<X> callback) throws X {
+		this.redlock.runChecked(this.name, this.options, callback);
 	}
 
 	@Override
-	public <T extends @Nullable Object, X extends Throwable> T using(LockCallback<T, X> callback) throws X {
-		return this.redlock.using(this.name, this.options, callback);
+	public <T extends @Nullable Object, X extends Throwable> T usingChecked(LockCallback<T, X> callback) throws X {
+		return this.redlock.usingChecked(this.name, this.options, callback);
 	}
 
 	@Override

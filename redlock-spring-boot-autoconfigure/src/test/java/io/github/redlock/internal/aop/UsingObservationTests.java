@@ -63,7 +63,7 @@ class UsingObservationTests {
 	}
 
 	private <T, X extends Throwable> T pay(Redlock redlock, LockCallback<T, X> callback) throws X {
-		return redlock.using(List.of("a"), PAY.withTtl(TTL), callback);
+		return redlock.usingChecked(List.of("a"), PAY.withTtl(TTL), callback);
 	}
 
 	private void assertOne(String section, String outcome) {
@@ -208,7 +208,7 @@ class UsingObservationTests {
 	void nothingIsObservedWithoutARegistry() {
 		this.runner.run((context) -> {
 			Redlock redlock = context.getBean(Redlock.class);
-			assertThat(redlock.<Boolean, RuntimeException>using("a", TTL, (lock) -> lock.isValid())).isTrue();
+			assertThat(redlock.<Boolean>using("a", TTL, (lock) -> lock.isValid())).isTrue();
 			assertThat(redlock.usingAsync("a", TTL, (lock) -> CompletableFuture.completedFuture(1))
 				.get(20, TimeUnit.SECONDS)).isEqualTo(1);
 			assertThat(this.registry).doesNotHaveAnyObservation();

@@ -88,10 +88,12 @@ class UsingTests {
 	@Test
 	void rethrowsCallbackExceptionWithReleaseFailureSuppressed() {
 		IOException failure = new IOException("callback failed");
-		assertThatExceptionOfType(IOException.class).isThrownBy(() -> this.redlock.using("a", TTL, (lock) -> {
-			breakQuorum();
-			throw failure;
-		})).isSameAs(failure);
+		assertThatExceptionOfType(IOException.class)
+			.isThrownBy(() -> this.redlock.usingChecked("a", LockOptions.defaults().withTtl(TTL), (lock) -> {
+				breakQuorum();
+				throw failure;
+			}))
+			.isSameAs(failure);
 		assertThat(failure.getSuppressed()).singleElement().isInstanceOf(LockReleaseException.class);
 	}
 
@@ -162,10 +164,11 @@ class UsingTests {
 
 	@Test
 	void releasesLockWhenCallbackIsInterruptedOrThrowsError() {
-		assertThatExceptionOfType(InterruptedException.class).isThrownBy(() -> this.redlock.using("a", TTL, (lock) -> {
-			Thread.currentThread().interrupt();
-			throw new InterruptedException("a blocking call was interrupted");
-		}));
+		assertThatExceptionOfType(InterruptedException.class)
+			.isThrownBy(() -> this.redlock.usingChecked("a", LockOptions.defaults().withTtl(TTL), (lock) -> {
+				Thread.currentThread().interrupt();
+				throw new InterruptedException("a blocking call was interrupted");
+			}));
 		assertThat(Thread.interrupted()).isTrue();
 		assertThatExceptionOfType(StackOverflowError.class).isThrownBy(() -> this.redlock.using("b", TTL, (lock) -> {
 			throw new StackOverflowError();

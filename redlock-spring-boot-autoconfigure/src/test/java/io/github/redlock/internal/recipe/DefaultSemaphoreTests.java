@@ -45,7 +45,7 @@ class DefaultSemaphoreTests {
 		LockHandle other = this.semaphore.acquire();
 		this.semaphore.run((permit) -> {
 			assertThat(this.semaphore.tryAcquire()).isEmpty();
-			assertThat(this.semaphore.<LockHandle, RuntimeException>using((nested) -> nested)).isEqualTo(permit);
+			assertThat(this.semaphore.<LockHandle>using((nested) -> nested)).isEqualTo(permit);
 		});
 		CompletableFuture<String> work = new CompletableFuture<>();
 		CompletableFuture<String> result = this.semaphore.usingAsync((permit) -> work);

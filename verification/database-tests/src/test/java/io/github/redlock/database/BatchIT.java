@@ -98,11 +98,11 @@ class BatchIT {
 			Job job = new JobBuilder(step.getName(), repository()).start(step).build();
 			JobOperator operator = this.context.getBean(JobOperator.class);
 			assertThatExceptionOfType(LockLostException.class)
-				.isThrownBy(() -> this.redlock.run("job", (lock) -> operator.start(job, new JobParameters())));
+				.isThrownBy(() -> this.redlock.runChecked("job", (lock) -> operator.start(job, new JobParameters())));
 			assertThat(repository().getLastJobExecution(job.getName(), new JobParameters()).getStatus())
 				.isEqualTo(BatchStatus.FAILED);
 			assertThat(audit()).containsExactlyInAnyOrder(committedByFirstRun);
-			BatchStatus restarted = this.redlock.using("job",
+			BatchStatus restarted = this.redlock.usingChecked("job",
 					(lock) -> operator.start(job, new JobParameters()).getStatus());
 			assertThat(restarted).isEqualTo(BatchStatus.COMPLETED);
 		}
