@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 import io.github.redlock.RedlockConfigurationException;
@@ -34,6 +35,15 @@ import org.springframework.util.StringUtils;
 final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetails {
 
 	private static final int DEFAULT_SENTINEL_PORT = 26379;
+
+	/**
+	 * A host name, or an IPv6 address with an optional zone. Neither can hold
+	 * credentials.
+	 */
+	private static final Pattern HOST = Pattern
+		.compile("[\\p{L}\\d._-]+|\\[?[\\p{XDigit}.]*(:[\\p{XDigit}.]*){2,}(%[\\w.-]+)?]?");
+
+	private static final Pattern HOST_WITH_PORT = Pattern.compile("[\\w.-]+:\\d{1,5}");
 
 	private final String property;
 
@@ -129,7 +139,7 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 		for (String text : texts) {
 			RedlockProperties.Node node = RedlockProperties.Node.of(text);
 			int port = (node.port() != null) ? node.port() : defaultPort;
-			rejectIf(!StringUtils.hasText(node.host()) || port < 1 || port > RedisUrl.MAX_PORT,
+			rejectIf(!HOST.matcher(Objects.toString(node.host(), "")).matches() || port < 1 || port > RedisUrl.MAX_PORT,
 					property + "[" + addresses.size() + "] is not a valid address.",
 					"Use the format host:port, such as redis1.example.com:" + defaultPort + ".");
 			addresses.add(new Address(String.valueOf(node.host()), port));
@@ -153,9 +163,11 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 		if (hasUrl) {
 			return RedisUrl.parse(property + ".url", String.valueOf(node.url()));
 		}
-		String[] parts = host.split(":", -1);
-		rejectIf(parts.length == 2, property + ".host = " + host + " must not include a port.", "Set " + property
-				+ ".host=" + parts[0] + " and " + property + ".port=" + parts[parts.length - 1] + ".");
+		rejectIf(HOST_WITH_PORT.matcher(host).matches(), property + ".host must not include a port.",
+				"Set the port in " + property + ".port.");
+		// Do not repeat the value, because a malformed address often contains a password.
+		rejectIf(!HOST.matcher(host).matches(), property + " does not have a valid host name or IP address.",
+				"Use host:port, or a URL such as redis://user:password@host:port. Set other options in their own properties.");
 		return RedisUrl.of(host, (node.port() != null) ? node.port() : RedisUrl.DEFAULT_PORT);
 	}
 

@@ -72,7 +72,7 @@ class NodeConfigurationTests {
 	@Test
 	void rejectsHostThatIncludesPort() {
 		assertRejected(this.runner.withPropertyValues("redlock.nodes[0].host=localhost:7001"),
-				"redlock.nodes[0].host = localhost:7001", "redlock.nodes[0].port=7001");
+				"redlock.nodes[0].host must not include a port", "redlock.nodes[0].port");
 	}
 
 	@Test

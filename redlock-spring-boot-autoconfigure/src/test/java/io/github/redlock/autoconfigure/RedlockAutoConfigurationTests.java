@@ -26,6 +26,7 @@ import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.LogCapture;
 import io.github.redlock.support.ShortShutdown;
 import org.apache.commons.logging.LogFactory;
+import org.assertj.core.util.Throwables;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -351,6 +352,18 @@ class RedlockAutoConfigurationTests {
 		this.runner.withPropertyValues(THREE_NODES)
 			.withPropertyValues("redlock.nodes[2].host=" + host, "redlock.nodes[2].port=1")
 			.run((context) -> assertThat(analysis(context).getDescription()).contains(host + ":1 twice"));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "redlock.nodes=app:s3cret@127.0.0.1:1",
+			"redlock.nodes=127.0.0.1:1,password=s3cret,ssl=False", "redlock.nodes[0].host=redis://:s3cret@127.0.0.1:1",
+			"redlock.nodes[0].host=app:s3cret", "redlock.nodes[0].cluster.nodes=s3cret@127.0.0.1:1" })
+	void rejectsMalformedAddressWithoutRepeatingIt(String property) {
+		this.runner.withPropertyValues(property).run((context) -> {
+			assertThat(analysis(context).getDescription()).contains("redlock.nodes[", "valid");
+			assertThat(context.getStartupFailure())
+				.satisfies((failure) -> assertThat(Throwables.getStackTrace(failure)).doesNotContain("s3cret"));
+		});
 	}
 
 	@Test
