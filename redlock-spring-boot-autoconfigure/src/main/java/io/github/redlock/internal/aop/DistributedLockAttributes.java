@@ -138,7 +138,7 @@ public record DistributedLockAttributes(MethodDescription description, ResultKin
 				resources.add(resource(evaluated));
 			}
 		}
-		return List.copyOf(resources);
+		return LockRules.requireResources(resources);
 	}
 
 	private String resource(String key) {

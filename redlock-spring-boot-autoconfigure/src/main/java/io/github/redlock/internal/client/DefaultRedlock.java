@@ -241,14 +241,14 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 
 	@Override
 	public Optional<LockInfo> inspect(String resource) {
-		return inspection("inspect lock '" + resource + "'")
+		return inspection("inspect lock '" + LockRules.format(resource) + "'")
 			.inspect(LockRules.require("resource", resource, LockRules::resource));
 	}
 
 	@Override
 	public List<LockInfo> findLocks(String prefix, int limit) {
 		Objects.requireNonNull(prefix, "prefix must not be null");
-		return inspection("find locks with prefix '" + prefix + "'").find(prefix, limit);
+		return inspection("find locks with prefix '" + LockRules.format(prefix) + "'").find(prefix, limit);
 	}
 
 	@Override
@@ -261,14 +261,15 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 	/** Force a release, and return the previous state of each node by its name. */
 	public Map<String, CompletableFuture<State>> forceReleaseOnNodes(String resource) {
 		LockRules.require("resource", resource, LockRules::resource);
-		Inspection inspection = inspection("force the release of '" + resource + "'");
-		logger.warn("{}: forcing the release of '{}'", this.config.name, resource);
+		Inspection inspection = inspection("force the release of '" + LockRules.format(resource) + "'");
+		logger.warn("{}: forcing the release of '{}'", this.config.name, LockRules.format(resource));
 		return inspection.forceRelease(resource);
 	}
 
 	/** Read the state of a resource on each node, including the unavailable ones. */
 	public Map<String, CompletableFuture<State>> inspectNodes(String resource) {
-		return inspection("inspect lock '" + resource + "'").onEachNode((node) -> node.inspect(resource));
+		return inspection("inspect lock '" + LockRules.format(resource) + "'")
+			.onEachNode((node) -> node.inspect(resource));
 	}
 
 	private Inspection inspection(String action) {

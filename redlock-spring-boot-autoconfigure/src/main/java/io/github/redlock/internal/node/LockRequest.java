@@ -52,7 +52,7 @@ public record LockRequest(List<String> resources, String value, Duration ttl, lo
 	public static final LockRequest NOTHING = new LockRequest(List.of(), "", Duration.ZERO, NO_TOKEN);
 
 	public LockRequest {
-		resources = List.copyOf(resources);
+		resources = ResourceList.of(resources);
 	}
 
 	/** Create a request whose {@link #previousValue()} is empty. */

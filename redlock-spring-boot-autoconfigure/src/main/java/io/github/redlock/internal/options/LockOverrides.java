@@ -7,6 +7,7 @@ package io.github.redlock.internal.options;
 
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -77,7 +78,7 @@ public final class LockOverrides {
 	private static LockOptions merge(LockOptions entry, LockOptions options, Collection<String> resources) {
 		if (entry.permits().orElse(1) > 1 && options.permits().orElse(1) == 1) {
 			throw new IllegalArgumentException("redlock.locks sets permits = " + entry.permits().orElseThrow() + " for "
-					+ options.name().orElseGet(resources::toString)
+					+ options.name().orElseGet(() -> LockRules.format(List.copyOf(resources)))
 					+ ", which is not a semaphore; remove the property");
 		}
 		return entry.withDefaults(options);

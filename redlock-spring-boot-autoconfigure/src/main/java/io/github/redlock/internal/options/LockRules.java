@@ -8,6 +8,7 @@ package io.github.redlock.internal.options;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -16,6 +17,7 @@ import java.util.function.Function;
 
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
+import io.github.redlock.internal.node.ResourceList;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -213,7 +215,7 @@ public final class LockRules {
 				throw violation.get().exception("one of the resources", resource);
 			}
 		}
-		return (resources.size() == 1) ? List.of(resources.iterator().next()) : resources.stream().distinct().toList();
+		return ResourceList.of((resources.size() == 1) ? resources : new LinkedHashSet<>(resources));
 	}
 
 	/**
@@ -225,11 +227,15 @@ public final class LockRules {
 
 	/**
 	 * Format a value for use in a message. A duration is printed in the largest unit that
-	 * represents it exactly, such as {@code 90s} or {@code 2m}.
+	 * represents it exactly, such as {@code 90s} or {@code 2m}. Control characters are
+	 * escaped.
 	 */
 	public static String format(@Nullable Object value) {
+		if (value instanceof List<?> names) {
+			return ResourceList.of(names.stream().map(String::valueOf).toList()).toString();
+		}
 		if (!(value instanceof Duration duration)) {
-			return String.valueOf(value);
+			return ResourceList.escape(String.valueOf(value));
 		}
 		if (duration.getNano() != 0) {
 			return BigDecimal.valueOf(duration.getSeconds())

@@ -179,7 +179,7 @@ public final class DefaultLock implements DistributedReentrantLock {
 
 	@Override
 	public String toString() {
-		return "'" + this.id.name + "' (" + this.id.mode + ")";
+		return "'" + LockRules.format(this.id.name) + "' (" + this.id.mode + ")";
 	}
 
 	private record Id(Redlock redlock, String name, LockMode mode, int permits) {

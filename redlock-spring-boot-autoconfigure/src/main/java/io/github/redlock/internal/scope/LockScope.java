@@ -18,6 +18,7 @@ import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockException;
+import io.github.redlock.internal.options.LockRules;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,7 +110,8 @@ public final class LockScope {
 		}
 		List<String> held = locks.stream().flatMap((lock) -> lock.handle().resources().stream()).distinct().toList();
 		if (!held.containsAll(claim.resources())) {
-			throw new IllegalStateException("The caller holds " + held + " and now requests " + claim.resources()
+			throw new IllegalStateException("The caller holds " + LockRules.format(held) + " and now requests "
+					+ claim.resources()
 					+ ", so it would hold one lock while waiting for another. Lock them together in the outer scope"
 					+ (locks.stream().allMatch(HeldLock::isOnlyKept)
 							? ", or set releaseAfterTransaction = false for the lock that the transaction keeps" : ""));
@@ -217,7 +219,7 @@ public final class LockScope {
 			.findFirst()
 			.orElse(null);
 		return (loss != null && mustBeUnlocked()) ? new LockLostException(loss.getResources(), "The Lock on "
-				+ loss.getResources()
+				+ handle().resources()
 				+ " expired without being unlocked. Because it uses the fencing table, transactions and reentry on this thread"
 				+ " fail until unlock() is called. To keep a name locked on purpose, use holdAtLeast and unlock it",
 				loss) : loss;

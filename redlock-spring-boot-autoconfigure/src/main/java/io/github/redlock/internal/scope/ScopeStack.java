@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 import io.github.redlock.LockHandle;
+import io.github.redlock.internal.options.LockRules;
 
 /**
  * The scopes that enclose the running code. A reactive pipeline stores an instance in its
@@ -53,9 +54,10 @@ public record ScopeStack(List<LockScope> scopes) {
 			.flatMap((lock) -> lock.resources().stream())
 			.collect(Collectors.toSet());
 		if (!covered.containsAll(expected)) {
-			throw new IllegalStateException("Expected a lock on " + expected + ", but the caller holds "
-					+ held.stream().flatMap((lock) -> lock.resources().stream()).toList()
-					+ ". Self-invocation may have bypassed the proxy");
+			throw new IllegalStateException(
+					"Expected a lock on " + LockRules.format(expected) + ", but the caller holds "
+							+ LockRules.format(held.stream().flatMap((lock) -> lock.resources().stream()).toList())
+							+ ". Self-invocation may have bypassed the proxy");
 		}
 		for (LockHandle lock : covering) {
 			if (!lock.isValid()) {

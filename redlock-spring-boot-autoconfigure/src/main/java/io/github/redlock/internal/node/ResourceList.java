@@ -1,0 +1,66 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.node;
+
+import java.io.Serializable;
+import java.util.AbstractList;
+import java.util.Collection;
+import java.util.List;
+import java.util.RandomAccess;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * An immutable list of resource names whose string form is safe for messages. Names often
+ * come from requests, so they must not be able to forge or flood a log.
+ */
+public final class ResourceList extends AbstractList<String> implements RandomAccess, Serializable {
+
+	private static final long serialVersionUID = 1L;
+
+	private static final int MAX_SHOWN_NAMES = 20;
+
+	private static final int MAX_SHOWN_LENGTH = 300;
+
+	private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]");
+
+	private final String[] names;
+
+	private ResourceList(String[] names) {
+		this.names = names;
+	}
+
+	public static List<String> of(Collection<String> names) {
+		return (names instanceof ResourceList list) ? list : new ResourceList(names.toArray(String[]::new));
+	}
+
+	/** Return a name with its control characters escaped, and shortened if it is long. */
+	public static String escape(String name) {
+		String shown = (name.length() > MAX_SHOWN_LENGTH) ? name.substring(0, MAX_SHOWN_LENGTH) + "..." : name;
+		return CONTROL.matcher(shown)
+			.replaceAll((match) -> Matcher.quoteReplacement("\\" + "u%04x".formatted((int) match.group().charAt(0))));
+	}
+
+	@Override
+	public String get(int index) {
+		return this.names[index];
+	}
+
+	@Override
+	public int size() {
+		return this.names.length;
+	}
+
+	@Override
+	public String toString() {
+		return stream().limit(MAX_SHOWN_NAMES)
+			.map(ResourceList::escape)
+			.collect(Collectors.joining(", ", "[",
+					(size() > MAX_SHOWN_NAMES) ? " and " + (size() - MAX_SHOWN_NAMES) + " more]" : "]"));
+	}
+
+}

@@ -1,0 +1,65 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.node;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+
+import ch.qos.logback.classic.Level;
+import io.github.redlock.CurrentLock;
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.LogCapture;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+/** Tests that resource names from requests are safe in messages. */
+class ResourceListTests {
+
+	@Test
+	void shortensLongNamesAndLists() {
+		List<String> names = Collections.nCopies(25, "x".repeat(5000));
+		assertThat(ResourceList.of(names)).isEqualTo(names).hasSameHashCodeAs(names);
+		assertThat(ResourceList.of(names).toString()).hasSizeLessThan(7000).endsWith("... and 5 more]");
+	}
+
+	@Test
+	void messagesEscapeControlCharacters() {
+		String name = "order\nsecond line";
+		FakeCluster cluster = new FakeCluster(3);
+		Redlock redlock = cluster.client();
+		List<String> messages = new ArrayList<>();
+		Consumer<ThrowingCallable> fails = (call) -> messages.add(catchThrowable(call).getMessage());
+		messages.addAll(LogCapture.during(Level.DEBUG, () -> {
+			LockHandle lock = redlock.acquire(name, Duration.ofSeconds(1));
+			messages.add(lock.toString());
+			fails.accept(() -> cluster.client().acquire(name, LockOptions.builder().waitTime(Duration.ZERO).build()));
+			cluster.time().advance(Duration.ofSeconds(2));
+			fails.accept(lock::ensureValid);
+			fails.accept(redlock.getLock(name)::unlock);
+			fails.accept(() -> redlock.acquire("fence:{" + name));
+			redlock.run(name, (held) -> {
+				fails
+					.accept(() -> redlock.run(List.of(name, "other"), LockOptions.defaults(), LockHandle::ensureValid));
+				fails.accept(() -> CurrentLock.assertLocked(name + "2"));
+			});
+			LockHandle resumed = redlock.resume(redlock.acquire(name).detach());
+			messages.add(resumed.toString());
+		}));
+		assertThat(messages).noneMatch((message) -> message.contains("\n"))
+			.filteredOn((message) -> message.contains("000asecond line"))
+			.hasSizeGreaterThan(8);
+	}
+
+}
