@@ -62,6 +62,12 @@ public interface Redlock extends AutoCloseable {
 	Duration MAX_TTL = Duration.ofDays(3650);
 
 	/**
+	 * The largest number of resources that one call can lock. A server handles the call
+	 * in one script, during which it serves no other client.
+	 */
+	int MAX_RESOURCES = 1000;
+
+	/**
 	 * Return the default lock options, including the default TTL (30 seconds unless
 	 * configured).
 	 * @return the options that apply unless a call overrides them

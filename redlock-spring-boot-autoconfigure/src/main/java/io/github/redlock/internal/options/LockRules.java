@@ -215,7 +215,13 @@ public final class LockRules {
 				throw violation.get().exception("one of the resources", resource);
 			}
 		}
-		return ResourceList.of((resources.size() == 1) ? resources : new LinkedHashSet<>(resources));
+		List<String> distinct = ResourceList.of((resources.size() == 1) ? resources : new LinkedHashSet<>(resources));
+		if (distinct.size() > Redlock.MAX_RESOURCES) {
+			throw new IllegalArgumentException("resources has " + distinct.size()
+					+ " names, but one call can lock at most " + Redlock.MAX_RESOURCES
+					+ "; lock them in batches, or lock one name that stands for all of them");
+		}
+		return distinct;
 	}
 
 	/**

@@ -8,16 +8,19 @@ package io.github.redlock.internal.client;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FuzzInput;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.fail;
 
 /**
@@ -144,6 +147,15 @@ class InvalidArgumentTests {
 				fail("Too many requests: " + cluster.node(0).log().size());
 			}
 		});
+	}
+
+	@Test
+	void limitsResourcesOfOneCall() {
+		Redlock redlock = new FakeCluster(3).client();
+		List<String> names = IntStream.rangeClosed(0, Redlock.MAX_RESOURCES).mapToObj(Integer::toString).toList();
+		assertThatIllegalArgumentException().isThrownBy(() -> redlock.acquire(names, LockOptions.defaults()))
+			.withMessageContainingAll("1001 names", "at most 1000");
+		assertThat(redlock.acquire(names.subList(1, names.size()), LockOptions.defaults()).release()).isTrue();
 	}
 
 }
