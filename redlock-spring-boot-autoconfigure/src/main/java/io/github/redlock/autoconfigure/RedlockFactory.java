@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
@@ -47,6 +48,9 @@ import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.context.LifecycleProperties;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.context.ApplicationContext;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.util.function.SingletonSupplier;
@@ -282,7 +286,24 @@ final class RedlockFactory {
 	private LockOverrides overrides() {
 		Map<String, LockOptions> byName = new HashMap<>();
 		this.properties.locks().forEach((name, lock) -> byName.put(name, lock.toOptions()));
+		// Spring Boot merges an environment variable into the entry of a file, and then
+		// uses the spelling of the variable.
+		for (String spelling : lockNamesAsWritten()) {
+			Optional.ofNullable(byName.get(LockOverrides.normalize(spelling)))
+				.ifPresent((options) -> byName.putIfAbsent(spelling, options));
+		}
 		return new LockOverrides(byName);
+	}
+
+	private List<String> lockNamesAsWritten() {
+		ConfigurationPropertyName locks = ConfigurationPropertyName.of("redlock.locks");
+		return StreamSupport
+			.stream(ConfigurationPropertySources.get(this.context.getEnvironment()).spliterator(), false)
+			.flatMap((source) -> (source instanceof IterableConfigurationPropertySource names) ? names.stream()
+					: Stream.empty())
+			.filter(locks::isAncestorOf)
+			.map((name) -> name.getElement(locks.getNumberOfElements(), ConfigurationPropertyName.Form.ORIGINAL))
+			.toList();
 	}
 
 }

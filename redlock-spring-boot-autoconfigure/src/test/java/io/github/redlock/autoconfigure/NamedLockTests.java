@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
+import org.springframework.boot.convert.DurationStyle;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
@@ -45,7 +46,7 @@ class NamedLockTests {
 	void propertiesOverrideAnnotationAndOptionsOfOneLock() {
 		this.runner
 			.withPropertyValues("redlock.locks.order.ttl=7s", "redlock.locks[Service.unnamed].ttl=8s",
-					"redlock.locks.nightlyreport.ttl=9s")
+					"redlock.locks.nightly-report.ttl=9s")
 			.run((context) -> {
 				Redlock redlock = context.getBean(Redlock.class);
 				assertThat(context.getBean(Service.class).pay(1).ttl()).hasSeconds(7);
@@ -143,6 +144,19 @@ class NamedLockTests {
 			return CurrentLock.get();
 		}
 
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "nightly-report, 7s", "Nightly_Report, 30s", "nightly-re-port, 30s" })
+	void resourceReceivesOnlySettingsOfItsExactName(String resource, String ttl) {
+		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
+			.withPropertyValues("redlock.mode=in-memory", "redlock.locks.nightly-report.ttl=5s")
+			.withInitializer((context) -> context.getEnvironment()
+				.getPropertySources()
+				.addFirst(new SystemEnvironmentPropertySource("test-systemEnvironment",
+						Map.of("REDLOCK_LOCKS_NIGHTLYREPORT_TTL", "7s"))))
+			.run((context) -> assertThat(context.getBean(Redlock.class).using(resource, LockHandle::ttl))
+				.isEqualTo(DurationStyle.detectAndParse(ttl)));
 	}
 
 }

@@ -18,21 +18,20 @@ import io.github.redlock.LockOptions;
 /**
  * The settings under {@code redlock.locks}, which take precedence over the options in the
  * code. An entry applies to a lock with that name. If the lock's name has no entry, an
- * entry applies to a lock on that single resource. Immutable.
+ * entry applies to a lock on exactly that single resource. Immutable.
  */
 public final class LockOverrides {
 
 	public static final LockOverrides NONE = new LockOverrides(Map.of());
 
-	private final Map<String, LockOptions> entries = new HashMap<>();
+	private final Map<String, LockOptions> entries;
 
 	public LockOverrides(Map<String, LockOptions> entries) {
-		entries.forEach((name, options) -> this.entries.put(normalize(name), options));
-		this.entries.putAll(entries);
+		this.entries = new HashMap<>(entries);
 	}
 
-	/** Ignore the differences that the name of an environment variable cannot express. */
-	private static String normalize(String name) {
+	/** Return the form that a name has in an environment variable. */
+	public static String normalize(String name) {
 		return name.replace("-", "").replace("_", "").toLowerCase(Locale.ROOT);
 	}
 
@@ -43,9 +42,10 @@ public final class LockOverrides {
 		}
 		Optional<String> resource = (resources.size() == 1) ? Optional.ofNullable(resources.iterator().next())
 				: Optional.empty();
-		return options.name().flatMap(this::find).or(() -> resource.flatMap(this::find));
+		return options.name().flatMap(this::find).or(() -> resource.map(this.entries::get));
 	}
 
+	/** Find a name, which comes from the code. A resource can come from a request. */
 	private Optional<LockOptions> find(String name) {
 		return Optional.ofNullable(this.entries.getOrDefault(name, this.entries.get(normalize(name))));
 	}
