@@ -49,7 +49,7 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
  * @since 1.0.0
  */
 @Endpoint(id = "redlock", defaultAccess = Access.READ_ONLY)
-public final class RedlockEndpoint {
+public sealed class RedlockEndpoint {
 
 	private static final int MAX_LOCKS = 1000;
 
@@ -119,27 +119,6 @@ public final class RedlockEndpoint {
 		}
 	}
 
-	/**
-	 * Force the release of a resource. The current holder keeps running and detects the
-	 * loss only when it next extends or releases the lock.
-	 * @param set the name of the node set
-	 * @param resource the exact resource name
-	 * @return the previous state of each node, or {@code null} (not found) if there is no
-	 * such set
-	 * @throws RedlockException if no quorum of nodes confirmed the release, in which case
-	 * the resource may still be locked
-	 */
-	@DeleteOperation
-	public @Nullable List<KeyDescription> free(@Selector String set, String resource) {
-		try {
-			return (this.sets.get().get(set) instanceof DefaultRedlock redlock)
-					? describe(redlock.forceReleaseOnNodes(resource)) : null;
-		}
-		catch (IllegalArgumentException ex) {
-			throw invalidResource(ex);
-		}
-	}
-
 	private static InvalidEndpointRequestException invalidResource(IllegalArgumentException cause) {
 		return new InvalidEndpointRequestException(String.valueOf(cause.getMessage()), "Invalid resource name", cause);
 	}
@@ -151,6 +130,47 @@ public final class RedlockEndpoint {
 					.exceptionally((error) -> KeyDescription.unknown(node, error))
 					.join()));
 		return keys;
+	}
+
+	/**
+	 * The endpoint with the forced release. This is a separate type, because a general
+	 * setting such as {@code management.endpoints.access.default} would otherwise enable
+	 * that operation.
+	 */
+	public static final class Unrestricted extends RedlockEndpoint {
+
+		private final Supplier<Map<String, Redlock>> clients;
+
+		/**
+		 * Create the endpoint.
+		 * @param sets supplies the instances by the name of their node set
+		 */
+		public Unrestricted(Supplier<Map<String, Redlock>> sets) {
+			super(sets);
+			this.clients = sets;
+		}
+
+		/**
+		 * Force the release of a resource. The current holder keeps running and detects
+		 * the loss only when it next extends or releases the lock.
+		 * @param set the name of the node set
+		 * @param resource the exact resource name
+		 * @return the previous state of each node, or {@code null} (not found) if there
+		 * is no such set
+		 * @throws RedlockException if no quorum of nodes confirmed the release, in which
+		 * case the resource may still be locked
+		 */
+		@DeleteOperation
+		public @Nullable List<KeyDescription> free(@Selector String set, String resource) {
+			try {
+				return (this.clients.get().get(set) instanceof DefaultRedlock redlock)
+						? describe(redlock.forceReleaseOnNodes(resource)) : null;
+			}
+			catch (IllegalArgumentException ex) {
+				throw invalidResource(ex);
+			}
+		}
+
 	}
 
 	/** Whether a node may be added to or removed from the node list now. */

@@ -47,6 +47,9 @@ final class BuildTimeSettings implements BeanFactoryPostProcessor, EnvironmentAw
 		Map.of(TransactionConfiguration.FENCING_TABLE, false, TransactionConfiguration.DETECT_STALE_READS, true)
 			.forEach((name, byDefault) -> settings.put(name,
 					binder.bind(name, Boolean.class).orElseGet(() -> byDefault).toString()));
+		settings.put(RedlockEndpointAutoConfiguration.ACCESS,
+				"unrestricted".equalsIgnoreCase(environment.getProperty(RedlockEndpointAutoConfiguration.ACCESS))
+						? "unrestricted" : "restricted");
 		return settings;
 	}
 

@@ -12,6 +12,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -27,6 +28,8 @@ import org.springframework.context.annotation.Configuration;
 @ConditionalOnBean(RedlockFactory.class)
 public final class RedlockEndpointAutoConfiguration {
 
+	static final String ACCESS = "management.endpoint.redlock.access";
+
 	/**
 	 * Create a new instance.
 	 */
@@ -40,6 +43,13 @@ public final class RedlockEndpointAutoConfiguration {
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnAvailableEndpoint(RedlockEndpoint.class)
 	static final class EndpointConfiguration {
+
+		@Bean
+		@ConditionalOnMissingBean(RedlockEndpoint.class)
+		@ConditionalOnProperty(name = ACCESS, havingValue = "unrestricted")
+		RedlockEndpoint.Unrestricted unrestrictedRedlockEndpoint(RedlockFactory redlockFactory) {
+			return new RedlockEndpoint.Unrestricted(redlockFactory::clients);
+		}
 
 		@Bean
 		@ConditionalOnMissingBean

@@ -14,6 +14,8 @@ import io.github.redlock.support.ShortShutdown;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
@@ -83,6 +85,16 @@ class OptionalLibrariesTests {
 			.withPropertyValues("management.health.redlock.enabled=false", "management.endpoint.redlock.access=NONE")
 			.run((context) -> assertThat(context).doesNotHaveBean(HealthContributor.class)
 				.doesNotHaveBean(RedlockEndpoint.class));
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "management.endpoint.redlock.access=UNRESTRICTED, true",
+			"management.endpoints.access.default=UNRESTRICTED, false",
+			"management.endpoints.enabled-by-default=true, false", "management.endpoint.redlock.enabled=true, false" })
+	void forcedReleaseRequiresSettingThatNamesIt(String setting, boolean allowed) {
+		this.runner.withPropertyValues(setting)
+			.run((context) -> assertThat(context.getBean(RedlockEndpoint.class) instanceof RedlockEndpoint.Unrestricted)
+				.isEqualTo(allowed));
 	}
 
 	@Test

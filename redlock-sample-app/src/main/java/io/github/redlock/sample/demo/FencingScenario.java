@@ -15,7 +15,6 @@ import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
-import io.github.redlock.actuate.RedlockEndpoint;
 import io.github.redlock.sample.Show;
 import io.github.redlock.sample.ShowRepository;
 import io.github.redlock.sample.demo.EventLog.Level;
@@ -58,8 +57,6 @@ class FencingScenario {
 
 	private final Redlock redlock;
 
-	private final RedlockEndpoint endpoint;
-
 	private final ScenarioGuard guard;
 
 	private final ShowRepository shows;
@@ -76,10 +73,9 @@ class FencingScenario {
 
 	private volatile ScenarioProgress progress = ScenarioProgress.pending(STEPS);
 
-	FencingScenario(Redlock redlock, RedlockEndpoint endpoint, ScenarioGuard guard, ShowRepository shows,
-			DemoRepository repository, TransactionTemplate transaction, DemoExecutor executor, EventLog log) {
+	FencingScenario(Redlock redlock, ScenarioGuard guard, ShowRepository shows, DemoRepository repository,
+			TransactionTemplate transaction, DemoExecutor executor, EventLog log) {
 		this.redlock = redlock;
-		this.endpoint = endpoint;
 		this.guard = guard;
 		this.shows = shows;
 		this.repository = repository;
@@ -129,7 +125,7 @@ class FencingScenario {
 			startStep(2);
 			completeStep(2, "This simulates a slow remote call.");
 			startStep(3);
-			this.endpoint.free("redlock", RESOURCE);
+			this.redlock.forceRelease(RESOURCE);
 			completeStep(3, "The keys disappear, as in a failover. Client A is not notified.");
 			startStep(4);
 			completeStep(4, sellAsClientB());
