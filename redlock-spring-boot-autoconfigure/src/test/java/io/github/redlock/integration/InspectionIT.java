@@ -238,4 +238,19 @@ class InspectionIT {
 		});
 	}
 
+	@Test
+	void forcedReleaseKeepsKeyWithoutExpiry() {
+		try (RedisServers own = new RedisServers(1);
+				Redlock redlock = Redlock.builder()
+					.node("redis://127.0.0.1:" + own.server(0).port())
+					.commandTimeout(Duration.ofSeconds(5))
+					.build();
+				Jedis jedis = new Jedis("127.0.0.1", own.server(0).port())) {
+			jedis.set("redlock:settings", "text");
+			assertThatExceptionOfType(RedlockException.class).isThrownBy(() -> redlock.forceRelease("settings"))
+				.withStackTraceContaining("no expiry");
+			assertThat(jedis.get("redlock:settings")).isEqualTo("text");
+		}
+	}
+
 }

@@ -121,6 +121,7 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 	@Test
 	void inspectsAndForceReleasesKeyWithLargeForeignValue() {
 		this.jedis.set("redlock:a", "owner:" + "x".repeat(1 << 20));
+		this.jedis.pexpire("redlock:a", 60_000);
 		RedisLockNode node = (RedisLockNode) node();
 		assertThat(node.inspector().inspect("a").join().holders()).extracting(Holder::owner).containsExactly("");
 		forceRelease(node.inspector()).join();

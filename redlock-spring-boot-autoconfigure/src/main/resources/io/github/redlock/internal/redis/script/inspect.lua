@@ -26,7 +26,9 @@ end
 
 -- The formats of the lock key are described in holders.lua.
 local value, ttl = redis.pcall('GET', key), redis.call('PTTL', key)
-if type(value) == 'string' then
+if seen and ttl == -1 then
+	return redis.error_reply('REDLOCK the key was not deleted, because it has no expiry and is therefore not a lock')
+elseif type(value) == 'string' then
 	local owner = ttl >= 0 and ownerOf(value)
 	report(value, owner and 'EXCLUSIVE' or 'FOREIGN', ttl, owner)
 elseif value and not string.find(value.err, 'WRONGTYPE', 1, true) then
