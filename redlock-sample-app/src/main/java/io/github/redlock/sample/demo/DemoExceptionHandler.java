@@ -24,7 +24,7 @@ import org.springframework.web.bind.annotation.RestControllerAdvice;
 class DemoExceptionHandler {
 
 	@ExceptionHandler
-	ProblemDetail handleCrossOriginRequest(SameOriginInterceptor.CrossOriginRequestException ex) {
+	ProblemDetail handleDisallowedHost(LocalHostInterceptor.DisallowedHostException ex) {
 		return ProblemDetail.forStatusAndDetail(HttpStatus.FORBIDDEN, String.valueOf(ex.getMessage()));
 	}
 

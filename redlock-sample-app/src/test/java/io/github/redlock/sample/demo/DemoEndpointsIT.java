@@ -96,6 +96,13 @@ class DemoEndpointsIT {
 		assertThat(post(shops.first(), kill, "Sec-Fetch-Site", "same-site").statusCode()).isEqualTo(403);
 		assertThat(shops.servers().get(1).state()).isEqualTo(RedisProcess.State.RUNNING);
 		String origin = ShopInstances.address(shops.first());
+		for (String action : new String[] { "tickets", "rush", "seats" }) {
+			HttpRequest request = HttpRequest.newBuilder(URI.create(origin + "shows/any/" + action))
+				.header("Origin", "http://other.example")
+				.POST(HttpRequest.BodyPublishers.noBody())
+				.build();
+			assertThat(this.http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode()).isEqualTo(403);
+		}
 		HttpResponse<String> allowed = post(shops.first(), "locks?seconds=1", "Origin",
 				origin.substring(0, origin.length() - 1), "Sec-Fetch-Site", "same-origin");
 		assertThat(allowed.statusCode()).isEqualTo(202);
