@@ -13,6 +13,8 @@ jobs:
 
   release:
     needs: build
+    # This protected environment holds the signing secrets.
+    environment: release
     runs-on: ubuntu-latest
     timeout-minutes: 30
     permissions:
