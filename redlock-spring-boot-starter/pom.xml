@@ -28,6 +28,21 @@
 		<dependency>
 			<groupId>redis.clients</groupId>
 			<artifactId>jedis</artifactId>
+			<!-- The library uses plain sockets, and these libraries would activate auto-configurations. -->
+			<exclusions>
+				<exclusion>
+					<groupId>org.apache.commons</groupId>
+					<artifactId>commons-pool2</artifactId>
+				</exclusion>
+				<exclusion>
+					<groupId>org.json</groupId>
+					<artifactId>json</artifactId>
+				</exclusion>
+				<exclusion>
+					<groupId>com.google.code.gson</groupId>
+					<artifactId>gson</artifactId>
+				</exclusion>
+			</exclusions>
 		</dependency>
 	</dependencies>
 
@@ -52,8 +67,6 @@
 									<includes>
 										<include>ch.qos.logback:logback-classic</include>
 										<include>ch.qos.logback:logback-core</include>
-										<include>com.google.code.gson:gson</include>
-										<include>com.google.errorprone:error_prone_annotations</include>
 										<include>commons-logging:commons-logging</include>
 										<include>io.github.redlock:redlock-spring-boot-autoconfigure</include>
 										<include>io.micrometer:micrometer-commons</include>
@@ -61,10 +74,8 @@
 										<include>jakarta.activation:jakarta.activation-api</include>
 										<include>jakarta.annotation:jakarta.annotation-api</include>
 										<include>jakarta.xml.bind:jakarta.xml.bind-api</include>
-										<include>org.apache.commons:commons-pool2</include>
 										<include>org.apache.logging.log4j:log4j-api</include>
 										<include>org.apache.logging.log4j:log4j-to-slf4j</include>
-										<include>org.json:json</include>
 										<include>org.jspecify:jspecify</include>
 										<include>org.slf4j:jul-to-slf4j</include>
 										<include>org.slf4j:slf4j-api</include>

@@ -93,6 +93,12 @@
 				</exclusion>
 			</exclusions>
 		</dependency>
+		<!-- Spring Data's Jedis factory needs the libraries that the starter excludes. -->
+		<dependency>
+			<groupId>redis.clients</groupId>
+			<artifactId>jedis</artifactId>
+			<scope>test</scope>
+		</dependency>
 	</dependencies>
 
 	<build>

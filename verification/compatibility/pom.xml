@@ -124,6 +124,11 @@
 					<groupId>org.springframework.boot</groupId>
 					<artifactId>spring-boot-starter-actuator</artifactId>
 				</dependency>
+				<!-- Restores the libraries that the starter excludes, for Jedis factories of the application. -->
+				<dependency>
+					<groupId>redis.clients</groupId>
+					<artifactId>jedis</artifactId>
+				</dependency>
 				<!-- Provides Lettuce. -->
 				<dependency>
 					<groupId>org.springframework.boot</groupId>

@@ -6,6 +6,8 @@
 #   full    the same application with Spring MVC, Actuator, Reactor, Lettuce and its own Redis connection
 #   nodes   the precompiled Redis node tests of the main build
 #
+# The oldest and the newest Spring Boot also have a row for side-effects/run.sh.
+#
 # Usage:
 #   verification/compatibility/run.sh           run all rows
 #   verification/compatibility/run.sh '^3.5'    run the rows whose label matches (each label is printed before its row runs)
@@ -89,6 +91,13 @@ for kind in full nodes; do
 	for server in "$servers"/*/redis-server; do
 		run "$build_java" "$newest" $kind "$server"
 	done
+done
+for boot in "${boots[0]}" "$newest"; do
+	[[ "$boot side-effects" =~ $filter ]] || continue
+	matched=1
+	result=passed
+	side-effects/run.sh "$boot" "${maven[@]}" || { result=FAILED failed=1; }
+	echo "| $boot | | | | | | side effects | $result |" | tee -a "$table"
 done
 if (( !matched )); then
 	echo "No row matches '$filter'." >&2

@@ -1,0 +1,46 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.autoconfigure;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+import io.github.redlock.internal.connection.NodeDriver;
+
+import org.springframework.context.ApplicationContextInitializer;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Keeps Spring Boot 3.5 from configuring a Jedis connection to {@code localhost} for an
+ * application that has not asked for one. That happens if the starter supplies Jedis and
+ * another library, such as DBCP2, supplies commons-pool2. The starter's Jedis is
+ * recognized by its missing JSON libraries.
+ */
+final class JedisFactoryBackOff implements ApplicationContextInitializer<ConfigurableApplicationContext> {
+
+	private static final List<String> CAUSES = List.of(
+			"org.springframework.boot.autoconfigure.data.redis.RedisAutoConfiguration",
+			"org.apache.commons.pool2.ObjectPool", NodeDriver.JEDIS);
+
+	/** The copy of {@code org.json} in Spring Boot's test starter has no such class. */
+	private static final List<String> JSON_LIBRARIES = List.of("org.json.JSONPointer", "com.google.gson.Gson");
+
+	@Override
+	public void initialize(ConfigurableApplicationContext context) {
+		Predicate<String> present = (name) -> ClassUtils.isPresent(name, context.getClassLoader());
+		if (CAUSES.stream().allMatch(present) && !JSON_LIBRARIES.stream().allMatch(present)
+				&& !present.test("io.lettuce.core.RedisClient")) {
+			// Select the absent driver. A property of the application takes precedence.
+			context.getEnvironment()
+				.getPropertySources()
+				.addLast(new MapPropertySource("redlock", Map.of("spring.data.redis.client-type", "lettuce")));
+		}
+	}
+
+}
