@@ -83,7 +83,8 @@ class AbandonedLockTests {
 			return loss.isDone();
 		});
 		assertThat(loss.join()).hasMessageContaining("garbage collected");
-		assertThat(semaphore.tryAcquire()).isPresent();
+		// The holder is notified before the permit is released.
+		assertThat(semaphore.tryAcquire(Duration.ofSeconds(30))).isPresent();
 		assertThat(kept.release()).isTrue();
 	}
 
