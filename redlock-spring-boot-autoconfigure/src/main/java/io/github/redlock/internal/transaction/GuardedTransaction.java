@@ -173,14 +173,20 @@ final class GuardedTransaction implements TransactionSynchronization {
 			}
 		}
 		if (!scope.claim().suspendsTransaction()) {
+			keepInOuterTransactions(scope);
 			keep(scope);
-			for (GuardedTransaction each = this.outer; each != null; each = each.outer) {
-				if (each.isJoinable()) {
-					each.keep(scope);
-				}
-			}
 			if (scope.claim().guardsCommit() && !scope.handle().isValid()) {
 				throwIfPresent(scope.findLoss());
+			}
+		}
+	}
+
+	/** Start with the outermost one, so that the inner ones can rely on its rows. */
+	private void keepInOuterTransactions(LockScope scope) {
+		if (this.outer != null) {
+			this.outer.keepInOuterTransactions(scope);
+			if (this.outer.isJoinable()) {
+				this.outer.keep(scope);
 			}
 		}
 	}

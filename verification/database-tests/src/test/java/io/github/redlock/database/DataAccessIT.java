@@ -230,6 +230,13 @@ class DataAccessIT {
 		}
 
 		@Test
+		void lockInsideTransactionsOfTwoManagersOnOneConnectionCommits() {
+			LogCapture.during(() -> stock().transaction(() -> jdbcTransaction(this.context)
+				.executeWithoutResult((status) -> stock().lockedWithoutTransaction(stock()::sell))));
+			assertThat(sold()).isOne();
+		}
+
+		@Test
 		void transactionOfOtherManagerDoesNotCommitWorkOnSharedConnection() {
 			try (ConfigurableApplicationContext other = run(
 					application().properties("spring.datasource.hikari.auto-commit=false"))) {
