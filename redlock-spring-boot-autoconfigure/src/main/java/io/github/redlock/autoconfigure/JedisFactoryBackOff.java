@@ -11,6 +11,8 @@ import java.util.function.Predicate;
 
 import io.github.redlock.internal.connection.NodeDriver;
 
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.MapPropertySource;
@@ -20,7 +22,8 @@ import org.springframework.util.ClassUtils;
  * Keeps Spring Boot 3.5 from configuring a Jedis connection to {@code localhost} for an
  * application that has not asked for one. That happens if the starter supplies Jedis and
  * another library, such as DBCP2, supplies commons-pool2. The starter's Jedis is
- * recognized by its missing JSON libraries.
+ * recognized by its missing JSON libraries. Any {@code spring.data.redis} property counts
+ * as asking.
  */
 final class JedisFactoryBackOff implements ApplicationContextInitializer<ConfigurableApplicationContext> {
 
@@ -35,8 +38,11 @@ final class JedisFactoryBackOff implements ApplicationContextInitializer<Configu
 	public void initialize(ConfigurableApplicationContext context) {
 		Predicate<String> present = (name) -> ClassUtils.isPresent(name, context.getClassLoader());
 		if (CAUSES.stream().allMatch(present) && !JSON_LIBRARIES.stream().allMatch(present)
-				&& !present.test("io.lettuce.core.RedisClient")) {
-			// Select the absent driver. A property of the application takes precedence.
+				&& !present.test("io.lettuce.core.RedisClient")
+				&& !Binder.get(context.getEnvironment())
+					.bind("spring.data.redis", Bindable.mapOf(String.class, Object.class))
+					.isBound()) {
+			// Select the driver that is absent.
 			context.getEnvironment()
 				.getPropertySources()
 				.addLast(new MapPropertySource("redlock", Map.of("spring.data.redis.client-type", "lettuce")));
