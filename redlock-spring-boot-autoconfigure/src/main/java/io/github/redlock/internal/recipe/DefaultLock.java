@@ -104,7 +104,12 @@ public final class DefaultLock implements DistributedReentrantLock {
 	private LockClaim lease(long leaseTime, TimeUnit unit) {
 		LockOptions.Builder options = this.options.toBuilder().autoExtend(leaseTime <= 0);
 		if (leaseTime > 0) {
-			options.ttl(LockRules.require("leaseTime", duration(leaseTime, unit), LockRules::ttl));
+			Duration lease = duration(leaseTime, unit);
+			if (lease.compareTo(Redlock.MAX_TTL) > 0) {
+				throw new IllegalArgumentException("leaseTime = " + leaseTime + " " + unit + " is longer than "
+						+ LockRules.format(Redlock.MAX_TTL) + "; use -1 to renew the lock until it is unlocked");
+			}
+			options.ttl(LockRules.require("leaseTime", lease, LockRules::ttl));
 		}
 		return claim(options.build());
 	}

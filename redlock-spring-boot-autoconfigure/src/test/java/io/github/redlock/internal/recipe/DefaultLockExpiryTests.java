@@ -96,6 +96,9 @@ class DefaultLockExpiryTests {
 	void rejectsLeaseThatIsNotValidTtl() {
 		assertThatIllegalArgumentException().isThrownBy(() -> this.redlock.getLock("a").lock(1, TimeUnit.NANOSECONDS))
 			.withMessageContaining("leaseTime");
+		assertThatIllegalArgumentException()
+			.isThrownBy(() -> this.redlock.getLock("a").lock(Long.MAX_VALUE, TimeUnit.SECONDS))
+			.withMessageContaining("use -1");
 		assertThat(ThreadScopes.get().all()).isEmpty();
 	}
 
