@@ -296,6 +296,7 @@ final class Acquisition implements Awaiter.Operation, WaitQueue.Waiter, ActiveLo
 			case UNREACHABLE -> onUnreachable(attempt, now);
 			case REJECTED -> onRejected(attempt, now);
 			case CONTESTED -> {
+				this.splitVote.quorumResponded(attempt.round, now);
 				if (!this.backoff.isExhausted(now) && attempt.isOutdated()) {
 					onRejected(attempt, now);
 				}

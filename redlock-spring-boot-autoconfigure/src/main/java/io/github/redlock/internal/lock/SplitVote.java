@@ -35,11 +35,23 @@ final class SplitVote {
 	 */
 	private static final int GRACE_ROUND_TRIPS = 8;
 
+	/**
+	 * How often the grace period includes the wait for a silent node: for the attempt
+	 * that was split, and for the next one. The node then counts as unavailable.
+	 */
+	private static final int TIMEOUTS = 2;
+
 	private final Backoff backoff;
 
 	private final int quorum;
 
 	private final Duration commandTimeout;
+
+	/** The time that a quorum needed for its first response, or -1. */
+	private long roundTrip = -1;
+
+	/** The duration of the first rejected attempt. */
+	private long rejectedAfter;
 
 	/** The length of the grace period, which the first rejected attempt determines. */
 	private long graceNanos;
@@ -53,12 +65,25 @@ final class SplitVote {
 		this.commandTimeout = commandTimeout;
 	}
 
+	/** Record that a quorum has responded, although other nodes may still be silent. */
+	void quorumResponded(VotingRound round, long now) {
+		if (this.roundTrip < 0) {
+			this.roundTrip = elapsed(round, now);
+		}
+	}
+
+	private long elapsed(VotingRound round, long now) {
+		// A longer time than the command timeout includes the time to connect.
+		return Math.min(now - round.start, Nanos.of(this.commandTimeout));
+	}
+
 	/** Decide whether a rejected attempt entitles the caller to the grace period. */
 	Decision resolve(VotingRound rejected, long now) {
 		if (this.graceNanos == 0) {
-			// A longer time than the command timeout includes the time to connect.
-			long roundTrip = Math.min(now - rejected.start, Nanos.of(this.commandTimeout));
-			this.graceNanos = Math.max(GRACE_ROUND_TRIPS * roundTrip, MIN_GRACE_NANOS);
+			quorumResponded(rejected, now);
+			this.rejectedAfter = elapsed(rejected, now);
+			long silence = Math.max(this.rejectedAfter - this.roundTrip, 0);
+			this.graceNanos = Math.max(GRACE_ROUND_TRIPS * this.roundTrip, MIN_GRACE_NANOS) + TIMEOUTS * silence;
 		}
 		if (!this.backoff.isExhausted(now) || graceEnd() - now <= 0 || hasOtherWinner(rejected)) {
 			return Decision.NO_GRACE;
@@ -94,7 +119,8 @@ final class SplitVote {
 	 * the detour through this caller. Its last attempt takes one more round trip.
 	 */
 	long nanosUntilLosersGiveUp(long now) {
-		long roundTrip = Math.min(2 * this.graceNanos / GRACE_ROUND_TRIPS, Nanos.of(this.commandTimeout));
+		long roundTrip = Math.min(2 * Math.max(this.rejectedAfter, MIN_GRACE_NANOS / GRACE_ROUND_TRIPS),
+				Nanos.of(this.commandTimeout));
 		long end = this.backoff.startedAt + Math.max(GRACE_ROUND_TRIPS * roundTrip, MIN_GRACE_NANOS) + roundTrip;
 		return (this.split != null) ? Math.max(end - now, 0) : 0;
 	}

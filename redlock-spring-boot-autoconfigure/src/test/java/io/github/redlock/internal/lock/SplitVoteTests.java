@@ -106,6 +106,27 @@ class SplitVoteTests {
 		assertThat(runs).hasValue(1);
 	}
 
+	@Test
+	void timeoutOfSilentNodeDoesNotCountAsRoundTrip() {
+		Redlock redlock = this.cluster.client();
+		this.cluster.node(0).hold("task", "holder", Duration.ofMinutes(1));
+		this.cluster.node(1).freeze();
+		assertThat(redlock.tryAcquire("task")).isEmpty();
+		assertThat(this.cluster.time().elapsed()).isLessThan(LockFixtures.TIMEOUT.multipliedBy(4));
+	}
+
+	@Test
+	void exactlyOneCallerWinsAlthoughSilentNodeDelaysTheSplit() {
+		List<Redlock> regions = List.of(client(this.cluster, 0, 10, 10), client(this.cluster, 10, 0, 10));
+		this.cluster.time().advance(Duration.ofSeconds(1));
+		this.cluster.node(2).freeze();
+		AtomicInteger runs = new AtomicInteger();
+		LockOptions options = LockOptions.builder().holdAtLeast(Duration.ofMillis(300)).build();
+		regions.forEach((region) -> runTask(region, options, runs));
+		this.cluster.time().advance(Duration.ofSeconds(4));
+		assertThat(runs).hasValue(1);
+	}
+
 	private static void runTask(Redlock region, LockOptions options, AtomicInteger runs) {
 		CompletionStage<Optional<LockHandle>> call = region.tryAcquireAsync(List.of("task"), options);
 		call.thenAccept((lock) -> lock.ifPresent((held) -> {
