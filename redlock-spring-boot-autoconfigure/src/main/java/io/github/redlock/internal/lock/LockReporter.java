@@ -78,8 +78,21 @@ final class LockReporter {
 		if (wasValid) {
 			observeEnd(RedlockObserver.End.RELEASED);
 		}
+		fireReleased(wasValid);
+	}
+
+	private void fireReleased(boolean wasValid) {
 		this.events.fire(LockReleasedEvent.class,
 				(set) -> new LockReleasedEvent(set, this.id, this.resources, this.token, wasValid));
+	}
+
+	/** Report a release that has found no key after its first reply was lost. */
+	void releaseReplyLost() {
+		logger.warn("The release of {} is unconfirmed: its reply was lost with the connection, and the repeated"
+				+ " request found no key. The lock was valid unless a deletion, eviction or failover had removed its key",
+				this.resources);
+		observeEnd(RedlockObserver.End.UNCONFIRMED);
+		fireReleased(true);
 	}
 
 	/** Report a release that no quorum has confirmed, and return its exception. */

@@ -413,7 +413,11 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 		}
 		boolean wasValid = round == null || !round.isDenied();
 		if (!wasValid) {
-			notifyOfLoss(recordLoss(Renewal.missingKeys(Objects.requireNonNull(round)), null));
+			if (!Objects.requireNonNull(round).isDeniedWithoutRepeats()) {
+				this.reporter.releaseReplyLost();
+				return null;
+			}
+			notifyOfLoss(recordLoss(Renewal.missingKeys(round), null));
 		}
 		logger.debug("Released {}: {}", this.resources, (round != null) ? round : "handed off or detached");
 		this.reporter.released(wasValid);

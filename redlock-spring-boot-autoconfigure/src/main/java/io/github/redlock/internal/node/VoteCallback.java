@@ -26,4 +26,11 @@ public interface VoteCallback {
 	default void onUnreplicated() {
 	}
 
+	/**
+	 * Called before the vote if the node may have run the request twice, because the
+	 * first reply was lost. The vote is that of the last run. This method must not block.
+	 */
+	default void onRepeated() {
+	}
+
 }

@@ -265,6 +265,11 @@ public final class ManagedNode {
 			ManagedNode.this.timeouts.settle(this, response);
 		}
 
+		@Override
+		public void onRepeated() {
+			this.round.markRepeated(ManagedNode.this.index);
+		}
+
 		/** Repeat the release, until a replica's copy of the keys would have expired. */
 		@Override
 		public void onUnreplicated() {

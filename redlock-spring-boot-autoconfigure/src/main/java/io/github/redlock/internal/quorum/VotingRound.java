@@ -56,6 +56,10 @@ public final class VotingRound {
 	@GuardedBy("this")
 	private final long[] latencyNanos;
 
+	/** One bit for each node that may have run the request twice. */
+	@GuardedBy("this")
+	private long repeatedOn;
+
 	private volatile int granted;
 
 	/**
@@ -159,7 +163,7 @@ public final class VotingRound {
 	 * release a lock or replace a lock value.
 	 */
 	public synchronized boolean isSettled() {
-		return isWon() || isDenied() || isUnreachable()
+		return isWon() || (isDenied() && isDeniedWithoutRepeats()) || isUnreachable()
 				|| this.granted + this.denied + this.failed == this.votes.length;
 	}
 
@@ -192,6 +196,25 @@ public final class VotingRound {
 	 */
 	public boolean isDenied() {
 		return this.denied > this.quorum.tolerated;
+	}
+
+	synchronized void markRepeated(int node) {
+		this.repeatedOn |= 1L << node;
+	}
+
+	/**
+	 * Return whether this round is {@linkplain #isDenied() denied} even without the nodes
+	 * that may have run the request twice. A repeated release never finds its key.
+	 */
+	public synchronized boolean isDeniedWithoutRepeats() {
+		int denials = 0;
+		for (int node = 0; node < this.votes.length; node++) {
+			boolean absent = this.votes[node] instanceof Vote.Missing || this.votes[node] instanceof Vote.Held;
+			if (absent && (this.repeatedOn & (1L << node)) == 0) {
+				denials++;
+			}
+		}
+		return denials > this.quorum.tolerated;
 	}
 
 	/**

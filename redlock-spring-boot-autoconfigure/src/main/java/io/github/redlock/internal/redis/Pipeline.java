@@ -66,6 +66,15 @@ final class Pipeline {
 
 	private Target target = Target.SINGLE_REQUESTS;
 
+	private boolean repeatingDriver;
+
+	/**
+	 * Whether the current connection has written a receipt. A {@code WAIT} command covers
+	 * the releases of earlier connections only after a write, and a release that is sent
+	 * again writes nothing else.
+	 */
+	private boolean receiptWritten;
+
 	/** Add a call to the queue, and return {@code false} if the queue is full. */
 	boolean add(ScriptCall call) {
 		return this.queued.size() < MAX_QUEUED && this.queued.add(call);
@@ -93,10 +102,25 @@ final class Pipeline {
 				&& this.callsInFlight < MAX_IN_FLIGHT;
 	}
 
-	/** Prepare for a new connection. */
-	void connected(Target target) {
+	/**
+	 * Prepare for a new connection.
+	 * @param repeatingDriver whether the driver can repeat an invocation without
+	 * reporting it
+	 */
+	void connected(Target target, boolean repeatingDriver) {
 		this.target = target;
+		this.repeatingDriver = repeatingDriver;
+		this.receiptWritten = false;
 		this.loaded.clear();
+	}
+
+	/**
+	 * Record that the unanswered calls were written to a server that has restarted since.
+	 * If a release now finds no key, the restart has removed it.
+	 */
+	void serverRestarted() {
+		requeueReplays();
+		this.queued.forEach((call) -> call.repeated = false);
 	}
 
 	/**
@@ -130,7 +154,10 @@ final class Pipeline {
 				batch.add(last);
 			}
 		}
-		batch.forEach((each) -> each.withSource = this.loaded.add(each.script) || this.target == Target.ANY_SERVER);
+		for (Invocation each : batch) {
+			each.withSource = this.loaded.add(each.script) || this.target == Target.ANY_SERVER;
+			each.withReceipt = this.repeatingDriver || !this.receiptWritten;
+		}
 		this.inFlight.addAll(batch);
 		return batch;
 	}
@@ -161,6 +188,7 @@ final class Pipeline {
 				}
 			}
 			this.callsInFlight -= this.inFlight.remove().calls.size();
+			this.receiptWritten |= !(reply instanceof Throwable) && invocation.receiptKey() != null;
 			if (!repeatIfNecessary(invocation, reply)) {
 				for (int i = 0; i < parts.size(); i++) {
 					ScriptCall call = invocation.calls.get(i);
@@ -196,11 +224,15 @@ final class Pipeline {
 		if (uncached) {
 			this.loaded.clear();
 		}
+		else if (!this.repeated.isEmpty()) {
+			invocation.markRepeated();
+		}
 		return (uncached || !this.repeated.isEmpty()) && this.repeated.add(invocation);
 	}
 
 	/** Send all unanswered invocations again, in their original order. */
 	void replayAll() {
+		this.inFlight.forEach(Invocation::markRepeated);
 		this.repeated.addAll(this.inFlight);
 		for (int i = this.repeated.size() - 1; i >= 0; i--) {
 			this.replays.addFirst(this.repeated.get(i));

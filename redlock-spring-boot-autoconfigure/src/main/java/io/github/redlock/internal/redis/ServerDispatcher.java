@@ -96,6 +96,9 @@ final class ServerDispatcher implements Dispatcher {
 
 	private volatile @Nullable ServerSession session;
 
+	/** The most recent session, even if it has been closed. */
+	private @Nullable ServerSession lastSession;
+
 	private @Nullable Thread writer;
 
 	private volatile long connectedAt;
@@ -234,7 +237,13 @@ final class ServerDispatcher implements Dispatcher {
 			ServerSession opened = this.opener.get();
 			this.session = opened;
 			this.connectedAt = this.clock.getAsLong();
-			update(() -> this.pipeline.connected(opened.target));
+			update(() -> {
+				this.pipeline.connected(opened.target, opened.repeatsCommands());
+				if (this.lastSession != null && opened.hasRestartedSince(this.lastSession)) {
+					this.pipeline.serverRestarted();
+				}
+				this.lastSession = opened;
+			});
 			this.listener.onProgress();
 			// At the thread limit, the dispatcher thread sends one batch at a time.
 			DaemonThreads.tryStart("redlock-writer-" + this.node, () -> sendAhead(opened));

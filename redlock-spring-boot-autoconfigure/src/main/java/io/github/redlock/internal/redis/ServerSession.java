@@ -42,6 +42,9 @@ final class ServerSession {
 
 	private final Optional<String> runId;
 
+	/** Whether the server has been a replica since it was started. */
+	private final boolean promoted;
+
 	private final ReplicaRequirement replicas;
 
 	/**
@@ -65,6 +68,7 @@ final class ServerSession {
 		ServerInfo info = parseInfo(connection.routesCommands()
 				? connection.send(List.of(info("default")), null).get().get(0) : connection.info());
 		this.runId = info.get("run_id");
+		this.promoted = info.get("second_repl_offset").filter((offset) -> !offset.equals("-1")).isPresent();
 		this.rejection = check.check(node, info, cluster);
 		replicas.connected(info);
 		this.checksEveryBatch = !cluster && !check.quarantine().isZero() && connection.reconnectsSilently();
@@ -118,6 +122,19 @@ final class ServerSession {
 
 	boolean isStale() {
 		return this.connection.isStale();
+	}
+
+	/** See {@link DriverConnection#repeatsCommands()}. */
+	boolean repeatsCommands() {
+		return this.connection.repeatsCommands();
+	}
+
+	/**
+	 * Return whether this is neither the server of an earlier session nor a promoted
+	 * replica.
+	 */
+	boolean hasRestartedSince(ServerSession earlier) {
+		return !this.runId.equals(earlier.runId) && !this.promoted;
 	}
 
 	boolean canSendAhead() {

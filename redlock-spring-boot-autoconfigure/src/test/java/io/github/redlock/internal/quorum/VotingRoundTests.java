@@ -46,6 +46,17 @@ class VotingRoundTests {
 		assertThat(this.round.snapshot().results()).hasSize(1);
 	}
 
+	@Test
+	void repeatedReleaseDoesNotSettleRoundThatCanStillProveLoss() {
+
+		this.round.markRepeated(0);
+		this.round.vote(0, Vote.Missing.INSTANCE, 0);
+		this.round.vote(1, Vote.Missing.INSTANCE, 0);
+		assertThat(this.round.isSettled()).isFalse();
+		this.round.vote(2, Vote.Missing.INSTANCE, 0);
+		assertThat(this.round.isDeniedWithoutRepeats()).isTrue();
+	}
+
 	/**
 	 * A held lock keeps a reference to its voting round. The round in turn references the
 	 * acquisition that started it. The round must drop that reference so that the

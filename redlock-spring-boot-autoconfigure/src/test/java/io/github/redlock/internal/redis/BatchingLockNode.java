@@ -26,7 +26,7 @@ public abstract class BatchingLockNode extends ScriptLockNode {
 
 	protected BatchingLockNode(String name, String keyPrefix) {
 		super(name, new LockKeys(keyPrefix));
-		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS);
+		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS, false);
 	}
 
 	/** Return the index of the given resource's fencing counter. */
@@ -85,7 +85,7 @@ public abstract class BatchingLockNode extends ScriptLockNode {
 		else {
 			this.pipeline.failAll(NodeErrors.unreachable(error), outcomes);
 		}
-		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS);
+		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS, false);
 		outcomes.forEach(Pipeline.Outcome::deliver);
 		sendNext();
 	}

@@ -42,7 +42,7 @@ class PipelineTests {
 
 	@BeforeEach
 	void connect() {
-		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS);
+		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS, false);
 	}
 
 	@Test
@@ -83,7 +83,8 @@ class PipelineTests {
 	}
 
 	@Test
-	void repeatedReleaseReportsResultOfFirstExecution() {
+	void receiptGivesRepeatedReleaseTheResultOfFirstExecution() {
+		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS, true);
 		add(LockCommand.ACQUIRE, "held");
 		answer(nextBatch());
 		add(LockCommand.RELEASE, "lost");
@@ -95,7 +96,8 @@ class PipelineTests {
 	}
 
 	@Test
-	void repeatedExtensionOfReaderIsNotDeniedBecauseOfLaterRelease() {
+	void receiptKeepsRepeatedExtensionOfReaderFromBeingDenied() {
+		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS, true);
 		LockRequest reader = request("a").downgraded();
 		for (LockCommand command : List.of(LockCommand.ACQUIRE, LockCommand.EXTEND, LockCommand.RELEASE)) {
 			this.pipeline.add(new VoteCall(new LockKeys(""), command, reader, this.votes::add));
@@ -113,7 +115,8 @@ class PipelineTests {
 	}
 
 	@Test
-	void repeatedReleaseReportsLossIfFirstOneNeverArrived() {
+	void receiptRevealsLossIfFirstReleaseNeverArrived() {
+		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS, true);
 		add(LockCommand.ACQUIRE, "a");
 		answer(nextBatch());
 		this.server.delete("a");
@@ -122,6 +125,19 @@ class PipelineTests {
 		this.pipeline.replayAll();
 		answer(nextBatch());
 		assertThat(this.votes).containsExactly(GRANTED, Vote.Missing.INSTANCE);
+	}
+
+	@Test
+	void firstReleaseOfEachConnectionWritesEvenIfItFindsNoKey() {
+		for (int connection = 0; connection < 2; connection++) {
+			connect();
+			for (boolean first : List.of(true, false)) {
+				add(LockCommand.RELEASE, "a");
+				List<Invocation> batch = nextBatch();
+				assertThat(batch.get(0).receiptKey() != null).isEqualTo(first);
+				answer(batch);
+			}
+		}
 	}
 
 	@Test

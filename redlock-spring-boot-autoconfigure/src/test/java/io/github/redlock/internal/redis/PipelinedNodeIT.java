@@ -8,19 +8,24 @@ package io.github.redlock.internal.redis;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.support.AutoCloseExtension;
+import io.github.redlock.support.LogCapture;
 import io.github.redlock.support.RedisServer;
 import io.github.redlock.support.TcpProxy;
 import io.github.redlock.support.Votes;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import redis.clients.jedis.Jedis;
 
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.data.redis.connection.RedisConnection;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
@@ -37,6 +43,9 @@ import org.springframework.data.redis.connection.lettuce.LettucePoolingClientCon
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.AdditionalAnswers.delegatesTo;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
 
 /** Tests for merged, overlapping and repeated batches with each kind of connection. */
 @Timeout(120)
@@ -53,15 +62,23 @@ class PipelinedNodeIT {
 
 	private Jedis administrator;
 
-	private final String valueSuffix = UUID.randomUUID().toString();
-
-	private LockNode connect(Driver driver) {
+	private RedisConnectionFactory start(Driver driver) {
 		this.server = this.opened.add(new RedisServer());
 		this.proxy = this.opened.add(new TcpProxy(this.server.port()));
 		this.administrator = this.opened.add(this.server.connect());
 		RedisConnectionFactory factory = driver
 			.connect(new RedisStandaloneConfiguration("127.0.0.1", this.proxy.port()));
 		this.opened.add(((DisposableBean) factory)::destroy);
+		return factory;
+	}
+
+	private Redlock client(Driver driver) {
+		Redlock.Builder builder = Redlock.builder().node("node", start(driver)).commandTimeout(TIMEOUT);
+		return this.opened.add(builder.defaultOptions(LockOptions.defaults().withTtl(Duration.ofMinutes(10))).build());
+	}
+
+	private LockNode connect(Driver driver) {
+		RedisConnectionFactory factory = start(driver);
 		RedisLockNodes nodes = this.opened
 			.add(new RedisLockNodes("redlock:", Duration.ZERO, TIMEOUT, TIMEOUT, Duration.ofSeconds(1)));
 		nodes.add("node", factory, null);
@@ -70,27 +87,60 @@ class PipelinedNodeIT {
 		return node;
 	}
 
-	/** A value must be unique, because the server keeps a receipt of its release. */
 	private LockRequest request(String resource) {
-		return new LockRequest(List.of(resource), resource + this.valueSuffix, Duration.ofMinutes(5),
-				LockRequest.NO_TOKEN);
+		return new LockRequest(List.of(resource), "value of " + resource, Duration.ofMinutes(5), LockRequest.NO_TOKEN);
 	}
 
 	@ParameterizedTest
 	@EnumSource
-	void overlappingReleasesAreConfirmedAlthoughTheirRepliesAreLost(Driver driver) {
-		LockNode node = connect(driver);
-		List<String> resources = List.of("a", "b", "c");
-		resources.forEach((resource) -> Votes.ask(node, LockCommand.ACQUIRE, request(resource)).join());
+	void overlappingReleasesSucceedAlthoughTheirRepliesAreLost(Driver driver) {
+		Redlock redlock = client(driver);
+		redlock.acquire("first").close();
+		List<LockHandle> locks = Stream.of("a", "b", "c").map(redlock::acquire).toList();
 		this.proxy.swallowReplies();
-		List<CompletableFuture<Vote>> votes = new ArrayList<>();
-		for (String resource : resources) {
-			votes.add(Votes.ask(node, LockCommand.RELEASE, request(resource)));
-			await().until(() -> !this.administrator.exists("redlock:" + resource));
+		List<CompletableFuture<Boolean>> releases = new ArrayList<>();
+		for (LockHandle lock : locks) {
+			releases.add(lock.releaseAsync());
+			await().until(() -> !this.administrator.exists("redlock:" + lock.resources().get(0)));
 		}
-		assertThat(votes).noneMatch(CompletableFuture::isDone);
+		assertThat(releases).noneMatch(CompletableFuture::isDone);
+		assertThat(LogCapture.during(() -> {
+			this.proxy.cut();
+			assertThat(releases).map(CompletableFuture::join).containsOnly(true);
+		})).asString().contains("The release of [a] is unconfirmed", "The release of [c] is unconfirmed");
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void releaseReportsLossAfterRestartWithoutData(Driver driver) {
+		LockHandle lock = client(driver).acquire("a");
+		this.server.kill();
+		this.server.start();
+		assertThat(lock.release()).isFalse();
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void onlyFirstReleaseOfConnectionWritesReceipt(Driver driver) {
+		Redlock redlock = client(driver);
+		Stream.of("a", "b", "c").forEach((resource) -> redlock.acquire(resource).close());
+		assertThat(this.administrator.keys("*receipt*")).hasSize(1);
+	}
+
+	@Test
+	void releaseSucceedsAlthoughUnknownDriverRepeatsIt() {
+		RedisConnectionFactory lettuce = start(Driver.LETTUCE);
+		RedisConnectionFactory unknown = mock();
+		given(unknown.getConnection())
+			.willAnswer((call) -> mock(RedisConnection.class, delegatesTo(lettuce.getConnection())));
+		Redlock redlock = this.opened.add(Redlock.builder().node("node", unknown).commandTimeout(TIMEOUT).build());
+		redlock.acquire("first").close();
+		LockHandle lock = redlock.acquire("a");
+		this.proxy.swallowReplies();
+		CompletableFuture<Boolean> release = lock.releaseAsync();
+		await().until(() -> !this.administrator.exists("redlock:a"));
 		this.proxy.cut();
-		assertThat(votes).map(CompletableFuture::join).containsOnly(Vote.Granted.INSTANCE);
+		assertThat(release.join()).isTrue();
 	}
 
 	@ParameterizedTest

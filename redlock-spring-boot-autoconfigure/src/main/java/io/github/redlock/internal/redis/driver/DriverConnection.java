@@ -75,6 +75,14 @@ public abstract class DriverConnection implements AutoCloseable {
 	}
 
 	/**
+	 * Return whether the driver may send a command again after a lost reply, without
+	 * reporting an error.
+	 */
+	public boolean repeatsCommands() {
+		return routesCommands();
+	}
+
+	/**
 	 * Return whether the driver can replace the underlying connection without reporting
 	 * an error.
 	 */

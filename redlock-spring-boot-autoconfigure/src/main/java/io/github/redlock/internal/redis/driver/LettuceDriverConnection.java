@@ -199,6 +199,11 @@ final class LettuceDriverConnection extends SpringDataConnection {
 	}
 
 	@Override
+	public boolean repeatsCommands() {
+		return routesCommands();
+	}
+
+	@Override
 	public boolean reconnectsSilently() {
 		return socket().map((socket) -> socket.getOptions().isAutoReconnect()).orElse(true);
 	}

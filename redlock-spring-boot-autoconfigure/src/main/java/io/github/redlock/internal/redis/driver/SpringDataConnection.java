@@ -78,6 +78,11 @@ public class SpringDataConnection extends DriverConnection {
 	}
 
 	@Override
+	public boolean repeatsCommands() {
+		return true;
+	}
+
+	@Override
 	public void listen(String channel, Listener listener) {
 		this.connection.subscribe(listener, LockKeys.bytes(channel));
 	}

@@ -42,6 +42,9 @@ public final class Invocation {
 	 */
 	public boolean withSource;
 
+	/** Whether the server records the releases. See {@code batch.lua}. */
+	public boolean withReceipt;
+
 	/**
 	 * Create an invocation for a call.
 	 * @param number distinguishes the invocations that a client sends to one server
@@ -74,6 +77,11 @@ public final class Invocation {
 		return this.calls.add(call);
 	}
 
+	/** Record that the server may have run this invocation, which will be sent again. */
+	public void markRepeated() {
+		this.calls.forEach((call) -> call.repeated = true);
+	}
+
 	/** See {@link ScriptCall#requiresReplicas()}. */
 	public boolean requiresReplicas() {
 		return this.calls.stream().anyMatch(ScriptCall::requiresReplicas);
@@ -81,17 +89,21 @@ public final class Invocation {
 
 	public List<String> keys() {
 		List<String> keys = new ArrayList<>();
-		String receipt = null;
-		for (ScriptCall call : this.calls) {
-			keys.addAll(call.keys());
-			if (receipt == null && call instanceof VoteCall vote) {
-				receipt = vote.receiptKey(this.id);
-			}
-		}
+		this.calls.forEach((call) -> keys.addAll(call.keys()));
+		String receipt = receiptKey();
 		if (receipt != null) {
 			keys.add(receipt);
 		}
 		return keys;
+	}
+
+	/** Return the key of the receipt, or {@code null} if this invocation writes none. */
+	public @Nullable String receiptKey() {
+		String receipt = null;
+		for (int i = 0; this.withReceipt && receipt == null && i < this.calls.size(); i++) {
+			receipt = (this.calls.get(i) instanceof VoteCall vote) ? vote.receiptKey(this.id) : null;
+		}
+		return receipt;
 	}
 
 	public List<String> arguments() {

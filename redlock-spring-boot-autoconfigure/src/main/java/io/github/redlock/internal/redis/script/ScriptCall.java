@@ -27,6 +27,9 @@ public abstract class ScriptCall {
 	/** When a Redis Cluster first rejected this call because its slot was being moved. */
 	public @Nullable Long firstDeferredAt;
 
+	/** Whether the server may already have run this call before it was last sent. */
+	public boolean repeated;
+
 	/** Whether this call is sent on the separate connection for inspections. */
 	public boolean inspection;
 

@@ -94,7 +94,7 @@ public final class VoteCall extends ScriptCall {
 	 * different clients.
 	 */
 	@Nullable String receiptKey(String invocation) {
-		// A reader that shares its lease releases with an extension.
+		// While other readers use the lease, a reader sends EXTEND instead of RELEASE.
 		boolean awaited = (this.command == LockCommand.EXTEND) ? this.request.permits() == LockRequest.SHARED
 				: isRelease() && this.command != LockCommand.ROLLBACK;
 		if (!awaited) {
@@ -148,6 +148,9 @@ public final class VoteCall extends ScriptCall {
 
 	@Override
 	public void complete(@Nullable Object reply) {
+		if (this.repeated) {
+			this.callback.onRepeated();
+		}
 		Vote vote = scriptVote(reply);
 		deliver((vote != null) ? vote : failure(reply));
 	}

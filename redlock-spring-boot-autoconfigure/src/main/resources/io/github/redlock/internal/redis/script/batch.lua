@@ -6,9 +6,9 @@
 --
 -- Run one or more lock requests in order. An error fails only the request that caused it.
 --
--- KEYS: the keys of each request, and then the key of the receipt if a caller is waiting for a release. The keys of a
---       request are the lock key of each resource, the queue key of each resource, for REPAIR the revocation key of each
---       resource, and the distinct fencing counters.
+-- KEYS: the keys of each request, and then the key of the receipt, if any. The keys of a request are the lock key of
+--       each resource, the queue key of each resource, for REPAIR the revocation key of each resource, and the distinct
+--       fencing counters.
 -- ARGV: the ID of this invocation, and then four arguments for each request:
 --       1. The options, as described in parseOptions.
 --       2. The caller's lock value, a random secret that proves ownership of the lock.
@@ -32,8 +32,8 @@ local function parseOptions(text)
 	return parsedOptions[text]
 end
 
--- If a reply is lost, the client or its driver repeats the invocation. A repeated release, or an extension before it,
--- finds no key, which would look like a lost lock. The first invocation therefore stores the positions of its successful
+-- Some drivers repeat an invocation without telling the client. A repeated release, or an extension before it, finds no
+-- key, which would look like a lost lock. For these drivers, the first invocation stores the positions of its successful
 -- releases and extensions in a receipt, and a repeated invocation reports them as successful again. A full server can
 -- reject the receipt.
 local function applyReceipt(key)
