@@ -93,6 +93,8 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 
 	private volatile boolean scoped;
 
+	private volatile boolean asyncRelease;
+
 	public LockState(LockContext client, VotingRound votes, List<String> resources, long heldSince,
 			LockSettings settings, List<VotingRound> attempts, CallerContext caller, @Nullable SharedLease shared) {
 		this.shared = shared;
@@ -103,6 +105,7 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 		this.token = votes.lease.token();
 		this.settings = settings;
 		this.minimumHoldNanos = Nanos.of(settings.holdAtLeast());
+		this.asyncRelease = settings.asyncRelease();
 		this.attempts = attempts;
 		this.caller = caller;
 		this.renewal = new Renewal(this, client, votes.lease, heldSince, settings);
@@ -315,6 +318,18 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 
 	public void markScoped() {
 		this.scoped = true;
+	}
+
+	/** Return whether the release returns without waiting for the nodes. */
+	boolean isAsyncRelease() {
+		return this.asyncRelease;
+	}
+
+	/** Make the release asynchronous, unless this lock has a wait time of zero. */
+	public void skipReleaseConfirmation() {
+		if (this.settings.mayWait()) {
+			this.asyncRelease = true;
+		}
 	}
 
 	/**

@@ -54,7 +54,7 @@ public final class Release {
 			throw ex;
 		}
 		begin(this.lock.timeToKeep(keep));
-		if (this.settings.asyncRelease()) {
+		if (this.lock.isAsyncRelease()) {
 			return this.lock.loss();
 		}
 		this.nodes.time.join(this.lock.released);
@@ -69,7 +69,7 @@ public final class Release {
 		try {
 			StackReserve.check();
 			begin(this.lock.timeToKeep(Duration.ZERO));
-			if (this.settings.asyncRelease()) {
+			if (this.lock.isAsyncRelease()) {
 				LockLostException known = this.lock.loss();
 				return CompletableFuture.supplyAsync(() -> next.apply(known), this.lock.caller);
 			}
@@ -126,7 +126,7 @@ public final class Release {
 		// Ask the connections to delay the release briefly, so that it is sent together
 		// with the next local lock attempt. Another instance then cannot take the lock
 		// between the two requests.
-		if (this.settings.asyncRelease() || (queue != null
+		if (this.lock.isAsyncRelease() || (queue != null
 				&& ((this.settings.permits() == 1) ? queue.hasWaiters() : queue.hasInactiveWaiters()))) {
 			this.nodes.members.forEach((member) -> member.node.linger());
 		}

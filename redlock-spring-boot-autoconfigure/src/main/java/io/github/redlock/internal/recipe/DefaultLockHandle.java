@@ -247,6 +247,11 @@ public final class DefaultLockHandle implements LockHandle, Scopable {
 	}
 
 	@Override
+	public void skipReleaseConfirmation() {
+		this.state.skipReleaseConfirmation();
+	}
+
+	@Override
 	public void lose(String reason, @Nullable Throwable cause) {
 		this.state.lose(reason, cause);
 	}

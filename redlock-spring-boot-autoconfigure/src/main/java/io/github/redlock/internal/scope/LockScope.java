@@ -241,13 +241,23 @@ public final class LockScope {
 	 */
 	@Nullable RedlockException exit() {
 		this.running = false;
+		skipUnneededConfirmation();
 		return orLoss(release());
 	}
 
 	/** End the work of this scope without blocking. See {@link #exit()}. */
 	CompletableFuture<@Nullable RedlockException> exitAsync() {
 		this.running = false;
+		skipUnneededConfirmation();
 		return releaseAsync().<@Nullable RedlockException>thenApply(this::orLoss);
+	}
+
+	/** A transaction or scope that outlives this one still needs to learn of a loss. */
+	private void skipUnneededConfirmation() {
+		if (this.lossIgnored && !this.reentered && this.references.get() == 1 && this.locks.get(0).users().size() == 1
+				&& handle() instanceof Scopable lock) {
+			lock.skipReleaseConfirmation();
+		}
 	}
 
 	private @Nullable RedlockException orLoss(@Nullable RedlockException problem) {
@@ -329,7 +339,8 @@ public final class LockScope {
 
 	/**
 	 * Record that the fencing table has protected all work of this scope, and that this
-	 * work is committed. A loss then no longer fails the call.
+	 * work is committed. A loss then no longer fails the call, so the call need not wait
+	 * for the release either.
 	 */
 	public void ignoreLoss() {
 		this.lossIgnored = true;

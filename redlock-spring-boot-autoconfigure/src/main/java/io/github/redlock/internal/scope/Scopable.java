@@ -30,6 +30,13 @@ public interface Scopable {
 	 */
 	void discard();
 
+	/**
+	 * Let the release return as soon as it has been sent, because its outcome no longer
+	 * affects the caller. A lock with a wait time of zero still waits, because the next
+	 * call on another instance would otherwise fail.
+	 */
+	void skipReleaseConfirmation();
+
 	/** Report this lock as lost and delete its keys, unless the lock has ended. */
 	void lose(String reason, @Nullable Throwable cause);
 

@@ -8,6 +8,7 @@ package io.github.redlock.database;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
@@ -40,6 +41,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.args.ClientPauseMode;
 
 import org.springframework.batch.infrastructure.support.transaction.ResourcelessTransactionManager;
 import org.springframework.boot.WebApplicationType;
@@ -268,10 +271,13 @@ class FencingTableIT {
 		@Test
 		void fencedCommitSucceedsAlthoughItsLockWasLost() {
 			CompletableFuture<CompletionStage<LockLostException>> loss = new CompletableFuture<>();
-			assertThat(LogCapture.during(() -> stock().locked(() -> {
-				loss.complete(CurrentLock.get().lost());
-				sellAndLoseKeys();
-			}))).singleElement().asString().contains("Lost the lock on [item]");
+			assertThat(LogCapture.during(() -> {
+				stock().locked(() -> {
+					loss.complete(CurrentLock.get().lost());
+					sellAndLoseKeys();
+				});
+				noLockRemains();
+			})).singleElement().asString().contains("Lost the lock on [item]");
 			assertThat(loss.join()).succeedsWithin(TIMEOUT);
 			stock().lockedUntil(this::sellAndLoseKeys, CompletableFuture.completedFuture(null)).join();
 			stock().transaction(() -> stock().locked(this::sellAndLoseKeys));
@@ -435,6 +441,51 @@ class FencingTableIT {
 					stock().write(100);
 				})));
 			assertThat(sold()).isOne();
+		}
+
+		@Test
+		void fencedCommitReturnsBeforeItsReleaseAndNextCallGetsTheLock() {
+			CompletableFuture<Optional<LockHandle>> next;
+			try (Jedis server = this.redis.server(0).connect()) {
+				stock().locked(() -> pause(server));
+				assertThat(server.exists("redlock:item")).isTrue();
+				next = this.redlock.tryAcquireAsync(List.of("item"), LockOptions.defaults());
+				server.clientUnpause();
+			}
+			assertThat(next.join().orElseThrow().release()).isTrue();
+		}
+
+		@Test
+		void otherCallsWaitForTheirRelease() {
+			List<Consumer<Runnable>> calls = List.of(stock()::lockedWithoutWaiting, stock()::partlyFenced,
+					stock()::exempt, stock()::readOnly, stock()::lockedWithoutTransaction,
+					(body) -> stock().lockedWithoutTransaction(() -> stock().locked(body)));
+			try (Jedis server = this.redis.server(0).connect(); Jedis observer = this.redis.server(0).connect()) {
+				for (Consumer<Runnable> call : calls) {
+					CompletableFuture<Void> result = inBackground(() -> call.accept(() -> pause(server)));
+					await().until(() -> observer.info("clients").contains("blocked_clients:1") && this.redlock.status()
+						.held()
+						.stream()
+						.anyMatch((lock) -> lock.remainingValidity().isZero()));
+					assertThat(result).isNotDone();
+					observer.clientUnpause();
+					result.join();
+				}
+			}
+		}
+
+		@Test
+		void shutdownSendsTheReleaseOfFencedCommit() {
+			try (ConfigurableApplicationContext other = run(application())) {
+				other.getBean(Stock.class).locked(stock()::read);
+			}
+			try (Jedis server = this.redis.server(0).connect()) {
+				assertThat(server.exists("redlock:item")).isFalse();
+			}
+		}
+
+		private static void pause(Jedis server) {
+			server.clientPause(TIMEOUT.toMillis(), ClientPauseMode.WRITE);
 		}
 
 		@Test

@@ -57,6 +57,12 @@ class Stock {
 		body.run();
 	}
 
+	@DistributedLock(key = "item", waitTime = 0)
+	@Transactional
+	public void lockedWithoutWaiting(Runnable body) {
+		body.run();
+	}
+
 	@DistributedLock("item")
 	@Transactional
 	public CompletableFuture<Void> lockedUntil(Runnable body, CompletableFuture<Void> result) {
