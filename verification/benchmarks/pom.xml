@@ -16,7 +16,7 @@
 		<maven.deploy.skip>true</maven.deploy.skip>
 		<maven.install.skip>true</maven.install.skip>
 		<jmh.version>1.37</jmh.version>
-		<redisson.version>4.7.0</redisson.version>
+		<redisson.version>4.8.0</redisson.version>
 		<shedlock.version>7.10.1</shedlock.version>
 		<!-- Comma-separated benchmarks to run, or empty to run all. See CONTRIBUTING.md. -->
 		<benchmarks.only/>
@@ -24,7 +24,7 @@
 		<!-- Microseconds added to each round trip, and the appendfsync policy or "off". -->
 		<benchmarks.rtt>500</benchmarks.rtt>
 		<benchmarks.fsync>always</benchmarks.fsync>
-		<!-- The JDBC URL of a local PostgreSQL database for the fencing benchmark. -->
+		<!-- The JDBC URL of a local PostgreSQL database for the transaction benchmark. -->
 		<benchmarks.postgresql/>
 		<benchmarks.skip>false</benchmarks.skip>
 		<!-- The Java executable that runs the benchmarks. -->

@@ -86,6 +86,10 @@ final class Benchmarks {
 	}
 
 	private void run() throws Exception {
+		if (isSelected("transactions")) {
+			LockedTransactions.run(this.report, this.rounds);
+			write();
+		}
 		if (isSelected("uncontended")) {
 			measureLocks("1 thread, 3 nodes, distinct resources", 1, 3, UNCONTENDED);
 		}
@@ -148,10 +152,6 @@ final class Benchmarks {
 					"Renewal of 20,000 locks, TTL 6s", List.of("redlock", "redisson-rlock"), 1);
 			new KeepAlive(100_000, Duration.ofSeconds(30), Duration.ofSeconds(60)).run(this.report,
 					"Renewal of 100,000 locks, TTL 30s", List.of("redlock"), 1);
-			write();
-		}
-		if (isSelected("fencing")) {
-			FencingCost.run(this.report, this.rounds);
 			write();
 		}
 		if (isSelected("startup")) {
@@ -236,7 +236,8 @@ final class Benchmarks {
 			.param(parameter, values.toArray(String[]::new))
 			.forks(1)
 			.jvmArgsAppend("-Xmx512m")
-			.warmupIterations(2)
+			// A shorter warm-up favors the libraries that have less code to compile.
+			.warmupIterations(5)
 			.warmupTime(TimeValue.seconds(5))
 			.measurementIterations(2)
 			.measurementTime(new TimeValue(2, TimeUnit.SECONDS))
