@@ -33,6 +33,7 @@ public final class Elections implements DefaultLeaderElection.Registry {
 		this.started.add(election);
 		String name = election.name();
 		if (this.closed) {
+			this.started.remove(election);
 			throw new IllegalStateException("Cannot start leader election '" + name + "': this Redlock is closed");
 		}
 		this.events.observe((observer) -> observer.electionStarted(name, () -> isLeader(name)));

@@ -302,6 +302,14 @@ class DefaultLeaderElectionTests {
 	}
 
 	@Test
+	void electionThatCannotStartIsNotListed() {
+		LeaderElection election = this.redlock.getLeaderElection("late");
+		this.redlock.close();
+		assertThatIllegalStateException().isThrownBy(election::start).withMessageContaining("closed");
+		assertThat(this.redlock.status().elections()).isEmpty();
+	}
+
+	@Test
 	void closeStopsWaitingForBlockedCallbackButKeepsLock() {
 		CompletableFuture<Boolean> proceed = new CompletableFuture<>();
 		LeaderElection election = this.redlock
