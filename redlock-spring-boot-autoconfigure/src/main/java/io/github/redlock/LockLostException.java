@@ -69,9 +69,4 @@ public class LockLostException extends RedlockException {
 		return this.rolledBack;
 	}
 
-	@Override
-	LockLostException withCause(@Nullable Throwable cause) {
-		return new LockLostException(getResources(), String.valueOf(getMessage()), cause, this.rolledBack);
-	}
-
 }

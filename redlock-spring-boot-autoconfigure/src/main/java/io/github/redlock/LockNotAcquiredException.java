@@ -111,14 +111,6 @@ public class LockNotAcquiredException extends RedlockException {
 		return List.of(this.attempts);
 	}
 
-	@Override
-	LockNotAcquiredException withCause(@Nullable Throwable cause) {
-		String message = String.valueOf(getMessage());
-		return (this instanceof LockContentionException || this instanceof NoQuorumException)
-				? of(getResources(), this.reason, getAttempts(), message, this.owner, cause)
-				: new LockNotAcquiredException(getResources(), this.reason, getAttempts(), message, cause);
-	}
-
 	/**
 	 * The reason why a lock was not acquired.
 	 */

@@ -54,9 +54,4 @@ public class LockReleaseException extends RedlockException {
 		return this.attempt;
 	}
 
-	@Override
-	LockReleaseException withCause(@Nullable Throwable cause) {
-		return new LockReleaseException(getResources(), getAttempt(), String.valueOf(getMessage()), cause);
-	}
-
 }

@@ -47,11 +47,6 @@ public class RedlockConfigurationException extends RedlockException {
 		return this.action;
 	}
 
-	@Override
-	RedlockConfigurationException withCause(@Nullable Throwable cause) {
-		return new RedlockConfigurationException(String.valueOf(getMessage()), this.action, cause);
-	}
-
 	/**
 	 * Return the description followed by the action, as shown in a stack trace.
 	 */

@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
  * {@link LockNotAcquiredException}, {@link LockLostException} and
  * {@link LockReleaseException} for the state of the lock after each kind of failure.
  * <p>
- * These exceptions are serializable. A cause that cannot be serialized is replaced by an
- * exception with the same text.
+ * Like any other exception, these exceptions are serializable if their cause is.
  *
  * @since 1.0.0
  */
@@ -28,30 +27,6 @@ public class RedlockException extends RuntimeException {
 	 */
 	public RedlockException(String message, @Nullable Throwable cause) {
 		super(message, cause);
-	}
-
-	/**
-	 * Return the object to serialize. A cause or suppressed exception that is not
-	 * serializable is replaced by an exception with the same text.
-	 */
-	Object writeReplace() {
-		if (SerializableErrors.isInTrial() || SerializableErrors.isSerializable(this)) {
-			return this;
-		}
-		Throwable cause = getCause();
-		RedlockException copy = withCause((cause != null) ? SerializableErrors.toSerializable(cause) : null);
-		copy.setStackTrace(getStackTrace());
-		for (Throwable suppressed : getSuppressed()) {
-			copy.addSuppressed(SerializableErrors.toSerializable(suppressed));
-		}
-		return copy;
-	}
-
-	/**
-	 * Return a copy of this exception with the given cause.
-	 */
-	RedlockException withCause(@Nullable Throwable cause) {
-		return new RedlockException(String.valueOf(getMessage()), cause);
 	}
 
 }
