@@ -390,9 +390,22 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 			this.membership.close();
 			active().close();
 			this.client.queues().unsubscribe();
-			this.nodes.members.forEach(ManagedNode::close);
+			closeNodes();
 			this.config.onClose.forEach(Runnable::run);
 			BackgroundLogger.flush(Duration.ofSeconds(1));
+		}
+	}
+
+	/** Close the nodes. They send their pending releases even after an interrupt. */
+	private void closeNodes() {
+		boolean interrupted = Thread.interrupted();
+		try {
+			this.nodes.members.forEach(ManagedNode::close);
+		}
+		finally {
+			if (interrupted) {
+				Thread.currentThread().interrupt();
+			}
 		}
 	}
 

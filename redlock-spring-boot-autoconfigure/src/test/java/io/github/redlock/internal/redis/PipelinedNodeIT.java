@@ -143,6 +143,18 @@ class PipelinedNodeIT {
 		assertThat(release.join()).isTrue();
 	}
 
+	@Test
+	void closeOnInterruptedThreadSendsPendingRelease() {
+		Redlock redlock = client(Driver.JEDIS);
+		LockHandle lock = redlock.acquire("a", LockOptions.builder().asyncRelease(true).build());
+		this.proxy.delay(Duration.ofMillis(100));
+		lock.release();
+		Thread.currentThread().interrupt();
+		redlock.close();
+		assertThat(Thread.interrupted()).isTrue();
+		assertThat(this.administrator.exists("redlock:a")).isFalse();
+	}
+
 	@ParameterizedTest
 	@EnumSource
 	void repeatedReleaseStillReportsDeletedKey(Driver driver) {
