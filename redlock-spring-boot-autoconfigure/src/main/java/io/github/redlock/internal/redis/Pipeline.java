@@ -119,7 +119,7 @@ final class Pipeline {
 	 * If a release now finds no key, the restart has removed it.
 	 */
 	void serverRestarted() {
-		requeueReplays();
+		this.replays.forEach((invocation) -> invocation.calls.forEach((call) -> call.repeated = false));
 		this.queued.forEach((call) -> call.repeated = false);
 	}
 

@@ -128,6 +128,19 @@ class PipelineTests {
 	}
 
 	@Test
+	void persistedReceiptConfirmsReleaseAfterRestart() {
+		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS, true);
+		add(LockCommand.ACQUIRE, "a");
+		answer(nextBatch());
+		add(LockCommand.RELEASE, "a");
+		execute(nextBatch());
+		this.pipeline.replayAll();
+		this.pipeline.serverRestarted();
+		answer(nextBatch());
+		assertThat(this.votes).containsExactly(GRANTED, GRANTED);
+	}
+
+	@Test
 	void firstReleaseOfEachConnectionWritesEvenIfItFindsNoKey() {
 		for (int connection = 0; connection < 2; connection++) {
 			connect();
