@@ -36,8 +36,8 @@ final class SplitVote {
 	private static final int GRACE_ROUND_TRIPS = 8;
 
 	/**
-	 * How often the grace period includes the wait for a silent node: for the attempt
-	 * that was split, and for the next one. The node then counts as unavailable.
+	 * How many times the grace period includes the wait for a silent node: for the
+	 * attempt that was split, and for the next one. The node then counts as unavailable.
 	 */
 	private static final int TIMEOUTS = 2;
 

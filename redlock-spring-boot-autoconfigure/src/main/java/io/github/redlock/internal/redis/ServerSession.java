@@ -42,7 +42,7 @@ final class ServerSession {
 
 	private final Optional<String> runId;
 
-	/** Whether the server has been a replica since it was started. */
+	/** Whether the server continues the replication history of another server. */
 	private final boolean promoted;
 
 	private final ReplicaRequirement replicas;

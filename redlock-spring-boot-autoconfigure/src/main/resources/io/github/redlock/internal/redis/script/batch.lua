@@ -35,7 +35,7 @@ end
 -- Some drivers repeat an invocation without telling the client. A repeated release, or an extension before it, finds no
 -- key, which would look like a lost lock. For these drivers, the first invocation stores the positions of its successful
 -- releases and extensions in a receipt, and a repeated invocation reports them as successful again. A full server can
--- reject the receipt.
+-- reject the receipt. Other drivers use it only as the first write of a connection (see Pipeline.java).
 local function applyReceipt(key)
 	if not redis.pcall('SET', key, table.concat(confirmed, ' '), 'PX', RECEIPT_TTL, 'NX') then
 		for position in string.gmatch(redis.call('GET', key), '%d+') do
