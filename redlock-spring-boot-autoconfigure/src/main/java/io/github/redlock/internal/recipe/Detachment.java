@@ -25,6 +25,12 @@ import io.github.redlock.internal.quorum.VotingRound;
  */
 final class Detachment {
 
+	/**
+	 * The failed attempt of a waiter blocks a repair until its rollback, which takes
+	 * about one round trip.
+	 */
+	private static final int MAX_REPAIRS = 5;
+
 	private final LockState lock;
 
 	private final NodeGroup nodes;
@@ -70,9 +76,12 @@ final class Detachment {
 		ValueSwap swap = new ValueSwap(this.nodes, lease, value, keep);
 		VotingRound round = swap.run(true);
 		boolean confirmed = round.isWon() && !copy;
-		List<Integer> missing = renewal.repair.repairableNodes(round);
-		if (!missing.isEmpty() && renewal.remainingNanos() > 0) {
-			// No one can repair a detached lock, so put it on all available nodes now.
+		// No one can repair a detached lock, so put it on all available nodes now.
+		for (int i = 0; i < MAX_REPAIRS && (i == 0 || !round.isWon()); i++) {
+			List<Integer> missing = renewal.repair.repairableNodes(round);
+			if (missing.isEmpty() || renewal.remainingNanos() <= 0) {
+				break;
+			}
 			VotingRound repair = this.nodes.open(LockCommand.REPAIR, lease.request().withTtl(this.lock.ttl()), lease,
 					null);
 			missing.forEach((node) -> this.nodes.sendTo(node, repair));

@@ -63,6 +63,15 @@ class DetachmentTests {
 	}
 
 	@Test
+	void detachSurvivesWaiterThatBrieflyBlocksItsRepair() {
+		this.cluster.node(0).hold("a", "waiter", Duration.ofMillis(25));
+		LockHandle lock = this.first.acquire("a", TTL);
+		this.cluster.node(0).latency(Duration.ofMillis(5), Duration.ofMillis(5));
+		this.cluster.node(1).refuse(true);
+		assertThat(this.second.resume(lock.detach()).isValid()).isTrue();
+	}
+
+	@Test
 	void resumedLockKeepsResourcesTtlAndTokenAndRestartsItsValidity() {
 		LockHandle lock = this.first.acquire(List.of("b", "größe. /?"), RENEWED.withTtl(TTL));
 		String reference = lock.detach();
