@@ -10,8 +10,6 @@ import java.util.AbstractList;
 import java.util.Collection;
 import java.util.List;
 import java.util.RandomAccess;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -26,8 +24,6 @@ public final class ResourceList extends AbstractList<String> implements RandomAc
 
 	private static final int MAX_SHOWN_LENGTH = 300;
 
-	private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]");
-
 	private final String[] names;
 
 	private ResourceList(String[] names) {
@@ -41,8 +37,17 @@ public final class ResourceList extends AbstractList<String> implements RandomAc
 	/** Return a name with its control characters escaped, and shortened if it is long. */
 	public static String escape(String name) {
 		String shown = (name.length() > MAX_SHOWN_LENGTH) ? name.substring(0, MAX_SHOWN_LENGTH) + "..." : name;
-		return CONTROL.matcher(shown)
-			.replaceAll((match) -> Matcher.quoteReplacement("\\" + "u%04x".formatted((int) match.group().charAt(0))));
+		StringBuilder escaped = new StringBuilder();
+		for (int i = 0; i < shown.length(); i++) {
+			char ch = shown.charAt(i);
+			escaped.append(isControl(ch) ? "\\" + "u%04x".formatted((int) ch) : String.valueOf(ch));
+		}
+		return escaped.toString();
+	}
+
+	private static boolean isControl(char ch) {
+		int type = Character.getType(ch);
+		return type == Character.CONTROL || type == Character.LINE_SEPARATOR || type == Character.PARAGRAPH_SEPARATOR;
 	}
 
 	@Override
