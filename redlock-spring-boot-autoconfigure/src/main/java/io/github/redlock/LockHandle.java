@@ -78,8 +78,7 @@ public interface LockHandle extends AutoCloseable {
 	 * can be lost, because a previous holder could still write after the new holder has
 	 * read the data.
 	 * @return a positive number below 2^53
-	 * @throws IllegalStateException if fencing is disabled, or if this is a read lock or
-	 * a semaphore permit
+	 * @throws IllegalStateException if this is a read lock or a semaphore permit
 	 */
 	long fencingToken();
 

@@ -870,13 +870,6 @@ public interface Redlock extends AutoCloseable {
 		Builder extendAfter(double fraction);
 
 		/**
-		 * Set whether locks have fencing tokens. All instances must use the same setting.
-		 * @param fencing {@code true} by default
-		 * @return this builder
-		 */
-		Builder fencing(boolean fencing);
-
-		/**
 		 * Set whether {@link #build()} fails if a running instance uses an incompatible
 		 * node list. If this setting is {@code false}, the conflict is only logged and
 		 * published as an event.

@@ -232,7 +232,6 @@ final class RedlockFactory {
 			.replicaTimeout(this.properties.replicaTimeout())
 			.restartQuarantine(this.properties.restartQuarantine())
 			.extendAfter(this.properties.autoExtend().after())
-			.fencing(this.properties.fencing().enabled())
 
 			.closeTimeout((this.inMemoryNodes != null) ? Duration.ZERO : closeTimeout())
 			.failOnConflictingNodes(this.properties.onConflictingNodes() == OnConflictingNodes.FAIL);

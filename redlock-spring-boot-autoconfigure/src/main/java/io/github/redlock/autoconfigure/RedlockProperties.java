@@ -70,7 +70,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param annotation Settings for annotated methods.
  * @param retry Retry settings.
  * @param autoExtend Settings for the automatic extension of locks.
- * @param fencing Fencing token settings.
+ * @param fencing Fencing settings.
  * @param transactions Settings for transactions under a lock.
  * @since 1.0.0
  */
@@ -337,13 +337,11 @@ public record RedlockProperties(@DefaultValue("redis") Mode mode, @DefaultValue 
 	}
 
 	/**
-	 * Fencing token properties.
+	 * Fencing properties.
 	 *
-	 * @param enabled Whether to issue fencing tokens for exclusive locks. All application
-	 * instances that lock the same resources must use the same value.
 	 * @param jdbc Settings of the fencing table.
 	 */
-	public record Fencing(@DefaultValue("true") boolean enabled, @DefaultValue Jdbc jdbc) {
+	public record Fencing(@DefaultValue Jdbc jdbc) {
 
 		/**
 		 * Properties of the fencing table.

@@ -69,11 +69,7 @@ final class RedlockSettingsValidator {
 
 	/** Check the settings of the fencing table, which must be enabled. */
 	static void check(RedlockProperties.Fencing fencing) {
-		if (!fencing.enabled()) {
-			throw new RedlockConfigurationException(
-					"redlock.fencing.jdbc.enabled = true requires fencing tokens, but redlock.fencing.enabled = false.",
-					"Remove one of these properties.");
-		}
+
 		require("redlock.fencing.jdbc.retention", fencing.jdbc().retention(),
 				(retention) -> (retention.compareTo(Duration.ofMinutes(1)) >= 0) ? Optional.empty()
 						: Optional.of(new Violation("is shorter than one minute",

@@ -253,12 +253,12 @@ class RedlockAutoConfigurationTests {
 		onFakeNodes(cluster).with(ShortShutdown::apply)
 			.withPropertyValues("redlock.ttl=10s", "redlock.drift-factor=0.1", "redlock.retry.count=1",
 					"redlock.retry.delay=50ms", "redlock.retry.jitter=0ms", "redlock.command-timeout=70ms",
-					"redlock.auto-extend.after=0.5", "redlock.fencing.enabled=false")
+					"redlock.auto-extend.after=0.5")
 			.run((context) -> {
 				Redlock redlock = context.getBean(Redlock.class);
 				LockHandle lock = redlock.acquire("a");
 				assertThat(lock.remainingValidity()).isEqualTo(Duration.ofMillis(10_000 - 1000 - 2));
-				assertThat(catchThrowable(lock::fencingToken)).isNotNull();
+
 				Duration start = cluster.time().elapsed();
 				LockNotAcquiredException held = catchThrowableOfType(LockNotAcquiredException.class,
 						() -> redlock.acquire("a"));
@@ -300,7 +300,7 @@ class RedlockAutoConfigurationTests {
 			.withPropertyValues("redlock.ttl=10s", "redlock.retry.count=-1", "redlock.retry.delay=0ms",
 					"redlock.retry.jitter=0ms", "redlock.drift-factor=0", "redlock.wait-time=0s",
 					"redlock.connect-timeout=100ms", "redlock.command-timeout=50ms", "redlock.auto-extend.after=0.5",
-					"redlock.fencing.enabled=false", "redlock.key-prefix=")
+					"redlock.key-prefix=")
 			.run((context) -> assertThat(context.getBean(Redlock.class).defaultOptions().ttl().orElseThrow())
 				.isEqualTo(Duration.ofSeconds(10)));
 	}

@@ -274,7 +274,7 @@ final class Mutants {
 				.edit("acquire.lua", STALE, "if firstToken and counter > firstToken then")
 				.edit("FencingTokenGenerator.java", LEARN_CLOCK, ""),
 			Mutant.of("the counter in a STALE reply is ignored")
-				.edit("TokenCorrection.java", ".learn(highestCounter());", ";"),
+				.edit("TokenCorrection.java", "this.tokens.learn(highestCounter());", ""),
 			Mutant.of("the second round does not store its token").edit("holders.lua", "< tonumber(lastToken)", "== 0"),
 			Mutant.of("a token does not exceed its predecessor")
 				.edit("FencingTokenGenerator.java", "Math.max(last + 1, now)", "now")

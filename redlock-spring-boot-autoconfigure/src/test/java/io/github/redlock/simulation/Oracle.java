@@ -171,7 +171,7 @@ final class Oracle {
 	}
 
 	private boolean isFenced(LockHandle lock) {
-		return this.scenario.fencing() && Permits.of(lock) == 1;
+		return Permits.of(lock) == 1;
 	}
 
 	/** Check that the quorum was reached before the TTL elapsed. */

@@ -178,7 +178,7 @@ final class Simulation {
 		process.setRedlock(process.builder(this.oracle)
 			.commandTimeout(this.scenario.commandTimeout())
 			.defaultTtl(this.scenario.ttls().get(0))
-			.fencing(this.scenario.fencing())
+
 			.build());
 		this.allProcesses.add(process);
 		return process;

@@ -147,12 +147,6 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 	}
 
 	@Override
-	public Redlock.Builder fencing(boolean fencing) {
-		this.core.fencing(fencing);
-		return this;
-	}
-
-	@Override
 	public Redlock.Builder failOnConflictingNodes(boolean fail) {
 		this.core.failOnConflict(fail);
 		return this;

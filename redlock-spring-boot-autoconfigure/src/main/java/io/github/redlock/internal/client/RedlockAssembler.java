@@ -70,8 +70,6 @@ public final class RedlockAssembler {
 
 	private double extendAfter = 1.0 / 3;
 
-	private boolean fencing = true;
-
 	private boolean failOnConflict;
 
 	private Duration closeTimeout = Duration.ZERO;
@@ -182,11 +180,6 @@ public final class RedlockAssembler {
 		return this;
 	}
 
-	public RedlockAssembler fencing(boolean fencing) {
-		this.fencing = fencing;
-		return this;
-	}
-
 	/**
 	 * Set whether an incompatible node list found at startup is reported through
 	 * {@link DefaultRedlock#startupConflict()} instead of through an error log and an
@@ -270,9 +263,9 @@ public final class RedlockAssembler {
 		Supplier<String> values = (this.values != null) ? this.values : new LockValueGenerator(this.owner, time);
 		ActiveLocks active = new ActiveLocks(callbacks);
 		Membership membership = new Membership(this.name, group,
-				new Membership.Settings(this.membershipPeriod, this.failOnConflict, this.fencing), active);
+				new Membership.Settings(this.membershipPeriod, this.failOnConflict), active);
 		LockContext client = new LockContext(group, new WaitQueues(group), active, new AdmissionControl(group), values,
-				this.fencing ? new FencingTokenGenerator(time::wallClockMicros) : null, this.extendAfter, callbacks,
+				new FencingTokenGenerator(time::wallClockMicros), this.extendAfter, callbacks,
 				forUserCode(time::deliver), forUserCode(time::notifyOfLoss), this.name + '\n' + this.keyPrefix + '\n',
 				this.transactions);
 		DefaultRedlock redlock = new DefaultRedlock(client, membership, new Elections(events, this.electionsDeferred),

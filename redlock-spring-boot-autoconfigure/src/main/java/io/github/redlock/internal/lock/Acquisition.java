@@ -266,9 +266,9 @@ final class Acquisition implements Awaiter.Operation, WaitQueue.Waiter, ActiveLo
 		int index = this.settings.isSemaphore() ? nextPermitIndex(this.attempt) : 0;
 		LockRequest request = new LockRequest(this.resources, this.client.values().get(), this.settings.ttl(),
 				LockRequest.NO_TOKEN, 1, this.settings.permits(), index, this.position.registerTicket(this.backoff));
-		FencingTokenGenerator tokens = this.client.tokens();
+
 		boolean expectHandoffs = this.result.isContended() && this.settings.autoExtend();
-		return (tokens != null && request.isExclusive()) ? tokens.propose(request, expectHandoffs ? Handoff.TOKENS : 1)
+		return request.isExclusive() ? this.client.tokens().propose(request, expectHandoffs ? Handoff.TOKENS : 1)
 				: request;
 	}
 

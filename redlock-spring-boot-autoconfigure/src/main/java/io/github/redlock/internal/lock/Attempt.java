@@ -51,7 +51,7 @@ final class Attempt {
 	/**
 	 * Create an attempt and record its start time, without sending it.
 	 */
-	Attempt(NodeGroup nodes, @Nullable FencingTokenGenerator tokens, LockRequest request, VotingRound.Owner owner) {
+	Attempt(NodeGroup nodes, FencingTokenGenerator tokens, LockRequest request, VotingRound.Owner owner) {
 		this.nodes = nodes;
 		Lease lease = new Lease(request, nodes.time.nanoTime(), nodes.members.size());
 		this.round = new VotingRound(nodes.quorum, LockCommand.ACQUIRE, request, lease, lease.requestedAt, owner);

@@ -12,7 +12,6 @@ import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.scope.TransactionHook;
 import io.github.redlock.internal.waiting.AdmissionControl;
 import io.github.redlock.internal.waiting.WaitQueues;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The collaborators that all acquisitions and locks of one client share.
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param active the pending acquisitions and held locks
  * @param admission the component that delays attempts while the nodes are busy
  * @param values the source of lock values
- * @param tokens the source of fencing tokens, or {@code null} if fencing is disabled
+ * @param tokens the source of fencing tokens
  * @param extendAfter the fraction of the TTL after which automatic extension starts
  * @param callbacks the executor for user code
  * @param deliveries the executor for user code that receives an acquired lock
@@ -31,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param transactions the connection to the transaction of the current thread
  */
 public record LockContext(NodeGroup nodes, WaitQueues queues, ActiveLocks active, AdmissionControl admission,
-		Supplier<String> values, @Nullable FencingTokenGenerator tokens, double extendAfter, Executor callbacks,
+		Supplier<String> values, FencingTokenGenerator tokens, double extendAfter, Executor callbacks,
 		Executor deliveries, Executor lossCallbacks, String namespace, TransactionHook transactions) {
 
 }

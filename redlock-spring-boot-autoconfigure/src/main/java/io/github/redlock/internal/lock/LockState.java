@@ -172,10 +172,7 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 			throw new IllegalStateException("The lock on " + this.resources
 					+ " has no fencing token because it is a read lock or a semaphore permit. Use an exclusive lock instead");
 		}
-		if (!this.votes.request.isFenced()) {
-			throw new IllegalStateException(
-					"Fencing tokens are disabled (redlock.fencing.enabled=false). Enable them to call fencingToken()");
-		}
+
 		return this.token;
 	}
 

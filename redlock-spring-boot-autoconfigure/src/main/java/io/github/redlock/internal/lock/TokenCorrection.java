@@ -6,7 +6,6 @@
 package io.github.redlock.internal.lock;
 
 import java.util.BitSet;
-import java.util.Objects;
 
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
@@ -28,7 +27,7 @@ final class TokenCorrection {
 
 	private final NodeGroup nodes;
 
-	private final @Nullable FencingTokenGenerator tokens;
+	private final FencingTokenGenerator tokens;
 
 	private final VotingRound firstRound;
 
@@ -37,7 +36,7 @@ final class TokenCorrection {
 	/** The nodes whose first vote has been carried into the second round. */
 	private final BitSet followedUp = new BitSet(0);
 
-	TokenCorrection(NodeGroup nodes, @Nullable FencingTokenGenerator tokens, VotingRound firstRound) {
+	TokenCorrection(NodeGroup nodes, FencingTokenGenerator tokens, VotingRound firstRound) {
 		this.nodes = nodes;
 		this.tokens = tokens;
 		this.firstRound = firstRound;
@@ -57,7 +56,7 @@ final class TokenCorrection {
 	 */
 	void learnCounters() {
 		if (isStale()) {
-			Objects.requireNonNull(this.tokens).learn(highestCounter());
+			this.tokens.learn(highestCounter());
 		}
 	}
 
@@ -71,8 +70,7 @@ final class TokenCorrection {
 		LockRequest request = this.firstRound.request;
 		Lease lease = this.firstRound.lease;
 		learnCounters();
-		lease.replaceRequest(
-				request.withTokens(Objects.requireNonNull(this.tokens).next(request.block()), request.block()));
+		lease.replaceRequest(request.withTokens(this.tokens.next(request.block()), request.block()));
 		this.secondRound = new VotingRound(this.nodes.quorum, LockCommand.EXTEND, lease.request(), lease,
 				this.firstRound.start, owner);
 		return this.secondRound;

@@ -36,8 +36,6 @@ final class FencingCounterSync {
 
 	private final String list;
 
-	private final boolean fenced;
-
 	/** The synchronization markers to write to the nodes with the next heartbeat. */
 	private final Map<MembershipStore, String> pendingMarkers = new HashMap<>();
 
@@ -53,10 +51,10 @@ final class FencingCounterSync {
 	 */
 	private @Nullable Object transfer;
 
-	FencingCounterSync(TimeSource time, String list, boolean fenced) {
+	FencingCounterSync(TimeSource time, String list) {
 		this.time = time;
 		this.list = list;
-		this.fenced = fenced;
+
 	}
 
 	synchronized String takeMarker(MembershipStore store) {
@@ -119,13 +117,8 @@ final class FencingCounterSync {
 	private void copy(List<MembershipStore> stores) {
 		Object started = new Object();
 		this.transfer = started;
-		if (this.fenced) {
-			new FencingCounterCopy(this.time, stores, (success) -> copied(started, success ? stores : List.of()))
-				.begin();
-		}
-		else {
-			copied(started, stores);
-		}
+
+		new FencingCounterCopy(this.time, stores, (success) -> copied(started, success ? stores : List.of())).begin();
 	}
 
 	private synchronized void copied(Object started, List<MembershipStore> stores) {

@@ -136,7 +136,7 @@ public final class Membership implements LocalLocks.KeyListener {
 		this.addresses = this.stores.stream().map((store) -> store.address().replaceAll("[|,]", "_")).sorted().toList();
 		this.id = isSupported() ? Long.toHexString(nodes.random.nextLong()) : "";
 		this.periodNanos = Nanos.of(settings.period());
-		this.counterSync = new FencingCounterSync(nodes.time, heartbeat().list(), settings.fenced());
+		this.counterSync = new FencingCounterSync(nodes.time, heartbeat().list());
 		this.leftKeysUntil = nodes.time.nanoTime();
 		this.status = new MembershipStatus(Optional.empty(),
 				isSupported() ? Optional.of("no node has responded yet") : Optional.empty());
@@ -402,9 +402,8 @@ public final class Membership implements LocalLocks.KeyListener {
 	 *
 	 * @param period the heartbeat interval, which must be the same for all instances
 	 * @param failOnConflict whether a confirmed conflict fails the startup
-	 * @param fenced whether locks have fencing tokens
 	 */
-	public record Settings(Duration period, boolean failOnConflict, boolean fenced) {
+	public record Settings(Duration period, boolean failOnConflict) {
 	}
 
 	private record Reply(String marker, List<Peer> peers) {

@@ -8,7 +8,6 @@ package io.github.redlock.internal.recipe;
 import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -279,7 +278,7 @@ public final class DefaultLockHandle implements LockHandle, Scopable {
 
 	@Override
 	public void learnToken(long token) {
-		Objects.requireNonNull(this.client.tokens()).learn(token);
+		this.client.tokens().learn(token);
 	}
 
 	@Override

@@ -41,7 +41,7 @@ class RedlockAssemblerTests {
 		.defaultTtl(TTL)
 		.defaults(LockOptions.builder().retryCount(0).build())
 		.extendAfter(0.5)
-		.fencing(false)
+
 		.values(() -> "value" + this.values.incrementAndGet())
 		.time(this.time)
 		.random(() -> 0)
@@ -53,7 +53,6 @@ class RedlockAssemblerTests {
 		assertThat(this.redlock.defaultOptions().retryCount()).hasValue(0);
 		LockHandle lock = this.redlock.acquire("a");
 		assertThat(lock.value()).isEqualTo("value1");
-		assertThat(this.node.fencingCounterOf("a")).isZero();
 
 	}
 

@@ -190,14 +190,4 @@ class FencingTokenGeneratorTests {
 		assertThat(this.cluster.node(0).fencingCounterOf("b")).isEqualTo(lock.fencingToken());
 	}
 
-	@Test
-	void disabledFencingIssuesNoTokenAndIgnoresCounters() {
-		Redlock redlock = this.cluster.client((builder) -> builder.fencing(false));
-		this.cluster.nodes().forEach((node) -> node.fence("a", FencingTokenGenerator.MAX_TOKEN - 1));
-		LockHandle lock = redlock.acquire("a", TTL);
-		assertThatIllegalStateException().isThrownBy(lock::fencingToken)
-			.withMessageContaining("redlock.fencing.enabled");
-		assertThat(this.cluster.node(0).fencingCounterOf("a")).isEqualTo(FencingTokenGenerator.MAX_TOKEN - 1);
-	}
-
 }

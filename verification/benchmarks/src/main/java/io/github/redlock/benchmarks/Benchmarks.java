@@ -39,8 +39,8 @@ import org.springframework.boot.SpringBootVersion;
  */
 final class Benchmarks {
 
-	private static final List<String> UNCONTENDED = List.of("redlock", "redlock-without-tokens", "redisson-redlock",
-			"redisson-rlock", "spring-integration-spin", "shedlock", "jedis");
+	private static final List<String> UNCONTENDED = List.of("redlock", "redisson-redlock", "redisson-rlock",
+			"spring-integration-spin", "shedlock", "jedis");
 
 	private static final List<String> ENCRYPTED = List.of("redlock", "redlock-tls");
 

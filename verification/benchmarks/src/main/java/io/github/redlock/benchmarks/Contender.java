@@ -41,12 +41,11 @@ interface Contender extends AutoCloseable {
 	 */
 	static Contender create(String name, List<Integer> ports, Duration ttl) {
 		return switch (name) {
-			case "redlock" -> new RedlockContender(ports, ttl, true);
-			case "redlock-without-tokens" -> new RedlockContender(ports, ttl, false);
+			case "redlock" -> new RedlockContender(ports, ttl);
 			case "redlock-read" -> new RedlockContender(ports, ttl, LockRequest.SHARED);
-			case "redlock-tls" -> new RedlockContender(RedlockContender.nodes(ports, true), ttl, true, 1);
-			case "redlock-cluster-jedis" -> new RedlockContender(RedlockContender.cluster(ports, false), ttl, true, 1);
-			case "redlock-cluster-lettuce" -> new RedlockContender(RedlockContender.cluster(ports, true), ttl, true, 1);
+			case "redlock-tls" -> new RedlockContender(RedlockContender.nodes(ports, true), ttl, 1);
+			case "redlock-cluster-jedis" -> new RedlockContender(RedlockContender.cluster(ports, false), ttl, 1);
+			case "redlock-cluster-lettuce" -> new RedlockContender(RedlockContender.cluster(ports, true), ttl, 1);
 			case "redisson-cluster" -> RedissonContender.cluster(ports, ttl);
 			case "redisson-redlock" -> new RedissonContender(ports, ttl);
 			case "redisson-rlock" -> new RedissonContender(ports.subList(0, 1), ttl);

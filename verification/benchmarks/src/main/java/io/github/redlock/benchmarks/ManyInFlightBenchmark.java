@@ -53,7 +53,7 @@ public class ManyInFlightBenchmark {
 	@Setup
 	public void start() {
 		this.servers = new Nodes(3);
-		this.lock = new RedlockContender(this.servers.ports(), Contender.TTL, true);
+		this.lock = new RedlockContender(this.servers.ports(), Contender.TTL);
 		this.executor = this.kind.equals("futures") ? null : virtualThreads();
 	}
 

@@ -40,8 +40,8 @@ final class RedlockContender implements Contender {
 
 	private final LockOptions options;
 
-	RedlockContender(List<Integer> ports, Duration ttl, boolean fencing) {
-		this(nodes(ports, false), ttl, fencing, 1);
+	RedlockContender(List<Integer> ports, Duration ttl) {
+		this(ports, ttl, 1);
 	}
 
 	/**
@@ -49,10 +49,10 @@ final class RedlockContender implements Contender {
 	 * all callers lock the same resource.
 	 */
 	RedlockContender(List<Integer> ports, Duration ttl, int permits) {
-		this(nodes(ports, false), ttl, true, permits);
+		this(nodes(ports, false), ttl, permits);
 	}
 
-	RedlockContender(RedisLockNodes nodes, Duration ttl, boolean fencing, int permits) {
+	RedlockContender(RedisLockNodes nodes, Duration ttl, int permits) {
 		this.nodes = nodes;
 		this.permits = permits;
 		this.options = LockOptions.builder()
@@ -61,7 +61,7 @@ final class RedlockContender implements Contender {
 			.mode((permits == LockRequest.SHARED) ? LockMode.READ : LockMode.EXCLUSIVE)
 			.permits((permits == LockRequest.SHARED) ? 1 : permits)
 			.build();
-		this.redlock = new RedlockAssembler().nodes(this.nodes.nodes()).defaultTtl(ttl).fencing(fencing).build();
+		this.redlock = new RedlockAssembler().nodes(this.nodes.nodes()).defaultTtl(ttl).build();
 	}
 
 	static RedisLockNodes nodes(List<Integer> ports, boolean tls) {

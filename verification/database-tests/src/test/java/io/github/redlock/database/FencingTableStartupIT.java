@@ -123,7 +123,6 @@ class FencingTableStartupIT {
 
 	@Test
 	void rejectsInvalidSettings() {
-		assertFails(this.runner.withPropertyValues("redlock.fencing.enabled=false"), "requires fencing tokens");
 		assertFails(this.runner.withPropertyValues("redlock.fencing.jdbc.retention=3600"),
 				"redlock.fencing.jdbc.retention", "shorter than one minute");
 	}
