@@ -61,7 +61,7 @@ import static org.awaitility.Awaitility.await;
  * Measures how long routine maintenance interrupts locking, and checks that it loses no
  * lock or leader. Each event is observed by a busy and an idle client of each driver,
  * with the default TTL. The logged results are the source of the table in
- * {@code docs/operations/managed-redis.md}.
+ * {@code docs/operations/replicas.md}.
  */
 @Tag("long")
 @Timeout(180)
