@@ -83,7 +83,7 @@ final class Mutants {
 				.edit("uncontended.lua", "options.tokens > 1 or redis.call('PTTL', KEYS[at + 1]) ~= -2", "false"),
 			Mutant.of("a slow clock is not corrected")
 				.likelyFoundBy(1)
-				.edit("Acquisition.java", "this.client.queues().observeTicket(vote.highestTicket());", ""),
+				.edit("Acquisition.java", "this.context.queues().observeTicket(vote.highestTicket());", ""),
 			Mutant.of("a rollback does not return to the queue")
 				.likelyFoundBy(1)
 				.edit("release.lua", "elseif locks[i].owned and resources == 1 then", "elseif false then"),
@@ -218,8 +218,8 @@ final class Mutants {
 				.likelyFoundBy(3)
 				.edit("Acquirer.java", "ended.discard(new AcquisitionFailure(Reason.INTERRUPTED, abandoned));", ""),
 			Mutant.of("all attempts use the same value")
-				.edit("Acquisition.java", "this.client.values().get()",
-						"(this.attempt != null) ? this.attempt.round.request.value() : this.client.values().get()"),
+				.edit("Acquisition.java", "this.context.values().get()",
+						"(this.attempt != null) ? this.attempt.round.request.value() : this.context.values().get()"),
 			// Waiting
 			Mutant.of("the wait time does not end the waiting")
 				.edit("Backoff.java", "? remainingNanos(now) <= 0", "? false"),

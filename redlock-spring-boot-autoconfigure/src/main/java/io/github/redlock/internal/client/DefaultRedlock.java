@@ -76,7 +76,7 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 
 	private static final Logger logger = BackgroundLogger.of(DefaultRedlock.class);
 
-	private final LockContext client;
+	private final LockContext context;
 
 	private final AtomicBoolean fencingTable = new AtomicBoolean();
 
@@ -91,10 +91,10 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 	private final Config config;
 
 	/** Create a client and start connecting to the nodes in the background. */
-	DefaultRedlock(LockContext client, Membership membership, Elections elections, Config config) {
-		this.client = client;
-		this.nodes = client.nodes();
-		this.acquirer = new Acquirer(client, config.defaults, membership::resume);
+	DefaultRedlock(LockContext context, Membership membership, Elections elections, Config config) {
+		this.context = context;
+		this.nodes = context.nodes();
+		this.acquirer = new Acquirer(context, config.defaults, membership::resume);
 		this.membership = membership;
 		this.elections = elections;
 		this.config = config;
@@ -158,7 +158,7 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 			return false;
 		}
 		boolean keptByOthers = LockClaim.isKeptByTransaction(options, defaultOptions());
-		return (keptByOthers && this.client.transactions().isWriting()) || ThreadScopes.get().keepsLock();
+		return (keptByOthers && this.context.transactions().isWriting()) || ThreadScopes.get().keepsLock();
 	}
 
 	private LockHandle acquireWithinOneTtl(Collection<String> resources, LockOptions options) {
@@ -177,7 +177,7 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 		LockObservation observation = startObservation(options);
 		return observation.<T, X>observe(() -> {
 			CriticalSection section = newSection(resources, options, observation);
-			return section.<T, X>run(() -> callback.call(section.handle()), this.client.transactions());
+			return section.<T, X>run(() -> callback.call(section.handle()), this.context.transactions());
 		});
 	}
 
@@ -209,12 +209,12 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 
 	@Override
 	public DistributedReentrantLock getLock(String name, LockOptions options) {
-		return new DefaultLock(this, name, options, overrides(), this.client.transactions());
+		return new DefaultLock(this, name, options, overrides(), this.context.transactions());
 	}
 
 	@Override
 	public DistributedReadWriteLock getReadWriteLock(String name, LockOptions options) {
-		return DefaultLock.readWrite(this, name, options, overrides(), this.client.transactions());
+		return DefaultLock.readWrite(this, name, options, overrides(), this.context.transactions());
 	}
 
 	@Override
@@ -233,7 +233,7 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 	@Override
 	public LockHandle resume(String reference, LockOptions options) {
 		StackReserve.check();
-		Resumption resumption = new Resumption(this.client, reference, options, defaultOptions());
+		Resumption resumption = new Resumption(this.context, reference, options, defaultOptions());
 		this.acquirer.checkOpen(resumption.resources());
 		this.membership.resume();
 		return resumption.run();
@@ -339,7 +339,7 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 		List<CompletableFuture<NodeStatus>> probes = this.nodes.members.stream().map(ManagedNode::check).toList();
 		return CompletableFuture.allOf(probes.toArray(CompletableFuture<?>[]::new))
 			.thenApplyAsync((done) -> status(probes.stream().map(CompletableFuture::join).toList()),
-					this.client.callbacks());
+					this.context.callbacks());
 	}
 
 	/**
@@ -369,7 +369,7 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 
 	/** Return the pending acquisitions and the held locks. */
 	public ActiveLocks active() {
-		return this.client.active();
+		return this.context.active();
 	}
 
 	/**
@@ -378,7 +378,7 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 	 */
 	public void pause() {
 		this.membership.pause();
-		this.client.queues().unsubscribe();
+		this.context.queues().unsubscribe();
 		this.nodes.members.forEach((member) -> member.health.pause());
 	}
 
@@ -389,7 +389,7 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 			active().drain(this.config.closeTimeout);
 			this.membership.close();
 			active().close();
-			this.client.queues().unsubscribe();
+			this.context.queues().unsubscribe();
 			closeNodes();
 			this.config.onClose.forEach(Runnable::run);
 			BackgroundLogger.flush(Duration.ofSeconds(1));

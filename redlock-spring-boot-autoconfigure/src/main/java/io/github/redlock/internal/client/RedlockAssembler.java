@@ -264,11 +264,11 @@ public final class RedlockAssembler {
 		ActiveLocks active = new ActiveLocks(callbacks);
 		Membership membership = new Membership(this.name, group,
 				new Membership.Settings(this.membershipPeriod, this.failOnConflict), active);
-		LockContext client = new LockContext(group, new WaitQueues(group), active, new AdmissionControl(group), values,
+		LockContext context = new LockContext(group, new WaitQueues(group), active, new AdmissionControl(group), values,
 				new FencingTokenGenerator(time::wallClockMicros), this.extendAfter, callbacks,
 				forUserCode(time::deliver), forUserCode(time::notifyOfLoss), this.name + '\n' + this.keyPrefix + '\n',
 				this.transactions);
-		DefaultRedlock redlock = new DefaultRedlock(client, membership, new Elections(events, this.electionsDeferred),
+		DefaultRedlock redlock = new DefaultRedlock(context, membership, new Elections(events, this.electionsDeferred),
 				new DefaultRedlock.Config(this.name, defaults, this.overrides, this.observations, onClose,
 						this.closeTimeout));
 		if (values instanceof LockValueGenerator own) {

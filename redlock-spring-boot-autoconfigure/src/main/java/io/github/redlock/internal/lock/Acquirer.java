@@ -37,7 +37,7 @@ public final class Acquirer {
 		.interruptible(false)
 		.build();
 
-	private final LockContext client;
+	private final LockContext context;
 
 	private final LockOptions defaults;
 
@@ -53,8 +53,8 @@ public final class Acquirer {
 	 * @param defaults the complete default options
 	 * @param onUse resumes the background work of a paused client
 	 */
-	public Acquirer(LockContext client, LockOptions defaults, Runnable onUse) {
-		this.client = client;
+	public Acquirer(LockContext context, LockOptions defaults, Runnable onUse) {
+		this.context = context;
 		this.defaults = defaults;
 		this.onUse = onUse;
 	}
@@ -72,7 +72,7 @@ public final class Acquirer {
 		if (last == null || !last.options.equals(options)) {
 			LockSettings settings = LockSettings.of(options, this.defaults);
 			settings.check();
-			TtlValidator ttls = this.client.nodes().ttls;
+			TtlValidator ttls = this.context.nodes().ttls;
 			ttls.warnIfShort(settings.ttl());
 			ttls.warnIfAboveQuarantine("TTL", settings.ttl());
 			ttls.warnIfAboveQuarantine("holdAtLeast", settings.holdAtLeast());
@@ -94,14 +94,14 @@ public final class Acquirer {
 	/** Run an acquisition on the calling thread until it ends. */
 	public AcquisitionResult acquire(Collection<String> resources, LockOptions options) {
 		AcquisitionResult result = prepare(resources, options, null);
-		Acquisition acquisition = new Acquisition(this.client, result);
+		Acquisition acquisition = new Acquisition(this.context, result);
 		try {
 			register(acquisition);
 			if (result.settings.interruptible()) {
-				this.client.nodes().time.await(acquisition);
+				this.context.nodes().time.await(acquisition);
 			}
 			else {
-				this.client.nodes().time.join(acquisition);
+				this.context.nodes().time.join(acquisition);
 			}
 		}
 		catch (InterruptedException ex) {
@@ -124,7 +124,7 @@ public final class Acquirer {
 	public <T> CompletableFuture<T> acquireAsync(Collection<String> resources, LockOptions options,
 			Function<AcquisitionResult, T> converter) {
 		String abandoned = "its future was completed";
-		CompletableFuture<T> future = new CallbackFuture<>(new CallerContext(this.client.deliveries()));
+		CompletableFuture<T> future = new CallbackFuture<>(new CallerContext(this.context.deliveries()));
 		AcquisitionResult result = prepare(resources, options, (ended) -> {
 			try {
 				if (!future.complete(converter.apply(ended))) {
@@ -135,7 +135,7 @@ public final class Acquirer {
 				future.completeExceptionally(ex);
 			}
 		});
-		Acquisition acquisition = new Acquisition(this.client, result);
+		Acquisition acquisition = new Acquisition(this.context, result);
 		try {
 			register(acquisition);
 			acquisition.advance();
@@ -159,11 +159,11 @@ public final class Acquirer {
 					+ " were requested; acquire them separately or use an exclusive lock");
 		}
 		checkOpen(distinct);
-		return new AcquisitionResult(this.client, distinct, settings, callback);
+		return new AcquisitionResult(this.context, distinct, settings, callback);
 	}
 
 	private void register(Acquisition acquisition) {
-		this.client.active().began(acquisition);
+		this.context.active().began(acquisition);
 		this.onUse.run();
 	}
 

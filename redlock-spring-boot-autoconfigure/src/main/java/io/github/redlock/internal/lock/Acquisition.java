@@ -65,7 +65,7 @@ final class Acquisition implements Awaiter.Operation, WaitQueue.Waiter, ActiveLo
 
 	private static final Logger logger = BackgroundLogger.of(Acquisition.class);
 
-	private final LockContext client;
+	private final LockContext context;
 
 	private final NodeGroup nodes;
 
@@ -94,15 +94,15 @@ final class Acquisition implements Awaiter.Operation, WaitQueue.Waiter, ActiveLo
 	/** When the wait in the state FOLLOWING, AWAITING_ADMISSION or PAUSING ends. */
 	private long dueAt;
 
-	Acquisition(LockContext client, AcquisitionResult result) {
-		this.client = client;
-		this.nodes = client.nodes();
+	Acquisition(LockContext context, AcquisitionResult result) {
+		this.context = context;
+		this.nodes = context.nodes();
 		this.resources = result.resources;
 		this.settings = result.settings;
 		this.result = result;
 		this.backoff = new Backoff(this.settings, result.startedAt);
 		this.splitVote = new SplitVote(this.backoff, this.nodes.quorum.size, this.nodes.commandTimeout);
-		this.position = new QueuePosition(client.queues(), this, this.resources, this.settings);
+		this.position = new QueuePosition(context.queues(), this, this.resources, this.settings);
 		this.wakeup = new Wakeup(this.nodes.time, this::advance,
 				result.isAsynchronous() ? null : Thread.currentThread());
 	}
@@ -197,7 +197,7 @@ final class Acquisition implements Awaiter.Operation, WaitQueue.Waiter, ActiveLo
 	private void joinReadersOrAttempt() {
 		// Check the queue first. A reader offers its lease before it leaves the queue.
 		boolean following = this.position.isFollowing();
-		SharedLease joined = this.client.queues().joinReaders(this.resources, this.settings);
+		SharedLease joined = this.context.queues().joinReaders(this.resources, this.settings);
 		if (joined != null) {
 			succeed(joined.votes, now(), joined);
 		}
@@ -229,14 +229,14 @@ final class Acquisition implements Awaiter.Operation, WaitQueue.Waiter, ActiveLo
 			fail(AcquisitionFailure.held(this.settings, this.attempt));
 			return;
 		}
-		if (this.client.admission().isOpen()) {
+		if (this.context.admission().isOpen()) {
 			sendAttempt();
 			return;
 		}
 		long now = now();
 		this.state = State.AWAITING_ADMISSION;
 		this.dueAt = now + Math.max(this.backoff.remainingNanos(now), 0) + Nanos.of(this.nodes.commandTimeout);
-		this.client.admission().add(() -> guarded(() -> {
+		this.context.admission().add(() -> guarded(() -> {
 			if (this.state == State.AWAITING_ADMISSION) {
 				sendAttempt();
 			}
@@ -245,7 +245,7 @@ final class Acquisition implements Awaiter.Operation, WaitQueue.Waiter, ActiveLo
 
 	private void sendAttempt() {
 		this.wakeup.cancelTimer();
-		Attempt next = new Attempt(this.nodes, this.client.tokens(), nextRequest(), this::voted);
+		Attempt next = new Attempt(this.nodes, this.context.tokens(), nextRequest(), this::voted);
 		this.attempt = next;
 		this.state = State.ATTEMPTING;
 		if (this.limit == null || this.settings.waitTime() == null) {
@@ -264,11 +264,11 @@ final class Acquisition implements Awaiter.Operation, WaitQueue.Waiter, ActiveLo
 
 	private LockRequest nextRequest() {
 		int index = this.settings.isSemaphore() ? nextPermitIndex(this.attempt) : 0;
-		LockRequest request = new LockRequest(this.resources, this.client.values().get(), this.settings.ttl(),
+		LockRequest request = new LockRequest(this.resources, this.context.values().get(), this.settings.ttl(),
 				LockRequest.NO_TOKEN, 1, this.settings.permits(), index, this.position.registerTicket(this.backoff));
 
 		boolean expectHandoffs = this.result.isContended() && this.settings.autoExtend();
-		return request.isExclusive() ? this.client.tokens().propose(request, expectHandoffs ? Handoff.TOKENS : 1)
+		return request.isExclusive() ? this.context.tokens().propose(request, expectHandoffs ? Handoff.TOKENS : 1)
 				: request;
 	}
 
@@ -281,7 +281,7 @@ final class Acquisition implements Awaiter.Operation, WaitQueue.Waiter, ActiveLo
 
 	/** Called on an I/O thread, which must not wait for the monitor. */
 	private void voted(VotingRound round, int node, Vote vote) {
-		this.client.queues().observeTicket(vote.highestTicket());
+		this.context.queues().observeTicket(vote.highestTicket());
 		if (round.hasQuorumResponse() || round != Objects.requireNonNull(this.attempt).round) {
 			wake();
 		}
@@ -315,7 +315,7 @@ final class Acquisition implements Awaiter.Operation, WaitQueue.Waiter, ActiveLo
 		VotingRound round = attempt.round;
 		if (Validity.deadline(round.start, this.settings.ttl(), this.settings.driftFactor()) - now > 0) {
 			succeed(round, round.start,
-					this.position.sharesLease() ? this.client.queues().share(round, this.settings) : null);
+					this.position.sharesLease() ? this.context.queues().share(round, this.settings) : null);
 		}
 		else {
 			pauseOrFail(attempt, AcquisitionFailure.GRANTED_TOO_LATE, now);
@@ -363,7 +363,7 @@ final class Acquisition implements Awaiter.Operation, WaitQueue.Waiter, ActiveLo
 		else {
 			// The nodes have queued this caller, and notify it when its turn comes.
 			rollBack(attempt, now);
-			this.client.queues().subscribe();
+			this.context.queues().subscribe();
 			pause(attempt, now);
 		}
 	}
@@ -398,7 +398,7 @@ final class Acquisition implements Awaiter.Operation, WaitQueue.Waiter, ActiveLo
 		if (this.settings.waitTime() == null) {
 			Objects.requireNonNull(this.limit).cancel();
 		}
-		this.dueAt = now + this.backoff.nextPauseNanos(attempt.nanosUntilFree(), this.client.queues().countPolling(),
+		this.dueAt = now + this.backoff.nextPauseNanos(attempt.nanosUntilFree(), this.context.queues().countPolling(),
 				now, this.nodes.random);
 		this.state = State.PAUSING;
 	}
@@ -439,7 +439,7 @@ final class Acquisition implements Awaiter.Operation, WaitQueue.Waiter, ActiveLo
 	private void end() {
 		this.wakeup.cancelTimer();
 		Optional.ofNullable(this.limit).ifPresent(CallLimit::cancel);
-		this.client.active().ended(this);
+		this.context.active().ended(this);
 		this.state = State.ENDED;
 		this.result.deliver();
 		wake();

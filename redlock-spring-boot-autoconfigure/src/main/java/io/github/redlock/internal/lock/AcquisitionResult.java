@@ -45,7 +45,7 @@ public final class AcquisitionResult {
 
 	final long startedAt;
 
-	private final LockContext client;
+	private final LockContext context;
 
 	private final CallerContext caller;
 
@@ -67,14 +67,14 @@ public final class AcquisitionResult {
 	 * @param callback receives the result on a callback thread, or {@code null} for a
 	 * blocking call
 	 */
-	AcquisitionResult(LockContext client, List<String> resources, LockSettings settings,
+	AcquisitionResult(LockContext context, List<String> resources, LockSettings settings,
 			@Nullable Consumer<AcquisitionResult> callback) {
-		this.client = client;
+		this.context = context;
 		this.resources = resources;
 		this.settings = settings;
 		this.callback = callback;
-		this.caller = new CallerContext(client.callbacks());
-		this.startedAt = client.nodes().time.nanoTime();
+		this.caller = new CallerContext(context.callbacks());
+		this.startedAt = context.nodes().time.nanoTime();
 	}
 
 	boolean isAsynchronous() {
@@ -117,7 +117,7 @@ public final class AcquisitionResult {
 	 */
 	void hold(VotingRound votes, long heldSince, @Nullable SharedLease shared, long contestedNanos) {
 		addRound(votes);
-		LockState acquired = new LockState(this.client, votes, this.resources, heldSince, this.settings, this.rounds,
+		LockState acquired = new LockState(this.context, votes, this.resources, heldSince, this.settings, this.rounds,
 				this.caller, shared);
 		acquired.renewal.undelivered = isAsynchronous();
 		acquired.lengthenMinimumHold(contestedNanos);
@@ -141,13 +141,13 @@ public final class AcquisitionResult {
 	void deliver() {
 		Consumer<AcquisitionResult> consumer = this.callback;
 		if (consumer != null) {
-			this.caller.execute(this.client.deliveries(), () -> consumer.accept(this));
+			this.caller.execute(this.context.deliveries(), () -> consumer.accept(this));
 		}
 	}
 
 	/** Publish the event of a failure, and record the metrics. */
 	void report() {
-		EventDispatcher events = this.client.nodes().events;
+		EventDispatcher events = this.context.nodes().events;
 		AcquisitionFailure failed = (this.lock == null) ? this.failure : null;
 		if (failed != null) {
 			events.fire(LockNotAcquiredEvent.class,
@@ -195,7 +195,7 @@ public final class AcquisitionResult {
 	}
 
 	private Duration elapsed() {
-		return Duration.ofNanos(this.client.nodes().time.nanoTime() - this.startedAt);
+		return Duration.ofNanos(this.context.nodes().time.nanoTime() - this.startedAt);
 	}
 
 }

@@ -51,7 +51,7 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 	 */
 	public final CallerContext caller;
 
-	public final LockContext client;
+	public final LockContext context;
 
 	private final NodeGroup nodes;
 
@@ -95,11 +95,11 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 
 	private volatile boolean asyncRelease;
 
-	public LockState(LockContext client, VotingRound votes, List<String> resources, long heldSince,
+	public LockState(LockContext context, VotingRound votes, List<String> resources, long heldSince,
 			LockSettings settings, List<VotingRound> attempts, CallerContext caller, @Nullable SharedLease shared) {
 		this.shared = shared;
-		this.client = client;
-		this.nodes = client.nodes();
+		this.context = context;
+		this.nodes = context.nodes();
 		this.votes = votes;
 		this.resources = resources;
 		this.token = votes.lease.token();
@@ -108,7 +108,7 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 		this.asyncRelease = settings.asyncRelease();
 		this.attempts = attempts;
 		this.caller = caller;
-		this.renewal = new Renewal(this, client, votes.lease, heldSince, settings);
+		this.renewal = new Renewal(this, context, votes.lease, heldSince, settings);
 		this.reporter = new LockReporter(this.nodes.events, resources, settings.name(),
 				votes.request.isFenced() ? OptionalLong.of(this.token) : OptionalLong.empty(), this::heldFor);
 	}
@@ -120,7 +120,7 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 	 */
 	public void start() {
 		this.reporter.acquired();
-		this.client.active().began(this);
+		this.context.active().began(this);
 		synchronized (this) {
 			this.renewal.schedule();
 			this.renewal.repair.start(this.votes);
@@ -225,7 +225,7 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 			resumeWaiters();
 		}
 		finally {
-			this.client.active().ended(this);
+			this.context.active().ended(this);
 			this.released.complete(error);
 		}
 	}
@@ -249,7 +249,7 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 	private void notifyOfLoss(LockLostException error) {
 		// Notify the holder first, so that logging and listeners cannot delay the
 		// notification.
-		this.caller.execute(this.client.lossCallbacks(), () -> this.lost.lose(error));
+		this.caller.execute(this.context.lossCallbacks(), () -> this.lost.lose(error));
 		this.reporter.lost(error);
 	}
 
@@ -341,7 +341,7 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 	@Override
 	public void extended() {
 		Duration remaining = remainingValidity();
-		this.client.active().keyListener.keysRemain(remaining, false);
+		this.context.active().keyListener.keysRemain(remaining, false);
 		this.reporter.extended(remaining);
 	}
 
@@ -383,7 +383,7 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 		this.detached = detaching;
 		this.state = State.RELEASING;
 		if (!keep.isZero()) {
-			this.client.active().keyListener.keysRemain(keep, true);
+			this.context.active().keyListener.keysRemain(keep, true);
 		}
 		this.renewal.stop();
 	}
@@ -399,7 +399,7 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 
 	/** Let the local waiters for the resources try again. */
 	public void resumeWaiters() {
-		WaitQueue queue = this.client.queues().find(this.resources);
+		WaitQueue queue = this.context.queues().find(this.resources);
 		if (queue != null) {
 			queue.released(this.votes.lease);
 		}
@@ -414,7 +414,7 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 		if (this.state == State.RELEASING) {
 			this.state = State.RELEASED;
 			RedlockException problem = reportRelease(round);
-			this.client.active().ended(this);
+			this.context.active().ended(this);
 			this.released.complete(problem);
 		}
 	}

@@ -34,7 +34,7 @@ public final class Release {
 	public Release(LockState lock) {
 		this.lock = lock;
 		this.settings = lock.settings();
-		this.nodes = lock.client.nodes();
+		this.nodes = lock.context.nodes();
 	}
 
 	/**
@@ -89,7 +89,7 @@ public final class Release {
 	}
 
 	private void begin(Duration keep) {
-		WaitQueue queue = this.lock.client.queues().find(this.lock.resources());
+		WaitQueue queue = this.lock.context.queues().find(this.lock.resources());
 		WaitQueue successors;
 		synchronized (this.lock) {
 			if (!this.lock.checkHeld()) {

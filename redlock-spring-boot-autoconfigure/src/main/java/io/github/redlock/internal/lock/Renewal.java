@@ -119,10 +119,10 @@ public final class Renewal implements VotingRound.Owner, Runnable {
 	/** Checks whether the holder has dropped its handle, until that has been reported. */
 	private volatile @Nullable BooleanSupplier leakCheck;
 
-	Renewal(Lock lock, LockContext client, Lease lease, long heldSince, LockSettings settings) {
+	Renewal(Lock lock, LockContext context, Lease lease, long heldSince, LockSettings settings) {
 		this.lock = lock;
-		this.nodes = client.nodes();
-		this.extendAfter = client.extendAfter();
+		this.nodes = context.nodes();
+		this.extendAfter = context.extendAfter();
 		this.lease = lease;
 		this.ttl = settings.ttl();
 		this.confirmedAt = lease.confirmedAt();

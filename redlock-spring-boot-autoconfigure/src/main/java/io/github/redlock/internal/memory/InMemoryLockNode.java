@@ -48,7 +48,7 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 	private static final int FENCING_COUNTERS = 1 << 14;
 
 	private static final Comparator<Ticket> TICKET_ORDER = Comparator.comparingLong(Ticket::number)
-		.thenComparing(Ticket::client);
+		.thenComparing(Ticket::subscriber);
 
 	/**
 	 * Matches a lock value that has an owner label, as described in {@code owner.lua}.
@@ -197,8 +197,8 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 	}
 
 	@Override
-	public synchronized Cancellable subscribe(String client, Listener listener) {
-		this.listeners.put(client, listener);
+	public synchronized Cancellable subscribe(String subscriber, Listener listener) {
+		this.listeners.put(subscriber, listener);
 		listener.onSubscribed();
 		return () -> {
 			// Unsubscribing is unnecessary, because an idle listener uses no resources.
@@ -378,7 +378,7 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 				if (entry.blocked && !isEligible(entry.request)) {
 					return;
 				}
-				Listener listener = InMemoryLockNode.this.listeners.get(waiter.getKey().client());
+				Listener listener = InMemoryLockNode.this.listeners.get(waiter.getKey().subscriber());
 				if (entry.blocked && listener != null) {
 					waiter.setValue(new Entry(entry.request, entry.expiry, false));
 					listener.onNotification(waiter.getKey().number(), 0);

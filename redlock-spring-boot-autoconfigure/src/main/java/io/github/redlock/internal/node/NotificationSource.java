@@ -16,11 +16,11 @@ public interface NotificationSource {
 	/**
 	 * Subscribe to the notifications for the waiters of one client. This method does not
 	 * block.
-	 * @param client the client id used in each {@link Ticket}
+	 * @param subscriber the client id used in each {@link Ticket}
 	 * @param listener called on any thread; must not block
 	 * @return an object that can be used to cancel the subscription
 	 */
-	TimeSource.Cancellable subscribe(String client, Listener listener);
+	TimeSource.Cancellable subscribe(String subscriber, Listener listener);
 
 	/** Receives the notifications of one node. */
 	interface Listener {

@@ -45,9 +45,9 @@ public final class NodeGroup {
 	/** The longest of the command timeout and the timeouts that can delay a request. */
 	private final long longestTimeoutNanos;
 
-	public NodeGroup(String client, List<? extends LockNode> nodes, Duration commandTimeout, TimeSource time,
+	public NodeGroup(String name, List<? extends LockNode> nodes, Duration commandTimeout, TimeSource time,
 			RandomGenerator random, EventDispatcher events) {
-		this.quorum = new Quorum(client, nodes.stream().map(LockNode::name).toList());
+		this.quorum = new Quorum(name, nodes.stream().map(LockNode::name).toList());
 		this.commandTimeout = commandTimeout;
 		this.time = time;
 		this.random = random;

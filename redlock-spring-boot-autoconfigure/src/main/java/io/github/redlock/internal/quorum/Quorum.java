@@ -32,13 +32,13 @@ public final class Quorum {
 	 */
 	final AtomicInteger available;
 
-	private final String client;
+	private final String name;
 
-	public Quorum(String client, List<String> nodes) {
+	public Quorum(String name, List<String> nodes) {
 		if (nodes.isEmpty()) {
 			throw new IllegalArgumentException("nodes must not be empty");
 		}
-		this.client = client;
+		this.name = name;
 		this.nodes = nodes;
 		this.size = sizeFor(nodes.size());
 		this.tolerated = nodes.size() - this.size;
@@ -62,8 +62,7 @@ public final class Quorum {
 
 	@Override
 	public String toString() {
-		return this.client + ": " + this.available + " of " + this.nodes.size() + " nodes available, quorum "
-				+ this.size;
+		return this.name + ": " + this.available + " of " + this.nodes.size() + " nodes available, quorum " + this.size;
 	}
 
 }

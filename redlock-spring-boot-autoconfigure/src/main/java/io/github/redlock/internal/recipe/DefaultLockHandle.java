@@ -42,19 +42,19 @@ public final class DefaultLockHandle implements LockHandle, Scopable {
 
 	final LockState state;
 
-	private final LockContext client;
+	private final LockContext context;
 
 	/** Create an additional view of a lock. Use {@link #deliver} for its holder. */
 	public DefaultLockHandle(LockState state) {
 		this.state = state;
-		this.client = state.client;
+		this.context = state.context;
 	}
 
 	/** Create the handle of the lock's holder. */
 	public static DefaultLockHandle deliver(LockState state) {
 		DefaultLockHandle handle = new DefaultLockHandle(state);
 		if (state.settings().autoExtend()) {
-			state.renewal.delivered(state.client.nodes().time.watchReachability(handle));
+			state.renewal.delivered(state.context.nodes().time.watchReachability(handle));
 		}
 		return handle;
 	}
@@ -117,7 +117,7 @@ public final class DefaultLockHandle implements LockHandle, Scopable {
 	@Override
 	public void fenceTransaction() {
 		long unused = fencingToken();
-		this.client.transactions().fence(this);
+		this.context.transactions().fence(this);
 	}
 
 	@Override
@@ -141,12 +141,12 @@ public final class DefaultLockHandle implements LockHandle, Scopable {
 	private void checkExtension(Duration ttl) {
 		StackReserve.check();
 		Validity.check(ttl, this.state.settings().driftFactor());
-		this.client.nodes().ttls.warnIfAboveQuarantine("TTL", ttl);
+		this.context.nodes().ttls.warnIfAboveQuarantine("TTL", ttl);
 	}
 
 	private LockHandle awaitExtension(CompletableFuture<Boolean> confirmed) throws InterruptedException {
 		try {
-			return extendedOrThrow(this.client.nodes().time.await(confirmed));
+			return extendedOrThrow(this.context.nodes().time.await(confirmed));
 		}
 		catch (ExecutionException ex) {
 			throw new IllegalStateException(ex.getCause());
@@ -186,7 +186,7 @@ public final class DefaultLockHandle implements LockHandle, Scopable {
 	@Override
 	public boolean release(Duration delay) {
 		checkRelease();
-		this.client.nodes().ttls.warnIfAboveQuarantine("holdAtLeast",
+		this.context.nodes().ttls.warnIfAboveQuarantine("holdAtLeast",
 				LockRules.require("delay", delay, LockRules::holdAtLeast));
 		return wasValidOrThrow(keepReachableUntil(new Release(this.state).run(delay)));
 	}
@@ -223,7 +223,7 @@ public final class DefaultLockHandle implements LockHandle, Scopable {
 	private void checkRelease() {
 		boolean inScope = ThreadScopes.get().checkNoOuterScope(this, false);
 		if ((inScope || !this.state.isScoped()) && permits() == 1 && isValid()) {
-			this.client.transactions().releasing(this, this.state.settings().name());
+			this.context.transactions().releasing(this, this.state.settings().name());
 		}
 	}
 
@@ -268,22 +268,22 @@ public final class DefaultLockHandle implements LockHandle, Scopable {
 
 	@Override
 	public Cancellable schedule(Duration delay, Runnable task) {
-		return this.client.nodes().time.scheduleForWaiter(Nanos.of(delay), () -> this.state.caller.execute(task));
+		return this.context.nodes().time.scheduleForWaiter(Nanos.of(delay), () -> this.state.caller.execute(task));
 	}
 
 	@Override
 	public String namespace() {
-		return this.client.namespace();
+		return this.context.namespace();
 	}
 
 	@Override
 	public void learnToken(long token) {
-		this.client.tokens().learn(token);
+		this.context.tokens().learn(token);
 	}
 
 	@Override
 	public void fenced(RedlockObserver.Fencing outcome) {
-		this.client.nodes().events.observe((observer) -> observer.fenced(this.state.settings().name(), outcome));
+		this.context.nodes().events.observe((observer) -> observer.fenced(this.state.settings().name(), outcome));
 	}
 
 	@Override

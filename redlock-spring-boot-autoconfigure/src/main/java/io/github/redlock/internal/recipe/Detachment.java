@@ -37,7 +37,7 @@ final class Detachment {
 
 	Detachment(LockState lock) {
 		this.lock = lock;
-		this.nodes = lock.client.nodes();
+		this.nodes = lock.context.nodes();
 	}
 
 	/** Detach the lock and return its reference. */
@@ -58,7 +58,7 @@ final class Detachment {
 		synchronized (this.lock) {
 			this.lock.ensureValid();
 			keep = timeToStayDetached();
-			reference = describe(keep).format(this.lock.client.values().get());
+			reference = describe(keep).format(this.lock.context.values().get());
 			this.lock.beginRelease(keep, true);
 		}
 		swap(copy ? copyReadLock() : this.lock.votes.lease, LockReference.valueOf(reference), keep, copy);
@@ -103,7 +103,7 @@ final class Detachment {
 	 * without affecting the other readers of the shared lease.
 	 */
 	private Lease copyReadLock() {
-		LockRequest request = new LockRequest(this.lock.resources(), this.lock.client.values().get(), this.lock.ttl(),
+		LockRequest request = new LockRequest(this.lock.resources(), this.lock.context.values().get(), this.lock.ttl(),
 				LockRequest.NO_TOKEN, 1, LockRequest.SHARED, 0, null);
 		Lease lease = new Lease(request, this.nodes.time.nanoTime(), this.nodes.members.size());
 		this.nodes.sendToAll(this.nodes.open(LockCommand.REPAIR, request, lease, null));

@@ -33,7 +33,7 @@ import io.github.redlock.internal.quorum.VotingRound;
  */
 public final class Resumption {
 
-	private final LockContext client;
+	private final LockContext context;
 
 	private final NodeGroup nodes;
 
@@ -45,9 +45,9 @@ public final class Resumption {
 	 * Validate a call to {@code resume}, without contacting the nodes.
 	 * @throws IllegalArgumentException if the reference or the options are invalid
 	 */
-	public Resumption(LockContext client, String reference, LockOptions options, LockOptions defaults) {
-		this.client = client;
-		this.nodes = client.nodes();
+	public Resumption(LockContext context, String reference, LockOptions options, LockOptions defaults) {
+		this.context = context;
+		this.nodes = context.nodes();
 		this.reference = LockReference.parse(Objects.requireNonNull(reference, "reference must not be null"));
 		LockOptions detached = this.reference.options();
 		if (Objects.requireNonNull(options, "options must not be null")
@@ -71,16 +71,16 @@ public final class Resumption {
 		LockRequest request = this.reference.request();
 		Lease detached = Lease.existing(request, this.nodes.time.nanoTime(), this.nodes.members.size());
 		long heldMicros = Math.max(this.nodes.time.wallClockMicros() - this.reference.acquiredAtMicros(), 0);
-		ValueSwap swap = new ValueSwap(this.nodes, detached, this.client.values().get(),
+		ValueSwap swap = new ValueSwap(this.nodes, detached, this.context.values().get(),
 				timeToKeep(this.settings.ttl()));
 		VotingRound round = swap.run(false);
 		if (!round.isWon()) {
 			swap.undo();
 			throw explain(round);
 		}
-		LockState lock = new LockState(this.client, round, request.resources(),
+		LockState lock = new LockState(this.context, round, request.resources(),
 				detached.requestedAt - TimeUnit.MICROSECONDS.toNanos(heldMicros), this.settings, List.of(round),
-				new CallerContext(this.client.callbacks()), null);
+				new CallerContext(this.context.callbacks()), null);
 		if (lock.renewal.endsByMaxHold() && !lock.isValid()) {
 			this.nodes.releaseInBackground(round.lease);
 			this.nodes.releaseInBackground(detached);

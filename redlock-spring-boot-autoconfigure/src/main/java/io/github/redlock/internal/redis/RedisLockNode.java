@@ -94,8 +94,8 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 	}
 
 	@Override
-	public Cancellable subscribe(String client, Listener listener) {
-		Cancellable started = new NotificationSubscription(name(), this.subscriptions, this.keys.channel(client),
+	public Cancellable subscribe(String subscriber, Listener listener) {
+		Cancellable started = new NotificationSubscription(name(), this.subscriptions, this.keys.channel(subscriber),
 				listener, this.deniedSubscriptions);
 		this.subscription = started;
 		return started;

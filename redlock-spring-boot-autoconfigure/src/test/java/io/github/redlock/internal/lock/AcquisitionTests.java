@@ -26,9 +26,9 @@ class AcquisitionTests {
 	private final VirtualTime time = new VirtualTime();
 
 	private Acquisition acquisition() {
-		LockContext client = LockFixtures.client(List.of(new FakeLockNode("node", this.time)), this.time);
-		return new Acquisition(client,
-				new AcquisitionResult(client, List.of("a"), LockFixtures.settings(LockOptions.builder()), null));
+		LockContext context = LockFixtures.context(List.of(new FakeLockNode("node", this.time)), this.time);
+		return new Acquisition(context,
+				new AcquisitionResult(context, List.of("a"), LockFixtures.settings(LockOptions.builder()), null));
 	}
 
 	/**

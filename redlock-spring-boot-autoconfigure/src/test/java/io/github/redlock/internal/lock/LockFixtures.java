@@ -58,7 +58,7 @@ public final class LockFixtures {
 	}
 
 	/** Create a {@link LockContext} that runs callbacks on the calling thread. */
-	public static LockContext client(List<? extends LockNode> nodes, TimeSource time, RedlockListener... listeners) {
+	public static LockContext context(List<? extends LockNode> nodes, TimeSource time, RedlockListener... listeners) {
 		NodeGroup group = new NodeGroup("redlock", nodes, TIMEOUT, time, () -> 0,
 				new EventDispatcher("redlock", List.of(listeners), Runnable::run, List.of()));
 		return new LockContext(group, new WaitQueues(group), new ActiveLocks(Runnable::run),

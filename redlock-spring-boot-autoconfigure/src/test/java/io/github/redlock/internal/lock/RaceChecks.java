@@ -138,7 +138,7 @@ class RaceChecks {
 			Acquisition acquisition = fixture.acquire();
 			runConcurrently(() -> acquisition.abort(Reason.INTERRUPTED, "test"),
 					() -> fixture.node.respond("acquire", GRANTED));
-			boolean granted = fixture.client.active().countHeld() == 1;
+			boolean granted = fixture.context.active().countHeld() == 1;
 			check(granted == (fixture.node.count("release") == 0), fixture.node.log);
 			check(fixture.node.log.peek().startsWith("acquire"), fixture.node.log);
 		});
@@ -293,7 +293,7 @@ class RaceChecks {
 
 		private final ManualNode node;
 
-		private final LockContext client;
+		private final LockContext context;
 
 		private final LockSettings settings = LockFixtures.settings(LockOptions.builder()
 			.ttl(REQUEST.ttl())
@@ -312,26 +312,26 @@ class RaceChecks {
 				this.nodes.add(new ManualNode());
 			}
 			this.node = this.nodes.get(0);
-			this.client = LockFixtures.client(this.nodes, this.time, this.listener);
+			this.context = LockFixtures.context(this.nodes, this.time, this.listener);
 			this.lease = new Lease(REQUEST, 0, size);
 		}
 
 		private void send(LockCommand command, VoteCallback onVote) {
-			NodeGroup group = this.client.nodes();
+			NodeGroup group = this.context.nodes();
 			group.sendTo(0, group.open(command, REQUEST, this.lease, (round, node, vote) -> onVote.accept(vote)));
 		}
 
 		private LockState hold() {
-			VotingRound round = this.client.nodes().open(LockCommand.ACQUIRE, REQUEST, this.lease, null);
-			LockState lock = new LockState(this.client, round, REQUEST.resources(), round.start, this.settings,
+			VotingRound round = this.context.nodes().open(LockCommand.ACQUIRE, REQUEST, this.lease, null);
+			LockState lock = new LockState(this.context, round, REQUEST.resources(), round.start, this.settings,
 					List.of(round), new CallerContext(Runnable::run), null);
 			lock.start();
 			return lock;
 		}
 
 		private Acquisition acquire() {
-			Acquisition acquisition = new Acquisition(this.client,
-					new AcquisitionResult(this.client, List.of("a"), this.settings, (ended) -> {
+			Acquisition acquisition = new Acquisition(this.context,
+					new AcquisitionResult(this.context, List.of("a"), this.settings, (ended) -> {
 					}));
 			acquisition.advance();
 			return acquisition;

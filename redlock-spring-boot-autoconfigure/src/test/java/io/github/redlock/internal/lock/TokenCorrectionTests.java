@@ -70,7 +70,7 @@ class TokenCorrectionTests {
 			while (!inFlight.isEmpty() && inFlight.element().arrival <= now) {
 				Request request = inFlight.remove();
 				if (counters[request.slot] >= request.token) {
-					request.client.learn(counters[request.slot]);
+					request.context.learn(counters[request.slot]);
 					// Ignore rejections in the first half of the run, while the clients
 					// are still adapting to the clock skew.
 					rejected += (i > total / 2) ? 1 : 0;
@@ -79,23 +79,23 @@ class TokenCorrectionTests {
 					counters[request.slot] = request.token;
 				}
 			}
-			FencingTokenGenerator client = clients.get(random.nextInt(CLIENTS));
-			inFlight.add(new Request(client, client.next(1), random.nextInt(slots), now + 100 + random.nextInt(900)));
+			FencingTokenGenerator context = clients.get(random.nextInt(CLIENTS));
+			inFlight.add(new Request(context, context.next(1), random.nextInt(slots), now + 100 + random.nextInt(900)));
 		}
 		double rate = 2.0 * rejected / total;
 		logger.warn("{} locks/s on {} slots: {}% of tokens rejected", perSecond, slots, 100 * rate);
 		return rate;
 	}
 
-	private record Request(FencingTokenGenerator client, long token, int slot, long arrival) {
+	private record Request(FencingTokenGenerator context, long token, int slot, long arrival) {
 	}
 
 	@Test
 	void secondRoundCountsOnlyNodesWhoseCounterIsBelowTheNewToken() {
 		FakeCluster fakes = new FakeCluster(5);
-		LockContext client = LockFixtures.client(fakes.nodes(), fakes.time());
+		LockContext context = LockFixtures.context(fakes.nodes(), fakes.time());
 		VotingRound first = LockFixtures.voted(5, 1, Vote.Granted.INSTANCE, new Vote.Stale(500));
-		TokenCorrection correction = new TokenCorrection(client.nodes(), new FencingTokenGenerator(() -> 100), first);
+		TokenCorrection correction = new TokenCorrection(context.nodes(), new FencingTokenGenerator(() -> 100), first);
 		assertThat(correction.needsSecondRound()).as("without a quorum of keys").isFalse();
 		first.vote(2, new Vote.Stale(700), 0);
 		assertThat(correction.needsSecondRound()).isTrue();

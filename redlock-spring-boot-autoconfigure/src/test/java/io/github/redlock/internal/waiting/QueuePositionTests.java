@@ -27,7 +27,7 @@ class QueuePositionTests {
 
 	private final FakeCluster cluster = new FakeCluster(1);
 
-	private final WaitQueues queues = LockFixtures.client(this.cluster.nodes(), this.cluster.time()).queues();
+	private final WaitQueues queues = LockFixtures.context(this.cluster.nodes(), this.cluster.time()).queues();
 
 	private QueuePosition join(LockOptions.Builder options) {
 		LockSettings settings = LockFixtures.settings(options);

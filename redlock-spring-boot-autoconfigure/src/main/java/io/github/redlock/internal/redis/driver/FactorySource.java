@@ -77,12 +77,13 @@ public final class FactorySource extends ConnectionSource {
 		}
 		// Detect Jedis by the class of the native connection, which also works if the
 		// Spring Data Redis connection is wrapped in a decorator.
-		Object client = connection.getNativeConnection();
-		if (!client.getClass().getName().startsWith("redis.clients.")
-				|| !JedisDriverConnection.supports(client, purpose)) {
+		Object nativeConnection = connection.getNativeConnection();
+		if (!nativeConnection.getClass().getName().startsWith("redis.clients.")
+				|| !JedisDriverConnection.supports(nativeConnection, purpose)) {
 			return new SpringDataConnection(connection, this::release);
 		}
-		JedisDriverConnection jedis = new JedisDriverConnection(node, client, connection::close, this::release);
+		JedisDriverConnection jedis = new JedisDriverConnection(node, nativeConnection, connection::close,
+				this::release);
 		if (this.owned && purpose == Purpose.SCRIPTS) {
 			jedis.setReadTimeout(readTimeout);
 		}

@@ -43,7 +43,7 @@ final class JedisDriverConnection extends DriverConnection {
 
 	private final String node;
 
-	private final Object client;
+	private final Object nativeConnection;
 
 	@GuardedBy("this")
 	private @Nullable Loan loan;
@@ -55,25 +55,25 @@ final class JedisDriverConnection extends DriverConnection {
 
 	/**
 	 * Create a connection.
-	 * @param client a {@link Jedis} socket, a {@link RedisClient} or, for a subscription
-	 * only, any other Jedis client
+	 * @param nativeConnection a {@link Jedis} socket, a {@link RedisClient} or, for a
+	 * subscription only, any other Jedis client
 	 */
-	JedisDriverConnection(String node, Object client, Runnable disconnect, Runnable onClose) {
+	JedisDriverConnection(String node, Object nativeConnection, Runnable disconnect, Runnable onClose) {
 		super(disconnect, onClose);
 		this.node = node;
-		this.client = client;
+		this.nativeConnection = nativeConnection;
 	}
 
 	/** Return whether a native connection is a Jedis client that suits the purpose. */
-	static boolean supports(Object client, Purpose purpose) {
+	static boolean supports(Object nativeConnection, Purpose purpose) {
 		// Compare the class name, because RedisClient was added in Jedis 7.2.
-		return purpose == Purpose.SUBSCRIPTION || client instanceof Jedis
-				|| client.getClass().getName().equals("redis.clients.jedis.RedisClient");
+		return purpose == Purpose.SUBSCRIPTION || nativeConnection instanceof Jedis
+				|| nativeConnection.getClass().getName().equals("redis.clients.jedis.RedisClient");
 	}
 
 	/** Replace the timeout of the connection handshake. */
 	void setReadTimeout(Duration timeout) {
-		if (this.client instanceof Jedis jedis) {
+		if (this.nativeConnection instanceof Jedis jedis) {
 			jedis.getConnection().setSoTimeout(Math.toIntExact(timeout.toMillis()));
 		}
 	}
@@ -105,7 +105,7 @@ final class JedisDriverConnection extends DriverConnection {
 
 	@Override
 	public void listen(String channel, Listener listener) {
-		JedisSubscriber started = new JedisSubscriber(this.client, listener);
+		JedisSubscriber started = new JedisSubscriber(this.nativeConnection, listener);
 		this.subscriber = started;
 		DaemonThreads.create("redlock-notices-" + this.node, () -> {
 			started.read(channel);
@@ -120,7 +120,7 @@ final class JedisDriverConnection extends DriverConnection {
 
 	@Override
 	public boolean reconnectsSilently() {
-		return !(this.client instanceof Jedis);
+		return !(this.nativeConnection instanceof Jedis);
 	}
 
 	@Override
@@ -189,8 +189,8 @@ final class JedisDriverConnection extends DriverConnection {
 
 	private synchronized Connection beginBatch() {
 		if (this.loan == null) {
-			this.loan = (this.client instanceof Jedis jedis) ? new Loan(jedis.getConnection(), () -> {
-			}) : Loan.from((RedisClient) this.client);
+			this.loan = (this.nativeConnection instanceof Jedis jedis) ? new Loan(jedis.getConnection(), () -> {
+			}) : Loan.from((RedisClient) this.nativeConnection);
 		}
 		this.unreadBatches++;
 		return this.loan.socket;

@@ -30,7 +30,7 @@ final class JedisFactories {
 	 */
 	static RedisConnectionFactory dedicatedCopy(JedisConnectionFactory original, RedisStandaloneConfiguration server,
 			@Nullable ServerName name, Duration connectTimeout) {
-		JedisClientConfiguration client = original.getClientConfiguration();
+		JedisClientConfiguration configuration = original.getClientConfiguration();
 		// Use a proxy, because the other settings differ between Spring Data Redis
 		// versions.
 		InvocationHandler overrides = (proxy, method, arguments) -> switch (method.getName()) {
@@ -38,8 +38,9 @@ final class JedisFactories {
 			case "getConnectTimeout", "getReadTimeout" -> connectTimeout;
 			// Add no parameters if there are none, because they would replace Jedis's
 			// default verification.
-			case "getSslParameters" -> client.getSslParameters().map((ssl) -> (name != null) ? name.addTo(ssl) : ssl);
-			default -> method.invoke(client, arguments);
+			case "getSslParameters" ->
+				configuration.getSslParameters().map((ssl) -> (name != null) ? name.addTo(ssl) : ssl);
+			default -> method.invoke(configuration, arguments);
 		};
 		JedisConnectionFactory factory = new SingleSocketFactory(server,
 				(JedisClientConfiguration) Proxy.newProxyInstance(JedisClientConfiguration.class.getClassLoader(),
@@ -51,8 +52,8 @@ final class JedisFactories {
 	/** A factory that creates one {@link Jedis} instance for each connection. */
 	private static final class SingleSocketFactory extends JedisConnectionFactory {
 
-		SingleSocketFactory(RedisStandaloneConfiguration server, JedisClientConfiguration client) {
-			super(server, client);
+		SingleSocketFactory(RedisStandaloneConfiguration server, JedisClientConfiguration configuration) {
+			super(server, configuration);
 		}
 
 		/** Override the getter, because Spring Data Redis 3.5 has no such setter. */

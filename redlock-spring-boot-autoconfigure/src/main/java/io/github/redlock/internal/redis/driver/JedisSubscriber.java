@@ -22,7 +22,7 @@ import org.springframework.data.redis.connection.DefaultMessage;
  */
 final class JedisSubscriber extends BinaryJedisPubSub {
 
-	private final Object client;
+	private final Object nativeConnection;
 
 	private final DriverConnection.Listener listener;
 
@@ -32,18 +32,18 @@ final class JedisSubscriber extends BinaryJedisPubSub {
 
 	private boolean stopped;
 
-	JedisSubscriber(Object client, DriverConnection.Listener listener) {
-		this.client = client;
+	JedisSubscriber(Object nativeConnection, DriverConnection.Listener listener) {
+		this.nativeConnection = nativeConnection;
 		this.listener = listener;
 	}
 
 	void read(String channel) {
 		try {
-			if (this.client instanceof Jedis jedis) {
+			if (this.nativeConnection instanceof Jedis jedis) {
 				jedis.subscribe(this, LockKeys.bytes(channel));
 			}
 			else {
-				((UnifiedJedis) this.client).subscribe(this, LockKeys.bytes(channel));
+				((UnifiedJedis) this.nativeConnection).subscribe(this, LockKeys.bytes(channel));
 			}
 		}
 		catch (RuntimeException ex) {
@@ -63,7 +63,7 @@ final class JedisSubscriber extends BinaryJedisPubSub {
 
 	synchronized void stop() {
 		try {
-			if (this.client instanceof Jedis jedis) {
+			if (this.nativeConnection instanceof Jedis jedis) {
 				jedis.disconnect();
 			}
 			else {

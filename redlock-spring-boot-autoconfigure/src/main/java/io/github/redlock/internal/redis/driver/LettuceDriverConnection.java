@@ -111,9 +111,9 @@ final class LettuceDriverConnection extends SpringDataConnection {
 			RedisConnectionFactory factory) {
 		if (factory instanceof LettuceConnectionFactory lettuce
 				&& lettuce.getClientConfiguration().getReadFrom().isEmpty()
-				&& lettuce.getNativeClient() instanceof RedisClient client) {
+				&& lettuce.getNativeClient() instanceof RedisClient nativeClient) {
 			try {
-				StatefulRedisConnection<byte[], byte[]> own = client.connect(ByteArrayCodec.INSTANCE);
+				StatefulRedisConnection<byte[], byte[]> own = nativeClient.connect(ByteArrayCodec.INSTANCE);
 				// The application's timeout can be shorter than a WAIT command may take.
 				// This class applies its own timeouts.
 				own.setTimeout(Duration.ofDays(1));
@@ -140,8 +140,8 @@ final class LettuceDriverConnection extends SpringDataConnection {
 	 */
 	static RedisConnectionFactory dedicatedCopy(LettuceConnectionFactory original, RedisStandaloneConfiguration server,
 			@Nullable ServerName name, Purpose purpose, Duration connectTimeout) {
-		LettuceClientConfiguration client = original.getClientConfiguration();
-		ClientOptions options = client.getClientOptions().orElseGet(ClientOptions::create);
+		LettuceClientConfiguration configuration = original.getClientConfiguration();
+		ClientOptions options = configuration.getClientOptions().orElseGet(ClientOptions::create);
 		SslOptions ssl = options.getSslOptions();
 		LettuceClientConfigurationBuilder builder = LettuceClientConfiguration.builder()
 			.clientName("redlock")
@@ -154,12 +154,12 @@ final class LettuceDriverConnection extends SpringDataConnection {
 				.timeoutOptions(TimeoutOptions.create())
 				.socketOptions(options.getSocketOptions().mutate().connectTimeout(connectTimeout).build())
 				.build());
-		client.getClientResources().ifPresent(builder::clientResources);
-		client.getRedisCredentialsProviderFactory()
+		configuration.getClientResources().ifPresent(builder::clientResources);
+		configuration.getRedisCredentialsProviderFactory()
 			.map((credentials) -> credentialsFor(purpose, original, credentials))
 			.ifPresent(builder::redisCredentialsProviderFactory);
-		if (client.isUseSsl()) {
-			builder.useSsl().verifyPeer(client.getVerifyMode());
+		if (configuration.isUseSsl()) {
+			builder.useSsl().verifyPeer(configuration.getVerifyMode());
 		}
 		LettuceConnectionFactory copy = new LettuceConnectionFactory(server, builder.build());
 		copy.setShareNativeConnection(false);

@@ -45,8 +45,8 @@ public final class LockKeys {
 	}
 
 	/** Return the channel on which the waiters of a client are notified. */
-	public String channel(String client) {
-		return this.prefix + "waiters:" + client;
+	public String channel(String subscriber) {
+		return this.prefix + "waiters:" + subscriber;
 	}
 
 	/**

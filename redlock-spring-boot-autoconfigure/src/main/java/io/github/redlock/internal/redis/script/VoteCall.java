@@ -131,7 +131,8 @@ public final class VoteCall extends ScriptCall {
 				: usesFencingCounters() ? 3 : 2;
 		long ttl = deletes ? 0 : request.ttl().toMillis();
 		long lifetime = (ticket != null && waits) ? ticket.lifetime().toMillis() : 0;
-		String waiterSuffix = (ticket != null) ? ":" + ticket.permits() + ':' + this.keys.channel(ticket.client()) : "";
+		String waiterSuffix = (ticket != null) ? ":" + ticket.permits() + ':' + this.keys.channel(ticket.subscriber())
+				: "";
 		return (isRelease() ? LockCommand.RELEASE : this.command).name() + ' ' + resources + ' ' + keyCount + ' ' + ttl
 				+ ' ' + request.permits() + ' ' + request.index() + ' ' + request.block() + ' ' + lifetime + ' '
 				+ waiterSuffix;
