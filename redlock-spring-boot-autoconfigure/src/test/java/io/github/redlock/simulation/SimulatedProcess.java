@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
 import io.github.redlock.RedlockListener;
@@ -289,15 +290,15 @@ final class SimulatedProcess implements TimeSource {
 	}
 
 	@Override
-	public void await(Operation operation) throws InterruptedException {
-		while (!operation.advance()) {
+	public void awaitUntil(BooleanSupplier condition) throws InterruptedException {
+		while (!condition.getAsBoolean()) {
 			Caller caller = this.world.current();
 			if (caller == null || caller.process() != this) {
 				this.world.fail("a thread that must not block waits in " + this.name);
 				throw new IllegalStateException("must not block");
 			}
 			this.waiting.put(Thread.currentThread(), caller);
-			caller.await(operation::isReady);
+			caller.await(condition);
 		}
 	}
 

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 
 import io.github.redlock.internal.concurrent.TimeSource;
 
@@ -71,28 +72,27 @@ public final class VirtualTime implements TimeSource {
 	}
 
 	/**
-	 * Advance time until the operation completes.
-	 * @throws AssertionError if no scheduled task completes the operation. In that case,
-	 * the call would hang in production
+	 * Advance time until the condition is true.
+	 * @throws AssertionError if no scheduled task makes it true. In that case, the call
+	 * would hang in production
 	 */
 	@Override
-	public void await(Operation operation) throws InterruptedException {
+	public void awaitUntil(BooleanSupplier condition) throws InterruptedException {
 		long start = this.now;
-		while (!operation.advance()) {
-			while (!operation.isReady()) {
-				if (Thread.interrupted()) {
-					throw new InterruptedException();
-				}
-				if (!runNext() || this.now - start > LIMIT) {
-					throw new AssertionError("The wait would hang: no scheduled task completes it");
-				}
+		while (!condition.getAsBoolean()) {
+			if (Thread.interrupted()) {
+				throw new InterruptedException();
+			}
+			if (!runNext() || this.now - start > LIMIT) {
+				throw new AssertionError("The wait would hang: no scheduled task completes it");
 			}
 		}
 	}
 
 	@Override
 	public void wake(Thread thread) {
-		// No wake-up is needed, because await() checks the operation after each task.
+		// No wake-up is needed, because awaitUntil() checks the condition after each
+		// task.
 	}
 
 	/** Advance time and run all tasks that become due. */

@@ -8,6 +8,7 @@ package io.github.redlock.internal.concurrent;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BooleanSupplier;
 
 /**
  * Strategy for blocking a thread until the nodes have responded. Implementations are
@@ -16,17 +17,16 @@ import java.util.concurrent.ExecutionException;
 public interface Awaiter {
 
 	/**
-	 * Advance an operation on the calling thread until the operation ends, blocking
-	 * whenever it cannot make progress. Any code that makes the operation
-	 * {@linkplain Operation#isReady() ready} must then call {@link #wake}.
-	 * @throws InterruptedException if the thread is interrupted while waiting. The
-	 * operation is not canceled in that case.
+	 * Block the calling thread until a condition is true. Any code that makes the
+	 * condition true must then call {@link #wake}.
+	 * @param condition a fast check without side effects
+	 * @throws InterruptedException if the thread is interrupted while waiting
 	 */
-	void await(Operation operation) throws InterruptedException;
+	void awaitUntil(BooleanSupplier condition) throws InterruptedException;
 
 	/**
-	 * Make a waiting thread check whether its operation is ready. This method never
-	 * blocks and is harmless if the thread is not waiting.
+	 * Make a waiting thread check its condition. This method never blocks and is harmless
+	 * if the thread is not waiting.
 	 */
 	void wake(Thread thread);
 
@@ -38,20 +38,34 @@ public interface Awaiter {
 	 */
 	default <T> T await(CompletionStage<T> stage) throws InterruptedException, ExecutionException {
 		CompletableFuture<T> future = stage.toCompletableFuture();
-		await(completionOf(future));
+		awaitUntil(completionOf(future));
 		return future.get();
 	}
 
 	/**
-	 * Run an operation like {@link #await(Operation)}, but uninterruptibly. The interrupt
-	 * flag is preserved.
+	 * Wait uninterruptibly until a stage completes. The interrupt flag is preserved.
 	 */
-	default void join(Operation operation) {
+	default void join(CompletionStage<?> stage) {
+		BooleanSupplier done = completionOf(stage.toCompletableFuture());
+		uninterruptibly(() -> awaitUntil(done));
+	}
+
+	private BooleanSupplier completionOf(CompletableFuture<?> future) {
+		Thread thread = Thread.currentThread();
+		CompletionStage<?> stage = future;
+		stage.whenComplete((result, error) -> wake(thread));
+		return future::isDone;
+	}
+
+	/**
+	 * Repeat a wait until it ends without an interrupt. The interrupt flag is preserved.
+	 */
+	static void uninterruptibly(Wait wait) {
 		boolean interrupted = false;
 		try {
 			while (true) {
 				try {
-					await(operation);
+					wait.run();
 					return;
 				}
 				catch (InterruptedException ex) {
@@ -66,48 +80,11 @@ public interface Awaiter {
 		}
 	}
 
-	/**
-	 * Wait uninterruptibly until a stage completes. The interrupt flag is preserved.
-	 */
-	default void join(CompletionStage<?> stage) {
-		join(completionOf(stage.toCompletableFuture()));
-	}
+	/** A blocking call that can be repeated after an interrupt. */
+	@FunctionalInterface
+	interface Wait {
 
-	private Operation completionOf(CompletionStage<?> stage) {
-		Thread thread = Thread.currentThread();
-		CompletableFuture<?> future = stage.toCompletableFuture();
-		stage.whenComplete((result, error) -> wake(thread));
-		return new Operation() {
-
-			@Override
-			public boolean advance() {
-				return future.isDone();
-			}
-
-			@Override
-			public boolean isReady() {
-				return future.isDone();
-			}
-
-		};
-	}
-
-	/**
-	 * A non-blocking state machine that a waiting thread advances.
-	 */
-	interface Operation {
-
-		/**
-		 * Make as much progress as possible without blocking, and return whether the
-		 * operation has ended.
-		 */
-		boolean advance();
-
-		/**
-		 * Return whether progress may have become possible since {@link #advance} last
-		 * started. Implementations must be fast, because this method is called often.
-		 */
-		boolean isReady();
+		void run() throws InterruptedException;
 
 	}
 

@@ -78,14 +78,12 @@ public interface TimeSource extends Awaiter, Executor {
 	}
 
 	@Override
-	default void await(Operation operation) throws InterruptedException {
-		while (!operation.advance()) {
-			while (!operation.isReady()) {
-				if (Thread.interrupted()) {
-					throw new InterruptedException();
-				}
-				LockSupport.park(this);
+	default void awaitUntil(BooleanSupplier condition) throws InterruptedException {
+		while (!condition.getAsBoolean()) {
+			if (Thread.interrupted()) {
+				throw new InterruptedException();
 			}
+			LockSupport.park(this);
 		}
 	}
 

@@ -18,6 +18,7 @@ import java.util.function.Function;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockException;
+import io.github.redlock.internal.concurrent.Awaiter;
 import io.github.redlock.internal.concurrent.CallbackFuture;
 import io.github.redlock.internal.concurrent.CallerContext;
 import io.github.redlock.internal.concurrent.StackReserve;
@@ -98,10 +99,10 @@ public final class Acquirer {
 		try {
 			register(acquisition);
 			if (result.settings.interruptible()) {
-				this.context.nodes().time.await(acquisition);
+				acquisition.await();
 			}
 			else {
-				this.context.nodes().time.join(acquisition);
+				Awaiter.uninterruptibly(acquisition::await);
 			}
 		}
 		catch (InterruptedException ex) {

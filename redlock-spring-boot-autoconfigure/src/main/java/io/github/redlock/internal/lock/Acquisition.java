@@ -11,7 +11,6 @@ import java.util.Optional;
 
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.RedlockStatus.WaiterStatus;
-import io.github.redlock.internal.concurrent.Awaiter;
 import io.github.redlock.internal.concurrent.BackgroundLogger;
 import io.github.redlock.internal.concurrent.Nanos;
 import io.github.redlock.internal.lock.Attempt.Outcome;
@@ -61,7 +60,7 @@ import org.slf4j.Logger;
  * holding this object's monitor, so a rollback is never sent before the attempt that it
  * undoes. A thread never holds the monitors of two acquisitions.
  */
-final class Acquisition implements Awaiter.Operation, WaitQueue.Waiter, ActiveLocks.Waiter {
+final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 
 	private static final Logger logger = BackgroundLogger.of(Acquisition.class);
 
@@ -108,10 +107,20 @@ final class Acquisition implements Awaiter.Operation, WaitQueue.Waiter, ActiveLo
 	}
 
 	/**
+	 * Run this acquisition on the calling thread until it ends.
+	 * @throws InterruptedException if the thread is interrupted. The acquisition is not
+	 * canceled
+	 */
+	void await() throws InterruptedException {
+		while (!advance()) {
+			this.nodes.time.awaitUntil(this::isReady);
+		}
+	}
+
+	/**
 	 * Advance the state machine until it has to wait, and return whether it has ended.
 	 */
-	@Override
-	public boolean advance() {
+	boolean advance() {
 		this.wakeup.reset();
 		if (this.state != State.ENDED) {
 			guarded(() -> {
@@ -479,8 +488,7 @@ final class Acquisition implements Awaiter.Operation, WaitQueue.Waiter, ActiveLo
 	}
 
 	/** An ended acquisition is always ready, because a timer can reset the wakeup. */
-	@Override
-	public boolean isReady() {
+	boolean isReady() {
 		return this.wakeup.isRequested() || this.state == State.ENDED;
 	}
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.internal.client.DefaultRedlock;
@@ -94,8 +95,8 @@ class ActiveLocksTests {
 		}
 
 		@Override
-		public void await(Operation operation) throws InterruptedException {
-			this.time.await(operation);
+		public void awaitUntil(BooleanSupplier condition) throws InterruptedException {
+			this.time.awaitUntil(condition);
 		}
 
 	}

@@ -13,6 +13,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
@@ -467,7 +468,7 @@ class RaceChecks {
 		}
 
 		@Override
-		public void await(Operation operation) {
+		public void awaitUntil(BooleanSupplier condition) {
 			throw new UnsupportedOperationException("Blocking is not supported in race checks");
 		}
 
