@@ -224,7 +224,7 @@ final class Mutants {
 			Mutant.of("the wait time does not end the waiting")
 				.edit("Backoff.java", "? remainingNanos(now) <= 0", "? false"),
 			Mutant.of("an interrupt does not end the acquisition")
-				.edit("Acquirer.java", "cancel(acquisition, result, \"the waiting thread was interrupted\");", ""),
+				.edit("Acquirer.java", "cancel(acquisition, \"the waiting thread was interrupted\");", ""),
 			Mutant.of("an outage is reported as contention")
 				.edit("AcquisitionFailure.java", "Reason.NO_QUORUM, \"no quorum of nodes is available\" + problems",
 						"Reason.HELD, \"no quorum of nodes is available\" + problems"),

@@ -60,10 +60,6 @@ public final class Acquirer {
 		this.onUse = onUse;
 	}
 
-	public LockOptions defaults() {
-		return this.defaults;
-	}
-
 	/**
 	 * Combine the given options with the defaults, and warn about risky durations.
 	 * @throws IllegalArgumentException if no lock can be acquired with the result
@@ -94,11 +90,10 @@ public final class Acquirer {
 
 	/** Run an acquisition on the calling thread until it ends. */
 	public AcquisitionResult acquire(Collection<String> resources, LockOptions options) {
-		AcquisitionResult result = prepare(resources, options, null);
-		Acquisition acquisition = new Acquisition(this.context, result);
+		Acquisition acquisition = prepare(resources, options, null);
 		try {
 			register(acquisition);
-			if (result.settings.interruptible()) {
+			if (acquisition.settings().interruptible()) {
 				acquisition.await();
 			}
 			else {
@@ -107,13 +102,13 @@ public final class Acquirer {
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
-			cancel(acquisition, result, "the waiting thread was interrupted");
+			cancel(acquisition, "the waiting thread was interrupted");
 		}
 		catch (RuntimeException | Error ex) {
-			cancel(acquisition, result, "an error occurred while waiting: " + ex);
+			cancel(acquisition, "an error occurred while waiting: " + ex);
 			throw ex;
 		}
-		return result;
+		return acquisition.result();
 	}
 
 	/**
@@ -126,7 +121,7 @@ public final class Acquirer {
 			Function<AcquisitionResult, T> converter) {
 		String abandoned = "its future was completed";
 		CompletableFuture<T> future = new CallbackFuture<>(new CallerContext(this.context.deliveries()));
-		AcquisitionResult result = prepare(resources, options, (ended) -> {
+		Acquisition acquisition = prepare(resources, options, (ended) -> {
 			try {
 				if (!future.complete(converter.apply(ended))) {
 					ended.discard(new AcquisitionFailure(Reason.INTERRUPTED, abandoned));
@@ -136,13 +131,13 @@ public final class Acquirer {
 				future.completeExceptionally(ex);
 			}
 		});
-		Acquisition acquisition = new Acquisition(this.context, result);
+
 		try {
 			register(acquisition);
 			acquisition.advance();
 		}
 		catch (RuntimeException | Error ex) {
-			cancel(acquisition, result, "an error occurred while waiting: " + ex);
+			cancel(acquisition, "an error occurred while waiting: " + ex);
 			throw ex;
 		}
 		CompletionStage<T> completion = future;
@@ -150,7 +145,7 @@ public final class Acquirer {
 		return future;
 	}
 
-	private AcquisitionResult prepare(Collection<String> resources, LockOptions options,
+	private Acquisition prepare(Collection<String> resources, LockOptions options,
 			@Nullable Consumer<AcquisitionResult> callback) {
 		StackReserve.check();
 		List<String> distinct = LockRules.requireResources(resources);
@@ -160,7 +155,7 @@ public final class Acquirer {
 					+ " were requested; acquire them separately or use an exclusive lock");
 		}
 		checkOpen(distinct);
-		return new AcquisitionResult(this.context, distinct, settings, callback);
+		return new Acquisition(this.context, distinct, settings, callback);
 	}
 
 	private void register(Acquisition acquisition) {
@@ -168,9 +163,9 @@ public final class Acquirer {
 		this.onUse.run();
 	}
 
-	private static void cancel(Acquisition acquisition, AcquisitionResult result, String detail) {
+	private static void cancel(Acquisition acquisition, String detail) {
 		acquisition.abort(Reason.INTERRUPTED, detail);
-		result.discard(new AcquisitionFailure(Reason.INTERRUPTED, detail));
+		acquisition.result().discard(new AcquisitionFailure(Reason.INTERRUPTED, detail));
 	}
 
 	public void checkOpen(List<String> resources) {

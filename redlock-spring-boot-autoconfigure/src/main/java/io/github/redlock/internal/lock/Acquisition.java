@@ -8,10 +8,12 @@ package io.github.redlock.internal.lock;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.RedlockStatus.WaiterStatus;
 import io.github.redlock.internal.concurrent.BackgroundLogger;
+import io.github.redlock.internal.concurrent.CallerContext;
 import io.github.redlock.internal.concurrent.Nanos;
 import io.github.redlock.internal.lock.Attempt.Outcome;
 import io.github.redlock.internal.lock.SplitVote.Decision;
@@ -72,6 +74,10 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 
 	private final LockSettings settings;
 
+	private final CallerContext caller;
+
+	private final @Nullable Consumer<AcquisitionResult> callback;
+
 	private final AcquisitionResult result;
 
 	private final Backoff backoff;
@@ -93,17 +99,29 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 	/** When the wait in the state FOLLOWING, AWAITING_ADMISSION or PAUSING ends. */
 	private long dueAt;
 
-	Acquisition(LockContext context, AcquisitionResult result) {
+	/**
+	 * Create an acquisition for the current thread. Its wait time starts now.
+	 * @param callback receives the result on a callback thread, or {@code null} for a
+	 * blocking call
+	 */
+	Acquisition(LockContext context, List<String> resources, LockSettings settings,
+			@Nullable Consumer<AcquisitionResult> callback) {
 		this.context = context;
 		this.nodes = context.nodes();
-		this.resources = result.resources;
-		this.settings = result.settings;
-		this.result = result;
-		this.backoff = new Backoff(this.settings, result.startedAt);
+		this.resources = resources;
+		this.settings = settings;
+		this.caller = new CallerContext(context.callbacks());
+		this.callback = callback;
+		this.result = new AcquisitionResult(context, resources, settings.name());
+		this.backoff = new Backoff(this.settings, this.result.startedAt);
 		this.splitVote = new SplitVote(this.backoff, this.nodes.quorum.size, this.nodes.commandTimeout);
 		this.position = new QueuePosition(context.queues(), this, this.resources, this.settings);
-		this.wakeup = new Wakeup(this.nodes.time, this::advance,
-				result.isAsynchronous() ? null : Thread.currentThread());
+		this.wakeup = new Wakeup(this.nodes.time, this::advance, (callback != null) ? null : Thread.currentThread());
+	}
+
+	/** Return the result, which is complete when this acquisition has ended. */
+	AcquisitionResult result() {
+		return this.result;
 	}
 
 	/**
@@ -427,7 +445,13 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 		// queue before this lock can be released.
 		this.position.leaveAsHolder(votes.lease, this.result.isContended());
 		Optional.ofNullable(this.attempt).ifPresent(Attempt::ignoreVotes);
-		this.result.hold(votes, heldSince, shared, this.splitVote.nanosUntilLosersGiveUp(heldSince));
+		this.result.addRound(votes);
+		LockState lock = new LockState(this.context, votes, this.resources, heldSince, this.settings,
+				this.result.rounds(), this.caller, shared);
+		lock.renewal.undelivered = this.callback != null;
+		lock.lengthenMinimumHold(this.splitVote.nanosUntilLosersGiveUp(heldSince));
+		lock.start();
+		this.result.succeed(lock);
 		end();
 	}
 
@@ -450,9 +474,16 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 		Optional.ofNullable(this.limit).ifPresent(CallLimit::cancel);
 		this.context.active().ended(this);
 		this.state = State.ENDED;
-		this.result.deliver();
+		Optional.ofNullable(this.callback).ifPresent(this::deliver);
 		wake();
 		this.result.report();
+	}
+
+	private void deliver(Consumer<AcquisitionResult> callback) {
+		this.caller.execute(this.context.deliveries(), () -> {
+			this.result.discardIfExpired();
+			callback.accept(this.result);
+		});
 	}
 
 	@Override
@@ -482,7 +513,7 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 
 	@Override
 	public void wake() {
-		if (this.state != State.ENDED || !this.result.isAsynchronous()) {
+		if (this.state != State.ENDED || this.callback == null) {
 			this.wakeup.now();
 		}
 	}
@@ -499,7 +530,7 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 
 	@Override
 	public WaiterStatus status() {
-		return this.result.status();
+		return new WaiterStatus(this.resources, this.settings.name(), this.result.elapsed(), this.caller.threadName);
 	}
 
 	private long now() {

@@ -9,25 +9,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
 
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
-import io.github.redlock.RedlockStatus.WaiterStatus;
 import io.github.redlock.event.LockNotAcquiredEvent;
 import io.github.redlock.internal.concurrent.BackgroundLogger;
-import io.github.redlock.internal.concurrent.CallerContext;
 import io.github.redlock.internal.event.EventDispatcher;
-import io.github.redlock.internal.options.LockSettings;
 import io.github.redlock.internal.quorum.VotingRound;
-import io.github.redlock.internal.waiting.SharedLease;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Records the course and the outcome of one {@code Acquisition}, and passes the outcome
- * to the caller, the listeners and the metrics. The acquisition writes to this object
- * under its monitor, and the caller reads it after the acquisition has ended.
+ * Records the course and the outcome of one {@code Acquisition}, and reports the outcome
+ * to the listeners and the metrics. The acquisition writes to this object under its
+ * monitor, and the caller reads it after the acquisition has ended.
  */
 public final class AcquisitionResult {
 
@@ -39,17 +34,13 @@ public final class AcquisitionResult {
 
 	private static final Logger logger = BackgroundLogger.of(AcquisitionResult.class);
 
-	final List<String> resources;
+	private final List<String> resources;
 
-	final LockSettings settings;
+	private final String name;
 
 	final long startedAt;
 
 	private final LockContext context;
-
-	private final CallerContext caller;
-
-	private final @Nullable Consumer<AcquisitionResult> callback;
 
 	private List<VotingRound> rounds = List.of();
 
@@ -62,23 +53,12 @@ public final class AcquisitionResult {
 
 	private Duration failedAfter = Duration.ZERO;
 
-	/**
-	 * Create the result of an acquisition that starts now.
-	 * @param callback receives the result on a callback thread, or {@code null} for a
-	 * blocking call
-	 */
-	AcquisitionResult(LockContext context, List<String> resources, LockSettings settings,
-			@Nullable Consumer<AcquisitionResult> callback) {
+	/** Create the result of an acquisition that starts now. */
+	AcquisitionResult(LockContext context, List<String> resources, String name) {
 		this.context = context;
 		this.resources = resources;
-		this.settings = settings;
-		this.callback = callback;
-		this.caller = new CallerContext(context.callbacks());
+		this.name = name;
 		this.startedAt = context.nodes().time.nanoTime();
-	}
-
-	boolean isAsynchronous() {
-		return this.callback != null;
 	}
 
 	/** Add a voting round to the history, unless it is already the latest one. */
@@ -109,20 +89,12 @@ public final class AcquisitionResult {
 		return this.contendedAt != null;
 	}
 
-	/**
-	 * Start holding the lock.
-	 * @param votes the voting round in which a quorum granted the lock
-	 * @param shared the lease that the caller shares with other readers, or {@code null}
-	 * @param contestedNanos how long the losers of a split vote keep trying
-	 */
-	void hold(VotingRound votes, long heldSince, @Nullable SharedLease shared, long contestedNanos) {
-		addRound(votes);
-		LockState acquired = new LockState(this.context, votes, this.resources, heldSince, this.settings, this.rounds,
-				this.caller, shared);
-		acquired.renewal.undelivered = isAsynchronous();
-		acquired.lengthenMinimumHold(contestedNanos);
-		acquired.start();
-		this.lock = acquired;
+	List<VotingRound> rounds() {
+		return this.rounds;
+	}
+
+	void succeed(LockState lock) {
+		this.lock = lock;
 	}
 
 	void fail(AcquisitionFailure failure) {
@@ -138,10 +110,10 @@ public final class AcquisitionResult {
 		}
 	}
 
-	void deliver() {
-		Consumer<AcquisitionResult> consumer = this.callback;
-		if (consumer != null) {
-			this.caller.execute(this.context.deliveries(), () -> consumer.accept(this));
+	/** Fail if the acquired lock has expired while it waited for a callback thread. */
+	void discardIfExpired() {
+		if (this.failure == null && !Objects.requireNonNull(this.lock).isValid()) {
+			discard(AcquisitionFailure.DELIVERED_TOO_LATE);
 		}
 	}
 
@@ -154,12 +126,13 @@ public final class AcquisitionResult {
 					(set) -> new LockNotAcquiredEvent(set, this.resources, exception(failed)));
 		}
 		if (events.isObserved()) {
-			String name = this.settings.name();
+
 			Duration took = elapsed();
 			Duration queued = (this.contendedAt != null) ? took.minusNanos(this.contendedAt - this.startedAt)
 					: Duration.ZERO;
-			events.observe((failed != null) ? (observer) -> observer.notAcquired(name, failed.reason(), took, queued)
-					: (observer) -> observer.acquired(name, took, queued));
+			events
+				.observe((failed != null) ? (observer) -> observer.notAcquired(this.name, failed.reason(), took, queued)
+						: (observer) -> observer.acquired(this.name, took, queued));
 		}
 	}
 
@@ -174,9 +147,7 @@ public final class AcquisitionResult {
 	 * @throws LockNotAcquiredException if the acquisition has failed
 	 */
 	public LockState lockOrThrow() {
-		if (this.failure == null && isAsynchronous() && !Objects.requireNonNull(this.lock).isValid()) {
-			discard(AcquisitionFailure.DELIVERED_TOO_LATE);
-		}
+
 		if (this.failure != null) {
 			throw exception(this.failure);
 		}
@@ -190,11 +161,7 @@ public final class AcquisitionResult {
 				failure.owner(), failure.cause());
 	}
 
-	WaiterStatus status() {
-		return new WaiterStatus(this.resources, this.settings.name(), elapsed(), this.caller.threadName);
-	}
-
-	private Duration elapsed() {
+	Duration elapsed() {
 		return Duration.ofNanos(this.context.nodes().time.nanoTime() - this.startedAt);
 	}
 

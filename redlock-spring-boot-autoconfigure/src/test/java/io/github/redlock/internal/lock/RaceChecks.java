@@ -331,9 +331,8 @@ class RaceChecks {
 		}
 
 		private Acquisition acquire() {
-			Acquisition acquisition = new Acquisition(this.context,
-					new AcquisitionResult(this.context, List.of("a"), this.settings, (ended) -> {
-					}));
+			Acquisition acquisition = new Acquisition(this.context, List.of("a"), this.settings, (ended) -> {
+			});
 			acquisition.advance();
 			return acquisition;
 		}
