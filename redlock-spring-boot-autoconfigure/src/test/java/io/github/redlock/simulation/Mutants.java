@@ -243,7 +243,8 @@ final class Mutants {
 				.likelyFoundBy(6)
 				.edit("Acquisition.java", "this.position.hasTicket() && last.isNotified()", "true"),
 			Mutant.of("one grant is enough")
-				.edit("Attempt.java", "if (this.round.isWon()) {", "if (this.firstRound.countEligible() > 0) {"),
+				.edit("Attempt.java", "return outcome;",
+						"return (this.round.countEligible() > 0) ? Outcome.GRANTED : outcome;"),
 			// Handoff
 			Mutant.of("a lock stays valid for its previous holder after a handoff")
 				.likelyFoundBy(4)

@@ -15,7 +15,6 @@ import io.github.redlock.RedlockStatus.WaiterStatus;
 import io.github.redlock.internal.concurrent.BackgroundLogger;
 import io.github.redlock.internal.concurrent.CallerContext;
 import io.github.redlock.internal.concurrent.Nanos;
-import io.github.redlock.internal.lock.Attempt.Outcome;
 import io.github.redlock.internal.lock.SplitVote.Decision;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
@@ -24,6 +23,7 @@ import io.github.redlock.internal.options.Validity;
 import io.github.redlock.internal.quorum.CallLimit;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.VotingRound;
+import io.github.redlock.internal.quorum.VotingRound.Outcome;
 import io.github.redlock.internal.waiting.AdmissionControl;
 import io.github.redlock.internal.waiting.Backoff;
 import io.github.redlock.internal.waiting.Handoff;
@@ -309,7 +309,7 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 	/** Called on an I/O thread, which must not wait for the monitor. */
 	private void voted(VotingRound round, int node, Vote vote) {
 		this.context.queues().observeTicket(vote.highestTicket());
-		if (round.hasQuorumResponse() || round != Objects.requireNonNull(this.attempt).round) {
+		if (round.outcome() != Outcome.PENDING || round != Objects.requireNonNull(this.attempt).round) {
 			wake();
 		}
 	}
@@ -328,7 +328,7 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 					onRejected(attempt, now);
 				}
 			}
-			case PENDING -> {
+			case PENDING, STALE_TOKEN -> {
 			}
 		}
 		if (this.state == State.ATTEMPTING && Objects.requireNonNull(this.limit).isExceeded()) {

@@ -18,6 +18,7 @@ import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.quorum.Lease;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.VotingRound;
+import io.github.redlock.internal.quorum.VotingRound.Outcome;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,26 +60,19 @@ final class Attempt {
 		this.token = new TokenCorrection(nodes, tokens, this.round);
 	}
 
-	/** Evaluate the votes that have arrived. More can arrive during this call. */
+	/**
+	 * Evaluate the votes that have arrived, and correct a stale token in a second round.
+	 */
 	Outcome countVotes(VotingRound.Owner owner) {
-		// Call 'isDecided()' before checking whether a higher token is needed. Otherwise,
-		// a vote that arrives between the two checks could make the attempt look rejected
-		// although a higher token would win.
-		boolean decided = this.round.isDecided();
-		if (this.token.needsSecondRound()) {
+		if (this.round == this.firstRound) {
+			Outcome outcome = this.round.outcome();
+			if (outcome != Outcome.STALE_TOKEN) {
+				return outcome;
+			}
 			this.round = this.token.openSecondRound(owner);
 		}
-		this.token.continueSecondRound();
-		if (this.round.isWon()) {
-			return Outcome.GRANTED;
-		}
-		if (this.round.isUnreachable()) {
-			return Outcome.UNREACHABLE;
-		}
-		if (!this.round.hasQuorumResponse()) {
-			return Outcome.PENDING;
-		}
-		return (decided && this.round.isDecided()) ? Outcome.REJECTED : Outcome.CONTESTED;
+		this.token.continueSecondRound(this.round);
+		return this.round.outcome();
 	}
 
 	/**
@@ -196,26 +190,6 @@ final class Attempt {
 		}
 		Arrays.sort(free);
 		return free[this.nodes.quorum.size - 1];
-	}
-
-	/** The result of counting the votes. */
-	enum Outcome {
-
-		/** Fewer nodes than a quorum have responded so far. */
-		PENDING,
-
-		/** A quorum has responded, but the remaining nodes decide the attempt. */
-		CONTESTED,
-
-		/** A quorum has granted the lock and accepted its fencing token. */
-		GRANTED,
-
-		/** A quorum has responded, and too few nodes can still grant the lock. */
-		REJECTED,
-
-		/** So many nodes have failed that a quorum cannot respond. */
-		UNREACHABLE
-
 	}
 
 }

@@ -7,7 +7,6 @@ package io.github.redlock.internal.lock;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -420,19 +419,22 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 	}
 
 	private @Nullable RedlockException reportRelease(@Nullable VotingRound round) {
-		if (round != null && round.isUnreachable()) {
-			return this.reporter.releaseUnconfirmed(round, ttl());
+		logger.debug("Release of {}: {}", this.resources, (round != null) ? round : "the keys were passed on");
+		if (round == null) {
+			this.reporter.released(true);
+			return null;
 		}
-		boolean wasValid = round == null || !round.isDenied();
-		if (!wasValid) {
-			if (!Objects.requireNonNull(round).isDeniedWithoutRepeats()) {
-				this.reporter.releaseReplyLost();
-				return null;
+		switch (round.releaseOutcome()) {
+			case UNREACHABLE -> {
+				return this.reporter.releaseUnconfirmed(round, ttl());
 			}
-			notifyOfLoss(recordLoss(Renewal.missingKeys(round), null));
+			case KEYS_MISSING -> {
+				notifyOfLoss(recordLoss(Renewal.missingKeys(round), null));
+				this.reporter.released(false);
+			}
+			case REPLY_LOST -> this.reporter.releaseReplyLost();
+			case RELEASED, PENDING -> this.reporter.released(true);
 		}
-		logger.debug("Released {}: {}", this.resources, (round != null) ? round : "handed off or detached");
-		this.reporter.released(wasValid);
 		return this.loss;
 	}
 

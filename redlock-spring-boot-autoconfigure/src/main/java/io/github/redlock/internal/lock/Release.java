@@ -14,6 +14,7 @@ import io.github.redlock.RedlockException;
 import io.github.redlock.internal.concurrent.StackReserve;
 import io.github.redlock.internal.options.LockSettings;
 import io.github.redlock.internal.quorum.NodeGroup;
+import io.github.redlock.internal.quorum.VotingRound.ReleaseOutcome;
 import io.github.redlock.internal.waiting.Handoff;
 import io.github.redlock.internal.waiting.WaitQueue;
 import org.jspecify.annotations.Nullable;
@@ -131,7 +132,7 @@ public final class Release {
 			this.nodes.members.forEach((member) -> member.node.linger());
 		}
 		boolean sent = this.lock.releaseOnNodes(keep, (round, node, vote) -> {
-			if (round.isSettled()) {
+			if (round.releaseOutcome() != ReleaseOutcome.PENDING) {
 				this.lock.endRelease(round);
 			}
 		});

@@ -13,7 +13,6 @@ import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.quorum.Lease;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.VotingRound;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Handles a stale fencing token. A node whose fencing counter is not below the proposed
@@ -30,8 +29,6 @@ final class TokenCorrection {
 	private final FencingTokenGenerator tokens;
 
 	private final VotingRound firstRound;
-
-	private @Nullable VotingRound secondRound;
 
 	/** The nodes whose first vote has been carried into the second round. */
 	private final BitSet followedUp = new BitSet(0);
@@ -60,20 +57,15 @@ final class TokenCorrection {
 		}
 	}
 
-	/** Return whether a quorum has set the keys, but has not accepted the token. */
-	boolean needsSecondRound() {
-		return this.secondRound == null && this.firstRound.isReserved() && !this.firstRound.isWon();
-	}
-
 	/** Create the second round with a higher token, without sending it. */
 	VotingRound openSecondRound(VotingRound.Owner owner) {
 		LockRequest request = this.firstRound.request;
 		Lease lease = this.firstRound.lease;
 		learnCounters();
 		lease.replaceRequest(request.withTokens(this.tokens.next(request.block()), request.block()));
-		this.secondRound = new VotingRound(this.nodes.quorum, LockCommand.EXTEND, lease.request(), lease,
-				this.firstRound.start, owner);
-		return this.secondRound;
+		return new VotingRound(this.nodes.quorum, LockCommand.EXTEND, lease.request(), lease, this.firstRound.start,
+				owner);
+
 	}
 
 	/**
@@ -81,9 +73,8 @@ final class TokenCorrection {
 	 * node counts toward the quorum only if its counter was below the new token when the
 	 * node set the keys.
 	 */
-	void continueSecondRound() {
-		VotingRound round = this.secondRound;
-		for (int node = 0; round != null && node < this.nodes.members.size(); node++) {
+	void continueSecondRound(VotingRound round) {
+		for (int node = 0; node < this.nodes.members.size(); node++) {
 			Vote vote = this.firstRound.voteOf(node);
 			if (vote == null || this.followedUp.get(node)) {
 				continue;

@@ -26,11 +26,10 @@ import org.jspecify.annotations.Nullable;
  * records the vote and notifies the owner of the round. The {@link Owner} interprets the
  * votes. Votes that arrive after the outcome is known are still recorded for diagnostics.
  * <p>
- * A round first {@linkplain #hasQuorumResponse() has a quorum response}, when a quorum
- * has answered in any way. It is {@linkplain #isDecided() decided} when a quorum has set
- * the keys or can no longer do so, and {@linkplain #isComplete() complete} when every
- * node has voted. A release is {@linkplain #isSettled() settled} instead of decided,
- * because it must also tell a lost lock from an outage.
+ * An acquisition is evaluated with {@link #outcome()}, and a release with
+ * {@link #releaseOutcome()}, which must also tell a lost lock from a lost reply. Other
+ * rounds only need to know whether they are {@linkplain #isWon() won} or
+ * {@linkplain #isDenied() denied}.
  * <p>
  * Thread-safe. The vote counts only increase, so once a method such as {@link #isWon()}
  * has returned {@code true}, it always returns {@code true}.
@@ -66,6 +65,13 @@ public final class VotingRound {
 	 * The number of nodes that responded without granting the request.
 	 */
 	private volatile int denied;
+
+	/**
+	 * The number of denials that prove nothing, because a repeated release never finds
+	 * its key.
+	 */
+	@GuardedBy("this")
+	private int deniedAfterRepeat;
 
 	private volatile int failed;
 
@@ -106,6 +112,7 @@ public final class VotingRound {
 				}
 				else {
 					this.denied++;
+					this.deniedAfterRepeat += ((this.repeatedOn & (1L << node)) != 0) ? 1 : 0;
 				}
 			}
 		}
@@ -150,44 +157,43 @@ public final class VotingRound {
 		return this.granted >= this.quorum.size;
 	}
 
-	/**
-	 * Return whether a quorum of nodes has set the keys, including nodes that require a
-	 * higher fencing token.
-	 */
-	public boolean isReserved() {
-		return this.granted + this.stale >= this.quorum.size;
+	/** Evaluate the votes that have arrived for an acquisition. */
+	public synchronized Outcome outcome() {
+		if (isWon()) {
+			return Outcome.GRANTED;
+		}
+		if (this.granted + this.stale >= this.quorum.size) {
+			return Outcome.STALE_TOKEN;
+		}
+		if (this.failed > this.quorum.tolerated) {
+			return Outcome.UNREACHABLE;
+		}
+		if (this.granted + this.stale + this.denied < this.quorum.size) {
+			return Outcome.PENDING;
+		}
+		return isDecided() ? Outcome.REJECTED : Outcome.CONTESTED;
+	}
+
+	/** Evaluate the votes that have arrived for a request that removes a lock value. */
+	public synchronized ReleaseOutcome releaseOutcome() {
+		if (this.failed > this.quorum.tolerated) {
+			return ReleaseOutcome.UNREACHABLE;
+		}
+		if (this.denied - this.deniedAfterRepeat > this.quorum.tolerated) {
+			return ReleaseOutcome.KEYS_MISSING;
+		}
+		if (!isWon() && !isComplete()) {
+			return ReleaseOutcome.PENDING;
+		}
+		return isDenied() ? ReleaseOutcome.REPLY_LOST : ReleaseOutcome.RELEASED;
 	}
 
 	/**
-	 * Return whether the outcome of this round is known. Use this method for rounds that
-	 * release a lock or replace a lock value.
-	 */
-	public synchronized boolean isSettled() {
-		return isWon() || (isDenied() && isDeniedWithoutRepeats()) || isUnreachable()
-				|| this.granted + this.denied + this.failed == this.votes.length;
-	}
-
-	/**
-	 * Return whether a quorum of nodes has set the keys, or so many nodes have denied the
-	 * request or failed that a quorum is impossible.
+	 * Return whether the round is won, or so many nodes have denied the request or failed
+	 * that it cannot be won.
 	 */
 	public boolean isDecided() {
-		return isReserved() || this.denied + this.failed > this.quorum.tolerated;
-	}
-
-	/**
-	 * Return whether so many nodes have failed that a quorum cannot respond.
-	 */
-	public boolean isUnreachable() {
-		return this.failed > this.quorum.tolerated;
-	}
-
-	/**
-	 * Return whether a quorum of nodes has granted or denied the request, or so many
-	 * nodes have failed that a quorum cannot respond.
-	 */
-	public boolean hasQuorumResponse() {
-		return this.granted + this.stale + this.denied >= this.quorum.size || isUnreachable();
+		return isWon() || this.denied + this.failed > this.quorum.tolerated;
 	}
 
 	/**
@@ -198,23 +204,9 @@ public final class VotingRound {
 		return this.denied > this.quorum.tolerated;
 	}
 
+	/** Record that a node may have run the request twice, before it votes. */
 	synchronized void markRepeated(int node) {
 		this.repeatedOn |= 1L << node;
-	}
-
-	/**
-	 * Return whether this round is {@linkplain #isDenied() denied} even without the nodes
-	 * that may have run the request twice. A repeated release never finds its key.
-	 */
-	public synchronized boolean isDeniedWithoutRepeats() {
-		int denials = 0;
-		for (int node = 0; node < this.votes.length; node++) {
-			boolean absent = this.votes[node] instanceof Vote.Missing || this.votes[node] instanceof Vote.Held;
-			if (absent && (this.repeatedOn & (1L << node)) == 0) {
-				denials++;
-			}
-		}
-		return denials > this.quorum.tolerated;
 	}
 
 	/**
@@ -301,6 +293,52 @@ public final class VotingRound {
 	@Override
 	public String toString() {
 		return snapshot().toString();
+	}
+
+	/** The state of an acquisition round. */
+	public enum Outcome {
+
+		/** Fewer nodes than a quorum have responded so far. */
+		PENDING,
+
+		/** A quorum has responded, but the remaining nodes decide the attempt. */
+		CONTESTED,
+
+		/** A quorum has granted the lock and accepted its fencing token. */
+		GRANTED,
+
+		/** A quorum has set the keys, but requires a higher fencing token. */
+		STALE_TOKEN,
+
+		/** A quorum has responded, and too few nodes can still grant the lock. */
+		REJECTED,
+
+		/** So many nodes have failed that a quorum cannot respond. */
+		UNREACHABLE
+
+	}
+
+	/** The state of a release round. */
+	public enum ReleaseOutcome {
+
+		/** The remaining nodes decide the release. */
+		PENDING,
+
+		/** A quorum has responded, and the votes do not show that the lock was lost. */
+		RELEASED,
+
+		/** Too many nodes no longer had the keys, so the lock was lost. */
+		KEYS_MISSING,
+
+		/**
+		 * Too many nodes did not find the keys, but some of them may have run the request
+		 * twice.
+		 */
+		REPLY_LOST,
+
+		/** So many nodes have failed that a quorum cannot respond. */
+		UNREACHABLE
+
 	}
 
 	/**

@@ -13,6 +13,7 @@ import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.quorum.Lease;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.VotingRound;
+import io.github.redlock.internal.quorum.VotingRound.ReleaseOutcome;
 
 /**
  * Replaces the value of a held lock with a new value on the nodes. If several clients try
@@ -48,7 +49,7 @@ final class ValueSwap {
 	VotingRound run(boolean awaitAll) {
 		CompletableFuture<VotingRound> settled = new CompletableFuture<>();
 		this.nodes.sendToAll(LockCommand.SWAP, this.lease.request(), this.lease, (round, node, vote) -> {
-			if (awaitAll ? round.isComplete() : round.isSettled()) {
+			if (awaitAll ? round.isComplete() : round.releaseOutcome() != ReleaseOutcome.PENDING) {
 				settled.complete(round);
 			}
 		});

@@ -14,6 +14,7 @@ import java.util.Random;
 
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.quorum.VotingRound;
+import io.github.redlock.internal.quorum.VotingRound.Outcome;
 import io.github.redlock.support.FakeCluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,7 +71,7 @@ class TokenCorrectionTests {
 			while (!inFlight.isEmpty() && inFlight.element().arrival <= now) {
 				Request request = inFlight.remove();
 				if (counters[request.slot] >= request.token) {
-					request.context.learn(counters[request.slot]);
+					request.client.learn(counters[request.slot]);
 					// Ignore rejections in the first half of the run, while the clients
 					// are still adapting to the clock skew.
 					rejected += (i > total / 2) ? 1 : 0;
@@ -79,15 +80,15 @@ class TokenCorrectionTests {
 					counters[request.slot] = request.token;
 				}
 			}
-			FencingTokenGenerator context = clients.get(random.nextInt(CLIENTS));
-			inFlight.add(new Request(context, context.next(1), random.nextInt(slots), now + 100 + random.nextInt(900)));
+			FencingTokenGenerator client = clients.get(random.nextInt(CLIENTS));
+			inFlight.add(new Request(client, client.next(1), random.nextInt(slots), now + 100 + random.nextInt(900)));
 		}
 		double rate = 2.0 * rejected / total;
 		logger.warn("{} locks/s on {} slots: {}% of tokens rejected", perSecond, slots, 100 * rate);
 		return rate;
 	}
 
-	private record Request(FencingTokenGenerator context, long token, int slot, long arrival) {
+	private record Request(FencingTokenGenerator client, long token, int slot, long arrival) {
 	}
 
 	@Test
@@ -96,14 +97,13 @@ class TokenCorrectionTests {
 		LockContext context = LockFixtures.context(fakes.nodes(), fakes.time());
 		VotingRound first = LockFixtures.voted(5, 1, Vote.Granted.INSTANCE, new Vote.Stale(500));
 		TokenCorrection correction = new TokenCorrection(context.nodes(), new FencingTokenGenerator(() -> 100), first);
-		assertThat(correction.needsSecondRound()).as("without a quorum of keys").isFalse();
+		assertThat(first.outcome()).isEqualTo(Outcome.PENDING);
 		first.vote(2, new Vote.Stale(700), 0);
-		assertThat(correction.needsSecondRound()).isTrue();
+		assertThat(first.outcome()).isEqualTo(Outcome.STALE_TOKEN);
 		VotingRound second = correction.openSecondRound((round, node, vote) -> {
 		});
 		first.vote(3, new Vote.Stale(900), 0);
-		correction.continueSecondRound();
-		assertThat(correction.needsSecondRound()).isFalse();
+		correction.continueSecondRound(second);
 		assertThat(second.request.token()).isEqualTo(701);
 		assertThat(second.start).isEqualTo(first.start);
 		assertThat(second.voteOf(3)).isEqualTo(Vote.Missing.INSTANCE);

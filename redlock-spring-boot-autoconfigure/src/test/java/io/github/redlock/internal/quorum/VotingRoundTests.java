@@ -13,6 +13,7 @@ import io.github.redlock.internal.lock.LockFixtures;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.quorum.VotingRound.ReleaseOutcome;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -52,9 +53,9 @@ class VotingRoundTests {
 		this.round.markRepeated(0);
 		this.round.vote(0, Vote.Missing.INSTANCE, 0);
 		this.round.vote(1, Vote.Missing.INSTANCE, 0);
-		assertThat(this.round.isSettled()).isFalse();
+		assertThat(this.round.releaseOutcome()).isEqualTo(ReleaseOutcome.PENDING);
 		this.round.vote(2, Vote.Missing.INSTANCE, 0);
-		assertThat(this.round.isDeniedWithoutRepeats()).isTrue();
+		assertThat(this.round.releaseOutcome()).isEqualTo(ReleaseOutcome.KEYS_MISSING);
 	}
 
 	/**
