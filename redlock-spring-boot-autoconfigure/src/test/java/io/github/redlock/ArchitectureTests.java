@@ -82,9 +82,9 @@ class ArchitectureTests {
 					scope         | concurrent options event
 					transaction   | concurrent options event scope
 					quorum        | concurrent node event
-					membership    | concurrent node event quorum
 					waiting       | concurrent node options quorum
-					lock          | concurrent node options event quorum membership scope waiting
+					lock          | concurrent node options event quorum scope waiting
+					membership    | concurrent node event quorum lock
 					recipe        | concurrent node options event quorum scope waiting lock
 					redis.script  | concurrent node
 					redis.driver  | concurrent redis.script

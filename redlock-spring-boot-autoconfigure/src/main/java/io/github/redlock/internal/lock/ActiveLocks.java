@@ -24,7 +24,6 @@ import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.RedlockStatus.LockStatus;
 import io.github.redlock.RedlockStatus.WaiterStatus;
 import io.github.redlock.internal.concurrent.Nanos;
-import io.github.redlock.internal.membership.LocalLocks;
 import io.github.redlock.internal.options.LockSettings;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * ends only itself, because ending other entries while holding its own monitor could
  * cause a deadlock.
  */
-public final class ActiveLocks implements LocalLocks {
+public final class ActiveLocks {
 
 	/**
 	 * Numbers the entries, so that they are listed and ended in the order of their start.
@@ -65,7 +64,9 @@ public final class ActiveLocks implements LocalLocks {
 
 	}
 
-	@Override
+	/**
+	 * Set the listener that learns how long the keys of each lock remain on the nodes.
+	 */
 	public void setKeyListener(KeyListener listener) {
 		this.keyListener = listener;
 	}
@@ -113,7 +114,7 @@ public final class ActiveLocks implements LocalLocks {
 		this.released.check();
 	}
 
-	@Override
+	/** Return the longest remaining validity of the held locks, or zero. */
 	public Duration longestValidity() {
 		return this.held.keySet()
 			.stream()
@@ -130,12 +131,10 @@ public final class ActiveLocks implements LocalLocks {
 		return oldestFirst(this.waiting);
 	}
 
-	@Override
 	public int countHeld() {
 		return this.held.size();
 	}
 
-	@Override
 	public int countWaiting() {
 		return this.waiting.size();
 	}
@@ -221,6 +220,14 @@ public final class ActiveLocks implements LocalLocks {
 				}
 			}
 		}
+
+	}
+
+	/** A listener that is told how long the keys of a lock will remain on the nodes. */
+	@FunctionalInterface
+	public interface KeyListener {
+
+		void keysRemain(Duration remaining, boolean released);
 
 	}
 

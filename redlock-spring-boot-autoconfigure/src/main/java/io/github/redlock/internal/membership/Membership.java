@@ -25,6 +25,7 @@ import io.github.redlock.RedlockStatus.MembershipStatus;
 import io.github.redlock.event.NodeListConflictEvent;
 import io.github.redlock.internal.concurrent.BackgroundLogger;
 import io.github.redlock.internal.concurrent.Nanos;
+import io.github.redlock.internal.lock.ActiveLocks;
 import io.github.redlock.internal.membership.Heartbeat.State;
 import io.github.redlock.internal.node.MembershipStore;
 import io.github.redlock.internal.quorum.NodeGroup;
@@ -43,7 +44,7 @@ import org.slf4j.Logger;
  * <p>
  * Thread-safe.
  */
-public final class Membership implements LocalLocks.KeyListener {
+public final class Membership implements ActiveLocks.KeyListener {
 
 	public static final Duration PERIOD = Duration.ofSeconds(5);
 
@@ -77,7 +78,7 @@ public final class Membership implements LocalLocks.KeyListener {
 
 	private final Settings settings;
 
-	private final LocalLocks active;
+	private final ActiveLocks active;
 
 	private final List<MembershipStore> stores;
 
@@ -123,7 +124,7 @@ public final class Membership implements LocalLocks.KeyListener {
 
 	private volatile MembershipStatus status;
 
-	public Membership(String name, NodeGroup nodes, Settings settings, LocalLocks active) {
+	public Membership(String name, NodeGroup nodes, Settings settings, ActiveLocks active) {
 		this.name = name;
 		this.nodes = nodes;
 		this.settings = settings;
