@@ -248,8 +248,8 @@ final class Mutants {
 			// Handoff
 			Mutant.of("a lock stays valid for its previous holder after a handoff")
 				.likelyFoundBy(4)
-				.edit("Release.java", "this.lock.beginRelease(keep, false);",
-						"if (successors == null) { this.lock.beginRelease(keep, false); } else { this.lock.renewal.stop(); }"),
+				.edit("Release.java", "this.lock.beginRelease(keep);",
+						"if (successors == null) { this.lock.beginRelease(keep); } else { this.lock.renewal.stop(); }"),
 			Mutant.of("a handoff restarts the validity")
 				.likelyFoundBy(4)
 				.edit("Acquisition.java", "succeed(handoff.take(), now, null);",
@@ -443,6 +443,6 @@ final class Mutants {
 			Mutant.of("a detached handle stays valid")
 				.likelyFoundBy(4)
 				.edit("LockState.java", "this.state == State.HELD && this.renewal.remainingNanos() > 0",
-						"(this.state == State.HELD || this.detached) && this.renewal.remainingNanos() > 0"));
+						"(this.state == State.HELD || this.ending.startsWith(\"was detached\")) && this.renewal.remainingNanos() > 0"));
 
 }

@@ -88,7 +88,8 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 
 	private volatile boolean downgraded;
 
-	private volatile boolean detached;
+	/** Completes the message for a caller that uses this lock after its release. */
+	private volatile String ending = "was already released; acquire it again";
 
 	private volatile boolean scoped;
 
@@ -186,14 +187,13 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 	}
 
 	/**
-	 * Return the exception to throw if a caller uses this lock after it was lost,
-	 * released or detached.
+	 * Return the exception to throw if a caller uses this lock after it was lost or
+	 * released.
 	 */
 	public RuntimeException ended() {
 		LockLostException first = this.loss;
 		return (first != null) ? forCaller(first)
-				: new IllegalStateException("The lock on " + this.resources + (this.detached
-						? " was detached; resume it with its reference" : " was already released; acquire it again"));
+				: new IllegalStateException("The lock on " + this.resources + " " + this.ending);
 	}
 
 	@Override
@@ -376,15 +376,23 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 	 * Invalidate this lock and stop renewing it. The caller must hold the monitor, must
 	 * have checked that the lock is held, and must later call {@link #endRelease}.
 	 * @param keep how long the keys will stay on the nodes
-	 * @param detaching whether another handle will take over the keys
 	 */
-	public void beginRelease(Duration keep, boolean detaching) {
-		this.detached = detaching;
+	public void beginRelease(Duration keep) {
 		this.state = State.RELEASING;
 		if (!keep.isZero()) {
 			this.context.active().keyListener.keysRemain(keep, true);
 		}
 		this.renewal.stop();
+	}
+
+	/**
+	 * Begin a release that passes the keys on to another holder.
+	 * @param ending tells a later caller what happened to the lock, and what to do
+	 * @see #beginRelease(Duration)
+	 */
+	public void beginTransfer(Duration keep, String ending) {
+		this.ending = ending;
+		beginRelease(keep);
 	}
 
 	/** Give up this lock's claim to the keys, and return whether a request was sent. */
@@ -406,8 +414,8 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 
 	/**
 	 * Report the outcome of the release. Only the first call has an effect.
-	 * @param round the votes on the release, or {@code null} if the lock was handed off
-	 * to a local waiter, left to other readers, or detached
+	 * @param round the votes on the release, or {@code null} if the keys were passed on,
+	 * for example to a local waiter or to other readers
 	 */
 	public synchronized void endRelease(@Nullable VotingRound round) {
 		if (this.state == State.RELEASING) {

@@ -97,7 +97,7 @@ public final class Release {
 				return;
 			}
 			successors = mayHandOff(keep) ? queue : null;
-			this.lock.beginRelease(keep, false);
+			this.lock.beginRelease(keep);
 			if (successors == null) {
 				// Send the release while holding the monitor, so that a concurrent
 				// release call cannot return before the request has been sent.

@@ -68,7 +68,7 @@ public record LockRequest(List<String> resources, String value, Duration ttl, lo
 
 	public LockRequest withTtl(Duration ttl) {
 		return new LockRequest(this.resources, this.value, ttl, this.token, this.block, this.permits, this.index,
-				this.ticket);
+				this.ticket, this.previousValue);
 	}
 
 	public LockRequest withTokens(long token, int block) {

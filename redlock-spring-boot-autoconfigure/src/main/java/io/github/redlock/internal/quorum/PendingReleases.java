@@ -21,7 +21,6 @@ import io.github.redlock.internal.concurrent.TimeSource;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -167,10 +166,7 @@ final class PendingReleases {
 		if (keepMillis <= 0) {
 			return this.sender.send(LockCommand.RELEASE, lease.request(), lease);
 		}
-		Duration keep = Duration.ofMillis(keepMillis);
-		return (release.replacement != null)
-				? this.sender.send(LockCommand.SWAP, lease.request().swappedFor(release.replacement, keep), lease)
-				: this.sender.send(LockCommand.RELEASE_LATER, lease.request().withTtl(keep), lease);
+		return this.sender.send(release.command, release.request.withTtl(Duration.ofMillis(keepMillis)), lease);
 	}
 
 	/**
@@ -204,8 +200,9 @@ final class PendingReleases {
 		 */
 		private final long keepUntil;
 
-		/** The lock value that takes over the keys, if they are not released. */
-		private final @Nullable String replacement;
+		private final LockCommand command;
+
+		private final LockRequest request;
 
 		private final long expiry;
 
@@ -213,8 +210,9 @@ final class PendingReleases {
 
 		private Pending(VotingRound release, long now) {
 			this.lease = release.lease;
-			this.replacement = (release.command == LockCommand.SWAP) ? release.request.value() : null;
-			boolean keeps = release.command == LockCommand.RELEASE_LATER || this.replacement != null;
+			this.command = release.command;
+			this.request = release.request;
+			boolean keeps = release.command != LockCommand.RELEASE && release.command != LockCommand.ROLLBACK;
 			this.keepUntil = release.start + (keeps ? release.request.ttl().toNanos() : 0);
 			this.expiry = now + this.lease.longestTtl.toNanos();
 		}

@@ -59,7 +59,7 @@ final class Detachment {
 			this.lock.ensureValid();
 			keep = timeToStayDetached();
 			reference = describe(keep).format(this.lock.context.values().get());
-			this.lock.beginRelease(keep, true);
+			this.lock.beginTransfer(keep, "was detached; resume it with its reference");
 		}
 		swap(copy ? copyReadLock() : this.lock.votes.lease, LockReference.valueOf(reference), keep, copy);
 		if (copy) {
