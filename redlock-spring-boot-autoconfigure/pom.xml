@@ -395,6 +395,9 @@
 								<param>io.github.redlock.internal.lock.*</param>
 								<param>io.github.redlock.internal.waiting.*</param>
 								<param>io.github.redlock.internal.recipe.*</param>
+								<param>io.github.redlock.internal.election.*</param>
+								<param>io.github.redlock.internal.detach.*</param>
+								<param>io.github.redlock.internal.inspection.*</param>
 								<param>io.github.redlock.internal.quorum.*</param>
 								<param>io.github.redlock.internal.membership.*</param>
 							</targetClasses>
@@ -407,6 +410,9 @@
 								<param>io.github.redlock.internal.lock.*Tests</param>
 								<param>io.github.redlock.internal.waiting.*Tests</param>
 								<param>io.github.redlock.internal.recipe.*Tests</param>
+								<param>io.github.redlock.internal.election.*Tests</param>
+								<param>io.github.redlock.internal.detach.*Tests</param>
+								<param>io.github.redlock.internal.inspection.*Tests</param>
 								<param>io.github.redlock.internal.quorum.*Tests</param>
 								<param>io.github.redlock.internal.membership.*Tests</param>
 							</targetTests>

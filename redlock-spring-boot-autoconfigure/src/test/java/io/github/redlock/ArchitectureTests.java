@@ -79,18 +79,21 @@ class ArchitectureTests {
 					node          | concurrent
 					options       | concurrent node
 					event         | concurrent node
-					scope         | concurrent options event
-					transaction   | concurrent options event scope
 					quorum        | concurrent node event
 					waiting       | concurrent node options quorum
-					lock          | concurrent node options event quorum scope waiting
+					lock          | concurrent node options event quorum waiting
 					membership    | concurrent node event quorum lock
-					recipe        | concurrent node options event quorum scope waiting lock
+					inspection    | concurrent node options quorum scope
+					detach        | concurrent node options event quorum waiting lock
+					scope         | concurrent options event quorum lock detach
+					recipe        | concurrent options lock scope
+					election      | concurrent options event quorum lock scope
+					transaction   | concurrent options event scope
 					redis.script  | concurrent node
 					redis.driver  | concurrent redis.script
 					redis         | concurrent node options redis.script redis.driver
 					connection    | redis redis.driver
-					client        | concurrent node options event quorum membership scope transaction waiting lock recipe redis connection
+					client        | concurrent node options event quorum waiting lock membership inspection detach scope recipe election transaction redis connection
 					memory        | concurrent node options lock client
 					metrics       | event lock client
 					aop.key       | options
@@ -145,8 +148,8 @@ class ArchitectureTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "lock", "waiting", "recipe", "client", "connection", "quorum", "membership", "redis",
-			"redis.driver", "redis.script", "aop", "aop.key", "aop.validation", "transaction" })
+	@ValueSource(strings = { "lock", "waiting", "detach", "recipe", "election", "client", "connection", "quorum",
+			"membership", "redis", "redis.driver", "redis.script", "aop", "aop.key", "aop.validation", "transaction" })
 	void typesWithinPackageAreFreeOfCycles(String name) {
 		slices().assignedFrom(new TypesOf(ROOT + ".internal." + name)).should().beFreeOfCycles().check(CLASSES);
 	}

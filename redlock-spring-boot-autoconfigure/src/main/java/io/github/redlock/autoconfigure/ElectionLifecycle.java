@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.github.redlock.LeaderElection;
-import io.github.redlock.internal.recipe.DefaultLeaderElection;
+import io.github.redlock.internal.election.DefaultLeaderElection;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

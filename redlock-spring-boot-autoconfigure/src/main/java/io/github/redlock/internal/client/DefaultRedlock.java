@@ -34,7 +34,11 @@ import io.github.redlock.RedlockStatus;
 import io.github.redlock.RedlockStatus.NodeStatus;
 import io.github.redlock.internal.concurrent.BackgroundLogger;
 import io.github.redlock.internal.concurrent.StackReserve;
+import io.github.redlock.internal.detach.Resumption;
+import io.github.redlock.internal.election.DefaultLeaderElection;
+import io.github.redlock.internal.election.Elections;
 import io.github.redlock.internal.event.LockObservation;
+import io.github.redlock.internal.inspection.Inspection;
 import io.github.redlock.internal.lock.Acquirer;
 import io.github.redlock.internal.lock.AcquisitionResult;
 import io.github.redlock.internal.lock.ActiveLocks;
@@ -47,17 +51,14 @@ import io.github.redlock.internal.options.LockOverrides;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.quorum.ManagedNode;
 import io.github.redlock.internal.quorum.NodeGroup;
-import io.github.redlock.internal.recipe.DefaultLeaderElection;
 import io.github.redlock.internal.recipe.DefaultLock;
-import io.github.redlock.internal.recipe.DefaultLockHandle;
 import io.github.redlock.internal.recipe.DefaultSemaphore;
-import io.github.redlock.internal.recipe.Elections;
-import io.github.redlock.internal.recipe.Inspection;
-import io.github.redlock.internal.recipe.Resumption;
 import io.github.redlock.internal.scope.BoundedWait;
 import io.github.redlock.internal.scope.CriticalSection;
+import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.internal.scope.FutureSection;
 import io.github.redlock.internal.scope.LockClaim;
+import io.github.redlock.internal.scope.ScopeContext;
 import io.github.redlock.internal.scope.ThreadScopes;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +79,8 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 
 	private final LockContext context;
 
+	private final ScopeContext scopeContext;
+
 	private final AtomicBoolean fencingTable = new AtomicBoolean();
 
 	private final NodeGroup nodes;
@@ -91,8 +94,10 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 	private final Config config;
 
 	/** Create a client and start connecting to the nodes in the background. */
-	DefaultRedlock(LockContext context, Membership membership, Elections elections, Config config) {
+	DefaultRedlock(LockContext context, ScopeContext scopeContext, Membership membership, Elections elections,
+			Config config) {
 		this.context = context;
+		this.scopeContext = scopeContext;
 		this.nodes = context.nodes();
 		this.acquirer = new Acquirer(context, config.defaults, membership::resume);
 		this.membership = membership;
@@ -132,21 +137,20 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 
 	@Override
 	public CompletableFuture<LockHandle> acquireAsync(Collection<String> resources, LockOptions options) {
-		return this.acquirer.acquireAsync(resources, overrides().apply(resources, options),
-				DefaultRedlock::handleOrThrow);
+		return this.acquirer.acquireAsync(resources, overrides().apply(resources, options), this::handleOrThrow);
 	}
 
 	@Override
 	public CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Collection<String> resources, LockOptions options) {
 		return this.acquirer.acquireAsync(resources, overrides().applyToTry(resources, Acquirer.toTry(options)),
-				DefaultRedlock::handleIfFree);
+				this::handleIfFree);
 	}
 
-	private static LockHandle handleOrThrow(AcquisitionResult result) {
-		return DefaultLockHandle.deliver(result.lockOrThrow());
+	private DefaultLockHandle handleOrThrow(AcquisitionResult result) {
+		return DefaultLockHandle.deliver(result.lockOrThrow(), this.scopeContext);
 	}
 
-	private static Optional<LockHandle> handleIfFree(AcquisitionResult result) {
+	private Optional<LockHandle> handleIfFree(AcquisitionResult result) {
 		return result.isHeldByOthers() ? Optional.empty() : Optional.of(handleOrThrow(result));
 	}
 
@@ -158,7 +162,7 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 			return false;
 		}
 		boolean keptByOthers = LockClaim.isKeptByTransaction(options, defaultOptions());
-		return (keptByOthers && this.context.transactions().isWriting()) || ThreadScopes.get().keepsLock();
+		return (keptByOthers && this.scopeContext.transactions().isWriting()) || ThreadScopes.get().keepsLock();
 	}
 
 	private LockHandle acquireWithinOneTtl(Collection<String> resources, LockOptions options) {
@@ -177,7 +181,7 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 		LockObservation observation = startObservation(options);
 		return observation.<T, X>observe(() -> {
 			CriticalSection section = newSection(resources, options, observation);
-			return section.<T, X>run(() -> callback.call(section.handle()), this.context.transactions());
+			return section.<T, X>run(() -> callback.call(section.handle()), this.scopeContext.transactions());
 		});
 	}
 
@@ -209,12 +213,12 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 
 	@Override
 	public DistributedReentrantLock getLock(String name, LockOptions options) {
-		return new DefaultLock(this, name, options, overrides(), this.context.transactions());
+		return new DefaultLock(this, name, options, overrides(), this.scopeContext.transactions());
 	}
 
 	@Override
 	public DistributedReadWriteLock getReadWriteLock(String name, LockOptions options) {
-		return DefaultLock.readWrite(this, name, options, overrides(), this.context.transactions());
+		return DefaultLock.readWrite(this, name, options, overrides(), this.scopeContext.transactions());
 	}
 
 	@Override
@@ -227,7 +231,7 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 		List<String> resources = List.of(LockRules.require("name", name, LockRules::resource));
 		LockOptions effective = DefaultLeaderElection.lockOptions(options, overrides().apply(resources, options));
 		return new DefaultLeaderElection(name, this.acquirer.settings(effective).ttl(), this.nodes, this.elections,
-				() -> this.acquirer.acquire(resources, effective).lockOrThrow(), () -> inspect(name));
+				() -> handleOrThrow(this.acquirer.acquire(resources, effective)), () -> inspect(name));
 	}
 
 	@Override
@@ -236,7 +240,7 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 		Resumption resumption = new Resumption(this.context, reference, options, defaultOptions());
 		this.acquirer.checkOpen(resumption.resources());
 		this.membership.resume();
-		return resumption.run();
+		return DefaultLockHandle.deliver(resumption.run(), this.scopeContext);
 	}
 
 	@Override
@@ -364,7 +368,10 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 	 * Return an unordered snapshot of the locks that this client holds.
 	 */
 	public List<LockHandle> held() {
-		return active().held().stream().<LockHandle>map((lock) -> new DefaultLockHandle((LockState) lock)).toList();
+		return active().held()
+			.stream()
+			.<LockHandle>map((lock) -> new DefaultLockHandle((LockState) lock, this.scopeContext))
+			.toList();
 	}
 
 	/** Return the pending acquisitions and the held locks. */

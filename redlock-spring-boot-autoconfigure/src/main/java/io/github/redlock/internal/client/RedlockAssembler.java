@@ -22,6 +22,7 @@ import io.github.redlock.RedlockListener;
 import io.github.redlock.internal.concurrent.CallerContext;
 import io.github.redlock.internal.concurrent.SystemTimeSource;
 import io.github.redlock.internal.concurrent.TimeSource;
+import io.github.redlock.internal.election.Elections;
 import io.github.redlock.internal.event.EventDispatcher;
 import io.github.redlock.internal.event.RedlockObserver;
 import io.github.redlock.internal.lock.ActiveLocks;
@@ -34,7 +35,7 @@ import io.github.redlock.internal.options.LockOverrides;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.options.LockSettings;
 import io.github.redlock.internal.quorum.NodeGroup;
-import io.github.redlock.internal.recipe.Elections;
+import io.github.redlock.internal.scope.ScopeContext;
 import io.github.redlock.internal.scope.TransactionHook;
 import io.github.redlock.internal.waiting.AdmissionControl;
 import io.github.redlock.internal.waiting.WaitQueues;
@@ -266,11 +267,11 @@ public final class RedlockAssembler {
 				new Membership.Settings(this.membershipPeriod, this.failOnConflict), active);
 		LockContext context = new LockContext(group, new WaitQueues(group), active, new AdmissionControl(group), values,
 				new FencingTokenGenerator(time::wallClockMicros), this.extendAfter, callbacks,
-				forUserCode(time::deliver), forUserCode(time::notifyOfLoss), this.name + '\n' + this.keyPrefix + '\n',
-				this.transactions);
-		DefaultRedlock redlock = new DefaultRedlock(context, membership, new Elections(events, this.electionsDeferred),
-				new DefaultRedlock.Config(this.name, defaults, this.overrides, this.observations, onClose,
-						this.closeTimeout));
+				forUserCode(time::deliver), forUserCode(time::notifyOfLoss));
+		ScopeContext scopes = new ScopeContext(this.transactions, this.name + '\n' + this.keyPrefix + '\n');
+		DefaultRedlock redlock = new DefaultRedlock(context, scopes, membership,
+				new Elections(events, this.electionsDeferred), new DefaultRedlock.Config(this.name, defaults,
+						this.overrides, this.observations, onClose, this.closeTimeout));
 		if (values instanceof LockValueGenerator own) {
 			own.prepare();
 		}

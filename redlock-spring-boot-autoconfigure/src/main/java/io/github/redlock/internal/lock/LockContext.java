@@ -9,7 +9,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 import io.github.redlock.internal.quorum.NodeGroup;
-import io.github.redlock.internal.scope.TransactionHook;
 import io.github.redlock.internal.waiting.AdmissionControl;
 import io.github.redlock.internal.waiting.WaitQueues;
 
@@ -26,11 +25,9 @@ import io.github.redlock.internal.waiting.WaitQueues;
  * @param callbacks the executor for user code
  * @param deliveries the executor for user code that receives an acquired lock
  * @param lossCallbacks the executor for user code that reacts to a lost lock
- * @param namespace the name of the node set and the key prefix
- * @param transactions the connection to the transaction of the current thread
  */
 public record LockContext(NodeGroup nodes, WaitQueues queues, ActiveLocks active, AdmissionControl admission,
 		Supplier<String> values, FencingTokenGenerator tokens, double extendAfter, Executor callbacks,
-		Executor deliveries, Executor lossCallbacks, String namespace, TransactionHook transactions) {
+		Executor deliveries, Executor lossCallbacks) {
 
 }

@@ -21,6 +21,7 @@ import io.github.redlock.Redlock;
 import io.github.redlock.internal.concurrent.StackReserve;
 import io.github.redlock.internal.options.LockOverrides;
 import io.github.redlock.internal.options.LockRules;
+import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.internal.scope.LockClaim;
 import io.github.redlock.internal.scope.LockScope;
 import io.github.redlock.internal.scope.ThreadScopes;
@@ -145,7 +146,7 @@ public final class DefaultLock implements DistributedReentrantLock {
 		}
 		thread.bind(scope, this.id);
 		if (scope.handle() instanceof DefaultLockHandle lock) {
-			lock.state.ownedBy(Thread.currentThread());
+			lock.state().ownedBy(Thread.currentThread());
 		}
 		return true;
 	}

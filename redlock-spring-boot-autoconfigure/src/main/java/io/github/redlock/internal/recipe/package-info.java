@@ -4,8 +4,7 @@
  */
 
 /**
- * The APIs that are built on the core: lock handles, {@code Lock}, semaphores, leader
- * elections, detached locks and inspection.
+ * {@code Lock} objects and semaphores, which acquire their locks through the public API.
  */
 @NullMarked
 package io.github.redlock.internal.recipe;

@@ -22,7 +22,6 @@ import io.github.redlock.internal.quorum.Lease;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.Quorum;
 import io.github.redlock.internal.quorum.VotingRound;
-import io.github.redlock.internal.scope.TransactionHook;
 import io.github.redlock.internal.waiting.AdmissionControl;
 import io.github.redlock.internal.waiting.WaitQueues;
 
@@ -63,7 +62,7 @@ public final class LockFixtures {
 				new EventDispatcher("redlock", List.of(listeners), Runnable::run, List.of()));
 		return new LockContext(group, new WaitQueues(group), new ActiveLocks(Runnable::run),
 				new AdmissionControl(group), () -> "v", new FencingTokenGenerator(time::wallClockMicros), 0.3,
-				Runnable::run, Runnable::run, Runnable::run, "", TransactionHook.NONE);
+				Runnable::run, Runnable::run, Runnable::run);
 	}
 
 }

@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.recipe;
+package io.github.redlock.internal.election;
 
 import java.util.List;
 import java.util.Set;

@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.recipe;
+package io.github.redlock.internal.detach;
 
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +23,7 @@ import io.github.redlock.internal.quorum.VotingRound;
  * value that is derived from a {@link LockReference}. A {@code Resumption} can then take
  * over the lock.
  */
-final class Detachment {
+public final class Detachment {
 
 	/**
 	 * The failed attempt of a waiter blocks a repair until its rollback, which takes
@@ -35,13 +35,13 @@ final class Detachment {
 
 	private final NodeGroup nodes;
 
-	Detachment(LockState lock) {
+	public Detachment(LockState lock) {
 		this.lock = lock;
 		this.nodes = lock.context.nodes();
 	}
 
 	/** Detach the lock and return its reference. */
-	String run() {
+	public String run() {
 		StackReserve.check();
 		if (this.lock.isScoped()) {
 			throw new IllegalStateException("Cannot detach the lock on " + this.lock.resources()

@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.recipe;
+package io.github.redlock.internal.election;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -30,6 +30,7 @@ import io.github.redlock.internal.concurrent.SystemTimeSource;
 import io.github.redlock.internal.concurrent.TimeSource;
 import io.github.redlock.internal.memory.InMemoryNodes;
 import io.github.redlock.internal.node.LockNode;
+import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.Test;
@@ -139,7 +140,7 @@ class DefaultLeaderElectionTests {
 			if (firstTerm.getAndSet(false)) {
 				// The fencing table reports a loss in the same way, on the calling
 				// thread.
-				((DefaultLockHandle) lock).state.lose("simulated", null);
+				((DefaultLockHandle) lock).state().lose("simulated", null);
 			}
 			new CountDownLatch(1).await();
 		}).onRevoked(() -> this.events.add("revoked")).start();

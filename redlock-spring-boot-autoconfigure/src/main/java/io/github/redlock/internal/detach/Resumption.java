@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.recipe;
+package io.github.redlock.internal.detach;
 
 import java.time.Duration;
 import java.util.List;
@@ -11,7 +11,6 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 import io.github.redlock.LockAttempt;
-import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
@@ -67,7 +66,8 @@ public final class Resumption {
 		return this.reference.request().resources();
 	}
 
-	public LockHandle run() {
+	/** Take over the lock. The caller must deliver it to its holder. */
+	public LockState run() {
 		LockRequest request = this.reference.request();
 		Lease detached = Lease.existing(request, this.nodes.time.nanoTime(), this.nodes.members.size());
 		long heldMicros = Math.max(this.nodes.time.wallClockMicros() - this.reference.acquiredAtMicros(), 0);
@@ -98,9 +98,9 @@ public final class Resumption {
 		lock.whenEnded(() -> this.nodes
 			.releaseInBackground(Lease.existing(request, this.nodes.time.nanoTime(), this.nodes.members.size())));
 		lock.start();
-		DefaultLockHandle handle = DefaultLockHandle.deliver(lock);
+
 		this.nodes.events.observe((observer) -> observer.acquired(this.settings.name(), elapsed(round), Duration.ZERO));
-		return handle;
+		return lock;
 	}
 
 	/**

@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.recipe;
+package io.github.redlock.internal.election;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -22,11 +22,11 @@ import io.github.redlock.event.LeaderElectedEvent;
 import io.github.redlock.event.LeaderRevokedEvent;
 import io.github.redlock.internal.concurrent.DaemonThreads;
 import io.github.redlock.internal.concurrent.Nanos;
-import io.github.redlock.internal.lock.LockState;
+import io.github.redlock.internal.election.LeadershipTerm.End;
 import io.github.redlock.internal.lock.Release;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.quorum.NodeGroup;
-import io.github.redlock.internal.recipe.LeadershipTerm.End;
+import io.github.redlock.internal.scope.DefaultLockHandle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +52,7 @@ final class Candidate {
 
 	private final NodeGroup nodes;
 
-	private final Supplier<LockState> acquire;
+	private final Supplier<DefaultLockHandle> acquire;
 
 	private final Callbacks callbacks;
 
@@ -74,7 +74,7 @@ final class Candidate {
 
 	private boolean interruptible;
 
-	Candidate(String name, NodeGroup nodes, Supplier<LockState> acquire, Callbacks callbacks) {
+	Candidate(String name, NodeGroup nodes, Supplier<DefaultLockHandle> acquire, Callbacks callbacks) {
 		this.name = name;
 		this.nodes = nodes;
 		this.acquire = acquire;
@@ -181,13 +181,13 @@ final class Candidate {
 	/** Run one round, and return whether it showed no sign of a persistent problem. */
 	private boolean runRound() {
 		try {
-			DefaultLockHandle lock = DefaultLockHandle.deliver(this.acquire.get());
+			DefaultLockHandle lock = this.acquire.get();
 			try {
 				return lead(lock);
 			}
 			finally {
 				setInterruptible(false);
-				new Release(lock.state).run(Duration.ZERO);
+				new Release(lock.state()).run(Duration.ZERO);
 			}
 		}
 		catch (RuntimeException | Error ex) {
@@ -206,7 +206,7 @@ final class Candidate {
 	private boolean lead(DefaultLockHandle lock) {
 		long start = this.nodes.time.nanoTime();
 		lock.markScoped();
-		LeadershipTerm current = new LeadershipTerm(lock.state, this.callbacks.margin, this.nodes.time);
+		LeadershipTerm current = new LeadershipTerm(lock.state(), this.callbacks.margin, this.nodes.time);
 		if (!beginTerm(current)) {
 			return !this.active;
 		}

@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.recipe;
+package io.github.redlock.internal.election;
 
 import java.time.Duration;
 import java.util.Objects;
@@ -17,10 +17,10 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.LockRunnable;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockStatus.ElectionStatus;
-import io.github.redlock.internal.lock.LockState;
+import io.github.redlock.internal.election.LeadershipTerm.End;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.quorum.NodeGroup;
-import io.github.redlock.internal.recipe.LeadershipTerm.End;
+import io.github.redlock.internal.scope.DefaultLockHandle;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +52,7 @@ public final class DefaultLeaderElection implements LeaderElection {
 	private boolean suspended;
 
 	public DefaultLeaderElection(String name, Duration ttl, NodeGroup nodes, Registry elections,
-			Supplier<LockState> acquire, Supplier<Optional<LockInfo>> inspect) {
+			Supplier<DefaultLockHandle> acquire, Supplier<Optional<LockInfo>> inspect) {
 		this.name = name;
 		this.ttl = ttl;
 		this.elections = elections;

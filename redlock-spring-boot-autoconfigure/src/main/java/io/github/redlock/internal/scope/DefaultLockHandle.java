@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.recipe;
+package io.github.redlock.internal.scope;
 
 import java.lang.ref.Reference;
 import java.time.Duration;
@@ -21,8 +21,8 @@ import io.github.redlock.RedlockException;
 import io.github.redlock.internal.concurrent.Nanos;
 import io.github.redlock.internal.concurrent.StackReserve;
 import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
+import io.github.redlock.internal.detach.Detachment;
 import io.github.redlock.internal.event.RedlockObserver;
-import io.github.redlock.internal.lock.LockContext;
 import io.github.redlock.internal.lock.LockState;
 import io.github.redlock.internal.lock.Release;
 import io.github.redlock.internal.lock.Renewal;
@@ -40,23 +40,27 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DefaultLockHandle implements LockHandle, Scopable {
 
-	final LockState state;
+	private final LockState state;
 
-	private final LockContext context;
+	private final ScopeContext context;
 
 	/** Create an additional view of a lock. Use {@link #deliver} for its holder. */
-	public DefaultLockHandle(LockState state) {
+	public DefaultLockHandle(LockState state, ScopeContext context) {
 		this.state = state;
-		this.context = state.context;
+		this.context = context;
 	}
 
 	/** Create the handle of the lock's holder. */
-	public static DefaultLockHandle deliver(LockState state) {
-		DefaultLockHandle handle = new DefaultLockHandle(state);
+	public static DefaultLockHandle deliver(LockState state, ScopeContext context) {
+		DefaultLockHandle handle = new DefaultLockHandle(state, context);
 		if (state.settings().autoExtend()) {
 			state.renewal.delivered(state.context.nodes().time.watchReachability(handle));
 		}
 		return handle;
+	}
+
+	public LockState state() {
+		return this.state;
 	}
 
 	@Override
@@ -141,12 +145,12 @@ public final class DefaultLockHandle implements LockHandle, Scopable {
 	private void checkExtension(Duration ttl) {
 		StackReserve.check();
 		Validity.check(ttl, this.state.settings().driftFactor());
-		this.context.nodes().ttls.warnIfAboveQuarantine("TTL", ttl);
+		this.state.context.nodes().ttls.warnIfAboveQuarantine("TTL", ttl);
 	}
 
 	private LockHandle awaitExtension(CompletableFuture<Boolean> confirmed) throws InterruptedException {
 		try {
-			return extendedOrThrow(this.context.nodes().time.await(confirmed));
+			return extendedOrThrow(this.state.context.nodes().time.await(confirmed));
 		}
 		catch (ExecutionException ex) {
 			throw new IllegalStateException(ex.getCause());
@@ -186,7 +190,7 @@ public final class DefaultLockHandle implements LockHandle, Scopable {
 	@Override
 	public boolean release(Duration delay) {
 		checkRelease();
-		this.context.nodes().ttls.warnIfAboveQuarantine("holdAtLeast",
+		this.state.context.nodes().ttls.warnIfAboveQuarantine("holdAtLeast",
 				LockRules.require("delay", delay, LockRules::holdAtLeast));
 		return wasValidOrThrow(keepReachableUntil(new Release(this.state).run(delay)));
 	}
@@ -268,7 +272,8 @@ public final class DefaultLockHandle implements LockHandle, Scopable {
 
 	@Override
 	public Cancellable schedule(Duration delay, Runnable task) {
-		return this.context.nodes().time.scheduleForWaiter(Nanos.of(delay), () -> this.state.caller.execute(task));
+		return this.state.context.nodes().time.scheduleForWaiter(Nanos.of(delay),
+				() -> this.state.caller.execute(task));
 	}
 
 	@Override
@@ -278,12 +283,12 @@ public final class DefaultLockHandle implements LockHandle, Scopable {
 
 	@Override
 	public void learnToken(long token) {
-		this.context.tokens().learn(token);
+		this.state.context.tokens().learn(token);
 	}
 
 	@Override
 	public void fenced(RedlockObserver.Fencing outcome) {
-		this.context.nodes().events.observe((observer) -> observer.fenced(this.state.settings().name(), outcome));
+		this.state.context.nodes().events.observe((observer) -> observer.fenced(this.state.settings().name(), outcome));
 	}
 
 	@Override

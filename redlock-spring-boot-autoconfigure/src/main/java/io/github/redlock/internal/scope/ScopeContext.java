@@ -1,0 +1,39 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.scope;
+
+/**
+ * The state that all handles and scopes of one client share. Its identity is that of the
+ * client, even if the client is called through a proxy or a spy. Thread-safe.
+ */
+public final class ScopeContext {
+
+	private final TransactionHook transactions;
+
+	private final String namespace;
+
+	/**
+	 * Create the context of a client.
+	 * @param namespace the name of the node set and the key prefix
+	 */
+	public ScopeContext(TransactionHook transactions, String namespace) {
+		this.transactions = transactions;
+		this.namespace = namespace;
+	}
+
+	public TransactionHook transactions() {
+		return this.transactions;
+	}
+
+	/**
+	 * Return the name of the node set and the key prefix. Locks on the same resource have
+	 * comparable fencing tokens only if this value is the same.
+	 */
+	public String namespace() {
+		return this.namespace;
+	}
+
+}
