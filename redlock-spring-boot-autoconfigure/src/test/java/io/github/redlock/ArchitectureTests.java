@@ -97,8 +97,8 @@ class ArchitectureTests {
 					memory        | concurrent node options lock client
 					metrics       | event lock client
 					aop.key       | options
-					aop           | event options scope transaction aop.key
-					aop.validation| options scope transaction aop aop.key
+					aop           | event options scope transaction client aop.key
+					aop.validation| options scope transaction client aop aop.key
 					""")
 	void internalPackageDependsOnlyOnLowerLayers(String name, String allowed) {
 		String[] packages = Stream.of((name + " " + Objects.toString(allowed, "")).split(" "))

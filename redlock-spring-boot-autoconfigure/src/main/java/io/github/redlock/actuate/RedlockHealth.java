@@ -8,6 +8,7 @@ package io.github.redlock.actuate;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -16,6 +17,7 @@ import io.github.redlock.Redlock;
 import io.github.redlock.RedlockStatus;
 import io.github.redlock.RedlockStatus.NodeStatus;
 import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.Proxies;
 
 /**
  * The health of a node set, independent of the Spring Boot version.
@@ -58,9 +60,10 @@ public record RedlockHealth(boolean up, Map<String, Object> details) {
 	}
 
 	private static RedlockStatus probe(Redlock redlock, Map<String, Object> details) {
+		Optional<DefaultRedlock> client = Proxies.findClient(redlock);
 		try {
-			if (redlock instanceof DefaultRedlock client) {
-				return client.probe().get(PROBE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+			if (client.isPresent()) {
+				return client.get().probe().get(PROBE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
 			}
 		}
 		catch (InterruptedException ex) {

@@ -15,8 +15,10 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.LockReleaseException;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.LockLossPolicy;
+import io.github.redlock.internal.client.Proxies;
 import io.github.redlock.internal.scope.LockClaim;
 import io.github.redlock.internal.scope.LockScope;
+import io.github.redlock.internal.scope.ScopeContext;
 import io.github.redlock.internal.scope.ThreadScopes;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ClockProvider;
@@ -82,20 +84,22 @@ public final class RedlockLockProvider implements ExtensibleLockProvider {
 	 */
 	@Override
 	public Optional<SimpleLock> lock(LockConfiguration configuration) {
+		ScopeContext context = Proxies.getClient(this.redlock).scopeContext();
 		return this.redlock.tryAcquire(List.of(configuration.getName()), NOT_EXTENDED.withTtl(ttl(configuration)))
-			.map((lock) -> new JobLock(configuration, lock, bind(lock)));
+			.map((lock) -> new JobLock(configuration, lock, bind(lock, context)));
 	}
 
 	/**
 	 * Bind the lock to this thread so that nested calls can reenter it. The returned
 	 * action removes the binding, as does the expiry of the lock.
 	 */
-	private Runnable bind(LockHandle lock) {
-		Object tag = List.of(this.redlock, lock.resources());
+	private Runnable bind(LockHandle lock, ScopeContext context) {
+		Object tag = List.of(context, lock.resources());
 		ThreadScopes thread = ThreadScopes.get();
 		// As with other providers, a task continues to commit after its lock has expired.
 		LockScope scope = LockScope.acquired(
-				new LockClaim(this.redlock, lock.resources(), NOT_EXTENDED, LockLossPolicy.LOG, null, false), lock);
+				new LockClaim(this.redlock, context, lock.resources(), NOT_EXTENDED, LockLossPolicy.LOG, null, false),
+				lock);
 		thread.own(scope);
 		thread.bind(scope, tag);
 		return scope::forget;

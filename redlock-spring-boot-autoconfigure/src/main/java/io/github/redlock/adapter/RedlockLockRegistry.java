@@ -13,7 +13,7 @@ import java.util.concurrent.locks.Lock;
 
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
-import io.github.redlock.internal.scope.HeldLock;
+import io.github.redlock.internal.client.Proxies;
 import io.github.redlock.internal.scope.ThreadScopes;
 
 import org.springframework.integration.support.locks.DistributedLock;
@@ -104,9 +104,7 @@ public final class RedlockLockRegistry implements LockRegistry<Lock> {
 			// A leader reenters its lock as a heartbeat, which must fail after an expiry.
 			ThreadScopes.get().reportExpiry(this.resource);
 			ThreadScopes.get()
-				.find(this.redlock, List.of(this.resource))
-				.stream()
-				.map(HeldLock::handle)
+				.find(Proxies.getClient(this.redlock).scopeContext(), List.of(this.resource))
 				.forEach((lock) -> Extensions.extend(lock, lock.ttl(), CONFIRMATION_TIMEOUT));
 			return this.delegate;
 		}

@@ -8,19 +8,18 @@ package io.github.redlock.autoconfigure;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.github.redlock.LeaderElection;
+import io.github.redlock.internal.client.Proxies;
 import io.github.redlock.internal.election.DefaultLeaderElection;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.availability.ReadinessState;
@@ -168,9 +167,8 @@ final class ElectionLifecycle implements SmartLifecycle, SmartApplicationListene
 	}
 
 	private static Stream<DefaultLeaderElection> unwrap(@Nullable Object bean) {
-		Object target = (bean != null) ? Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(bean), bean)
-				: null;
-		return (target instanceof DefaultLeaderElection election) ? Stream.of(election) : Stream.empty();
+		return (bean != null && Proxies.unwrap(bean) instanceof DefaultLeaderElection election) ? Stream.of(election)
+				: Stream.empty();
 	}
 
 	@Override

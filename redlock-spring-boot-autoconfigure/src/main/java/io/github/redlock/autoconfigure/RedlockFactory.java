@@ -13,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -31,6 +30,7 @@ import io.github.redlock.autoconfigure.RedlockProperties.OnConflictingNodes;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.client.DefaultRedlockBuilder;
 import io.github.redlock.internal.client.ProcessName;
+import io.github.redlock.internal.client.Proxies;
 import io.github.redlock.internal.client.RedlockSet;
 import io.github.redlock.internal.connection.JedisDriver;
 import io.github.redlock.internal.connection.LettuceDriver;
@@ -44,7 +44,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.context.LifecycleProperties;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -113,8 +112,7 @@ final class RedlockFactory {
 		Set<DefaultRedlock> clients = new LinkedHashSet<>();
 		this.sets.forEach((set) -> clients.add(set.redlock()));
 		for (Redlock bean : this.context.getBeansOfType(Redlock.class, true, false).values()) {
-			if (Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(bean),
-					bean) instanceof DefaultRedlock client) {
+			if (Proxies.unwrap(bean) instanceof DefaultRedlock client) {
 				clients.add(client);
 			}
 		}

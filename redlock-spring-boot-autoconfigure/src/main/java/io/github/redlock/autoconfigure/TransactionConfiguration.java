@@ -12,6 +12,8 @@ import javax.sql.DataSource;
 
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.autoconfigure.RedlockProperties.Fencing;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.Proxies;
 import io.github.redlock.internal.concurrent.SystemTimeSource;
 import io.github.redlock.internal.memory.InMemoryNodes;
 import io.github.redlock.internal.transaction.FencingTable;
@@ -30,6 +32,7 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -96,6 +99,26 @@ final class TransactionConfiguration {
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnBooleanProperty(FENCING_TABLE)
 	static final class FencingTableConfiguration {
+
+		/**
+		 * A lock can expire before the first transaction of its client, so each client
+		 * must know of the table from the start.
+		 */
+		@Bean
+		@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+		static BeanPostProcessor distributedLockFencingTablePostProcessor() {
+			return new BeanPostProcessor() {
+
+				@Override
+				public Object postProcessAfterInitialization(Object bean, String beanName) {
+					if (Proxies.unwrap(bean) instanceof DefaultRedlock client) {
+						client.scopeContext().enableFencingTable();
+					}
+					return bean;
+				}
+
+			};
+		}
 
 		@Bean
 		@Lazy

@@ -31,7 +31,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
-import static org.mockito.Mockito.mock;
 
 /** Tests for the creation and shutdown of the {@link Redlock} bean. */
 @Timeout(60)
@@ -137,18 +136,6 @@ class RedlockBeanTests {
 		finally {
 			SpringProperties.setProperty(AotDetector.AOT_ENABLED, null);
 		}
-	}
-
-	@Test
-	void annotatedMethodNamesAlternativeToMockedRedlock() {
-		new ApplicationContextRunner()
-			.withConfiguration(
-					AutoConfigurations.of(RedlockAutoConfiguration.class, DistributedLockAutoConfiguration.class))
-			.withPropertyValues("wait=1s")
-			.withBean(Redlock.class, () -> mock(Redlock.class))
-			.withBean(ShortWaits.class)
-			.run((context) -> assertThatIllegalStateException().isThrownBy(context.getBean(ShortWaits.class)::number)
-				.withMessageContaining("@AutoConfigureRedlock"));
 	}
 
 }

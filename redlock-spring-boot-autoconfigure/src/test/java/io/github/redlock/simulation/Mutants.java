@@ -382,7 +382,7 @@ final class Mutants {
 				.edit("ThreadScopes.java", "withInitial(ConcurrentHashMap::new);",
 						"withInitial(java.util.Optional.of(new ConcurrentHashMap<String, Deque<LockScope>>())::get);"),
 			Mutant.of("a nested call waits for its own lock")
-				.edit("ThreadScopes.java", "LockScope.reenter(claim, find(claim.redlock(), claim.resources()));",
+				.edit("ThreadScopes.java", "LockScope.reenter(claim, find(claim.context(), claim.resources()));",
 						"null;")
 				.edit("ThreadScopes.java", "rejectAsyncScope(claim);", ""));
 

@@ -20,7 +20,8 @@ import io.github.redlock.internal.aop.key.LockExpression;
 import io.github.redlock.internal.aop.key.LockKeyExpression;
 import io.github.redlock.internal.aop.key.MethodDescription;
 import io.github.redlock.internal.aop.key.ResourceName;
-import io.github.redlock.internal.options.AnnotationSupport;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.Proxies;
 import io.github.redlock.internal.options.LockOverrides;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.options.LockRules.Violation;
@@ -65,11 +66,16 @@ public record DistributedLockAttributes(MethodDescription description, ResultKin
 						: List.of());
 	}
 
+	/**
+	 * Return the client behind the {@link Redlock} bean.
+	 * @throws IllegalStateException if the bean is a mock or a custom implementation
+	 */
+	public DefaultRedlock client() {
+		return Proxies.getClient(this.redlock.get());
+	}
+
 	private LockOptions effectiveOptions(LockOptions declared, List<String> resources) {
-		if (!(this.redlock.get() instanceof AnnotationSupport support)) {
-			return declared;
-		}
-		LockOverrides overrides = support.overrides();
+		LockOverrides overrides = client().overrides();
 		return overrides.apply(resources,
 				(this.permits != null) ? overrides.withPermits(resources, declared) : declared);
 	}
@@ -80,8 +86,9 @@ public record DistributedLockAttributes(MethodDescription description, ResultKin
 	LockClaim claim(MethodInvocation invocation, BeanFactory beanFactory) {
 		List<String> resources = resources(invocation, beanFactory);
 		LockOptions declared = withPermits(this.options, invocation, beanFactory);
-		return new LockClaim(this.redlock.get(), resources, effectiveOptions(declared, resources),
-				this.policies.onLost(), this.description, this.suspendsTransaction);
+		return new LockClaim(this.redlock.get(), client().scopeContext(), resources,
+				effectiveOptions(declared, resources), this.policies.onLost(), this.description,
+				this.suspendsTransaction);
 	}
 
 	/**

@@ -15,11 +15,11 @@ import java.util.stream.Stream;
 
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.internal.aop.key.MethodDescription;
+import io.github.redlock.internal.client.Proxies;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.ProxyMethodInvocation;
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
@@ -130,10 +130,7 @@ record FallbackMethod(Method method, int exceptionIndex, boolean takesArguments)
 	 */
 	private static @Nullable Object target(MethodInvocation invocation) {
 		Object target = invocation.getThis();
-		while (target != null && AopProxyUtils.getSingletonTarget(target) != null) {
-			target = AopProxyUtils.getSingletonTarget(target);
-		}
-		return target;
+		return (target != null) ? Proxies.unwrap(target) : null;
 	}
 
 }

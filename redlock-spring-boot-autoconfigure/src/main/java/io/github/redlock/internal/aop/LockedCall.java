@@ -14,7 +14,6 @@ import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.internal.aop.DistributedLockAttributes.Policies;
 import io.github.redlock.internal.aop.key.MethodDescription;
 import io.github.redlock.internal.event.LockObservation;
-import io.github.redlock.internal.options.AnnotationSupport;
 import io.github.redlock.internal.scope.CriticalSection;
 import io.github.redlock.internal.scope.LockClaim;
 import io.github.redlock.internal.scope.LockScope;
@@ -111,9 +110,7 @@ record LockedCall(MethodInvocation invocation, List<DistributedLockAttributes> d
 		LockClaim omitted = otherClaims.remove(index);
 		LockedCall rest = new LockedCall(this.invocation, others, otherClaims, () -> {
 			this.onInvoke.run();
-			if (omitted.redlock() instanceof AnnotationSupport support) {
-				support.proceeded(omitted.options().name().orElse(""), reason);
-			}
+			this.declared.get(index).client().proceeded(omitted.options().name().orElse(""), reason);
 		}, this.executor);
 		return others.isEmpty() ? rest.proceed() : this.executor.execute(rest);
 	}

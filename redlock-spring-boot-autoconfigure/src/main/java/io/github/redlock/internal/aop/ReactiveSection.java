@@ -18,7 +18,7 @@ import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.internal.event.LockObservation;
 import io.github.redlock.internal.event.LockObservation.Work;
 import io.github.redlock.internal.scope.CriticalSection;
-import io.github.redlock.internal.scope.HeldLock;
+import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.internal.scope.LockClaim;
 import io.github.redlock.internal.scope.LockScope;
 import io.github.redlock.internal.scope.LossWatch;
@@ -211,7 +211,7 @@ final class ReactiveSection {
 	 * subscriber may already be trying to acquire the lock again.
 	 */
 	private void cancelAndClose() {
-		this.section.stack().locks().forEach(HeldLock::markCanceled);
+		this.section.stack().locks().forEach(DefaultLockHandle::markCanceled);
 		cancelWork();
 		close();
 	}

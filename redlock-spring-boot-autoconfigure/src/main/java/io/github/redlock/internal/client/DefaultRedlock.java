@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -46,7 +45,6 @@ import io.github.redlock.internal.lock.LockContext;
 import io.github.redlock.internal.lock.LockState;
 import io.github.redlock.internal.membership.Membership;
 import io.github.redlock.internal.node.Inspectable.State;
-import io.github.redlock.internal.options.AnnotationSupport;
 import io.github.redlock.internal.options.LockOverrides;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.quorum.ManagedNode;
@@ -73,15 +71,13 @@ import org.slf4j.Logger;
  * "https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/">Distributed
  * Locks with Redis</a>
  */
-public final class DefaultRedlock implements Redlock, AnnotationSupport {
+public final class DefaultRedlock implements Redlock {
 
 	private static final Logger logger = BackgroundLogger.of(DefaultRedlock.class);
 
 	private final LockContext context;
 
 	private final ScopeContext scopeContext;
-
-	private final AtomicBoolean fencingTable = new AtomicBoolean();
 
 	private final NodeGroup nodes;
 
@@ -99,11 +95,11 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 		this.context = context;
 		this.scopeContext = scopeContext;
 		this.nodes = context.nodes();
-		this.acquirer = new Acquirer(context, config.defaults, membership::resume);
+		this.acquirer = new Acquirer(context, scopeContext.defaults(), membership::resume);
 		this.membership = membership;
 		this.elections = elections;
 		this.config = config;
-		this.nodes.ttls.warnIfShort(config.defaults.ttl().orElseThrow());
+		this.nodes.ttls.warnIfShort(scopeContext.defaults().ttl().orElseThrow());
 		this.nodes.connect(() -> logger.info("{}", describe(nodes())));
 		membership.start();
 	}
@@ -207,18 +203,19 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 
 	private CriticalSection newSection(Collection<String> resources, LockOptions options, LockObservation observation) {
 		List<String> distinct = LockRules.requireResources(resources);
-		return new CriticalSection(List.of(LockClaim.of(this, distinct, overrides().apply(distinct, options))),
+		return new CriticalSection(
+				List.of(LockClaim.of(this, this.scopeContext, distinct, overrides().apply(distinct, options))),
 				observation);
 	}
 
 	@Override
 	public DistributedReentrantLock getLock(String name, LockOptions options) {
-		return new DefaultLock(this, name, options, overrides(), this.scopeContext.transactions());
+		return new DefaultLock(this, name, options, overrides(), this.scopeContext);
 	}
 
 	@Override
 	public DistributedReadWriteLock getReadWriteLock(String name, LockOptions options) {
-		return DefaultLock.readWrite(this, name, options, overrides(), this.scopeContext.transactions());
+		return DefaultLock.readWrite(this, name, options, overrides(), this.scopeContext);
 	}
 
 	@Override
@@ -285,30 +282,29 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 
 	@Override
 	public LockOptions defaultOptions() {
-		return this.config.defaults;
+		return this.scopeContext.defaults();
 	}
 
-	@Override
+	/**
+	 * Validate the given options in combination with the default options, without
+	 * acquiring a lock.
+	 * @throws IllegalArgumentException if acquiring a lock with these options would be
+	 * rejected, or if the TTL is longer than a configured restart quarantine. Acquiring a
+	 * lock with such a TTL only logs a warning
+	 */
 	public void validate(LockOptions options) {
 		this.nodes.ttls.rejectIfAboveQuarantine(this.acquirer.settings(options).ttl());
 	}
 
-	@Override
 	public LockOverrides overrides() {
 		return this.config.overrides;
 	}
 
-	@Override
-	public void enableFencingTable() {
-		this.fencingTable.set(true);
+	public ScopeContext scopeContext() {
+		return this.scopeContext;
 	}
 
-	@Override
-	public boolean hasFencingTable() {
-		return this.fencingTable.get();
-	}
-
-	@Override
+	/** Record that a method runs without the named lock because of its policy. */
 	public void proceeded(String name, Reason reason) {
 		this.nodes.events.observe((observer) -> observer.proceeded(name, reason));
 	}
@@ -420,14 +416,13 @@ public final class DefaultRedlock implements Redlock, AnnotationSupport {
 	 * The configuration of a client.
 	 *
 	 * @param name the name of the node set
-	 * @param defaults the complete default options
 	 * @param overrides the settings of individual locks
 	 * @param observations supplies the registry that observes {@code using} calls
 	 * @param onClose the actions to run after the nodes have been closed
 	 * @param closeTimeout how long {@code close()} waits for held locks to be released
 	 */
-	record Config(String name, LockOptions defaults, LockOverrides overrides,
-			Supplier<ObservationRegistry> observations, List<Runnable> onClose, Duration closeTimeout) {
+	record Config(String name, LockOverrides overrides, Supplier<ObservationRegistry> observations,
+			List<Runnable> onClose, Duration closeTimeout) {
 
 	}
 

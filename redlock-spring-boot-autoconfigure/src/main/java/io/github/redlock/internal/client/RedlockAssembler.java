@@ -268,10 +268,10 @@ public final class RedlockAssembler {
 		LockContext context = new LockContext(group, new WaitQueues(group), active, new AdmissionControl(group), values,
 				new FencingTokenGenerator(time::wallClockMicros), this.extendAfter, callbacks,
 				forUserCode(time::deliver), forUserCode(time::notifyOfLoss));
-		ScopeContext scopes = new ScopeContext(this.transactions, this.name + '\n' + this.keyPrefix + '\n');
+		ScopeContext scopes = new ScopeContext(defaults, this.transactions, this.name + '\n' + this.keyPrefix + '\n');
 		DefaultRedlock redlock = new DefaultRedlock(context, scopes, membership,
-				new Elections(events, this.electionsDeferred), new DefaultRedlock.Config(this.name, defaults,
-						this.overrides, this.observations, onClose, this.closeTimeout));
+				new Elections(events, this.electionsDeferred),
+				new DefaultRedlock.Config(this.name, this.overrides, this.observations, onClose, this.closeTimeout));
 		if (values instanceof LockValueGenerator own) {
 			own.prepare();
 		}

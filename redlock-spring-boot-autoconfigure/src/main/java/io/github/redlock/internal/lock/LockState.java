@@ -156,6 +156,13 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 		return this.state == State.HELD && this.renewal.remainingNanos() > 0;
 	}
 
+	/**
+	 * Return whether this lock has ended as planned, after its TTL or maximum hold time.
+	 */
+	public boolean hasExpired() {
+		return this.renewal.remainingNanos() <= 0 && (!this.settings.autoExtend() || this.renewal.endsByMaxHold());
+	}
+
 	/** Return whether this lock is held, and report its loss if it has expired. */
 	synchronized boolean checkHeld() {
 		return this.state == State.HELD && this.renewal.checkHeld();

@@ -66,7 +66,7 @@ public final class Release {
 	 * Release the lock without blocking.
 	 * @param next called on the callback executor with the result of {@link #run}
 	 */
-	public <T> CompletableFuture<T> runAsync(Function<@Nullable RedlockException, T> next) {
+	public <T extends @Nullable Object> CompletableFuture<T> runAsync(Function<@Nullable RedlockException, T> next) {
 		try {
 			StackReserve.check();
 			begin(this.lock.timeToKeep(Duration.ZERO));

@@ -21,11 +21,10 @@ import io.github.redlock.Redlock;
 import io.github.redlock.internal.concurrent.StackReserve;
 import io.github.redlock.internal.options.LockOverrides;
 import io.github.redlock.internal.options.LockRules;
-import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.internal.scope.LockClaim;
 import io.github.redlock.internal.scope.LockScope;
+import io.github.redlock.internal.scope.ScopeContext;
 import io.github.redlock.internal.scope.ThreadScopes;
-import io.github.redlock.internal.scope.TransactionHook;
 
 /**
  * Adapts a distributed lock to the {@link Lock} interface. This class has no mutable
@@ -42,30 +41,32 @@ public final class DefaultLock implements DistributedReentrantLock {
 
 	private final LockClaim claim;
 
-	private final TransactionHook transactions;
+	private final Redlock redlock;
 
 	public DefaultLock(Redlock redlock, String name, LockOptions options, LockOverrides overrides,
-			TransactionHook transactions) {
+			ScopeContext context) {
 		if (options.waitTime().isPresent()) {
 			throw new IllegalArgumentException("waitTime = " + LockRules.format(options.waitTime().get())
 					+ " cannot be an option of a Lock; use tryLock(time, unit) to limit the wait");
 		}
-		this.id = new Id(redlock, LockRules.require("name", name, LockRules::resource),
+		this.redlock = redlock;
+		this.id = new Id(context, LockRules.require("name", name, LockRules::resource),
 				options.mode().orElse(LockMode.EXCLUSIVE), options.permits().orElse(1));
 		this.options = options;
 		this.overrides = overrides;
 		this.claim = claim(options);
-		this.transactions = transactions;
+
 	}
 
 	public static DistributedReadWriteLock readWrite(Redlock redlock, String name, LockOptions options,
-			LockOverrides overrides, TransactionHook transactions) {
+			LockOverrides overrides, ScopeContext context) {
 		if (options.mode().isPresent() || options.permits().orElse(1) != 1) {
 			throw new IllegalArgumentException(
 					"A ReadWriteLock does not support the 'mode' and 'permits' options; remove them");
 		}
-		return new Pair(new DefaultLock(redlock, name, options.toBuilder().mode(LockMode.READ).build(), overrides,
-				transactions), new DefaultLock(redlock, name, options, overrides, transactions));
+		return new Pair(
+				new DefaultLock(redlock, name, options.toBuilder().mode(LockMode.READ).build(), overrides, context),
+				new DefaultLock(redlock, name, options, overrides, context));
 	}
 
 	@Override
@@ -117,7 +118,7 @@ public final class DefaultLock implements DistributedReentrantLock {
 
 	private LockClaim claim(LockOptions options) {
 		List<String> resources = LockRules.requireResources(List.of(this.id.name));
-		return LockClaim.of(this.id.redlock, resources, this.overrides.apply(resources, options));
+		return LockClaim.of(this.redlock, this.id.context, resources, this.overrides.apply(resources, options));
 	}
 
 	private boolean enterInterruptibly(LockClaim claim, Duration waitTime) throws InterruptedException {
@@ -139,28 +140,26 @@ public final class DefaultLock implements DistributedReentrantLock {
 		StackReserve.check();
 		LockOptions options = claim.options().toBuilder().waitTime(waitTime).interruptible(interruptible).build();
 		ThreadScopes thread = ThreadScopes.get();
-		LockScope scope = thread.enter(claim, () -> this.id.redlock.tryAcquire(this.id.name, options).orElse(null),
-				this.transactions);
+		LockScope scope = thread.enter(claim, () -> this.redlock.tryAcquire(this.id.name, options).orElse(null),
+				this.id.context.transactions());
 		if (scope == null) {
 			return false;
 		}
 		thread.bind(scope, this.id);
-		if (scope.handle() instanceof DefaultLockHandle lock) {
-			lock.state().ownedBy(Thread.currentThread());
-		}
+		scope.handle().state().ownedBy(Thread.currentThread());
 		return true;
 	}
 
 	@Override
 	public void unlock() {
-		if (!ThreadScopes.get().unlock(this.id.name, this.id, this.transactions)) {
+		if (!ThreadScopes.get().unlock(this.id.name, this.id, this.id.context.transactions())) {
 			throw notLocked();
 		}
 	}
 
 	@Override
 	public boolean isHeldByCurrentThread() {
-		return ThreadScopes.get().isLocked(this.id.name, this.id, this.transactions);
+		return ThreadScopes.get().isLocked(this.id.name, this.id, this.id.context.transactions());
 	}
 
 	@Override
@@ -188,7 +187,7 @@ public final class DefaultLock implements DistributedReentrantLock {
 		return "'" + LockRules.format(this.id.name) + "' (" + this.id.mode + ")";
 	}
 
-	private record Id(Redlock redlock, String name, LockMode mode, int permits) {
+	private record Id(ScopeContext context, String name, LockMode mode, int permits) {
 	}
 
 	private record Pair(DistributedReentrantLock readLock,

@@ -94,7 +94,7 @@ public final class CriticalSection {
 		List<LockHandle> locks = new ArrayList<>();
 		for (LockScope scope : this.scopes) {
 			if (List.of(policies).contains(scope.claim().onLost())) {
-				scope.locks().forEach((lock) -> locks.add(lock.handle()));
+				locks.addAll(scope.locks());
 			}
 		}
 		return locks;
@@ -278,11 +278,11 @@ public final class CriticalSection {
 
 	private synchronized boolean scheduleDeadline(Runnable cancelWork) {
 		List<LockScope> running = List.copyOf(this.scopes);
-		if (running.isEmpty() || !(running.get(0).handle() instanceof Scopable timer)) {
+		if (running.isEmpty()) {
 			return false;
 		}
 		Duration ttl = Collections.min(running.stream().map((scope) -> scope.handle().ttl()).toList());
-		this.deadline = timer.schedule(ttl, () -> {
+		this.deadline = running.get(0).handle().schedule(ttl, () -> {
 			running.forEach((scope) -> scope.lose("the call was canceled, and its work did not finish within one"
 					+ " further TTL (" + LockRules.format(ttl) + ")"));
 			cancelWork.run();

@@ -7,11 +7,15 @@ package io.github.redlock.internal.scope;
 
 import java.lang.ref.Reference;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.redlock.LockAttempt;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
@@ -25,24 +29,42 @@ import io.github.redlock.internal.detach.Detachment;
 import io.github.redlock.internal.event.RedlockObserver;
 import io.github.redlock.internal.lock.LockState;
 import io.github.redlock.internal.lock.Release;
-import io.github.redlock.internal.lock.Renewal;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.options.Validity;
-import io.github.redlock.internal.scope.Scopable;
+import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.internal.scope.ThreadScopes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Default {@link LockHandle} implementation. It checks the calls of the application and
- * passes them to the {@link LockState}. The library's threads use only that object, so
- * the application cannot block them by synchronizing on a handle, and a handle that the
- * application has dropped becomes unreachable. Thread-safe.
+ * Default {@link LockHandle} implementation: the holder's side of a lock. It checks the
+ * calls of the application and passes them to the {@link LockState}. It also lists the
+ * {@link LockScope scopes} that use the lock, the last of which releases it.
+ * <p>
+ * The library's threads use only the {@code LockState}, so a handle that the application
+ * has dropped becomes unreachable. Nothing synchronizes on a handle, because the
+ * application may do so. Thread-safe.
  */
-public final class DefaultLockHandle implements LockHandle, Scopable {
+public final class DefaultLockHandle implements LockHandle {
+
+	private static final AtomicLong ACQUISITIONS = new AtomicLong();
+
+	private final long sequence = ACQUISITIONS.incrementAndGet();
 
 	private final LockState state;
 
 	private final ScopeContext context;
+
+	/** The scopes that have not ended, oldest first. */
+	@GuardedBy("itself")
+	private final List<LockScope> users = new ArrayList<>(2);
+
+	/**
+	 * Whether a transaction has committed or has begun to commit under this lock. A
+	 * commit that fails can still have taken effect, so this flag is never reset.
+	 */
+	private volatile boolean committed;
+
+	private volatile boolean canceled;
 
 	/** Create an additional view of a lock. Use {@link #deliver} for its holder. */
 	public DefaultLockHandle(LockState state, ScopeContext context) {
@@ -239,56 +261,202 @@ public final class DefaultLockHandle implements LockHandle, Scopable {
 		return problem == null;
 	}
 
-	@Override
-	public void markScoped() {
-		this.state.markScoped();
-	}
+	// Operations for scopes and transactions
 
-	@Override
-	public void discard() {
-		new Release(this.state).discard();
-	}
-
-	@Override
-	public void skipReleaseConfirmation() {
-		this.state.skipReleaseConfirmation();
-	}
-
-	@Override
+	/** Report this lock as lost and delete its keys, unless the lock has ended. */
 	public void lose(String reason, @Nullable Throwable cause) {
 		this.state.lose(reason, cause);
 	}
 
-	@Override
-	public boolean hasExpired() {
-		Renewal renewal = this.state.renewal;
-		return renewal.remainingNanos() <= 0 && (!this.state.settings().autoExtend() || renewal.endsByMaxHold());
-	}
-
-	@Override
 	public boolean isRequestedByCurrentThread() {
 		return this.state.caller.isCurrentThread();
 	}
 
-	@Override
+	/** Run a task on the callback executor after the given delay. */
 	public Cancellable schedule(Duration delay, Runnable task) {
 		return this.state.context.nodes().time.scheduleForWaiter(Nanos.of(delay),
 				() -> this.state.caller.execute(task));
 	}
 
-	@Override
-	public String namespace() {
-		return this.context.namespace();
+	public ScopeContext context() {
+		return this.context;
 	}
 
-	@Override
+	/** Ensure that the later fencing tokens of this client exceed the given token. */
 	public void learnToken(long token) {
 		this.state.context.tokens().learn(token);
 	}
 
-	@Override
+	/** Record the outcome of storing this lock's token in the fencing table. */
 	public void fenced(RedlockObserver.Fencing outcome) {
 		this.state.context.nodes().events.observe((observer) -> observer.fenced(this.state.settings().name(), outcome));
+	}
+
+	/** Return the {@link #sequence()} of the lock that was acquired most recently. */
+	public static long latestSequence() {
+		return ACQUISITIONS.get();
+	}
+
+	/** Return a number that is higher for each later acquisition in this JVM. */
+	public long sequence() {
+		return this.sequence;
+	}
+
+	/** Return whether this lock covers any resource of the given claim. */
+	public boolean overlaps(LockClaim claim) {
+		return this.context.equals(claim.context()) && !Collections.disjoint(claim.resources(), resources());
+	}
+
+	/** Return whether only transactions still need this lock. */
+	public boolean isOnlyKept() {
+		return users().stream().noneMatch(LockScope::isRunning);
+	}
+
+	List<LockScope> users() {
+		synchronized (this.users) {
+			return List.copyOf(this.users);
+		}
+	}
+
+	/**
+	 * Add the scope that has acquired this lock. The lock can then no longer be detached.
+	 */
+	void add(LockScope scope) {
+		this.state.markScoped();
+		synchronized (this.users) {
+			this.users.add(scope);
+		}
+	}
+
+	/**
+	 * Add a scope that reenters this lock.
+	 * @throws IllegalStateException if the scope needs a more restrictive lock
+	 * @throws LockLostException if the lock is no longer valid
+	 */
+	void reenter(LockScope scope) {
+		LockClaim claim = scope.claim();
+		synchronized (this.users) {
+			if (!this.users.isEmpty() && !claim.isRead()
+					&& (mode() == LockMode.READ || claim.permits() < permits() || hasOnlyReaders())) {
+				throw upgrade(claim.permits());
+			}
+			if (this.users.isEmpty() || !isValid()) {
+				throw new LockLostException(resources(), "Cannot reenter the lock on " + resources()
+						+ " because it was lost or released; the nested call was not run", findLoss());
+			}
+			this.users.add(scope);
+		}
+	}
+
+	private boolean hasOnlyReaders() {
+		return users().stream().allMatch((user) -> user.claim().isRead());
+	}
+
+	private IllegalStateException upgrade(int permits) {
+		return new IllegalStateException("Cannot upgrade "
+				+ ((permits() > 1) ? "one of " + permits() + " permits" : "the read lock") + " on " + resources()
+				+ " to " + ((permits > 1) ? "one of " + permits + " permits" : "a write lock")
+				+ ", because the caller would wait for itself. "
+				+ (isOnlyKept()
+						? "The read lock is kept until the current transaction ends. Set"
+								+ " releaseAfterTransaction = false for the read lock, or acquire the write lock first"
+						: "Release the held lock first, or acquire the more restrictive lock in the outer scope"));
+	}
+
+	/** Remove a scope, and return whether the caller must now release the lock. */
+	boolean remove(LockScope scope) {
+		synchronized (this.users) {
+			return this.users.remove(scope) && this.users.isEmpty();
+		}
+	}
+
+	/**
+	 * Downgrade a write lock if only readers remain. Semaphore permits and locks on
+	 * several resources cannot be downgraded, so they stay unchanged.
+	 * @return the exception that reports a lost lock, if any
+	 */
+	@Nullable LockLostException downgradeIfOnlyRead() {
+		if (hasOnlyReaders() && mode() == LockMode.EXCLUSIVE && permits() == 1 && resources().size() == 1
+				&& isValid()) {
+			try {
+				downgrade();
+			}
+			catch (LockLostException ex) {
+				return loss();
+			}
+		}
+		return findLoss();
+	}
+
+	/**
+	 * Release this lock because its last scope has ended.
+	 * @return the exception that reports a lost lock or an unconfirmed release, if any
+	 */
+	@Nullable RedlockException releaseForScope() {
+		return problemForScope(new Release(this.state).run(Duration.ZERO));
+	}
+
+	/** Release this lock without blocking. See {@link #releaseForScope()}. */
+	CompletableFuture<@Nullable RedlockException> releaseForScopeAsync() {
+		return new Release(this.state).<@Nullable RedlockException>runAsync(this::problemForScope);
+	}
+
+	private @Nullable RedlockException problemForScope(@Nullable RedlockException problem) {
+		return (problem instanceof LockLostException) ? loss() : problem;
+	}
+
+	/** Release this lock in the background, ignoring {@code holdAtLeast}. */
+	void discard() {
+		new Release(this.state).discard();
+	}
+
+	/** Record that a transaction has started to commit under this lock. */
+	public void markCommitted() {
+		this.committed = true;
+	}
+
+	public boolean isCommitted() {
+		return this.committed;
+	}
+
+	/** Record that work under this lock was canceled before it had finished. */
+	public void markCanceled() {
+		this.canceled = true;
+	}
+
+	public boolean isCanceled() {
+		return this.canceled;
+	}
+
+	/**
+	 * Return a new exception that reports the loss of this lock, or {@code null} if the
+	 * lock is valid or was released normally.
+	 */
+	public @Nullable LockLostException findLoss() {
+		try {
+			ensureValid();
+			return null;
+		}
+		catch (LockLostException ex) {
+			return this.committed ? afterCommit(ex) : ex;
+		}
+		catch (IllegalStateException ex) {
+			return null;
+		}
+	}
+
+	private LockLostException loss() {
+		LockLostException loss = findLoss();
+		return (loss != null) ? loss : new LockLostException(resources(),
+				"The lock on " + resources() + " was lost or released while it was still in use", null);
+	}
+
+	/** Restate a loss for a caller whose work has already been committed in part. */
+	static LockLostException afterCommit(LockLostException loss) {
+		return new LockLostException(loss.getResources(),
+				loss.getMessage()
+						+ ". A transaction may have already committed under the lock, so a retry could repeat its work",
+				loss);
 	}
 
 	@Override

@@ -20,14 +20,14 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
 import io.github.redlock.annotation.LockLossPolicy;
-import io.github.redlock.internal.options.AnnotationSupport;
 import io.github.redlock.internal.options.LockRules;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A request to hold a lock around some work.
  *
- * @param redlock the {@link Redlock} that acquires the lock
+ * @param redlock the {@link Redlock} that acquires the lock, which may be a proxy
+ * @param context the context of the client behind that {@code Redlock}
  * @param resources the names of the resources to lock
  * @param options the lock options
  * @param onLost the policy to apply if the lock is lost
@@ -35,15 +35,16 @@ import org.jspecify.annotations.Nullable;
  * form appears in warnings
  * @param suspendsTransaction whether the work runs outside the caller's transaction
  */
-public record LockClaim(Redlock redlock, List<String> resources, LockOptions options, LockLossPolicy onLost,
-		@Nullable Object method, boolean suspendsTransaction) {
+public record LockClaim(Redlock redlock, ScopeContext context, List<String> resources, LockOptions options,
+		LockLossPolicy onLost, @Nullable Object method, boolean suspendsTransaction) {
 
 	/**
 	 * Create the claim of a programmatic call. The lock is renewed unless the given
 	 * options disable renewal.
 	 */
-	public static LockClaim of(Redlock redlock, List<String> resources, LockOptions options) {
-		return new LockClaim(redlock, resources, LockRules.renewedByDefault(options), LockLossPolicy.FAIL, null, false);
+	public static LockClaim of(Redlock redlock, ScopeContext context, List<String> resources, LockOptions options) {
+		return new LockClaim(redlock, context, resources, LockRules.renewedByDefault(options), LockLossPolicy.FAIL,
+				null, false);
 	}
 
 	/**
@@ -61,7 +62,7 @@ public record LockClaim(Redlock redlock, List<String> resources, LockOptions opt
 	}
 
 	private boolean covers(LockClaim other) {
-		return this.redlock.equals(other.redlock) && maxHolders() <= other.maxHolders()
+		return this.context.equals(other.context) && maxHolders() <= other.maxHolders()
 				&& Set.copyOf(this.resources).containsAll(other.resources);
 	}
 
@@ -106,29 +107,19 @@ public record LockClaim(Redlock redlock, List<String> resources, LockOptions opt
 	 * Return whether the lock {@link #isFenced() is fenced} and a fencing table exists.
 	 */
 	public boolean usesFencingTable() {
-		return this.redlock instanceof AnnotationSupport support && support.hasFencingTable() && isFenced();
+		return this.context.hasFencingTable() && isFenced();
 	}
 
 	LockOptions defaults() {
-		return requireStubbed(this.redlock.defaultOptions());
+		return this.context.defaults();
 	}
 
 	LockHandle acquire() {
-		return requireStubbed(this.redlock.acquire(this.resources, this.options));
+		return this.redlock.acquire(this.resources, this.options);
 	}
 
 	CompletableFuture<LockHandle> acquireAsync(LockOptions options) {
-		return requireStubbed(this.redlock.acquireAsync(this.resources, options));
-	}
-
-	/** Explain a {@code null} that only a mock of the {@link Redlock} can return. */
-	public static <T> T requireStubbed(@Nullable T result) {
-		if (result == null) {
-			throw new IllegalStateException(
-					"The Redlock bean returned null, so it is probably a mock. Annotated methods need a"
-							+ " working Redlock. Replace @MockitoBean Redlock with @AutoConfigureRedlock, and use InMemoryLocks to simulate failures");
-		}
-		return result;
+		return this.redlock.acquireAsync(this.resources, options);
 	}
 
 	/**

@@ -35,7 +35,7 @@ public final class LockScope {
 
 	private final LockClaim claim;
 
-	private final List<HeldLock> locks;
+	private final List<DefaultLockHandle> locks;
 
 	private final boolean reentered;
 
@@ -50,15 +50,24 @@ public final class LockScope {
 	/** Removes this scope from the thread that owns it. */
 	private volatile @Nullable Runnable onEnd;
 
-	private LockScope(LockClaim claim, List<HeldLock> locks, boolean reentered) {
+	private LockScope(LockClaim claim, List<DefaultLockHandle> locks, boolean reentered) {
 		this.claim = claim;
 		this.locks = locks;
 		this.reentered = reentered;
 	}
 
-	/** Create the scope of a lock that has just been acquired. */
+	/**
+	 * Create the scope of a lock that has just been acquired.
+	 * @throws IllegalStateException if a spy or advice has replaced the handle. The lock
+	 * is released in that case
+	 */
 	public static LockScope acquired(LockClaim claim, LockHandle handle) {
-		HeldLock lock = new HeldLock(claim.redlock(), handle);
+		if (!(handle instanceof DefaultLockHandle lock)) {
+			CompletableFuture<Boolean> unused = handle.releaseAsync();
+			throw new IllegalStateException("Cannot lock " + claim.resources() + ": the Redlock returned a "
+					+ handle.getClass().getName()
+					+ ", but only its own handles can guard work. Return the original handle, and use InMemoryLocks to simulate failures in tests");
+		}
 		LockScope scope = new LockScope(claim, List.of(lock), false);
 		lock.add(scope);
 		return scope;
@@ -98,22 +107,22 @@ public final class LockScope {
 	 * allow more concurrent holders than the claim does
 	 * @throws LockLostException if one of the locks is no longer valid
 	 */
-	public static @Nullable LockScope reenter(LockClaim claim, List<HeldLock> candidates) {
-		List<HeldLock> locks = candidates.isEmpty() ? candidates
+	public static @Nullable LockScope reenter(LockClaim claim, List<DefaultLockHandle> candidates) {
+		List<DefaultLockHandle> locks = candidates.isEmpty() ? candidates
 				: candidates.stream()
 					.filter((lock) -> lock.overlaps(claim))
 					.distinct()
-					.sorted(Comparator.comparingLong(HeldLock::sequence).reversed())
+					.sorted(Comparator.comparingLong(DefaultLockHandle::sequence).reversed())
 					.toList();
 		if (locks.isEmpty()) {
 			return null;
 		}
-		List<String> held = locks.stream().flatMap((lock) -> lock.handle().resources().stream()).distinct().toList();
+		List<String> held = locks.stream().flatMap((lock) -> lock.resources().stream()).distinct().toList();
 		if (!held.containsAll(claim.resources())) {
 			throw new IllegalStateException("The caller holds " + LockRules.format(held) + " and now requests "
 					+ claim.resources()
 					+ ", so it would hold one lock while waiting for another. Lock them together in the outer scope"
-					+ (locks.stream().allMatch(HeldLock::isOnlyKept)
+					+ (locks.stream().allMatch(DefaultLockHandle::isOnlyKept)
 							? ", or set releaseAfterTransaction = false for the lock that the transaction keeps" : ""));
 		}
 		LockScope scope = new LockScope(claim, locks, true);
@@ -132,13 +141,13 @@ public final class LockScope {
 	}
 
 	/** Return the acquired lock, or the reentered locks, most recent first. */
-	public List<HeldLock> locks() {
+	public List<DefaultLockHandle> locks() {
 		return this.locks;
 	}
 
 	/** Return the handle that the work of this scope receives. */
-	public LockHandle handle() {
-		return this.locks.get(0).handle();
+	public DefaultLockHandle handle() {
+		return this.locks.get(0);
 	}
 
 	public boolean isReentered() {
@@ -151,10 +160,11 @@ public final class LockScope {
 	}
 
 	/**
-	 * Return the highest {@linkplain HeldLock#sequence() sequence number} of its locks.
+	 * Return the highest {@linkplain DefaultLockHandle#sequence() sequence number} of its
+	 * locks.
 	 */
 	public long sequence() {
-		return this.locks.get(0).sequence();
+		return handle().sequence();
 	}
 
 	/**
@@ -188,7 +198,7 @@ public final class LockScope {
 
 	/** Return whether this is the scope of a {@code Lock} that has ended as planned. */
 	boolean isExpiredLock() {
-		return belongsToLockObject() && handle() instanceof Scopable lock && lock.hasExpired();
+		return belongsToLockObject() && handle().state().hasExpired();
 	}
 
 	/** Mark the work of this scope as ended, and return whether it was still running. */
@@ -214,7 +224,7 @@ public final class LockScope {
 	/** Return a new exception for the first lost lock of this scope, if any. */
 	public @Nullable LockLostException findLoss() {
 		LockLostException loss = this.locks.stream()
-			.map(HeldLock::findLoss)
+			.map(DefaultLockHandle::findLoss)
 			.filter(Objects::nonNull)
 			.findFirst()
 			.orElse(null);
@@ -254,9 +264,8 @@ public final class LockScope {
 
 	/** A transaction or scope that outlives this one still needs to learn of a loss. */
 	private void skipUnneededConfirmation() {
-		if (this.lossIgnored && !this.reentered && this.references.get() == 1 && this.locks.get(0).users().size() == 1
-				&& handle() instanceof Scopable lock) {
-			lock.skipReleaseConfirmation();
+		if (this.lossIgnored && !this.reentered && this.references.get() == 1 && handle().users().size() == 1) {
+			handle().state().skipReleaseConfirmation();
 		}
 	}
 
@@ -272,8 +281,8 @@ public final class LockScope {
 	 */
 	public @Nullable RedlockException release() {
 		RedlockException result = null;
-		for (HeldLock lock : dropReference()) {
-			result = worse(result, lock.remove(this) ? lock.release() : lock.downgradeIfOnlyRead());
+		for (DefaultLockHandle lock : dropReference()) {
+			result = worse(result, lock.remove(this) ? lock.releaseForScope() : lock.downgradeIfOnlyRead());
 		}
 		return result;
 	}
@@ -284,10 +293,10 @@ public final class LockScope {
 	 */
 	public CompletableFuture<@Nullable RedlockException> releaseAsync() {
 		CompletableFuture<@Nullable RedlockException> result = CompletableFuture.completedFuture(null);
-		for (HeldLock lock : dropReference()) {
+		for (DefaultLockHandle lock : dropReference()) {
 			result = lock.remove(this)
-					? result.<@Nullable RedlockException, @Nullable RedlockException>thenCombine(lock.releaseAsync(),
-							LockScope::worse)
+					? result.<@Nullable RedlockException, @Nullable RedlockException>thenCombine(
+							lock.releaseForScopeAsync(), LockScope::worse)
 					: result.<@Nullable RedlockException>thenApply((problem) -> worse(problem, lock.findLoss()));
 		}
 		return result;
@@ -301,7 +310,7 @@ public final class LockScope {
 	/** End this scope because its work never ran. This method does not block. */
 	public void discard() {
 		this.running = false;
-		dropReference().stream().filter((lock) -> lock.remove(this)).forEach(HeldLock::discard);
+		dropReference().stream().filter((lock) -> lock.remove(this)).forEach(DefaultLockHandle::discard);
 	}
 
 	/** End this scope and leave the release of its locks to the caller. */
@@ -313,11 +322,11 @@ public final class LockScope {
 	}
 
 	/** Return the locks that this scope must leave, or none if it is still referenced. */
-	private List<HeldLock> dropReference() {
+	private List<DefaultLockHandle> dropReference() {
 		return (this.references.getAndUpdate((count) -> Math.max(count - 1, 0)) == 1) ? end() : List.of();
 	}
 
-	private List<HeldLock> end() {
+	private List<DefaultLockHandle> end() {
 		Runnable onEnd = this.onEnd;
 		if (onEnd != null) {
 			onEnd.run();
@@ -330,9 +339,9 @@ public final class LockScope {
 	 * uses.
 	 */
 	void lose(String reason) {
-		for (HeldLock lock : this.locks) {
-			if (lock.users().indexOf(this) == 0 && lock.handle() instanceof Scopable scopable) {
-				scopable.lose(reason, null);
+		for (DefaultLockHandle lock : this.locks) {
+			if (lock.users().indexOf(this) == 0) {
+				lock.lose(reason, null);
 			}
 		}
 	}
@@ -354,7 +363,8 @@ public final class LockScope {
 		Throwable outcome = this.claim.outcome(error, (this.lossIgnored && error == null) ? null : problem);
 		// The rollback of a nested transaction does not undo an earlier commit.
 		return (outcome instanceof LockLostException loss && loss.isRolledBack()
-				&& this.locks.stream().anyMatch(HeldLock::isCommitted)) ? HeldLock.afterCommit(loss) : outcome;
+				&& this.locks.stream().anyMatch(DefaultLockHandle::isCommitted)) ? DefaultLockHandle.afterCommit(loss)
+						: outcome;
 	}
 
 }

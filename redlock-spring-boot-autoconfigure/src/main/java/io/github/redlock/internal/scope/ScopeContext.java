@@ -5,23 +5,35 @@
 
 package io.github.redlock.internal.scope;
 
+import io.github.redlock.LockOptions;
+
 /**
  * The state that all handles and scopes of one client share. Its identity is that of the
  * client, even if the client is called through a proxy or a spy. Thread-safe.
  */
 public final class ScopeContext {
 
+	private final LockOptions defaults;
+
 	private final TransactionHook transactions;
 
 	private final String namespace;
 
+	private volatile boolean fencingTable;
+
 	/**
 	 * Create the context of a client.
+	 * @param defaults the complete default options
 	 * @param namespace the name of the node set and the key prefix
 	 */
-	public ScopeContext(TransactionHook transactions, String namespace) {
+	public ScopeContext(LockOptions defaults, TransactionHook transactions, String namespace) {
+		this.defaults = defaults;
 		this.transactions = transactions;
 		this.namespace = namespace;
+	}
+
+	public LockOptions defaults() {
+		return this.defaults;
 	}
 
 	public TransactionHook transactions() {
@@ -34,6 +46,15 @@ public final class ScopeContext {
 	 */
 	public String namespace() {
 		return this.namespace;
+	}
+
+	/** Record that transactions store the tokens of this client in a fencing table. */
+	public void enableFencingTable() {
+		this.fencingTable = true;
+	}
+
+	boolean hasFencingTable() {
+		return this.fencingTable;
 	}
 
 }

@@ -32,7 +32,7 @@ public record ScopeStack(List<LockScope> scopes) {
 	}
 
 	/** Return the locks of all scopes, innermost first. */
-	public List<HeldLock> locks() {
+	public List<DefaultLockHandle> locks() {
 		return this.scopes.isEmpty() ? List.of()
 				: this.scopes.stream().flatMap((scope) -> scope.locks().stream()).toList();
 	}
@@ -47,8 +47,8 @@ public record ScopeStack(List<LockScope> scopes) {
 	 * lock is valid if no resources are given.
 	 */
 	public void assertLocked(List<String> expected) {
-		List<LockHandle> held = locks().stream().map(HeldLock::handle).toList();
-		List<LockHandle> covering = expected.isEmpty() ? held.subList(0, 1)
+		List<DefaultLockHandle> held = locks();
+		List<DefaultLockHandle> covering = expected.isEmpty() ? held.subList(0, 1)
 				: held.stream().filter((lock) -> lock.resources().stream().anyMatch(expected::contains)).toList();
 		Set<String> covered = covering.stream()
 			.flatMap((lock) -> lock.resources().stream())

@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
-import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
 import org.jspecify.annotations.Nullable;
 
@@ -81,7 +80,7 @@ public final class ThreadScopes {
 				rejectExpiredLock(claim, resource);
 			}
 		}
-		LockScope scope = LockScope.reenter(claim, find(claim.redlock(), claim.resources()));
+		LockScope scope = LockScope.reenter(claim, find(claim.context(), claim.resources()));
 		if (scope == null) {
 			rejectAsyncScope(claim);
 			LockHandle handle = acquire.get();
@@ -103,7 +102,7 @@ public final class ThreadScopes {
 
 	private void rejectExpiredLock(LockClaim claim, String resource) {
 		for (LockScope scope : scopesOn(resource)) {
-			if (scope.mustBeUnlocked() && scope.locks().get(0).overlaps(claim)) {
+			if (scope.mustBeUnlocked() && scope.handle().overlaps(claim)) {
 				LockLostException loss = scope.findLoss();
 				if (loss != null) {
 					throw loss;
@@ -117,7 +116,7 @@ public final class ThreadScopes {
 	 * resource. Such a scope is bound to the thread, but the thread does not own it.
 	 */
 	private void rejectAsyncScope(LockClaim claim) {
-		for (HeldLock lock : stack().locks()) {
+		for (DefaultLockHandle lock : stack().locks()) {
 			if (lock.overlaps(claim)) {
 				throw new IllegalStateException("Cannot lock " + claim.resources() + " in a blocking call, because the"
 						+ " surrounding asynchronous scope holds the lock and cannot be reentered by thread. Call code"
@@ -129,7 +128,7 @@ public final class ThreadScopes {
 	/** Let this thread reenter the locks of the given scope until the scope ends. */
 	public void own(LockScope scope) {
 		List<String> resources = new ArrayList<>();
-		scope.locks().forEach((lock) -> resources.addAll(lock.handle().resources()));
+		scope.locks().forEach((lock) -> resources.addAll(lock.resources()));
 		resources.forEach((resource) -> this.owned.compute(resource, (key, existing) -> {
 			Deque<LockScope> scopes = (existing != null) ? existing : new ConcurrentLinkedDeque<>();
 			scopes.push(scope);
@@ -289,12 +288,12 @@ public final class ThreadScopes {
 	}
 
 	/** Return the locks that this thread owns on any of the given resources. */
-	public List<HeldLock> find(Redlock redlock, List<String> resources) {
+	public List<DefaultLockHandle> find(ScopeContext context, List<String> resources) {
 		return this.owned.isEmpty() ? List.of()
 				: resources.stream()
 					.flatMap((resource) -> scopesOn(resource).stream()
 						.flatMap((scope) -> scope.locks().stream())
-						.filter((lock) -> lock.isFrom(redlock) && lock.handle().resources().contains(resource)))
+						.filter((lock) -> lock.context().equals(context) && lock.resources().contains(resource)))
 					.distinct()
 					.toList();
 	}
@@ -314,11 +313,11 @@ public final class ThreadScopes {
 	 * relies on the lock. Otherwise, the outer scope would continue unprotected.
 	 * @return whether any scope of this thread uses the lock
 	 */
-	public boolean checkNoOuterScope(LockHandle handle, boolean downgrade) {
+	public boolean checkNoOuterScope(DefaultLockHandle handle, boolean downgrade) {
 		int users = 0;
 		for (LockScope scope : scopesOn(handle.resources().get(0))) {
-			if (scope.locks().stream().anyMatch((lock) -> lock.handle().equals(handle)) && users++ > 0
-					&& handle.isValid() && !(downgrade && scope.claim().isRead())) {
+			if (scope.locks().contains(handle) && users++ > 0 && handle.isValid()
+					&& !(downgrade && scope.claim().isRead())) {
 				throw new IllegalStateException("Cannot " + (downgrade ? "downgrade" : "release") + " the lock on "
 						+ handle.resources() + " because another scope of this thread, or its transaction, still needs"
 						+ " it. Do so in the outermost scope instead");

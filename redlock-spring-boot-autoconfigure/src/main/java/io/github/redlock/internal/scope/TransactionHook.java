@@ -42,11 +42,11 @@ public interface TransactionHook {
 	 * Called before the application releases a lock through its handle.
 	 * @param name the lock name, or an empty string
 	 */
-	default void releasing(LockHandle lock, String name) {
+	default void releasing(DefaultLockHandle lock, String name) {
 	}
 
 	/** Implement {@link LockHandle#fenceTransaction()}. */
-	default void fence(LockHandle lock) {
+	default void fence(DefaultLockHandle lock) {
 		throw new IllegalStateException("Cannot fence " + lock.resources() + ": no transaction is active");
 	}
 

@@ -12,11 +12,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
-import io.github.redlock.internal.scope.HeldLock;
+import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.internal.scope.LockScope;
-import io.github.redlock.internal.scope.Scopable;
 import io.github.redlock.internal.scope.ScopeStack;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -127,8 +127,8 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 		if (!this.context.isCurrentTransactionReadOnly()) {
 			this.warnings.unfenced(List.of(scope), "a reactive transaction manager");
 		}
-		if (this.check == null && scope.handle() instanceof Scopable timer) {
-			scheduleCheck(timer, scope.handle().ttl());
+		if (this.check == null) {
+			scheduleCheck(scope.handle(), scope.handle().ttl());
 		}
 	}
 
@@ -138,20 +138,18 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 	 * would then be renewed forever.
 	 * @param remaining how long the transaction may outlast its subscription
 	 */
-	private synchronized void scheduleCheck(Scopable timer, Duration remaining) {
+	private synchronized void scheduleCheck(DefaultLockHandle lock, Duration remaining) {
 		if (!this.ended) {
-			this.check = timer.schedule(CHECK_INTERVAL, () -> {
+			this.check = lock.schedule(CHECK_INTERVAL, () -> {
 				if (remaining.isNegative()) {
-					logger.warn(
-							"Releasing the locks on {}, because their transaction has not completed within one TTL"
-									+ " after its subscription ended",
-							heldLocks().map((lock) -> lock.handle().resources()).toList());
+					logger.warn("Releasing the locks on {}, because their transaction has not completed within one TTL"
+							+ " after its subscription ended", heldLocks().map(LockHandle::resources).toList());
 				}
 				if (remaining.isNegative() || hasCompleted()) {
 					release().onErrorComplete().subscribe();
 				}
 				boolean overdue = this.owner.terminated || (this.owner.canceled && !this.committing);
-				scheduleCheck(timer, overdue ? remaining.minus(CHECK_INTERVAL) : remaining);
+				scheduleCheck(lock, overdue ? remaining.minus(CHECK_INTERVAL) : remaining);
 			});
 		}
 	}
@@ -161,7 +159,7 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 				|| (!this.suspended && !this.context.isActualTransactionActive());
 	}
 
-	private Stream<HeldLock> heldLocks() {
+	private Stream<DefaultLockHandle> heldLocks() {
 		return this.locks.scopes().stream().flatMap((scope) -> scope.locks().stream());
 	}
 
@@ -200,12 +198,12 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 	 * followed the end of the transaction, it would be committed without the lock.
 	 */
 	private Mono<Void> awaitCanceledWork() {
-		HeldLock canceled = heldLocks().filter(HeldLock::isCanceled).findAny().orElse(null);
-		if (canceled == null || !(canceled.handle() instanceof Scopable timer)) {
+		DefaultLockHandle canceled = heldLocks().filter(DefaultLockHandle::isCanceled).findAny().orElse(null);
+		if (canceled == null) {
 			return Mono.empty();
 		}
 		// The timer discards its tasks when the application shuts down.
-		return Mono.<Void>create((sink) -> timer.schedule(CANCELLATION_GRACE, sink::success))
+		return Mono.<Void>create((sink) -> canceled.schedule(CANCELLATION_GRACE, sink::success))
 			.timeout(CHECK_INTERVAL, Mono.empty());
 	}
 

@@ -11,9 +11,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
-import io.github.redlock.internal.scope.HeldLock;
+import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.internal.scope.LockScope;
 import io.github.redlock.internal.scope.ThreadScopes;
 import org.jspecify.annotations.Nullable;
@@ -64,8 +63,11 @@ final class GuardedTransaction implements TransactionSynchronization {
 	/** The exclusive scopes that this transaction retained first and last. */
 	private final List<LockScope> firstAndLast = new ArrayList<>(2);
 
-	/** The {@linkplain HeldLock#sequence() latest lock} when this transaction began. */
-	private final long sequenceAtBegin = HeldLock.latestSequence();
+	/**
+	 * The {@linkplain DefaultLockHandle#sequence() latest lock} when this transaction
+	 * began.
+	 */
+	private final long sequenceAtBegin = DefaultLockHandle.latestSequence();
 
 	private @Nullable Runnable flush;
 
@@ -227,7 +229,7 @@ final class GuardedTransaction implements TransactionSynchronization {
 	}
 
 	/** Store the token of a lock that has no scope. */
-	void fence(LockHandle lock) {
+	void fence(DefaultLockHandle lock) {
 		this.fence.store(lock);
 	}
 
@@ -235,7 +237,7 @@ final class GuardedTransaction implements TransactionSynchronization {
 	 * Return whether releasing a lock now lets the next holder read data that this
 	 * transaction has yet to commit.
 	 */
-	boolean isExposedByReleaseOf(LockHandle lock) {
+	boolean isExposedByReleaseOf(DefaultLockHandle lock) {
 		return !this.completing && !this.fence.hasStored(lock);
 	}
 

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.redlock.internal.scope.BoundedWait;
-import io.github.redlock.internal.scope.HeldLock;
+import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.internal.scope.LockClaim;
 import io.github.redlock.internal.scope.LockScope;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +63,7 @@ public final class KeptLocks {
 		this.transactions.remove(transaction);
 	}
 
-	private synchronized Stream<HeldLock> locks() {
+	private synchronized Stream<DefaultLockHandle> locks() {
 		return this.transactions.stream()
 			.flatMap((transaction) -> transaction.scopes().stream())
 			.flatMap((scope) -> scope.locks().stream());
@@ -80,14 +80,15 @@ public final class KeptLocks {
 		if (reentered != null) {
 			return CompletableFuture.completedFuture(reentered);
 		}
-		CompletableFuture<LockScope> entry = BoundedWait.acquireAsync(claim, locks().anyMatch(HeldLock::isOnlyKept));
+		CompletableFuture<LockScope> entry = BoundedWait.acquireAsync(claim,
+				locks().anyMatch(DefaultLockHandle::isOnlyKept));
 		this.waiting.add(new Waiter(claim, entry));
 		return entry;
 	}
 
 	private synchronized @Nullable LockScope reenter(LockClaim claim) {
-		List<HeldLock> locks = locks().filter((lock) -> lock.overlaps(claim)).toList();
-		return locks.stream().allMatch(HeldLock::isOnlyKept) ? LockScope.reenter(claim, locks) : null;
+		List<DefaultLockHandle> locks = locks().filter((lock) -> lock.overlaps(claim)).toList();
+		return locks.stream().allMatch(DefaultLockHandle::isOnlyKept) ? LockScope.reenter(claim, locks) : null;
 	}
 
 	/** Let each waiting call reenter its lock if that lock is now unused. */

@@ -11,7 +11,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
-import io.github.redlock.internal.scope.HeldLock;
+import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.internal.scope.LockScope;
 import io.github.redlock.internal.scope.ThreadScopes;
 import jakarta.persistence.EntityManagerFactory;
@@ -93,14 +93,14 @@ public final class StaleEntityDetector
 	@Override
 	public void onPostLoad(PostLoadEvent event) {
 		if (isTracked(event.getPersister()) && ThreadScopes.get().holdsLock()) {
-			this.histories.put(event.getEntity(), new History(HeldLock.latestSequence()));
+			this.histories.put(event.getEntity(), new History(DefaultLockHandle.latestSequence()));
 		}
 	}
 
 	@Override
 	public void onPostInsert(PostInsertEvent event) {
 		if (isTracked(event.getPersister())) {
-			History history = new History(HeldLock.latestSequence());
+			History history = new History(DefaultLockHandle.latestSequence());
 			history.changed.set(0, event.getState().length);
 			this.histories.put(event.getEntity(), history);
 		}
@@ -205,8 +205,8 @@ public final class StaleEntityDetector
 	private static final class History {
 
 		/**
-		 * The {@linkplain HeldLock#latestSequence() latest lock} when it was loaded or
-		 * inserted.
+		 * The {@linkplain DefaultLockHandle#latestSequence() latest lock} when it was
+		 * loaded or inserted.
 		 */
 		private final long loadedAfter;
 

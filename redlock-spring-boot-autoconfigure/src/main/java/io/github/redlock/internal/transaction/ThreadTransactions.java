@@ -5,7 +5,7 @@
 
 package io.github.redlock.internal.transaction;
 
-import io.github.redlock.LockHandle;
+import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.internal.scope.LockScope;
 import io.github.redlock.internal.scope.TransactionHook;
 
@@ -38,7 +38,7 @@ public final class ThreadTransactions implements TransactionHook {
 	}
 
 	@Override
-	public void releasing(LockHandle lock, String name) {
+	public void releasing(DefaultLockHandle lock, String name) {
 		if (isWriting()) {
 			GuardedTransaction transaction = GuardedTransaction.find();
 			if (transaction == null || transaction.isExposedByReleaseOf(lock)) {
@@ -48,7 +48,7 @@ public final class ThreadTransactions implements TransactionHook {
 	}
 
 	@Override
-	public void fence(LockHandle lock) {
+	public void fence(DefaultLockHandle lock) {
 		GuardedTransaction transaction = GuardedTransaction.current();
 		if (transaction == null) {
 			throw new IllegalStateException("Cannot fence " + lock.resources()

@@ -20,11 +20,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockMode;
 import io.github.redlock.internal.event.RedlockObserver.Fencing;
-import io.github.redlock.internal.options.AnnotationSupport;
 import io.github.redlock.internal.options.LockRules;
-import io.github.redlock.internal.scope.HeldLock;
+import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.internal.scope.LockScope;
-import io.github.redlock.internal.scope.Scopable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +44,7 @@ final class TransactionFence {
 	private static final Logger logger = LoggerFactory.getLogger(TransactionFence.class);
 
 	/** The open transaction of each lock's holder, as opposed to those of its workers. */
-	private static final Map<LockHandle, TransactionFence> HOLDERS = new ConcurrentHashMap<>();
+	private static final Map<DefaultLockHandle, TransactionFence> HOLDERS = new ConcurrentHashMap<>();
 
 	private final @Nullable ManagedDatabase database;
 
@@ -68,7 +66,7 @@ final class TransactionFence {
 	private final Map<String, LockedRow> lentRows = new HashMap<>();
 
 	/** The locks for which this transaction is one of the {@link #HOLDERS}. */
-	private final List<LockHandle> held = new ArrayList<>(1);
+	private final List<DefaultLockHandle> held = new ArrayList<>(1);
 
 	/** The number of rows that were locked when each savepoint was created. */
 	private final Map<Object, Integer> savepoints = new HashMap<>();
@@ -107,16 +105,17 @@ final class TransactionFence {
 		if (this.database == null) {
 			return false;
 		}
-		List<LockHandle> locks = scopes.stream()
+		List<DefaultLockHandle> locks = scopes.stream()
 			.filter((scope) -> scope.claim().isFenced())
 			.flatMap((scope) -> scope.locks().stream())
-			.map(HeldLock::handle)
-			.filter((lock) -> lock instanceof Scopable && lock.isValid() && lock.mode() == LockMode.EXCLUSIVE)
+			.filter((lock) -> lock.isValid() && lock.mode() == LockMode.EXCLUSIVE)
 			.toList();
 		try {
 			FencingTable table = locks.isEmpty() ? null : this.database.fencingTable();
 			if (table != null) {
-				scopes.forEach(TransactionFence::enableFencingTable);
+				// A client that is not a bean learns of the table from its first
+				// transaction.
+				locks.forEach((lock) -> lock.context().enableFencingTable());
 				locks.forEach(this::registerHolder);
 				store(this.database, table, locks, late);
 			}
@@ -131,15 +130,8 @@ final class TransactionFence {
 		}
 	}
 
-	/** A client that is not a bean learns of the table from its first transaction. */
-	private static void enableFencingTable(LockScope scope) {
-		if (scope.claim().redlock() instanceof AnnotationSupport redlock) {
-			redlock.enableFencingTable();
-		}
-	}
-
 	/** Implement {@link LockHandle#fenceTransaction()}. */
-	void store(LockHandle lock) {
+	void store(DefaultLockHandle lock) {
 		if (this.database == null) {
 			throw new IllegalStateException("Cannot fence " + lock.resources()
 					+ ": the current transaction is read-only"
@@ -153,7 +145,7 @@ final class TransactionFence {
 		}
 		try {
 			lock.ensureValid();
-			if (((Scopable) lock).isRequestedByCurrentThread()) {
+			if (lock.isRequestedByCurrentThread()) {
 				registerHolder(lock);
 			}
 			store(this.database, table, List.of(lock), true);
@@ -165,7 +157,7 @@ final class TransactionFence {
 		}
 	}
 
-	private void registerHolder(LockHandle lock) {
+	private void registerHolder(DefaultLockHandle lock) {
 		if (HOLDERS.putIfAbsent(lock, this) == null) {
 			this.held.add(lock);
 		}
@@ -175,15 +167,15 @@ final class TransactionFence {
 	 * Return whether the holder's own transaction is open on another thread. That
 	 * transaction may be waiting for this one, which the database cannot know.
 	 */
-	private boolean isWorkerOfOpenTransaction(LockHandle lock) {
+	private boolean isWorkerOfOpenTransaction(DefaultLockHandle lock) {
 		TransactionFence holder = HOLDERS.get(lock);
 		return holder != null && !holder.thread.equals(this.thread);
 	}
 
-	private void store(ManagedDatabase database, FencingTable table, List<LockHandle> locks, boolean late) {
+	private void store(ManagedDatabase database, FencingTable table, List<DefaultLockHandle> locks, boolean late) {
 		// Lock the rows in a fixed order, so that transactions cannot deadlock on them.
-		SortedMap<String, LockHandle> missing = new TreeMap<>();
-		for (LockHandle lock : locks) {
+		SortedMap<String, DefaultLockHandle> missing = new TreeMap<>();
+		for (DefaultLockHandle lock : locks) {
 			for (String key : keys(lock)) {
 				if (!this.rows.containsKey(key) && !relyOnOuterRow(table, key)) {
 					missing.put(key, lock);
@@ -202,8 +194,8 @@ final class TransactionFence {
 		this.mayEndEarly |= table.endsTransactionsImplicitly();
 	}
 
-	private void store(FencingTable table, String key, LockHandle lock, boolean checkSnapshot) {
-		Scopable scopable = (Scopable) lock;
+	private void store(FencingTable table, String key, DefaultLockHandle lock, boolean checkSnapshot) {
+
 		long token = lock.fencingToken();
 		// A savepoint that Spring does not know can keep the row of an aborted
 		// transaction.
@@ -216,8 +208,8 @@ final class TransactionFence {
 			this.rows.put(key, new LockedRow(this.rows.size(), row, table.currentConnection()));
 			if (row.token() > token) {
 				outcome = Fencing.STALE_TOKEN;
-				scopable.learnToken(row.token());
-				scopable.lose("the fencing table contains a higher token (" + row.token() + ") than the token of this"
+				lock.learnToken(row.token());
+				lock.lose("the fencing table contains a higher token (" + row.token() + ") than the token of this"
 						+ " lock (" + token + ")", null);
 			}
 			else if (checkSnapshot && row.version() != expectedVersion) {
@@ -244,11 +236,11 @@ final class TransactionFence {
 			throw ex;
 		}
 		finally {
-			scopable.fenced(outcome);
+			lock.fenced(outcome);
 		}
 	}
 
-	private static DataAccessException staleSnapshot(LockHandle lock, @Nullable Throwable cause) {
+	private static DataAccessException staleSnapshot(DefaultLockHandle lock, @Nullable Throwable cause) {
 		return new OptimisticLockingFailureException(
 				"The snapshot of this transaction predates the last commit under the lock on " + lock.resources()
 						+ ". Retry the transaction. To avoid this failure, acquire the lock"
@@ -256,8 +248,8 @@ final class TransactionFence {
 				cause);
 	}
 
-	private static List<String> keys(LockHandle lock) {
-		String namespace = ((Scopable) lock).namespace();
+	private static List<String> keys(DefaultLockHandle lock) {
+		String namespace = lock.context().namespace();
 		return lock.resources().stream().map((resource) -> FencingTable.key(namespace, resource)).toList();
 	}
 
@@ -326,17 +318,14 @@ final class TransactionFence {
 		}
 	}
 
-	boolean hasStored(LockHandle lock) {
+	boolean hasStored(DefaultLockHandle lock) {
 		return !this.rows.isEmpty() && this.rows.keySet().containsAll(keys(lock));
 	}
 
 	/** Return whether the commit included the token of each lock of the given scope. */
 	boolean hasCommitted(LockScope scope) {
 		return !this.committedKeys.isEmpty() && scope.claim().isFenced()
-				&& scope.locks()
-					.stream()
-					.map(HeldLock::handle)
-					.allMatch((lock) -> lock instanceof Scopable && this.committedKeys.containsAll(keys(lock)));
+				&& scope.locks().stream().allMatch((lock) -> this.committedKeys.containsAll(keys(lock)));
 	}
 
 	void savepoint(Object savepoint) {

@@ -17,7 +17,6 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import io.github.redlock.LockLostException;
-import io.github.redlock.internal.options.AnnotationSupport;
 import io.github.redlock.internal.scope.LockScope;
 import io.github.redlock.internal.scope.ThreadScopes;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -116,9 +115,7 @@ public final class TransactionGuard implements SmartInstantiationAwareBeanPostPr
 			listeners.add(new Listener(manager, beanName));
 			owner.setTransactionExecutionListeners(listeners);
 		}
-		if (this.fencingTable != null && bean instanceof AnnotationSupport redlock) {
-			redlock.enableFencingTable();
-		}
+
 		if (bean instanceof Advised proxy && !proxy.isFrozen()) {
 			for (Advisor advisor : proxy.getAdvisors()) {
 				if (advisor instanceof PointcutAdvisor transactional

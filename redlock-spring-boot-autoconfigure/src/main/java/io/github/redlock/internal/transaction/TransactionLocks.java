@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 
 import io.github.redlock.LockLostException;
-import io.github.redlock.internal.scope.HeldLock;
+import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.internal.scope.LockScope;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +67,7 @@ final class TransactionLocks {
 			if (loss != null) {
 				boolean committed = scopes.stream()
 					.flatMap((each) -> each.locks().stream())
-					.anyMatch(HeldLock::isCommitted);
+					.anyMatch(DefaultLockHandle::isCommitted);
 				return new LockLostException(loss.getResources(),
 						loss.getMessage() + ". The current transaction was rolled back", loss.getCause(), !committed);
 			}
@@ -77,7 +77,7 @@ final class TransactionLocks {
 
 	/** Record that a transaction under the given scopes is about to commit. */
 	static void markCommitted(List<LockScope> scopes) {
-		scopes.forEach((scope) -> scope.locks().forEach(HeldLock::markCommitted));
+		scopes.forEach((scope) -> scope.locks().forEach(DefaultLockHandle::markCommitted));
 	}
 
 	/**
@@ -88,7 +88,7 @@ final class TransactionLocks {
 		markCommitted(scopes().stream().filter((scope) -> !scope.isRunning()).toList());
 	}
 
-	private record Use(List<HeldLock> locks, boolean read, boolean guardsCommit) {
+	private record Use(List<DefaultLockHandle> locks, boolean read, boolean guardsCommit) {
 	}
 
 }

@@ -22,9 +22,15 @@ import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.target.HotSwappableTargetSource;
+import org.springframework.aop.target.SingletonTargetSource;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
@@ -38,9 +44,12 @@ import org.springframework.test.context.bean.override.mockito.MockitoSpyBean;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyCollection;
+import static org.mockito.ArgumentMatchers.eq;
 import static org.mockito.BDDMockito.given;
+import static org.mockito.BDDMockito.willReturn;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
 
@@ -159,24 +168,67 @@ class BeanOverrideTests {
 		private Service service;
 
 		@Test
-		void runsMethodWithStubbedLock() {
-			LockHandle lock = mock(LockHandle.class);
-			given(lock.isValid()).willReturn(true);
-			given(lock.release()).willReturn(true);
-			given(this.redlock.acquire(anyCollection(), any())).willReturn(lock);
+		void annotatedMethodFailsAndNamesAlternative() {
+			assertThatIllegalStateException().isThrownBy(() -> this.service.book("1"))
+				.withMessageContainingAll("mock", "@AutoConfigureRedlock");
+			assertThat(this.service.bookLater("1")).isCompletedExceptionally();
+		}
+
+	}
+
+	@Nested
+	@SpringBootTest(classes = Application.class, properties = "redlock.mode=in-memory")
+	class SpiedRedlock {
+
+		@MockitoSpyBean
+		private Redlock redlock;
+
+		@Autowired
+		private Service service;
+
+		@Test
+		void spyAcquiresLockAndRecordsCall() {
 			assertThat(this.service.book("1")).isEqualTo("booked 1 true");
-			verify(lock).release();
+			verify(this.redlock).acquire(eq(List.of("1")), any());
 		}
 
 		@Test
-		void failsInsteadOfHangingWhenReleaseThrows() {
-			LockHandle broken = mock(LockHandle.class);
-			given(broken.releaseAsync()).willThrow(new IllegalStateException("no release"));
-			given(this.redlock.acquireAsync(anyCollection(), any()))
-				.willReturn(CompletableFuture.completedFuture(broken));
+		void mockedHandleIsRejectedAndReleased() {
+			LockHandle lock = mock(LockHandle.class);
+			willReturn(lock).given(this.redlock).acquire(anyCollection(), any());
+			assertThatIllegalStateException().isThrownBy(() -> this.service.book("1"))
+				.withMessageContaining("original handle");
+			verify(lock).releaseAsync();
+		}
+
+		@Test
+		void futureFailsInsteadOfHangingIfHandleIsRejected() {
+			willReturn(CompletableFuture.completedFuture(mock(LockHandle.class))).given(this.redlock)
+				.acquireAsync(anyCollection(), any());
 			assertThatExceptionOfType(ExecutionException.class)
 				.isThrownBy(() -> this.service.bookLater("1").get(20, TimeUnit.SECONDS))
-				.withMessageContaining("no release");
+				.withMessageContaining("original handle");
+		}
+
+	}
+
+	@Nested
+	class ProxiedRedlock {
+
+		private final Redlock client = new FakeCluster(3).client();
+
+		@ParameterizedTest
+		@ValueSource(booleans = { true, false })
+		void annotatedMethodReentersLockOfCallback(boolean singleton) {
+			ProxyFactory proxy = new ProxyFactory();
+			proxy.addInterface(Redlock.class);
+			proxy.setTargetSource(
+					singleton ? new SingletonTargetSource(this.client) : new HotSwappableTargetSource(this.client));
+			Redlock redlock = (Redlock) proxy.getProxy();
+			ProxyFactory service = new ProxyFactory(new Service());
+			service.addAdvisor(new DistributedLockAdvisor(() -> redlock, new DefaultListableBeanFactory()));
+			String result = redlock.using("1", (lock) -> ((Service) service.getProxy()).book("1"));
+			assertThat(result).isEqualTo("booked 1 true");
 		}
 
 	}

@@ -29,7 +29,7 @@ import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.VoteCallback;
 import io.github.redlock.internal.redis.ImmediateLockNode;
 import io.github.redlock.internal.redis.ScriptedRedis;
-import io.github.redlock.internal.scope.Scopable;
+import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.AfterEach;
@@ -108,7 +108,7 @@ class AbandonedLockTests {
 		LeaderElection election = this.redlock.getLeaderElection("leader", LockOptions.defaults())
 			.onElected(elected::complete);
 		election.start();
-		Scopable term = (Scopable) elected.join();
+		DefaultLockHandle term = (DefaultLockHandle) elected.join();
 		synchronized (lock) {
 			synchronized (election) {
 				assertThat(CompletableFuture.runAsync(() -> term.lose("the test ended it", null)))

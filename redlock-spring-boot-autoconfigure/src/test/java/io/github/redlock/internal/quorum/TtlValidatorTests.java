@@ -14,7 +14,6 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.github.redlock.LockOptions;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.options.AnnotationSupport;
 import io.github.redlock.support.FakeCluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -54,11 +53,10 @@ class TtlValidatorTests {
 	@Test
 	void warnsOncePerShortTtl() {
 		DefaultRedlock redlock = this.cluster.client();
-		((AnnotationSupport) redlock)
-			.validate(LockOptions.defaults().withTtl(FakeCluster.COMMAND_TIMEOUT.multipliedBy(3)));
+		redlock.validate(LockOptions.defaults().withTtl(FakeCluster.COMMAND_TIMEOUT.multipliedBy(3)));
 		assertThat(loggedTtlMillis()).isEmpty();
 		for (int i = 0; i < 2; i++) {
-			((AnnotationSupport) redlock).validate(LockOptions.defaults().withTtl(Duration.ofMillis(599)));
+			redlock.validate(LockOptions.defaults().withTtl(Duration.ofMillis(599)));
 			redlock.acquire("a", Duration.ofMillis(598)).release();
 		}
 		assertThat(loggedTtlMillis()).containsExactly(599L, 598L);
@@ -68,7 +66,7 @@ class TtlValidatorTests {
 	void limitsNumberOfWarnings() {
 		DefaultRedlock redlock = this.cluster.client();
 		for (int millis = 100; millis < 200; millis++) {
-			((AnnotationSupport) redlock).validate(LockOptions.defaults().withTtl(Duration.ofMillis(millis)));
+			redlock.validate(LockOptions.defaults().withTtl(Duration.ofMillis(millis)));
 		}
 		assertThat(loggedTtlMillis()).hasSize(20);
 	}

@@ -16,9 +16,9 @@ import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
-import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.internal.aop.DistributedLockAdvisor;
+import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeLockNode;
 import org.junit.jupiter.api.AfterEach;
@@ -35,9 +35,8 @@ import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
-import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.clearInvocations;
-import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.spy;
 import static org.mockito.Mockito.verifyNoInteractions;
 
 /**
@@ -50,7 +49,7 @@ class ReentrancyTests {
 
 	private final FakeCluster cluster = new FakeCluster(3);
 
-	private final Redlock redlock = this.cluster.client();
+	private final DefaultRedlock redlock = this.cluster.client();
 
 	private final Lock lock = this.redlock.getLock("a");
 
@@ -73,9 +72,10 @@ class ReentrancyTests {
 	void lockingDoesNotScanTheOtherLocksOfTheThread() {
 		// A transaction in a batch job can hold thousands of locks. Scanning all of
 		// those locks on every call would be slow.
-		LockHandle other = mock();
-		given(other.resources()).willReturn(List.of("other"));
-		LockScope kept = LockScope.acquired(LockClaim.of(this.redlock, List.of("other"), LockOptions.defaults()),
+		DefaultLockHandle other = spy((DefaultLockHandle) this.redlock.acquire("other"));
+
+		LockScope kept = LockScope.acquired(
+				LockClaim.of(this.redlock, this.redlock.scopeContext(), List.of("other"), LockOptions.defaults()),
 				other);
 		ThreadScopes.get().own(kept);
 		try {

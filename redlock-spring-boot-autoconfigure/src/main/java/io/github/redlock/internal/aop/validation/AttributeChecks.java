@@ -12,18 +12,28 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.annotation.LockFailurePolicy;
 import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.internal.aop.DistributedLockAttributes;
-import io.github.redlock.internal.options.AnnotationSupport;
+import io.github.redlock.internal.client.Proxies;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.options.LockSettings;
-import io.github.redlock.internal.scope.LockClaim;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Checks the attributes of an annotation together with the configured properties. */
 final class AttributeChecks {
+
+	private static final Logger logger = LoggerFactory.getLogger(AttributeChecks.class);
 
 	private AttributeChecks() {
 	}
 
 	static void check(DistributedLockAttributes attributes, boolean fencingTable) {
+		if (Proxies.findClient(attributes.redlock().get()).isEmpty()) {
+			// A test that mocks the bean must still start, because it may never call this
+			// method.
+			logger.warn("Calls to {} will fail, because the Redlock bean is a mock or a custom implementation",
+					attributes.description());
+			return;
+		}
 		LockOptions options = checkOptions(attributes);
 		checkHoldAtLeast(attributes, options);
 		boolean fenced = options.fenced().orElse(true) && options.permits().orElse(1) == 1
@@ -39,9 +49,7 @@ final class AttributeChecks {
 	private static LockOptions checkOptions(DistributedLockAttributes attributes) {
 		try {
 			LockOptions options = attributes.effectiveOptions();
-			if (attributes.redlock().get() instanceof AnnotationSupport support) {
-				support.validate(options);
-			}
+			attributes.client().validate(options);
 			return options;
 		}
 		catch (IllegalArgumentException ex) {
@@ -59,8 +67,7 @@ final class AttributeChecks {
 		if (attributes.policies().onContention() != LockFailurePolicy.SKIP || holdAtLeast.isZero()) {
 			return;
 		}
-		LockOptions defaults = LockClaim.requireStubbed(attributes.redlock().get().defaultOptions())
-			.withDefaults(LockSettings.DEFAULTS);
+		LockOptions defaults = attributes.client().defaultOptions();
 		Duration longestWait = Duration.ofNanos(LockSettings.of(options, defaults).maxWaitNanos());
 		if (holdAtLeast.compareTo(longestWait) <= 0) {
 			throw attributes.description()

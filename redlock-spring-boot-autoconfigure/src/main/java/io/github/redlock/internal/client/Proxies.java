@@ -1,0 +1,59 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.client;
+
+import java.util.Optional;
+
+import io.github.redlock.Redlock;
+
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** Finds the objects behind Spring proxies. */
+public final class Proxies {
+
+	private Proxies() {
+	}
+
+	/**
+	 * Return the singleton behind any number of proxies, or the given object itself. No
+	 * bean is created.
+	 */
+	public static Object unwrap(Object bean) {
+		Object target = AopProxyUtils.getSingletonTarget(bean);
+		return (target != null) ? unwrap(target) : bean;
+	}
+
+	/**
+	 * Return the client that currently receives the calls to a {@code Redlock}. For a
+	 * scoped or lazy proxy, this method can create that client.
+	 * @return the client, or empty for a mock or any other implementation
+	 */
+	public static Optional<DefaultRedlock> findClient(Redlock redlock) {
+		Object target = redlock;
+		try {
+			while (target instanceof Advised proxy) {
+				target = proxy.getTargetSource().getTarget();
+			}
+		}
+		catch (Exception ex) {
+			ReflectionUtils.rethrowRuntimeException(ex);
+		}
+		return (target instanceof DefaultRedlock client) ? Optional.of(client) : Optional.empty();
+	}
+
+	/**
+	 * Return the {@linkplain #findClient client} behind a {@code Redlock}.
+	 * @throws IllegalStateException if it is a mock or any other implementation
+	 */
+	public static DefaultRedlock getClient(Redlock redlock) {
+		return findClient(redlock).orElseThrow(() -> new IllegalStateException(
+				"Cannot guard work with a mock or a custom implementation of Redlock (" + redlock.getClass().getName()
+						+ "). In a test, use @AutoConfigureRedlock and InMemoryLocks. Otherwise, use Redlock.builder()"));
+	}
+
+}
