@@ -17,7 +17,6 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 
 import io.github.redlock.internal.client.DefaultRedlockBuilder;
-import io.github.redlock.internal.connection.NodeList;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.data.redis.connection.RedisConnectionFactory;
@@ -750,7 +749,7 @@ public interface Redlock extends AutoCloseable {
 	 * @return a new builder
 	 */
 	static Builder builder() {
-		return new DefaultRedlockBuilder(new NodeList("nodes"));
+		return new DefaultRedlockBuilder();
 	}
 
 	/**

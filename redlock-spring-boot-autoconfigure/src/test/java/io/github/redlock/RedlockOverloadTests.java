@@ -64,11 +64,11 @@ class RedlockOverloadTests {
 
 	@Test
 	void defaultOptionsAcceptTtlButNotModeOrPermits() {
-		Redlock client = this.cluster.client((builder) -> builder.defaults(LockOptions.defaults().withTtl(TTL)));
+		Redlock client = this.cluster.client((builder) -> builder.defaultOptions(LockOptions.defaults().withTtl(TTL)));
 		assertThat(client.acquire("report").ttl()).isEqualTo(TTL);
 		assertThatIllegalArgumentException()
-			.isThrownBy(
-					() -> this.cluster.client((builder) -> builder.defaults(LockOptions.builder().permits(2).build())))
+			.isThrownBy(() -> this.cluster
+				.client((builder) -> builder.defaultOptions(LockOptions.builder().permits(2).build())))
 			.withMessageContaining("set them per lock");
 	}
 

@@ -184,8 +184,10 @@ final class RedlockFactory {
 	}
 
 	private DefaultRedlock create(DefaultRedlockBuilder builder) {
-		RedlockSet set = (this.inMemoryNodes != null) ? builder.startInMemory(this.inMemoryNodes.newNodes())
-				: builder.start();
+		if (this.inMemoryNodes != null) {
+			builder.nodes(this.inMemoryNodes.newNodes());
+		}
+		RedlockSet set = builder.start();
 		if (this.inMemoryNodes != null) {
 			this.inMemoryNodes.register(set.redlock());
 		}
@@ -234,10 +236,10 @@ final class RedlockFactory {
 			.closeTimeout((this.inMemoryNodes != null) ? Duration.ZERO : closeTimeout())
 			.failOnConflictingNodes(this.properties.onConflictingNodes() == OnConflictingNodes.FAIL);
 		Optional.ofNullable(this.properties.waitForReplicas()).ifPresent(builder::waitForReplicas);
-		builder.core.observations(SingletonSupplier.of(this::observations))
+		builder.observations(SingletonSupplier.of(this::observations))
 			.deferElections(() -> this.electionsDeferred)
 			.overrides(overrides());
-		beans(RedlockObserver.class).forEach(builder.core::observer);
+		beans(RedlockObserver.class).forEach(builder::observer);
 		beans(RedlockListener.class).forEach(builder::listener);
 		var publisher = new RedlockEventPublisher(this.context, this.properties.lockEvents(), () -> this.started);
 		this.publishers.add(publisher);

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 
 import io.github.redlock.Redlock;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockAssembler;
+import io.github.redlock.internal.client.DefaultRedlockBuilder;
 import io.github.redlock.internal.memory.InMemoryNodes;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +60,10 @@ public final class InMemoryLocks implements AutoCloseable {
 	 */
 	public static InMemoryLocks create() {
 		InMemoryNodes nodes = new InMemoryNodes(System::nanoTime);
-		DefaultRedlock redlock = new RedlockAssembler().nodes(nodes.newNodes()).build();
+		DefaultRedlock redlock = new DefaultRedlockBuilder().owner("")
+			.closeTimeout(Duration.ZERO)
+			.nodes(nodes.newNodes())
+			.assemble();
 		nodes.register(redlock);
 		return new InMemoryLocks(nodes, () -> redlock);
 	}

@@ -14,10 +14,10 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockException;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.memory.InMemoryNodes;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeLockNode;
+import io.github.redlock.support.TestClients;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import org.junit.jupiter.api.Tag;
@@ -33,7 +33,7 @@ class RedlockLockProviderTests {
 	void usesHoldTimesFromShedLockInsteadOfDefaults() {
 		FakeCluster cluster = new FakeCluster(3);
 		LockOptions defaults = LockOptions.builder().maxHold(Duration.ofMinutes(5)).build();
-		try (DefaultRedlock redlock = cluster.client((builder) -> builder.defaults(defaults))) {
+		try (DefaultRedlock redlock = cluster.client((builder) -> builder.defaultOptions(defaults))) {
 			SimpleLock lock = new RedlockLockProvider(redlock)
 				.lock(new LockConfiguration(Instant.now(), "job", Duration.ofHours(1), Duration.ZERO))
 				.orElseThrow();
@@ -46,8 +46,9 @@ class RedlockLockProviderTests {
 	/** An extension that has timed out can still succeed in the background. */
 	@Test
 	void extendsLockAfterEarlierExtensionTimedOut() {
-		try (DefaultRedlock redlock = new RedlockAssembler().nodes(new InMemoryNodes(System::nanoTime).newNodes())
-			.build()) {
+		try (DefaultRedlock redlock = TestClients.builder()
+			.nodes(new InMemoryNodes(System::nanoTime).newNodes())
+			.assemble()) {
 			SimpleLock lock = new RedlockLockProvider(redlock)
 				.lock(new LockConfiguration(Instant.now(), "job", Duration.ofSeconds(30), Duration.ZERO))
 				.orElseThrow();

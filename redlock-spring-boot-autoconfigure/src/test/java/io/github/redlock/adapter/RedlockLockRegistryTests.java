@@ -13,9 +13,9 @@ import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.memory.InMemoryNodes;
 import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.TestClients;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -28,7 +28,7 @@ class RedlockLockRegistryTests {
 	void reentryFailsOnceAfterExpiry() {
 		FakeCluster cluster = new FakeCluster(3);
 		Redlock redlock = cluster
-			.client((builder) -> builder.defaults(LockOptions.builder().maxHold(Duration.ofSeconds(30)).build()));
+			.client((builder) -> builder.defaultOptions(LockOptions.builder().maxHold(Duration.ofSeconds(30)).build()));
 		Lock lock = new RedlockLockRegistry(redlock, "shop").obtain("expiring");
 		lock.lock();
 		cluster.time().advance(Duration.ofMinutes(1));
@@ -40,9 +40,10 @@ class RedlockLockRegistryTests {
 	@Test
 	void reentryExtendsLockAndDetectsDeletedKeys() {
 		AtomicLong nodeClock = new AtomicLong();
-		try (DefaultRedlock redlock = new RedlockAssembler().nodes(new InMemoryNodes(nodeClock::get).newNodes())
+		try (DefaultRedlock redlock = TestClients.builder()
+			.nodes(new InMemoryNodes(nodeClock::get).newNodes())
 
-			.build()) {
+			.assemble()) {
 			Lock lock = new RedlockLockRegistry(redlock, "shop").obtain("leader");
 			lock.lock();
 			for (int heartbeat = 0; heartbeat < 3; heartbeat++) {

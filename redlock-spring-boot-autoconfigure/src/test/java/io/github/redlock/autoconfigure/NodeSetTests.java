@@ -16,10 +16,10 @@ import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.memory.InMemoryNodes;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.ShortShutdown;
+import io.github.redlock.support.TestClients;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -209,8 +209,9 @@ class NodeSetTests {
 		CompletableFuture<Boolean> released = new CompletableFuture<>();
 		this.runner.withPropertyValues("redlock.mode=in-memory", "redlock.sets.billing.key-prefix=x")
 			.withBean("custom", DefaultRedlock.class,
-					() -> custom[0] = new RedlockAssembler().nodes(new InMemoryNodes(System::nanoTime).newNodes())
-						.build())
+					() -> custom[0] = TestClients.builder()
+						.nodes(new InMemoryNodes(System::nanoTime).newNodes())
+						.assemble())
 			.run((context) -> {
 				held[0] = custom[0].acquire("a", Duration.ofSeconds(20));
 				held[1] = context.getBean("billingRedlock", Redlock.class).acquire("a", Duration.ofSeconds(20));

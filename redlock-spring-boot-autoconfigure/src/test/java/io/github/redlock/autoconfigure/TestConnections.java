@@ -12,7 +12,6 @@ import java.util.function.Supplier;
 
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
 import io.github.redlock.internal.client.DefaultRedlockBuilder;
-import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.connection.JedisDriver;
 import io.github.redlock.internal.connection.NodeConnection;
 import io.github.redlock.internal.redis.NodeSettings;
@@ -72,8 +71,8 @@ public final class TestConnections {
 	}
 
 	/** Return a customizer for settings that the public builder does not offer. */
-	public static RedlockBuilderCustomizer internal(Consumer<RedlockAssembler> customizer) {
-		return (builder) -> customizer.accept(((DefaultRedlockBuilder) builder).core);
+	public static RedlockBuilderCustomizer internal(Consumer<DefaultRedlockBuilder> customizer) {
+		return (builder) -> customizer.accept((DefaultRedlockBuilder) builder);
 	}
 
 	/** Return the Redis nodes of the primary node set. */

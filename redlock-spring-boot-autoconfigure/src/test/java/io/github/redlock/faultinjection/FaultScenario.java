@@ -23,7 +23,7 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockException;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockAssembler;
+import io.github.redlock.internal.client.DefaultRedlockBuilder;
 import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.support.TlsServers;
 import org.awaitility.Awaitility;
@@ -64,7 +64,9 @@ public final class FaultScenario implements Function<List<Integer>, Object> {
 			nodes.add(TestConnections.named("node" + port), TestConnections.to(port));
 			this.servers.add(TlsServers.connect(port, null));
 		}
-		try (DefaultRedlock redlock = new RedlockAssembler().nodes(nodes.nodes()).build()) {
+		try (DefaultRedlock redlock = new DefaultRedlockBuilder().closeTimeout(Duration.ZERO)
+			.nodes(nodes.nodes())
+			.assemble()) {
 			return run(redlock, site, delayBystander);
 		}
 		finally {

@@ -23,9 +23,9 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockException;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.support.RedisServer;
+import io.github.redlock.support.TestClients;
 import io.github.redlock.support.TlsServers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -77,7 +77,7 @@ class StackOverflowIT {
 			this.nodes.add(TestConnections.named("node" + i), TestConnections.to(encrypted ? tlsPort : server.port(),
 					null, null, 0, encrypted ? TestConnections.trustBundle(keyStore) : null));
 		}
-		this.redlock = new RedlockAssembler().nodes(this.nodes.nodes()).build();
+		this.redlock = TestClients.builder().nodes(this.nodes.nodes()).assemble();
 	}
 
 	/** Run the action at the given stack depth. */

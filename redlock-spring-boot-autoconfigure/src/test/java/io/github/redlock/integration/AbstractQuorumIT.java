@@ -11,9 +11,10 @@ import java.util.function.Consumer;
 
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockAssembler;
+import io.github.redlock.internal.client.DefaultRedlockBuilder;
 import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.support.RedisServers;
+import io.github.redlock.support.TestClients;
 import org.junit.jupiter.api.AfterEach;
 
 /**
@@ -35,14 +36,14 @@ abstract class AbstractQuorumIT {
 		});
 	}
 
-	protected DefaultRedlock client(Consumer<RedlockAssembler> customizer) {
+	protected DefaultRedlock client(Consumer<DefaultRedlockBuilder> customizer) {
 		RedisLockNodes nodes = TestConnections.nodes("redlock:");
 		for (int i = 0; i < this.servers.servers().size(); i++) {
 			nodes.add(TestConnections.named("node" + i), TestConnections.to(this.servers.server(i).port()));
 		}
-		RedlockAssembler builder = new RedlockAssembler().nodes(nodes.nodes());
+		DefaultRedlockBuilder builder = TestClients.builder().nodes(nodes.nodes());
 		customizer.accept(builder);
-		return opened(builder.build(), nodes);
+		return opened(builder.assemble(), nodes);
 	}
 
 	/** Register a client and its nodes to be closed after the test. */

@@ -22,13 +22,13 @@ import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.node.Inspectable;
 import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.RedisCluster;
 import io.github.redlock.support.RedisServer;
 import io.github.redlock.support.RedisServers;
+import io.github.redlock.support.TestClients;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -66,8 +66,11 @@ class InspectionIT {
 		servers.servers()
 			.forEach((server) -> nodes.add(TestConnections.named("node" + server.port()),
 					TestConnections.to(server.port())));
-		return this.opened.add(
-				new RedlockAssembler().nodes(nodes.nodes()).owner(owner).commandTimeout(Duration.ofSeconds(1)).build());
+		return this.opened.add(TestClients.builder()
+			.nodes(nodes.nodes())
+			.owner(owner)
+			.commandTimeout(Duration.ofSeconds(1))
+			.assemble());
 	}
 
 	@Test
@@ -196,7 +199,7 @@ class InspectionIT {
 		this.opened.<AutoCloseable>add(factory::destroy);
 		RedisLockNodes nodes = this.opened.add(TestConnections.nodes("redlock:"));
 		nodes.add("node", factory, null);
-		Redlock redlock = this.opened.add(new RedlockAssembler().nodes(nodes.nodes()).build());
+		Redlock redlock = this.opened.add(TestClients.builder().nodes(nodes.nodes()).assemble());
 		redlock.acquire("a", WAITING);
 		assertThat(redlock.findLocks("", 10)).extracting(LockInfo::resource).containsExactly("a");
 	}

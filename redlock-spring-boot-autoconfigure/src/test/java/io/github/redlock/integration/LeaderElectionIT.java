@@ -19,11 +19,11 @@ import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.Jvm;
 import io.github.redlock.support.RedisServers;
+import io.github.redlock.support.TestClients;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -107,7 +107,7 @@ class LeaderElectionIT {
 		for (String port : ports.split(",", -1)) {
 			nodes.add(TestConnections.named("127.0.0.1:" + port), TestConnections.to(Integer.parseInt(port)));
 		}
-		return new RedlockAssembler().nodes(nodes.nodes()).owner(owner).commandTimeout(Duration.ofSeconds(1)).build();
+		return TestClients.builder().nodes(nodes.nodes()).owner(owner).commandTimeout(Duration.ofSeconds(1)).assemble();
 	}
 
 	/** A process that remains the leader until its standard input is closed. */

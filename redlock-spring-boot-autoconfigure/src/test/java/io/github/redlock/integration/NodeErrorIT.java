@@ -21,13 +21,13 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.NodeResult;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.concurrent.BackgroundLogger;
 import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.support.FakeCluster.Recorder;
 import io.github.redlock.support.RedisServer;
 import io.github.redlock.support.RedisServers;
 import io.github.redlock.support.TcpProxy;
+import io.github.redlock.support.TestClients;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -101,7 +101,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 			this.proxies.add(proxy);
 			nodes.add(TestConnections.named("node" + i), TestConnections.to(proxy.port()));
 		}
-		return opened(new RedlockAssembler().nodes(nodes.nodes()).listener(this.recorder).build(), nodes);
+		return opened(TestClients.builder().nodes(nodes.nodes()).listener(this.recorder).assemble(), nodes);
 	}
 
 	private static int votes(LockHandle lock) {
@@ -355,7 +355,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 			nodes.add(TestConnections.named("node" + i), TestConnections.to(this.servers.server(i).port()));
 		}
 		return opened(
-				new RedlockAssembler().nodes(nodes.nodes()).defaultTtl(quarantine).listener(this.recorder).build(),
+				TestClients.builder().nodes(nodes.nodes()).defaultTtl(quarantine).listener(this.recorder).assemble(),
 				nodes);
 	}
 

@@ -21,9 +21,9 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.support.RedisServers;
+import io.github.redlock.support.TestClients;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -60,7 +60,7 @@ class NodeRedlockIT {
 		this.servers.servers()
 			.forEach((server) -> this.nodes.add(TestConnections.named("node" + server.port()),
 					TestConnections.to(server.port())));
-		this.redlock = new RedlockAssembler().nodes(this.nodes.nodes()).commandTimeout(Duration.ofSeconds(1)).build();
+		this.redlock = TestClients.builder().nodes(this.nodes.nodes()).commandTimeout(Duration.ofSeconds(1)).assemble();
 		ProcessBuilder builder = new ProcessBuilder(List.of("node",
 				Path.of("src/test/resources/node-redlock.js").toAbsolutePath().toString(),
 				this.servers.servers().stream().map((server) -> "" + server.port()).collect(Collectors.joining(","))));

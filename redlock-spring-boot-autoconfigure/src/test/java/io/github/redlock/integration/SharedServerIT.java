@@ -18,12 +18,12 @@ import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.support.LogCapture;
 import io.github.redlock.support.RedisServer;
 import io.github.redlock.support.RedisServers;
 import io.github.redlock.support.TcpProxy;
+import io.github.redlock.support.TestClients;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
@@ -91,7 +91,7 @@ class SharedServerIT {
 			for (int port : new int[] { this.servers.server(0).port(), second.port(), third.port() }) {
 				nodes.add(TestConnections.named("127.0.0.1:" + port), TestConnections.to(port));
 			}
-			try (DefaultRedlock redlock = new RedlockAssembler().nodes(nodes.nodes()).build()) {
+			try (DefaultRedlock redlock = TestClients.builder().nodes(nodes.nodes()).assemble()) {
 				assertThat(nodes.findSharedServer(Duration.ofSeconds(20))).isPresent();
 				// The three nodes point to only two distinct servers, but two servers
 				// are enough for a quorum.

@@ -24,10 +24,10 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.support.Jvm;
 import io.github.redlock.support.RedisServers;
+import io.github.redlock.support.TestClients;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -78,10 +78,11 @@ class SynchronizersIT {
 	}
 
 	private static DefaultRedlock connect(RedisLockNodes nodes) {
-		DefaultRedlock client = new RedlockAssembler().nodes(nodes.nodes())
+		DefaultRedlock client = TestClients.builder()
+			.nodes(nodes.nodes())
 			.owner("pid" + ProcessHandle.current().pid())
 			.commandTimeout(Duration.ofSeconds(5))
-			.build();
+			.assemble();
 		client.getSemaphore("connected", 2).acquire().close();
 		return client;
 	}

@@ -23,10 +23,10 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.support.Jvm;
 import io.github.redlock.support.RedisServers;
+import io.github.redlock.support.TestClients;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -149,7 +149,7 @@ class TwoProcessesIT {
 		for (String port : ports.split(",")) {
 			nodes.add(TestConnections.named("127.0.0.1:" + port), TestConnections.to(Integer.parseInt(port)));
 		}
-		DefaultRedlock redlock = new RedlockAssembler().nodes(nodes.nodes()).build();
+		DefaultRedlock redlock = TestClients.builder().nodes(nodes.nodes()).assemble();
 		redlock.acquire("ready-" + ProcessHandle.current().pid(), Competitor.OPTIONS).close();
 		System.out.println("ready");
 		new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();

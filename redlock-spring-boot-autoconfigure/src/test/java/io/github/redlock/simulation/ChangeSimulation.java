@@ -252,7 +252,7 @@ final class ChangeSimulation {
 			if (event instanceof NodeListConflictEvent conflict) {
 				this.world.fail("false alarm: " + conflict.description());
 			}
-		}).failOnConflict(true).commandTimeout(COMMAND_TIMEOUT).build());
+		}).failOnConflictingNodes(true).commandTimeout(COMMAND_TIMEOUT).assemble());
 		return process;
 	}
 

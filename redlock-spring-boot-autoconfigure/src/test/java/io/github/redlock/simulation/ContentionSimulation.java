@@ -250,7 +250,7 @@ public final class ContentionSimulation implements LongFunction<String> {
 							Scenario.random(this.seed, "link " + server, number), 1 + this.random.nextLong(LATENCY),
 							COMMAND_TIMEOUT.multipliedBy(2), 0, 0));
 			}
-			process.setRedlock(process.builder(this.oracle).commandTimeout(COMMAND_TIMEOUT).build());
+			process.setRedlock(process.builder(this.oracle).commandTimeout(COMMAND_TIMEOUT).assemble());
 			return process;
 		}
 

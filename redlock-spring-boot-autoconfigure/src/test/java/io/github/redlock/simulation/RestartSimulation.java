@@ -92,7 +92,7 @@ public final class RestartSimulation implements LongFunction<String> {
 						.add(new Link(this.world, oracle, process, server, Scenario.random(seed, "link " + server, i),
 								LATENCY.toNanos(), TIMEOUT.multipliedBy(2), 0.3, 0));
 				}
-				process.setRedlock(process.builder(oracle).commandTimeout(TIMEOUT).build());
+				process.setRedlock(process.builder(oracle).commandTimeout(TIMEOUT).assemble());
 				this.processes.add(process);
 			}
 		}

@@ -19,8 +19,9 @@ import io.github.redlock.event.LockNotAcquiredEvent;
 import io.github.redlock.event.NodeErrorEvent;
 import io.github.redlock.event.RedlockEvent;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockAssembler;
+import io.github.redlock.internal.client.DefaultRedlockBuilder;
 import io.github.redlock.internal.concurrent.TimeSource;
+import io.github.redlock.support.TestClients;
 
 /**
  * A simulated client process with its own clocks and a network link to each server. The
@@ -101,9 +102,9 @@ final class SimulatedProcess implements TimeSource {
 	/**
 	 * Return a builder whose client reports each attempt and event to the {@link Oracle}.
 	 */
-	RedlockAssembler builder(Oracle oracle) {
+	DefaultRedlockBuilder builder(Oracle oracle) {
 		int[] attempt = new int[1];
-		return new RedlockAssembler().nodes(this.links).time(this).random(this.random).values(() -> {
+		return TestClients.builder().nodes(this.links).time(this).random(this.random).values(() -> {
 			String value = this + "-" + attempt[0]++;
 			oracle.attempt(this, value);
 			return value;

@@ -179,7 +179,7 @@ final class Simulation {
 			.commandTimeout(this.scenario.commandTimeout())
 			.defaultTtl(this.scenario.ttls().get(0))
 
-			.build());
+			.assemble());
 		this.allProcesses.add(process);
 		return process;
 	}

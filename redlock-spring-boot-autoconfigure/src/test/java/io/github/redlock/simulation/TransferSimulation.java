@@ -111,7 +111,7 @@ public final class TransferSimulation implements LongFunction<String> {
 						.add(new Link(this.world, oracle, process, server, Scenario.random(seed, "link " + server, i),
 								LATENCY.toNanos(), COMMAND_TIMEOUT.multipliedBy(2), 0.3, 0.5));
 				}
-				process.setRedlock(process.builder(oracle).commandTimeout(COMMAND_TIMEOUT).build());
+				process.setRedlock(process.builder(oracle).commandTimeout(COMMAND_TIMEOUT).assemble());
 				this.processes.add(process);
 			}
 			this.world.afterStep(this::check);

@@ -26,8 +26,8 @@ import io.github.redlock.event.QuorumLostEvent;
 import io.github.redlock.event.QuorumRegainedEvent;
 import io.github.redlock.event.RedlockEvent;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockAssembler;
-import io.github.redlock.internal.transaction.ThreadTransactions;
+import io.github.redlock.internal.client.DefaultRedlockBuilder;
+import io.github.redlock.support.TestClients;
 
 /**
  * A set of {@link FakeLockNode fake nodes} that share one {@link VirtualTime}.
@@ -67,14 +67,15 @@ public final class FakeCluster {
 		});
 	}
 
-	public DefaultRedlock client(Consumer<RedlockAssembler> customizer) {
-		RedlockAssembler builder = new RedlockAssembler().nodes(this.nodes)
+	public DefaultRedlock client(Consumer<DefaultRedlockBuilder> customizer) {
+		DefaultRedlockBuilder builder = TestClients.builder()
+			.nodes(this.nodes)
 			.time(this.time)
-			.transactions(new ThreadTransactions())
+
 			.random(new Random(this.nextSeed++))
 			.commandTimeout(COMMAND_TIMEOUT);
 		customizer.accept(builder);
-		DefaultRedlock redlock = builder.build();
+		DefaultRedlock redlock = builder.assemble();
 		this.time.advance(Duration.ZERO);
 		return redlock;
 	}

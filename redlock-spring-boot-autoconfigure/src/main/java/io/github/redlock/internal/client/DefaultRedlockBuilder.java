@@ -6,19 +6,44 @@
 package io.github.redlock.internal.client;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.RedlockListener;
+import io.github.redlock.internal.concurrent.CallerContext;
+import io.github.redlock.internal.concurrent.SystemTimeSource;
+import io.github.redlock.internal.concurrent.TimeSource;
 import io.github.redlock.internal.connection.NodeList;
+import io.github.redlock.internal.election.Elections;
+import io.github.redlock.internal.event.EventDispatcher;
+import io.github.redlock.internal.event.RedlockObserver;
+import io.github.redlock.internal.lock.ActiveLocks;
+import io.github.redlock.internal.lock.FencingTokenGenerator;
+import io.github.redlock.internal.lock.LockContext;
+import io.github.redlock.internal.lock.LockValueGenerator;
+import io.github.redlock.internal.membership.Membership;
 import io.github.redlock.internal.node.LockNode;
+import io.github.redlock.internal.options.LockOverrides;
 import io.github.redlock.internal.options.LockRules;
+import io.github.redlock.internal.options.LockSettings;
+import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.redis.RedisLockNodes;
+import io.github.redlock.internal.scope.ScopeContext;
 import io.github.redlock.internal.transaction.ThreadTransactions;
+import io.github.redlock.internal.waiting.AdmissionControl;
+import io.github.redlock.internal.waiting.WaitQueues;
+import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.env.StandardEnvironment;
@@ -26,8 +51,9 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.util.Assert;
 
 /**
- * Default implementation of {@link Redlock.Builder}. The auto-configuration also uses
- * this class, so that nodes are created and validated in one place.
+ * Default implementation of {@link Redlock.Builder}. It also has the settings that only
+ * the auto-configuration and the tests use, and assembles the parts of a client. Not
+ * thread-safe.
  */
 public final class DefaultRedlockBuilder implements Redlock.Builder {
 
@@ -35,11 +61,13 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 
 	public static final Duration DEFAULT_CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
-	/** The settings that do not depend on the kind of node. */
-	public final RedlockAssembler core = new RedlockAssembler().failOnConflict(true)
-		.closeTimeout(DEFAULT_CLOSE_TIMEOUT);
+	private final NodeList redisNodes;
 
-	private final NodeList nodes;
+	private final List<RedlockListener> listeners = new ArrayList<>();
+
+	private final List<RedlockObserver> observers = new ArrayList<>();
+
+	private @Nullable List<LockNode> nodes;
 
 	private String name = DEFAULT_NAME;
 
@@ -57,20 +85,50 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 
 	private @Nullable Integer waitForReplicas;
 
-	public DefaultRedlockBuilder(NodeList nodes) {
-		this.nodes = nodes;
+	private Duration defaultTtl = LockSettings.DEFAULTS.ttl().orElseThrow();
+
+	private LockOptions options = LockOptions.defaults();
+
+	private double extendAfter = 1.0 / 3;
+
+	private boolean failOnConflict = true;
+
+	private Duration closeTimeout = DEFAULT_CLOSE_TIMEOUT;
+
+	private @Nullable Executor callbackExecutor;
+
+	private Duration membershipPeriod = Membership.PERIOD;
+
+	private Supplier<ObservationRegistry> observations = () -> ObservationRegistry.NOOP;
+
+	private BooleanSupplier electionsDeferred = () -> false;
+
+	private LockOverrides overrides = LockOverrides.NONE;
+
+	private @Nullable TimeSource time;
+
+	private RandomGenerator random = () -> ThreadLocalRandom.current().nextLong();
+
+	private @Nullable Supplier<String> values;
+
+	public DefaultRedlockBuilder() {
+		this(new NodeList("nodes"));
+	}
+
+	public DefaultRedlockBuilder(NodeList redisNodes) {
+		this.redisNodes = redisNodes;
 	}
 
 	@Override
-	public Redlock.Builder node(String url) {
-		this.nodes.add(Objects.requireNonNull(url, "url must not be null"));
+	public DefaultRedlockBuilder node(String url) {
+		this.redisNodes.add(Objects.requireNonNull(url, "url must not be null"));
 		return this;
 	}
 
 	@Override
-	public Redlock.Builder node(String name, RedisConnectionFactory connectionFactory) {
+	public DefaultRedlockBuilder node(String name, RedisConnectionFactory connectionFactory) {
 		Assert.hasText(name, "name must not be blank");
-		this.nodes.add(name, Objects.requireNonNull(connectionFactory, "connectionFactory must not be null"));
+		this.redisNodes.add(name, Objects.requireNonNull(connectionFactory, "connectionFactory must not be null"));
 		return this;
 	}
 
@@ -79,94 +137,166 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 	}
 
 	@Override
-	public Redlock.Builder name(String name) {
+	public DefaultRedlockBuilder name(String name) {
 		Assert.hasText(name, "name must not be blank");
 		this.name = name;
 		return this;
 	}
 
 	@Override
-	public Redlock.Builder keyPrefix(String keyPrefix) {
+	public DefaultRedlockBuilder keyPrefix(String keyPrefix) {
 		this.keyPrefix = LockRules.require("keyPrefix", keyPrefix, LockRules::keyPrefix);
 		return this;
 	}
 
 	@Override
-	public Redlock.Builder owner(String owner) {
+	public DefaultRedlockBuilder owner(String owner) {
 		this.owner = Objects.requireNonNull(owner, "owner must not be null");
 		return this;
 	}
 
 	@Override
-	public Redlock.Builder defaultTtl(Duration defaultTtl) {
-		this.core.defaultTtl(LockRules.require("defaultTtl", defaultTtl, LockRules::ttl));
+	public DefaultRedlockBuilder defaultTtl(Duration defaultTtl) {
+		this.defaultTtl = LockRules.require("defaultTtl", defaultTtl, LockRules::ttl);
 		return this;
 	}
 
 	@Override
-	public Redlock.Builder defaultOptions(LockOptions options) {
-		this.core.defaults(options);
+	public DefaultRedlockBuilder defaultOptions(LockOptions options) {
+		Objects.requireNonNull(options, "options must not be null");
+		if (options.mode().isPresent() || options.permits().isPresent() || !options.autoExtend().orElse(true)) {
+			throw new IllegalArgumentException(
+					"'mode', 'permits' and 'autoExtend' cannot be default options; set them per lock");
+		}
+		this.options = options;
+		options.ttl().ifPresent(this::defaultTtl);
 		return this;
 	}
 
 	@Override
-	public Redlock.Builder connectTimeout(Duration connectTimeout) {
+	public DefaultRedlockBuilder connectTimeout(Duration connectTimeout) {
 		this.connectTimeout = LockRules.require("connectTimeout", connectTimeout, LockRules::timeout);
 		return this;
 	}
 
 	@Override
-	public Redlock.Builder commandTimeout(Duration commandTimeout) {
-		this.core.commandTimeout(commandTimeout);
-		this.commandTimeout = commandTimeout;
+	public DefaultRedlockBuilder commandTimeout(Duration commandTimeout) {
+		this.commandTimeout = LockRules.require("commandTimeout", commandTimeout, LockRules::timeout);
 		return this;
 	}
 
 	@Override
-	public Redlock.Builder restartQuarantine(Duration quarantine) {
+	public DefaultRedlockBuilder restartQuarantine(Duration quarantine) {
 		this.restartQuarantine = LockRules.require("restartQuarantine", quarantine, LockRules::restartQuarantine);
 		return this;
 	}
 
 	@Override
-	public Redlock.Builder waitForReplicas(int replicas) {
+	public DefaultRedlockBuilder waitForReplicas(int replicas) {
 		this.waitForReplicas = LockRules.require("waitForReplicas", replicas, LockRules::waitForReplicas);
 		return this;
 	}
 
 	@Override
-	public Redlock.Builder replicaTimeout(Duration replicaTimeout) {
+	public DefaultRedlockBuilder replicaTimeout(Duration replicaTimeout) {
 		this.replicaTimeout = LockRules.require("replicaTimeout", replicaTimeout, LockRules::timeout);
 		return this;
 	}
 
 	@Override
-	public Redlock.Builder extendAfter(double fraction) {
-		this.core.extendAfter(fraction);
+	public DefaultRedlockBuilder extendAfter(double fraction) {
+		this.extendAfter = LockRules.require("extendAfter", fraction, LockRules::extendAfter);
 		return this;
 	}
 
 	@Override
-	public Redlock.Builder failOnConflictingNodes(boolean fail) {
-		this.core.failOnConflict(fail);
+	public DefaultRedlockBuilder failOnConflictingNodes(boolean fail) {
+		this.failOnConflict = fail;
 		return this;
 	}
 
 	@Override
-	public Redlock.Builder closeTimeout(Duration closeTimeout) {
-		this.core.closeTimeout(closeTimeout);
+	public DefaultRedlockBuilder closeTimeout(Duration closeTimeout) {
+		this.closeTimeout = LockRules.require("closeTimeout", closeTimeout, LockRules::notNegative);
 		return this;
 	}
 
 	@Override
-	public Redlock.Builder callbackExecutor(Executor executor) {
-		this.core.callbackExecutor(executor);
+	public DefaultRedlockBuilder callbackExecutor(Executor executor) {
+		this.callbackExecutor = Objects.requireNonNull(executor, "executor must not be null");
 		return this;
 	}
 
 	@Override
-	public Redlock.Builder listener(RedlockListener listener) {
-		this.core.listener(listener);
+	public DefaultRedlockBuilder listener(RedlockListener listener) {
+		this.listeners.add(Objects.requireNonNull(listener, "listener must not be null"));
+		return this;
+	}
+
+	// Settings that are not part of the public API
+
+	/**
+	 * Use the given nodes instead of connecting to Redis. They are closed when the client
+	 * is closed.
+	 */
+	public DefaultRedlockBuilder nodes(Collection<? extends LockNode> nodes) {
+		this.nodes = List.copyOf(nodes);
+		return this;
+	}
+
+	public DefaultRedlockBuilder observer(RedlockObserver observer) {
+		this.observers.add(observer);
+		return this;
+	}
+
+	/**
+	 * Set the supplier of the registry that observes {@code using} calls.
+	 */
+	public DefaultRedlockBuilder observations(Supplier<ObservationRegistry> observations) {
+		this.observations = observations;
+		return this;
+	}
+
+	/** Set whether an election that is started now must wait until it is resumed. */
+	public DefaultRedlockBuilder deferElections(BooleanSupplier deferred) {
+		this.electionsDeferred = deferred;
+		return this;
+	}
+
+	public DefaultRedlockBuilder overrides(LockOverrides overrides) {
+		this.overrides = overrides;
+		return this;
+	}
+
+	/**
+	 * Set the heartbeat interval, which must be the same for all instances.
+	 */
+	public DefaultRedlockBuilder membershipPeriod(Duration period) {
+		this.membershipPeriod = period;
+		return this;
+	}
+
+	/**
+	 * Set a shared time source. Closing the client does not close this time source.
+	 */
+	public DefaultRedlockBuilder time(TimeSource time) {
+		this.time = time;
+		return this;
+	}
+
+	/**
+	 * Set the source of randomness, so that tests can reproduce a run.
+	 */
+	public DefaultRedlockBuilder random(RandomGenerator random) {
+		this.random = random;
+		return this;
+	}
+
+	/**
+	 * Set the source of lock values, so that tests can reproduce a run.
+	 */
+	public DefaultRedlockBuilder values(Supplier<String> values) {
+		this.values = values;
 		return this;
 	}
 
@@ -178,35 +308,28 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 	}
 
 	/**
-	 * Create a client for the Redis nodes, and wait until its node list has been compared
-	 * with the lists of the running instances.
+	 * Create a client, and wait until its node list has been compared with the lists of
+	 * the running instances.
 	 */
 	public RedlockSet start() {
-		this.nodes.check(!this.restartQuarantine.isZero());
+		if (this.nodes != null) {
+			return new RedlockSet(this.name, start(this.nodes, () -> {
+			}), null);
+		}
+		this.redisNodes.check(!this.restartQuarantine.isZero());
 		RedisLockNodes redis = new RedisLockNodes(this.keyPrefix, this.restartQuarantine, this.connectTimeout,
 				this.commandTimeout, this.replicaTimeout);
-		Runnable closeDriver = this.nodes.connect(redis, this.connectTimeout, this.waitForReplicas);
+		Runnable closeDriver = this.redisNodes.connect(redis, this.connectTimeout, this.waitForReplicas);
 		return new RedlockSet(this.name, start(redis.nodes(), () -> {
 			redis.close();
 			closeDriver.run();
 		}), redis);
 	}
 
-	/** Create a client for the given in-memory nodes instead of the Redis nodes. */
-	public RedlockSet startInMemory(List<LockNode> nodes) {
-		return new RedlockSet(this.name, start(nodes, () -> {
-		}), null);
-	}
-
 	private DefaultRedlock start(List<LockNode> lockNodes, Runnable close) {
 		DefaultRedlock redlock;
 		try {
-			redlock = this.core.nodes(lockNodes)
-				.name(this.name)
-				.keyPrefix(this.keyPrefix)
-				.transactions(new ThreadTransactions())
-				.owner((this.owner != null) ? this.owner : ProcessName.of(new StandardEnvironment()))
-				.build(close);
+			redlock = assemble(lockNodes, close);
 		}
 		catch (IllegalArgumentException ex) {
 			close.run();
@@ -222,6 +345,78 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 							+ " redlock.on-conflicting-nodes=warn or call failOnConflictingNodes(false) on the builder.");
 		});
 		return redlock;
+	}
+
+	/**
+	 * Create a client for the given {@link #nodes nodes} without waiting for them. The
+	 * caller must check {@link DefaultRedlock#startupConflict()} itself.
+	 * @throws IllegalArgumentException if there are no nodes or the default TTL is
+	 * invalid
+	 */
+	public DefaultRedlock assemble() {
+		return assemble(Objects.requireNonNullElse(this.nodes, List.of()), () -> {
+		});
+	}
+
+	/**
+	 * Assemble a client. The given action runs after the client's nodes have been closed.
+	 */
+	private DefaultRedlock assemble(List<LockNode> lockNodes, Runnable closeResources) {
+		LockOptions defaults = this.options.withTtl(this.defaultTtl).withDefaults(LockSettings.DEFAULTS);
+		LockSettings.of(LockRules.renewedByDefault(LockOptions.defaults()), defaults).check();
+		List<Runnable> onClose = new ArrayList<>(List.of(closeResources));
+		TimeSource time = (this.time != null) ? this.time : ownTime(onClose);
+		Executor callbacks = forUserCode(time);
+		EventDispatcher events = new EventDispatcher(this.name, this.listeners, new CallerContext(callbacks),
+				this.observers.stream().map((each) -> each.forClient(this.name)).toList());
+		NodeGroup group = new NodeGroup(this.name, lockNodes, this.commandTimeout, time, this.random, events);
+		group.ttls.rejectIfAboveQuarantine(this.defaultTtl);
+		Supplier<String> values = (this.values != null) ? this.values : new LockValueGenerator(
+				(this.owner != null) ? this.owner : ProcessName.of(new StandardEnvironment()), time);
+		ActiveLocks active = new ActiveLocks(callbacks);
+		Membership membership = new Membership(this.name, group,
+				new Membership.Settings(this.membershipPeriod, this.failOnConflict), active);
+		LockContext context = new LockContext(group, new WaitQueues(group), active, new AdmissionControl(group), values,
+				new FencingTokenGenerator(time::wallClockMicros), this.extendAfter, callbacks,
+				forUserCode(time::deliver), forUserCode(time::notifyOfLoss));
+		ScopeContext scopes = new ScopeContext(defaults, new ThreadTransactions(),
+				this.name + '\n' + this.keyPrefix + '\n');
+		DefaultRedlock redlock = new DefaultRedlock(context, scopes, membership,
+				new Elections(events, this.electionsDeferred),
+				new DefaultRedlock.Config(this.name, this.overrides, this.observations, onClose, this.closeTimeout));
+		if (values instanceof LockValueGenerator own) {
+			own.prepare();
+		}
+		return redlock;
+	}
+
+	private Executor forUserCode(Executor threads) {
+		return (this.callbackExecutor != null) ? submittingFrom(threads, this.callbackExecutor) : threads;
+	}
+
+	private static TimeSource ownTime(List<Runnable> onClose) {
+		SystemTimeSource time = new SystemTimeSource();
+		onClose.add(time::close);
+		time.reserveThreads();
+		return time;
+	}
+
+	/**
+	 * Return an executor that submits each task to the custom executor from one of the
+	 * library's callback threads. Timer and I/O threads must not call a custom executor
+	 * directly, because that executor may block, reject the task or run the task on the
+	 * submitting thread.
+	 */
+	private static Executor submittingFrom(Executor callbacks, Executor custom) {
+		return (task) -> callbacks.execute(() -> {
+			Runnable once = new FutureTask<>(task, true);
+			try {
+				custom.execute(once);
+			}
+			catch (RuntimeException | Error ex) {
+				once.run();
+			}
+		});
 	}
 
 }

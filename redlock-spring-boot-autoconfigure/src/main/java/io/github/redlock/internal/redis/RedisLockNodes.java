@@ -13,7 +13,6 @@ import java.util.function.Supplier;
 
 import io.github.redlock.internal.concurrent.DaemonThreads;
 import io.github.redlock.internal.node.LockNode;
-import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.redis.driver.ConnectionSource;
 import io.github.redlock.internal.redis.driver.FactorySource;
 import io.github.redlock.internal.redis.driver.NodeConnector;
@@ -58,9 +57,9 @@ public final class RedisLockNodes implements AutoCloseable {
 	public RedisLockNodes(String keyPrefix, Duration restartQuarantine, Duration connectTimeout,
 			Duration commandTimeout, Duration replicaTimeout) {
 		this.keys = new LockKeys(keyPrefix);
-		this.connectTimeout = LockRules.require("connectTimeout", connectTimeout, LockRules::timeout);
-		this.readTimeout = LockRules.require("commandTimeout", commandTimeout, LockRules::timeout).multipliedBy(2);
-		this.replicaTimeout = LockRules.require("replicaTimeout", replicaTimeout, LockRules::timeout);
+		this.connectTimeout = connectTimeout;
+		this.readTimeout = commandTimeout.multipliedBy(2);
+		this.replicaTimeout = replicaTimeout;
 		// Computing the hash tags for the key names is slow, so start the computation in
 		// the background instead of delaying the first lock request.
 		DaemonThreads.create("redlock-keys", () -> this.keys.fenceKey(0)).start();

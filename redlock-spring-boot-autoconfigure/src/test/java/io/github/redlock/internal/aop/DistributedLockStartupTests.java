@@ -528,7 +528,7 @@ class DistributedLockStartupTests {
 		new ApplicationContextRunner()
 			.withConfiguration(
 					AutoConfigurations.of(DistributedLockAutoConfiguration.class, AopAutoConfiguration.class))
-			.withBean(Redlock.class, () -> new FakeCluster(3).client((builder) -> builder.defaults(bounded)))
+			.withBean(Redlock.class, () -> new FakeCluster(3).client((builder) -> builder.defaultOptions(bounded)))
 			.withBean(HoldAtLeastForAMinute.class)
 			.run((context) -> assertThat(context).getFailure().hasMessageContaining("maxHold"));
 	}
@@ -942,8 +942,8 @@ class DistributedLockStartupTests {
 		new ApplicationContextRunner()
 			.withConfiguration(
 					AutoConfigurations.of(DistributedLockAutoConfiguration.class, AopAutoConfiguration.class))
-			.withBean(Redlock.class, () -> new FakeCluster(3)
-				.client((builder) -> builder.defaults(LockOptions.builder().waitTime(Duration.ofMinutes(2)).build())))
+			.withBean(Redlock.class, () -> new FakeCluster(3).client(
+					(builder) -> builder.defaultOptions(LockOptions.builder().waitTime(Duration.ofMinutes(2)).build())))
 			.withBean(SkipsForAMinute.class)
 			.run((context) -> assertThat(context).getFailure().hasMessageContaining("2m"));
 		this.runner.withBean(SkipsForAMinute.class).run((context) -> assertThat(context).hasNotFailed());

@@ -25,12 +25,12 @@ import io.github.redlock.annotation.LockFailurePolicy;
 import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.memory.InMemoryNodes;
 import io.github.redlock.internal.scope.Futures;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeCluster.Recorder;
 import io.github.redlock.support.FakeLockNode;
+import io.github.redlock.support.TestClients;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.assertj.core.api.ThrowableAssertAlternative;
 import org.junit.jupiter.api.BeforeEach;
@@ -543,7 +543,7 @@ class FutureMethodTests {
 	 */
 	@Test
 	void methodNeverRunsOnTheThreadOfItsCaller() {
-		DefaultRedlock redlock = new RedlockAssembler().nodes(new InMemoryNodes(System::nanoTime).newNodes()).build();
+		DefaultRedlock redlock = TestClients.builder().nodes(new InMemoryNodes(System::nanoTime).newNodes()).assemble();
 		try (redlock) {
 			new ApplicationContextRunner()
 				.withConfiguration(

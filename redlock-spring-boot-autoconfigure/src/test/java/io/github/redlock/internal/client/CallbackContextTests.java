@@ -18,6 +18,7 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.event.LockAcquiredEvent;
 import io.github.redlock.internal.concurrent.SystemTimeSource;
 import io.github.redlock.internal.memory.InMemoryNodes;
+import io.github.redlock.support.TestClients;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,11 +52,11 @@ class CallbackContextTests {
 	void build() {
 		this.originalLoader = Thread.currentThread().getContextClassLoader();
 		this.redlock = withLoader("owner",
-				() -> new RedlockAssembler().nodes(this.nodes.newNodes()).listener((event) -> {
+				() -> TestClients.builder().nodes(this.nodes.newNodes()).listener((event) -> {
 					if (event instanceof LockAcquiredEvent) {
 						recordLoader("listener");
 					}
-				}).build());
+				}).assemble());
 		this.nodes.register(this.redlock);
 	}
 

@@ -251,7 +251,7 @@ class CallbackThreadTests {
 		this.cluster.time().advance(duration);
 	}
 
-	private DefaultRedlock client(FaultyExecutor faulty, Consumer<RedlockAssembler> customizer) {
+	private DefaultRedlock client(FaultyExecutor faulty, Consumer<DefaultRedlockBuilder> customizer) {
 		this.cluster.time().setCallbacks((task) -> new Thread(task, "callback").start());
 		DefaultRedlock redlock = this.cluster.client((builder) -> {
 			builder.callbackExecutor(faulty.executor());

@@ -22,6 +22,7 @@ import io.github.redlock.event.LockAcquiredEvent;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeCluster.Recorder;
 import io.github.redlock.support.FakeLockNode;
+import io.github.redlock.support.TestClients;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -368,25 +369,26 @@ class UsingTests {
 	@Test
 	void closingClientTwiceClosesNodesOnlyOnce() {
 		List<String> closed = new ArrayList<>();
-		DefaultRedlock redlock = new RedlockAssembler().time(this.cluster.time())
+		DefaultRedlock redlock = TestClients.builder()
+			.time(this.cluster.time())
 			.nodes(List.of(new FakeLockNode("node", this.cluster.time()) {
 				@Override
 				public void close() {
 					closed.add(name());
 				}
 			}))
-			.build();
+			.assemble();
 		redlock.close();
 		redlock.close();
 		assertThat(closed).containsExactly("node");
 	}
 
 	@Test
-	void assemblerRejectsInvalidSettings() {
-		RedlockAssembler builder = new RedlockAssembler();
-		assertThatIllegalArgumentException().isThrownBy(builder::build).withMessageContaining("nodes");
-		builder.nodes(this.cluster.nodes()).defaultTtl(Duration.ofNanos(1));
-		assertThatIllegalArgumentException().isThrownBy(builder::build).withMessageContaining("ttl");
+	void builderRejectsInvalidSettings() {
+		DefaultRedlockBuilder builder = TestClients.builder();
+		assertThatIllegalArgumentException().isThrownBy(builder::assemble).withMessageContaining("nodes");
+		builder.nodes(this.cluster.nodes()).defaultTtl(Duration.ofMillis(1));
+		assertThatIllegalArgumentException().isThrownBy(builder::assemble).withMessageContaining("ttl");
 		assertThatIllegalArgumentException().isThrownBy(() -> builder.commandTimeout(Duration.ZERO))
 			.withMessageContaining("commandTimeout");
 		for (double fraction : new double[] { 0, -1, 0.91, Double.NaN }) {

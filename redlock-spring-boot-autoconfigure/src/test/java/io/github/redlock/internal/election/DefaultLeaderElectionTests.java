@@ -25,7 +25,7 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockStatus.ElectionStatus;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockAssembler;
+import io.github.redlock.internal.client.DefaultRedlockBuilder;
 import io.github.redlock.internal.concurrent.SystemTimeSource;
 import io.github.redlock.internal.concurrent.TimeSource;
 import io.github.redlock.internal.memory.InMemoryNodes;
@@ -33,6 +33,7 @@ import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.LogCapture;
+import io.github.redlock.support.TestClients;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -58,12 +59,12 @@ class DefaultLeaderElectionTests {
 
 	private final List<LockNode> nodes = this.memory.newNodes();
 
-	private final DefaultRedlock redlock = client(new RedlockAssembler());
+	private final DefaultRedlock redlock = client(TestClients.builder());
 
 	private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
-	private DefaultRedlock client(RedlockAssembler builder) {
-		DefaultRedlock client = this.opened.add(builder.nodes(this.nodes).build());
+	private DefaultRedlock client(DefaultRedlockBuilder builder) {
+		DefaultRedlock client = this.opened.add(builder.nodes(this.nodes).assemble());
 		this.memory.register(client);
 		return client;
 	}
@@ -92,7 +93,7 @@ class DefaultLeaderElectionTests {
 					+ ", interrupted " + Thread.currentThread().isInterrupted()))
 			.start();
 		await().until(() -> handle.get() != null);
-		LeaderElection second = start(client(new RedlockAssembler()), "second");
+		LeaderElection second = start(client(TestClients.builder()), "second");
 		await().until(() -> this.redlock.inspect("job").orElseThrow().waiters() == 1);
 		assertThat(first.isLeader()).isTrue();
 		assertThat(second.isLeader()).isFalse();
@@ -163,7 +164,7 @@ class DefaultLeaderElectionTests {
 		SystemTimeSource system = this.opened.add(new SystemTimeSource());
 		TimeSource time = mock(TimeSource.class, delegatesTo(system));
 		willAnswer((call) -> system.nanoTime() + skipped.get()).given(time).nanoTime();
-		LeaderElection election = start(client(new RedlockAssembler().time(time)), "a");
+		LeaderElection election = start(client(TestClients.builder().time(time)), "a");
 		expect("a elected");
 		this.memory.fail();
 		skipped.set(Duration.ofSeconds(10).toNanos());
@@ -189,7 +190,7 @@ class DefaultLeaderElectionTests {
 
 	@Test
 	void leaderDetectsMissingKeysLongBeforeItsNextRegularRenewal() throws Exception {
-		start(client(new RedlockAssembler().defaultTtl(Duration.ofHours(1)).extendAfter(0.9)), "a");
+		start(client(TestClients.builder().defaultTtl(Duration.ofHours(1)).extendAfter(0.9)), "a");
 		expect("a elected");
 		this.memory.free("job");
 		expect("a revoked", "a elected");
@@ -197,9 +198,9 @@ class DefaultLeaderElectionTests {
 
 	@Test
 	void resignedLeaderRemainsCandidateBehindTheOthers() throws Exception {
-		LeaderElection first = start(client(new RedlockAssembler().owner("first")), "a");
+		LeaderElection first = start(client(TestClients.builder().owner("first")), "a");
 		expect("a elected");
-		LeaderElection second = start(client(new RedlockAssembler().owner("second")), "b");
+		LeaderElection second = start(client(TestClients.builder().owner("second")), "b");
 		await().until(() -> this.redlock.inspect("job").orElseThrow().waiters() == 1);
 		second.resign();
 		assertThat(second.currentLeader()).hasValue("first");
@@ -228,7 +229,7 @@ class DefaultLeaderElectionTests {
 
 	@Test
 	void candidateIsElectedAgainAfterOutage() throws Exception {
-		DefaultRedlock client = client(new RedlockAssembler().defaultTtl(Duration.ofSeconds(1)));
+		DefaultRedlock client = client(TestClients.builder().defaultTtl(Duration.ofSeconds(1)));
 		LeaderElection election = start(client, "a");
 		expect("a elected");
 		this.memory.fail();
@@ -242,11 +243,12 @@ class DefaultLeaderElectionTests {
 
 	@Test
 	void ignoresDefaultOptionsThatLimitHoldTimeOrWaitTime() throws Exception {
-		Redlock limited = client(new RedlockAssembler().defaults(LockOptions.builder()
-			.maxHold(Duration.ofMillis(50))
-			.waitTime(Duration.ZERO)
-			.failFastAfter(Duration.ZERO)
-			.build()));
+		Redlock limited = client(TestClients.builder()
+			.defaultOptions(LockOptions.builder()
+				.maxHold(Duration.ofMillis(50))
+				.waitTime(Duration.ZERO)
+				.failFastAfter(Duration.ZERO)
+				.build()));
 		LeaderElection first = start(limited, "a");
 		expect("a elected");
 		start(limited, "b");

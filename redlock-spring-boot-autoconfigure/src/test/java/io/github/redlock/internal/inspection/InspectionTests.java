@@ -19,7 +19,6 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.memory.InMemoryNodes;
 import io.github.redlock.internal.node.Inspectable;
 import io.github.redlock.internal.node.Inspectable.Page;
@@ -29,6 +28,7 @@ import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.FakeLockNode;
+import io.github.redlock.support.TestClients;
 import io.github.redlock.support.VirtualTime;
 import io.github.redlock.support.Votes;
 import org.junit.jupiter.api.Test;
@@ -60,7 +60,7 @@ class InspectionTests {
 	private final DefaultRedlock second = client("second:2");
 
 	private DefaultRedlock client(String owner) {
-		return this.opened.add(new RedlockAssembler().nodes(this.nodes).owner(owner).build());
+		return this.opened.add(TestClients.builder().nodes(this.nodes).owner(owner).assemble());
 	}
 
 	@Test
@@ -133,7 +133,7 @@ class InspectionTests {
 			}
 
 		};
-		Redlock redlock = new RedlockAssembler().nodes(List.of(node)).time(time).build();
+		Redlock redlock = TestClients.builder().nodes(List.of(node)).time(time).assemble();
 		assertThatExceptionOfType(RedlockException.class).isThrownBy(() -> redlock.findLocks("", 1))
 			.withMessageContaining("did not finish");
 	}

@@ -23,7 +23,6 @@ import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.VoteCallback;
@@ -32,6 +31,7 @@ import io.github.redlock.internal.redis.ScriptedRedis;
 import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.LogCapture;
+import io.github.redlock.support.TestClients;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -52,7 +52,7 @@ class AbandonedLockTests {
 
 	private final FakeCluster.Recorder events = new FakeCluster.Recorder();
 
-	private final DefaultRedlock redlock = new RedlockAssembler()
+	private final DefaultRedlock redlock = TestClients.builder()
 		.nodes(List.of(new ImmediateLockNode("node", new ScriptedRedis(System::currentTimeMillis)) {
 			@Override
 			public synchronized void send(LockCommand command, LockRequest request, VoteCallback callback) {
@@ -61,7 +61,7 @@ class AbandonedLockTests {
 		}))
 		.extendAfter(0.02)
 		.listener(this.events)
-		.build();
+		.assemble();
 
 	@AfterEach
 	void close() {

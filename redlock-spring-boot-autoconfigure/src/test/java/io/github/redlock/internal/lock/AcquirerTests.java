@@ -452,8 +452,8 @@ class AcquirerTests {
 	@Test
 	void defaultWaitTimeTakesPrecedenceOverPerCallRetryCount() {
 		FakeCluster cluster = new FakeCluster(3);
-		Redlock redlock = cluster
-			.client((builder) -> builder.defaults(LockOptions.builder().waitTime(Duration.ofSeconds(10)).build()));
+		Redlock redlock = cluster.client(
+				(builder) -> builder.defaultOptions(LockOptions.builder().waitTime(Duration.ofSeconds(10)).build()));
 		cluster.nodes().forEach((node) -> node.hold("a", "other-client", HOUR));
 		LockOptions options = LockOptions.builder().retryCount(2).build();
 		failure(() -> redlock.acquire("a", options.withTtl(TTL)));
@@ -631,7 +631,7 @@ class AcquirerTests {
 	void tryAcquireWaitsOnlyWithExplicitWaitTime() {
 		FakeCluster cluster = new FakeCluster(3);
 		LockOptions waitingOptions = LockOptions.builder().waitTime(Duration.ofSeconds(2)).build();
-		Redlock redlock = cluster.client((builder) -> builder.defaults(waitingOptions));
+		Redlock redlock = cluster.client((builder) -> builder.defaultOptions(waitingOptions));
 		cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofSeconds(3)));
 		assertThat(redlock.tryAcquire("a", LockOptions.defaults().withTtl(TTL))).isEmpty();
 		assertThat(cluster.time().elapsed()).isZero();

@@ -33,8 +33,8 @@ class AsyncReleaseTests {
 
 	private final Recorder recorder = new Recorder();
 
-	private final DefaultRedlock redlock = this.cluster.client(
-			(builder) -> builder.listener(this.recorder).defaults(LockOptions.builder().asyncRelease(true).build()));
+	private final DefaultRedlock redlock = this.cluster.client((builder) -> builder.listener(this.recorder)
+		.defaultOptions(LockOptions.builder().asyncRelease(true).build()));
 
 	@BeforeEach
 	void addLatency() {

@@ -183,7 +183,7 @@ class HoldTimeTests {
 	@Test
 	void defaultMaximumHoldTimeReleasesAbandonedLock() {
 		DefaultRedlock bounded = this.cluster
-			.client((builder) -> builder.defaults(LockOptions.builder().maxHold(MINUTE).build()));
+			.client((builder) -> builder.defaultOptions(LockOptions.builder().maxHold(MINUTE).build()));
 		bounded.acquire("a", LockOptions.builder().ttl(TTL).autoExtend(true).build());
 		advance(MINUTE.plusSeconds(1));
 		assertThat(this.cluster.holding("a")).isZero();
@@ -206,7 +206,7 @@ class HoldTimeTests {
 		assertThatIllegalArgumentException().isThrownBy(() -> this.redlock.acquire("a", notExtended.withTtl(TTL)))
 			.withMessageContaining("holdAtLeast = 1m exceeds ttl = 9s");
 		DefaultRedlock bounded = this.cluster
-			.client((client) -> client.defaults(LockOptions.builder().maxHold(TTL).build()));
+			.client((client) -> client.defaultOptions(LockOptions.builder().maxHold(TTL).build()));
 		assertThatIllegalArgumentException().isThrownBy(() -> bounded.acquire("a", atLeast(MINUTE).withTtl(TTL)))
 			.withMessageContaining("maxHold = 9s is less than holdAtLeast = 1m");
 		assertThat(this.cluster.node(0).log()).doesNotContain("acquire [a]");

@@ -27,9 +27,10 @@ import io.github.redlock.autoconfigure.RedlockBuilderCustomizer;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.event.NodeListConflictEvent;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockAssembler;
+import io.github.redlock.internal.client.DefaultRedlockBuilder;
 import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.support.RedisServers;
+import io.github.redlock.support.TestClients;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -72,7 +73,7 @@ class MembershipIT {
 		}, servers);
 	}
 
-	private DefaultRedlock client(Consumer<RedlockAssembler> customizer, Integer... servers) {
+	private DefaultRedlock client(Consumer<DefaultRedlockBuilder> customizer, Integer... servers) {
 		return client(nodes("redlock:", "s", 0, servers), customizer);
 	}
 
@@ -90,8 +91,9 @@ class MembershipIT {
 		return nodes;
 	}
 
-	private DefaultRedlock client(RedisLockNodes nodes, Consumer<RedlockAssembler> customizer) {
-		RedlockAssembler builder = new RedlockAssembler().nodes(nodes.nodes())
+	private DefaultRedlock client(RedisLockNodes nodes, Consumer<DefaultRedlockBuilder> customizer) {
+		DefaultRedlockBuilder builder = TestClients.builder()
+			.nodes(nodes.nodes())
 			.name("redlock")
 			.membershipPeriod(PERIOD)
 			.listener((event) -> {
@@ -100,7 +102,7 @@ class MembershipIT {
 				}
 			});
 		customizer.accept(builder);
-		DefaultRedlock redlock = builder.build();
+		DefaultRedlock redlock = builder.assemble();
 		this.opened.add(redlock);
 		this.opened.add(nodes);
 		return redlock;

@@ -16,11 +16,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.node.MembershipStore;
 import io.github.redlock.internal.redis.ImmediateLockNode;
 import io.github.redlock.internal.redis.ScriptedRedis;
 import io.github.redlock.support.FakeCluster.Recorder;
+import io.github.redlock.support.TestClients;
 import io.github.redlock.support.VirtualTime;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -151,12 +151,13 @@ class MembershipTests {
 	 * address selects the server, so {@code a1} and {@code b1} refer to the same server.
 	 */
 	private DefaultRedlock start(String addresses) {
-		DefaultRedlock redlock = new RedlockAssembler().nodes(Stream.of(addresses.split(" ")).map(Node::new).toList())
+		DefaultRedlock redlock = TestClients.builder()
+			.nodes(Stream.of(addresses.split(" ")).map(Node::new).toList())
 			.time(this.time)
 			.random(this.random)
 			.listener(this.recorder)
-			.failOnConflict(true)
-			.build();
+			.failOnConflictingNodes(true)
+			.assemble();
 		advanceSeconds(0);
 		return redlock;
 	}

@@ -45,7 +45,7 @@ class DefaultLockExpiryTests {
 	@Test
 	void lockThatExceedsMaxHoldIsStillReportedAsLostUntilItIsLockedAgain() {
 		Redlock limited = this.cluster
-			.client((builder) -> builder.defaults(LockOptions.builder().maxHold(TTL).build()));
+			.client((builder) -> builder.defaultOptions(LockOptions.builder().maxHold(TTL).build()));
 		limited.getLock("overrun").lock();
 		this.cluster.time().advance(TTL.multipliedBy(2));
 		assertThat(ThreadScopes.get().stack().scopes()).singleElement()

@@ -30,9 +30,9 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.LockReleaseException;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.redis.script.QueryCall;
 import io.github.redlock.support.FuzzInput;
+import io.github.redlock.support.TestClients;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -89,9 +89,10 @@ class BadReplyTests {
 
 	private static void run(RedisLockNodes nodes, List<Server> servers, AtomicInteger granted, AtomicInteger rejected) {
 		LockOptions options = LockOptions.builder().waitTime(Duration.ofMillis(300)).build();
-		try (DefaultRedlock redlock = new RedlockAssembler().nodes(nodes.nodes())
+		try (DefaultRedlock redlock = TestClients.builder()
+			.nodes(nodes.nodes())
 			.commandTimeout(Duration.ofMillis(80))
-			.build()) {
+			.assemble()) {
 			for (int i = 0; i < 5; i++) {
 				attempt(redlock, options, servers, granted, rejected);
 			}

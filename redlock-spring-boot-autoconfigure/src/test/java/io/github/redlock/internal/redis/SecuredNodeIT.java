@@ -20,7 +20,6 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.node.LockRequest;
@@ -28,6 +27,7 @@ import io.github.redlock.internal.node.Vote;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.RedisServer;
 import io.github.redlock.support.TcpProxy;
+import io.github.redlock.support.TestClients;
 import io.github.redlock.support.TlsServers;
 import io.github.redlock.support.Votes;
 import org.junit.jupiter.api.Tag;
@@ -91,10 +91,10 @@ class SecuredNodeIT {
 	void acquiresLockOverTls() throws Exception {
 		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
 		RedisServer server = this.opened.add(tls().start(keyStore));
-		DefaultRedlock redlock = this.opened
-			.add(new RedlockAssembler().nodes(List.of(node(server, null, null, TestConnections.trustBundle(keyStore))))
-				.commandTimeout(Duration.ofSeconds(5))
-				.build());
+		DefaultRedlock redlock = this.opened.add(TestClients.builder()
+			.nodes(List.of(node(server, null, null, TestConnections.trustBundle(keyStore))))
+			.commandTimeout(Duration.ofSeconds(5))
+			.assemble());
 		LockHandle lock = redlock.acquire("a", Duration.ofSeconds(30));
 		assertThat(lock.release()).isTrue();
 	}
@@ -105,9 +105,10 @@ class SecuredNodeIT {
 		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
 		RedisServer server = this.opened.add(tls().start(keyStore));
 		SslBundle ssl = TestConnections.trustBundle(keyStore);
-		DefaultRedlock redlock = this.opened.add(new RedlockAssembler().nodes(List.of(node(server, null, null, ssl)))
+		DefaultRedlock redlock = this.opened.add(TestClients.builder()
+			.nodes(List.of(node(server, null, null, ssl)))
 			.commandTimeout(Duration.ofSeconds(5))
-			.build());
+			.assemble());
 		try (Jedis jedis = TlsServers.connect(server.port(), ssl.createSslContext())) {
 			redlock.acquire("a", Duration.ofSeconds(30)).close();
 			assertThat(jedis.clientKill(new ClientKillParams().type(ClientType.NORMAL))).isPositive();
@@ -139,9 +140,9 @@ class SecuredNodeIT {
 		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
 		RedisServer server = this.opened.add(tls().start(keyStore));
 		TcpProxy proxy = this.opened.add(new TcpProxy(server.port()));
-		DefaultRedlock redlock = this.opened
-			.add(new RedlockAssembler().nodes(List.of(node(proxy.port(), TestConnections.trustBundle(keyStore))))
-				.build());
+		DefaultRedlock redlock = this.opened.add(TestClients.builder()
+			.nodes(List.of(node(proxy.port(), TestConnections.trustBundle(keyStore))))
+			.assemble());
 		redlock.acquire("a", Duration.ofSeconds(30)).close();
 		proxy.swallow();
 		assertThatExceptionOfType(LockNotAcquiredException.class)
@@ -207,7 +208,7 @@ class SecuredNodeIT {
 			TcpProxy proxy = this.opened.add(new TcpProxy(server.port()));
 			proxy.hold();
 			DefaultRedlock redlock = this.opened
-				.add(new RedlockAssembler().nodes(List.of(node(proxy.port(), tls))).build());
+				.add(TestClients.builder().nodes(List.of(node(proxy.port(), tls))).assemble());
 			CompletableFuture<Optional<LockHandle>> attempt = redlock.tryAcquireAsync("a",
 					LockOptions.defaults().withTtl(Duration.ofSeconds(30)));
 			await().during(Duration.ofMillis(600)).until(() -> !attempt.isDone());
@@ -232,7 +233,7 @@ class SecuredNodeIT {
 		LockNode node = node(server, "locker", "secret", null);
 		assertThat(probe(node)).isInstanceOf(Vote.Granted.class);
 		DefaultRedlock redlock = this.opened
-			.add(new RedlockAssembler().nodes(List.of(node)).commandTimeout(Duration.ofSeconds(5)).build());
+			.add(TestClients.builder().nodes(List.of(node)).commandTimeout(Duration.ofSeconds(5)).assemble());
 		LockHandle lock = redlock.acquire("a", Duration.ofSeconds(30));
 		lock.extend();
 		assertThat(lock.release()).isTrue();

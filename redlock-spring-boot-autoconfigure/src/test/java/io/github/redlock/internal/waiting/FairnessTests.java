@@ -17,7 +17,6 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockAssembler;
 import io.github.redlock.internal.memory.InMemoryNodes;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
@@ -25,6 +24,7 @@ import io.github.redlock.internal.node.Ticket;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeLockNode;
 import io.github.redlock.support.Permits;
+import io.github.redlock.support.TestClients;
 import io.github.redlock.support.Votes;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -309,7 +309,7 @@ class FairnessTests {
 	@Test
 	void inMemoryWriterWaitsOnlyForCurrentReaders() {
 		InMemoryNodes locks = new InMemoryNodes(this.cluster.time()::nanoTime);
-		DefaultRedlock client = new RedlockAssembler().nodes(locks.newNodes()).time(this.cluster.time()).build();
+		DefaultRedlock client = TestClients.builder().nodes(locks.newNodes()).time(this.cluster.time()).assemble();
 		use(client, READ, 50);
 		CompletableFuture<Long> write = use(client, WRITE, 10);
 		advance(10);

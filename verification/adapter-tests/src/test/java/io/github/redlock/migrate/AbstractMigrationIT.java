@@ -16,7 +16,7 @@ import java.util.concurrent.locks.Lock;
 
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockAssembler;
+import io.github.redlock.internal.client.DefaultRedlockBuilder;
 import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.support.RedisServer;
 import io.github.redlock.support.RedisServers;
@@ -56,7 +56,11 @@ abstract class AbstractMigrationIT {
 		for (int port : ports) {
 			nodes.add(TestConnections.named("node-" + port), TestConnections.to(port));
 		}
-		DefaultRedlock redlock = new RedlockAssembler().nodes(nodes.nodes()).defaultTtl(ttl).build();
+		DefaultRedlock redlock = new DefaultRedlockBuilder().owner("")
+			.closeTimeout(Duration.ZERO)
+			.nodes(nodes.nodes())
+			.defaultTtl(ttl)
+			.assemble();
 		redlock.acquire("warm-up").close();
 		opened.add(redlock);
 		opened.add(nodes);

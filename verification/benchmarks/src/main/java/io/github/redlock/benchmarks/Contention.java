@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockAssembler;
+import io.github.redlock.internal.client.DefaultRedlockBuilder;
 import io.github.redlock.internal.node.LockRequest;
 import org.jspecify.annotations.Nullable;
 import org.redisson.Redisson;
@@ -202,7 +202,10 @@ final class Contention {
 		private final DefaultRedlock redlock;
 
 		private RedlockInstance(List<Integer> ports) {
-			this.redlock = new RedlockAssembler().nodes(RedlockContender.nodes(ports, false).nodes()).build();
+			this.redlock = new DefaultRedlockBuilder().owner("")
+				.closeTimeout(Duration.ZERO)
+				.nodes(RedlockContender.nodes(ports, false).nodes())
+				.assemble();
 		}
 
 		@Override

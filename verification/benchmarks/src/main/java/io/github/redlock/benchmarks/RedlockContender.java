@@ -13,7 +13,7 @@ import io.github.redlock.LockMode;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockAssembler;
+import io.github.redlock.internal.client.DefaultRedlockBuilder;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.redis.NodeSettings;
 import io.github.redlock.internal.redis.RedisLockNodes;
@@ -61,7 +61,11 @@ final class RedlockContender implements Contender {
 			.mode((permits == LockRequest.SHARED) ? LockMode.READ : LockMode.EXCLUSIVE)
 			.permits((permits == LockRequest.SHARED) ? 1 : permits)
 			.build();
-		this.redlock = new RedlockAssembler().nodes(this.nodes.nodes()).defaultTtl(ttl).build();
+		this.redlock = new DefaultRedlockBuilder().owner("")
+			.closeTimeout(Duration.ZERO)
+			.nodes(this.nodes.nodes())
+			.defaultTtl(ttl)
+			.assemble();
 	}
 
 	static RedisLockNodes nodes(List<Integer> ports, boolean tls) {

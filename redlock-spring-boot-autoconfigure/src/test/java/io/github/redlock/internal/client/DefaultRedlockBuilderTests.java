@@ -16,16 +16,17 @@ import io.github.redlock.Redlock;
 import io.github.redlock.RedlockStatus;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeLockNode;
+import io.github.redlock.support.TestClients;
 import io.github.redlock.support.VirtualTime;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for {@link RedlockAssembler}, including the {@link RedlockStatus} that an
+ * Tests for {@link DefaultRedlockBuilder}, including the {@link RedlockStatus} that an
  * assembled client reports.
  */
-class RedlockAssemblerTests {
+class DefaultRedlockBuilderTests {
 
 	private static final Duration TTL = Duration.ofSeconds(7);
 
@@ -35,17 +36,18 @@ class RedlockAssemblerTests {
 
 	private final AtomicInteger values = new AtomicInteger();
 
-	private final DefaultRedlock redlock = new RedlockAssembler().nodes(List.of(this.node))
+	private final DefaultRedlock redlock = TestClients.builder()
+		.nodes(List.of(this.node))
 		.name("orders")
 		.owner("host")
 		.defaultTtl(TTL)
-		.defaults(LockOptions.builder().retryCount(0).build())
+		.defaultOptions(LockOptions.builder().retryCount(0).build())
 		.extendAfter(0.5)
 
 		.values(() -> "value" + this.values.incrementAndGet())
 		.time(this.time)
 		.random(() -> 0)
-		.build();
+		.assemble();
 
 	@Test
 	void appliesConfiguredSettings() {

@@ -1,0 +1,26 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.support;
+
+import java.time.Duration;
+
+import io.github.redlock.internal.client.DefaultRedlockBuilder;
+
+/** Creates clients on nodes that a test provides. */
+public final class TestClients {
+
+	private TestClients() {
+	}
+
+	/**
+	 * Return a builder whose client has no owner name, ignores node list conflicts and
+	 * closes without waiting.
+	 */
+	public static DefaultRedlockBuilder builder() {
+		return new DefaultRedlockBuilder().owner("").failOnConflictingNodes(false).closeTimeout(Duration.ZERO);
+	}
+
+}
