@@ -26,8 +26,6 @@ import io.github.redlock.internal.scope.FutureSection;
 import io.github.redlock.internal.scope.FutureSection.Fallback;
 import io.github.redlock.internal.scope.Futures;
 import io.github.redlock.internal.scope.LockClaim;
-import io.github.redlock.internal.scope.TransactionHook;
-import io.github.redlock.internal.transaction.ThreadTransactions;
 import io.micrometer.observation.ObservationRegistry;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -48,8 +46,6 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 	private final Supplier<Redlock> redlock;
 
 	private final ConfigurableListableBeanFactory beanFactory;
-
-	private final TransactionHook transactions = new ThreadTransactions();
 
 	private final Map<MethodClassKey, List<DistributedLockAttributes>> attributes = new ConcurrentHashMap<>();
 
@@ -154,8 +150,7 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 
 	private @Nullable Object run(LockedCall call, CriticalSection section) throws Throwable {
 		try {
-			return section.<@Nullable Object, Throwable>run(() -> finished(call, section, call.proceed(section)),
-					this.transactions);
+			return section.<@Nullable Object, Throwable>run(() -> finished(call, section, call.proceed(section)));
 		}
 		catch (LockNotAcquiredException ex) {
 			return call.notAcquired(section, ex);

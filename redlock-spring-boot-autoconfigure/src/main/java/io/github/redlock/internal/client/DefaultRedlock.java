@@ -177,7 +177,7 @@ public final class DefaultRedlock implements Redlock {
 		LockObservation observation = startObservation(options);
 		return observation.<T, X>observe(() -> {
 			CriticalSection section = newSection(resources, options, observation);
-			return section.<T, X>run(() -> callback.call(section.handle()), this.scopeContext.transactions());
+			return section.<T, X>run(() -> callback.call(section.handle()));
 		});
 	}
 

@@ -140,8 +140,7 @@ public final class DefaultLock implements DistributedReentrantLock {
 		StackReserve.check();
 		LockOptions options = claim.options().toBuilder().waitTime(waitTime).interruptible(interruptible).build();
 		ThreadScopes thread = ThreadScopes.get();
-		LockScope scope = thread.enter(claim, () -> this.redlock.tryAcquire(this.id.name, options).orElse(null),
-				this.id.context.transactions());
+		LockScope scope = thread.enter(claim, () -> this.redlock.tryAcquire(this.id.name, options).orElse(null));
 		if (scope == null) {
 			return false;
 		}
@@ -152,14 +151,14 @@ public final class DefaultLock implements DistributedReentrantLock {
 
 	@Override
 	public void unlock() {
-		if (!ThreadScopes.get().unlock(this.id.name, this.id, this.id.context.transactions())) {
+		if (!ThreadScopes.get().unlock(this.id.name, this.id)) {
 			throw notLocked();
 		}
 	}
 
 	@Override
 	public boolean isHeldByCurrentThread() {
-		return ThreadScopes.get().isLocked(this.id.name, this.id, this.id.context.transactions());
+		return ThreadScopes.get().isLocked(this.id.name, this.id);
 	}
 
 	@Override

@@ -105,12 +105,12 @@ public final class CriticalSection {
 	 * @throws LockNotAcquiredException if a lock was not acquired; the work did not run
 	 * @throws LockLostException if a lock was lost
 	 */
-	public <T extends @Nullable Object, X extends Throwable> T run(Work<T, X> work, TransactionHook hook) throws X {
+	public <T extends @Nullable Object, X extends Throwable> T run(Work<T, X> work) throws X {
 		ThreadScopes thread = ThreadScopes.get();
 		try {
 			for (LockClaim claim : LockClaim.inAcquisitionOrder(this.claims)) {
 				try {
-					add(Objects.requireNonNull(thread.enter(claim, claim::acquire, hook)));
+					add(Objects.requireNonNull(thread.enter(claim, claim::acquire)));
 				}
 				catch (LockNotAcquiredException ex) {
 					notAcquired(claim, ex);

@@ -73,7 +73,7 @@ public final class ThreadScopes {
 	 * @throws IllegalStateException if the thread would wait for a lock that it holds
 	 * @throws LockLostException if a lock that the thread holds is no longer valid
 	 */
-	public @Nullable LockScope enter(LockClaim claim, Supplier<@Nullable LockHandle> acquire, TransactionHook hook) {
+	public @Nullable LockScope enter(LockClaim claim, Supplier<@Nullable LockHandle> acquire) {
 		if (!this.owned.isEmpty()) {
 			for (String resource : claim.resources()) {
 				endExpiredLocks(resource, EXPIRED.get());
@@ -91,7 +91,7 @@ public final class ThreadScopes {
 		}
 		own(scope);
 		try {
-			hook.entered(scope);
+			claim.context().transactions().entered(scope);
 		}
 		catch (RuntimeException | Error ex) {
 			scope.discard();
@@ -194,13 +194,13 @@ public final class ThreadScopes {
 	/**
 	 * Return whether a scope with the given tag has a valid lock, and end the lost ones.
 	 */
-	public boolean isLocked(String resource, Object tag, TransactionHook hook) {
+	public boolean isLocked(String resource, Object tag) {
 		List<LockScope> scopes = lockedBy(resource, tag).toList();
 		if (!scopes.isEmpty() && scopes.get(0).handle().isValid()) {
 			return true;
 		}
 		for (LockScope scope : scopes) {
-			hook.exiting();
+			scope.claim().context().transactions().exiting();
 			endIfLost(scope, resource, EXPIRED.get());
 		}
 		return false;
@@ -230,10 +230,10 @@ public final class ThreadScopes {
 	 * @return whether there was such a scope
 	 * @throws LockLostException if the lock was lost
 	 */
-	public boolean unlock(String resource, Object tag, TransactionHook hook) {
+	public boolean unlock(String resource, Object tag) {
 		for (LockScope scope : scopesOn(resource)) {
 			if (tag.equals(scope.tag()) && scope.stopRunning()) {
-				if (exit(scope, hook) instanceof LockLostException loss) {
+				if (exit(scope) instanceof LockLostException loss) {
 					throw loss;
 				}
 				return true;
@@ -257,8 +257,8 @@ public final class ThreadScopes {
 	 * another scope or a transaction still needs them.
 	 * @return the exception for a lost lock or an unconfirmed release, if any
 	 */
-	public @Nullable RedlockException exit(LockScope scope, TransactionHook hook) {
-		hook.exiting();
+	private @Nullable RedlockException exit(LockScope scope) {
+		scope.claim().context().transactions().exiting();
 		unbind(scope);
 		return scope.exit();
 	}

@@ -9,45 +9,33 @@ import io.github.redlock.LockHandle;
 
 /**
  * Connects locks to the transaction of the current thread, without making the locking
- * code depend on a transaction framework. The default methods describe an application
- * without transactions. Implementations are thread-safe.
+ * code depend on a transaction framework. Implementations are thread-safe.
  */
 public interface TransactionHook {
-
-	/** The hook that ignores transactions. */
-	TransactionHook NONE = new TransactionHook() {
-	};
 
 	/**
 	 * Called after a blocking scope has acquired or reentered its lock, before its work
 	 * starts. A transaction can {@linkplain LockScope#retain() retain} the scope. If this
 	 * method throws an exception, the scope ends and its work does not run.
 	 */
-	default void entered(LockScope scope) {
-	}
+	void entered(LockScope scope);
 
 	/**
 	 * Called before a {@code Lock} is unlocked, so that a transaction that began after
 	 * the call to {@code lock()} can retain its scope.
 	 */
-	default void exiting() {
-	}
+	void exiting();
 
 	/** Return whether the current thread is in a read-write transaction. */
-	default boolean isWriting() {
-		return false;
-	}
+	boolean isWriting();
 
 	/**
 	 * Called before the application releases a lock through its handle.
 	 * @param name the lock name, or an empty string
 	 */
-	default void releasing(DefaultLockHandle lock, String name) {
-	}
+	void releasing(DefaultLockHandle lock, String name);
 
 	/** Implement {@link LockHandle#fenceTransaction()}. */
-	default void fence(DefaultLockHandle lock) {
-		throw new IllegalStateException("Cannot fence " + lock.resources() + ": no transaction is active");
-	}
+	void fence(DefaultLockHandle lock);
 
 }
