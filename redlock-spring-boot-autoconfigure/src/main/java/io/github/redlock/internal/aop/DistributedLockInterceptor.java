@@ -8,6 +8,7 @@ package io.github.redlock.internal.aop;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,6 +20,7 @@ import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
 import io.github.redlock.annotation.LockLossPolicy;
+import io.github.redlock.internal.aop.DistributedLockAttributes.Policies;
 import io.github.redlock.internal.aop.key.MethodDescription;
 import io.github.redlock.internal.event.LockObservation.Work;
 import io.github.redlock.internal.scope.CriticalSection;
@@ -80,7 +82,7 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 				.map((each) -> each.claim(invocation, this.beanFactory))
 				.toList();
 			return execute(new LockedCall(invocation, applicable, claims, () -> {
-			}, this::execute));
+			}));
 		}
 		catch (IllegalArgumentException | IllegalStateException | RedlockException ex) {
 			return switch (first.kind()) {
@@ -92,9 +94,12 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 	}
 
 	private @Nullable Object execute(LockedCall call) throws Throwable {
+		if (call.claims().isEmpty()) {
+			return call.proceed();
+		}
 		ObservationRegistry registry = this.observationRegistry.get();
 		if (call.kind() == ResultKind.PUBLISHER) {
-			return ReactiveSection.run(call, registry);
+			return ReactiveSection.run(call, registry, (section, error) -> notAcquired(call, section, error));
 		}
 		CriticalSection section = call.newSection(registry, null);
 		return (call.kind() == ResultKind.FUTURE)
@@ -153,17 +158,40 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 			return section.<@Nullable Object, Throwable>run(() -> finished(call, section, call.proceed(section)));
 		}
 		catch (LockNotAcquiredException ex) {
-			return call.notAcquired(section, ex);
+			return notAcquired(call, section, ex);
 		}
 	}
 
-	private static CompletableFuture<@Nullable Object> runAsync(LockedCall call, CriticalSection section) {
+	private CompletableFuture<@Nullable Object> runAsync(LockedCall call, CriticalSection section) {
 		FutureSection<@Nullable Object> futures = new FutureSection<>(section);
 		Work<CompletionStage<@Nullable Object>, Throwable> work = () -> toStage(call, section, futures,
 				call.proceed(section));
 		Fallback<CompletionStage<@Nullable Object>> fallback = (error) -> toStage(call, section, futures,
-				call.notAcquired(section, error));
+				notAcquired(call, section, error));
 		return futures.run(work, fallback);
+	}
+
+	/**
+	 * Apply the failure policy of the annotation whose lock was not acquired.
+	 * @return the result of the fallback or of the method without that lock, or the empty
+	 * result of a skipped call
+	 * @throws LockNotAcquiredException if the policy is {@code THROW} or {@code DEFAULT},
+	 * or if the exception came from the method itself
+	 */
+	private @Nullable Object notAcquired(LockedCall call, CriticalSection section, LockNotAcquiredException error)
+			throws Throwable {
+		int index = section.unacquiredClaim();
+		if (index < 0) {
+			throw error;
+		}
+		Policies policies = call.declared().get(index).policies();
+		return switch (policies.forFailure(error)) {
+			case DEFAULT, THROW -> throw error;
+			case SKIP -> Objects.requireNonNull(policies.skipped()).get();
+			case FALLBACK -> Objects.requireNonNull(policies.fallback()).invoke(call.invocation(), error);
+			// The other locks have been released, and are acquired again.
+			case PROCEED -> execute(call.without(index, error.getReason()));
+		};
 	}
 
 	/**

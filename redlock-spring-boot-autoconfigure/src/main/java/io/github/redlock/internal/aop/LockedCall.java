@@ -7,11 +7,8 @@ package io.github.redlock.internal.aop;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
-import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
-import io.github.redlock.internal.aop.DistributedLockAttributes.Policies;
 import io.github.redlock.internal.aop.key.MethodDescription;
 import io.github.redlock.internal.event.LockObservation;
 import io.github.redlock.internal.scope.CriticalSection;
@@ -30,14 +27,12 @@ import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
  * One call of a locked method, with its annotations evaluated.
  *
  * @param invocation the intercepted call
- * @param declared the annotations that apply to the call (at least one), in declaration
- * order
+ * @param declared the annotations that apply to the call, in declaration order
  * @param claims the claim of each annotation
  * @param onInvoke runs directly before the method
- * @param executor acquires the locks of a call and runs it
  */
 record LockedCall(MethodInvocation invocation, List<DistributedLockAttributes> declared, List<LockClaim> claims,
-		Runnable onInvoke, Executor executor) {
+		Runnable onInvoke) {
 
 	MethodDescription method() {
 		return this.declared.get(0).description();
@@ -82,45 +77,17 @@ record LockedCall(MethodInvocation invocation, List<DistributedLockAttributes> d
 	}
 
 	/**
-	 * Apply the failure policy of the annotation whose lock was not acquired.
-	 * @return the result of the fallback or of the method without that lock, or the empty
-	 * result of a skipped call
-	 * @throws LockNotAcquiredException if the policy is {@code THROW} or {@code DEFAULT},
-	 * or if the exception came from the method itself
+	 * Return this call without the lock at the given position, which may be its only one.
 	 */
-	@Nullable Object notAcquired(CriticalSection section, LockNotAcquiredException error) throws Throwable {
-		int index = section.unacquiredClaim();
-		if (index < 0) {
-			throw error;
-		}
-		Policies policies = this.declared.get(index).policies();
-		return switch (policies.forFailure(error)) {
-			case DEFAULT, THROW -> throw error;
-			case SKIP -> Objects.requireNonNull(policies.skipped()).get();
-			case FALLBACK -> Objects.requireNonNull(policies.fallback()).invoke(this.invocation, error);
-			case PROCEED -> proceedWithout(index, error.getReason());
-		};
-	}
-
-	/** Start the call again without one of its locks. The others are acquired again. */
-	private @Nullable Object proceedWithout(int index, Reason reason) throws Throwable {
+	LockedCall without(int index, Reason reason) {
 		List<DistributedLockAttributes> others = new ArrayList<>(this.declared);
 		List<LockClaim> otherClaims = new ArrayList<>(this.claims);
-		others.remove(index);
-		LockClaim omitted = otherClaims.remove(index);
-		LockedCall rest = new LockedCall(this.invocation, others, otherClaims, () -> {
+		DistributedLockAttributes omitted = others.remove(index);
+		String name = otherClaims.remove(index).options().name().orElse("");
+		return new LockedCall(this.invocation, others, otherClaims, () -> {
 			this.onInvoke.run();
-			this.declared.get(index).client().proceeded(omitted.options().name().orElse(""), reason);
-		}, this.executor);
-		return others.isEmpty() ? rest.proceed() : this.executor.execute(rest);
-	}
-
-	/** Runs a call under its locks, and returns what the method's caller receives. */
-	@FunctionalInterface
-	interface Executor {
-
-		@Nullable Object execute(LockedCall call) throws Throwable;
-
+			omitted.client().proceeded(name, reason);
+		});
 	}
 
 }

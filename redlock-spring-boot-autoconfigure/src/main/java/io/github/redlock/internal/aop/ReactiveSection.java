@@ -53,6 +53,8 @@ final class ReactiveSection {
 
 	private final ReactiveAdapter adapter;
 
+	private final FailurePolicy failurePolicy;
+
 	private final CriticalSection section;
 
 	/**
@@ -70,7 +72,8 @@ final class ReactiveSection {
 	private volatile boolean canceled;
 
 	private ReactiveSection(LockedCall call, ReactiveAdapter adapter, ObservationRegistry registry,
-			ContextView context) {
+			FailurePolicy failurePolicy, ContextView context) {
+		this.failurePolicy = failurePolicy;
 		this.call = call;
 		this.adapter = adapter;
 		this.section = call.newSection(registry, context.getOrDefault(LockObservation.REACTOR_KEY, null));
@@ -83,10 +86,10 @@ final class ReactiveSection {
 	 * Return a publisher for the locked method. Each subscription acquires the locks and
 	 * then runs the method.
 	 */
-	static Object run(LockedCall call, ObservationRegistry registry) {
+	static Object run(LockedCall call, ObservationRegistry registry, FailurePolicy failurePolicy) {
 		ReactiveAdapter adapter = adapter(call.method().method());
-		Flux<Object> locked = Flux
-			.deferContextual((context) -> new ReactiveSection(call, adapter, registry, context).publisher());
+		Flux<Object> locked = Flux.deferContextual(
+				(context) -> new ReactiveSection(call, adapter, registry, failurePolicy, context).publisher());
 		return adapter.fromPublisher(adapter.isMultiValue() ? locked : locked.singleOrEmpty());
 	}
 
@@ -175,7 +178,7 @@ final class ReactiveSection {
 			return exit(error);
 		}
 		return cancelable(() -> {
-			Object result = this.call.notAcquired(this.section, notAcquired);
+			Object result = this.failurePolicy.apply(this.section, notAcquired);
 			boolean suspending = KotlinDetector.isSuspendingFunction(this.call.method().method());
 			// A skipped suspending function produces a plain value, such as an empty
 			// list, which must be wrapped in a Mono.
@@ -221,6 +224,14 @@ final class ReactiveSection {
 		if (this.kept != null) {
 			this.kept.resumeWaiters();
 		}
+	}
+
+	/** Provides the result of a section whose lock was not acquired. */
+	@FunctionalInterface
+	interface FailurePolicy {
+
+		@Nullable Object apply(CriticalSection section, LockNotAcquiredException error) throws Throwable;
+
 	}
 
 }
