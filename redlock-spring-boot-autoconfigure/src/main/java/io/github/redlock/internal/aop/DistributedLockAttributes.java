@@ -22,7 +22,6 @@ import io.github.redlock.internal.aop.key.MethodDescription;
 import io.github.redlock.internal.aop.key.ResourceName;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.client.Proxies;
-import io.github.redlock.internal.options.LockOverrides;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.options.LockRules.Violation;
 import io.github.redlock.internal.scope.LockClaim;
@@ -75,9 +74,12 @@ public record DistributedLockAttributes(MethodDescription description, ResultKin
 	}
 
 	private LockOptions effectiveOptions(LockOptions declared, List<String> resources) {
-		LockOverrides overrides = client().overrides();
-		return overrides.apply(resources,
-				(this.permits != null) ? overrides.withPermits(resources, declared) : declared);
+		DefaultRedlock client = client();
+		if (this.permits == null) {
+			return client.effectiveOptions(resources, declared);
+		}
+		int permits = client.effectivePermits(resources, declared, declared.permits().orElseThrow());
+		return client.effectiveOptions(resources, declared.toBuilder().permits(permits).build());
 	}
 
 	/**

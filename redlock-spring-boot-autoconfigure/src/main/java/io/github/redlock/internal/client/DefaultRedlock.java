@@ -119,27 +119,27 @@ public final class DefaultRedlock implements Redlock {
 
 	@Override
 	public LockHandle acquire(Collection<String> resources, LockOptions requested) {
-		LockOptions options = overrides().apply(resources, requested);
+		LockOptions options = effectiveOptions(resources, requested);
 		return mayDeadlock(options) ? acquireWithinOneTtl(resources, options)
 				: handleOrThrow(this.acquirer.acquire(resources, options));
 	}
 
 	@Override
 	public Optional<LockHandle> tryAcquire(Collection<String> resources, LockOptions requested) {
-		LockOptions options = overrides().applyToTry(resources, Acquirer.toTry(requested));
+		LockOptions options = this.config.overrides.applyToTry(resources, Acquirer.toTry(requested));
 		return mayDeadlock(options) ? Optional.of(acquireWithinOneTtl(resources, options))
 				: handleIfFree(this.acquirer.acquire(resources, options));
 	}
 
 	@Override
 	public CompletableFuture<LockHandle> acquireAsync(Collection<String> resources, LockOptions options) {
-		return this.acquirer.acquireAsync(resources, overrides().apply(resources, options), this::handleOrThrow);
+		return this.acquirer.acquireAsync(resources, effectiveOptions(resources, options), this::handleOrThrow);
 	}
 
 	@Override
 	public CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Collection<String> resources, LockOptions options) {
-		return this.acquirer.acquireAsync(resources, overrides().applyToTry(resources, Acquirer.toTry(options)),
-				this::handleIfFree);
+		return this.acquirer.acquireAsync(resources,
+				this.config.overrides.applyToTry(resources, Acquirer.toTry(options)), this::handleIfFree);
 	}
 
 	private DefaultLockHandle handleOrThrow(AcquisitionResult result) {
@@ -202,31 +202,34 @@ public final class DefaultRedlock implements Redlock {
 	}
 
 	private CriticalSection newSection(Collection<String> resources, LockOptions options, LockObservation observation) {
-		List<String> distinct = LockRules.requireResources(resources);
-		return new CriticalSection(
-				List.of(LockClaim.of(this, this.scopeContext, distinct, overrides().apply(distinct, options))),
-				observation);
+		return new CriticalSection(List.of(claim(LockRules.requireResources(resources), options)), observation);
+	}
+
+	private LockClaim claim(List<String> resources, LockOptions options) {
+		return LockClaim.of(this, this.scopeContext, resources, effectiveOptions(resources, options));
 	}
 
 	@Override
 	public DistributedReentrantLock getLock(String name, LockOptions options) {
-		return new DefaultLock(this, name, options, overrides(), this.scopeContext);
+		return new DefaultLock(name, options, this::claim);
 	}
 
 	@Override
 	public DistributedReadWriteLock getReadWriteLock(String name, LockOptions options) {
-		return DefaultLock.readWrite(this, name, options, overrides(), this.scopeContext);
+		return DefaultLock.readWrite(name, options, this::claim);
 	}
 
 	@Override
 	public DistributedSemaphore getSemaphore(String name, int permits, LockOptions options) {
-		return new DefaultSemaphore(this, name, permits, options, overrides());
+		List<String> resources = List.of(LockRules.require("name", name, LockRules::resource));
+		DefaultSemaphore.check(permits, options);
+		return new DefaultSemaphore(this, name, effectivePermits(resources, options, permits), options);
 	}
 
 	@Override
 	public LeaderElection getLeaderElection(String name, LockOptions options) {
 		List<String> resources = List.of(LockRules.require("name", name, LockRules::resource));
-		LockOptions effective = DefaultLeaderElection.lockOptions(options, overrides().apply(resources, options));
+		LockOptions effective = DefaultLeaderElection.lockOptions(options, effectiveOptions(resources, options));
 		return new DefaultLeaderElection(name, this.acquirer.settings(effective).ttl(), this.nodes, this.elections,
 				() -> handleOrThrow(this.acquirer.acquire(resources, effective)), () -> inspect(name));
 	}
@@ -296,8 +299,21 @@ public final class DefaultRedlock implements Redlock {
 		this.nodes.ttls.rejectIfAboveQuarantine(this.acquirer.settings(options).ttl());
 	}
 
-	public LockOverrides overrides() {
-		return this.config.overrides;
+	/**
+	 * Return the given options with the settings of {@code redlock.locks}. Applying them
+	 * again has no effect.
+	 * @throws IllegalArgumentException if the result is invalid
+	 */
+	public LockOptions effectiveOptions(Collection<String> resources, LockOptions options) {
+		return this.config.overrides.apply(resources, options);
+	}
+
+	/**
+	 * Return the permits of a semaphore, which {@code redlock.locks} can override even if
+	 * the code asks for one.
+	 */
+	public int effectivePermits(Collection<String> resources, LockOptions options, int declared) {
+		return this.config.overrides.permits(resources, options, declared);
 	}
 
 	public ScopeContext scopeContext() {

@@ -66,13 +66,9 @@ public final class LockOverrides {
 		return merged.equals(options) ? options : merged.toBuilder().waitTime(options.waitTime().orElseThrow()).build();
 	}
 
-	/**
-	 * Apply the configured permits to a semaphore, which may have 1 permit in the code.
-	 */
-	public LockOptions withPermits(Collection<String> resources, LockOptions options) {
-		return find(resources, options).flatMap(LockOptions::permits)
-			.map((permits) -> options.toBuilder().permits(permits).build())
-			.orElse(options);
+	/** Return the configured permits of a semaphore, or the given number. */
+	public int permits(Collection<String> resources, LockOptions options, int declared) {
+		return find(resources, options).flatMap(LockOptions::permits).orElse(declared);
 	}
 
 	private static LockOptions merge(LockOptions entry, LockOptions options, Collection<String> resources) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
+import java.util.function.BiFunction;
 
 import io.github.redlock.DistributedReadWriteLock;
 import io.github.redlock.DistributedReentrantLock;
@@ -19,7 +20,6 @@ import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.internal.concurrent.StackReserve;
-import io.github.redlock.internal.options.LockOverrides;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.scope.LockClaim;
 import io.github.redlock.internal.scope.LockScope;
@@ -37,36 +37,36 @@ public final class DefaultLock implements DistributedReentrantLock {
 
 	private final LockOptions options;
 
-	private final LockOverrides overrides;
+	private final BiFunction<List<String>, LockOptions, LockClaim> claims;
 
 	private final LockClaim claim;
 
-	private final Redlock redlock;
-
-	public DefaultLock(Redlock redlock, String name, LockOptions options, LockOverrides overrides,
-			ScopeContext context) {
+	/**
+	 * Create a lock.
+	 * @param claims creates the claim for the given resources and options
+	 */
+	public DefaultLock(String name, LockOptions options, BiFunction<List<String>, LockOptions, LockClaim> claims) {
 		if (options.waitTime().isPresent()) {
 			throw new IllegalArgumentException("waitTime = " + LockRules.format(options.waitTime().get())
 					+ " cannot be an option of a Lock; use tryLock(time, unit) to limit the wait");
 		}
-		this.redlock = redlock;
-		this.id = new Id(context, LockRules.require("name", name, LockRules::resource),
-				options.mode().orElse(LockMode.EXCLUSIVE), options.permits().orElse(1));
 		this.options = options;
-		this.overrides = overrides;
-		this.claim = claim(options);
+		this.claims = claims;
+		this.claim = claims
+			.apply(LockRules.requireResources(List.of(LockRules.require("name", name, LockRules::resource))), options);
+		this.id = new Id(this.claim.context(), name, options.mode().orElse(LockMode.EXCLUSIVE),
+				options.permits().orElse(1));
 
 	}
 
-	public static DistributedReadWriteLock readWrite(Redlock redlock, String name, LockOptions options,
-			LockOverrides overrides, ScopeContext context) {
+	public static DistributedReadWriteLock readWrite(String name, LockOptions options,
+			BiFunction<List<String>, LockOptions, LockClaim> claims) {
 		if (options.mode().isPresent() || options.permits().orElse(1) != 1) {
 			throw new IllegalArgumentException(
 					"A ReadWriteLock does not support the 'mode' and 'permits' options; remove them");
 		}
-		return new Pair(
-				new DefaultLock(redlock, name, options.toBuilder().mode(LockMode.READ).build(), overrides, context),
-				new DefaultLock(redlock, name, options, overrides, context));
+		return new Pair(new DefaultLock(name, options.toBuilder().mode(LockMode.READ).build(), claims),
+				new DefaultLock(name, options, claims));
 	}
 
 	@Override
@@ -113,12 +113,7 @@ public final class DefaultLock implements DistributedReentrantLock {
 			}
 			options.ttl(LockRules.require("leaseTime", lease, LockRules::ttl));
 		}
-		return claim(options.build());
-	}
-
-	private LockClaim claim(LockOptions options) {
-		List<String> resources = LockRules.requireResources(List.of(this.id.name));
-		return LockClaim.of(this.redlock, this.id.context, resources, this.overrides.apply(resources, options));
+		return this.claims.apply(this.claim.resources(), options.build());
 	}
 
 	private boolean enterInterruptibly(LockClaim claim, Duration waitTime) throws InterruptedException {
@@ -140,7 +135,7 @@ public final class DefaultLock implements DistributedReentrantLock {
 		StackReserve.check();
 		LockOptions options = claim.options().toBuilder().waitTime(waitTime).interruptible(interruptible).build();
 		ThreadScopes thread = ThreadScopes.get();
-		LockScope scope = thread.enter(claim, () -> this.redlock.tryAcquire(this.id.name, options).orElse(null));
+		LockScope scope = thread.enter(claim, () -> claim.redlock().tryAcquire(this.id.name, options).orElse(null));
 		if (scope == null) {
 			return false;
 		}

@@ -6,7 +6,6 @@
 package io.github.redlock.internal.recipe;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -18,7 +17,6 @@ import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
 import io.github.redlock.LockRunnable;
 import io.github.redlock.Redlock;
-import io.github.redlock.internal.options.LockOverrides;
 import io.github.redlock.internal.options.LockRules;
 import org.jspecify.annotations.Nullable;
 
@@ -33,20 +31,25 @@ public final class DefaultSemaphore implements DistributedSemaphore {
 
 	private final LockOptions options;
 
-	public DefaultSemaphore(Redlock redlock, String name, int permits, LockOptions options, LockOverrides overrides) {
+	public DefaultSemaphore(Redlock redlock, String name, int permits, LockOptions options) {
+		this.redlock = redlock;
+		this.name = name;
+		this.options = LockRules.renewedByDefault(options)
+			.toBuilder()
+			.permits(permits)
+			.waitTime(options.waitTime().orElse(LockRules.FOREVER))
+			.build();
+	}
+
+	/**
+	 * Check the arguments that the application has passed, before any override applies.
+	 */
+	public static void check(int permits, LockOptions options) {
+		LockRules.require("permits", permits, LockRules::permits);
 		if (options.permits().orElse(permits) != permits || options.mode().orElse(null) == LockMode.READ) {
 			throw new IllegalArgumentException("The options conflict with a semaphore of " + permits
 					+ " permits; remove 'mode' and 'permits' from the options");
 		}
-		this.redlock = redlock;
-		this.name = LockRules.require("name", name, LockRules::resource);
-		this.options = LockRules.renewedByDefault(options)
-			.toBuilder()
-			.permits(overrides.withPermits(List.of(name), options.toBuilder().permits(permits).build())
-				.permits()
-				.orElseThrow())
-			.waitTime(options.waitTime().orElse(LockRules.FOREVER))
-			.build();
 	}
 
 	@Override
