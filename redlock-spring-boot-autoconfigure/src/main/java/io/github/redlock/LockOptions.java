@@ -27,13 +27,13 @@ public final class LockOptions {
 	 * The maximum drift factor. At this value, half of the TTL is reserved for clock
 	 * drift.
 	 */
-	public static final double MAX_DRIFT_FACTOR = 0.5;
+	public static final double MAX_DRIFT_FACTOR = LockRules.MAX_DRIFT_FACTOR;
 
 	/**
 	 * The maximum number of permits that a semaphore can have. Each node stores one bit
 	 * per permit. This limit does not apply to the number of read lock holders.
 	 */
-	public static final int MAX_PERMITS = 10_000;
+	public static final int MAX_PERMITS = LockRules.MAX_PERMITS;
 
 	private static final LockOptions DEFAULTS = new LockOptions(new EnumMap<>(Setting.class));
 

@@ -17,6 +17,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 
 import io.github.redlock.internal.client.DefaultRedlockBuilder;
+import io.github.redlock.internal.options.LockRules;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.data.redis.connection.RedisConnectionFactory;
@@ -58,13 +59,13 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
 public interface Redlock extends AutoCloseable {
 
 	/** The maximum TTL. */
-	Duration MAX_TTL = Duration.ofDays(3650);
+	Duration MAX_TTL = LockRules.MAX_TTL;
 
 	/**
 	 * The largest number of resources that one call can lock. A server handles the call
 	 * in one script, during which it serves no other client.
 	 */
-	int MAX_RESOURCES = 1000;
+	int MAX_RESOURCES = LockRules.MAX_RESOURCES;
 
 	/**
 	 * Return the default lock options, including the default TTL (30 seconds unless

@@ -15,6 +15,8 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.github.redlock.internal.node.ResourceList;
+import io.github.redlock.internal.options.LockRules;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.targetOwner;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
@@ -70,6 +73,37 @@ class ArchitectureTests {
 					|| member.getModifiers().contains(JavaModifier.PROTECTED)))
 			.filteredOn((member) -> member.getAllInvolvedRawTypes().stream().anyMatch(INTERNAL))
 			.isEmpty();
+	}
+
+	/**
+	 * The API refers to the implementation only in {@code Redlock.builder()}, and in the
+	 * static accessors of the current lock, which the library itself never uses. The
+	 * validation rules depend on neither side.
+	 */
+	@Test
+	void onlyEntryPointsReferToTheImplementation() {
+		DescribedPredicate<JavaClass> api = resideInAnyPackage(ROOT, ROOT + ".annotation", ROOT + ".event");
+		DescribedPredicate<JavaClass> rules = belongToAnyOf(LockRules.class, ResourceList.class)
+			.onResultOf(JavaClass::getBaseComponentType);
+		DescribedPredicate<JavaClass> accessors = belongToAnyOf(CurrentLock.class, ReactiveCurrentLock.class);
+		assertThat(CLASSES.that(api.and(not(accessors)))
+			.stream()
+			.flatMap((type) -> type.getDirectDependenciesFromSelf().stream()))
+			.filteredOn((dependency) -> INTERNAL.and(not(rules)).test(dependency.getTargetClass()))
+			.singleElement()
+			.satisfies((dependency) -> assertThat(dependency.getDescription()).contains("Redlock.builder()"));
+		noClasses().that(not(accessors)).should().dependOnClassesThat(accessors).check(CLASSES);
+		noClasses().that(rules).should().dependOnClassesThat(api.or(INTERNAL).and(not(rules))).check(CLASSES);
+	}
+
+	@Test
+	void coreDoesNotKnowTheEntryPoint() {
+		noClasses().that()
+			.resideInAnyPackage("..internal.concurrent", "..internal.node", "..internal.options", "..internal.event",
+					"..internal.quorum", "..internal.waiting", "..internal.lock", "..internal.redis..")
+			.should()
+			.dependOnClassesThat(belongToAnyOf(Redlock.class))
+			.check(CLASSES);
 	}
 
 	@ParameterizedTest

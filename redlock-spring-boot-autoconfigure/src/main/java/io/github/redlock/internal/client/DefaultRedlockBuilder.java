@@ -363,7 +363,7 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 	 */
 	private DefaultRedlock assemble(List<LockNode> lockNodes, Runnable closeResources) {
 		LockOptions defaults = this.options.withTtl(this.defaultTtl).withDefaults(LockSettings.DEFAULTS);
-		LockSettings.of(LockRules.renewedByDefault(LockOptions.defaults()), defaults).check();
+		LockSettings.of(LockSettings.renewedByDefault(LockOptions.defaults()), defaults).check();
 		List<Runnable> onClose = new ArrayList<>(List.of(closeResources));
 		TimeSource time = (this.time != null) ? this.time : ownTime(onClose);
 		Executor callbacks = forUserCode(time);

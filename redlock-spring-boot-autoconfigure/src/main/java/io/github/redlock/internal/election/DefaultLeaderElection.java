@@ -15,7 +15,6 @@ import io.github.redlock.LockInfo;
 import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
 import io.github.redlock.LockRunnable;
-import io.github.redlock.Redlock;
 import io.github.redlock.RedlockStatus.ElectionStatus;
 import io.github.redlock.internal.election.LeadershipTerm.End;
 import io.github.redlock.internal.options.LockRules;
@@ -89,9 +88,9 @@ public final class DefaultLeaderElection implements LeaderElection {
 			.autoExtend(true)
 			.interruptible(true)
 			.asyncRelease(false)
-			.waitTime(Redlock.MAX_TTL)
-			.failFastAfter(Redlock.MAX_TTL)
-			.maxHold(Redlock.MAX_TTL)
+			.waitTime(LockRules.MAX_TTL)
+			.failFastAfter(LockRules.MAX_TTL)
+			.maxHold(LockRules.MAX_TTL)
 			.build();
 	}
 

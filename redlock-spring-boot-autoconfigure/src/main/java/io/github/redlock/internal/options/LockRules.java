@@ -15,8 +15,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 
-import io.github.redlock.LockOptions;
-import io.github.redlock.Redlock;
 import io.github.redlock.internal.node.ResourceList;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +27,14 @@ public final class LockRules {
 
 	/** The wait time of a caller that waits indefinitely. */
 	public static final Duration FOREVER = Duration.ofSeconds(Long.MAX_VALUE);
+
+	public static final Duration MAX_TTL = Duration.ofDays(3650);
+
+	public static final int MAX_RESOURCES = 1000;
+
+	public static final int MAX_PERMITS = 10_000;
+
+	public static final double MAX_DRIFT_FACTOR = 0.5;
 
 	/** The largest fraction of the TTL that may elapse before a renewal starts. */
 	private static final double MAX_EXTEND_AFTER = 0.9;
@@ -59,7 +65,7 @@ public final class LockRules {
 		if (ttl.toNanosPart() % 1_000_000 != 0) {
 			return violation("is not a whole number of milliseconds", "Round it to milliseconds");
 		}
-		return atMost(Redlock.MAX_TTL, ttl, "Use a TTL such as 30s");
+		return atMost(MAX_TTL, ttl, "Use a TTL such as 30s");
 	}
 
 	public static Optional<Violation> waitTime(Duration waitTime) {
@@ -79,9 +85,8 @@ public final class LockRules {
 	}
 
 	public static Optional<Violation> driftFactor(double factor) {
-		return (factor >= 0 && factor <= LockOptions.MAX_DRIFT_FACTOR) ? Optional.empty()
-				: violation("is not between 0 and " + LockOptions.MAX_DRIFT_FACTOR,
-						"Use the default of 0.01 unless your clocks drift more");
+		return (factor >= 0 && factor <= MAX_DRIFT_FACTOR) ? Optional.empty() : violation(
+				"is not between 0 and " + MAX_DRIFT_FACTOR, "Use the default of 0.01 unless your clocks drift more");
 	}
 
 	public static Optional<Violation> extendAfter(double fraction) {
@@ -92,7 +97,7 @@ public final class LockRules {
 
 	public static Optional<Violation> holdAtLeast(Duration holdAtLeast) {
 		String action = "Use a duration such as 30s, or omit it";
-		return notNegative(holdAtLeast, action).or(() -> atMost(Redlock.MAX_TTL, holdAtLeast, action));
+		return notNegative(holdAtLeast, action).or(() -> atMost(MAX_TTL, holdAtLeast, action));
 	}
 
 	public static Optional<Violation> maxHold(Duration maxHold) {
@@ -107,8 +112,8 @@ public final class LockRules {
 	}
 
 	public static Optional<Violation> permits(int permits) {
-		if (permits > LockOptions.MAX_PERMITS) {
-			return violation("exceeds the maximum of " + LockOptions.MAX_PERMITS,
+		if (permits > MAX_PERMITS) {
+			return violation("exceeds the maximum of " + MAX_PERMITS,
 					"Use fewer permits, or LockMode.READ for any number of readers");
 		}
 		return (permits < 1) ? violation("is not positive", "Use 1 for an exclusive lock") : Optional.empty();
@@ -141,7 +146,7 @@ public final class LockRules {
 
 	public static Optional<Violation> restartQuarantine(Duration quarantine) {
 		String action = "Use the longest TTL, or zero to disable the quarantine";
-		return notNegative(quarantine, action).or(() -> atMost(Redlock.MAX_TTL, quarantine, action));
+		return notNegative(quarantine, action).or(() -> atMost(MAX_TTL, quarantine, action));
 	}
 
 	/**
@@ -216,19 +221,12 @@ public final class LockRules {
 			}
 		}
 		List<String> distinct = ResourceList.of((resources.size() == 1) ? resources : new LinkedHashSet<>(resources));
-		if (distinct.size() > Redlock.MAX_RESOURCES) {
-			throw new IllegalArgumentException("resources has " + distinct.size()
-					+ " names, but one call can lock at most " + Redlock.MAX_RESOURCES
-					+ "; lock them in batches, or lock one name that stands for all of them");
+		if (distinct.size() > MAX_RESOURCES) {
+			throw new IllegalArgumentException(
+					"resources has " + distinct.size() + " names, but one call can lock at most " + MAX_RESOURCES
+							+ "; lock them in batches, or lock one name that stands for all of them");
 		}
 		return distinct;
-	}
-
-	/**
-	 * Return the given options with automatic extension enabled, unless they disable it.
-	 */
-	public static LockOptions renewedByDefault(LockOptions options) {
-		return options.autoExtend().isPresent() ? options : options.toBuilder().autoExtend(true).build();
 	}
 
 	/**

@@ -66,6 +66,13 @@ public record LockSettings(String name, Duration ttl, @Nullable Duration waitTim
 	}
 
 	/**
+	 * Return the given options with automatic extension enabled, unless they disable it.
+	 */
+	public static LockOptions renewedByDefault(LockOptions options) {
+		return options.autoExtend().isPresent() ? options : options.toBuilder().autoExtend(true).build();
+	}
+
+	/**
 	 * Check that a new lock can be acquired with these settings.
 	 * @throws IllegalArgumentException if the TTL does not suit the other settings
 	 */

@@ -18,7 +18,6 @@ import io.github.redlock.LockMode;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
-import io.github.redlock.Redlock;
 import io.github.redlock.internal.concurrent.StackReserve;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.scope.LockClaim;
@@ -107,9 +106,9 @@ public final class DefaultLock implements DistributedReentrantLock {
 		LockOptions.Builder options = this.options.toBuilder().autoExtend(leaseTime <= 0);
 		if (leaseTime > 0) {
 			Duration lease = duration(leaseTime, unit);
-			if (lease.compareTo(Redlock.MAX_TTL) > 0) {
+			if (lease.compareTo(LockRules.MAX_TTL) > 0) {
 				throw new IllegalArgumentException("leaseTime = " + leaseTime + " " + unit + " is longer than "
-						+ LockRules.format(Redlock.MAX_TTL) + "; use -1 to renew the lock until it is unlocked");
+						+ LockRules.format(LockRules.MAX_TTL) + "; use -1 to renew the lock until it is unlocked");
 			}
 			options.ttl(LockRules.require("leaseTime", lease, LockRules::ttl));
 		}

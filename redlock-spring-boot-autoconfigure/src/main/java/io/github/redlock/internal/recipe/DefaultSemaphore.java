@@ -18,6 +18,7 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.LockRunnable;
 import io.github.redlock.Redlock;
 import io.github.redlock.internal.options.LockRules;
+import io.github.redlock.internal.options.LockSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +35,7 @@ public final class DefaultSemaphore implements DistributedSemaphore {
 	public DefaultSemaphore(Redlock redlock, String name, int permits, LockOptions options) {
 		this.redlock = redlock;
 		this.name = name;
-		this.options = LockRules.renewedByDefault(options)
+		this.options = LockSettings.renewedByDefault(options)
 			.toBuilder()
 			.permits(permits)
 			.waitTime(options.waitTime().orElse(LockRules.FOREVER))

@@ -20,7 +20,7 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
 import io.github.redlock.annotation.LockLossPolicy;
-import io.github.redlock.internal.options.LockRules;
+import io.github.redlock.internal.options.LockSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +43,7 @@ public record LockClaim(Redlock redlock, ScopeContext context, List<String> reso
 	 * options disable renewal.
 	 */
 	public static LockClaim of(Redlock redlock, ScopeContext context, List<String> resources, LockOptions options) {
-		return new LockClaim(redlock, context, resources, LockRules.renewedByDefault(options), LockLossPolicy.FAIL,
+		return new LockClaim(redlock, context, resources, LockSettings.renewedByDefault(options), LockLossPolicy.FAIL,
 				null, false);
 	}
 
