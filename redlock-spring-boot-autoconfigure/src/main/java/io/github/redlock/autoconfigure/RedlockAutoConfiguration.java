@@ -68,8 +68,7 @@ public final class RedlockAutoConfiguration {
 
 	@Bean
 	RedlockFactory redlockFactory(RedlockProperties properties, ApplicationContext context) {
-		RedlockSettingsValidator.checkUnits(context.getEnvironment(), properties);
-		RedlockSettingsValidator.check(properties);
+		new RedlockPropertyMapper(properties, context.getEnvironment()).check();
 		return new RedlockFactory(properties, context);
 	}
 

@@ -8,28 +8,23 @@ package io.github.redlock.autoconfigure;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
-import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.RedlockListener;
 import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
 import io.github.redlock.autoconfigure.RedlockProperties.NodeSet;
-import io.github.redlock.autoconfigure.RedlockProperties.OnConflictingNodes;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.client.DefaultRedlockBuilder;
-import io.github.redlock.internal.client.ProcessName;
 import io.github.redlock.internal.client.Proxies;
 import io.github.redlock.internal.client.RedlockSet;
 import io.github.redlock.internal.connection.JedisDriver;
@@ -38,7 +33,6 @@ import io.github.redlock.internal.connection.NodeDriver;
 import io.github.redlock.internal.connection.NodeList;
 import io.github.redlock.internal.event.RedlockObserver;
 import io.github.redlock.internal.memory.InMemoryNodes;
-import io.github.redlock.internal.options.LockOverrides;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,9 +41,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.context.LifecycleProperties;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
-import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.context.ApplicationContext;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.util.function.SingletonSupplier;
@@ -138,7 +129,7 @@ final class RedlockFactory {
 	DefaultRedlock createPrimary() {
 		NodeList nodes = nodes(PRIMARY, "redlock.nodes",
 				() -> ServiceConnectionDetails.join(this.context.getBeanProvider(RedlockConnectionDetails.class)));
-		DefaultRedlockBuilder builder = builder(PRIMARY, nodes, null);
+		DefaultRedlockBuilder builder = builder(null, nodes);
 		if (nodes.isEmpty() && this.inMemoryNodes == null) {
 			builder.node("spring.data.redis", applicationConnectionFactory());
 		}
@@ -151,7 +142,7 @@ final class RedlockFactory {
 		NodeSet empty = new NodeSet(List.of(), null);
 		NodeList nodes = nodes(name, property, () -> new PropertiesRedlockConnectionDetails(property, this.context,
 				(binder) -> RedlockProperties.currentSets(binder).getOrDefault(name, empty).nodes()));
-		return create(builder(name, nodes, this.properties.sets().getOrDefault(name, empty).keyPrefix()));
+		return create(builder(name, nodes));
 	}
 
 	/** List the Redis nodes. Their settings are read again for each connection. */
@@ -220,25 +211,13 @@ final class RedlockFactory {
 		return factory;
 	}
 
-	private DefaultRedlockBuilder builder(String name, NodeList nodes, @Nullable String keyPrefix) {
-		DefaultRedlockBuilder builder = new DefaultRedlockBuilder(nodes);
-		builder.name(name)
-			.keyPrefix((keyPrefix != null) ? keyPrefix : this.properties.keyPrefix())
-			.owner(this.properties.ownerInValues() ? ProcessName.of(this.context.getEnvironment()) : "")
-			.defaultTtl(this.properties.ttl())
-			.defaultOptions(this.properties.defaultOptions())
-			.connectTimeout(this.properties.connectTimeout())
-			.commandTimeout(this.properties.commandTimeout())
-			.replicaTimeout(this.properties.replicaTimeout())
-			.restartQuarantine(this.properties.restartQuarantine())
-			.extendAfter(this.properties.autoExtend().after())
-
+	private DefaultRedlockBuilder builder(@Nullable String set, NodeList nodes) {
+		String name = Objects.requireNonNullElse(set, PRIMARY);
+		DefaultRedlockBuilder builder = new DefaultRedlockBuilder(nodes).name(name)
 			.closeTimeout((this.inMemoryNodes != null) ? Duration.ZERO : closeTimeout())
-			.failOnConflictingNodes(this.properties.onConflictingNodes() == OnConflictingNodes.FAIL);
-		Optional.ofNullable(this.properties.waitForReplicas()).ifPresent(builder::waitForReplicas);
-		builder.observations(SingletonSupplier.of(this::observations))
-			.deferElections(() -> this.electionsDeferred)
-			.overrides(overrides());
+			.observations(SingletonSupplier.of(this::observations))
+			.deferElections(() -> this.electionsDeferred);
+		new RedlockPropertyMapper(this.properties, this.context.getEnvironment()).applyTo(builder, set);
 		beans(RedlockObserver.class).forEach(builder::observer);
 		beans(RedlockListener.class).forEach(builder::listener);
 		var publisher = new RedlockEventPublisher(this.context, this.properties.lockEvents(), () -> this.started);
@@ -280,29 +259,6 @@ final class RedlockFactory {
 	 */
 	private ObservationRegistry observations() {
 		return this.context.getBeanProvider(ObservationRegistry.class).getIfAvailable(() -> ObservationRegistry.NOOP);
-	}
-
-	private LockOverrides overrides() {
-		Map<String, LockOptions> byName = new HashMap<>();
-		this.properties.locks().forEach((name, lock) -> byName.put(name, lock.toOptions()));
-		// Spring Boot merges an environment variable into the entry of a file, and then
-		// uses the spelling of the variable.
-		for (String spelling : lockNamesAsWritten()) {
-			Optional.ofNullable(byName.get(LockOverrides.normalize(spelling)))
-				.ifPresent((options) -> byName.putIfAbsent(spelling, options));
-		}
-		return new LockOverrides(byName);
-	}
-
-	private List<String> lockNamesAsWritten() {
-		ConfigurationPropertyName locks = ConfigurationPropertyName.of("redlock.locks");
-		return StreamSupport
-			.stream(ConfigurationPropertySources.get(this.context.getEnvironment()).spliterator(), false)
-			.flatMap((source) -> (source instanceof IterableConfigurationPropertySource names) ? names.stream()
-					: Stream.empty())
-			.filter(locks::isAncestorOf)
-			.map((name) -> name.getElement(locks.getNumberOfElements(), ConfigurationPropertyName.Form.ORIGINAL))
-			.toList();
 	}
 
 }

@@ -8,11 +8,9 @@ package io.github.redlock.autoconfigure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import io.github.redlock.LockOptions;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -104,19 +102,6 @@ public record RedlockProperties(@DefaultValue("redis") Mode mode, @DefaultValue 
 		return binder.bind("redlock.credentials", Bindable.mapOf(String.class, Credentials.class)).orElseGet(Map::of);
 	}
 
-	LockOptions defaultOptions() {
-		LockOptions.Builder options = LockOptions.builder()
-			.retryCount(retry().count())
-			.retryDelay(retry().delay())
-			.retryJitter(retry().jitter())
-			.driftFactor(driftFactor())
-			.asyncRelease(asyncRelease());
-		Optional.ofNullable(waitTime()).ifPresent(options::waitTime);
-		Optional.ofNullable(maxHold()).ifPresent(options::maxHold);
-		Optional.ofNullable(failFastAfter()).ifPresent(options::failFastAfter);
-		return options.build();
-	}
-
 	/**
 	 * Storage options for locks.
 	 */
@@ -194,20 +179,6 @@ public record RedlockProperties(@DefaultValue("redis") Mode mode, @DefaultValue 
 	public record Lock(@Nullable Duration ttl, @Nullable Duration waitTime, @Nullable Duration failFastAfter,
 			@Nullable Duration holdAtLeast, @Nullable Duration maxHold, @Nullable Integer permits,
 			@DefaultValue Retries retry) {
-
-		LockOptions toOptions() {
-			LockOptions.Builder options = LockOptions.builder();
-			Optional.ofNullable(this.ttl).ifPresent(options::ttl);
-			Optional.ofNullable(this.waitTime).ifPresent(options::waitTime);
-			Optional.ofNullable(this.failFastAfter).ifPresent(options::failFastAfter);
-			Optional.ofNullable(this.holdAtLeast).ifPresent(options::holdAtLeast);
-			Optional.ofNullable(this.maxHold).ifPresent(options::maxHold);
-			Optional.ofNullable(this.permits).ifPresent(options::permits);
-			Optional.ofNullable(this.retry.count).ifPresent(options::retryCount);
-			Optional.ofNullable(this.retry.delay).ifPresent(options::retryDelay);
-			Optional.ofNullable(this.retry.jitter).ifPresent(options::retryJitter);
-			return options.build();
-		}
 
 		/**
 		 * Properties that override the retry settings of one lock.

@@ -5,6 +5,7 @@
 
 package io.github.redlock.autoconfigure;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -16,6 +17,7 @@ import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.client.Proxies;
 import io.github.redlock.internal.concurrent.SystemTimeSource;
 import io.github.redlock.internal.memory.InMemoryNodes;
+import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.transaction.FencingTable;
 import io.github.redlock.internal.transaction.FencingTableCleanup;
 import io.github.redlock.internal.transaction.LazyRouting;
@@ -126,7 +128,7 @@ final class TransactionConfiguration {
 		FencingTable distributedLockFencingTable(Environment environment,
 				ObjectProvider<PlatformTransactionManager> managers) {
 			Fencing fencing = Binder.get(environment).bindOrCreate("redlock.fencing", Fencing.class);
-			RedlockSettingsValidator.check(fencing);
+			checkRetention(fencing.jdbc().retention());
 			DataSource dataSource = dataSource(managers);
 			if (!fencing.jdbc().routedBeforeTransaction()) {
 				rejectLazyRouting(managers, dataSource);
@@ -136,6 +138,15 @@ final class TransactionConfiguration {
 				case EMBEDDED -> embedded;
 				case NEVER -> false;
 			});
+		}
+
+		private static void checkRetention(Duration retention) {
+			if (retention.compareTo(Duration.ofMinutes(1)) < 0) {
+				throw new RedlockConfigurationException(
+						"redlock.fencing.jdbc.retention = " + LockRules.format(retention)
+								+ " is shorter than one minute.",
+						"Use a time that exceeds the longest pause of a holder, such as 1d.");
+			}
 		}
 
 		/**

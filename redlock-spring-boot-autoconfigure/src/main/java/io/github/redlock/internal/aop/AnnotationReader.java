@@ -9,9 +9,8 @@ import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -31,7 +30,8 @@ import io.github.redlock.internal.aop.key.LockExpression;
 import io.github.redlock.internal.aop.key.LockKeyExpression;
 import io.github.redlock.internal.aop.key.MethodDescription;
 import io.github.redlock.internal.options.LockRules;
-import io.github.redlock.internal.options.LockRules.Violation;
+import io.github.redlock.internal.options.LockRules.InvalidValueException;
+import io.github.redlock.internal.options.LockRules.UnitRule;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
@@ -134,14 +134,11 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 
 	private LockOptions.Builder options() {
 		LockOptions.Builder options = LockOptions.builder().autoExtend(this.annotation.getBoolean("autoExtend"));
-		duration("ttl", LockRules::ttl).ifPresent(options::ttl);
-		duration("waitTime", LockRules::waitTime).ifPresent(options::waitTime);
-		Optional<Duration> holdAtLeast = durationWithUnit("holdAtLeast", LockRules::holdAtLeast);
-		holdAtLeast.ifPresent(options::holdAtLeast);
-		durationWithUnit("maxHold",
-				(maxHold) -> LockRules.maxHold(maxHold)
-					.or(() -> holdAtLeast.flatMap((minimum) -> LockRules.maxHold(maxHold, minimum))))
-			.ifPresent(options::maxHold);
+		readDuration("ttl", UnitRule.TTL, options::ttl);
+		readDuration("waitTime", UnitRule.WAIT, options::waitTime);
+		readDurationWithUnit("holdAtLeast", options::holdAtLeast);
+		// Building the options compares the two hold times.
+		readDurationWithUnit("maxHold", (maxHold) -> options.maxHold(maxHold).build());
 		return options;
 	}
 
@@ -232,7 +229,7 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 	 * Read a duration from either a numeric attribute, such as {@code ttl}, or its string
 	 * variant, such as {@code ttlString}.
 	 */
-	private Optional<Duration> duration(String name, Function<Duration, Optional<Violation>> rule) {
+	private void readDuration(String name, UnitRule unit, Consumer<Duration> setter) {
 		long number = this.annotation.getLong(name);
 		String text = this.annotation.getString(name + "String");
 		if (number != DistributedLock.UNSET && !text.isEmpty()) {
@@ -240,30 +237,26 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 					"Remove one of them");
 		}
 		if (number == DistributedLock.UNSET && text.isEmpty()) {
-			return Optional.empty();
+			return;
 		}
 		String attribute = text.isEmpty() ? name : name + "String";
-		Duration value = parseDuration(attribute, text.isEmpty() ? String.valueOf(number) : text);
-		description().require(attribute, value, rule);
-		return Optional.of(value);
+		set(attribute, parseDuration(attribute, text.isEmpty() ? String.valueOf(number) : text, unit), setter);
 	}
 
 	/** Read a duration that must have a unit. */
-	private Optional<Duration> durationWithUnit(String attribute, Function<Duration, Optional<Violation>> rule) {
+	private void readDurationWithUnit(String attribute, Consumer<Duration> setter) {
 		String text = text(attribute);
 		if (text.isEmpty()) {
-			return Optional.empty();
+			return;
 		}
 		if (NUMBER.matcher(text).matches() && !text.equals("0")) {
 			throw description().invalid(attribute, text, "has no unit",
 					"Add a unit, as in " + text + "s or " + text + "ms");
 		}
-		Duration value = parseDuration(attribute, this.annotation.getString(attribute));
-		description().require(attribute, value, rule);
-		return Optional.of(value);
+		set(attribute, parseDuration(attribute, this.annotation.getString(attribute), UnitRule.ALWAYS), setter);
 	}
 
-	private Duration parseDuration(String attribute, String declared) {
+	private Duration parseDuration(String attribute, String declared, UnitRule rule) {
 		TimeUnit unit = this.annotation.getEnum("timeUnit", TimeUnit.class);
 		String text = resolve(attribute, declared);
 		boolean plain = NUMBER.matcher(text).matches();
@@ -279,7 +272,7 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 					"Use a value such as 10s, 500ms or PT10S", ex);
 		}
 
-		if (plain && unit == TimeUnit.MILLISECONDS && needsUnit(attribute, value.toMillis())) {
+		if (plain && unit == TimeUnit.MILLISECONDS && rule.needsUnit(value.toMillis())) {
 			throw description().invalid(attribute, text, "means " + text + " milliseconds",
 					attribute.endsWith("String") ? "Add a unit, as in " + text + "s or " + text + "ms"
 							: "Use " + attribute + "String with a unit, as in \"" + text + "s\" or \"" + text + "ms\""
@@ -288,8 +281,13 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 		return value;
 	}
 
-	private static boolean needsUnit(String attribute, long millis) {
-		return attribute.startsWith("waitTime") ? millis > 0 && millis < 100 : LockRules.looksLikeSeconds(millis);
+	private void set(String attribute, Duration value, Consumer<Duration> setter) {
+		try {
+			setter.accept(value);
+		}
+		catch (InvalidValueException ex) {
+			throw description().invalid(attribute, value, ex.violation().problem(), ex.violation().action());
+		}
 	}
 
 	private String resolve(String attribute, String text) {

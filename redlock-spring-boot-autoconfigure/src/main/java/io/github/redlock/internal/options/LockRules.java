@@ -5,6 +5,7 @@
 
 package io.github.redlock.internal.options;
 
+import java.io.Serializable;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Collection;
@@ -20,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The validation rules for arguments, options, annotation attributes and properties. Each
- * rule returns a violation if the value is invalid. The code that applies the rule adds
- * the name of the argument, attribute or property to the message.
+ * rule returns a violation if the value is invalid. A setter of a builder applies the
+ * rule. Code that passes an attribute or a property to that setter catches the
+ * {@link InvalidValueException}, and restates it with its own name.
  */
 public final class LockRules {
 
@@ -122,15 +124,6 @@ public final class LockRules {
 	public static Optional<Violation> revocationMargin(Duration margin, Duration ttl) {
 		String action = "Use at most half of the TTL, or increase the TTL";
 		return notNegative(margin, action).or(() -> atMost(ttl.dividedBy(2), margin, action));
-	}
-
-	/**
-	 * Return whether a TTL or a hold time without a unit was probably meant as seconds,
-	 * although it is read as milliseconds. Such a mistake can cost the lock.
-	 */
-	public static boolean looksLikeSeconds(long number) {
-		// A multiple of 60, such as 1800 or 3600, is rarely meant as milliseconds.
-		return number > 0 && (number < 1000 || (number % 60 == 0 && number % 500 != 0));
 	}
 
 	public static Optional<Violation> readPermits(int permits) {
@@ -276,7 +269,7 @@ public final class LockRules {
 	 * "is negative"
 	 * @param action the fix, as a sentence without a period
 	 */
-	public record Violation(String problem, String action) {
+	public record Violation(String problem, String action) implements Serializable {
 
 		/**
 		 * Create the exception for an invalid argument.
@@ -285,8 +278,58 @@ public final class LockRules {
 		 * @return an exception whose message contains the name, the value and the fix
 		 */
 		public IllegalArgumentException exception(String name, @Nullable Object value) {
-			return new IllegalArgumentException(name + " = " + format(value) + " " + this.problem + "; "
-					+ this.action.substring(0, 1).toLowerCase(Locale.ROOT) + this.action.substring(1));
+			return new InvalidValueException(name, value, this);
+		}
+
+	}
+
+	/** Thrown if an argument violates a rule. */
+	public static final class InvalidValueException extends IllegalArgumentException {
+
+		private static final long serialVersionUID = 1L;
+
+		private final Violation violation;
+
+		private InvalidValueException(String name, @Nullable Object value, Violation violation) {
+			super(name + " = " + format(value) + " " + violation.problem() + "; "
+					+ violation.action().substring(0, 1).toLowerCase(Locale.ROOT) + violation.action().substring(1));
+			this.violation = violation;
+		}
+
+		public Violation violation() {
+			return this.violation;
+		}
+
+	}
+
+	/**
+	 * Decides which numbers need a unit, because they were probably meant as seconds but
+	 * would be read as milliseconds.
+	 */
+	public enum UnitRule {
+
+		/**
+		 * For a TTL. A multiple of 60, such as 1800 or 3600, is rarely meant as
+		 * milliseconds.
+		 */
+		TTL,
+
+		/** For a wait time or a timeout. */
+		WAIT,
+
+		/** For the pause between retries. */
+		RETRY,
+
+		/** For a duration that is usually seconds or minutes. */
+		ALWAYS;
+
+		public boolean needsUnit(long number) {
+			return number > 0 && switch (this) {
+				case TTL -> number < 1000 || (number % 60 == 0 && number % 500 != 0);
+				case WAIT -> number < 100;
+				case RETRY -> number < 10;
+				case ALWAYS -> true;
+			};
 		}
 
 	}

@@ -1,0 +1,168 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.autoconfigure;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+import io.github.redlock.LockOptions;
+import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.autoconfigure.RedlockProperties.OnConflictingNodes;
+import io.github.redlock.internal.client.DefaultRedlockBuilder;
+import io.github.redlock.internal.client.ProcessName;
+import io.github.redlock.internal.options.LockOverrides;
+import io.github.redlock.internal.options.LockRules;
+import io.github.redlock.internal.options.LockRules.InvalidValueException;
+import io.github.redlock.internal.options.LockRules.UnitRule;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.core.env.Environment;
+
+/**
+ * Passes the properties to the builders, which validate them. An error is restated with
+ * the name of the property.
+ *
+ * @param properties the bound properties
+ * @param environment provides the properties as they were written
+ */
+record RedlockPropertyMapper(RedlockProperties properties, Environment environment) {
+
+	/** Check all properties now, even if the clients are created lazily. */
+	void check() {
+		NodeCredentials.check(this.properties);
+		applyTo(new DefaultRedlockBuilder(), null);
+		this.properties.sets().keySet().forEach((set) -> applyTo(new DefaultRedlockBuilder(), set));
+		Duration quarantine = this.properties.restartQuarantine();
+		if (!quarantine.isZero() && quarantine.compareTo(this.properties.ttl()) < 0) {
+			throw new RedlockConfigurationException(
+					"redlock.restart-quarantine = " + quarantine.toMillis() + "ms is shorter than redlock.ttl = "
+							+ this.properties.ttl().toMillis() + "ms, so a restarted node could grant a lock twice.",
+					"Set redlock.restart-quarantine to at least the longest TTL in use, or to 0 to disable it.");
+		}
+	}
+
+	/**
+	 * Configure a builder.
+	 * @param set the name under {@code redlock.sets}, or {@code null} for the primary set
+	 */
+	void applyTo(DefaultRedlockBuilder builder, @Nullable String set) {
+		RedlockProperties source = this.properties;
+		Group group = new Group("redlock", Binder.get(this.environment),
+				List.of(ConfigurationPropertyName.of("redlock")));
+		group.map("key-prefix", source.keyPrefix(), builder::keyPrefix);
+		if (set != null && source.sets().containsKey(set)) {
+			group.map("sets." + set + ".key-prefix", source.sets().get(set).keyPrefix(), builder::keyPrefix);
+		}
+		group.map("ttl", source.ttl(), UnitRule.TTL, builder::defaultTtl);
+		group.map("connect-timeout", source.connectTimeout(), UnitRule.WAIT, builder::connectTimeout);
+		group.map("command-timeout", source.commandTimeout(), UnitRule.WAIT, builder::commandTimeout);
+		group.map("replica-timeout", source.replicaTimeout(), UnitRule.WAIT, builder::replicaTimeout);
+		group.map("restart-quarantine", source.restartQuarantine(), UnitRule.ALWAYS, builder::restartQuarantine);
+		group.map("wait-for-replicas", source.waitForReplicas(), builder::waitForReplicas);
+		group.map("auto-extend.after", source.autoExtend().after(), builder::extendAfter);
+		LockOptions.Builder options = LockOptions.builder().asyncRelease(source.asyncRelease());
+		group.map("retry.count", source.retry().count(), options::retryCount);
+		group.map("retry.delay", source.retry().delay(), UnitRule.RETRY, options::retryDelay);
+		group.map("retry.jitter", source.retry().jitter(), UnitRule.RETRY, options::retryJitter);
+		group.map("wait-time", source.waitTime(), UnitRule.WAIT, options::waitTime);
+		group.map("fail-fast-after", source.failFastAfter(), UnitRule.ALWAYS, options::failFastAfter);
+		group.map("max-hold", source.maxHold(), UnitRule.ALWAYS, options::maxHold);
+		group.map("drift-factor", source.driftFactor(), options::driftFactor);
+		builder.defaultOptions(options.build())
+			.owner(source.ownerInValues() ? ProcessName.of(this.environment) : "")
+			.failOnConflictingNodes(source.onConflictingNodes() == OnConflictingNodes.FAIL)
+			.overrides(overrides());
+	}
+
+	private LockOverrides overrides() {
+		Map<String, LockOptions> byName = new HashMap<>();
+		this.properties.locks().forEach((name, lock) -> byName.put(name, options(name, lock)));
+		// Spring Boot merges an environment variable into the entry of a file, and then
+		// uses the spelling of the variable.
+		for (String spelling : lockNamesAsWritten()) {
+			Optional.ofNullable(byName.get(LockOverrides.normalize(spelling)))
+				.ifPresent((options) -> byName.putIfAbsent(spelling, options));
+		}
+		return new LockOverrides(byName);
+	}
+
+	private LockOptions options(String name, RedlockProperties.Lock lock) {
+		String prefix = "redlock.locks." + name;
+		Group group = new Group(prefix, Binder.get(this.environment),
+				List.of(ConfigurationPropertyName.adapt(prefix, '.'),
+						ConfigurationPropertyName.of("redlock.locks").append("[" + name + "]")));
+		LockOptions.Builder options = LockOptions.builder();
+		group.map("ttl", lock.ttl(), UnitRule.TTL, options::ttl);
+		group.map("wait-time", lock.waitTime(), UnitRule.WAIT, options::waitTime);
+		group.map("fail-fast-after", lock.failFastAfter(), UnitRule.ALWAYS, options::failFastAfter);
+		group.map("hold-at-least", lock.holdAtLeast(), UnitRule.ALWAYS, options::holdAtLeast);
+		// Building the options compares the two hold times.
+		group.map("max-hold", lock.maxHold(), UnitRule.ALWAYS, (maxHold) -> options.maxHold(maxHold).build());
+		group.map("permits", lock.permits(), options::permits);
+		group.map("retry.count", lock.retry().count(), options::retryCount);
+		group.map("retry.delay", lock.retry().delay(), UnitRule.RETRY, options::retryDelay);
+		group.map("retry.jitter", lock.retry().jitter(), UnitRule.RETRY, options::retryJitter);
+		return options.build();
+	}
+
+	private List<String> lockNamesAsWritten() {
+		ConfigurationPropertyName locks = ConfigurationPropertyName.of("redlock.locks");
+		return StreamSupport.stream(ConfigurationPropertySources.get(this.environment).spliterator(), false)
+			.flatMap((source) -> (source instanceof IterableConfigurationPropertySource names) ? names.stream()
+					: Stream.empty())
+			.filter(locks::isAncestorOf)
+			.map((name) -> name.getElement(locks.getNumberOfElements(), ConfigurationPropertyName.Form.ORIGINAL))
+			.toList();
+	}
+
+	/**
+	 * The properties with a common prefix.
+	 *
+	 * @param prefix the prefix for messages
+	 * @param binder reads the properties as they were written
+	 * @param spellings the ways in which the prefix can be written
+	 */
+	private record Group(String prefix, Binder binder, List<ConfigurationPropertyName> spellings) {
+
+		<T> void map(String name, @Nullable T value, Consumer<T> setter) {
+			try {
+				Optional.ofNullable(value).ifPresent(setter);
+			}
+			catch (InvalidValueException ex) {
+				throw new RedlockConfigurationException(this.prefix + "." + name + " = " + LockRules.format(value) + " "
+						+ ex.violation().problem() + ".", ex.violation().action() + ".");
+			}
+		}
+
+		void map(String name, @Nullable Duration value, UnitRule rule, Consumer<Duration> setter) {
+			for (ConfigurationPropertyName spelling : this.spellings) {
+				String text = this.binder.bind(spelling.append(name), Bindable.of(Object.class))
+					.map(Object::toString)
+					.orElseGet(() -> "")
+					.trim();
+				if (text.matches("\\d{1,18}") && rule.needsUnit(Long.parseLong(text))) {
+					throw new RedlockConfigurationException(
+							spelling.append(name) + " = " + text + " has no unit, so it would be read as milliseconds.",
+							"Add a unit: " + text + "s for seconds, or " + text + "ms for milliseconds.");
+				}
+			}
+			map(name, value, setter);
+		}
+
+	}
+
+}
