@@ -5,7 +5,6 @@
 
 package io.github.redlock.internal.aop;
 
-import java.io.IOException;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -14,20 +13,17 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
 import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.LockReleaseException;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeCluster.Recorder;
-import io.github.redlock.support.FakeLockNode;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Test;
 
@@ -311,51 +307,18 @@ class DistributedLockTests {
 
 	static class Worker {
 
-		Callable<String> work = () -> "done";
-
-		@DistributedLock(key = "a", ttl = 9000)
-		public String run() throws Exception {
-			return this.work.call();
-		}
-
-		@DistributedLock(key = "a", ttl = 9000, autoExtend = false)
-		public String runWithoutExtension() throws Exception {
-			return this.work.call();
-		}
-
 		@DistributedLock(key = "a", waitTime = 0)
-		public String runWithoutWaiting() throws Exception {
-			return this.work.call();
+		public void runWithoutWaiting() {
 		}
 
 		@DistributedLock(key = "a", waitTimeString = "3s")
-		public String runWithWaitTime() throws Exception {
-			return this.work.call();
-		}
-
-		public Worker doing(Callable<String> work) {
-			this.work = work;
-			return this;
+		public void runWithWaitTime() {
 		}
 
 	}
 
 	private Duration elapsed() {
 		return this.cluster.time().elapsed();
-	}
-
-	@Test
-	void holdsLockDuringMethodAndReleasesAfterwards() {
-		with(Worker.class, (worker) -> {
-			worker.doing(() -> {
-				assertThat(this.cluster.holding("a", CurrentLock.get().value())).isGreaterThanOrEqualTo(2);
-				return "result";
-			});
-			assertThat(worker.run()).isEqualTo("result");
-			this.cluster.time().advance(Duration.ZERO);
-			assertThat(this.cluster.holding("a")).isZero();
-			assertThat(CurrentLock.find()).isEmpty();
-		});
 	}
 
 	@Test
@@ -367,71 +330,6 @@ class DistributedLockTests {
 			assertThat(elapsed()).isEqualTo(start);
 			assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(worker::runWithWaitTime);
 			assertThat(elapsed().minus(start)).isEqualTo(Duration.ofSeconds(3));
-		});
-	}
-
-	@Test
-	void extendsLockBeyondTtlUnlessAutoExtendIsDisabled() {
-		with(Worker.class, (worker) -> {
-			worker.doing(() -> {
-				this.cluster.time().advance(Duration.ofSeconds(90));
-				assertThat(CurrentLock.get().isValid()).isTrue();
-				return "done";
-			});
-			assertThat(worker.run()).isEqualTo("done");
-			assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> {
-				worker.doing(() -> {
-					this.cluster.time().advance(Duration.ofSeconds(90));
-					return "done";
-				});
-				worker.runWithoutExtension();
-			});
-		});
-	}
-
-	@Test
-	void addsReleaseFailureAsSuppressedToMethodException() {
-		IOException failure = new IOException("test failure");
-		with(Worker.class, (worker) -> {
-			worker.doing(() -> {
-				this.cluster.node(0).refuse(true);
-				this.cluster.node(1).refuse(true);
-				throw failure;
-			});
-			assertThatExceptionOfType(IOException.class).isThrownBy(worker::run).isSameAs(failure);
-			assertThat(failure.getSuppressed()).singleElement().isInstanceOf(LockReleaseException.class);
-		});
-	}
-
-	@Test
-	void returnsResultWhenReleaseFails() {
-		with(Worker.class, (worker) -> {
-			worker.doing(() -> {
-				this.cluster.node(0).refuse(true);
-				this.cluster.node(1).refuse(true);
-				return "result";
-			});
-			assertThat(worker.run()).isEqualTo("result");
-		});
-	}
-
-	@Test
-	void throwsLockLostExceptionOrAddsItAsSuppressedWhenMethodThrows() {
-		IllegalStateException failure = new IllegalStateException("test failure");
-		with(Worker.class, (worker) -> {
-			worker.doing(() -> {
-				this.cluster.time().advance(Duration.ofMillis(1));
-				this.cluster.nodes().forEach(FakeLockNode::wipe);
-				this.cluster.time().advance(Duration.ofSeconds(9));
-				return "result";
-			});
-			assertThatExceptionOfType(LockLostException.class).isThrownBy(worker::run);
-			worker.doing(() -> {
-				this.cluster.time().pause(Duration.ofSeconds(9));
-				throw failure;
-			});
-			assertThatIllegalStateException().isThrownBy(worker::run).isSameAs(failure);
-			assertThat(failure.getSuppressed()).singleElement().isInstanceOf(LockLostException.class);
 		});
 	}
 
@@ -583,20 +481,6 @@ class DistributedLockTests {
 			assertThatExceptionOfType(LockLostException.class)
 				.isThrownBy(() -> outer.nestedAfter(() -> this.cluster.time().pause(Duration.ofSeconds(2))));
 			assertThat(captured).isEmpty();
-		});
-	}
-
-	@Test
-	void exposesIncreasingFencingTokenToMethod() {
-		with(Worker.class, (worker) -> {
-			List<Long> tokens = new ArrayList<>();
-			worker.doing(() -> {
-				tokens.add(CurrentLock.get().fencingToken());
-				return "";
-			});
-			worker.run();
-			worker.run();
-			assertThat(tokens.get(1)).isGreaterThan(tokens.get(0));
 		});
 	}
 
@@ -789,24 +673,6 @@ class DistributedLockTests {
 			bean.locked();
 			assertThat(bean.toString()).isEqualTo("not locked");
 			assertThat(capturedResources()).containsExactly("service");
-		});
-	}
-
-	static class NullResult {
-
-		@DistributedLock(key = "a")
-		public Object run() {
-			captureLock();
-			return null;
-		}
-
-	}
-
-	@Test
-	void returnsNullWhenLockedMethodReturnsNull() {
-		with(NullResult.class, (bean) -> {
-			assertThat(bean.run()).isNull();
-			assertThat(capturedResources()).containsExactly("a");
 		});
 	}
 

@@ -21,14 +21,12 @@ import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.annotation.LockFailurePolicy;
 import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.memory.InMemoryNodes;
 import io.github.redlock.internal.scope.Futures;
-import io.github.redlock.support.FakeCluster;
-import io.github.redlock.support.FakeCluster.Recorder;
+import io.github.redlock.internal.scope.SingleResultContract;
 import io.github.redlock.support.FakeLockNode;
 import io.github.redlock.support.TestClients;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -54,20 +52,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Tests annotated methods that return a future. */
-class FutureMethodTests {
-
-	private static final Duration TTL = Duration.ofSeconds(9);
-
-	private static final Duration HOUR = Duration.ofHours(1);
-
-	private final FakeCluster cluster = new FakeCluster(3);
-
-	private final Recorder recorder = new Recorder();
-
-	private final ApplicationContextRunner runner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(DistributedLockAutoConfiguration.class, AopAutoConfiguration.class))
-		.withBean(Redlock.class, () -> this.cluster.client((builder) -> builder.listener(this.recorder)))
-		.withBean(Service.class);
+class FutureMethodTests extends SingleResultContract implements AnnotatedMethodContract {
 
 	/**
 	 * The test state is static because the instance fields of a bean are not accessible
@@ -97,21 +82,13 @@ class FutureMethodTests {
 		threads.clear();
 	}
 
-	private interface BeanTest {
-
-		void accept(Service bean) throws Exception;
-
+	@Override
+	protected CompletableFuture<String> start(Variant variant, AsyncWork work) throws Exception {
+		return Methods.invoke(bean(FutureMethods.class), variant, work);
 	}
 
-	private void run(BeanTest test) {
-		this.runner.run((context) -> {
-			assertThat(context).hasNotFailed();
-			test.accept(context.getBean(Service.class));
-		});
-	}
-
-	private void advance(Duration duration) {
-		this.cluster.time().advance(duration);
+	private Service service() {
+		return bean(Service.class);
 	}
 
 	/**
@@ -128,15 +105,6 @@ class FutureMethodTests {
 		assertThatExceptionOfType(LockLostException.class)
 			.isThrownBy(() -> Futures.await(new CompletableFuture<>(), List.of(lock)));
 		assertThat(Thread.interrupted()).isTrue();
-	}
-
-	private void settle() {
-		advance(Duration.ofMillis(1));
-	}
-
-	private long released() {
-		settle();
-		return this.recorder.events("released").size();
 	}
 
 	private static ThrowableAssertAlternative<ExecutionException> assertFailed(Future<?> future) {
@@ -164,11 +132,6 @@ class FutureMethodTests {
 			return task;
 		}
 
-		@DistributedLock(key = "a", ttl = 9_000)
-		public CompletableFuture<String> throwing() {
-			throw new IllegalStateException("test failure");
-		}
-
 		@DistributedLock(key = "a")
 		public CompletableFuture<String> returningNull() {
 			return null;
@@ -179,227 +142,51 @@ class FutureMethodTests {
 			return work;
 		}
 
-		@DistributedLock(key = "a", waitTime = 0, onContention = LockFailurePolicy.FALLBACK, fallback = "busy")
-		public CompletableFuture<String> withFallback() {
-			return work;
-		}
-
-		private CompletableFuture<String> busy(LockNotAcquiredException error) {
-			return CompletableFuture.completedFuture("busy " + error.getReason());
-		}
-
 		@DistributedLock(key = "a", ttl = 9_000, onLost = LockLossPolicy.INTERRUPT)
 		public CompletableFuture<String> cancelledOnLoss() {
 			onCall.run();
 			return work;
 		}
 
-		@DistributedLock(key = "a", ttl = 9_000, onLost = LockLossPolicy.LOG)
-		public CompletableFuture<String> loggedOnLoss() {
-			return work;
-		}
-
-	}
-
-	@Test
-	void lockIsHeldAndExtendedUntilTheFutureCompletes() {
-		run((bean) -> {
-			CompletableFuture<String> result = bean.future();
-			assertThat(seen).as("the caller does not wait for the lock").isEmpty();
-			advance(TTL.multipliedBy(5));
-			assertThat(seen.get(0).isValid()).isTrue();
-			assertThat(this.cluster.holding("a")).isEqualTo(3);
-			assertThat(result).isNotDone();
-			work.complete("done");
-			assertThat(result).as("completes after the release").isNotDone();
-			settle();
-			assertThat(result).isCompletedWithValue("done");
-			assertThat(this.cluster.holding("a")).isZero();
-			assertThat(released()).isEqualTo(1);
-			assertThat(CurrentLock.find()).isEmpty();
-		});
 	}
 
 	@Test
 	void holdsLockUntilCompletionStageCompletes() {
-		run((bean) -> {
-			CompletionStage<String> result = bean.stage();
-			settle();
-			assertThat(this.cluster.holding("a")).isEqualTo(3);
-			work.complete("done");
-			settle();
-			assertThat(result.toCompletableFuture()).isCompletedWithValue("done");
-			assertThat(this.cluster.holding("a")).isZero();
-		});
+		CompletionStage<String> result = service().stage();
+		settle();
+		assertThat(this.cluster.holding("a")).isEqualTo(3);
+		work.complete("done");
+		settle();
+		assertThat(result.toCompletableFuture()).isCompletedWithValue("done");
+		assertThat(this.cluster.holding("a")).isZero();
 	}
 
 	@Test
-	void supportsFutureThatIsNotACompletionStage() {
-		run((bean) -> {
-			Future<String> result = bean.task();
-			task.run();
-			settle();
-			settle();
-			assertThat(result.get()).isEqualTo("task");
-			assertThat(released()).isEqualTo(1);
-		});
-	}
-
-	@Test
-	void propagatesFutureFailureUnchanged() {
-		run((bean) -> {
-			CompletableFuture<String> result = bean.future();
-			settle();
-			work.completeExceptionally(new IllegalStateException("test failure"));
-			settle();
-			assertFailed(result).havingCause().isInstanceOf(IllegalStateException.class).withMessage("test failure");
-			assertThat(released()).isEqualTo(1);
-		});
-	}
-
-	@Test
-	void releasesLockWhenMethodThrows() {
-		run((bean) -> {
-			CompletableFuture<String> result = bean.throwing();
-			settle();
-			settle();
-			assertFailed(result).havingCause().withMessage("test failure");
-			assertThat(released()).isEqualTo(1);
-		});
+	void supportsFutureThatIsNotACompletionStage() throws Exception {
+		Future<String> result = service().task();
+		task.run();
+		settle();
+		settle();
+		assertThat(result.get()).isEqualTo("task");
+		assertReleasedOnce();
 	}
 
 	@Test
 	void failsWhenMethodReturnsNullInsteadOfFuture() {
-		run((bean) -> {
-			CompletableFuture<String> result = bean.returningNull();
-			settle();
-			settle();
-			assertFailed(result).havingCause().withMessageContaining("returningNull").withMessageContaining("null");
-			assertThat(released()).isEqualTo(1);
-		});
-	}
-
-	@Test
-	void cancellationStopsAcquisition() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", HOUR));
-		run((bean) -> {
-			CompletableFuture<String> result = bean.future();
-			settle();
-			result.cancel(true);
-			settle();
-			this.cluster.nodes().forEach((node) -> node.delete("a"));
-			this.cluster.clearLogs();
-			advance(Duration.ofMinutes(1));
-			assertThat(this.cluster.node(0).log()).isEmpty();
-			assertThat(seen).isEmpty();
-		});
-	}
-
-	@Test
-	void canceledWorkFinishesUnderItsLock() {
-		run((bean) -> {
-			CompletableFuture<String> result = bean.future();
-			settle();
-			result.cancel(true);
-			advance(TTL.minusSeconds(1));
-			assertThat(work).isNotDone();
-			assertThat(this.cluster.holding("a")).isEqualTo(3);
-			work.complete("done");
-			advance(TTL);
-			assertReleased();
-			assertThat(this.recorder.events("lost")).isEmpty();
-		});
-	}
-
-	@Test
-	void canceledWorkLosesItsLockAfterOneFurtherTtl() {
-		run((bean) -> {
-			CompletableFuture<String> result = bean.future();
-			advance(TTL.multipliedBy(2));
-			result.cancel(true);
-			advance(TTL.plusMillis(1));
-			assertThat(work).isCancelled();
-			assertThat(this.cluster.holding("a")).isZero();
-			assertThatExceptionOfType(LockLostException.class).isThrownBy(seen.get(0)::ensureValid)
-				.withMessageContaining("did not finish within one further TTL (9s)");
-		});
+		CompletableFuture<String> result = service().returningNull();
+		settle();
+		settle();
+		assertFailed(result).havingCause().withMessageContaining("returningNull").withMessageContaining("null");
+		assertReleasedOnce();
 	}
 
 	@Test
 	void releasesLockWithoutRunningMethodWhenCallerCompletedFuture() {
-		run((bean) -> {
-			CompletableFuture<String> result = bean.future();
-			result.completeExceptionally(new CancellationException("caller timed out"));
-			advance(Duration.ofSeconds(1));
-			assertThat(seen).isEmpty();
-			assertThat(this.cluster.holding("a")).isZero();
-		});
-	}
-
-	@Test
-	void failsFutureWhenKeyIsInvalid() {
-		run((bean) -> assertFailed(bean.keyed(" ")).havingCause().withMessageContaining("blank key"));
-	}
-
-	@Test
-	void failsFutureWhenLockIsNotAcquired() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", HOUR));
-		run((bean) -> {
-			CompletableFuture<String> result = bean.future();
-			advance(Duration.ofSeconds(5));
-			assertFailed(result).withCauseInstanceOf(LockNotAcquiredException.class);
-			assertThat(seen).isEmpty();
-		});
-	}
-
-	@Test
-	void callsFallbackOnContention() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", HOUR));
-		run((bean) -> {
-			CompletableFuture<String> result = bean.withFallback();
-			advance(Duration.ofSeconds(1));
-			assertThat(result).isCompletedWithValue("busy HELD");
-		});
-	}
-
-	private void lose() {
-		settle();
-		this.cluster.nodes().forEach(FakeLockNode::wipe);
-		advance(TTL);
-	}
-
-	@Test
-	void failsFutureAfterWorkCompletesWhenLockWasLost() {
-		run((bean) -> {
-			CompletableFuture<String> result = bean.future();
-			lose();
-			assertThat(result).isNotDone();
-			work.complete("done");
-			settle();
-			assertFailed(result).withCauseInstanceOf(LockLostException.class);
-		});
-	}
-
-	@Test
-	void cancelsWorkWhenLockIsLostAndPolicyIsInterrupt() {
-		run((bean) -> {
-			CompletableFuture<String> result = bean.cancelledOnLoss();
-			lose();
-			assertThat(work).isCancelled();
-			settle();
-			assertFailed(result).withCauseInstanceOf(LockLostException.class);
-		});
-	}
-
-	@Test
-	void returnsResultWhenLockIsLostAndPolicyIsLog() {
-		run((bean) -> {
-			CompletableFuture<String> result = bean.loggedOnLoss();
-			lose();
-			work.complete("done");
-			settle();
-			assertThat(result).isCompletedWithValue("done");
-		});
+		CompletableFuture<String> result = service().future();
+		result.completeExceptionally(new CancellationException("caller timed out"));
+		advance(Duration.ofSeconds(1));
+		assertThat(seen).isEmpty();
+		assertThat(this.cluster.holding("a")).isZero();
 	}
 
 	static class Outer {
@@ -419,12 +206,10 @@ class FutureMethodTests {
 
 	@Test
 	void nestedFutureDoesNotReenterLockOfOuterFuture() {
-		this.runner.withBean(Outer.class).run((context) -> {
-			CompletableFuture<String> result = context.getBean(Outer.class).nested();
-			work.complete("done");
-			this.cluster.time().advance(Duration.ofSeconds(5));
-			assertFailed(result).withCauseInstanceOf(LockNotAcquiredException.class);
-		});
+		CompletableFuture<String> result = bean(Outer.class, Service.class).nested();
+		work.complete("done");
+		advance(Duration.ofSeconds(5));
+		assertFailed(result).withCauseInstanceOf(LockNotAcquiredException.class);
 	}
 
 	@Configuration(proxyBeanMethods = false)
@@ -437,11 +222,6 @@ class FutureMethodTests {
 			executor.setCorePoolSize(1);
 			executor.setThreadNamePrefix("users-");
 			return executor;
-		}
-
-		@Bean
-		AsyncService asyncService() {
-			return new AsyncService();
 		}
 
 	}
@@ -458,27 +238,23 @@ class FutureMethodTests {
 	}
 
 	@Test
-	void asyncMethodIsLockedOnTheThreadOfItsExecutor() {
-		this.runner.withUserConfiguration(AsyncConfiguration.class).run((context) -> {
-			AsyncService bean = context.getBean(AsyncService.class);
-			work.complete("done");
-			assertThat(bean.run().get()).isEqualTo("done");
-			assertThat(threads).containsExactly("users-1 true");
-			assertThat(this.cluster.holding("a")).isZero();
-		});
+	void asyncMethodIsLockedOnTheThreadOfItsExecutor() throws Exception {
+		AsyncService bean = bean(AsyncService.class, AsyncConfiguration.class);
+		work.complete("done");
+		assertThat(bean.run().get()).isEqualTo("done");
+		assertThat(threads).containsExactly("users-1 true");
+		assertThat(this.cluster.holding("a")).isZero();
 	}
 
 	@Test
 	void propagatesAsyncMethodFailureUnchanged() {
-		this.runner.withUserConfiguration(AsyncConfiguration.class).run((context) -> {
-			AsyncService bean = context.getBean(AsyncService.class);
-			work.completeExceptionally(new IllegalStateException("test failure"));
-			CompletableFuture<String> result = bean.run();
-			assertThatExceptionOfType(ExecutionException.class).isThrownBy(result::get)
-				.havingRootCause()
-				.withMessage("test failure");
-			assertThat(this.cluster.holding("a")).isZero();
-		});
+		AsyncService bean = bean(AsyncService.class, AsyncConfiguration.class);
+		work.completeExceptionally(new IllegalStateException("test failure"));
+		CompletableFuture<String> result = bean.run();
+		assertThatExceptionOfType(ExecutionException.class).isThrownBy(result::get)
+			.havingRootCause()
+			.withMessage("test failure");
+		assertThat(this.cluster.holding("a")).isZero();
 	}
 
 	/**
@@ -487,53 +263,33 @@ class FutureMethodTests {
 	 */
 	@Test
 	void holdsLockUntilUncancelableStageCompletes() {
-		run((bean) -> {
-			onCall = () -> cancelled.cancel(true);
-			cancelled = (CompletableFuture<String>) bean.stage();
-			settle();
-			assertThat(this.cluster.holding("a")).as("the work is still running").isEqualTo(3);
-			work.complete("done");
-			settle();
-			assertReleased();
-		});
-	}
-
-	private void assertReleased() {
-		assertThat(this.cluster.holding("a")).isZero();
-		assertThat(released()).isEqualTo(1);
+		onCall = () -> cancelled.cancel(true);
+		cancelled = (CompletableFuture<String>) service().stage();
+		settle();
+		assertThat(this.cluster.holding("a")).as("the work is still running").isEqualTo(3);
+		work.complete("done");
+		settle();
+		assertReleasedOnce();
 	}
 
 	@Test
 	void interruptsMethodWhenLockIsLostBeforeItReturnsFuture() {
-		run((bean) -> {
-			onCall = () -> {
-				this.cluster.nodes().forEach(FakeLockNode::wipe);
-				advance(TTL);
-				interrupted = Thread.currentThread().isInterrupted();
-			};
-			CompletableFuture<String> result = bean.cancelledOnLoss();
-			advance(TTL.multipliedBy(3));
-			assertThat(interrupted).isTrue();
-			assertThat(Thread.interrupted()).isFalse();
-			assertThat(work).isCancelled();
-			assertFailed(result).withCauseInstanceOf(LockLostException.class);
-		});
-	}
-
-	@Test
-	void outageFailsFutureInsteadOfCallingFallback() {
-		run((bean) -> {
-			this.cluster.node(0).refuse(true);
-			this.cluster.node(1).refuse(true);
-			CompletableFuture<String> result = bean.withFallback();
-			advance(Duration.ofSeconds(1));
-			assertFailed(result).withCauseInstanceOf(LockNotAcquiredException.class);
-		});
+		onCall = () -> {
+			this.cluster.nodes().forEach(FakeLockNode::wipe);
+			advance(TTL);
+			interrupted = Thread.currentThread().isInterrupted();
+		};
+		CompletableFuture<String> result = service().cancelledOnLoss();
+		advance(TTL.multipliedBy(3));
+		assertThat(interrupted).isTrue();
+		assertThat(Thread.interrupted()).isFalse();
+		assertThat(work).isCancelled();
+		assertFailed(result).withCauseInstanceOf(LockLostException.class);
 	}
 
 	@Test
 	void reservedResourceNameFailsFuture() {
-		run((bean) -> assertFailed(bean.keyed("fence:{1}")).havingCause().withMessageContaining("fence:{"));
+		assertFailed(service().keyed("fence:{1}")).havingCause().withMessageContaining("fence:{");
 	}
 
 	/**
@@ -589,6 +345,44 @@ class FutureMethodTests {
 		advance(Duration.ofSeconds(1));
 		assertThat(result).isCompletedWithValue("done");
 		assertThat(invoked).containsExactly("future");
+	}
+
+	static class FutureMethods implements Methods<AsyncWork, CompletableFuture<String>> {
+
+		@Override
+		public CompletableFuture<String> locked(String key, AsyncWork work) {
+			return work.apply(CurrentLock.get());
+		}
+
+		@Override
+		public CompletableFuture<String> notRenewed(AsyncWork work) {
+			return work.apply(CurrentLock.get());
+		}
+
+		@Override
+		public CompletableFuture<String> skipped(AsyncWork work) {
+			return work.apply(CurrentLock.get());
+		}
+
+		@Override
+		public CompletableFuture<String> withFallback(String id, AsyncWork work) {
+			return work.apply(CurrentLock.get());
+		}
+
+		@Override
+		public CompletableFuture<String> loggedOnLoss(AsyncWork work) {
+			return work.apply(CurrentLock.get());
+		}
+
+		@Override
+		public CompletableFuture<String> interruptedOnLoss(AsyncWork work) {
+			return work.apply(CurrentLock.get());
+		}
+
+		private CompletableFuture<String> busy(String id, AsyncWork work, LockNotAcquiredException error) {
+			return CompletableFuture.completedFuture("busy " + id + " " + error.getReason());
+		}
+
 	}
 
 }

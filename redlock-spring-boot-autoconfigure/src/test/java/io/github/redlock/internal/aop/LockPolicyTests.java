@@ -230,20 +230,6 @@ class LockPolicyTests {
 	}
 
 	@Test
-	void methodThatGetsItsLockIsNotSkipped() {
-		with(Skipping.class, (bean) -> assertThat(bean.text()).isEqualTo("ran"));
-	}
-
-	@Test
-	void skipPolicyForContentionDoesNotApplyToOutage() {
-		with(Skipping.class, (bean) -> {
-			breakQuorum();
-			assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(bean::text)
-				.satisfies((ex) -> assertThat(ex.getReason()).isEqualTo(Reason.NO_QUORUM));
-		});
-	}
-
-	@Test
 	void skipPolicyDoesNotApplyToInterruptedWait() {
 		with(Skipping.class, (bean) -> {
 			Thread.currentThread().interrupt();
@@ -313,15 +299,6 @@ class LockPolicyTests {
 		});
 	}
 
-	@Test
-	void throwsOnContentionByDefaultWithoutRunningMethod() {
-		holdElsewhere();
-		with(Losing.class,
-				(bean) -> assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> bean.fail(() -> {
-					throw new AssertionError("ran without the lock");
-				})));
-	}
-
 	interface Body {
 
 		void run() throws Exception;
@@ -332,12 +309,6 @@ class LockPolicyTests {
 
 		@DistributedLock(key = "a", ttl = 9_000)
 		public String fail(Body body) throws Exception {
-			body.run();
-			return "result";
-		}
-
-		@DistributedLock(key = "a", ttl = 9_000, onLost = LockLossPolicy.LOG)
-		public String log(Body body) throws Exception {
 			body.run();
 			return "result";
 		}
@@ -356,47 +327,12 @@ class LockPolicyTests {
 	}
 
 	@Test
-	void lockLostExceptionThrownByMethodIsNotReportedTwice() {
-		with(Losing.class,
-				(bean) -> assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> bean.fail(() -> {
-					lose();
-					CurrentLock.get().ensureValid();
-				})).satisfies((ex) -> assertThat(ex.getSuppressed()).isEmpty()));
-	}
-
-	@Test
-	void returnsResultWhenLockIsLostAndPolicyIsLog() {
-		with(Losing.class, (bean) -> {
-			assertThat(bean.log(this::lose)).isEqualTo("result");
-			assertThatIllegalStateException().isThrownBy(() -> bean.log(() -> {
-				lose();
-				throw new IllegalStateException("test failure");
-			}));
-		});
-	}
-
-	@Test
 	void interruptsThreadWhenLockIsLostAndPolicyIsInterrupt() {
 		with(Losing.class, (bean) -> {
 			assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> bean.interrupt(() -> {
 				lose();
 				new CountDownLatch(1).await();
 			})).satisfies((ex) -> assertThat(ex.getSuppressed()).hasExactlyElementsOfTypes(InterruptedException.class));
-			assertThat(Thread.interrupted()).isFalse();
-		});
-	}
-
-	/**
-	 * If a pooled thread is interrupted because it lost a lock, the interrupt must not
-	 * affect the thread's next task.
-	 */
-	@Test
-	void clearsUnhandledInterruptWhenMethodReturns() {
-		with(Losing.class, (bean) -> {
-			assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> bean.interrupt(() -> {
-				lose();
-				assertThat(Thread.currentThread().isInterrupted()).isTrue();
-			}));
 			assertThat(Thread.interrupted()).isFalse();
 		});
 	}

@@ -16,17 +16,10 @@ import java.util.function.Supplier;
 
 import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
-import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.ReactiveCurrentLock;
-import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.annotation.LockFailurePolicy;
-import io.github.redlock.annotation.LockLossPolicy;
-import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
-import io.github.redlock.support.FakeCluster;
-import io.github.redlock.support.FakeCluster.Recorder;
-import io.github.redlock.support.FakeLockNode;
+import io.github.redlock.internal.scope.SingleResultContract;
 import io.github.redlock.support.LogCapture;
 import io.reactivex.rxjava3.core.Completable;
 import io.reactivex.rxjava3.core.Flowable;
@@ -39,19 +32,11 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Tests annotated methods that return a publisher. */
-class ReactiveMethodTests {
-
-	private static final Duration TTL = Duration.ofSeconds(9);
-
-	private static final Duration HOUR = Duration.ofHours(1);
+class ReactiveMethodTests extends SingleResultContract implements AnnotatedMethodContract {
 
 	/**
 	 * The test state is static because the instance fields of a bean are not accessible
@@ -65,21 +50,6 @@ class ReactiveMethodTests {
 
 	private static final List<LockHandle> seen = new ArrayList<>();
 
-	private final FakeCluster cluster = new FakeCluster(3);
-
-	private final Recorder recorder = new Recorder();
-
-	private final ApplicationContextRunner runner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(DistributedLockAutoConfiguration.class, AopAutoConfiguration.class))
-		.withBean(Redlock.class, () -> this.cluster.client((builder) -> builder.listener(this.recorder)))
-		.withBean(Service.class);
-
-	private interface BeanTest {
-
-		void accept(Service bean) throws Exception;
-
-	}
-
 	@BeforeEach
 	void reset() {
 		one = Sinks.one();
@@ -88,26 +58,24 @@ class ReactiveMethodTests {
 		seen.clear();
 	}
 
-	private void run(BeanTest test) {
-		this.runner.run((context) -> {
-			assertThat(context).hasNotFailed();
-			test.accept(context.getBean(Service.class));
-		});
+	@Override
+	protected CompletableFuture<String> start(Variant variant, AsyncWork work) throws Exception {
+		return Methods.invoke(bean(MonoMethods.class), variant, work).toFuture();
 	}
 
-	private void settle() {
-		this.cluster.time().advance(Duration.ofMillis(1));
+	private Service service() {
+		return bean(Service.class);
 	}
 
-	private void assertReleasedOnce() {
-		settle();
-		assertThat(this.cluster.holding("a")).isZero();
-		assertThat(this.recorder.events("released")).hasSize(1);
-		assertThat(this.cluster.time().scheduled()).isLessThanOrEqualTo(3);
-	}
-
-	private void holdElsewhere() {
-		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", HOUR));
+	/**
+	 * Start the work, and verify that the thread and the Reactor context expose its lock.
+	 */
+	static Mono<String> toMono(AsyncWork work) {
+		CurrentLock.assertLocked("a");
+		LockHandle lock = CurrentLock.get();
+		return ReactiveCurrentLock.get()
+			.doOnNext((current) -> assertThat(current).isSameAs(lock))
+			.then(Mono.fromFuture(work.apply(lock)));
 	}
 
 	static class Service {
@@ -126,45 +94,6 @@ class ReactiveMethodTests {
 		@DistributedLock(key = "a", ttl = 9_000)
 		public Flux<String> flux() {
 			return called(many.asFlux());
-		}
-
-		@DistributedLock(key = "a")
-		public Mono<Void> empty() {
-			return called(Mono.empty());
-		}
-
-		@DistributedLock(key = "a")
-		public Mono<String> throwing() {
-			throw called(new IllegalStateException("test failure"));
-		}
-
-		@DistributedLock(key = "#id")
-		public Flux<String> keyed(String id) {
-			return Flux.just(id);
-		}
-
-		@DistributedLock(key = "a", waitTime = 0, onContention = LockFailurePolicy.SKIP)
-		public Flux<String> skipped() {
-			return called(Flux.just("ran"));
-		}
-
-		@DistributedLock(key = "a", waitTime = 0, onContention = LockFailurePolicy.FALLBACK, fallback = "busy")
-		public Mono<String> withFallback() {
-			return called(Mono.just("ran"));
-		}
-
-		private Mono<String> busy(LockNotAcquiredException error) {
-			return Mono.just("busy " + error.getReason());
-		}
-
-		@DistributedLock(key = "a", ttl = 9_000, onLost = LockLossPolicy.INTERRUPT)
-		public Flux<String> cancelledOnLoss() {
-			return called(many.asFlux());
-		}
-
-		@DistributedLock(key = "a", ttl = 9_000, onLost = LockLossPolicy.LOG)
-		public Mono<String> loggedOnLoss() {
-			return called(one.asMono());
 		}
 
 		@DistributedLock(key = "a")
@@ -190,127 +119,62 @@ class ReactiveMethodTests {
 	}
 
 	@Test
-	void monoHoldsAndExtendsItsLockUntilItCompletes() {
-		run((bean) -> {
-			Mono<String> mono = bean.mono();
-			settle();
-			assertThat(this.cluster.node(0).log()).as("no acquisition before subscription")
-				.doesNotContain("acquire [a]");
-			CompletableFuture<String> result = mono.toFuture();
-			this.cluster.time().advance(TTL.multipliedBy(5));
-			assertThat(seen).hasSize(1);
-			assertThat(seen.get(0).isValid()).isTrue();
-			one.tryEmitValue("done");
-			assertThat(result).as("completes after the release").isNotDone();
-			settle();
-			assertThat(result).isCompletedWithValue("done");
-			assertReleasedOnce();
-		});
+	void doesNotAcquireLockBeforeSubscription() {
+		service().mono();
+		settle();
+		assertThat(this.cluster.node(0).log()).doesNotContain("acquire [a]");
 	}
 
 	@Test
 	void everySubscriptionHasItsOwnLock() {
-		run((bean) -> {
-			Mono<String> mono = bean.mono();
-			one.tryEmitValue("done");
-			for (int i = 1; i <= 3; i++) {
-				CompletableFuture<String> result = mono.toFuture();
-				settle();
-				settle();
-				assertThat(result).isCompletedWithValue("done");
-				assertThat(calls).hasValue(i);
-			}
-			assertThat(seen.stream().map(LockHandle::fencingToken)).doesNotHaveDuplicates().hasSize(3).isSorted();
-		});
+		Mono<String> mono = service().mono();
+		one.tryEmitValue("done");
+		for (int i = 1; i <= 3; i++) {
+			CompletableFuture<String> result = mono.toFuture();
+			settle();
+			settle();
+			assertThat(result).isCompletedWithValue("done");
+			assertThat(calls).hasValue(i);
+		}
+		assertThat(seen.stream().map(LockHandle::fencingToken)).doesNotHaveDuplicates().hasSize(3).isSorted();
 	}
 
 	@Test
 	void concurrentSubscriptionsExcludeEachOther() {
-		run((bean) -> {
-			Mono<String> mono = bean.mono();
-			mono.subscribe();
-			settle();
-			CompletableFuture<String> second = mono.toFuture();
-			this.cluster.time().advance(Duration.ofSeconds(5));
-			assertThatExceptionOfType(ExecutionException.class).isThrownBy(second::get)
-				.withCauseInstanceOf(LockNotAcquiredException.class);
-			assertThat(calls).hasValue(1);
-		});
+		Mono<String> mono = service().mono();
+		mono.subscribe();
+		settle();
+		CompletableFuture<String> second = mono.toFuture();
+		advance(Duration.ofSeconds(5));
+		assertThatExceptionOfType(ExecutionException.class).isThrownBy(second::get)
+			.withCauseInstanceOf(LockNotAcquiredException.class);
+		assertThat(calls).hasValue(1);
 	}
 
 	@Test
 	void fluxHoldsItsLockUntilItCompletes() {
-		run((bean) -> {
-			List<String> received = new ArrayList<>();
-			CompletableFuture<List<String>> result = bean.flux().doOnNext(received::add).collectList().toFuture();
-			settle();
-			many.tryEmitNext("first");
-			assertThat(received).as("elements are emitted before completion").containsExactly("first");
-			this.cluster.time().advance(TTL.multipliedBy(3));
-			assertThat(this.cluster.holding("a")).isEqualTo(3);
-			many.tryEmitNext("second");
-			many.tryEmitComplete();
-			settle();
-			assertThat(result).isCompletedWithValue(List.of("first", "second"));
-			assertReleasedOnce();
-		});
-	}
-
-	@Test
-	void releasesLockWhenMonoIsEmpty() {
-		run((bean) -> {
-			CompletableFuture<Void> result = bean.empty().toFuture();
-			settle();
-			settle();
-			assertThat(result).isCompleted();
-			assertReleasedOnce();
-		});
-	}
-
-	@Test
-	void propagatesErrorUnchanged() {
-		run((bean) -> {
-			CompletableFuture<String> result = bean.mono().toFuture();
-			settle();
-			IllegalStateException failure = new IllegalStateException("test failure");
-			one.tryEmitError(failure);
-			settle();
-			assertThatExceptionOfType(ExecutionException.class).isThrownBy(result::get).havingCause().isSameAs(failure);
-			assertReleasedOnce();
-			result = bean.throwing().toFuture();
-			settle();
-			settle();
-			assertThatExceptionOfType(ExecutionException.class).isThrownBy(result::get)
-				.havingCause()
-				.withMessage("test failure");
-			assertThat(this.cluster.holding("a")).isZero();
-		});
+		List<String> received = new ArrayList<>();
+		CompletableFuture<List<String>> result = service().flux().doOnNext(received::add).collectList().toFuture();
+		settle();
+		many.tryEmitNext("first");
+		assertThat(received).as("elements are emitted before completion").containsExactly("first");
+		advance(TTL.multipliedBy(3));
+		assertThat(this.cluster.holding("a")).isEqualTo(3);
+		many.tryEmitNext("second");
+		many.tryEmitComplete();
+		settle();
+		assertThat(result).isCompletedWithValue(List.of("first", "second"));
+		assertReleasedOnce();
 	}
 
 	@Test
 	void releasesLockWhenSubscriptionIsCanceled() {
-		run((bean) -> {
-			Disposable subscription = bean.flux().subscribe();
-			settle();
-			assertThat(this.cluster.holding("a")).isEqualTo(3);
-			subscription.dispose();
-			assertThat(many.currentSubscriberCount()).isZero();
-			assertReleasedOnce();
-		});
-	}
-
-	@Test
-	void cancelingWaitingSubscriptionLeavesNoLock() {
-		holdElsewhere();
-		run((bean) -> {
-			Disposable subscription = bean.mono().subscribe();
-			settle();
-			subscription.dispose();
-			this.cluster.nodes().forEach((node) -> node.delete("a"));
-			this.cluster.time().advance(Duration.ofMinutes(1));
-			assertThat(calls).hasValue(0);
-			assertThat(this.cluster.holding("a")).isZero();
-		});
+		Disposable subscription = service().flux().subscribe();
+		settle();
+		assertThat(this.cluster.holding("a")).isEqualTo(3);
+		subscription.dispose();
+		assertThat(many.currentSubscriberCount()).isZero();
+		assertReleasedOnce();
 	}
 
 	/**
@@ -321,124 +185,24 @@ class ReactiveMethodTests {
 	void cancelingDuringAcquisitionLeavesNoLock() {
 		for (int micros = 0; micros < 400; micros += 20) {
 			reset();
-			int after = micros;
 			this.cluster.nodes().forEach((node) -> node.latency(Duration.ofNanos(100_000), Duration.ofNanos(100_000)));
-			run((bean) -> {
-				Disposable subscription = bean.mono().subscribe();
-				this.cluster.time().advance(Duration.ofNanos(after * 1000L));
-				subscription.dispose();
-				if (calls.get() > 0) {
-					one.tryEmitValue("done");
-				}
-				this.cluster.time().advance(Duration.ofSeconds(1));
-				assertThat(this.cluster.holding("a")).as("cancelled after %d us", after).isZero();
-			});
+			Disposable subscription = service().mono().subscribe();
+			advance(Duration.ofNanos(micros * 1000L));
+			subscription.dispose();
+			if (calls.get() > 0) {
+				one.tryEmitValue("done");
+			}
+			advance(Duration.ofSeconds(1));
+			assertThat(this.cluster.holding("a")).as("cancelled after %d us", micros).isZero();
 		}
 	}
 
 	@Test
-	void failsSubscriptionWhenKeyIsInvalid() {
-		run((bean) -> {
-			CompletableFuture<String> result = bean.keyed(" ").next().toFuture();
-			assertThatExceptionOfType(ExecutionException.class).isThrownBy(result::get)
-				.havingCause()
-				.withMessageContaining("blank key");
-		});
-	}
-
-	@Test
-	void appliesContentionPolicy() {
-		holdElsewhere();
-		run((bean) -> {
-			CompletableFuture<String> failed = bean.mono().toFuture();
-			CompletableFuture<List<String>> skipped = bean.skipped().collectList().toFuture();
-			CompletableFuture<String> fallback = bean.withFallback().toFuture();
-			this.cluster.time().advance(Duration.ofSeconds(5));
-			assertThatExceptionOfType(ExecutionException.class).isThrownBy(failed::get)
-				.withCauseInstanceOf(LockNotAcquiredException.class);
-			assertThat(skipped).isCompletedWithValue(List.of());
-			assertThat(fallback).isCompletedWithValue("busy HELD");
-			assertThat(calls).hasValue(0);
-		});
-	}
-
-	private void lose() {
-		settle();
-		this.cluster.nodes().forEach(FakeLockNode::wipe);
-		this.cluster.time().advance(TTL);
-	}
-
-	@Test
-	void failsSubscriptionAfterWorkCompletesWhenLockWasLost() {
-		run((bean) -> {
-			CompletableFuture<String> result = bean.mono().toFuture();
-			lose();
-			assertThat(result).isNotDone();
-			one.tryEmitValue("done");
-			settle();
-			assertThatExceptionOfType(ExecutionException.class).isThrownBy(result::get)
-				.withCauseInstanceOf(LockLostException.class);
-		});
-	}
-
-	@Test
-	void addsLossAsSuppressedToPublisherError() {
-		run((bean) -> {
-			CompletableFuture<String> result = bean.mono().toFuture();
-			lose();
-			one.tryEmitError(new IllegalStateException("test failure"));
-			settle();
-			assertThatExceptionOfType(ExecutionException.class).isThrownBy(result::get)
-				.havingCause()
-				.withMessage("test failure")
-				.satisfies((ex) -> assertThat(ex.getSuppressed()).hasAtLeastOneElementOfType(LockLostException.class));
-		});
-	}
-
-	@Test
-	void cancelsWorkWhenLockIsLostAndPolicyIsInterrupt() {
-		run((bean) -> {
-			CompletableFuture<List<String>> result = bean.cancelledOnLoss().collectList().toFuture();
-			lose();
-			settle();
-			assertThat(many.currentSubscriberCount()).isZero();
-			assertThatExceptionOfType(ExecutionException.class).isThrownBy(result::get)
-				.withCauseInstanceOf(LockLostException.class);
-		});
-	}
-
-	@Test
-	void emitsResultWhenLockIsLostAndPolicyIsLog() {
-		run((bean) -> {
-			CompletableFuture<String> result = bean.loggedOnLoss().toFuture();
-			lose();
-			one.tryEmitValue("done");
-			settle();
-			assertThat(result).isCompletedWithValue("done");
-		});
-	}
-
-	@Test
-	void emitsResultWhenReleaseFails() {
-		run((bean) -> {
-			CompletableFuture<String> result = bean.mono().toFuture();
-			settle();
-			this.cluster.node(0).refuse(true);
-			this.cluster.node(1).refuse(true);
-			one.tryEmitValue("done");
-			this.cluster.time().advance(Duration.ofSeconds(1));
-			assertThat(result).isCompletedWithValue("done");
-		});
-	}
-
-	@Test
 	void holdsLockForRxJavaAndFlowPublishers() {
-		run((bean) -> {
-			assertHeldUntil(bean.single().toCompletionStage().toCompletableFuture());
-			assertHeldUntil(bean.completable().toCompletionStage("nothing").toCompletableFuture());
-			assertHeldUntil(bean.flowable().toList().toCompletionStage().toCompletableFuture());
-			assertHeldUntil(JdkFlowAdapter.flowPublisherToFlux(bean.flowPublisher()).collectList().toFuture());
-		});
+		assertHeldUntil(service().single().toCompletionStage().toCompletableFuture());
+		assertHeldUntil(service().completable().toCompletionStage("nothing").toCompletableFuture());
+		assertHeldUntil(service().flowable().toList().toCompletionStage().toCompletableFuture());
+		assertHeldUntil(JdkFlowAdapter.flowPublisherToFlux(service().flowPublisher()).collectList().toFuture());
 	}
 
 	private void assertHeldUntil(CompletableFuture<?> result) {
@@ -478,76 +242,55 @@ class ReactiveMethodTests {
 
 	@Test
 	void nestedMethodReentersLockFromReactorContext() {
-		this.runner.withBean(Outer.class).run((context) -> {
-			CompletableFuture<String> result = context.getBean(Outer.class).nested().toFuture();
-			settle();
-			one.tryEmitValue("done");
-			settle();
-			assertThat(result).isCompletedWithValue("done");
-			assertThat(this.recorder.events("acquired")).hasSize(1);
-			assertReleasedOnce();
-		});
+		CompletableFuture<String> result = bean(Outer.class, Service.class).nested().toFuture();
+		settle();
+		one.tryEmitValue("done");
+		settle();
+		assertThat(result).isCompletedWithValue("done");
+		assertThat(this.recorder.events("acquired")).hasSize(1);
+		assertReleasedOnce();
 	}
 
 	@Test
 	void nestedWorkKeepsLockWhenItOutlivesItsCaller() {
-		this.runner.withBean(Outer.class).run((context) -> {
-			CompletableFuture<DetachedWork> outer = context.getBean(Outer.class).startDetachedWork().toFuture();
+		CompletableFuture<DetachedWork> outer = bean(Outer.class, Service.class).startDetachedWork().toFuture();
+		settle();
+		CompletableFuture<String> result = outer.join().future();
+		assertThat(this.cluster.holding("a")).isEqualTo(3);
+		one.tryEmitValue("done");
+		assertReleasedOnce();
+		assertThat(result).isCompletedWithValue("done");
+	}
+
+	@Test
+	void canceledRxJavaWorkFinishesUnderItsLock() {
+		List<Supplier<Runnable>> calls = List.of(() -> service().single().subscribe()::dispose,
+				() -> service().completable().subscribe()::dispose);
+		for (Supplier<Runnable> call : calls) {
+			reset();
+			Runnable cancel = call.get();
 			settle();
-			CompletableFuture<String> result = outer.join().future();
+			cancel.run();
+			advance(TTL.minusSeconds(1));
+			assertThat(one.currentSubscriberCount()).isOne();
 			assertThat(this.cluster.holding("a")).isEqualTo(3);
 			one.tryEmitValue("done");
-			assertReleasedOnce();
-			assertThat(result).isCompletedWithValue("done");
-		});
-	}
-
-	@Test
-	void canceledSingleValuedWorkFinishesUnderItsLock() {
-		run((bean) -> {
-			List<Supplier<Runnable>> calls = List.of(() -> bean.mono().subscribe()::dispose,
-					() -> bean.single().subscribe()::dispose, () -> bean.completable().subscribe()::dispose);
-			for (Supplier<Runnable> call : calls) {
-				reset();
-				Runnable cancel = call.get();
-				settle();
-				cancel.run();
-				this.cluster.time().advance(TTL.minusSeconds(1));
-				assertThat(one.currentSubscriberCount()).isOne();
-				assertThat(this.cluster.holding("a")).isEqualTo(3);
-				one.tryEmitValue("done");
-				settle();
-				assertThat(this.cluster.holding("a")).isZero();
-			}
-			this.cluster.time().advance(HOUR);
-			assertThat(this.recorder.events("lost")).isEmpty();
-		});
-	}
-
-	@Test
-	void canceledMonoLosesItsLockAfterOneFurtherTtl() {
-		run((bean) -> {
-			Disposable subscription = bean.mono().subscribe();
 			settle();
-			subscription.dispose();
-			this.cluster.time().advance(TTL.plusMillis(1));
-			assertThat(one.currentSubscriberCount()).isZero();
 			assertThat(this.cluster.holding("a")).isZero();
-			assertThat(this.recorder.events("lost")).hasSize(1);
-		});
+		}
+		advance(Duration.ofHours(1));
+		assertThat(this.recorder.events("lost")).isEmpty();
 	}
 
 	@Test
 	void logsFailureOfCanceledMono() {
-		run((bean) -> {
-			Disposable subscription = bean.mono().subscribe();
+		Disposable subscription = service().mono().subscribe();
+		settle();
+		subscription.dispose();
+		assertThat(LogCapture.during(() -> {
+			one.tryEmitError(new IllegalStateException("test failure"));
 			settle();
-			subscription.dispose();
-			assertThat(LogCapture.during(() -> {
-				one.tryEmitError(new IllegalStateException("test failure"));
-				settle();
-			})).singleElement().asString().contains("mono()", "failed after its subscriber had canceled");
-		});
+		})).singleElement().asString().contains("mono()", "failed after its subscriber had canceled");
 	}
 
 	@Test
@@ -579,17 +322,52 @@ class ReactiveMethodTests {
 	 */
 	@Test
 	void nestedRxJavaMethodDoesNotReenter() {
-		this.runner.withBean(RxOuter.class).run((context) -> {
-			CompletableFuture<String> result = context.getBean(RxOuter.class)
-				.nested()
-				.toCompletionStage()
-				.toCompletableFuture();
-			one.tryEmitValue("done");
-			this.cluster.time().advance(Duration.ofSeconds(5));
-			assertThat(result).failsWithin(Duration.ZERO)
-				.withThrowableThat()
-				.withCauseInstanceOf(LockNotAcquiredException.class);
-		});
+		CompletableFuture<String> result = bean(RxOuter.class, Service.class).nested()
+			.toCompletionStage()
+			.toCompletableFuture();
+		one.tryEmitValue("done");
+		advance(Duration.ofSeconds(5));
+		assertThat(result).failsWithin(Duration.ZERO)
+			.withThrowableThat()
+			.withCauseInstanceOf(LockNotAcquiredException.class);
+	}
+
+	static class MonoMethods implements Methods<AsyncWork, Mono<String>> {
+
+		@Override
+		public Mono<String> locked(String key, AsyncWork work) {
+			return toMono(work);
+		}
+
+		@Override
+		public Mono<String> notRenewed(AsyncWork work) {
+			return toMono(work);
+		}
+
+		@Override
+		public Mono<String> skipped(AsyncWork work) {
+			return toMono(work);
+		}
+
+		@Override
+		public Mono<String> withFallback(String id, AsyncWork work) {
+			return toMono(work);
+		}
+
+		@Override
+		public Mono<String> loggedOnLoss(AsyncWork work) {
+			return toMono(work);
+		}
+
+		@Override
+		public Mono<String> interruptedOnLoss(AsyncWork work) {
+			return toMono(work);
+		}
+
+		private Mono<String> busy(String id, AsyncWork work, LockNotAcquiredException error) {
+			return Mono.just("busy " + id + " " + error.getReason());
+		}
+
 	}
 
 }

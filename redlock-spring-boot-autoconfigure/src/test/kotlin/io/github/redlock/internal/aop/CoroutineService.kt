@@ -19,10 +19,15 @@ import kotlinx.coroutines.flow.Flow
 import kotlinx.coroutines.flow.first
 import kotlinx.coroutines.flow.flow
 import kotlinx.coroutines.flow.toList
+import kotlinx.coroutines.future.await
 import kotlinx.coroutines.future.future
 import kotlinx.coroutines.reactor.awaitSingle
 import kotlinx.coroutines.reactor.awaitSingleOrNull
 import org.springframework.transaction.annotation.Transactional
+import java.util.concurrent.CompletableFuture
+import java.util.function.Function
+
+typealias AsyncWork = Function<LockHandle, CompletableFuture<String?>>
 
 /**
  * A Kotlin service with locked suspending functions and flows.
@@ -32,7 +37,7 @@ open class CoroutineService {
 	@DistributedLock(key = ["#id"], ttl = 9_000)
 	@DistributedLock("a", condition = "#id == 'b'")
 	open suspend fun suspending(id: String, work: Work): String {
-		work.seen.add(ReactiveCurrentLock.get().awaitSingle())
+		ReactiveCurrentLock.get().awaitSingle()
 		return "$id " + work.go.await()
 	}
 
@@ -47,7 +52,7 @@ open class CoroutineService {
 
 	@DistributedLock(key = ["a"], ttl = 9_000)
 	open fun flowing(work: Work): Flow<String> = flow {
-		work.seen.add(ReactiveCurrentLock.get().awaitSingle())
+		ReactiveCurrentLock.get().awaitSingle()
 		emit("first")
 		emit(work.go.await())
 	}
@@ -67,20 +72,6 @@ open class CoroutineService {
 	@DistributedLock(key = ["a"], ttl = 9_000)
 	open fun deferred(work: Work): Deferred<String> = work.go
 
-	@DistributedLock(key = ["a"], ttl = 9_000, onLost = LockLossPolicy.INTERRUPT)
-	open suspend fun cancelledOnLoss(work: Work): String = try {
-		work.go.await()
-	} catch (ex: kotlinx.coroutines.CancellationException) {
-		work.cancelled = true
-		throw ex
-	}
-
-	@DistributedLock(key = ["a"], waitTime = 0, onContention = LockFailurePolicy.SKIP)
-	open suspend fun skipped(): String? = "ran"
-
-	@DistributedLock(key = ["a"], waitTime = 0, onContention = LockFailurePolicy.FALLBACK, fallback = "busy")
-	open suspend fun withFallback(id: String): String = "ran $id"
-
 	@DistributedLock(key = ["a"], waitTime = 0, onContention = LockFailurePolicy.SKIP)
 	open suspend fun skippedList(): List<String> = listOf("ran")
 
@@ -88,13 +79,31 @@ open class CoroutineService {
 	open suspend fun skippedUnit() {
 	}
 
-	@DistributedLock(key = ["#id"])
-	open suspend fun asserting(id: String): String {
-		ReactiveCurrentLock.assertLocked(id).awaitSingleOrNull()
-		return "asserted"
-	}
+	@DistributedLock(key = ["#key"], ttl = 9_000)
+	open suspend fun locked(key: String, work: AsyncWork): String? = await(work)
 
-	private suspend fun busy(id: String, error: LockNotAcquiredException): String = "busy $id ${error.reason}"
+	@DistributedLock(key = ["a"], ttl = 9_000, autoExtend = false)
+	open suspend fun notRenewed(work: AsyncWork): String? = await(work)
+
+	@DistributedLock(key = ["a"], waitTime = 0, onContention = LockFailurePolicy.SKIP)
+	open suspend fun skipped(work: AsyncWork): String? = await(work)
+
+	@DistributedLock(key = ["a"], waitTime = 0, onContention = LockFailurePolicy.FALLBACK, fallback = "busy")
+	open suspend fun withFallback(id: String, work: AsyncWork): String? = await(work)
+
+	@DistributedLock(key = ["a"], ttl = 9_000, onLost = LockLossPolicy.LOG)
+	open suspend fun loggedOnLoss(work: AsyncWork): String? = await(work)
+
+	@DistributedLock(key = ["a"], ttl = 9_000, onLost = LockLossPolicy.INTERRUPT)
+	open suspend fun interruptedOnLoss(work: AsyncWork): String? = await(work)
+
+	private suspend fun busy(id: String, work: AsyncWork, error: LockNotAcquiredException): String? =
+		"busy $id ${error.reason}"
+
+	private suspend fun await(work: AsyncWork): String? {
+		ReactiveCurrentLock.assertLocked("a").awaitSingleOrNull()
+		return work.apply(ReactiveCurrentLock.get().awaitSingle()).await()
+	}
 
 }
 
@@ -119,16 +128,11 @@ open class SkippingText {
 }
 
 /**
- * Controls when a locked function completes, and records the locks that the function held.
+ * Controls when a locked function completes.
  */
 class Work {
 
 	val go = CompletableDeferred<String>()
-
-	val seen = mutableListOf<LockHandle>()
-
-	@Volatile
-	var cancelled = false
 
 }
 
@@ -147,6 +151,20 @@ class Coroutines(private val bean: CoroutineService) {
 
 	private val scope = CoroutineScope(Dispatchers.Unconfined)
 
+	/** Calls the function for a `LockedWorkContract.Variant`, which is compiled after this file. */
+	fun start(variant: String, work: AsyncWork) = scope.future {
+		when (variant) {
+			"DEFAULT" -> bean.locked("a", work)
+			"BLANK_KEY" -> bean.locked(" ", work)
+			"NO_RENEWAL" -> bean.notRenewed(work)
+			"SKIP" -> bean.skipped(work)
+			"FALLBACK" -> bean.withFallback("42", work)
+			"LOG_LOSS" -> bean.loggedOnLoss(work)
+			"INTERRUPT_ON_LOSS" -> bean.interruptedOnLoss(work)
+			else -> error("Unknown variant $variant")
+		}
+	}
+
 	fun suspending(id: String, work: Work) = scope.future { bean.suspending(id, work) }
 
 	fun together(work: Work) = scope.future { bean.together(work) }
@@ -163,17 +181,9 @@ class Coroutines(private val bean: CoroutineService) {
 
 	fun deferred(work: Work) = scope.future { bean.deferred(work).await() }
 
-	fun cancelledOnLoss(work: Work) = scope.future { bean.cancelledOnLoss(work) }
-
 	fun skippedList() = scope.future { bean.skippedList() }
 
 	fun skippedUnit() = scope.future { bean.skippedUnit() }
-
-	fun asserting(id: String) = scope.future { bean.asserting(id) }
-
-	fun skipped() = scope.future { bean.skipped() }
-
-	fun withFallback(id: String) = scope.future { bean.withFallback(id) }
 
 	fun nested(outer: OuterCoroutineService, work: Work) = scope.future { outer.nested(work) }
 
