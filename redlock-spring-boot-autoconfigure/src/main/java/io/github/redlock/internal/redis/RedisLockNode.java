@@ -134,7 +134,7 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 
 	@Override
 	public boolean mayLoseKeys() {
-		return !this.check.identities().warnings(name()).isEmpty();
+		return this.check.identities().mayLoseKeys(name());
 	}
 
 	@Override

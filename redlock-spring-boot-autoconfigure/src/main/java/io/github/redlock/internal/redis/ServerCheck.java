@@ -44,7 +44,7 @@ record ServerCheck(Duration quarantine, ServerIdentities identities, boolean sta
 			return new Vote.Failed(FailureReason.UNHEALTHY,
 					new IllegalStateException(ServerError.LOADING.description()));
 		}
-		this.identities.describe(node, info.product(), info.warnings(!this.quarantine.isZero() && !cluster));
+		this.identities.describe(node, info, !this.quarantine.isZero() && !cluster);
 		String problem = info.get("kvrocks_version").isPresent()
 				? "runs Kvrocks, which can grant a write lock alongside a read lock; use Redis or Valkey"
 				: (this.standalone && !cluster) ? checkMode(info) : null;

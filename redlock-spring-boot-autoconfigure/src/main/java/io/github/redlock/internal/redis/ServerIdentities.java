@@ -39,6 +39,8 @@ final class ServerIdentities {
 
 	private final Map<String, List<String>> warnings = new ConcurrentHashMap<>();
 
+	private final Map<String, Boolean> mayLoseKeys = new ConcurrentHashMap<>();
+
 	private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
 	private final Map<String, CompletableFuture<?>> firstAttempts = new ConcurrentHashMap<>();
@@ -62,8 +64,10 @@ final class ServerIdentities {
 	 * Record the product name and the warnings for a node's server, and log the warnings
 	 * if they have changed.
 	 */
-	void describe(String node, Optional<String> product, List<String> found) {
-		product.ifPresent((server) -> this.products.put(node, server));
+	void describe(String node, ServerInfo info, boolean quarantined) {
+		this.mayLoseKeys.put(node, info.mayLoseKeys(quarantined));
+		List<String> found = info.warnings(quarantined);
+		info.product().ifPresent((server) -> this.products.put(node, server));
 		if (!found.equals(this.warnings.put(node, found)) && !found.isEmpty()) {
 			logger.warn("Redis node {} may be unsafe for locks: {}", node, String.join("; ", found));
 		}
@@ -71,6 +75,10 @@ final class ServerIdentities {
 
 	List<String> warnings(String node) {
 		return this.warnings.getOrDefault(node, List.of());
+	}
+
+	boolean mayLoseKeys(String node) {
+		return this.mayLoseKeys.getOrDefault(node, false);
 	}
 
 	/** Return the product name and version of a node's server, if known. */

@@ -113,16 +113,15 @@ record ServerInfo(Map<String, String> fields) {
 	 */
 	List<String> warnings(boolean quarantined) {
 		List<String> warnings = new ArrayList<>();
-		String policy = get("maxmemory_policy").orElse("noeviction");
-		if (!policy.equals("noeviction") && !get("maxmemory").orElse("0").equals("0")) {
-			warnings.add("maxmemory-policy " + policy + " with a memory limit can evict held locks (use noeviction)");
+		if (evictsKeys()) {
+			warnings.add("maxmemory-policy " + evictionPolicy()
+					+ " with a memory limit can evict held locks (use noeviction)");
 		}
-		if (!quarantined && "0".equals(this.fields.get("aof_enabled"))) {
+		if (!quarantined && lacksAof()) {
 			warnings.add("a restart loses held locks because AOF persistence is disabled (set appendonly yes and"
 					+ " appendfsync always, or redlock.restart-quarantine)");
 		}
-		else if (!quarantined && "1".equals(this.fields.get("io_threads_active"))
-				&& REPLIES_BEFORE_FSYNC.matcher(product().orElse("")).matches()) {
+		else if (!quarantined && repliesBeforeFsync()) {
 			warnings.add("with I/O threads, this version can reply before writing to the AOF, so a crash can lose held"
 					+ " locks (set io-threads 1, or redlock.restart-quarantine)");
 		}
@@ -131,5 +130,31 @@ record ServerInfo(Map<String, String> fields) {
 					+ " (verify that all nodes are different servers, and set wait-for-replicas if they have replicas)");
 		}
 		return List.copyOf(warnings);
+	}
+
+	/**
+	 * Return whether the server may forget a lock and grant it again. This is assumed if
+	 * it does not report its settings.
+	 * @param quarantined whether the restart quarantine covers a loss in a restart
+	 */
+	boolean mayLoseKeys(boolean quarantined) {
+		return get("run_id").isEmpty() || evictsKeys() || (!quarantined && (lacksAof() || repliesBeforeFsync()));
+	}
+
+	private String evictionPolicy() {
+		return get("maxmemory_policy").orElse("noeviction");
+	}
+
+	private boolean evictsKeys() {
+		return !evictionPolicy().equals("noeviction") && !get("maxmemory").orElse("0").equals("0");
+	}
+
+	private boolean lacksAof() {
+		return "0".equals(this.fields.get("aof_enabled"));
+	}
+
+	private boolean repliesBeforeFsync() {
+		return "1".equals(this.fields.get("io_threads_active"))
+				&& REPLIES_BEFORE_FSYNC.matcher(product().orElse("")).matches();
 	}
 }

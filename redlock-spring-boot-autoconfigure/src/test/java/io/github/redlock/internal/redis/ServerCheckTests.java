@@ -38,6 +38,7 @@ class ServerCheckTests {
 		assertThat(check(info + " uptime_in_seconds:99", quarantine)).isNull();
 		assertThat(this.identities.warnings("node")).hasSize((warning != null) ? 1 : 0)
 			.allMatch((text) -> text.contains(warning));
+		assertThat(this.identities.mayLoseKeys("node")).isEqualTo(warning != null);
 	}
 
 	@Test
