@@ -8,6 +8,7 @@ package io.github.redlock.internal.redis.script;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
+import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.util.stream.Stream;
 
@@ -45,13 +46,11 @@ public final class ConnectionFailure extends RedisConnectionFailureException {
 	 * @param tls whether the client uses TLS
 	 */
 	public static RuntimeException onOpening(RuntimeException error, boolean tls) {
-		Throwable root = rootCause(error);
 		if (ServerError.of(error) != null || error instanceof ConnectionFailure) {
 			return error;
 		}
 		String problem = describe(error);
-		if (isUnknownHost(error) || root instanceof ConnectException || root instanceof NoRouteToHostException
-				|| problem.startsWith("connect timed out") || problem.startsWith("ERR ")) {
+		if (!isHandshakeFailure(error)) {
 			return new ConnectionFailure(problem, error);
 		}
 		if (tls) {
@@ -62,6 +61,19 @@ public final class ConnectionFailure extends RedisConnectionFailureException {
 				isTimeout(error) ? "no response in time" : "the connection failed during the handshake (" + problem
 						+ "); if the server requires TLS, use rediss://",
 				error);
+	}
+
+	/**
+	 * Return whether the server has accepted the socket, but has not sent a valid reply.
+	 */
+	private static boolean isHandshakeFailure(Throwable error) {
+		Throwable root = rootCause(error);
+		String message = String.valueOf(root.getMessage());
+		// The JDK reports timeouts of connecting and of reading with the same type.
+		boolean notConnected = isUnknownHost(error) || root instanceof ConnectException
+				|| root instanceof NoRouteToHostException
+				|| (root instanceof SocketTimeoutException && message.equalsIgnoreCase("connect timed out"));
+		return !notConnected && !message.startsWith("ERR ");
 	}
 
 	public static boolean isTimeout(Throwable error) {
