@@ -288,15 +288,11 @@ public final class NodeHealth {
 			// A server's own error names details such as the denied command.
 			Throwable reply = failure.isUnanswered() ? null : failure.error().getCause();
 			logger.warn("Redis node {} is unavailable: {}{}. {}.", this.node, reason,
-					(reply != null) ? " (" + rootCause(reply).getMessage() + ")" : "", this.quorum);
+					(reply != null) ? " (" + reply.getMessage() + ")" : "", this.quorum);
 		}
 		if (changed) {
 			logger.debug("Redis node {} has become unavailable", this.node, failure.error());
 		}
-	}
-
-	private static Throwable rootCause(Throwable error) {
-		return (error.getCause() != null) ? rootCause(error.getCause()) : error;
 	}
 
 	/**

@@ -114,20 +114,21 @@ public final class NodeErrors {
 		}
 		ServerError known = ServerError.of(error);
 		if (known != null) {
-			// Do not attach the server's "unknown command" error as the cause. Its
+			// The cause is the reply of the server, except for "unknown command". That
 			// message repeats the command arguments, which include the secret lock
 			// value.
 			return new Vote.Failed(FailureReason.UNHEALTHY,
 					(known == ServerError.UNKNOWN_COMMAND) ? new DataAccessResourceFailureException(known.description())
-							: new DataAccessResourceFailureException(known.description(), error));
+							: new DataAccessResourceFailureException(known.description(),
+									NestedExceptionUtils.getMostSpecificCause(error)));
 		}
 		return isConnectionLost(error) ? unreachable(error)
 				: new Vote.Failed(FailureReason.ERROR_REPLY, rejection(error));
 	}
 
 	private static Throwable rejection(Throwable error) {
-		return new NonTransientDataAccessResourceException(
-				Vote.Failed.describe(NestedExceptionUtils.getMostSpecificCause(error)), error);
+		Throwable reply = NestedExceptionUtils.getMostSpecificCause(error);
+		return new NonTransientDataAccessResourceException(Vote.Failed.describe(reply), reply);
 	}
 
 	/** Convert an error reply or a malformed reply to a vote. */
