@@ -147,7 +147,7 @@ class ClosedContextIT {
 					redlock.acquire("flapping", EXTENDED.withTtl(TTL)).release();
 				}
 				this.servers.server(0).start();
-				await().atMost(Duration.ofSeconds(20)).until(() -> redlock.nodes().availableNodes() == 3);
+				await().atMost(Duration.ofSeconds(20)).until(() -> redlock.statusOfNodes().availableNodes() == 3);
 				redlock.acquire("flapping", EXTENDED.withTtl(TTL)).release();
 				connections.add(this.servers.servers().stream().mapToLong(ClosedContextIT::connections).sum());
 				// Ignore the callback threads, because their number varies with the

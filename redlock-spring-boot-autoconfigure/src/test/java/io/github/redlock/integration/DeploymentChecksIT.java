@@ -72,7 +72,7 @@ class DeploymentChecksIT {
 				DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
 				for (int i = 0; i < 5; i++) {
 					assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> redlock.tryAcquire("x"));
-					assertThat(redlock.nodes().availableNodes()).isOne();
+					assertThat(redlock.statusOfNodes().availableNodes()).isOne();
 					assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(
 							() -> redlock.tryAcquire(List.of("pool"), LockOptions.builder().permits(2).build()));
 					assertThat(redlock.tryAcquire("other").orElseThrow().release()).isTrue();

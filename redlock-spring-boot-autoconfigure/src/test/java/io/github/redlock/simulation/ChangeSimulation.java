@@ -138,7 +138,7 @@ final class ChangeSimulation {
 			restart(this.processes.size() - left, this.processes.size(), this.lists[step]);
 			if (!isFinishedWithin(MAX_SECONDS) && !this.world.failed()) {
 				this.world.fail("hang: the change to " + Arrays.toString(this.lists[step]) + " did not complete: "
-						+ this.processes.get(0).redlock().nodes().membership());
+						+ this.processes.get(0).redlock().statusOfNodes().membership());
 			}
 		}
 		// Lock the rarely used resource again. The quorum may now consist of nodes that
@@ -200,7 +200,7 @@ final class ChangeSimulation {
 	 */
 	private boolean isFinishedWithin(int seconds) {
 		for (int i = 0; i < seconds && !this.world.failed(); i++) {
-			if (this.processes.get(0).redlock().nodes().membership().changeBlockedBy().isEmpty()) {
+			if (this.processes.get(0).redlock().statusOfNodes().membership().changeBlockedBy().isEmpty()) {
 				return true;
 			}
 			pass(1);

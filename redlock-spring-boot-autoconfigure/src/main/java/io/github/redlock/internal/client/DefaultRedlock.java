@@ -100,7 +100,7 @@ public final class DefaultRedlock implements Redlock {
 		this.elections = elections;
 		this.config = config;
 		this.nodes.ttls.warnIfShort(scopeContext.defaults().ttl().orElseThrow());
-		this.nodes.connect(() -> logger.info("{}", describe(nodes())));
+		this.nodes.connect(() -> logger.info("{}", describe(statusOfNodes())));
 		membership.start();
 	}
 
@@ -327,7 +327,7 @@ public final class DefaultRedlock implements Redlock {
 
 	@Override
 	public RedlockStatus status() {
-		return status(this.nodes.members.stream().map(ManagedNode::status).toList());
+		return status(statusOfNodes().nodes());
 	}
 
 	private RedlockStatus status(List<NodeStatus> nodes) {
@@ -339,7 +339,7 @@ public final class DefaultRedlock implements Redlock {
 	 * Return the status of the nodes. Unlike {@link #status()}, the result lists no locks
 	 * or waiters.
 	 */
-	public RedlockStatus nodes() {
+	public RedlockStatus statusOfNodes() {
 		return new RedlockStatus(this.config.name, this.nodes.quorum.size,
 				this.nodes.members.stream().map(ManagedNode::status).toList(), List.of(), List.of(),
 				this.membership.status(), List.of());

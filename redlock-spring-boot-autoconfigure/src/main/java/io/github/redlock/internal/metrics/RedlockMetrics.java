@@ -75,21 +75,21 @@ public final class RedlockMetrics implements RedlockObserver {
 				(each) -> each.active().countHeld());
 		gauge("redlock.waiters", "Number of callers waiting for a lock in this instance", tags, redlock,
 				(each) -> each.active().countWaiting());
-		for (NodeStatus node : redlock.nodes().nodes()) {
+		for (NodeStatus node : redlock.statusOfNodes().nodes()) {
 			gauge("redlock.node.available", "Whether the node is available (1) or not (0)",
 					tags.and("node", node.name()), redlock,
 					(each) -> count(each, (status) -> status.available() && status.name().equals(node.name())));
 		}
 		gauge("redlock.nodes.available", "Number of available nodes", tags, redlock,
-				(each) -> each.nodes().availableNodes());
+				(each) -> each.statusOfNodes().availableNodes());
 		gauge("redlock.nodes.quarantined", "Number of nodes in the restart quarantine", tags, redlock,
 				(each) -> count(each, (status) -> !status.available()
 						&& status.reason().filter(FailureReason.QUARANTINED::equals).isPresent()));
 		gauge("redlock.quorum.margin",
 				"Number of additional node failures that can be tolerated; negative without a quorum", tags, redlock,
-				(each) -> each.nodes().margin());
+				(each) -> each.statusOfNodes().margin());
 		gauge("redlock.nodes.conflict", "Whether another instance uses an incompatible node list (1) or not (0)", tags,
-				redlock, (each) -> each.nodes().membership().conflict().isPresent() ? 1 : 0);
+				redlock, (each) -> each.statusOfNodes().membership().conflict().isPresent() ? 1 : 0);
 	}
 
 	private void gauge(String meter, String description, Tags tags, DefaultRedlock redlock,
@@ -98,7 +98,7 @@ public final class RedlockMetrics implements RedlockObserver {
 	}
 
 	private static long count(DefaultRedlock redlock, Predicate<NodeStatus> nodes) {
-		return redlock.nodes().nodes().stream().filter(nodes).count();
+		return redlock.statusOfNodes().nodes().stream().filter(nodes).count();
 	}
 
 	/**

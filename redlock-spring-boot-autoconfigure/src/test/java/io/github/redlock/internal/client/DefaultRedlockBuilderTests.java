@@ -71,7 +71,7 @@ class DefaultRedlockBuilderTests {
 		assertThat(status.waiting()).hasSize(1);
 		assertThat(this.redlock.active().countHeld()).isEqualTo(1);
 		assertThat(this.redlock.active().countWaiting()).isEqualTo(1);
-		RedlockStatus nodes = this.redlock.nodes();
+		RedlockStatus nodes = this.redlock.statusOfNodes();
 		assertThat(nodes.nodes()).singleElement().satisfies((one) -> assertThat(one.available()).isTrue());
 		assertThat(nodes.held()).isEmpty();
 		CompletableFuture<?> released = this.redlock.active().whenReleased().toCompletableFuture();

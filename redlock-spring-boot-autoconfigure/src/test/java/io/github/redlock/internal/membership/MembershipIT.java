@@ -109,7 +109,7 @@ class MembershipIT {
 	}
 
 	private static MembershipStatus membership(DefaultRedlock redlock) {
-		return redlock.nodes().membership();
+		return redlock.statusOfNodes().membership();
 	}
 
 	private static void awaitChangeComplete(DefaultRedlock redlock) {

@@ -74,7 +74,7 @@ class MembershipTests {
 		assertFailsToStart(start("a1 a2 a4"), start("a1 a2 a4"));
 		assertThat(this.servers.get(4).pttl("fence:{0}:nodes:redlock:instances")).isNotPositive();
 		advanceSeconds(20);
-		assertThat(running.nodes().membership().changeBlockedBy()).isEmpty();
+		assertThat(running.statusOfNodes().membership().changeBlockedBy()).isEmpty();
 	}
 
 	@Test
@@ -129,9 +129,9 @@ class MembershipTests {
 		this.hungAddresses.addAll(Set.of("b1", "b2", "b3"));
 		DefaultRedlock next = start("a1 a2 a3 a4");
 		advanceSeconds(590);
-		assertThat(next.nodes().membership().changeBlockedBy().isPresent()).isEqualTo(blocks);
+		assertThat(next.statusOfNodes().membership().changeBlockedBy().isPresent()).isEqualTo(blocks);
 		advanceSeconds(60);
-		assertThat(next.nodes().membership().changeBlockedBy()).isEmpty();
+		assertThat(next.statusOfNodes().membership().changeBlockedBy()).isEmpty();
 	}
 
 	@Test
@@ -141,9 +141,9 @@ class MembershipTests {
 		advanceSeconds(6);
 		this.hungAddresses.clear();
 		advanceSeconds(5);
-		assertThat(redlock.nodes().membership().changeBlockedBy()).isPresent();
+		assertThat(redlock.statusOfNodes().membership().changeBlockedBy()).isPresent();
 		advanceSeconds(5);
-		assertThat(redlock.nodes().membership().changeBlockedBy()).isEmpty();
+		assertThat(redlock.statusOfNodes().membership().changeBlockedBy()).isEmpty();
 	}
 
 	/**
