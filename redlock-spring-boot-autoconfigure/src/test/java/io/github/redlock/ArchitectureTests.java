@@ -117,7 +117,7 @@ class ArchitectureTests {
 					waiting       | concurrent node options quorum
 					lock          | concurrent node options event quorum waiting
 					membership    | concurrent node event quorum lock
-					inspection    | concurrent node options quorum scope
+					inspection    | concurrent node options quorum
 					detach        | concurrent node options event quorum waiting lock
 					scope         | concurrent options event quorum lock detach
 					recipe        | concurrent options lock scope
@@ -131,7 +131,7 @@ class ArchitectureTests {
 					memory        | concurrent node options lock client
 					metrics       | event lock client
 					aop.key       | options
-					aop           | event options scope transaction client aop.key
+					aop           | concurrent event options scope transaction client aop.key
 					aop.validation| options scope transaction client aop aop.key
 					""")
 	void internalPackageDependsOnlyOnLowerLayers(String name, String allowed) {

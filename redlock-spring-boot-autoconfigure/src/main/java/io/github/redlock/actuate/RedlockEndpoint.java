@@ -25,10 +25,10 @@ import io.github.redlock.RedlockStatus.ElectionStatus;
 import io.github.redlock.RedlockStatus.LockStatus;
 import io.github.redlock.RedlockStatus.WaiterStatus;
 import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.concurrent.Futures;
 import io.github.redlock.internal.node.Inspectable.Holder;
 import io.github.redlock.internal.node.Inspectable.State;
 import io.github.redlock.internal.node.Vote;
-import io.github.redlock.internal.scope.Futures;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.Access;

@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
 import io.github.redlock.LockInfo;
 import io.github.redlock.LockMode;
 import io.github.redlock.RedlockException;
+import io.github.redlock.internal.concurrent.Futures;
 import io.github.redlock.internal.node.Inspectable;
 import io.github.redlock.internal.node.Inspectable.Holder;
 import io.github.redlock.internal.node.Inspectable.Kind;
@@ -37,7 +38,6 @@ import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.quorum.ManagedNode;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.VotingRound;
-import io.github.redlock.internal.scope.Futures;
 
 /**
  * Executes one call to {@code inspect}, {@code findLocks} or {@code forceRelease} on the

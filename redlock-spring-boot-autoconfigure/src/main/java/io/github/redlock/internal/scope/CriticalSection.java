@@ -22,6 +22,7 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.annotation.LockLossPolicy;
+import io.github.redlock.internal.concurrent.Futures;
 import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.event.LockObservation;
 import io.github.redlock.internal.event.LockObservation.Work;

@@ -13,6 +13,7 @@ import java.util.concurrent.Future;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.annotation.LockLossPolicy;
+import io.github.redlock.internal.concurrent.Futures;
 import io.github.redlock.internal.event.LockObservation.Work;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

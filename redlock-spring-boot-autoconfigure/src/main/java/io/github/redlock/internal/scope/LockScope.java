@@ -18,6 +18,7 @@ import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockException;
+import io.github.redlock.internal.concurrent.Futures;
 import io.github.redlock.internal.options.LockRules;
 import org.jspecify.annotations.Nullable;
 

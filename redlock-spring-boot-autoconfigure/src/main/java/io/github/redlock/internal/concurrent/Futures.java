@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.scope;
+package io.github.redlock.internal.concurrent;
 
 import java.util.List;
 import java.util.concurrent.CompletionException;
