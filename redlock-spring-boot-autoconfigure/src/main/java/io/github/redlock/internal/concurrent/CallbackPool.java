@@ -63,13 +63,14 @@ final class CallbackPool implements Executor {
 		if (!this.threads.getQueue().offer(task)) {
 			this.queued.addLast(task);
 			long deadline = this.time.nanoTime() + MAX_GROWTH_DELAY_NANOS;
-			enqueue(() -> handOff(Math.min(deadline - this.time.nanoTime(), GROWTH_INTERVAL_NANOS)));
+			enqueue(() -> feedPool(Math.min(deadline - this.time.nanoTime(), GROWTH_INTERVAL_NANOS)));
 		}
 	}
 
-	private void enqueue(Runnable handOff) {
-		if (!DaemonThreads.submit(this.overflow, handOff)) {
-			// The hand-off is queued, but its thread could not start.
+	private void enqueue(Runnable feeder) {
+		if (!DaemonThreads.submit(this.overflow, feeder)) {
+			// The thread that passes queued tasks to the pool could not start, so retry
+			// later.
 			this.time.schedule(STALL_NANOS, () -> {
 				if (!this.threads.getQueue().offer(this::runNewestFirst)) {
 					enqueue(() -> {
@@ -80,7 +81,7 @@ final class CallbackPool implements Executor {
 	}
 
 	/** Make a thread take at least one queued task, unless none is left. */
-	private void handOff(long firstWaitNanos) {
+	private void feedPool(long firstWaitNanos) {
 		for (long wait = firstWaitNanos; !this.queued.isEmpty() && !offer(this::runOldest, wait); wait = STALL_NANOS) {
 			boolean belowLimit = this.threads.getPoolSize() < this.limit;
 			if ((belowLimit || wait == STALL_NANOS)

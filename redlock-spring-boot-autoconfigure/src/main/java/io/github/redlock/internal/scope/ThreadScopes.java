@@ -144,11 +144,11 @@ public final class ThreadScopes {
 	}
 
 	/**
-	 * Bind the scope of a {@code Lock} until it is {@linkplain #exit exited}. A lease is
-	 * also ended when it expires, so that it does not stay on a pooled thread. A lock
-	 * that exceeds its maximum hold time still guards transactions until it is locked
-	 * again. Neither applies to a lock that {@linkplain LockScope#mustBeUnlocked() must
-	 * be unlocked}.
+	 * Bind the scope of a {@code Lock} until it is {@linkplain #exit exited}. A lock that
+	 * is not renewed is also ended when it expires, so that it does not stay on a pooled
+	 * thread. A lock that exceeds its maximum hold time still guards transactions until
+	 * it is locked again. Neither applies to a lock that
+	 * {@linkplain LockScope#mustBeUnlocked() must be unlocked}.
 	 * @param tag the object by which {@link #unlock} finds the scope
 	 */
 	public void bind(LockScope scope, Object tag) {

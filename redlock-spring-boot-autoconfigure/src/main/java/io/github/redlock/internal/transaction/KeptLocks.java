@@ -101,7 +101,7 @@ public final class KeptLocks {
 		try {
 			LockScope scope = reenter(claim);
 			if (scope != null) {
-				entry.defaultExecutor().execute(() -> handOff(scope, entry));
+				entry.defaultExecutor().execute(() -> deliver(scope, entry));
 			}
 			return scope != null;
 		}
@@ -111,7 +111,7 @@ public final class KeptLocks {
 		}
 	}
 
-	private void handOff(LockScope scope, CompletableFuture<LockScope> entry) {
+	private void deliver(LockScope scope, CompletableFuture<LockScope> entry) {
 		if (!entry.complete(scope)) {
 			scope.discard();
 			resumeWaiters();
