@@ -188,7 +188,8 @@ final class Pipeline {
 				}
 			}
 			this.callsInFlight -= this.inFlight.remove().calls.size();
-			this.receiptWritten |= !(reply instanceof Throwable) && invocation.receiptKey() != null;
+			this.receiptWritten = this.receiptWritten
+					|| (!(reply instanceof Throwable) && invocation.receiptKey() != null);
 			if (!repeatIfNecessary(invocation, reply)) {
 				for (int i = 0; i < parts.size(); i++) {
 					ScriptCall call = invocation.calls.get(i);
