@@ -25,6 +25,7 @@ import io.github.redlock.RedlockStatus.ElectionStatus;
 import io.github.redlock.RedlockStatus.LockStatus;
 import io.github.redlock.RedlockStatus.WaiterStatus;
 import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.Proxies;
 import io.github.redlock.internal.concurrent.Futures;
 import io.github.redlock.internal.node.Inspectable.Holder;
 import io.github.redlock.internal.node.Inspectable.State;
@@ -84,8 +85,11 @@ public sealed class RedlockEndpoint {
 	@ReadOperation
 	public @Nullable LocksDescription resource(@Selector String set, String resource) {
 		return describe(set, (redlock) -> redlock.inspect(resource).stream().toList(),
-				(this.sets.get().get(set) instanceof DefaultRedlock redlock) ? describe(redlock.inspectNodes(resource))
-						: null);
+				client(set).map((client) -> describe(client.inspectNodes(resource))).orElse(null));
+	}
+
+	Optional<DefaultRedlock> client(String set) {
+		return Optional.ofNullable(this.sets.get().get(set)).flatMap(Proxies::findClient);
 	}
 
 	/**
@@ -139,15 +143,13 @@ public sealed class RedlockEndpoint {
 	 */
 	public static final class Unrestricted extends RedlockEndpoint {
 
-		private final Supplier<Map<String, Redlock>> clients;
-
 		/**
 		 * Create the endpoint.
 		 * @param sets supplies the instances by the name of their node set
 		 */
 		public Unrestricted(Supplier<Map<String, Redlock>> sets) {
 			super(sets);
-			this.clients = sets;
+
 		}
 
 		/**
@@ -163,8 +165,7 @@ public sealed class RedlockEndpoint {
 		@DeleteOperation
 		public @Nullable List<KeyDescription> free(@Selector String set, String resource) {
 			try {
-				return (this.clients.get().get(set) instanceof DefaultRedlock redlock)
-						? describe(redlock.forceReleaseOnNodes(resource)) : null;
+				return client(set).map((client) -> describe(client.forceReleaseOnNodes(resource))).orElse(null);
 			}
 			catch (IllegalArgumentException ex) {
 				throw invalidResource(ex);
