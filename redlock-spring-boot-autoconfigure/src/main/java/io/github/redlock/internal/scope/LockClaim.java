@@ -100,7 +100,13 @@ public record LockClaim(Redlock redlock, ScopeContext context, List<String> reso
 
 	/** Return whether transactions store the lock's token in the fencing table. */
 	public boolean isFenced() {
-		return isExclusive() && guardsCommit() && this.options.fenced().or(() -> defaults().fenced()).orElse(true);
+		return isFenced(this.options, defaults(), this.onLost);
+	}
+
+	/** Return whether transactions store the token of a lock with the given settings. */
+	public static boolean isFenced(LockOptions options, LockOptions defaults, LockLossPolicy onLost) {
+		return options.permits().orElse(1) == 1 && options.mode().orElse(null) != LockMode.READ
+				&& onLost != LockLossPolicy.LOG && options.fenced().or(defaults::fenced).orElse(true);
 	}
 
 	/**

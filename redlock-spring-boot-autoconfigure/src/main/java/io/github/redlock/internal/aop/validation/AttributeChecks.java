@@ -7,14 +7,13 @@ package io.github.redlock.internal.aop.validation;
 
 import java.time.Duration;
 
-import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
 import io.github.redlock.annotation.LockFailurePolicy;
-import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.internal.aop.DistributedLockAttributes;
 import io.github.redlock.internal.client.Proxies;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.options.LockSettings;
+import io.github.redlock.internal.scope.LockClaim;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,8 +35,8 @@ final class AttributeChecks {
 		}
 		LockOptions options = checkOptions(attributes);
 		checkHoldAtLeast(attributes, options);
-		boolean fenced = options.fenced().orElse(true) && options.permits().orElse(1) == 1
-				&& options.mode().orElse(null) != LockMode.READ && attributes.policies().onLost() != LockLossPolicy.LOG;
+		boolean fenced = LockClaim.isFenced(options, attributes.client().defaultOptions(),
+				attributes.policies().onLost());
 		if (fencingTable && fenced && attributes.policies().mayProceed()) {
 			throw attributes.description()
 				.invalid("fenced", true,
