@@ -157,7 +157,7 @@ public record DistributedLockAttributes(MethodDescription description, ResultKin
 	/**
 	 * The failure policies of an annotation.
 	 *
-	 * @param onContention the policy to apply if another client holds the lock
+	 * @param onContention the policy to apply if another caller holds the lock
 	 * @param onNoQuorum the policy to apply if too few nodes respond in time
 	 * @param skipped the result of a skipped call, or {@code null} if neither policy is
 	 * {@code SKIP}

@@ -112,7 +112,7 @@ public final class Acquirer {
 	}
 
 	/**
-	 * Start an acquisition whose future completes on the callback executor. If the caller
+	 * Start an acquisition whose future completes on a delivery thread. If the caller
 	 * completes or cancels the future first, the acquisition is aborted or its lock
 	 * released.
 	 * @param converter creates the value of the future, or throws its exception

@@ -60,7 +60,7 @@ import org.slf4j.Logger;
  * Every attempt uses a new lock value. Otherwise, the delayed rollback of a failed
  * attempt could delete the key that a later attempt has set. All requests are sent while
  * holding this object's monitor, so a rollback is never sent before the attempt that it
- * undoes. A thread never holds the monitors of two acquisitions.
+ * undoes. See {@code docs/design/architecture.md} for the order of the monitors.
  */
 final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 
@@ -361,12 +361,12 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 
 	private void onRejected(Attempt attempt, long now) {
 		this.backoff.quorumResponded();
-		Decision grace = this.splitVote.resolve(attempt.firstRound, now);
-		if (grace == Decision.AWAIT_VOTES) {
+		Decision decision = this.splitVote.resolve(attempt.firstRound, now);
+		if (decision == Decision.AWAIT_VOTES) {
 			this.wakeup.at(this.splitVote.graceEnd());
 			return;
 		}
-		if (grace == Decision.EXTEND_WAIT) {
+		if (decision == Decision.EXTEND_WAIT) {
 			this.backoff.extendTo(this.splitVote.graceNanos());
 			restartLimit(now);
 		}

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One attempt to acquire a lock. An attempt interprets the votes of the nodes and, if it
  * fails, removes the keys that it has set. All methods except {@link #recordNotification}
- * must be called while holding the monitor of the {@link Acquisition}.
+ * and {@link #recordLocalRelease} must be called while holding the monitor of the
+ * {@link Acquisition}.
  */
 final class Attempt {
 

@@ -104,8 +104,8 @@ public final class Release {
 				send(keep, queue);
 			}
 		}
-		// The calls below acquire the monitor of a waiter. To avoid a deadlock, they
-		// must be made without holding the monitor of the lock.
+		// A waiter that takes over this lock enters its monitor, so that monitor must not
+		// be held here.
 		if (successors != null) {
 			if (successors.handOff(new Handoff(this.lock.votes, this.lock.ttl(), this.lock.renewal.deadline,
 					this.settings, () -> this.lock.endRelease(null)))) {

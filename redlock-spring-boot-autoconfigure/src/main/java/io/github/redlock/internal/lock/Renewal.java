@@ -300,7 +300,7 @@ public final class Renewal implements VotingRound.Owner, Runnable {
 
 	/**
 	 * Schedule the evaluation of the votes on the timer thread. This method runs on an
-	 * I/O thread, which must not wait for the monitor of the lock.
+	 * I/O thread, which must not wait for the monitor of a lock that is still held.
 	 */
 	@Override
 	public void voted(VotingRound votes, int node, Vote vote) {

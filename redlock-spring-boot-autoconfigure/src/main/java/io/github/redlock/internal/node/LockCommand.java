@@ -42,9 +42,9 @@ public enum LockCommand {
 	REPAIR,
 
 	/**
-	 * Hand off a lock to the caller and restart its TTL. The node changes nothing unless
-	 * every resource is locked with either the {@link LockRequest#previousValue()
-	 * previous holder's lock value} or the caller's lock value. The response is
+	 * Replace the lock value and restart the TTL. The node changes nothing unless every
+	 * resource is locked with either the {@link LockRequest#previousValue() previous
+	 * holder's lock value} or the caller's lock value. The response is
 	 * {@link Vote.Granted} or {@link Vote.Missing}.
 	 */
 	SWAP,

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * node has confirmed the release. If the lock is handed off within this process, several
  * consecutive holders share one lease.
  * <p>
- * Only the current holders modify the volatile fields.
+ * Only the current holders modify the request and the time of confirmation.
+ * {@link ManagedNode} records what was sent.
  */
 public final class Lease {
 

@@ -170,7 +170,7 @@ public final class CriticalSection {
 		LockScope reentered = LockScope.reenter(claim, stack().locks());
 		CompletableFuture<LockScope> scope = (reentered != null) ? CompletableFuture.completedFuture(reentered)
 				: entry.apply(claim);
-		if (!await(scope)) {
+		if (!track(scope)) {
 			scope.cancel(false);
 		}
 		return scope.whenComplete((entered, error) -> {
@@ -184,7 +184,7 @@ public final class CriticalSection {
 	}
 
 	/** Remember an entry so that it can be canceled, unless this section is closed. */
-	private synchronized boolean await(CompletableFuture<LockScope> scope) {
+	private synchronized boolean track(CompletableFuture<LockScope> scope) {
 		this.entering = scope;
 		return !this.closed;
 	}

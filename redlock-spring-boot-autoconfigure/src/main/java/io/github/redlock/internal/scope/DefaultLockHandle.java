@@ -40,9 +40,9 @@ import org.jspecify.annotations.Nullable;
  * calls of the application and passes them to the {@link LockState}. It also lists the
  * {@link LockScope scopes} that use the lock, the last of which releases it.
  * <p>
- * The library's threads use only the {@code LockState}, so a handle that the application
- * has dropped becomes unreachable. Nothing synchronizes on a handle, because the
- * application may do so. Thread-safe.
+ * The renewal uses only the {@code LockState}, so a handle that the application has
+ * dropped becomes unreachable. Nothing synchronizes on a handle, because the application
+ * may do so. Thread-safe.
  */
 public final class DefaultLockHandle implements LockHandle {
 
