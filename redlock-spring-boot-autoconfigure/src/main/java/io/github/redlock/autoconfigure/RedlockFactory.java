@@ -103,9 +103,7 @@ final class RedlockFactory {
 		Set<DefaultRedlock> clients = new LinkedHashSet<>();
 		this.sets.forEach((set) -> clients.add(set.redlock()));
 		for (Redlock bean : this.context.getBeansOfType(Redlock.class, true, false).values()) {
-			if (Proxies.unwrap(bean) instanceof DefaultRedlock client) {
-				clients.add(client);
-			}
+			Proxies.findSingletonClient(bean).ifPresent(clients::add);
 		}
 		return clients;
 	}

@@ -13,7 +13,6 @@ import javax.sql.DataSource;
 
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.autoconfigure.RedlockProperties.Fencing;
-import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.client.Proxies;
 import io.github.redlock.internal.concurrent.SystemTimeSource;
 import io.github.redlock.internal.memory.InMemoryNodes;
@@ -113,9 +112,7 @@ final class TransactionConfiguration {
 
 				@Override
 				public Object postProcessAfterInitialization(Object bean, String beanName) {
-					if (Proxies.unwrap(bean) instanceof DefaultRedlock client) {
-						client.scopeContext().enableFencingTable();
-					}
+					Proxies.findSingletonClient(bean).ifPresent((client) -> client.scopeContext().enableFencingTable());
 					return bean;
 				}
 

@@ -8,9 +8,11 @@ package io.github.redlock.internal.client;
 import java.util.Optional;
 
 import io.github.redlock.Redlock;
+import io.github.redlock.internal.recipe.DefaultLock;
 
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** Finds the objects behind Spring proxies. */
@@ -43,7 +45,21 @@ public final class Proxies {
 		catch (Exception ex) {
 			ReflectionUtils.rethrowRuntimeException(ex);
 		}
+		// An opaque proxy hides its target, but a Lock knows the client that created it.
+		if (target instanceof Redlock opaque && AopUtils.isAopProxy(opaque)
+				&& opaque.getLock("redlock") instanceof DefaultLock lock) {
+			target = lock.redlock();
+		}
 		return (target instanceof DefaultRedlock client) ? Optional.of(client) : Optional.empty();
+	}
+
+	/**
+	 * Return the {@linkplain #findClient client} behind any bean, except behind a scoped
+	 * or lazy proxy.
+	 */
+	public static Optional<DefaultRedlock> findSingletonClient(Object bean) {
+		return (unwrap(bean) instanceof Redlock redlock && !(redlock instanceof Advised)) ? findClient(redlock)
+				: Optional.empty();
 	}
 
 	/**

@@ -18,6 +18,7 @@ import io.github.redlock.LockMode;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
 import io.github.redlock.internal.concurrent.StackReserve;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.scope.LockClaim;
@@ -66,6 +67,11 @@ public final class DefaultLock implements DistributedReentrantLock {
 		}
 		return new Pair(new DefaultLock(name, options.toBuilder().mode(LockMode.READ).build(), claims),
 				new DefaultLock(name, options, claims));
+	}
+
+	/** Return the client that has created this lock. */
+	public Redlock redlock() {
+		return this.claim.redlock();
 	}
 
 	@Override

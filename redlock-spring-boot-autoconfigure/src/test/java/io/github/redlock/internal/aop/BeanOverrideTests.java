@@ -23,7 +23,7 @@ import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import reactor.core.publisher.Mono;
 
 import org.springframework.aop.framework.ProxyFactory;
@@ -218,10 +218,11 @@ class BeanOverrideTests {
 		private final Redlock client = new FakeCluster(3).client();
 
 		@ParameterizedTest
-		@ValueSource(booleans = { true, false })
-		void annotatedMethodReentersLockOfCallback(boolean singleton) {
+		@CsvSource({ "true, false", "false, false", "true, true" })
+		void annotatedMethodReentersLockOfCallback(boolean singleton, boolean opaque) {
 			ProxyFactory proxy = new ProxyFactory();
 			proxy.addInterface(Redlock.class);
+			proxy.setOpaque(opaque);
 			proxy.setTargetSource(
 					singleton ? new SingletonTargetSource(this.client) : new HotSwappableTargetSource(this.client));
 			Redlock redlock = (Redlock) proxy.getProxy();
