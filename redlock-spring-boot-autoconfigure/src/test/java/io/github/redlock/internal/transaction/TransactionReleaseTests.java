@@ -27,6 +27,7 @@ import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeCluster.Recorder;
 import io.github.redlock.support.FakeLockNode;
 import io.github.redlock.support.LogCapture;
+import io.github.redlock.test.InMemoryLocks;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -99,6 +100,17 @@ class TransactionReleaseTests {
 			this.trace.add("between " + held());
 		}));
 		assertThat(this.trace).containsExactly("begin free", "body held", "between held", "commit held", "after free");
+	}
+
+	@Test
+	void transactionKeepsInMemoryLock() {
+		try (InMemoryLocks locks = InMemoryLocks.create()) {
+			new TransactionTemplate(this.transactions).executeWithoutResult((status) -> {
+				locks.getRedlock().run("a", LockHandle::ensureValid);
+				assertThat(locks.isHeld("a")).isTrue();
+			});
+			assertThat(locks.isHeld("a")).isFalse();
+		}
 	}
 
 	@Test
