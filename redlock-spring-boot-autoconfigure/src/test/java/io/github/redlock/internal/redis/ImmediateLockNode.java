@@ -52,7 +52,7 @@ public class ImmediateLockNode extends ScriptLockNode {
 	@Override
 	void send(ScriptCall call) {
 		Invocation invocation = new Invocation(call, ++this.invocations);
-		invocation.withSource = true;
+		invocation.withSource = !this.server.isCached(call.script);
 		call.complete(invocation.split(execute(invocation, this.server)).get(0));
 	}
 

@@ -219,6 +219,10 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 		return List.copyOf(this.data.keySet()).stream().filter((key) -> pttl(key) != -2).sorted().toList();
 	}
 
+	boolean isCached(LockScript script) {
+		return this.loaded.contains(script.sha());
+	}
+
 	@Override
 	public void scriptFlush() {
 		this.loaded.clear();
@@ -256,9 +260,10 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 	@Override
 	public <T> T eval(byte[] script, ReturnType returnType, int numKeys, byte[]... keysAndArgs) {
 		checkError();
-		String sha = SCRIPTS.keySet()
-			.stream()
-			.filter((known) -> SCRIPTS.get(known).text().equals(new String(script, StandardCharsets.US_ASCII)))
+		String source = new String(script, StandardCharsets.US_ASCII);
+		String sha = Stream.of(LockScript.values())
+			.filter((known) -> known.text().equals(source))
+			.map(LockScript::sha)
 			.findAny()
 			.orElseThrow(() -> new IllegalArgumentException("Unknown script"));
 		this.loaded.add(sha);
