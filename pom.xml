@@ -46,7 +46,7 @@
 		<project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
 		<project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
 		<!-- Test JVMs are too short-lived to benefit from the optimizing compiler. -->
-		<argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+		<argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</argLine>
 		<project.build.outputTimestamp>2026-12-26T00:00:00Z</project.build.outputTimestamp>
 
 		<spring-boot.version>4.2.0</spring-boot.version>
@@ -162,7 +162,7 @@
 							<arg>-XDcompilePolicy=simple</arg>
 							<arg>--should-stop=ifError=FLOW</arg>
 							<arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-							<arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepExcludedPaths:.*/(target|src/test)/.*</arg>
+							<arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepExcludedPaths:.*/target/.*</arg>
 						</compilerArgs>
 						<annotationProcessorPaths>
 							<path>
@@ -177,6 +177,19 @@
 							</path>
 						</annotationProcessorPaths>
 					</configuration>
+					<executions>
+						<execution>
+							<!-- Error Prone and the annotation processors apply only to production code. -->
+							<id>default-testCompile</id>
+							<configuration>
+								<proc>none</proc>
+								<compilerArgs combine.self="override">
+									<arg>-Xlint:all</arg>
+									<arg>-XDstringConcat=inline</arg>
+								</compilerArgs>
+							</configuration>
+						</execution>
+					</executions>
 				</plugin>
 				<plugin>
 					<groupId>org.apache.maven.plugins</groupId>
