@@ -94,7 +94,7 @@ final class ChangeSimulation {
 		for (int[] list : this.lists) {
 			smallest = Math.min(smallest, list.length);
 		}
-		Scenario scenario = new Scenario(seed, smallest, 3, List.of("a", "b", "c"), List.of(TTL), true,
+		Scenario scenario = new Scenario(seed, smallest, 3, List.of("a", "b", "c"), List.of(TTL),
 				EnumSet.of(Fault.PARTITION, Fault.KILL), LATENCY, COMMAND_TIMEOUT, Duration.ofMillis(1), 0, new int[7],
 				0, 0, Duration.ZERO, 0);
 		for (int i = 0; i < 5; i++) {

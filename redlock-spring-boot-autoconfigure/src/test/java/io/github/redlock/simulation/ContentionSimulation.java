@@ -110,8 +110,8 @@ public final class ContentionSimulation implements LongFunction<String> {
 			this.seed = seed;
 			this.random = Scenario.random(seed, "contention", 0);
 			Scenario scenario = new Scenario(seed, 3 + 2 * this.random.nextInt(2), 0, List.of(RESOURCE), List.of(TTL),
-					true, EnumSet.of(Fault.KILL), Duration.ofNanos(LATENCY), COMMAND_TIMEOUT, Duration.ZERO, 0,
-					new int[0], 0, 0, Duration.ZERO, 0);
+					EnumSet.of(Fault.KILL), Duration.ofNanos(LATENCY), COMMAND_TIMEOUT, Duration.ZERO, 0, new int[0], 0,
+					0, Duration.ZERO, 0);
 			for (int i = 0; i < scenario.nodes(); i++) {
 				this.servers.add(new SimulatedServer(this.world, "node" + i, Scenario.random(seed, "server", i), 1));
 			}

@@ -170,7 +170,7 @@ final class Oracle {
 		return holder;
 	}
 
-	private boolean isFenced(LockHandle lock) {
+	private static boolean isFenced(LockHandle lock) {
 		return Permits.of(lock) == 1;
 	}
 

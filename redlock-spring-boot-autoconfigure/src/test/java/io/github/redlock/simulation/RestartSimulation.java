@@ -75,7 +75,7 @@ public final class RestartSimulation implements LongFunction<String> {
 		private Run(long seed) {
 			this.random = Scenario.random(seed, "restart", 0);
 			this.forces = seed % 2 == 1;
-			Scenario scenario = new Scenario(seed, 3, 2, List.of(RESOURCE), List.of(TTL), true, EnumSet.of(Fault.KILL),
+			Scenario scenario = new Scenario(seed, 3, 2, List.of(RESOURCE), List.of(TTL), EnumSet.of(Fault.KILL),
 					LATENCY, TIMEOUT, Duration.ZERO, 0, new int[0], 0, 0, Duration.ZERO, 0);
 			for (int i = 0; i < scenario.nodes(); i++) {
 				this.servers.add(new SimulatedServer(this.world, "node" + i, Scenario.random(seed, "server", i), 1));

@@ -20,7 +20,6 @@ import java.util.stream.IntStream;
  * @param processes the number of concurrent processes
  * @param resources the resources that the processes compete for
  * @param ttls the TTLs to choose from
- * @param fencing whether locks have fencing tokens
  * @param faults the faults to inject
  * @param latency the maximum latency of a message without faults
  * @param commandTimeout the command timeout
@@ -32,9 +31,9 @@ import java.util.stream.IntStream;
  * @param shortHold the maximum duration of a brief hold
  * @param pauseChance the probability of a pause at each point that permits one
  */
-record Scenario(long seed, int nodes, int processes, List<String> resources, List<Duration> ttls, boolean fencing,
-		Set<Fault> faults, Duration latency, Duration commandTimeout, Duration threadDelay, int actions,
-		int[] useWeights, double useShare, double shortHoldShare, Duration shortHold, double pauseChance) {
+record Scenario(long seed, int nodes, int processes, List<String> resources, List<Duration> ttls, Set<Fault> faults,
+		Duration latency, Duration commandTimeout, Duration threadDelay, int actions, int[] useWeights, double useShare,
+		double shortHoldShare, Duration shortHold, double pauseChance) {
 
 	private static final int USES = 7;
 
@@ -90,8 +89,8 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 		int latency = 1 + random.nextInt(20);
 		int commandTimeout = (latency <= 6 && random.nextBoolean()) ? 60 : 200;
 		return new Scenario(seed, NODES[random.nextInt(NODES.length)], 1 + random.nextInt(4),
-				random.nextBoolean() ? List.of("a") : List.of("{x}a", "{x}b"), ttls, random.nextInt(8) > 0, faults,
-				Duration.ofMillis(latency), Duration.ofMillis(commandTimeout),
+				random.nextBoolean() ? List.of("a") : List.of("{x}a", "{x}b"), ttls, faults, Duration.ofMillis(latency),
+				Duration.ofMillis(commandTimeout),
 				Duration.ofNanos(List.of(20_000, 5_000_000, 40_000_000).get(random.nextInt(3))),
 				20 + random.nextInt(60), useWeights(random), 0.4 + 0.4 * random.nextDouble(), random.nextDouble(),
 				SHORT_HOLD, faults.contains(Fault.PAUSE_ANYWHERE) ? 0.02 * Math.pow(random.nextDouble(), 3) : 0);
@@ -102,7 +101,7 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 	 * lose the keys of those locks.
 	 */
 	private static Scenario dataLoss(long seed, Random random) {
-		return new Scenario(seed, 3, 3, List.of("a"), List.of(Duration.ofSeconds(1), Duration.ofSeconds(3)), true,
+		return new Scenario(seed, 3, 3, List.of("a"), List.of(Duration.ofSeconds(1), Duration.ofSeconds(3)),
 				EnumSet.of(Fault.DATA_LOSS, Fault.PARTITION), Duration.ofMillis(5), Duration.ofMillis(60),
 				Duration.ofMillis(1), 80, new int[] { 4, 1, 1, 1, 0, 0, 0 }, 0.5, 0.7, SHORT_HOLD, 0);
 	}
@@ -118,7 +117,7 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 			faults.add(Fault.CRASH);
 		}
 		return new Scenario(seed, random.nextBoolean() ? 1 : 3, 1 + random.nextInt(2), List.of("a"),
-				List.of(Duration.ofMillis(300), Duration.ofSeconds(3)), true, faults, Duration.ofMillis(40),
+				List.of(Duration.ofMillis(300), Duration.ofSeconds(3)), faults, Duration.ofMillis(40),
 				Duration.ofMillis(200), Duration.ofMillis(1), 80, new int[] { 2, 0, 1, 0, 0, 0, 6 }, 0.7, 0, SHORT_HOLD,
 				0);
 	}
@@ -128,7 +127,7 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 	 * up on slow links.
 	 */
 	private static Scenario flushedScripts(long seed, Random random) {
-		return new Scenario(seed, 3, 2, List.of("a"), List.of(Duration.ofSeconds(30)), random.nextBoolean(),
+		return new Scenario(seed, 3, 2, List.of("a"), List.of(Duration.ofSeconds(30)),
 				EnumSet.of(Fault.SCRIPT_FLUSH, Fault.SLOW_LINK, Fault.CANCEL), Duration.ofMillis(20),
 				Duration.ofMillis(200), Duration.ofMillis(1), 60, new int[] { 4, 4, 1, 1, 0, 0, 0 }, 0.5, 1, SHORT_HOLD,
 				0);
@@ -136,7 +135,7 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 
 	/** Create a scenario in which callers cancel their requests at random times. */
 	private static Scenario canceledRequests(long seed, Random random) {
-		return new Scenario(seed, 3, 2, List.of("a", "b"), List.of(Duration.ofSeconds(30)), random.nextBoolean(),
+		return new Scenario(seed, 3, 2, List.of("a", "b"), List.of(Duration.ofSeconds(30)),
 				EnumSet.of(Fault.CANCEL, Fault.INTERRUPT), Duration.ofMillis(20), Duration.ofMillis(200),
 				Duration.ofMillis(40), 80, new int[] { 5, 1, 2, 1, 2, 1, 0 }, 0.5, 1, SHORT_HOLD, 0);
 	}
@@ -147,7 +146,7 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 	 */
 	private static Scenario extendedTogether(long seed, Random random) {
 		return new Scenario(seed, 3, 2, List.of("a", "b", "{x}c", "{x}d", "{x}e", "{x}f"),
-				List.of(Duration.ofSeconds(30)), random.nextInt(4) > 0,
+				List.of(Duration.ofSeconds(30)),
 				EnumSet.of(Fault.DATA_LOSS, random.nextBoolean() ? Fault.PARTITION : Fault.SLOW_LINK),
 				Duration.ofMillis(20), Duration.ofMillis(200), Duration.ofMillis(1), 160,
 				new int[] { 6, 1, 1, 1, 0, 0, 0 }, 0.8, 0.2, SHORT_HOLD, 0);
@@ -166,7 +165,7 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 			default -> EnumSet.of(Fault.CANCEL, Fault.INTERRUPT);
 		};
 		return new Scenario(seed, 3 + 2 * random.nextInt(2), 1 + random.nextInt(3), List.of("a"),
-				List.of(Duration.ofMillis(List.of(400, 3000).get(random.nextInt(2)))), random.nextInt(4) > 0, faults,
+				List.of(Duration.ofMillis(List.of(400, 3000).get(random.nextInt(2)))), faults,
 				Duration.ofMillis(1 + random.nextInt(10)), Duration.ofMillis(60), Duration.ofMillis(1), 100,
 				new int[] { 6, 1, 3, 2, 2, 2, random.nextInt(2) }, 0.9, 0.9,
 				Duration.ofMillis(random.nextBoolean() ? 10 : 100),
@@ -235,8 +234,8 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 	@Override
 	public String toString() {
 		return "seed " + this.seed + ": " + this.nodes + " nodes, " + this.processes + " processes, resources "
-				+ this.resources + ", ttls " + this.ttls + ", fencing " + this.fencing + ", latency " + this.latency
-				+ ", command timeout " + this.commandTimeout + ", faults " + this.faults;
+				+ this.resources + ", ttls " + this.ttls + ", latency " + this.latency + ", command timeout "
+				+ this.commandTimeout + ", faults " + this.faults;
 	}
 
 }

@@ -178,7 +178,6 @@ final class Simulation {
 		process.setRedlock(process.builder(this.oracle)
 			.commandTimeout(this.scenario.commandTimeout())
 			.defaultTtl(this.scenario.ttls().get(0))
-
 			.assemble());
 		this.allProcesses.add(process);
 		return process;

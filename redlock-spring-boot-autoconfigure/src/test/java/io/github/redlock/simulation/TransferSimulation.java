@@ -93,8 +93,8 @@ public final class TransferSimulation implements LongFunction<String> {
 			this.random = Scenario.random(seed, "transfer", 0);
 			this.faultFree = seed % 3 == 0;
 			Scenario scenario = new Scenario(seed, List.of(1, 3, 3, 3, 4, 5).get(this.random.nextInt(6)), 3,
-					List.of(RESOURCE), List.of(TTL), true, EnumSet.of(Fault.KILL), LATENCY, COMMAND_TIMEOUT,
-					Duration.ZERO, 0, new int[0], 0, 0, Duration.ZERO, 0);
+					List.of(RESOURCE), List.of(TTL), EnumSet.of(Fault.KILL), LATENCY, COMMAND_TIMEOUT, Duration.ZERO, 0,
+					new int[0], 0, 0, Duration.ZERO, 0);
 			for (int i = 0; i < scenario.nodes(); i++) {
 				this.servers
 					.add(new SimulatedServer(this.world, "node" + i, Scenario.random(seed, "server", i), rate()));
