@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -56,13 +57,21 @@ public final class RedisCluster implements AutoCloseable {
 			replica.clusterReplicate(id);
 			await().until(() -> replica.info("replication").contains("master_link_status:up"));
 		}
-		await().ignoreExceptions().until(this::isComplete);
+		await().atMost(Duration.ofSeconds(30)).ignoreExceptions().until(() -> isComplete() && isReplicaKnown());
+	}
+
+	private boolean isReplicaKnown() {
+		return this.servers.stream().allMatch((server) -> {
+			try (Jedis jedis = server.connect()) {
+				return jedis.clusterNodes().contains("slave");
+			}
+		});
 	}
 
 	private RedisServer addServer() {
 		RedisServer server = new RedisServer("--cluster-enabled", "yes", "--cluster-node-timeout", "1000",
-				"--cluster-require-full-coverage", "no", "--dir", this.directory.toString(), "--cluster-config-file",
-				"nodes-" + this.servers.size() + ".conf");
+				"--cluster-require-full-coverage", "no", "--repl-diskless-sync-delay", "0", "--dir",
+				this.directory.toString(), "--cluster-config-file", "nodes-" + this.servers.size() + ".conf");
 		this.servers.add(server);
 		return server;
 	}

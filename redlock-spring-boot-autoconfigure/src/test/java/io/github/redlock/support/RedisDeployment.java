@@ -149,8 +149,6 @@ public abstract class RedisDeployment implements AutoCloseable {
 
 		@Override
 		public void failOver() {
-			// A master votes only for a server that it already knows as a replica.
-			forEachServer((server) -> await().until(() -> server.clusterNodes().contains("slave")));
 			try (Jedis jedis = this.replica.connect()) {
 				jedis.clusterFailover();
 				await().until(() -> jedis.info("replication").contains("role:master"));
