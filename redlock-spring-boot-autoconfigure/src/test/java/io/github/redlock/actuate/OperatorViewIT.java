@@ -182,6 +182,7 @@ class OperatorViewIT {
 	}
 
 	@Test
+	@Tag("long")
 	void readinessGroupCanIncludeRedlockHealth() throws Exception {
 		start("management.endpoint.health.group.readiness.include=readinessState,redlock");
 		assertThat(get("/health/readiness")).contains("\"status\":\"UP\"", "\"availableNodes\":3");
@@ -251,6 +252,7 @@ class OperatorViewIT {
 	}
 
 	@Test
+	@Tag("long")
 	void endpointListsAllReadLockOwners() throws Exception {
 		start();
 		LockOptions shared = LockOptions.builder().mode(LockMode.READ).build();
@@ -266,6 +268,7 @@ class OperatorViewIT {
 	}
 
 	@Test
+	@Tag("long")
 	void holderDetectsForcedReleaseOnNextExtension() throws Exception {
 		start("management.endpoint.redlock.access=unrestricted", "redlock.owner-in-values=false");
 		LockHandle lock = redlock().acquire(List.of("a/b"), LockOptions.builder().ttl(TTL).autoExtend(true).build());
@@ -279,6 +282,7 @@ class OperatorViewIT {
 	}
 
 	@Test
+	@Tag("long")
 	void forcedReleaseFailsWithoutQuorum() throws Exception {
 		start("management.endpoint.redlock.access=unrestricted");
 		this.servers.server(2).kill();
@@ -288,6 +292,7 @@ class OperatorViewIT {
 	}
 
 	@Test
+	@Tag("long")
 	void endpointReportsUnknownStateForStoppedNode() throws Exception {
 		start();
 		this.servers.server(2).kill();
@@ -297,6 +302,7 @@ class OperatorViewIT {
 	}
 
 	@Test
+	@Tag("long")
 	void endpointReportsTimeoutForUnresponsiveNode() throws Exception {
 		start();
 		assertThat(get(resourcePath("a"))).doesNotContain("UNKNOWN");
@@ -315,6 +321,7 @@ class OperatorViewIT {
 	}
 
 	@Test
+	@Tag("long")
 	void forcedReleaseOverJmxAffectsOnlyExactResource() throws Exception {
 		start("spring.jmx.enabled=true", "management.endpoints.jmx.exposure.include=redlock",
 				"management.endpoint.redlock.access=unrestricted");
@@ -344,6 +351,7 @@ class OperatorViewIT {
 	}
 
 	@Test
+	@Tag("long")
 	void timesCriticalSectionOnceWithoutAffectingOtherObservations() {
 		start();
 		this.context.getBean(Service.class).bill(1);
@@ -357,6 +365,7 @@ class OperatorViewIT {
 	}
 
 	@Test
+	@Tag("long")
 	void metersAreTaggedWithLockNameInsteadOfResource() {
 		start("redlock.lock-events=true");
 		Service service = this.context.getBean(Service.class);

@@ -198,6 +198,7 @@ class ApplicationContextIT {
 	}
 
 	@Test
+	@Tag("long")
 	void publishesFailuresAsApplicationEvents() {
 		this.runner.withPropertyValues(this.servers.properties()).withBean(Events.class).run((context) -> {
 			Events events = context.getBean(Events.class);
@@ -222,6 +223,7 @@ class ApplicationContextIT {
 	 * registered, so the event must be published after their registration.
 	 */
 	@Test
+	@Tag("long")
 	void publishesEventForNodeThatIsDownAtStartup() {
 		this.servers.server(0).kill();
 		this.runner.withPropertyValues(this.servers.properties()).withBean(Events.class).run((context) -> {
@@ -298,6 +300,7 @@ class ApplicationContextIT {
 	}
 
 	@Test
+	@Tag("long")
 	void threadCountStaysConstantOverManyLocks() {
 		this.runner.withPropertyValues(this.servers.properties()).run((context) -> {
 			Redlock redlock = context.getBean(Redlock.class);

@@ -27,6 +27,7 @@ import io.github.redlock.support.RedisServer;
 import io.github.redlock.support.ShortShutdown;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,6 +102,7 @@ class DeploymentChecksIT {
 	}
 
 	@Test
+	@Tag("long")
 	void warnsWhenProgrammaticDurationExceedsQuarantine() {
 		this.runner.withPropertyValues("redlock.restart-quarantine=1s", "redlock.ttl=1s").run((context) -> {
 			LockOptions options = LockOptions.builder()

@@ -21,6 +21,7 @@ import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.support.FakeCluster.Recorder;
 import io.github.redlock.support.RedisServer;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -94,6 +95,7 @@ class FairWaitingIT extends AbstractQuorumIT {
 	}
 
 	@Test
+	@Tag("long")
 	void waiterAcquiresLockWhenMinimumHoldTimeEnds() throws Exception {
 		start(3);
 		LockOptions atLeast = LockOptions.builder().holdAtLeast(Duration.ofSeconds(2)).build();
@@ -167,6 +169,7 @@ class FairWaitingIT extends AbstractQuorumIT {
 	}
 
 	@Test
+	@Tag("long")
 	void resubscribesAfterConnectionLoss() throws Exception {
 		start(1);
 		LockHandle held = client().acquire("a", TTL);

@@ -144,6 +144,7 @@ class InspectionIT {
 	}
 
 	@Test
+	@Tag("long")
 	void failsInsteadOfReportingFreeLockWhileRestartedServerIsInQuarantine() {
 		RedisServer server = this.opened.add(new RedisServers(1)).server(0);
 		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", Duration.ofSeconds(2),

@@ -216,6 +216,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 
 	@ParameterizedTest
 	@EnumSource
+	@Tag("long")
 	void unhealthyNodeIsLoggedOnceAndRecovers(ServerProblem problem) {
 		start(3);
 		DefaultRedlock redlock = listening();
@@ -306,6 +307,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 	}
 
 	@Test
+	@Tag("long")
 	void acquiresDuringRollingRestart() {
 		start(3);
 		DefaultRedlock redlock = listening();
@@ -323,6 +325,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 	 * Simulates a firewall that silently drops all packets of established connections.
 	 */
 	@Test
+	@Tag("long")
 	void recoversFromSilentConnectionsWithinDefaultRetries() {
 		start(3);
 		DefaultRedlock redlock = throughProxies(3);

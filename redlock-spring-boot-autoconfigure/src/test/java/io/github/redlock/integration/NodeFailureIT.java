@@ -86,6 +86,7 @@ class NodeFailureIT extends AbstractQuorumIT {
 
 	@ParameterizedTest
 	@MethodSource("minorities")
+	@Tag("long")
 	void heldLockSurvivesMinorityFailure(int size, Failure failure) {
 		start(size);
 		Recorder recorder = new Recorder();
@@ -115,6 +116,7 @@ class NodeFailureIT extends AbstractQuorumIT {
 
 	@ParameterizedTest
 	@MethodSource("minorities")
+	@Tag("long")
 	void waiterAcquiresLockAfterMinorityFailure(int size, Failure failure) {
 		start(size);
 		DefaultRedlock redlock = client();
@@ -129,6 +131,7 @@ class NodeFailureIT extends AbstractQuorumIT {
 
 	@ParameterizedTest
 	@MethodSource("minorities")
+	@Tag("long")
 	void reportsNoQuorumWithinWaitTimeWhenMajorityIsDown(int size, Failure failure) {
 		start(size);
 		DefaultRedlock redlock = client();
@@ -228,6 +231,7 @@ class NodeFailureIT extends AbstractQuorumIT {
 	 * would otherwise remain for its full TTL.
 	 */
 	@Test
+	@Tag("long")
 	void removesKeyThatFrozenNodeSetsAfterResuming() {
 		start(3);
 		DefaultRedlock redlock = client();
@@ -243,6 +247,7 @@ class NodeFailureIT extends AbstractQuorumIT {
 	}
 
 	@Test
+	@Tag("long")
 	void retriesReleaseAfterNodeReconnects() {
 		start(3);
 		DefaultRedlock redlock = client();
@@ -256,6 +261,7 @@ class NodeFailureIT extends AbstractQuorumIT {
 	}
 
 	@Test
+	@Tag("long")
 	void closeDoesNotDeadlockWithConcurrentGrants() throws Exception {
 		start(3);
 		for (int round = 0; round < 30; round++) {

@@ -22,6 +22,7 @@ import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.support.RedisServers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import reactor.blockhound.BlockHound;
@@ -40,6 +41,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Uses BlockHound to verify that asynchronous methods do not block an event loop. */
 @EnabledIfSystemProperty(named = "blockhound", matches = "true", disabledReason = "Requires a dedicated JVM")
+@Tag("long")
 class NonBlockingIT {
 
 	private static final Queue<BlockingOperationError> violations = new ConcurrentLinkedQueue<>();

@@ -16,6 +16,7 @@ import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.support.RedisServers;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import reactor.core.publisher.Flux;
@@ -117,6 +118,7 @@ class ReactiveTerminationIT {
 
 	@ParameterizedTest
 	@EnumSource
+	@Tag("long")
 	void releasesLockBeforeFlowCollectorContinues(FlowEnd end) {
 		this.runner.withBean(FlowService.class).run((context) -> {
 			FlowService service = context.getBean(FlowService.class);

@@ -26,6 +26,7 @@ import io.github.redlock.support.LogCapture;
 import io.github.redlock.support.RedisServer;
 import io.github.redlock.support.TlsServers;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -93,6 +94,7 @@ class RuntimeMessagesIT {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "jedis", "lettuce" })
+	@Tag("long")
 	void tlsMismatchIsNamed(String driver, @TempDir Path directory) throws Exception {
 		TlsServers tls = new TlsServers(directory);
 		run(driver, url().replace("redis:", "rediss:"), (redlock) -> assertMessage(NoQuorumException.class,
@@ -111,6 +113,7 @@ class RuntimeMessagesIT {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
+	@Tag("long")
 	void reconnectionAttemptsDoNotFillLogWithNettyErrors(CapturedOutput output) {
 		run("lettuce", url(), (redlock) -> {
 			redlock.acquire("a").release();

@@ -128,6 +128,7 @@ class ScheduledLockIT {
 	}
 
 	@Test
+	@Tag("long")
 	void repeatedLocksAndEvaluatedPermitsApplyAcrossInstances() {
 		List<Job> jobs = this.instances.stream().map((instance) -> instance.getBean(Job.class)).toList();
 		Runnable unexpected = () -> fail("The method must not run");

@@ -19,12 +19,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests instances that request the same free resource at the same time. */
+@Tag("long")
 class SimultaneousCallersIT extends AbstractQuorumIT {
 
 	@ParameterizedTest

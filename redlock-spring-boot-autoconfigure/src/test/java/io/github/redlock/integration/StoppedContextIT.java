@@ -15,6 +15,7 @@ import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.RedisServers;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests a context that is stopped and restarted, as for a CRaC checkpoint. */
+@Tag("long")
 class StoppedContextIT {
 
 	private static final Duration TTL = Duration.ofSeconds(2);

@@ -11,6 +11,7 @@ import io.github.redlock.autoconfigure.RedlockConnectionDetails;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.support.FakeContainer;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.testcontainers.containers.GenericContainer;
 
@@ -32,6 +33,7 @@ import static org.awaitility.Awaitility.await;
  */
 @DirtiesContext // Leftover threads would break tests that count threads.
 @SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.NONE, properties = "redlock.retry.count=0")
+@Tag("long")
 class TestcontainersIT {
 
 	@ServiceConnection

@@ -14,17 +14,12 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs the {@link ChangeSimulation} with fixed seeds. */
+@Tag("long")
 class ChangeSimulationTests {
 
 	@Test
-	void invariantsHoldForFewSeeds() {
-		assertThat(failures(0, 1)).isEmpty();
-	}
-
-	@Test
-	@Tag("long")
 	void invariantsHoldForManySeeds() {
-		assertThat(failures(1, 30)).isEmpty();
+		assertThat(failures(0, 30)).isEmpty();
 	}
 
 	private static String[] failures(long from, long to) {

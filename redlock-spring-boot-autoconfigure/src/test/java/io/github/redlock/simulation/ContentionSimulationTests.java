@@ -16,19 +16,14 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs {@link ContentionSimulation} on the production code. */
+@Tag("long")
 class ContentionSimulationTests {
 
 	private static final int SITUATIONS = Situation.values().length;
 
 	@Test
 	void waitersAreServedFairlyInEachSituation() {
-		assertThat(failures(0, SITUATIONS)).isEmpty();
-	}
-
-	@Test
-	@Tag("long")
-	void invariantsHoldForManySeeds() {
-		assertThat(failures(SITUATIONS, 6 * SITUATIONS)).isEmpty();
+		assertThat(failures(0, 6 * SITUATIONS)).isEmpty();
 	}
 
 	private static List<String> failures(long from, long to) {

@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -62,6 +63,7 @@ class CallbackPoolTests {
 	}
 
 	@Test
+	@Tag("long")
 	void burstOfTasksThatWaitForTheirOwnFollowUpDoesNotStall() {
 		CallbackPool pool = new CallbackPool("test", 20, this.time);
 		CompletableFuture<?>[] tasks = Stream.generate(() -> CompletableFuture.runAsync(() -> {
@@ -74,6 +76,7 @@ class CallbackPoolTests {
 	}
 
 	@Test
+	@Tag("long")
 	void keepsTaskWhileNoThreadCanBeStarted() {
 		AtomicInteger attempts = new AtomicInteger();
 		ThreadPoolExecutor threads = DaemonThreads.cachedPool("test-");

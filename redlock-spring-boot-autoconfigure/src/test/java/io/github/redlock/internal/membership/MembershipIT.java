@@ -290,6 +290,7 @@ class MembershipIT {
 	 * list of a deployment must therefore not trigger a scan of thousands of counters.
 	 */
 	@Test
+	@Tag("long")
 	void doesNotCopyFencingCountersForInitialNodeList() {
 		DefaultRedlock redlock = client(1, 2, 3);
 		awaitChangeComplete(redlock);

@@ -54,6 +54,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests for pipelining, notifications and membership records with each driver. */
+@Tag("long")
 class DriverNodeIT {
 
 	private static final int REQUESTS = 300;
@@ -183,7 +184,6 @@ class DriverNodeIT {
 		assertThat(listener.next()).isEqualTo("subscribed");
 	}
 
-	@Tag("long")
 	@ParameterizedTest
 	@EnumSource(names = { "JEDIS", "LETTUCE" })
 	void unsubscribesAfterLongWait(Driver driver) throws Exception {
@@ -193,7 +193,6 @@ class DriverNodeIT {
 		await().until(() -> subscriberCount() == 0);
 	}
 
-	@Tag("long")
 	@ParameterizedTest
 	@EnumSource(names = { "JEDIS", "LETTUCE" })
 	void quarantinesRestartedServerWhenUsingApplicationConnectionFactory(Driver driver) {

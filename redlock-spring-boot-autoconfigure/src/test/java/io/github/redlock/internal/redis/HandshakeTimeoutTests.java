@@ -17,12 +17,14 @@ import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.support.Votes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests for a server that accepts connections but never responds to the handshake. */
+@Tag("long")
 class HandshakeTimeoutTests {
 
 	@Test

@@ -25,6 +25,7 @@ import io.github.redlock.support.LogCapture;
 import io.github.redlock.support.RedisServer;
 import io.github.redlock.support.TcpProxy;
 import io.github.redlock.support.Votes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -128,6 +129,7 @@ class PipelinedNodeIT {
 	}
 
 	@Test
+	@Tag("long")
 	void releaseSucceedsAlthoughUnknownDriverRepeatsIt() {
 		RedisConnectionFactory lettuce = start(Driver.LETTUCE);
 		RedisConnectionFactory unknown = mock();

@@ -27,6 +27,7 @@ import io.github.redlock.support.RedisServer;
 import io.github.redlock.support.TcpProxy;
 import io.github.redlock.support.Votes;
 import io.lettuce.core.ReadFrom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -106,6 +107,7 @@ class ReplicatedNodeIT {
 
 	@ParameterizedTest
 	@EnumSource
+	@Tag("long")
 	void reconnectsToFindThePromotedReplica(Driver driver) {
 		RedisReplica replica = replica();
 		LockNode node = connect(driver, null);
@@ -154,6 +156,7 @@ class ReplicatedNodeIT {
 	}
 
 	@Test
+	@Tag("long")
 	void sendsNoWaitUntilReplicaComesOnline() {
 		LockNode node = connect(Driver.JEDIS_SOCKET, null);
 		assertThat(ask(node, LockCommand.ACQUIRE, "a")).isEqualTo(Vote.Granted.INSTANCE);
@@ -165,6 +168,7 @@ class ReplicatedNodeIT {
 	}
 
 	@Test
+	@Tag("long")
 	void idleClientCountsReplicaBeforeItIsPromoted() {
 		LockNode node = connect(Driver.JEDIS_SOCKET, null);
 		assertThat(ask(node, LockCommand.ACQUIRE, "a")).isEqualTo(Vote.Granted.INSTANCE);
@@ -191,6 +195,7 @@ class ReplicatedNodeIT {
 	}
 
 	@Test
+	@Tag("long")
 	void protectsNewDeploymentThatIsIdleAfterItsFirstLock() {
 		TcpProxy link = this.opened.add(new TcpProxy(this.master.port()));
 		try (Jedis jedis = this.master.connect()) {
@@ -209,6 +214,7 @@ class ReplicatedNodeIT {
 
 	@ParameterizedTest
 	@EnumSource
+	@Tag("long")
 	void replicaThatIsSlowerThanTheCommandTimeoutFailsNoCall(Driver driver) {
 		replica().delay(Duration.ofMillis(350));
 		RedisConnectionFactory shared = driver
@@ -227,6 +233,7 @@ class ReplicatedNodeIT {
 
 	@ParameterizedTest
 	@EnumSource
+	@Tag("long")
 	void repeatsReleaseThatThePromotedReplicaHasMissed(Driver driver) {
 		RedisReplica replica = replica();
 		RedisConnectionFactory shared = driver

@@ -63,6 +63,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  * running.
  */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@Tag("long")
 class RotatedCredentialsIT {
 
 	private static final Duration TTL = Duration.ofSeconds(30);
@@ -130,7 +131,6 @@ class RotatedCredentialsIT {
 		});
 	}
 
-	@Tag("long")
 	@ParameterizedTest
 	@CsvSource({ "lettuce,server", "jedis,sentinel", "lettuce,sentinel", "jedis,cluster", "lettuce,cluster" })
 	void usesRotatedPasswordWithEveryDriverAndTopology(String driver, String kind) {
@@ -217,7 +217,6 @@ class RotatedCredentialsIT {
 	}
 
 	/** Spring Boot reloads the SSL bundle when the certificate file is replaced. */
-	@Tag("long")
 	@Test
 	void usesRotatedClientCertificate() throws Exception {
 		KeyStore serverKeyStore = tls().certificateFor("ip:127.0.0.1");

@@ -136,6 +136,7 @@ class SecuredNodeIT {
 	 * without closing either socket.
 	 */
 	@Test
+	@Tag("long")
 	void replacesHalfOpenTlsConnection() throws Exception {
 		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
 		RedisServer server = this.opened.add(tls().start(keyStore));
@@ -200,6 +201,7 @@ class SecuredNodeIT {
 	}
 
 	@Test
+	@Tag("long")
 	void firstAttemptWaitsForTheHandshake() throws Exception {
 		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
 		SslBundle settings = TestConnections.trustBundle(keyStore);

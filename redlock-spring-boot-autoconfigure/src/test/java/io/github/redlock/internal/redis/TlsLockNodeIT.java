@@ -19,6 +19,7 @@ import io.github.redlock.internal.node.Vote;
 import io.github.redlock.support.TlsServers;
 import io.github.redlock.support.Votes;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import static org.awaitility.Awaitility.await;
  * Runs the tests of {@link RedisLockNodeIT} over TLS, and adds tests for replies that
  * span multiple TLS records.
  */
+@Tag("long")
 class TlsLockNodeIT extends RedisLockNodeIT {
 
 	private static int tlsPort;

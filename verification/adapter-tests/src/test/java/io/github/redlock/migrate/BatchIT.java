@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.github.redlock.CurrentLock;
 import io.github.redlock.annotation.ScheduledLock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.batch.core.configuration.annotation.EnableBatchProcessing;
@@ -37,6 +38,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests a Spring Batch job that is guarded by {@link ScheduledLock}. */
+@Tag("long")
 class BatchIT extends AbstractMigrationIT {
 
 	private static final List<String> executions = new CopyOnWriteArrayList<>();

@@ -16,11 +16,13 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.LockReleaseException;
 import io.github.redlock.Redlock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Verifies the examples in the lock4j migration guide. */
+@Tag("long")
 class Lock4jIT extends AbstractMigrationIT {
 
 	static class RedlockExecutor implements LockExecutor<LockHandle> {

@@ -19,6 +19,7 @@ import io.github.redlock.Redlock;
 import io.github.redlock.support.RedisServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.redisson.Redisson;
 import org.redisson.api.RLock;
@@ -31,6 +32,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** Verifies the steps and claims of the Redisson migration guide. */
+@Tag("long")
 class RedissonIT extends AbstractMigrationIT {
 
 	private static RedisServer server;

@@ -10,10 +10,12 @@ import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.test.support.AbstractExtensibleLockProviderIntegrationTest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs ShedLock's provider contract tests against {@link RedlockLockProvider}. */
+@Tag("long")
 class ShedLockContractIT extends AbstractExtensibleLockProviderIntegrationTest {
 
 	private static ExtensibleLockProvider provider;

@@ -40,6 +40,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Tests Spring Batch jobs that lose their lock. */
+@Tag("long")
 class BatchIT {
 
 	@EnableAutoConfiguration
@@ -169,7 +170,6 @@ class BatchIT {
 	}
 
 	@Nested
-	@Tag("long")
 	class PostgreSql extends Contract {
 
 		@Override

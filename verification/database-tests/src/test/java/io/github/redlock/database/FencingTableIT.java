@@ -250,6 +250,7 @@ class FencingTableIT {
 		}
 
 		@Test
+		@Tag("long")
 		void databaseTimeoutEndsOpenTransactionOfPausedHolder() {
 			assumeFalse(this.database.url().contains("h2"), "H2 does not end idle transactions");
 			LogCapture.during(() -> assertThatRuntimeException().isThrownBy(() -> stock().locked(() -> {
@@ -312,6 +313,7 @@ class FencingTableIT {
 		}
 
 		@Test
+		@Tag("long")
 		void losesNoUpdateWhileRedisKeepsLosingItsKeys() {
 			AtomicInteger commits = new AtomicInteger();
 			AtomicInteger calls = new AtomicInteger();
@@ -632,6 +634,7 @@ class FencingTableIT {
 
 		@ParameterizedTest
 		@ValueSource(booleans = { false, true })
+		@Tag("long")
 		void workerFailsIfTransactionOfHolderWaitsForIt(boolean scoped) {
 			assumeFalse(this.database.url().contains("h2"), "H2 applies only its own lock timeout");
 			Consumer<LockHandle> holder = (lock) -> stock().transaction(() -> {
@@ -654,6 +657,7 @@ class FencingTableIT {
 		}
 
 		@Test
+		@Tag("long")
 		void workerWaitsForAnotherWorkerWithoutLimit() {
 			assumeFalse(this.database.url().contains("h2"), "H2 applies only its own lock timeout");
 			this.redlock.run("item", WAIT.withTtl(Duration.ofSeconds(2)), (lock) -> {

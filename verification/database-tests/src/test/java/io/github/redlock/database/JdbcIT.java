@@ -126,6 +126,7 @@ class JdbcIT {
 		}
 
 		@Test
+		@Tag("long")
 		void deadlockBetweenKeptLockAndRowEndsAfterOneTtl() {
 			Lock lock = this.redlock.getLock("item", LockOptions.defaults().withTtl(Duration.ofSeconds(2)));
 			CompletableFuture<Void> kept = new CompletableFuture<>();

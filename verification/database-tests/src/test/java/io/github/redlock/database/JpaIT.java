@@ -73,6 +73,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Tests locks with JPA and Spring Boot's defaults, which include open-in-view. */
+@Tag("long")
 class JpaIT {
 
 	@EnableAutoConfiguration
@@ -578,7 +579,6 @@ class JpaIT {
 	}
 
 	@Nested
-	@Tag("long")
 	class PostgreSql extends Contract {
 
 		@Override
@@ -589,7 +589,6 @@ class JpaIT {
 	}
 
 	@Nested
-	@Tag("long")
 	class MariaDb extends Contract {
 
 		@Override

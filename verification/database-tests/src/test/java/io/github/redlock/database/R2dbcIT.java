@@ -45,6 +45,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** Tests locks in reactive transactions. */
+@Tag("long")
 class R2dbcIT {
 
 	@EnableAutoConfiguration
@@ -286,7 +287,6 @@ class R2dbcIT {
 	}
 
 	@Nested
-	@Tag("long")
 	class PostgreSql extends Contract {
 
 		@Override

@@ -33,6 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 
 /** Tests the fencing table with a database for each tenant, and with lazy connections. */
+@Tag("long")
 class RoutingIT {
 
 	private static final ThreadLocal<String> TENANT = new ThreadLocal<>();
@@ -181,7 +182,6 @@ class RoutingIT {
 	}
 
 	@Nested
-	@Tag("long")
 	class PostgreSql extends Contract {
 
 		@Override
@@ -192,7 +192,6 @@ class RoutingIT {
 	}
 
 	@Nested
-	@Tag("long")
 	class MariaDb extends Contract {
 
 		@Override
