@@ -226,6 +226,8 @@
 										<include>**/redis/*NodeIT.java</include>
 										<include>**/integration/NodeTopologyIT.java</include>
 									</includes>
+									<!-- These tests mostly wait for servers, so run two JVMs in parallel. -->
+									<forkCount>2</forkCount>
 								</configuration>
 							</execution>
 						</executions>
