@@ -13,7 +13,7 @@ cd "$(dirname "$0")/../.."
 root=$PWD
 
 rm -rf target/staging
-./mvnw -ntp -q deploy -Prelease -DskipTests -Dmaven.install.skip -pl redlock-spring-boot-starter -am "$@"
+./mvnw -ntp -q deploy -Prelease -Dmaven.test.skip -Dmaven.install.skip -pl redlock-spring-boot-starter -am "$@"
 version=$(basename target/staging/io/github/redlock/redlock-spring-boot-starter/*/)
 
 cd verification/release
