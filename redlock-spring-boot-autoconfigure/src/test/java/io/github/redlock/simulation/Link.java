@@ -98,6 +98,7 @@ class Link extends BatchingLockNode implements NotificationSource {
 	public void send(LockCommand command, LockRequest request, VoteCallback callback) {
 		switch (command) {
 			case ACQUIRE, EXTEND -> {
+				this.oracle.recordToken(request.value(), request.token());
 				this.oracle.recordRequest(request.value(), request.ttl());
 				checkNotReleased(command.name(), request);
 			}

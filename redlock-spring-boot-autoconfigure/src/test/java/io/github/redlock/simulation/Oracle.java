@@ -73,6 +73,9 @@ final class Oracle {
 
 	private final Map<String, Long> longestTtl = new HashMap<>();
 
+	/** The highest fencing token that was sent to a node, by lock value. */
+	private final Map<String, Long> highestToken = new HashMap<>();
+
 	/** The time of the most recent acquire or extend request, keyed by lock value. */
 	private final Map<String, Long> lastRequestedAt = new HashMap<>();
 
@@ -114,6 +117,11 @@ final class Oracle {
 	void recordRequest(String value, Duration ttl) {
 		this.longestTtl.merge(value, ttl.toMillis(), Math::max);
 		this.lastRequestedAt.put(value, this.world.now());
+	}
+
+	/** Record the last fencing token that a request asks the nodes to reserve. */
+	void recordToken(String value, long token) {
+		this.highestToken.merge(value, token, Math::max);
 	}
 
 	/** Record a repair, which is the first request for the copy of a shared read lock. */
@@ -198,6 +206,9 @@ final class Oracle {
 
 	private void checkToken(LockHandle lock) {
 		long token = lock.fencingToken();
+		if (token > this.highestToken.getOrDefault(lock.value(), token)) {
+			this.world.fail("tokens: " + token + " of " + lock.value() + " was not reserved on any node");
+		}
 		long requested = this.requested.get(lock.value()) - (this.scenario.countersMayBeLost() ? MAX_SKEW_NANOS : 0);
 		for (String resource : lock.resources()) {
 			List<Grant> earlier = this.grants.computeIfAbsent(resource, (key) -> new ArrayList<>());

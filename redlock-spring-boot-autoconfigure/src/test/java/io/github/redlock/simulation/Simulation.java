@@ -649,6 +649,7 @@ final class Simulation {
 		advance(Scenario.LONGEST_TTL.plusSeconds(10));
 		checkTimers(alive, 0);
 		this.oracle.checkNoKeys();
+		expectTimeout(this.processes.get(0));
 		Set<SimulatedServer> down = new LinkedHashSet<>();
 		while (down.size() < this.scenario.nodes() - this.scenario.quorum()) {
 			down.add(this.servers.get(random.nextInt(this.servers.size())));
@@ -713,6 +714,27 @@ final class Simulation {
 						+ (process.isPaused() ? ", which is paused" : ""));
 			}
 		}
+	}
+
+	/**
+	 * Check that a release ends after the command timeout if no server responds. The read
+	 * timeout of the connections would end the release only after twice that time.
+	 */
+	private void expectTimeout(SimulatedProcess process) {
+		if (this.world.failed()) {
+			return;
+		}
+		LockOptions options = LockOptions.builder().ttl(Scenario.LONGEST_TTL).autoExtend(false).build();
+		Duration timeout = this.scenario.commandTimeout();
+		Duration bound = timeout.multipliedBy(3).dividedBy(2).plus(this.scenario.threadDelay().multipliedBy(5));
+		CompletableFuture<LockHandle> acquired = process.redlock().acquireAsync(this.scenario.resources(), options);
+		advance(Duration.ofSeconds(3));
+		acquired.thenAccept((lock) -> {
+			this.servers.forEach((server) -> server.freeze(timeout.multipliedBy(3).toNanos()));
+			Call call = this.oracle.waiting(process, "release on frozen servers", bound);
+			lock.releaseAsync().whenComplete((wasValid, error) -> this.oracle.waited(call));
+		});
+		advance(Duration.ofSeconds(10));
 	}
 
 	/**
