@@ -88,8 +88,8 @@ final class ChangeSimulation {
 	private ChangeSimulation(long seed) {
 		this.seed = seed;
 		this.random = Scenario.random(seed, "change", 0);
-		this.lists = CHANGES[this.random.nextInt(CHANGES.length)];
-		this.startsIncompatibleInstances = this.random.nextInt(3) == 0;
+		this.lists = listsOf(seed);
+		this.startsIncompatibleInstances = startsIncompatibleInstances(seed);
 		int smallest = Integer.MAX_VALUE;
 		for (int[] list : this.lists) {
 			smallest = Math.min(smallest, list.length);
@@ -111,6 +111,22 @@ final class ChangeSimulation {
 	 */
 	static String run(long seed) {
 		return new ChangeSimulation(seed).run();
+	}
+
+	private static int[][] listsOf(long seed) {
+		return CHANGES[(int) (seed % CHANGES.length)];
+	}
+
+	/** Return whether a run also tries to start instances with an incompatible list. */
+	static boolean startsIncompatibleInstances(long seed) {
+		return seed % 3 == 0;
+	}
+
+	/** Return whether the last node list of a run has no node of the first list. */
+	static boolean replacesAllNodes(long seed) {
+		int[][] lists = listsOf(seed);
+		return Arrays.stream(lists[0])
+			.noneMatch((first) -> Arrays.stream(lists[lists.length - 1]).anyMatch((last) -> last == first));
 	}
 
 	private String run() {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockMode;
@@ -36,16 +37,26 @@ public final class ContentionSimulation implements LongFunction<String> {
 	 */
 	@Override
 	public String apply(long seed) {
-		Situation situation = Situation.values()[(int) (seed % Situation.values().length)];
+		Situation situation = Situation.of(seed);
 		String failure = new Run(seed).run(situation);
 		return (failure != null) ? failure + " (" + situation + ")" : null;
 	}
 
-	enum Situation {
+	/** As a predicate, a situation matches the seeds that select it. */
+	enum Situation implements LongPredicate {
 
 		ONE_LOCK, READERS_WITH_SLOW_CLOCKS, PERMITS, NODE_DOWN, DEAD_WAITERS, IMPATIENT_WAITERS, CLIENT_THAT_CANNOT_WIN,
 		SIMULTANEOUS_CALLERS, MANY_THREADS, NESTED_LOCKS, SLOW_POLLERS, FOREIGN_KEY_ON_ONE_NODE, PERMIT_HANDOFF,
-		PERMITS_WITH_PARTITIONS
+		PERMITS_WITH_PARTITIONS;
+
+		static Situation of(long seed) {
+			return values()[(int) (seed % values().length)];
+		}
+
+		@Override
+		public boolean test(long seed) {
+			return of(seed) == this;
+		}
 
 	}
 

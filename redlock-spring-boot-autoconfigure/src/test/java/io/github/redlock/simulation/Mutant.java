@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /** A deliberate bug in the production code. */
@@ -22,7 +23,7 @@ final class Mutant {
 
 	private final List<Edit> edits = new ArrayList<>();
 
-	private long likelySeed;
+	private LongPredicate seeds = (seed) -> true;
 
 	private Mutant(String name) {
 		this.name = name;
@@ -43,16 +44,17 @@ final class Mutant {
 	}
 
 	/**
-	 * Set a seed for which the simulation is known to detect this mutant. The tests try
-	 * this seed before any other.
+	 * Search for this mutant only in the given kind of run, such as a
+	 * {@link Scenario.Kind} or a {@link ContentionSimulation.Situation}. Use this method
+	 * if most other runs do not reveal the mutant.
 	 */
-	Mutant likelyFoundBy(long seed) {
-		this.likelySeed = seed;
+	Mutant revealedBy(LongPredicate seeds) {
+		this.seeds = seeds;
 		return this;
 	}
 
-	long likelySeed() {
-		return this.likelySeed;
+	boolean mayBeRevealedBy(long seed) {
+		return this.seeds.test(seed);
 	}
 
 	/**

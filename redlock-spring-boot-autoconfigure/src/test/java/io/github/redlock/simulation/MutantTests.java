@@ -88,8 +88,9 @@ class MutantTests {
 
 	private static String firstFailure(Mutant mutant, String simulation, long firstSeed) {
 		LongFunction<String> run = load(mutant, simulation);
-		return LongStream
-			.concat(LongStream.of(firstSeed + mutant.likelySeed()), LongStream.range(firstSeed, firstSeed + SEEDS))
+		return LongStream.iterate(firstSeed, (seed) -> seed + 1)
+			.filter(mutant::mayBeRevealedBy)
+			.limit(SEEDS)
 			.mapToObj((seed) -> found(mutant, seed, run.apply(seed)))
 			.filter(Objects::nonNull)
 			.findFirst()

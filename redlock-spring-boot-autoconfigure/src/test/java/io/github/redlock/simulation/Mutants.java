@@ -7,6 +7,9 @@ package io.github.redlock.simulation;
 
 import java.util.List;
 
+import io.github.redlock.simulation.ContentionSimulation.Situation;
+import io.github.redlock.simulation.Scenario.Kind;
+
 /**
  * Deliberate bugs that the simulations must detect, including bugs that have occurred in
  * other lock libraries.
@@ -33,38 +36,32 @@ final class Mutants {
 	/** Bugs that affect read locks and semaphore permits. */
 	static final List<Mutant> SHARING = List.of(
 			Mutant.of("a writer ignores the readers")
-				.likelyFoundBy(1)
 				.edit("queue.lua", "lock.exclusive or (lock.shared and wanted == 1)", "lock.exclusive"),
 			Mutant.of("a lost permit is extended")
-				.likelyFoundBy(15)
 				.edit("extend.lua", "missing or not locks[i].owned",
 						"missing or (permits == 1 and not locks[i].owned)"),
 			Mutant.of("the key expires with the holder that joined last")
-				.likelyFoundBy(4)
 				.edit("holders.lua", "math.max(redis.call('PTTL', lock.key), ttl)",
 						"permits > 1 and ttl or math.max(redis.call('PTTL', lock.key), ttl)"),
 			Mutant.of("a release removes all holders")
 				.edit("holders.lua", "if lock.taken == 0 and #redis.call('ZRANGE', lock.key, '1', '1') == 0 then",
 						"if true then"),
 			Mutant.of("a permit expires early")
-				.likelyFoundBy(4)
 				.edit("holders.lua", "math.max(lock.now + ttl, lock.expiry or 0)",
 						"math.max(lock.now + math.floor(ttl / 2), lock.expiry or 0)"),
 			Mutant.of("a late extension shortens the hold of a permit")
-				.likelyFoundBy(4)
 				.edit("holders.lua", "math.max(lock.now + ttl, lock.expiry or 0)", "lock.now + ttl"),
 			Mutant.of("an extension uses another permit index")
-				.likelyFoundBy(4)
 				.edit("VoteCall.java", "+ request.index()",
 						"+ (request.index() + ((this.command == LockCommand.EXTEND) ? 1 : 0))"),
 			Mutant.of("the first reader to leave releases a shared lease")
-				.likelyFoundBy(10)
+				.revealedBy(Kind.HIGH_CONTENTION)
 				.edit("SharedLease.java", "--this.readers == 0", "true"),
 			Mutant.of("the last reader does not release a shared lease")
-				.likelyFoundBy(54)
+				.revealedBy(Kind.CANCELED_REQUESTS)
 				.edit("SharedLease.java", "this.readers++;", "this.readers += 2;"),
 			Mutant.of("a permit is handed off to a writer")
-				.likelyFoundBy(13)
+				.revealedBy(Kind.HIGH_CONTENTION)
 				.edit("Handoff.java", "next.permits() == this.settings.permits()", "true"));
 
 	/** Wait queue bugs. These bugs can be detected only under sustained contention. */
@@ -73,99 +70,98 @@ final class Mutants {
 				.edit("queue.lua", "if ahead >= wanted - lock.taken then",
 						"if wanted == 1 then return true elseif ahead >= wanted - lock.taken then"),
 			Mutant.of("a reader ignores a writer ahead")
-				.likelyFoundBy(1)
+				.revealedBy(Situation.READERS_WITH_SLOW_CLOCKS)
 				.edit("queue.lua", "return not writer or rank(queue, writer) >= ahead", "return true"),
 			Mutant.of("permits are not reserved for the waiters ahead")
-				.likelyFoundBy(2)
+				.revealedBy(Situation.PERMITS)
 				.edit("queue.lua", "ahead >= wanted - lock.taken",
 						"(wanted == 1 and ahead or 0) >= wanted - lock.taken"),
 			Mutant.of("a free lock is granted regardless of its queue")
 				.edit("uncontended.lua", "options.tokens > 1 or redis.call('PTTL', KEYS[at + 1]) ~= -2", "false"),
 			Mutant.of("a slow clock is not corrected")
-				.likelyFoundBy(1)
+				.revealedBy(Situation.READERS_WITH_SLOW_CLOCKS)
 				.edit("Acquisition.java", "this.context.queues().observeTicket(vote.highestTicket());", ""),
 			Mutant.of("a rollback does not return to the queue")
-				.likelyFoundBy(1)
+				.revealedBy(Situation.READERS_WITH_SLOW_CLOCKS)
 				.edit("release.lua", "elseif locks[i].owned and resources == 1 then", "elseif false then"),
 			Mutant.of("a waiter that gives up stays in the queue")
-				.likelyFoundBy(5)
+				.revealedBy(Situation.IMPATIENT_WAITERS)
 				.edit("Attempt.java", "this.round.request.ticket() != null && !this.released", "false"),
 			Mutant.of("a release does not leave the queue")
-				.likelyFoundBy(5)
+				.revealedBy(Situation.IMPATIENT_WAITERS)
 				.edit("release.lua", "\t\tdequeue(queue, waiter)", ""),
 			Mutant.of("the receiver of a handoff stays in the queue")
-				.likelyFoundBy(12)
+				.revealedBy(Situation.PERMIT_HANDOFF)
 				.edit("Acquisition.java", "leaveNodes();\n\t\tsucceed(", "succeed("),
 			Mutant.of("eligible waiters are not notified").edit("queue.lua", "\t\tnotify(name, permit)", ""),
 			Mutant.of("a notification during an attempt is ignored")
-				.likelyFoundBy(3)
+				.revealedBy(Situation.NODE_DOWN)
 				.edit("Acquisition.java", "last.recordNotification(node, index);",
 						"if (this.state == State.PAUSING) { last.recordNotification(node, index); }"),
 			Mutant.of("a notification does not shorten the entry")
-				.likelyFoundBy(4)
+				.revealedBy(Situation.DEAD_WAITERS)
 				.edit("queue.lua", "> queue.now + ELIGIBLE_LIFETIME then", "< 0 then"),
 			Mutant.of("all entries have the same lifetime")
-				.likelyFoundBy(10)
+				.revealedBy(Situation.SLOW_POLLERS)
 				.edit("Backoff.java", "POLLS_PER_ENTRY_LIFETIME * interval", "0"),
 			Mutant.of("a waiter without a quorum keeps its ticket")
-				.likelyFoundBy(6)
+				.revealedBy(Situation.CLIENT_THAT_CANNOT_WIN)
 				.edit("Acquisition.java", "leaveNodes();\n\t\tpause(attempt, now);",
 						"attempt.rollBack(); pause(attempt, now);"),
 			Mutant.of("callers without a wait time give up after a split vote")
-				.likelyFoundBy(7)
+				.revealedBy(Situation.SIMULTANEOUS_CALLERS)
 				.edit("SplitVote.java", "|| hasOtherWinner(rejected)", "|| true"),
 			Mutant.of("all local waiters contact the nodes")
-				.likelyFoundBy(8)
+				.revealedBy(Situation.MANY_THREADS)
 				.edit("WaitQueue.java",
 						"return this.active.size() + (awaitsHandoff ? this.leases.size() : 0) < permits",
 						"return true"),
 			Mutant.of("a waiter insists on its permit index")
-				.likelyFoundBy(2)
+				.revealedBy(Situation.PERMITS)
 				.edit("Acquisition.java", "last.nextPermitIndex()", "last.round.request.index()"),
 			Mutant.of("a waiter for several resources reserves the free ones")
-				.likelyFoundBy(9)
+				.revealedBy(Situation.NESTED_LOCKS)
 				.edit("acquire.lua", "if locks[i].rejected then", "if status == 'HELD' or locks[i].rejected then"),
 			Mutant.of("the winner of a race is not repaired early")
-				.likelyFoundBy(7)
+				.revealedBy(Situation.SIMULTANEOUS_CALLERS)
 				.edit("LockState.java", "this.renewal.repair.start(this.votes);", ""),
 			// Safety
 			Mutant.of("a block of tokens is not reserved")
-				.likelyFoundBy(8)
+				.revealedBy(Situation.MANY_THREADS)
 				.edit("FencingTokenGenerator.java", "now) + block - 1);", "now));")
 				.edit("FencingTokenGenerator.java", ALL_WANTED, "wanted")
 				.edit("FencingTokenGenerator.java", LEARN_CLOCK, ""),
 			Mutant.of("the nodes check the last token of a block")
-				.likelyFoundBy(92)
+				.revealedBy(Situation.MANY_THREADS)
 				.edit("acquire.lua", "counter >= firstToken", "counter >= tonumber(lastToken)")
 				.edit("FencingTokenGenerator.java", ALL_WANTED, "wanted")
 				.edit("FencingTokenGenerator.java", LEARN_CLOCK, ""),
 			Mutant.of("the nodes keep the first token of a block")
-				.likelyFoundBy(8)
+				.revealedBy(Situation.MANY_THREADS)
 				.edit("acquire.lua", "keys[i], lastToken", "keys[i], firstToken")
 				.edit("FencingTokenGenerator.java", ALL_WANTED, "wanted")
 				.edit("FencingTokenGenerator.java", LEARN_CLOCK, ""),
 			Mutant.of("nodes count the holders instead of checking permit indexes")
-				.likelyFoundBy(2)
+				.revealedBy(Situation.PERMITS)
 				.edit("holders.lua", "return index > 0 and not lock.owned and isTaken(lock, index)", "return false")
 				.edit("holders.lua", "string.byte(bitmap, at) + change * 2 ^ (permit % 8)", "0"));
 
 	static final List<Mutant> ALL = List.of(
 			// Validity
 			Mutant.of("validity counts from the last request instead of the first")
-				.likelyFoundBy(1)
+				.revealedBy(Scenario.having(Fault.PAUSE_ANYWHERE))
 				.edit("VotingRound.java", "final long start;", "long start;")
 				.edit("NodeGroup.java", "member.send(round));",
 						"member.send(round)); round.start = this.time.nanoTime();")
 				.edit("Acquisition.java", "succeed(round, round.start,",
 						"round.lease.confirm(round.start); succeed(round, round.start,"),
 			Mutant.of("validity counts from the decision")
-				.likelyFoundBy(5)
 				.edit("Acquisition.java", "succeed(round, round.start,",
 						"round.lease.confirm(now); succeed(round, now,"),
 			Mutant.of("an extension counts from its decision")
 				.edit("Renewal.java", "confirmedAt = won.start;", "confirmedAt = this.nodes.time.nanoTime();"),
 			Mutant.of("a lock is granted without remaining validity")
-				.likelyFoundBy(199)
+				.revealedBy(Kind.SLOW_RESPONSES)
 				.edit("Acquisition.java", "driftFactor()) - now > 0", "driftFactor()) - now != 0"),
 			Mutant.of("the drift allowance is zero")
 				.edit("Validity.java", "return (long) Math.ceil(ttl.toNanos() * driftFactor) + FIXED_DRIFT_NANOS;",
@@ -178,44 +174,42 @@ final class Mutants {
 								+ " public long wallClockMicros() { return real.wallClockMicros(); }"
 								+ " public Cancellable schedule(long delay, Runnable task) { return real.schedule(delay, task); } };"),
 			Mutant.of("isValid does not read the clock")
-				.likelyFoundBy(5)
 				.edit("LockState.java", "this.state == State.HELD && this.renewal.remainingNanos() > 0",
 						"this.state == State.HELD"),
 			Mutant.of("a late extension shortens the TTL")
-				.likelyFoundBy(0)
 				.edit("holders.lua", "math.max(redis.call('PTTL', lock.key), ttl)", "ttl"),
 			// Quorum
 			Mutant.of("the quorum is N / 2")
 				.edit("Quorum.java", "return nodes / 2 + 1;", "return Math.max(nodes / 2, 1);"),
 			Mutant.of("half of the nodes form a quorum")
-				.likelyFoundBy(18)
+				.revealedBy(Scenario::hasEvenNumberOfNodes)
 				.edit("Quorum.java", "return nodes / 2 + 1;", "return (nodes + 1) / 2;"),
 			Mutant.of("rejections count as grants")
 				.edit("VotingRound.java", "return this.granted >=", "return this.granted + this.denied >="),
 			// Rollback
 			Mutant.of("only grants are rolled back")
-				.likelyFoundBy(7)
+				.revealedBy(Kind.FLUSHED_SCRIPTS)
 				.edit("Attempt.java", "!isRejection(this.firstRound.voteOf(node))",
 						"this.firstRound.voteOf(node) instanceof Vote.Granted"),
 			Mutant.of("a failed request is not rolled back")
-				.likelyFoundBy(54)
+				.revealedBy(Kind.FLUSHED_SCRIPTS)
 				.edit("Attempt.java", "!isRejection(this.firstRound.voteOf(node))",
 						"!isRejection(this.firstRound.voteOf(node)) && !(this.firstRound.voteOf(node) instanceof Vote.Failed)")
 				.edit("Attempt.java", "this.nodes.releaseInBackground(this.round.lease);", "rollBack();"),
 			Mutant.of("late votes are not rolled back")
-				.likelyFoundBy(7)
+				.revealedBy(Kind.FLUSHED_SCRIPTS)
 				.edit("Attempt.java", "!isRejection(this.firstRound.voteOf(node))",
 						"!isRejection(this.firstRound.voteOf(node)) && this.firstRound.voteOf(node) != null"),
 			Mutant.of("a failed attempt is not rolled back before a retry")
-				.likelyFoundBy(2)
+				.revealedBy(Kind.FLUSHED_SCRIPTS)
 				.edit("Acquisition.java", "attempt.rollBack();", ""),
 			Mutant.of("an attempt is decided while it is being sent")
 				.edit("Acquisition.java", ".round) {\n\t\t\twake();", ".round) { advance();"),
 			Mutant.of("an aborted acquisition keeps its keys")
-				.likelyFoundBy(7)
+				.revealedBy(Kind.CANCELED_REQUESTS)
 				.edit("Acquisition.java", "Attempt::release", "Attempt::ignoreVotes"),
 			Mutant.of("a lock for a canceled future is not released")
-				.likelyFoundBy(3)
+				.revealedBy(Kind.CANCELED_REQUESTS)
 				.edit("Acquirer.java", "ended.discard(new AcquisitionFailure(Reason.INTERRUPTED, abandoned));", ""),
 			Mutant.of("all attempts use the same value")
 				.edit("Acquisition.java", "this.context.values().get()",
@@ -224,44 +218,43 @@ final class Mutants {
 			Mutant.of("the wait time does not end the waiting")
 				.edit("Backoff.java", "? remainingNanos(now) <= 0", "? false"),
 			Mutant.of("an interrupt does not end the acquisition")
+				.revealedBy(Kind.CANCELED_REQUESTS)
 				.edit("Acquirer.java", "cancel(acquisition, \"the waiting thread was interrupted\");", ""),
 			Mutant.of("an outage is reported as contention")
 				.edit("AcquisitionFailure.java", "Reason.NO_QUORUM, \"no quorum of nodes is available\" + problems",
 						"Reason.HELD, \"no quorum of nodes is available\" + problems"),
 			Mutant.of("the successor in a local queue is not woken")
-				.likelyFoundBy(29)
+				.revealedBy(Kind.HIGH_CONTENTION)
 				.edit("WaitQueue.java", "activated.forEach(Waiter::wake);", ""),
 			Mutant.of("the owner of a round is not notified of votes")
 				.edit("VotingRound.java", "current.voted(this, node, vote);", ""),
 			Mutant.of("an inactive waiter never times out")
-				.likelyFoundBy(4)
 				.edit("Acquisition.java", "this.dueAt = this.backoff.deadline();",
 						"this.dueAt = this.backoff.deadline(); if (!this.backoff.isExhausted(now())) { return; }"),
 			Mutant.of("a waiter that gives up stays in the local queue")
 				.edit("Acquisition.java", "this.position.leave();", ""),
 			Mutant.of("a rejected waiter retries without a pause")
-				.likelyFoundBy(6)
 				.edit("Acquisition.java", "this.position.hasTicket() && last.isNotified()", "true"),
 			Mutant.of("one grant is enough")
 				.edit("Attempt.java", "return outcome;",
 						"return (this.round.countEligible() > 0) ? Outcome.GRANTED : outcome;"),
 			// Handoff
 			Mutant.of("a lock stays valid for its previous holder after a handoff")
-				.likelyFoundBy(4)
+				.revealedBy(Kind.HIGH_CONTENTION)
 				.edit("Release.java", "this.lock.beginRelease(keep);",
 						"if (successors == null) { this.lock.beginRelease(keep); } else { this.lock.renewal.stop(); }"),
 			Mutant.of("a handoff restarts the validity")
-				.likelyFoundBy(4)
+				.revealedBy(Kind.HIGH_CONTENTION)
 				.edit("Acquisition.java", "succeed(handoff.take(), now, null);",
 						"handoff.votes().lease.confirm(now); succeed(handoff.take(), now, null);"),
 			Mutant.of("a handoff reuses the fencing token")
-				.likelyFoundBy(4)
+				.revealedBy(Kind.HIGH_CONTENTION)
 				.edit("Handoff.java", "this.votes.lease.recordHandoff();", ""),
 			Mutant.of("more tokens are issued than were reserved")
-				.likelyFoundBy(451)
+				.revealedBy(Kind.HIGH_CONTENTION)
 				.edit("Handoff.java", "lease.token() < request.token()", "true"),
 			Mutant.of("a handoff ignores the requested TTL")
-				.likelyFoundBy(392)
+				.revealedBy(Kind.HIGH_CONTENTION)
 				.edit("Handoff.java", "this.ttl.equals(next.ttl())", "true"),
 			// Tokens
 			Mutant.of("the fencing counter is not raised")
@@ -271,7 +264,6 @@ final class Mutants {
 				.edit("uncontended.lua", "token, 't') == 1", "token, 't') >= 0"),
 			Mutant.of("the fencing counter is not checked").edit("acquire.lua", STALE, "if false then"),
 			Mutant.of("a token equal to the fencing counter is accepted")
-				.likelyFoundBy(16)
 				.edit("acquire.lua", STALE, "if firstToken and counter > firstToken then")
 				.edit("FencingTokenGenerator.java", LEARN_CLOCK, ""),
 			Mutant.of("the counter in a STALE reply is ignored")
@@ -282,27 +274,26 @@ final class Mutants {
 				.edit("FencingTokenGenerator.java", LEARN_CLOCK, ""),
 			// Extension
 			Mutant.of("an extension recreates missing keys")
-				.likelyFoundBy(10)
+				.revealedBy(Kind.DATA_LOSS)
 				.edit("extend.lua", "elseif missing then\n",
 						"elseif missing then\nfor i = 1, resources do hold(locks[i]) end\n"),
 			Mutant.of("recreated keys count toward an extension")
-				.likelyFoundBy(10)
+				.revealedBy(Kind.DATA_LOSS)
 				.edit("extend.lua", "elseif missing then", "elseif false then"),
 			Mutant.of("a missing key counts as extended")
-				.likelyFoundBy(10)
+				.revealedBy(Kind.DATA_LOSS)
 				.edit("extend.lua", "{ 'MISSING' }", "{ 'GRANTED' }"),
 			Mutant.of("repair continues after the release")
-				.likelyFoundBy(7)
+				.revealedBy(Kind.DATA_LOSS)
 				.edit("Renewal.java", "(this.stopped || remainingNanos() <= 0)", "(remainingNanos() <= 0)"),
 			Mutant.of("an extension begins after the deadline")
-				.likelyFoundBy(10)
+				.revealedBy(Kind.DATA_LOSS)
 				.edit("Renewal.java", "if (checkHeld() && (", "if (!this.stopped && ("),
 			Mutant.of("an extension continues during the release")
-				.likelyFoundBy(14)
 				.edit("Renewal.java", "if (checkHeld() && (", "if ((checkHeld() || this.retrying) && (")
 				.edit("Renewal.java", "if (this.timer != null)", "if (this.timer != null && !this.retrying)"),
 			Mutant.of("auto-extension never begins")
-				.likelyFoundBy(31)
+				.revealedBy(Scenario::hasLongHoldsWithoutFaults)
 				.edit("Renewal.java", "return this.settings.autoExtend() &&", "return false &&"),
 			// Loss
 			Mutant.of("the loss is reported twice")
@@ -312,76 +303,70 @@ final class Mutants {
 				.edit("LockReporter.java", "this.events.fire(LockLostEvent.class,",
 						"if (error == null) this.events.fire(LockLostEvent.class,"),
 			Mutant.of("the remaining keys of a lost lock are not released")
-				.likelyFoundBy(913)
+				.revealedBy(Kind.EARLY_LOSS)
 				.edit("LockState.java", "		if (release) {", "		if (false) {"),
 			Mutant.of("the deadline is not watched")
-				.likelyFoundBy(10)
+				.revealedBy(Kind.DATA_LOSS)
 				.edit("Renewal.java", "long delay = this.deadline - now;", "long delay = Nanos.FOREVER;"),
 			// Release
 			Mutant.of("the lock is valid until its release is confirmed")
 				.edit("LockState.java", "this.state == State.HELD && this.renewal.remainingNanos() > 0",
 						"this.state != State.LOST && !this.released.isDone() && this.renewal.remainingNanos() > 0"),
 			Mutant.of("a release never reports a loss")
-				.likelyFoundBy(6)
 				.edit("DefaultLockHandle.java", "return problem == null;", "return true;"),
 			Mutant.of("a key gets a longer TTL than requested")
 				.edit("VoteCall.java", "request.ttl().toMillis()", "request.ttl().toMillis() * 13 / 10"),
 			Mutant.of("an asynchronous block never completes")
-				.likelyFoundBy(2)
+				.revealedBy(Kind.CANCELED_REQUESTS)
 				.edit("FutureSection.java", "future.complete(value);", ""),
 			Mutant.of("the stage of the loss never completes").edit("LockState.java", "this.lost.lose(error)", "{ }"),
 			Mutant.of("an outage causes an internal error")
-				.likelyFoundBy(6)
 				.edit("Acquisition.java", "case UNREACHABLE -> onUnreachable(attempt, now);",
 						"case UNREACHABLE -> Objects.requireNonNull(null);"),
 			Mutant.of("a lost lock remains registered").edit("ActiveLocks.java", "		this.held.remove(lock);\n", ""),
-			Mutant.of("the timer survives the release")
-				.likelyFoundBy(2)
-				.edit("Renewal.java", "this.timer.cancel();", ""),
+			Mutant.of("the timer survives the release").edit("Renewal.java", "this.timer.cancel();", ""),
 			Mutant.of("a release deletes the key of another holder")
 				.edit("release.lua", "\t\tif locks[i].owned then", "if locks[i].exclusive then"),
 			Mutant.of("an exception in a callback prevents the release")
-				.likelyFoundBy(3)
 				.edit("CriticalSection.java", "if (exit(ex) instanceof",
 						"this.scopes.forEach(LockScope::forget); if (exit(ex) instanceof"),
 			Mutant.of("a key that holds another value is extended")
-				.likelyFoundBy(10)
+				.revealedBy(Kind.DATA_LOSS)
 				.edit("extend.lua", "locks[i] = readLock(i)",
 						"locks[i] = readLock(i) locks[i].owned = locks[i].exclusive"),
 			Mutant.of("a held key is overwritten").edit("queue.lua", "if lock.exclusive or (", "if false or ("),
 			// Nodes
 			Mutant.of("a release that was not confirmed is forgotten")
-				.likelyFoundBy(44)
+				.revealedBy(Kind.CHANGING_TTLS)
 				.edit("PendingReleases.java", "this.pending.containsKey(lease)", "true"),
 			Mutant.of("requests to an unresponsive node never time out")
-				.likelyFoundBy(172)
+				.revealedBy(Kind.SLOW_RESPONSES)
 				.edit("RequestTimeouts.java", "if (!this.ticking)", "if (false)"),
 			Mutant.of("an unavailable node never recovers")
-				.likelyFoundBy(4)
 				.edit("NodeHealth.java", "if (this.available.compareAndSet(false, true)) {", "if (false) {"),
 			Mutant.of("a fast extension does not check the lock value")
-				.likelyFoundBy(10)
+				.revealedBy(Kind.DATA_LOSS)
 				.edit("uncontended.lua", "token ~= '' or redis.pcall('GET', KEYS[at]) ~= value",
 						"token ~= '' or not redis.pcall('GET', KEYS[at])"),
 			// Batches
 			Mutant.of("merged requests receive the reply to the first one")
-				.likelyFoundBy(11)
+				.revealedBy(Kind.EXTENDED_TOGETHER)
 				.edit("Pipeline.java", "parts.get(i)", "parts.get(0)"),
 			Mutant.of("merged requests use the keys of the first one")
-				.likelyFoundBy(2)
 				.edit("batch.lua", "nextKey + options.keys", "ARGV[nextArgument + 4] and nextKey or 0"),
 			Mutant.of("a new request overtakes one that must be sent again")
-				.likelyFoundBy(75)
+				.revealedBy(Kind.FLUSHED_SCRIPTS)
 				.edit("Pipeline.java", "&& this.repeated.isEmpty()", "")
 				.edit("Pipeline.java", "(uncached || !this.repeated.isEmpty())", "uncached"),
 			Mutant.of("a release overtakes an acquisition that is sent again")
-				.likelyFoundBy(75)
+				.revealedBy(Kind.FLUSHED_SCRIPTS)
 				.edit("Pipeline.java", "this.replays.addFirst(", "this.replays.addLast("),
 			// Annotation
 			Mutant.of("reentry is shared across threads")
 				.edit("ThreadScopes.java", "withInitial(ConcurrentHashMap::new);",
 						"withInitial(java.util.Optional.of(new ConcurrentHashMap<String, Deque<LockScope>>())::get);"),
 			Mutant.of("a nested call waits for its own lock")
+				.revealedBy(Kind.HIGH_CONTENTION)
 				.edit("ThreadScopes.java", "LockScope.reenter(claim, find(claim.context(), claim.resources()));",
 						"null;")
 				.edit("ThreadScopes.java", "rejectAsyncScope(claim);", ""));
@@ -389,30 +374,28 @@ final class Mutants {
 	/** Bugs that affect changes to the node list. */
 	static final List<Mutant> CHANGES = List.of(
 			Mutant.of("node lists with disjoint quorums count as compatible")
-				.likelyFoundBy(7)
+				.revealedBy(ChangeSimulation::startsIncompatibleInstances)
 				.edit("Peer.java", "> size + addresses", ">= size + addresses"),
 			Mutant.of("a change completes while instances use the old list")
 				.edit("Membership.java", "if (different.isPresent())", "if (false)"),
 			Mutant.of("fencing counters are read from one node")
-				.likelyFoundBy(12)
+				.revealedBy(ChangeSimulation::replacesAllNodes)
 				.edit("FencingCounterCopy.java", "tokens.stream().mapToLong(Long::longValue).max().orElse(0)",
 						"tokens.get(tokens.size() - 1)"),
 			Mutant.of("fencing counters are read but not written")
-				.likelyFoundBy(12)
+				.revealedBy(ChangeSimulation::replacesAllNodes)
 				.edit("FencingCounterCopy.java", "return onAll(behind,", "return onAll(List.of(),"),
 			Mutant.of("fencing counters are not copied for a new list")
-				.likelyFoundBy(12)
+				.revealedBy(ChangeSimulation::replacesAllNodes)
 				.edit("FencingCounterSync.java", "allMatch(String::isEmpty)", "allMatch((marker) -> true)"),
 			Mutant.of("a membership record expires before its renewal")
 				.edit("announce.lua", "tonumber(ARGV[3])", "math.min(tonumber(ARGV[3]), 2000)"),
 			Mutant.of("a client starts despite an incompatible node list")
-				.likelyFoundBy(7)
+				.revealedBy(ChangeSimulation::startsIncompatibleInstances)
 				.edit("Membership.java", "this.suspects.isEmpty()", "true"),
-			Mutant.of("an instance with a late heartbeat counts as stopped")
-				.likelyFoundBy(7)
-				.edit("Membership.java", "* 5 / 2", "/ 5"),
+			Mutant.of("an instance with a late heartbeat counts as stopped").edit("Membership.java", "* 5 / 2", "/ 5"),
 			Mutant.of("an instance that is still starting raises an alarm")
-				.likelyFoundBy(7)
+				.revealedBy(ChangeSimulation::startsIncompatibleInstances)
 				.edit("Membership.java", "peer.heartbeat().state() == State.RUNNING", "true"));
 
 	/** Bugs that affect the repair of a lock during a rolling restart. */
@@ -427,21 +410,18 @@ final class Mutants {
 			Mutant.of("a reader downgrades the key of another holder")
 				.edit("holders.lua", "callIfTypeMatches('GET', lock.key) == value", "true"),
 			Mutant.of("a downgraded lock is handed off to a writer")
-				.likelyFoundBy(2)
 				.edit("Handoff.java", "request.permits() != LockRequest.SHARED && ", ""),
 			Mutant.of("a swap does not check the previous value")
 				.edit("swap.lua", "if not found and not lock.owned then", "if conflicts(lock) and not found then"),
 			Mutant.of("a swap keeps the previous reader")
 				.edit("swap.lua", "redis.call('ZREM', lock.key, previousMember)", ""),
 			Mutant.of("a resume does not need a quorum")
-				.likelyFoundBy(3)
 				.edit("Resumption.java", "if (!round.isWon())",
 						"if (round.votesOf(io.github.redlock.internal.node.Vote.Granted.class).isEmpty())"),
 			Mutant.of("a detached lock is released")
 				.edit("Detachment.java", "this.nodes.releaseInBackground(lease);",
 						"this.nodes.releaseInBackground(swap.lease);"),
 			Mutant.of("a detached handle stays valid")
-				.likelyFoundBy(4)
 				.edit("LockState.java", "this.state == State.HELD && this.renewal.remainingNanos() > 0",
 						"(this.state == State.HELD || this.ending.startsWith(\"was detached\")) && this.renewal.remainingNanos() > 0"));
 

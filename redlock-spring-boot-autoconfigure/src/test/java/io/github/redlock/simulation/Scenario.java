@@ -10,6 +10,8 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 
 /**
@@ -53,15 +55,21 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 
 	static Scenario of(long seed) {
 		Random random = random(seed, "scenario", 0);
-		return switch (random.nextInt(10)) {
-			case 0 -> dataLoss(seed, random);
-			case 1 -> changingTtls(seed, random);
-			case 2 -> flushedScripts(seed, random);
-			case 3 -> canceledRequests(seed, random);
-			case 4 -> extendedTogether(seed, random);
-			case 5 -> highContention(seed, random);
-			default -> mixed(seed, random);
-		};
+		return Kind.choose(random).factory.apply(seed, random);
+	}
+
+	/** Return a predicate that matches the seeds whose scenario has the given fault. */
+	static LongPredicate having(Fault fault) {
+		return (seed) -> of(seed).has(fault);
+	}
+
+	static boolean hasLongHoldsWithoutFaults(long seed) {
+		Scenario scenario = of(seed);
+		return scenario.isFaultFree() && scenario.shortHoldShare() < 0.5;
+	}
+
+	static boolean hasEvenNumberOfNodes(long seed) {
+		return of(seed).nodes() % 2 == 0;
 	}
 
 	boolean isShared() {
@@ -127,10 +135,10 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 	 * up on slow links.
 	 */
 	private static Scenario flushedScripts(long seed, Random random) {
-		return new Scenario(seed, 3, 2, List.of("a"), List.of(Duration.ofSeconds(30)),
-				EnumSet.of(Fault.SCRIPT_FLUSH, Fault.SLOW_LINK, Fault.CANCEL), Duration.ofMillis(20),
-				Duration.ofMillis(200), Duration.ofMillis(1), 60, new int[] { 4, 4, 1, 1, 0, 0, 0 }, 0.5, 1, SHORT_HOLD,
-				0);
+		return new Scenario(seed, 3, 1 + random.nextInt(2), List.of("a", "b", "c", "d", "e", "f"),
+				List.of(Duration.ofSeconds(30)), EnumSet.of(Fault.SCRIPT_FLUSH, Fault.SLOW_LINK, Fault.CANCEL),
+				Duration.ofMillis(20), Duration.ofMillis(200), Duration.ofMillis(1), 80,
+				new int[] { 4, 4, 1, 1, 0, 0, 0 }, 0.6, 1, Duration.ofMillis(10), 0);
 	}
 
 	/** Create a scenario in which callers cancel their requests at random times. */
@@ -164,12 +172,36 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 			case 3 -> EnumSet.of(Fault.PAUSE, Fault.PAUSE_ANYWHERE, Fault.CLOCK_DRIFT, Fault.FREEZE);
 			default -> EnumSet.of(Fault.CANCEL, Fault.INTERRUPT);
 		};
-		return new Scenario(seed, 3 + 2 * random.nextInt(2), 1 + random.nextInt(3), List.of("a"),
-				List.of(Duration.ofMillis(List.of(400, 3000).get(random.nextInt(2)))), faults,
+		List<Duration> ttls = switch (random.nextInt(3)) {
+			case 0 -> List.of(Duration.ofMillis(400));
+			case 1 -> List.of(Duration.ofSeconds(3));
+			default -> List.of(Duration.ofMillis(400), Duration.ofSeconds(3));
+		};
+		return new Scenario(seed, 3 + 2 * random.nextInt(2), 1 + random.nextInt(3), List.of("a"), ttls, faults,
 				Duration.ofMillis(1 + random.nextInt(10)), Duration.ofMillis(60), Duration.ofMillis(1), 100,
 				new int[] { 6, 1, 3, 2, 2, 2, random.nextInt(2) }, 0.9, 0.9,
 				Duration.ofMillis(random.nextBoolean() ? 10 : 100),
 				faults.contains(Fault.PAUSE_ANYWHERE) ? 0.01 * random.nextDouble() : 0);
+	}
+
+	/**
+	 * Create a scenario in which a response can arrive after the TTL has elapsed, but
+	 * before the command timeout.
+	 */
+	private static Scenario slowResponses(long seed, Random random) {
+		return new Scenario(seed, random.nextBoolean() ? 1 : 3, 2, List.of("a", "b", "c"),
+				List.of(Duration.ofMillis(250)), EnumSet.of(Fault.SLOW_LINK, Fault.FREEZE), Duration.ofMillis(5),
+				Duration.ofMillis(600), Duration.ofMillis(1), 40, new int[] { 4, 1, 2, 1, 0, 0, 0 }, 0.7, 1, SHORT_HOLD,
+				0);
+	}
+
+	/**
+	 * Create a scenario in which locks are lost long before their remaining keys expire.
+	 */
+	private static Scenario earlyLoss(long seed, Random random) {
+		return new Scenario(seed, 3, 1, List.of("a", "b", "c", "d", "e", "f"), List.of(LONGEST_TTL),
+				EnumSet.of(Fault.DATA_LOSS), Duration.ofMillis(5), Duration.ofMillis(60), Duration.ofMillis(1), 40,
+				new int[] { 2, 0, 1, 0, 0, 0, 4 }, 0.9, 1, Duration.ofSeconds(10), 0);
 	}
 
 	private static int[] useWeights(Random random) {
@@ -236,6 +268,47 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 		return "seed " + this.seed + ": " + this.nodes + " nodes, " + this.processes + " processes, resources "
 				+ this.resources + ", ttls " + this.ttls + ", latency " + this.latency + ", command timeout "
 				+ this.commandTimeout + ", faults " + this.faults;
+	}
+
+	/**
+	 * The kinds of scenarios. As a predicate, a kind matches the seeds that select it.
+	 */
+	enum Kind implements LongPredicate {
+
+		DATA_LOSS(Scenario::dataLoss),
+
+		CHANGING_TTLS(Scenario::changingTtls),
+
+		FLUSHED_SCRIPTS(Scenario::flushedScripts),
+
+		CANCELED_REQUESTS(Scenario::canceledRequests),
+
+		EXTENDED_TOGETHER(Scenario::extendedTogether),
+
+		HIGH_CONTENTION(Scenario::highContention),
+
+		SLOW_RESPONSES(Scenario::slowResponses),
+
+		EARLY_LOSS(Scenario::earlyLoss),
+
+		MIXED(Scenario::mixed);
+
+		private final BiFunction<Long, Random, Scenario> factory;
+
+		Kind(BiFunction<Long, Random, Scenario> factory) {
+			this.factory = factory;
+		}
+
+		/** Choose a kind. {@link #MIXED} is five times as likely as each other kind. */
+		private static Kind choose(Random random) {
+			return values()[Math.min(random.nextInt(values().length + 4), MIXED.ordinal())];
+		}
+
+		@Override
+		public boolean test(long seed) {
+			return choose(random(seed, "scenario", 0)) == this;
+		}
+
 	}
 
 }
