@@ -82,9 +82,10 @@ class SimulationTests {
 
 	@Test
 	void sameSeedProducesSameTrace() {
-		for (long seed = 0; seed < 3; seed++) {
-			assertThat(traceOf(seed)).as("seed %d", seed).isNotEmpty().isEqualTo(traceOf(seed));
-		}
+		LongStream.iterate(0, (seed) -> seed + 1)
+			.filter(Scenario.Kind.MIXED)
+			.limit(3)
+			.forEach((seed) -> assertThat(traceOf(seed)).as("seed %d", seed).isNotEmpty().isEqualTo(traceOf(seed)));
 	}
 
 	private static List<String> traceOf(long seed) {
