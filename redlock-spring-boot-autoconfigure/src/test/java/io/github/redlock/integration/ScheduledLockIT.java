@@ -45,6 +45,7 @@ import static org.awaitility.Awaitility.await;
  * use a scheduler. They trigger the task directly so that all instances start it at the
  * same time.
  */
+@Tag("long")
 class ScheduledLockIT {
 
 	private static final AtomicInteger runs = new AtomicInteger();
@@ -128,7 +129,6 @@ class ScheduledLockIT {
 	}
 
 	@Test
-	@Tag("long")
 	void repeatedLocksAndEvaluatedPermitsApplyAcrossInstances() {
 		List<Job> jobs = this.instances.stream().map((instance) -> instance.getBean(Job.class)).toList();
 		Runnable unexpected = () -> fail("The method must not run");
@@ -144,7 +144,6 @@ class ScheduledLockIT {
 			.matches((ex) -> ex.getReason() == LockNotAcquiredException.Reason.HELD);
 	}
 
-	@Tag("long")
 	@Test
 	void taskRunsOncePerTriggerWhenMinorityIsDown() throws Exception {
 		this.servers.server(1).kill();
