@@ -34,6 +34,7 @@ import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.LogCapture;
 import io.github.redlock.support.TestClients;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -174,6 +175,7 @@ class DefaultLeaderElectionTests {
 	}
 
 	@Test
+	@Tag("long")
 	void leaderThatCannotRenewIsRevokedWhileItsLockIsValid() throws Exception {
 		AtomicReference<LockHandle> handle = new AtomicReference<>();
 		LeaderElection election = this.redlock.getLeaderElection("job",
@@ -228,6 +230,7 @@ class DefaultLeaderElectionTests {
 	}
 
 	@Test
+	@Tag("long")
 	void candidateIsElectedAgainAfterOutage() throws Exception {
 		DefaultRedlock client = client(TestClients.builder().defaultTtl(Duration.ofSeconds(1)));
 		LeaderElection election = start(client, "a");
@@ -258,6 +261,7 @@ class DefaultLeaderElectionTests {
 	}
 
 	@Test
+	@Tag("long")
 	void failingCallbacksEndTermAndRetryWithGrowingDelay() {
 		List<Long> starts = new CopyOnWriteArrayList<>();
 		LeaderElection election = this.redlock.getLeaderElection("job").onElected((lock) -> {
@@ -313,6 +317,7 @@ class DefaultLeaderElectionTests {
 	}
 
 	@Test
+	@Tag("long")
 	void closeStopsWaitingForBlockedCallbackButKeepsLock() {
 		CompletableFuture<Boolean> proceed = new CompletableFuture<>();
 		LeaderElection election = this.redlock
