@@ -59,6 +59,7 @@ import static org.awaitility.Awaitility.await;
  * Integration tests for the health indicator, Actuator endpoint, metrics and events
  * against three Redis servers.
  */
+@Tag("long")
 class OperatorViewIT {
 
 	private static final Duration TTL = Duration.ofSeconds(20);
@@ -182,7 +183,6 @@ class OperatorViewIT {
 	}
 
 	@Test
-	@Tag("long")
 	void readinessGroupCanIncludeRedlockHealth() throws Exception {
 		start("management.endpoint.health.group.readiness.include=readinessState,redlock");
 		assertThat(get("/health/readiness")).contains("\"status\":\"UP\"", "\"availableNodes\":3");
@@ -192,7 +192,6 @@ class OperatorViewIT {
 		assertThat(send("GET", "/health/liveness").statusCode()).isEqualTo(200);
 	}
 
-	@Tag("long")
 	@Test
 	void healthAndMetricsReportQuarantinedNode() throws Exception {
 		start("redlock.restart-quarantine=4s", "redlock.ttl=4s");
@@ -252,7 +251,6 @@ class OperatorViewIT {
 	}
 
 	@Test
-	@Tag("long")
 	void endpointListsAllReadLockOwners() throws Exception {
 		start();
 		LockOptions shared = LockOptions.builder().mode(LockMode.READ).build();
@@ -268,7 +266,6 @@ class OperatorViewIT {
 	}
 
 	@Test
-	@Tag("long")
 	void holderDetectsForcedReleaseOnNextExtension() throws Exception {
 		start("management.endpoint.redlock.access=unrestricted", "redlock.owner-in-values=false");
 		LockHandle lock = redlock().acquire(List.of("a/b"), LockOptions.builder().ttl(TTL).autoExtend(true).build());
@@ -282,7 +279,6 @@ class OperatorViewIT {
 	}
 
 	@Test
-	@Tag("long")
 	void forcedReleaseFailsWithoutQuorum() throws Exception {
 		start("management.endpoint.redlock.access=unrestricted");
 		this.servers.server(2).kill();
@@ -292,7 +288,6 @@ class OperatorViewIT {
 	}
 
 	@Test
-	@Tag("long")
 	void endpointReportsUnknownStateForStoppedNode() throws Exception {
 		start();
 		this.servers.server(2).kill();
@@ -302,7 +297,6 @@ class OperatorViewIT {
 	}
 
 	@Test
-	@Tag("long")
 	void endpointReportsTimeoutForUnresponsiveNode() throws Exception {
 		start();
 		assertThat(get(resourcePath("a"))).doesNotContain("UNKNOWN");
@@ -311,7 +305,6 @@ class OperatorViewIT {
 		this.servers.server(2).thaw();
 	}
 
-	@Tag("long")
 	@ParameterizedTest
 	@EnumSource(names = { "SERVLET", "REACTIVE" })
 	void forcedReleaseOverHttpAffectsOnlyExactResource(WebApplicationType type) throws Exception {
@@ -321,7 +314,6 @@ class OperatorViewIT {
 	}
 
 	@Test
-	@Tag("long")
 	void forcedReleaseOverJmxAffectsOnlyExactResource() throws Exception {
 		start("spring.jmx.enabled=true", "management.endpoints.jmx.exposure.include=redlock",
 				"management.endpoint.redlock.access=unrestricted");
@@ -351,7 +343,6 @@ class OperatorViewIT {
 	}
 
 	@Test
-	@Tag("long")
 	void timesCriticalSectionOnceWithoutAffectingOtherObservations() {
 		start();
 		this.context.getBean(Service.class).bill(1);
@@ -365,7 +356,6 @@ class OperatorViewIT {
 	}
 
 	@Test
-	@Tag("long")
 	void metersAreTaggedWithLockNameInsteadOfResource() {
 		start("redlock.lock-events=true");
 		Service service = this.context.getBean(Service.class);

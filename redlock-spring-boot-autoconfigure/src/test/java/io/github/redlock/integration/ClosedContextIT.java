@@ -163,6 +163,7 @@ class ClosedContextIT {
 	}
 
 	@Test
+	@Tag("long")
 	void closingOneContextDoesNotAffectAnother() {
 		Duration ttl = Duration.ofSeconds(2);
 		this.runner.run((first) -> {

@@ -337,6 +337,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 	}
 
 	@Test
+	@Tag("long")
 	void logsMissingSubscribePermissionOnce() {
 		start(1);
 		on(0, (jedis) -> jedis.aclSetUser("default", "-subscribe"));

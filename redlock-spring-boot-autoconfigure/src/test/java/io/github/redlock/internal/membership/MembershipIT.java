@@ -46,6 +46,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Integration tests for clients with different node lists, using real Redis servers. The
  * heartbeat period is shortened to keep the tests fast.
  */
+@Tag("long")
 class MembershipIT {
 
 	private static final Duration PERIOD = Duration.ofMillis(500);
@@ -230,13 +231,11 @@ class MembershipIT {
 	}
 
 	@Test
-	@Tag("long")
 	void replacesOneNodeUnderLoad() {
 		applyNodeListsUnderLoad(new Integer[][] { { 1, 2, 3, 4 }, { 1, 2, 4 } });
 	}
 
 	@Test
-	@Tag("long")
 	void replacesAllNodesTwiceUnderLoad() {
 		applyNodeListsUnderLoad(
 				new Integer[][] { { 1, 2, 3, 4 }, { 2, 3, 4 }, { 2, 3, 4, 5 }, { 3, 4, 5 }, { 3, 4, 5, 6 }, { 4, 5, 6 },
@@ -268,7 +267,6 @@ class MembershipIT {
 	}
 
 	@Test
-	@Tag("long")
 	void reportsConflictWhenQuorumsDoNotOverlap() {
 		for (Integer[][] lists : new Integer[][][] { { { 1, 2, 3 }, { 1, 2, 4 } }, { { 1 }, { 1, 2, 3 } },
 				{ { 1, 2, 3 }, { 1, 2, 3, 4, 5 } } }) {
@@ -290,7 +288,6 @@ class MembershipIT {
 	 * list of a deployment must therefore not trigger a scan of thousands of counters.
 	 */
 	@Test
-	@Tag("long")
 	void doesNotCopyFencingCountersForInitialNodeList() {
 		DefaultRedlock redlock = client(1, 2, 3);
 		awaitChangeComplete(redlock);
@@ -311,7 +308,6 @@ class MembershipIT {
 	 * when a client shuts down, or when clients use different key prefixes or databases.
 	 */
 	@Test
-	@Tag("long")
 	void reportsNoConflictDuringNormalOperation() {
 		DefaultRedlock one = client(1, 2, 3);
 		DefaultRedlock same = client(nodes("redlock:", "server", 0, 3, 2, 1));
@@ -332,7 +328,6 @@ class MembershipIT {
 	}
 
 	@Test
-	@Tag("long")
 	void restoresFencingCountersOnNodeThatLostItsData() {
 		DefaultRedlock redlock = client(1, 2, 3);
 		awaitChangeComplete(redlock);

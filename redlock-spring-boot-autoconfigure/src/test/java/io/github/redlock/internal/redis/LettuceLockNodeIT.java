@@ -5,12 +5,15 @@
 
 package io.github.redlock.internal.redis;
 
+import org.junit.jupiter.api.Tag;
+
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 /**
  * Runs the {@code LockNodeContract} tests against a node that uses the application's own
  * Lettuce connection factory.
  */
+@Tag("long")
 class LettuceLockNodeIT extends AbstractRedisLockNodeIT {
 
 	private LettuceConnectionFactory factory;

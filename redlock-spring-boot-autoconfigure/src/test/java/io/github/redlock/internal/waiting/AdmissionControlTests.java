@@ -130,6 +130,7 @@ class AdmissionControlTests {
 	}
 
 	@Test
+	@Tag("long")
 	void waveOfExtensionsDoesNotHoldBackNewLock() {
 		LockOptions extended = LockOptions.builder().autoExtend(true).build();
 		List<LockHandle> locks = IntStream.range(0, BURST_SIZE)

@@ -79,6 +79,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Tests the fencing table with a JDBC transaction manager. */
+@Tag("long")
 class FencingTableIT {
 
 	@EnableAutoConfiguration
@@ -250,7 +251,6 @@ class FencingTableIT {
 		}
 
 		@Test
-		@Tag("long")
 		void databaseTimeoutEndsOpenTransactionOfPausedHolder() {
 			assumeFalse(this.database.url().contains("h2"), "H2 does not end idle transactions");
 			LogCapture.during(() -> assertThatRuntimeException().isThrownBy(() -> stock().locked(() -> {
@@ -313,7 +313,6 @@ class FencingTableIT {
 		}
 
 		@Test
-		@Tag("long")
 		void losesNoUpdateWhileRedisKeepsLosingItsKeys() {
 			AtomicInteger commits = new AtomicInteger();
 			AtomicInteger calls = new AtomicInteger();
@@ -634,7 +633,6 @@ class FencingTableIT {
 
 		@ParameterizedTest
 		@ValueSource(booleans = { false, true })
-		@Tag("long")
 		void workerFailsIfTransactionOfHolderWaitsForIt(boolean scoped) {
 			assumeFalse(this.database.url().contains("h2"), "H2 applies only its own lock timeout");
 			Consumer<LockHandle> holder = (lock) -> stock().transaction(() -> {
@@ -657,7 +655,6 @@ class FencingTableIT {
 		}
 
 		@Test
-		@Tag("long")
 		void workerWaitsForAnotherWorkerWithoutLimit() {
 			assumeFalse(this.database.url().contains("h2"), "H2 applies only its own lock timeout");
 			this.redlock.run("item", WAIT.withTtl(Duration.ofSeconds(2)), (lock) -> {
@@ -716,7 +713,6 @@ class FencingTableIT {
 	}
 
 	@Nested
-	@Tag("long")
 	class PostgreSql extends Contract {
 
 		@Override
@@ -727,7 +723,6 @@ class FencingTableIT {
 	}
 
 	@Nested
-	@Tag("long")
 	class MariaDb extends Contract {
 
 		@Override
