@@ -149,7 +149,6 @@ public sealed class RedlockEndpoint {
 		 */
 		public Unrestricted(Supplier<Map<String, Redlock>> sets) {
 			super(sets);
-
 		}
 
 		/**

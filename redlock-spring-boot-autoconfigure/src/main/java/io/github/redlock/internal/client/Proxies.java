@@ -55,7 +55,7 @@ public final class Proxies {
 
 	/**
 	 * Return the {@linkplain #findClient client} behind any bean, except behind a scoped
-	 * or lazy proxy.
+	 * or lazy proxy that is not opaque.
 	 */
 	public static Optional<DefaultRedlock> findSingletonClient(Object bean) {
 		return (unwrap(bean) instanceof Redlock redlock && !(redlock instanceof Advised)) ? findClient(redlock)
