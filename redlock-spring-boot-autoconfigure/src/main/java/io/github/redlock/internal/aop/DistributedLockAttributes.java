@@ -60,7 +60,8 @@ public record DistributedLockAttributes(MethodDescription description, ResultKin
 	 */
 	public LockOptions effectiveOptions() {
 		// Any number above 1 stands for the result of the expression.
-		return effectiveOptions((this.permits != null) ? this.options.toBuilder().permits(2).build() : this.options,
+		return effectiveOptions(client(),
+				(this.permits != null) ? this.options.toBuilder().permits(2).build() : this.options,
 				(this.keys.size() == 1) ? this.keys.get(0).constant().map(this::resource).stream().toList()
 						: List.of());
 	}
@@ -73,8 +74,7 @@ public record DistributedLockAttributes(MethodDescription description, ResultKin
 		return Proxies.getClient(this.redlock.get());
 	}
 
-	private LockOptions effectiveOptions(LockOptions declared, List<String> resources) {
-		DefaultRedlock client = client();
+	private LockOptions effectiveOptions(DefaultRedlock client, LockOptions declared, List<String> resources) {
 		if (this.permits == null) {
 			return client.effectiveOptions(resources, declared);
 		}
@@ -88,8 +88,9 @@ public record DistributedLockAttributes(MethodDescription description, ResultKin
 	LockClaim claim(MethodInvocation invocation, BeanFactory beanFactory) {
 		List<String> resources = resources(invocation, beanFactory);
 		LockOptions declared = withPermits(this.options, invocation, beanFactory);
-		return new LockClaim(this.redlock.get(), client().scopeContext(), resources,
-				effectiveOptions(declared, resources), this.policies.onLost(), this.description,
+		DefaultRedlock client = client();
+		return new LockClaim(this.redlock.get(), client.scopeContext(), resources,
+				effectiveOptions(client, declared, resources), this.policies.onLost(), this.description,
 				this.suspendsTransaction);
 	}
 
