@@ -64,6 +64,8 @@ public final class FaultScenario implements Function<List<Integer>, Object> {
 			nodes.add(TestConnections.named("node" + port), TestConnections.to(port));
 			this.servers.add(TlsServers.connect(port, null));
 		}
+		// TestClients is not usable here, because the isolated loader does not load the
+		// support classes.
 		try (DefaultRedlock redlock = new DefaultRedlockBuilder().closeTimeout(Duration.ZERO)
 			.nodes(nodes.nodes())
 			.assemble()) {
