@@ -29,6 +29,7 @@ import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.RedisCluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -46,7 +47,6 @@ import static org.mockito.BDDMockito.then;
 import static org.mockito.Mockito.mock;
 
 /** Tests for a Redis Cluster that is the only node. */
-@Tag("long")
 @Timeout(120)
 class ClusterShardIT {
 
@@ -82,8 +82,24 @@ class ClusterShardIT {
 					"redlock.nodes[0].cluster.nodes=127.0.0.1:" + this.cluster.server(1).port());
 	}
 
+	@Test
+	void firstAttemptFollowsRedirectAfterSlotHasMoved() {
+		runner(ClientType.JEDIS).withPropertyValues("redlock.command-timeout=5s").run((context) -> {
+			Redlock redlock = context.getBean(Redlock.class);
+			String resource = resourcesOfShard(0, "r").findFirst().orElseThrow();
+			redlock.acquire(resource, RENEWED).release();
+			this.cluster.migrateSlot(slot(resource), () -> {
+			});
+			try (LockHandle lock = redlock.tryAcquire(resource).orElseThrow();
+					Jedis target = this.cluster.server(1).connect()) {
+				assertThat(target.get("redlock:" + resource)).isEqualTo(lock.value());
+			}
+		});
+	}
+
 	@ParameterizedTest
 	@EnumSource
+	@Tag("long")
 	void frozenShardDoesNotAffectOtherShard(ClientType client) {
 		// One of two masters is not a majority, so it must not detect the other's
 		// failure.
@@ -119,6 +135,7 @@ class ClusterShardIT {
 
 	@ParameterizedTest
 	@EnumSource
+	@Tag("long")
 	void findsPromotedReplicaAlthoughTheOnlySeedIsDown(ClientType client) {
 		runner(client).run((context) -> {
 			Redlock redlock = context.getBean(Redlock.class);
@@ -132,6 +149,7 @@ class ClusterShardIT {
 
 	@ParameterizedTest
 	@EnumSource
+	@Tag("long")
 	void nodeIsUnavailableOnlyWhileAllShardsAre(ClientType client) {
 		runner(client).run((context) -> {
 			DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
@@ -145,6 +163,7 @@ class ClusterShardIT {
 
 	@ParameterizedTest
 	@EnumSource
+	@Tag("long")
 	void idleClientBacksOffWhileShardIsDead(ClientType client) {
 		try (Jedis healthy = this.cluster.server(1).connect()) {
 			healthy.configSet("cluster-node-timeout", "60000");
@@ -163,6 +182,7 @@ class ClusterShardIT {
 
 	@ParameterizedTest
 	@EnumSource
+	@Tag("long")
 	void inspectsAndSubscribesAfterTheOnlySeedHasLeft(ClientType client) {
 		runner(client).withPropertyValues("redlock.nodes[0].cluster.nodes=127.0.0.1:" + this.cluster.server(0).port())
 			.run((context) -> {
@@ -183,6 +203,7 @@ class ClusterShardIT {
 
 	@ParameterizedTest
 	@EnumSource
+	@Tag("long")
 	void callWaitsForShortMoveOfItsSlotAndReportsLongMoveAsOutage(ClientType client) {
 		runner(client).withPropertyValues("redlock.command-timeout=200ms").run((context) -> {
 			Redlock redlock = context.getBean(Redlock.class);
@@ -207,6 +228,7 @@ class ClusterShardIT {
 
 	@ParameterizedTest
 	@EnumSource
+	@Tag("long")
 	void reshardingUnderLoadLosesNoLock(ClientType client) {
 		runner(client).run((context) -> {
 			Redlock redlock = context.getBean(Redlock.class);

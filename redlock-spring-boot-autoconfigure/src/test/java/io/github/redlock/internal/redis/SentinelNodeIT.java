@@ -6,8 +6,10 @@
 package io.github.redlock.internal.redis;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
@@ -16,6 +18,8 @@ import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.RedisSentinel;
+import io.github.redlock.support.RedisServer;
+import io.github.redlock.support.SentinelProcess;
 import io.github.redlock.support.TcpProxy;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,15 +47,28 @@ import static org.awaitility.Awaitility.await;
  * Tests for Sentinel failovers, both with explicitly configured nodes and with the
  * application's own connection factory.
  */
-@Tag("long")
 class SentinelNodeIT {
 
 	@RegisterExtension
 	private final AutoCloseExtension opened = new AutoCloseExtension();
 
+	@Test
+	void leavesWritableMasterWhenSentinelNamesAnother() {
+		RedisServer former = this.opened.add(new RedisServer());
+		RedisServer next = this.opened.add(new RedisServer());
+		SentinelProcess sentinel = this.opened.add(new SentinelProcess(former.port()));
+		runner("jedis", List.of(sentinel.port())).run((context) -> {
+			Redlock redlock = context.getBean(Redlock.class);
+			awaitLockOn(former, redlock, Duration.ofSeconds(10));
+			sentinel.name(next.port());
+			awaitLockOn(next, redlock, Duration.ofSeconds(10));
+		});
+	}
+
 	@ParameterizedTest
 	@CsvSource({ "jedis,false,true", "jedis,true,true", "jedis,true,false", "lettuce,false,true", "lettuce,false,false",
 			"lettuce,true,true", "lettuce,true,false" })
+	@Tag("long")
 	void locksOnNewMasterAfterFailover(String driver, boolean applicationFactory, boolean planned) {
 		RedisSentinel sentinel = this.opened.add(new RedisSentinel());
 		runner(sentinel, driver, applicationFactory).run((context) -> {
@@ -69,6 +86,7 @@ class SentinelNodeIT {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "jedis", "lettuce" })
+	@Tag("long")
 	void outageOfMasterLeavesNoThreadsOrSentinelConnections(String driver) {
 		RedisSentinel sentinel = this.opened.add(new RedisSentinel());
 		Jedis administrator = this.opened.add(new Jedis("127.0.0.1", sentinel.port()));
@@ -91,6 +109,7 @@ class SentinelNodeIT {
 	}
 
 	@Test
+	@Tag("long")
 	void hungSentinelDelaysSharedJedisFactoryOnlyByTheConnectTimeout() {
 		RedisSentinel sentinel = this.opened.add(new RedisSentinel());
 		TcpProxy hung = this.opened.add(new TcpProxy(sentinel.port()));
@@ -107,6 +126,7 @@ class SentinelNodeIT {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "jedis", "lettuce" })
+	@Tag("long")
 	void followsFailoverAfterSentinelPasswordRotation(String driver) {
 		RedisSentinel sentinel = this.opened.add(new RedisSentinel());
 		Jedis administrator = this.opened.add(new Jedis("127.0.0.1", sentinel.port()));
@@ -126,26 +146,35 @@ class SentinelNodeIT {
 
 	private void awaitLockOnNewMaster(RedisSentinel sentinel, Redlock redlock, boolean planned) {
 		sentinel.awaitPromotion();
-		Jedis master = this.opened.add(sentinel.second().connect());
 		// After a planned failover, Sentinel takes about ten seconds to demote the
 		// former master. The shorter timeout verifies that the client switches before
 		// then.
-		await().atMost(Duration.ofSeconds(planned ? 4 : 10)).ignoreExceptions().until(() -> {
+		awaitLockOn(sentinel.second(), redlock, Duration.ofSeconds(planned ? 4 : 10));
+	}
+
+	private void awaitLockOn(RedisServer server, Redlock redlock, Duration timeout) {
+		Jedis master = this.opened.add(server.connect());
+		await().atMost(timeout).ignoreExceptions().until(() -> {
 			try (LockHandle lock = redlock.acquire("after")) {
 				return lock.value().equals(master.get("redlock:after"));
 			}
 		});
 	}
 
+	private static ApplicationContextRunner runner(String driver, List<Integer> sentinels) {
+		return new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
+			.withPropertyValues("redlock.client-type=" + driver,
+					"redlock.nodes[0].sentinel.master=" + RedisSentinel.MASTER, "redlock.nodes[0].sentinel.nodes="
+							+ sentinels.stream().map((port) -> "127.0.0.1:" + port).collect(Collectors.joining(",")));
+	}
+
 	private static ApplicationContextRunner runner(RedisSentinel sentinel, String driver, boolean applicationFactory) {
+		if (!applicationFactory) {
+			return runner(driver, List.of(sentinel.port()));
+		}
 		ApplicationContextRunner runner = new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class));
 		String address = "127.0.0.1:" + sentinel.port();
-		if (!applicationFactory) {
-			return runner.withPropertyValues("redlock.client-type=" + driver,
-					"redlock.nodes[0].sentinel.master=" + RedisSentinel.MASTER,
-					"redlock.nodes[0].sentinel.nodes=" + address);
-		}
 		RedisSentinelConfiguration servers = new RedisSentinelConfiguration(RedisSentinel.MASTER, Set.of(address));
 		return runner.withBean(RedisConnectionFactory.class, () -> driver.equals("jedis")
 				? new JedisConnectionFactory(servers) : new LettuceConnectionFactory(servers));

@@ -79,7 +79,6 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Tests the fencing table with a JDBC transaction manager. */
-@Tag("long")
 class FencingTableIT {
 
 	@EnableAutoConfiguration
@@ -713,6 +712,7 @@ class FencingTableIT {
 	}
 
 	@Nested
+	@Tag("long")
 	class PostgreSql extends Contract {
 
 		@Override
@@ -723,6 +723,7 @@ class FencingTableIT {
 	}
 
 	@Nested
+	@Tag("long")
 	class MariaDb extends Contract {
 
 		@Override

@@ -73,7 +73,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Tests locks with JPA and Spring Boot's defaults, which include open-in-view. */
-@Tag("long")
 class JpaIT {
 
 	@EnableAutoConfiguration
@@ -579,6 +578,7 @@ class JpaIT {
 	}
 
 	@Nested
+	@Tag("long")
 	class PostgreSql extends Contract {
 
 		@Override
@@ -589,6 +589,7 @@ class JpaIT {
 	}
 
 	@Nested
+	@Tag("long")
 	class MariaDb extends Contract {
 
 		@Override
