@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
@@ -52,17 +53,65 @@ class SentinelNodeIT {
 	@RegisterExtension
 	private final AutoCloseExtension opened = new AutoCloseExtension();
 
-	@Test
-	void leavesWritableMasterWhenSentinelNamesAnother() {
+	@ParameterizedTest
+	@ValueSource(strings = { "jedis", "lettuce" })
+	void leavesWritableMasterAlthoughFirstSentinelStillNamesIt(String driver) {
 		RedisServer former = this.opened.add(new RedisServer());
 		RedisServer next = this.opened.add(new RedisServer());
-		SentinelProcess sentinel = this.opened.add(new SentinelProcess(former.port()));
-		runner("jedis", List.of(sentinel.port())).run((context) -> {
+		List<SentinelProcess> sentinels = sentinels(former, former, former);
+		runner(driver, ports(sentinels)).run((context) -> {
 			Redlock redlock = context.getBean(Redlock.class);
 			awaitLockOn(former, redlock, Duration.ofSeconds(10));
-			sentinel.name(next.port());
+			sentinels.subList(1, 3).forEach((sentinel) -> sentinel.name(next.port()));
 			awaitLockOn(next, redlock, Duration.ofSeconds(10));
 		});
+	}
+
+	@Test
+	void ignoresFirstSentinelThatNamesPlaceholder() {
+		RedisServer master = this.opened.add(new RedisServer());
+		List<SentinelProcess> sentinels = sentinels(master, master, master);
+		sentinels.get(0).name(1);
+		runner("jedis", ports(sentinels))
+			.run((context) -> awaitLockOn(master, context.getBean(Redlock.class), Duration.ofSeconds(10)));
+	}
+
+	@Test
+	void keepsConnectionButOpensNoNewOneWhileTooFewSentinelsAgree() {
+		RedisServer master = this.opened.add(new RedisServer());
+		List<SentinelProcess> sentinels = sentinels(master, master, master);
+		runner("jedis", ports(sentinels)).run((context) -> {
+			Redlock redlock = context.getBean(Redlock.class);
+			awaitLockOn(master, redlock, Duration.ofSeconds(10));
+			sentinels.get(0).close();
+			sentinels.get(1).name(1);
+			Jedis third = this.opened.add(sentinels.get(2).connect());
+			await("a poll of all Sentinels").until(() -> third.clientList().contains("name=redlock"));
+			runner("jedis", ports(sentinels)).run((starting) -> assertThatExceptionOfType(NoQuorumException.class)
+				.isThrownBy(() -> starting.getBean(Redlock.class).tryAcquire("a"))
+				.withMessageContainingAll(sentinels.get(0).port() + ": connection refused",
+						sentinels.get(1).port() + " names 127.0.0.1:1",
+						sentinels.get(2).port() + " names 127.0.0.1:" + master.port()));
+			assertThat(redlock.tryAcquire("a").orElseThrow().release()).isTrue();
+		});
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "jedis", "lettuce" })
+	void missingSentinelPasswordNamesItsProperty(String driver) {
+		SentinelProcess sentinel = this.opened.add(new SentinelProcess(1));
+		this.opened.add(sentinel.connect()).aclSetUser("default", "resetpass", ">secret");
+		runner(driver, List.of(sentinel.port())).run((context) -> assertThatExceptionOfType(NoQuorumException.class)
+			.isThrownBy(() -> context.getBean(Redlock.class).tryAcquire("a"))
+			.withMessageContaining("check sentinel.password"));
+	}
+
+	private List<SentinelProcess> sentinels(RedisServer... named) {
+		return Stream.of(named).map((master) -> this.opened.add(new SentinelProcess(master.port()))).toList();
+	}
+
+	private static List<Integer> ports(List<SentinelProcess> sentinels) {
+		return sentinels.stream().map(SentinelProcess::port).toList();
 	}
 
 	@ParameterizedTest

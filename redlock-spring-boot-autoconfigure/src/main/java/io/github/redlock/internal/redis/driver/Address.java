@@ -5,6 +5,8 @@
 
 package io.github.redlock.internal.redis.driver;
 
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.Objects;
 
 import org.springframework.data.redis.connection.RedisNode;
@@ -14,6 +16,20 @@ public record Address(String host, int port) {
 
 	static Address of(RedisNode configured) {
 		return new Address(Objects.requireNonNull(configured.getHost()), Objects.requireNonNull(configured.getPort()));
+	}
+
+	/**
+	 * Return whether another address leads to the same server. One Sentinel can know a
+	 * server by its host name, and another one by its IP address. This method may block.
+	 */
+	boolean isSameServer(Address other) {
+		try {
+			return equals(other) || (this.port == other.port
+					&& InetAddress.getByName(this.host).equals(InetAddress.getByName(other.host)));
+		}
+		catch (UnknownHostException ex) {
+			return false;
+		}
 	}
 
 	@Override

@@ -5,24 +5,18 @@
 
 package io.github.redlock.internal.redis.driver;
 
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
-
-import org.jspecify.annotations.Nullable;
-
-/** Connects to the master that Sentinel currently names. Thread-safe. */
+/** Connects to the master that the Sentinels currently name. Thread-safe. */
 public final class SentinelConnector {
 
 	private final NodeConnector connector;
 
-	/** The Sentinel that has answered last, which is asked first. */
-	private final AtomicReference<@Nullable Address> responsive = new AtomicReference<>();
+	private final SentinelAgreement agreement = new SentinelAgreement();
 
 	public SentinelConnector(NodeConnector connector) {
 		this.connector = connector;
 	}
 
-	/** Open a connection that becomes stale when Sentinel names another master. */
+	/** Open a connection that becomes stale when the Sentinels name another master. */
 	public DriverConnection openForScripts() {
 		return open(Purpose.SCRIPTS);
 	}
@@ -32,8 +26,7 @@ public final class SentinelConnector {
 	}
 
 	private DriverConnection open(Purpose purpose) {
-		return this.connector.withSettings((settings) -> new SentinelWatcher(this.connector,
-				Objects.requireNonNull(settings.sentinels()), this.responsive)
+		return this.connector.withSettings((settings) -> new SentinelWatcher(this.connector, settings, this.agreement)
 			.openMaster(settings, purpose));
 	}
 

@@ -5,13 +5,14 @@
 
 package io.github.redlock.internal.redis.driver;
 
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.github.redlock.internal.concurrent.BackgroundLogger;
@@ -20,51 +21,58 @@ import io.github.redlock.internal.redis.script.QueryCall;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-import org.springframework.data.redis.connection.RedisSentinelConfiguration;
+import org.springframework.data.redis.connection.NamedNode;
 
 /**
- * Asks Sentinel for the address of the master, and then polls it for as long as one
- * connection to that master is open. This is necessary because the former master keeps
- * accepting writes for about ten seconds after a planned failover. Polling is used
+ * Asks the Sentinels for the address of the master, and then polls them for as long as
+ * one connection to that master is open. This is necessary because the former master
+ * keeps accepting writes for about ten seconds after a planned failover. Polling is used
  * instead of a subscription because polling also detects an unresponsive Sentinel.
+ * <p>
+ * The connection becomes stale only if the Sentinels {@linkplain SentinelAgreement agree}
+ * on another master. It stays in use while they are silent or tied.
  */
 final class SentinelWatcher implements DriverConnection.FailoverWatcher {
 
 	private static final long POLL_MILLIS = 200;
 
-	/** The longest interval between connection attempts while no Sentinel responds. */
+	/** The longest interval between polls while too few Sentinels agree. */
 	private static final long MAX_BACKOFF_MILLIS = 2000;
 
 	private static final Logger logger = BackgroundLogger.of(SentinelWatcher.class);
 
 	private final NodeConnector connector;
 
-	/** The Sentinel that has answered last. All watchers of a node share this value. */
-	private final AtomicReference<@Nullable Address> responsive;
+	private final SentinelAgreement agreement;
 
 	private final String masterName;
 
 	private final CountDownLatch stopped = new CountDownLatch(1);
 
-	private @Nullable DriverConnection sentinel;
+	/** The open connections to Sentinels, which only one thread uses at a time. */
+	private final Map<Address, DriverConnection> connections = new HashMap<>();
+
+	private List<Address> sentinels;
 
 	private volatile boolean changed;
 
-	SentinelWatcher(NodeConnector connector, RedisSentinelConfiguration sentinels,
-			AtomicReference<@Nullable Address> responsive) {
+	SentinelWatcher(NodeConnector connector, ConnectionSource settings, SentinelAgreement agreement) {
 		this.connector = connector;
-		this.responsive = responsive;
-		this.masterName = Objects.requireNonNull(Objects.requireNonNull(sentinels.getMaster()).getName());
+		this.agreement = agreement;
+		NamedNode master = Objects.requireNonNull(Objects.requireNonNull(settings.sentinels()).getMaster());
+		this.masterName = Objects.requireNonNull(master.getName());
+		this.sentinels = sentinels(settings);
 	}
 
 	/**
 	 * Open a connection to the current master, and watch it unless it is a subscription.
 	 */
 	DriverConnection openMaster(ConnectionSource settings, Purpose purpose) {
-		Address master = connect(settings);
 		DriverConnection connection = null;
 		try {
-			connection = this.connector.openServer(settings, master, sentinels(settings).map(Address::host), purpose);
+			Address master = findMaster(null);
+			connection = this.connector.openServer(settings, master, this.sentinels.stream().map(Address::host),
+					purpose);
 			if (purpose == Purpose.SCRIPTS) {
 				connection.watcher = this;
 				DaemonThreads.create("redlock-sentinel-" + this.connector.node(), () -> watch(master)).start();
@@ -81,36 +89,45 @@ final class SentinelWatcher implements DriverConnection.FailoverWatcher {
 		}
 	}
 
-	/** Connect to the first Sentinel that knows the master, and return its answer. */
-	private Address connect(ConnectionSource settings) {
-		Address last = this.responsive.get();
-		Stream<Address> addresses = sentinels(settings)
-			.sorted(Comparator.comparing((address) -> !address.equals(last)));
-		return NodeConnector.tryEach(addresses, (address) -> {
-			this.sentinel = this.connector.openServer(settings, address, Stream.empty(), Purpose.DISCOVERY);
-			Address master = askForMaster(this.sentinel);
-			this.responsive.set(address);
-			return master;
-		});
+	private Address findMaster(@Nullable Address current) {
+		Address master = this.agreement.findMaster(this.sentinels, current, this::askForMaster);
+		List.copyOf(this.connections.keySet())
+			.stream()
+			.filter(Predicate.not(this.agreement::reliesOn))
+			.forEach(this::disconnect);
+		return master;
 	}
 
-	private static Stream<Address> sentinels(ConnectionSource settings) {
-		return Objects.requireNonNull(settings.sentinels()).getSentinels().stream().map(Address::of);
+	private static List<Address> sentinels(ConnectionSource settings) {
+		return Objects.requireNonNull(settings.sentinels())
+			.getSentinels()
+			.stream()
+			.map(Address::of)
+			.distinct()
+			.toList();
 	}
 
-	private Address askForMaster(DriverConnection connection) {
+	private Address askForMaster(Address sentinel) {
 		try {
-			List<String> fields = QueryCall
-				.texts(connection.query("SENTINEL", "get-master-addr-by-name", this.masterName));
+			List<String> fields = QueryCall.texts(this.connections.computeIfAbsent(sentinel, this::connect)
+				.query("SENTINEL", "get-master-addr-by-name", this.masterName));
 			if (fields.size() != 2) {
-				throw new IllegalStateException("Sentinel does not monitor a master named '" + this.masterName + "'");
+				throw new IllegalStateException("it does not monitor a master named '" + this.masterName + "'");
 			}
 			return new Address(fields.get(0), Integer.parseInt(fields.get(1)));
 		}
 		catch (RuntimeException ex) {
-			disconnect();
+			disconnect(sentinel);
 			throw ex;
 		}
+	}
+
+	/** Connect with the current settings, such as a rotated password or new addresses. */
+	private DriverConnection connect(Address sentinel) {
+		return this.connector.withSettings((settings) -> {
+			this.sentinels = sentinels(settings);
+			return this.connector.openServer(settings, sentinel, Stream.empty(), Purpose.DISCOVERY);
+		});
 	}
 
 	private void watch(Address master) {
@@ -129,27 +146,24 @@ final class SentinelWatcher implements DriverConnection.FailoverWatcher {
 		}
 	}
 
-	/**
-	 * Check whether the master has changed, and return whether a Sentinel has answered.
-	 */
+	/** Check whether the master has changed, and return whether the Sentinels agree. */
 	private boolean poll(Address master) {
 		try {
-			// A new connection uses the current settings, such as a rotated password.
-			this.changed = !master.equals(
-					(this.sentinel != null) ? askForMaster(this.sentinel) : this.connector.withSettings(this::connect));
+			this.changed = !master.equals(findMaster(master));
 			return true;
 		}
 		catch (RuntimeException ex) {
-			logger.debug("No Sentinel of master '{}' has answered; retrying", this.masterName, ex);
+			logger.debug("The Sentinels have not confirmed master '{}'; retrying", this.masterName, ex);
 			return false;
 		}
 	}
 
 	private void disconnect() {
-		if (this.sentinel != null) {
-			this.sentinel.close();
-			this.sentinel = null;
-		}
+		List.copyOf(this.connections.keySet()).forEach(this::disconnect);
+	}
+
+	private void disconnect(Address sentinel) {
+		Optional.ofNullable(this.connections.remove(sentinel)).ifPresent(DriverConnection::close);
 	}
 
 	@Override

@@ -13,6 +13,7 @@ import java.net.UnknownHostException;
 import java.util.stream.Stream;
 
 import io.github.redlock.internal.node.Vote;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.data.redis.RedisConnectionFailureException;
@@ -26,7 +27,7 @@ public final class ConnectionFailure extends RedisConnectionFailureException {
 
 	private static final long serialVersionUID = 1L;
 
-	private ConnectionFailure(String message, Throwable cause) {
+	public ConnectionFailure(String message, @Nullable Throwable cause) {
 		super(message, cause);
 	}
 
