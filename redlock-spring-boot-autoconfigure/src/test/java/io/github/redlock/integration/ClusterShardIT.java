@@ -251,4 +251,18 @@ class ClusterShardIT {
 		});
 	}
 
+	@ParameterizedTest
+	@EnumSource
+	@Tag("long")
+	void refusedConnectionNamesTheShard(ClientType client) {
+		runner(client).run((context) -> {
+			Redlock redlock = context.getBean(Redlock.class);
+			String resource = resourcesOfShard(0, "r").findFirst().orElseThrow();
+			redlock.acquire(resource, RENEWED).release();
+			this.cluster.server(0).kill();
+			assertThatExceptionOfType(NoQuorumException.class).isThrownBy(() -> redlock.tryAcquire(resource))
+				.withMessageContaining(this.cluster.server(0).port() + ": connection refused");
+		});
+	}
+
 }

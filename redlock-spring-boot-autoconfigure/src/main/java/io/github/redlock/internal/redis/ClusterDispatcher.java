@@ -32,6 +32,7 @@ import io.github.redlock.internal.concurrent.DaemonThreads;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.redis.driver.Address;
 import io.github.redlock.internal.redis.driver.ClusterConnector;
+import io.github.redlock.internal.redis.script.ConnectionFailure;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.internal.redis.script.LockScript;
 import io.github.redlock.internal.redis.script.NodeErrors;
@@ -41,7 +42,6 @@ import io.github.redlock.internal.redis.script.ServerError;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-import org.springframework.data.redis.RedisConnectionFailureException;
 import org.springframework.data.redis.connection.ClusterSlotHashUtil;
 
 /**
@@ -355,7 +355,7 @@ final class ClusterDispatcher implements Dispatcher {
 			if (this.error == null) {
 				logger.warn("Redis node {}: {}", ClusterDispatcher.this.node, message);
 			}
-			this.error = new RedisConnectionFailureException(message, failure.error());
+			this.error = new ConnectionFailure(message, failure.error());
 			requestRefresh();
 		}
 

@@ -106,6 +106,15 @@ class SentinelNodeIT {
 			.withMessageContaining("check sentinel.password"));
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "jedis", "lettuce" })
+	void refusedConnectionNamesTheMaster(String driver) {
+		SentinelProcess sentinel = this.opened.add(new SentinelProcess(1));
+		runner(driver, List.of(sentinel.port())).run((context) -> assertThatExceptionOfType(NoQuorumException.class)
+			.isThrownBy(() -> context.getBean(Redlock.class).tryAcquire("a"))
+			.withMessageContaining("server 127.0.0.1:1: connection refused"));
+	}
+
 	private List<SentinelProcess> sentinels(RedisServer... named) {
 		return Stream.of(named).map((master) -> this.opened.add(new SentinelProcess(master.port()))).toList();
 	}

@@ -76,7 +76,14 @@ public record NodeConnector(String node, Supplier<ConnectionSource> sources, Dur
 			server.setDatabase((sentinels != null) ? sentinels.getDatabase() : 0);
 		}
 		ServerName name = ServerName.of(address, names).orElse(null);
-		return open(settings.forServer(server, name, purpose, this.connectTimeout), purpose);
+		try {
+			return open(settings.forServer(server, name, purpose, this.connectTimeout), purpose);
+		}
+		catch (ConnectionFailure ex) {
+			// The name of the node shows only its first Sentinel or seed.
+			throw (sentinels != null && purpose == Purpose.DISCOVERY) ? ex
+					: new ConnectionFailure("server " + address + ": " + ex.getMessage(), ex);
+		}
 	}
 
 	private DriverConnection open(ConnectionSource source, Purpose purpose) {
