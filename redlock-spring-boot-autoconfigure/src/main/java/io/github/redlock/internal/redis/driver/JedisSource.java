@@ -25,6 +25,7 @@ import org.springframework.data.redis.connection.RedisClusterConfiguration;
 import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.RedisSentinelConfiguration;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.util.StringUtils;
 
 /**
  * Opens plain Jedis sockets. Unlike Spring Data's Jedis factory, this needs neither
@@ -82,7 +83,7 @@ public final class JedisSource extends ConnectionSource {
 		DefaultJedisClientConfig.Builder config = DefaultJedisClientConfig.builder()
 			.from(new Transport(this.sslBundle, this.name))
 			.credentialsProvider(null)
-			.user(server.getUsername())
+			.user(StringUtils.hasText(server.getUsername()) ? server.getUsername() : null)
 			.password(server.getPassword().map(String::new).orElse(null))
 			.database(server.getDatabase())
 			.clientSetInfoConfig(ClientSetInfoConfig.DISABLED)
