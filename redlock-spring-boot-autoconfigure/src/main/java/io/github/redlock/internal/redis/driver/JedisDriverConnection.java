@@ -9,11 +9,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.redlock.internal.concurrent.BackgroundLogger;
 import io.github.redlock.internal.concurrent.DaemonThreads;
+import io.github.redlock.internal.concurrent.SystemTimeSource;
+import io.github.redlock.internal.redis.script.ConnectionFailure;
 import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.internal.redis.script.QueryCall;
@@ -38,6 +41,12 @@ import org.springframework.data.redis.RedisConnectionFailureException;
  * outstanding.
  */
 final class JedisDriverConnection extends DriverConnection {
+
+	/**
+	 * A read timeout that is reported later than this shows a pause of this process. The
+	 * JDK then does not look for the reply again, so the timeout proves nothing.
+	 */
+	private static final long MAX_LATENESS_NANOS = Duration.ofMillis(20).toNanos();
 
 	private static final Logger logger = BackgroundLogger.of(JedisDriverConnection.class);
 
@@ -163,11 +172,19 @@ final class JedisDriverConnection extends DriverConnection {
 	}
 
 	private static @Nullable Object read(Connection socket) {
+		long dueAt = SystemTimeSource.systemNanoTime() + TimeUnit.MILLISECONDS.toNanos(socket.getSoTimeout());
 		try {
 			return socket.getUnflushedObject();
 		}
 		catch (JedisDataException ex) {
 			return ex;
+		}
+		catch (JedisException ex) {
+			if (ConnectionFailure.isTimeout(ex) && SystemTimeSource.systemNanoTime() - dueAt > MAX_LATENESS_NANOS) {
+				// Omit the cause, because calls are not repeated after a timeout.
+				throw new ConnectionFailure("this process was paused while it waited for a response", null);
+			}
+			throw ex;
 		}
 	}
 
