@@ -829,8 +829,8 @@ public interface Redlock extends AutoCloseable {
 
 		/**
 		 * Set the time allowed for the response of a node.
-		 * @param commandTimeout between 1ms and 1d, and far below the TTL; 200ms by
-		 * default
+		 * @param commandTimeout between 1ms and 1d, and far below the TTL; by default, 2s
+		 * for one or two nodes, and otherwise 200ms
 		 * @return this builder
 		 */
 		Builder commandTimeout(Duration commandTimeout);

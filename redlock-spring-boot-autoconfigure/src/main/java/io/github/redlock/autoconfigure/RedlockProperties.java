@@ -36,7 +36,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * of using their wait time. By default, calls always use their wait time.
  * @param connectTimeout Timeout for connecting to a node.
  * @param commandTimeout Timeout for the response of a node. Should be much shorter than
- * the TTL.
+ * the TTL. By default, 2s for a set of one or two nodes, and otherwise 200ms.
  * @param restartQuarantine Minimum uptime of a Redis server before it counts toward the
  * quorum. A server can lose its data in a restart, and this delay prevents it from
  * granting a lock that is still held. Must be at least the longest TTL in use. Set to 0
@@ -76,7 +76,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 public record RedlockProperties(@DefaultValue("redis") Mode mode, @DefaultValue List<Node> nodes,
 		@DefaultValue("redlock:") String keyPrefix, @DefaultValue("30s") Duration ttl,
 		@DefaultValue("0.01") double driftFactor, @Nullable Duration waitTime, @Nullable Duration failFastAfter,
-		@DefaultValue("1s") Duration connectTimeout, @DefaultValue("200ms") Duration commandTimeout,
+		@DefaultValue("1s") Duration connectTimeout, @Nullable Duration commandTimeout,
 		@DefaultValue("0s") Duration restartQuarantine, @Nullable Integer waitForReplicas,
 		@DefaultValue("1s") Duration replicaTimeout, @Nullable ClientType clientType,
 		@DefaultValue("true") boolean ownerInValues, @DefaultValue("false") boolean lockEvents,

@@ -329,7 +329,7 @@ class RedlockAutoConfigurationTests {
 		List<String> warnings = LogCapture.during(() -> this.runner.withPropertyValues(THREE_NODES)
 			.withPropertyValues("redlock.ttl=500ms")
 			.run((context) -> assertThat(context).hasNotFailed()));
-		assertThat(warnings).anyMatch((warning) -> warning.contains("less than 3 command timeouts"));
+		assertThat(warnings).anyMatch((warning) -> warning.contains("TTL 500ms is less than 600ms"));
 	}
 
 	@Test

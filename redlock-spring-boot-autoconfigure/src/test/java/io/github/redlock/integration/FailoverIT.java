@@ -50,7 +50,7 @@ class FailoverIT {
 
 	private static ApplicationContextRunner runner(ClientType client) {
 		return new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
-			.withPropertyValues("redlock.client-type=" + client, "redlock.command-timeout=500ms");
+			.withPropertyValues("redlock.client-type=" + client);
 	}
 
 	/** The replica of a new master counts only after it has acknowledged a write. */

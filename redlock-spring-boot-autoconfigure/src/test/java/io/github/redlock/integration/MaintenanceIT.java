@@ -60,7 +60,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * Measures how long routine maintenance interrupts locking, and checks that it loses no
  * lock or leader. Each event is observed by a busy and an idle client of each driver,
- * with the default TTL. The logged results are the source of the table in
+ * with the default TTL and timeouts. The logged results are the source of the table in
  * {@code docs/operations/replicas.md}.
  */
 @Tag("long")
@@ -241,8 +241,7 @@ class MaintenanceIT {
 			AnnotationConfigApplicationContext context = MaintenanceIT.this.opened
 				.add(new AnnotationConfigApplicationContext());
 			TestPropertyValues.of(redis.properties())
-				.and("redlock.client-type=" + driver, "redlock.command-timeout=500ms",
-						"spring.lifecycle.timeout-per-shutdown-phase=1s")
+				.and("redlock.client-type=" + driver, "spring.lifecycle.timeout-per-shutdown-phase=1s")
 				.applyTo(context);
 			context.register(RedlockAutoConfiguration.class);
 			context.refresh();

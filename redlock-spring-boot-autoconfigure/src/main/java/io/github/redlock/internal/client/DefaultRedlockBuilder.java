@@ -37,6 +37,7 @@ import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.options.LockOverrides;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.options.LockSettings;
+import io.github.redlock.internal.quorum.CommandTimeout;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.internal.scope.ScopeContext;
@@ -77,7 +78,7 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 
 	private Duration connectTimeout = Duration.ofSeconds(1);
 
-	private Duration commandTimeout = Duration.ofMillis(200);
+	private @Nullable Duration commandTimeout;
 
 	private Duration replicaTimeout = Duration.ofSeconds(1);
 
@@ -318,7 +319,7 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 		}
 		this.redisNodes.check(!this.restartQuarantine.isZero());
 		RedisLockNodes redis = new RedisLockNodes(this.keyPrefix, this.restartQuarantine, this.connectTimeout,
-				this.commandTimeout, this.replicaTimeout);
+				CommandTimeout.of(this.commandTimeout, this.redisNodes.size()).limit(), this.replicaTimeout);
 		Runnable closeDriver = this.redisNodes.connect(redis, this.connectTimeout, this.waitForReplicas);
 		return new RedlockSet(this.name, start(redis.nodes(), () -> {
 			redis.close();
@@ -369,7 +370,8 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 		Executor callbacks = forUserCode(time);
 		EventDispatcher events = new EventDispatcher(this.name, this.listeners, new CallerContext(callbacks),
 				this.observers.stream().map((each) -> each.forClient(this.name)).toList());
-		NodeGroup group = new NodeGroup(this.name, lockNodes, this.commandTimeout, time, this.random, events);
+		NodeGroup group = new NodeGroup(this.name, lockNodes, CommandTimeout.of(this.commandTimeout, lockNodes.size()),
+				time, this.random, events);
 		group.ttls.rejectIfAboveQuarantine(this.defaultTtl);
 		Supplier<String> values = (this.values != null) ? this.values : new LockValueGenerator(
 				(this.owner != null) ? this.owner : ProcessName.of(new StandardEnvironment()), time);

@@ -55,7 +55,7 @@ public final class NodeList {
 	}
 
 	public void add(String url) {
-		NodeConnection node = NodeConnection.of("nodes[" + (this.dedicated.size() + this.factories.size()) + "]", url);
+		NodeConnection node = NodeConnection.of("nodes[" + size() + "]", url);
 		add(node, () -> node);
 	}
 
@@ -71,8 +71,12 @@ public final class NodeList {
 		this.factories.add(Map.entry(name, factory));
 	}
 
+	public int size() {
+		return this.dedicated.size() + this.factories.size();
+	}
+
 	public boolean isEmpty() {
-		return this.dedicated.isEmpty() && this.factories.isEmpty();
+		return size() == 0;
 	}
 
 	/**

@@ -114,7 +114,7 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 		this.callback = callback;
 		this.result = new AcquisitionResult(context, resources, settings.name());
 		this.backoff = new Backoff(this.settings, this.result.startedAt);
-		this.splitVote = new SplitVote(this.backoff, this.nodes.quorum.size, this.nodes.commandTimeout);
+		this.splitVote = new SplitVote(this.backoff, this.nodes.quorum.size, this.nodes.commandTimeout.expected());
 		this.position = new QueuePosition(context.queues(), this, this.resources, this.settings);
 		this.wakeup = new Wakeup(this.nodes.time, this::advance, (callback != null) ? null : Thread.currentThread());
 	}
@@ -262,7 +262,7 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 		}
 		long now = now();
 		this.state = State.AWAITING_ADMISSION;
-		this.dueAt = now + Math.max(this.backoff.remainingNanos(now), 0) + Nanos.of(this.nodes.commandTimeout);
+		this.dueAt = now + Math.max(this.backoff.remainingNanos(now), 0) + Nanos.of(this.nodes.commandTimeout.limit());
 		this.context.admission().add(() -> guarded(() -> {
 			if (this.state == State.AWAITING_ADMISSION) {
 				sendAttempt();

@@ -45,7 +45,7 @@ final class SplitVote {
 
 	private final int quorum;
 
-	private final Duration commandTimeout;
+	private final Duration maxRoundTrip;
 
 	/** The time that a quorum needed for its first response, or -1. */
 	private long roundTrip = -1;
@@ -59,10 +59,10 @@ final class SplitVote {
 	/** The voting round that has entitled the caller to the grace period, if any. */
 	private @Nullable VotingRound split;
 
-	SplitVote(Backoff backoff, int quorum, Duration commandTimeout) {
+	SplitVote(Backoff backoff, int quorum, Duration maxRoundTrip) {
 		this.backoff = backoff;
 		this.quorum = quorum;
-		this.commandTimeout = commandTimeout;
+		this.maxRoundTrip = maxRoundTrip;
 	}
 
 	/** Record that a quorum has responded, although other nodes may still be silent. */
@@ -73,8 +73,8 @@ final class SplitVote {
 	}
 
 	private long elapsed(VotingRound round, long now) {
-		// A longer time than the command timeout includes the time to connect.
-		return Math.min(now - round.start, Nanos.of(this.commandTimeout));
+		// A longer time includes a stall of the server, or the time to connect.
+		return Math.min(now - round.start, Nanos.of(this.maxRoundTrip));
 	}
 
 	/** Decide whether a rejected attempt entitles the caller to the grace period. */
@@ -120,7 +120,7 @@ final class SplitVote {
 	 */
 	long nanosUntilLosersGiveUp(long now) {
 		long roundTrip = Math.min(2 * Math.max(this.rejectedAfter, MIN_GRACE_NANOS / GRACE_ROUND_TRIPS),
-				Nanos.of(this.commandTimeout));
+				Nanos.of(this.maxRoundTrip));
 		long end = this.backoff.startedAt + Math.max(GRACE_ROUND_TRIPS * roundTrip, MIN_GRACE_NANOS) + roundTrip;
 		return (this.split != null) ? Math.max(end - now, 0) : 0;
 	}

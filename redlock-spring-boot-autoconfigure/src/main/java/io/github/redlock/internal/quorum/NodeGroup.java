@@ -32,7 +32,7 @@ public final class NodeGroup {
 
 	public final Quorum quorum;
 
-	public final Duration commandTimeout;
+	public final CommandTimeout commandTimeout;
 
 	public final TimeSource time;
 
@@ -45,20 +45,20 @@ public final class NodeGroup {
 	/** The longest of the command timeout and the timeouts that can delay a request. */
 	private final long longestTimeoutNanos;
 
-	public NodeGroup(String name, List<? extends LockNode> nodes, Duration commandTimeout, TimeSource time,
+	public NodeGroup(String name, List<? extends LockNode> nodes, CommandTimeout commandTimeout, TimeSource time,
 			RandomGenerator random, EventDispatcher events) {
 		this.quorum = new Quorum(name, nodes.stream().map(LockNode::name).toList());
 		this.commandTimeout = commandTimeout;
 		this.time = time;
 		this.random = random;
 		this.events = events;
-		this.ttls = new TtlValidator(commandTimeout, nodes);
+		this.ttls = new TtlValidator(commandTimeout.expected(), nodes);
 		this.longestTimeoutNanos = nodes.stream()
 			.mapToLong((node) -> Nanos.of(node.maxDelay()) / 2)
-			.reduce(Nanos.of(commandTimeout), Math::max);
+			.reduce(Nanos.of(commandTimeout.limit()), Math::max);
 		List<ManagedNode> members = new ArrayList<>();
 		for (LockNode node : nodes) {
-			members.add(new ManagedNode(node, members.size(), this.quorum, commandTimeout, time, events));
+			members.add(new ManagedNode(node, members.size(), this.quorum, commandTimeout.limit(), time, events));
 		}
 		this.members = List.copyOf(members);
 	}

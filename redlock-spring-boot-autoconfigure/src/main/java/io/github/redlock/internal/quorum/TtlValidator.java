@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks that a TTL is long enough for the command timeout and does not exceed
+ * Checks that a TTL is long enough for the expected response time and does not exceed
  * {@code redlock.restart-quarantine}. Thread-safe.
  */
 public final class TtlValidator {
@@ -38,20 +38,20 @@ public final class TtlValidator {
 
 	private final Set<Duration> tooLong = ConcurrentHashMap.newKeySet();
 
-	TtlValidator(Duration commandTimeout, List<? extends LockNode> nodes) {
+	TtlValidator(Duration responseTime, List<? extends LockNode> nodes) {
 		this.quarantine = nodes.stream()
 			.map(LockNode::restartQuarantine)
 			.max(Comparator.naturalOrder())
 			.orElse(Duration.ZERO);
-		this.shortTtl = commandTimeout.multipliedBy(MIN_TIMEOUTS_PER_TTL);
+		this.shortTtl = responseTime.multipliedBy(MIN_TIMEOUTS_PER_TTL);
 	}
 
 	public void warnIfShort(Duration ttl) {
 		if (ttl.compareTo(this.shortTtl) < 0 && this.tooShort.size() < MAX_WARNINGS && this.tooShort.add(ttl)) {
-			logger
-				.warn("TTL {}ms is less than {} command timeouts ({}ms), so a slow node can cause the lock to be lost. "
-						+ "Increase the TTL or reduce redlock.command-timeout. This warning is logged once per TTL.",
-						ttl.toMillis(), MIN_TIMEOUTS_PER_TTL, this.shortTtl.toMillis());
+			logger.warn(
+					"TTL {}ms is less than {}ms, so a slow node can cause the lock to be lost. Increase the TTL, or set"
+							+ " redlock.command-timeout to at most a third of it. This warning is logged once per TTL.",
+					ttl.toMillis(), this.shortTtl.toMillis());
 		}
 	}
 

@@ -18,6 +18,7 @@ import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.options.LockSettings;
+import io.github.redlock.internal.quorum.CommandTimeout;
 import io.github.redlock.internal.quorum.Lease;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.Quorum;
@@ -58,7 +59,7 @@ public final class LockFixtures {
 
 	/** Create a {@link LockContext} that runs callbacks on the calling thread. */
 	public static LockContext context(List<? extends LockNode> nodes, TimeSource time, RedlockListener... listeners) {
-		NodeGroup group = new NodeGroup("redlock", nodes, TIMEOUT, time, () -> 0,
+		NodeGroup group = new NodeGroup("redlock", nodes, CommandTimeout.of(TIMEOUT, nodes.size()), time, () -> 0,
 				new EventDispatcher("redlock", List.of(listeners), Runnable::run, List.of()));
 		return new LockContext(group, new WaitQueues(group), new ActiveLocks(Runnable::run),
 				new AdmissionControl(group), () -> "v", new FencingTokenGenerator(time::wallClockMicros), 0.3,

@@ -146,6 +146,20 @@ class PipelinedNodeIT {
 	}
 
 	@Test
+	void shortReadTimeoutOfApplicationDoesNotEndRequestDuringStall() {
+		RedisServer server = this.opened.add(new RedisServer());
+		JedisConnectionFactory factory = new JedisConnectionFactory(
+				new RedisStandaloneConfiguration("127.0.0.1", server.port()),
+				JedisClientConfiguration.builder().readTimeout(Duration.ofMillis(300)).usePooling().build());
+		factory.afterPropertiesSet();
+		this.opened.add(factory::destroy);
+		Redlock redlock = this.opened.add(Redlock.builder().node("node", factory).build());
+		redlock.acquire("first").release();
+		this.opened.add(server.connect()).clientPause(700);
+		assertThat(redlock.tryAcquire("a").orElseThrow().release()).isTrue();
+	}
+
+	@Test
 	void closeOnInterruptedThreadSendsPendingRelease() {
 		Redlock redlock = client(Driver.JEDIS);
 		LockHandle lock = redlock.acquire("a", LockOptions.builder().asyncRelease(true).build());

@@ -87,6 +87,9 @@ public final class FactorySource extends ConnectionSource {
 		if (this.owned && purpose == Purpose.SCRIPTS) {
 			jedis.setReadTimeout(readTimeout);
 		}
+		else if (purpose == Purpose.SCRIPTS) {
+			jedis.setMinReadTimeout(readTimeout);
+		}
 		return jedis;
 	}
 

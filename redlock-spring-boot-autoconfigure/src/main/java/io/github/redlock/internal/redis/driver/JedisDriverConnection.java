@@ -60,6 +60,9 @@ final class JedisDriverConnection extends DriverConnection {
 	@GuardedBy("this")
 	private int unreadBatches;
 
+	@GuardedBy("this")
+	private int minReadTimeout;
+
 	private @Nullable JedisSubscriber subscriber;
 
 	/**
@@ -85,6 +88,14 @@ final class JedisDriverConnection extends DriverConnection {
 		if (this.nativeConnection instanceof Jedis jedis) {
 			jedis.getConnection().setSoTimeout(Math.toIntExact(timeout.toMillis()));
 		}
+	}
+
+	/**
+	 * Raise the application's own read timeout while a socket is in use, so that it does
+	 * not end a request before the command timeout does.
+	 */
+	synchronized void setMinReadTimeout(Duration timeout) {
+		this.minReadTimeout = Math.toIntExact(timeout.toMillis());
 	}
 
 	@Override
@@ -206,8 +217,9 @@ final class JedisDriverConnection extends DriverConnection {
 
 	private synchronized Connection beginBatch() {
 		if (this.loan == null) {
-			this.loan = (this.nativeConnection instanceof Jedis jedis) ? new Loan(jedis.getConnection(), () -> {
+			Loan borrowed = (this.nativeConnection instanceof Jedis jedis) ? new Loan(jedis.getConnection(), () -> {
 			}) : Loan.from((RedisClient) this.nativeConnection);
+			this.loan = borrowed.withMinReadTimeout(this.minReadTimeout);
 		}
 		this.unreadBatches++;
 		return this.loan.socket;
@@ -252,6 +264,23 @@ final class JedisDriverConnection extends DriverConnection {
 		static Loan from(RedisClient client) {
 			Connection socket = client.getPool().getResource();
 			return new Loan(socket, socket::close);
+		}
+
+		Loan withMinReadTimeout(int millis) {
+			int original = this.socket.getSoTimeout();
+			// A timeout of zero is infinite.
+			if (original <= 0 || original >= millis) {
+				return this;
+			}
+			this.socket.setSoTimeout(millis);
+			return new Loan(this.socket, () -> {
+				try {
+					this.socket.setSoTimeout(original);
+				}
+				finally {
+					this.giveBack.run();
+				}
+			});
 		}
 
 	}
