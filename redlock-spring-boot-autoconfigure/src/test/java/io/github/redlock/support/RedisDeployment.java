@@ -76,6 +76,7 @@ public abstract class RedisDeployment implements AutoCloseable {
 
 		@Override
 		public void failOver() {
+			RedisReplica.awaitUptime(this.replica);
 			try (Jedis jedis = this.replica.connect()) {
 				jedis.replicaofNoOne();
 			}

@@ -61,6 +61,13 @@ public final class RedisReplica implements AutoCloseable {
 		this.link.blackHole(true);
 	}
 
+	/** Wait until a client can tell a server from one that has just restarted. */
+	public static void awaitUptime(RedisServer server) {
+		try (Jedis jedis = server.connect()) {
+			await().until(() -> !jedis.info("server").matches("(?s).*uptime_in_seconds:[0-3]\\s.*"));
+		}
+	}
+
 	/** Make this replica a master. The former master keeps accepting writes. */
 	public void promote() {
 		try (Jedis jedis = this.server.connect()) {

@@ -33,6 +33,7 @@ public final class RedisSentinel implements AutoCloseable {
 		// Allow a long timeout. If Sentinel does not find a connected replica at its
 		// first check, it waits 10 seconds before checking again.
 		await().atMost(Duration.ofSeconds(30)).ignoreExceptions().until(this::hasDiscoveredReplica);
+		RedisReplica.awaitUptime(this.second);
 	}
 
 	private boolean hasDiscoveredReplica() {

@@ -105,6 +105,15 @@ public interface LockNode extends AutoCloseable {
 		return List.of();
 	}
 
+	/**
+	 * Return a number that changes whenever the node connects to a server that may lack
+	 * the keys of earlier votes. This is any other server than before, except for a
+	 * promoted replica that has acknowledged those votes.
+	 */
+	default int generation() {
+		return 0;
+	}
+
 	/** Return whether the server's settings allow it to lose a key before its expiry. */
 	default boolean mayLoseKeys() {
 		return false;

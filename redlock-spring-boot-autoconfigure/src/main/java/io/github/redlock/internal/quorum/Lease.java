@@ -8,6 +8,7 @@ package io.github.redlock.internal.quorum;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 
 import io.github.redlock.internal.node.LockRequest;
 import org.jspecify.annotations.Nullable;
@@ -56,12 +57,20 @@ public final class Lease {
 	 */
 	final @Nullable Keys[] keys;
 
+	/**
+	 * For each node, its
+	 * {@linkplain io.github.redlock.internal.node.LockNode#generation() generation} when
+	 * it last confirmed the keys.
+	 */
+	final AtomicIntegerArray generations;
+
 	public Lease(LockRequest request, long requestedAt, int nodes) {
 		this.request = request;
 		this.requestedAt = requestedAt;
 		this.confirmedAt = requestedAt;
 		this.longestTtl = request.ttl();
 		this.keys = new Keys[nodes];
+		this.generations = new AtomicIntegerArray(nodes);
 	}
 
 	/**

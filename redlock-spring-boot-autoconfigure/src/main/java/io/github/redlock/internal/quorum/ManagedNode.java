@@ -163,7 +163,7 @@ public final class ManagedNode {
 	}
 
 	private void sendProbe(VoteCallback onVote) {
-		Lease none = new Lease(LockRequest.NOTHING, 0, 0);
+		Lease none = new Lease(LockRequest.NOTHING, 0, this.quorum.nodes.size());
 		dispatch(new VotingRound(this.quorum, LockCommand.PROBE, none.request(), none, 0,
 				(round, index, vote) -> onVote.accept(vote)));
 	}
@@ -262,12 +262,21 @@ public final class ManagedNode {
 			if (this.round.isRelease() && !(response instanceof Vote.Failed)) {
 				this.round.lease.keys[ManagedNode.this.index] = null;
 			}
+			else if (response instanceof Vote.Granted || response instanceof Vote.Stale) {
+				this.round.lease.generations.set(ManagedNode.this.index, ManagedNode.this.node.generation());
+			}
 			ManagedNode.this.timeouts.settle(this, response);
 		}
 
+		/**
+		 * The first run explains a missing key only if the server cannot have lost that
+		 * key in a restart or a failover.
+		 */
 		@Override
 		public void onRepeated() {
-			this.round.markRepeated(ManagedNode.this.index);
+			if (this.round.lease.generations.get(ManagedNode.this.index) == ManagedNode.this.node.generation()) {
+				this.round.markRepeated(ManagedNode.this.index);
+			}
 		}
 
 		/** Repeat the release, until a replica's copy of the keys would have expired. */

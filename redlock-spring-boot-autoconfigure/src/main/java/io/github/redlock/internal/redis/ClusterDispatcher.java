@@ -338,7 +338,7 @@ final class ClusterDispatcher implements Dispatcher {
 			ReplicaRequirement replicas = cluster.replicas.apply(cluster.node + " (shard " + address + ")");
 			this.dispatcher = new ServerConnections(cluster.node + "-" + address, replicas,
 					(required) -> ServerSession.open(cluster.node, () -> cluster.connector.openShard(address),
-							cluster.check, cluster.keys.probeKey(), true, required),
+							cluster.check, cluster.keys.probeKey(), NodeSettings.Topology.CLUSTER, required),
 					cluster.clock, this);
 		}
 

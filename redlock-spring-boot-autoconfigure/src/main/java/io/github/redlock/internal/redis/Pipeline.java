@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -112,15 +113,6 @@ final class Pipeline {
 		this.repeatingDriver = repeatingDriver;
 		this.receiptWritten = false;
 		this.loaded.clear();
-	}
-
-	/**
-	 * Record that the unanswered calls were written to a server that has restarted since.
-	 * If a release now finds no key, the restart has removed it.
-	 */
-	void serverRestarted() {
-		this.replays.forEach((invocation) -> invocation.calls.forEach((call) -> call.repeated = false));
-		this.queued.forEach((call) -> call.repeated = false);
 	}
 
 	/**
@@ -229,6 +221,24 @@ final class Pipeline {
 			invocation.markRepeated();
 		}
 		return (uncached || !this.repeated.isEmpty()) && this.repeated.add(invocation);
+	}
+
+	/**
+	 * Keep the replies to the releases of the oldest batch, which is about to be
+	 * {@linkplain #replayAll repeated}. Only the first run shows whether a key was there.
+	 */
+	void keepRepliesToReleases(List<?> replies) {
+		Iterator<Invocation> invocations = this.inFlight.iterator();
+		for (Object reply : replies) {
+			Invocation invocation = invocations.next();
+			Iterator<?> parts = invocation.split(reply).iterator();
+			for (ScriptCall call : invocation.calls) {
+				Object part = parts.next();
+				if (call.isRelease() && !call.repeated) {
+					call.firstReply = part;
+				}
+			}
+		}
 	}
 
 	/** Send all unanswered invocations again, in their original order. */

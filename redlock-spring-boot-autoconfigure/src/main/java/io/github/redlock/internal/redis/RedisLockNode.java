@@ -38,6 +38,8 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 
 	private final AtomicInteger deniedSubscriptions = new AtomicInteger();
 
+	private final AtomicInteger generation = new AtomicInteger();
+
 	private volatile @Nullable Cancellable subscription;
 
 	private final List<Runnable> progressListeners = new CopyOnWriteArrayList<>();
@@ -61,7 +63,7 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 		this.maxDelay = Collections.max(List.of(connector.connectTimeout(), replicaTimeout)).multipliedBy(2);
 		LongSupplier clock = SystemTimeSource::systemNanoTime;
 		Function<String, ReplicaRequirement> replicas = (server) -> new ReplicaRequirement(server,
-				settings.waitForReplicas(), replicaTimeout, clock);
+				settings.waitForReplicas(), replicaTimeout, clock, this.generation::incrementAndGet);
 		Runnable onProgress = () -> this.progressListeners.forEach(Runnable::run);
 		String name = settings.name();
 		if (settings.topology() == NodeSettings.Topology.CLUSTER) {
@@ -73,9 +75,8 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 			SentinelConnector sentinel = new SentinelConnector(connector);
 			boolean direct = settings.topology() == NodeSettings.Topology.DIRECT;
 			Supplier<DriverConnection> scripts = direct ? connector::openForScripts : sentinel::openForScripts;
-			this.dispatcher = new ServerConnections(name, replicas.apply(name),
-					(required) -> ServerSession.open(name, scripts, check, keys.probeKey(), false, required), clock,
-					onProgress::run);
+			this.dispatcher = new ServerConnections(name, replicas.apply(name), (required) -> ServerSession.open(name,
+					scripts, check, keys.probeKey(), settings.topology(), required), clock, onProgress::run);
 			this.subscriptions = direct ? connector::openForSubscription : sentinel::openForSubscription;
 		}
 		this.inspector = new NodeInspector(this, this.dispatcher, this.maxDelay.plus(connector.readTimeout()));
@@ -130,6 +131,11 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 	public List<String> warnings() {
 		return Stream.concat(this.check.identities().warnings(name()).stream(), this.dispatcher.warnings().stream())
 			.toList();
+	}
+
+	@Override
+	public int generation() {
+		return this.generation.get();
 	}
 
 	@Override

@@ -7,10 +7,8 @@ package io.github.redlock.internal.redis;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -18,6 +16,7 @@ import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.concurrent.BackgroundLogger;
 import io.github.redlock.internal.concurrent.Nanos;
 import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.redis.ReplicationInfo.Replica;
 import io.github.redlock.internal.redis.driver.Wait;
 import io.github.redlock.internal.redis.script.NodeErrors;
 import org.jspecify.annotations.Nullable;
@@ -27,27 +26,21 @@ import org.springframework.util.StringUtils;
 
 /**
  * Decides how many replicas must acknowledge a write before the vote of one server
- * counts. Unless a number is configured, it follows the replicas that the server lists.
- * <p>
- * The number rises as soon as a replica has loaded its data and caught up with the
- * master. It falls only after a replica has been missing, silent or far behind for
- * {@link #GRACE_NANOS five seconds}, because a replica that has just left may have been
- * promoted. It also falls only on a new connection, which would have led to the promoted
- * replica. Thread-safe.
+ * counts, and warns if a failover can lose locks. Unless a number is configured, it is
+ * that of the {@link CountedReplicas}. Thread-safe.
  */
 final class ReplicaRequirement {
 
-	static final long GRACE_NANOS = Duration.ofSeconds(5).toNanos();
-
-	static final long REFRESH_NANOS = Duration.ofSeconds(1).toNanos();
-
-	/** The interval while the server lists a replica that is not yet counted. */
-	static final long JOINING_REFRESH_NANOS = REFRESH_NANOS / 4;
+	/** How long no {@code WAIT} command is sent after the server has refused one. */
+	static final long REFUSAL_NANOS = Duration.ofSeconds(5).toNanos();
 
 	private static final String NO_REPLICA = "no replica is online anymore, so a failover can lose held locks"
 			+ " (restore the replica)";
 
 	private static final String CATCHING_UP = "no replica has caught up with the master yet, so a failover can lose held locks";
+
+	private static final String HIDDEN = "INFO does not describe its replicas, so a failover can lose held locks"
+			+ " (set wait-for-replicas to the number of replicas, or to 0 if there are none)";
 
 	private static final Logger logger = BackgroundLogger.of(ReplicaRequirement.class);
 
@@ -59,17 +52,33 @@ final class ReplicaRequirement {
 
 	private final LongSupplier clock;
 
-	/** The {@code run_id} of the server whose replicas are counted. */
-	private String server = "";
+	private final Runnable onNewGeneration;
 
-	/**
-	 * The recent replication offsets of that server, by the time of their observation.
-	 */
-	private final NavigableMap<Long, Long> offsets = new TreeMap<>((first, second) -> Long.signum(first - second));
+	private final CountedReplicas counted;
 
-	private @Nullable FormerServer former;
+	/** The {@code run_id} of the server, once there has been a connection. */
+	private @Nullable String server;
 
-	private int counted;
+	private long connectedAt;
+
+	private long refreshAt;
+
+	private int listed;
+
+	private int disconnected;
+
+	/** Whether all listed replicas have acknowledged all votes that have counted. */
+	private boolean replicated;
+
+	private boolean everAcknowledged;
+
+	private boolean failing;
+
+	private @Nullable Long refusedAt;
+
+	// The state of the warnings
+
+	private int loggedCount;
 
 	private boolean lostLastReplica;
 
@@ -78,150 +87,118 @@ final class ReplicaRequirement {
 
 	private boolean catchingUpLogged;
 
-	private long refreshAt;
+	private boolean hidden;
 
 	private @Nullable String shortfall;
 
-	/** When a replica last left, if the server lists fewer than are counted. */
-	private @Nullable Long missingSince;
-
-	/** The number of replicas that remained when they were last counted. */
-	private int lastRemaining;
-
-	/** Why the current connection cannot wait for replicas, if it cannot. */
-	private @Nullable String unsupported;
+	private @Nullable String refusal;
 
 	/**
 	 * Create the requirement for one server.
 	 * @param configured a fixed number of replicas, or {@code null} to count them
 	 * @param timeout how long the server waits for its replicas
+	 * @param onNewGeneration see
+	 * {@link io.github.redlock.internal.node.LockNode#generation()}
 	 */
-	ReplicaRequirement(String name, @Nullable Integer configured, Duration timeout, LongSupplier clock) {
+	ReplicaRequirement(String name, @Nullable Integer configured, Duration timeout, LongSupplier clock,
+			Runnable onNewGeneration) {
 		this.name = name;
 		this.configured = configured;
 		this.timeout = timeout;
 		this.clock = clock;
+		this.onNewGeneration = onNewGeneration;
+		this.counted = new CountedReplicas(timeout);
+	}
+
+	/** Return the current time, which the caller notes before it requests a report. */
+	long now() {
+		return this.clock.getAsLong();
 	}
 
 	/** Count the replicas of the server to which a new connection leads. */
-	synchronized void connected(ServerInfo info) {
-		this.unsupported = null;
+	synchronized void connected(ServerInfo info, long askedAt) {
 		String runId = info.get("run_id").orElse("");
-		long now = this.clock.getAsLong();
-		boolean unknownServer = !runId.equals(this.server) && !switchTo(runId, now);
-		int before = this.counted;
-		if ((refresh(info) && this.counted == before) || unknownServer) {
+		boolean sameServer = runId.equals(this.server);
+		this.connectedAt = now();
+		boolean promoted = this.counted.connected(info, sameServer, askedAt, this.connectedAt);
+		if (!sameServer) {
+			if (this.server != null && !(promoted && this.replicated)) {
+				this.onNewGeneration.run();
+			}
+			this.server = runId;
+			this.replicated = false;
+			this.refusedAt = null;
 			this.shortfall = null;
-			this.missingSince = null;
 			this.catchingUpSince = null;
-			setCounted(countRemaining(info, now));
 		}
-	}
-
-	/**
-	 * Start observing another server, and return whether it was in use a moment ago.
-	 * While an address changes, it can lead back to the former master, which keeps its
-	 * number.
-	 */
-	private boolean switchTo(String runId, long now) {
-		FormerServer former = this.former;
-		this.former = new FormerServer(this.server, this.counted, now);
-		this.server = runId;
-		this.offsets.clear();
-		if (former == null || !former.runId.equals(runId) || now - former.leftAt >= GRACE_NANOS) {
-			return false;
+		if (!info.mode().equals("sentinel")) {
+			warnIfHidden(ReplicationInfo.of(info));
 		}
-		this.missingSince = null;
-		setCounted(former.counted);
-		return true;
+		update(ReplicationInfo.of(info));
 	}
 
 	/** Return the time until the replicas must be counted again. */
 	synchronized long nanosUntilRefresh() {
-		return (this.configured == null) ? this.refreshAt - this.clock.getAsLong() : Nanos.FOREVER;
+		return Objects.equals(this.configured, 0) ? Nanos.FOREVER : this.refreshAt - now();
 	}
 
 	/** Return whether to count the replicas again, and if so, start a new interval. */
 	synchronized boolean claimRefresh() {
 		boolean due = nanosUntilRefresh() <= 0;
-		this.refreshAt = due ? this.clock.getAsLong() + REFRESH_NANOS : this.refreshAt;
+		this.refreshAt = due ? now() + CountedReplicas.REFRESH_NANOS : this.refreshAt;
 		return due;
 	}
 
+	/** Count the replicas of the server to which the current connection leads. */
+	synchronized void refresh(ServerInfo server, long askedAt) {
+		ReplicationInfo info = ReplicationInfo.of(server);
+		warnIfHidden(info);
+		if (!info.isAbsent()) {
+			this.counted.refresh(info, askedAt, now());
+			update(info);
+		}
+	}
+
+	private void update(ReplicationInfo info) {
+		if (this.configured != null && this.counted.isMissing()) {
+			this.counted.countOnlyPresent();
+		}
+		int count = this.counted.size();
+		this.listed = info.replicas().size();
+		this.disconnected = this.counted.countDisconnected(info);
+		this.replicated &= count > 0;
+		this.refreshAt = now() + ((this.configured == null && info.addresses(Replica::online).size() > count)
+				? CountedReplicas.JOINING_REFRESH_NANOS : CountedReplicas.REFRESH_NANOS);
+		if (this.configured == null) {
+			logCount(count);
+			trackCatchingUp(count == 0 && info.withData().findAny().isPresent());
+		}
+	}
+
 	/**
-	 * Count the replicas, and return whether the number must change. The caller must then
-	 * open a new connection.
+	 * Return whether a replica is missing, and the current connection is too old to show
+	 * whether the node's address now leads to that replica.
 	 */
-	synchronized boolean refresh(ServerInfo info) {
-		long now = this.clock.getAsLong();
-		this.offsets.put(now, info.masterOffset());
-		this.refreshAt = now + ((info.countOnlineReplicas() > this.counted) ? JOINING_REFRESH_NANOS : REFRESH_NANOS);
-		int remaining = countRemaining(info, now);
-		boolean departure = remaining < this.lastRemaining;
-		this.lastRemaining = remaining;
-		if (remaining < this.counted) {
-			if (this.missingSince == null || departure) {
-				this.missingSince = now;
-			}
-			return now - this.missingSince >= GRACE_NANOS;
-		}
-		this.missingSince = null;
-		int before = this.counted;
-		// A replica that is further behind would make every WAIT fail.
-		int caughtUp = info.countReplicasAt(offsetAt(now - allowedLagNanos() + JOINING_REFRESH_NANOS));
-		setCounted(Math.max(caughtUp, before));
-		trackCatchingUp(this.configured == null && this.counted == 0 && remaining > 0, now);
-		return this.counted > before;
+	synchronized boolean needsNewConnection() {
+		return this.counted.isMissing()
+				&& (now() - this.connectedAt >= CountedReplicas.REFRESH_NANOS || this.counted.isGraceOver(now()));
 	}
 
-	/**
-	 * Count the replicas that are neither silent nor far behind. The result is never zero
-	 * while the server lists a replica that could be promoted.
-	 */
-	private int countRemaining(ServerInfo info, long now) {
-		long longAgo = now - allowedLagNanos() - 2 * REFRESH_NANOS;
-		this.offsets.headMap(Objects.requireNonNullElse(this.offsets.floorKey(longAgo), longAgo)).clear();
-		return Math.max(info.countReplicasAt(offsetAt(longAgo)), info.hasReplicaWithData() ? 1 : 0);
+	/** Return whether it is useful to check if Sentinels monitor the server. */
+	synchronized boolean looksForSentinels() {
+		return this.configured == null && this.counted.size() > 0 && !this.counted.isMonitored();
 	}
 
-	private void trackCatchingUp(boolean catchingUp, long now) {
-		this.catchingUpSince = catchingUp ? Objects.requireNonNullElse(this.catchingUpSince, now) : null;
-		boolean lasting = this.catchingUpSince != null && now - this.catchingUpSince >= GRACE_NANOS;
-		if (lasting && !this.catchingUpLogged) {
-			logger.warn("Redis node {} may be unsafe for locks: {}", this.name, CATCHING_UP);
-		}
-		this.catchingUpLogged = lasting;
-	}
-
-	/** Unless it is asked, a replica reports its offset only once per second. */
-	private long allowedLagNanos() {
-		return Math.max(this.timeout.toNanos(), REFRESH_NANOS);
-	}
-
-	/** Return an offset that the server had reached by the given time. */
-	private long offsetAt(long time) {
-		Map.Entry<Long, Long> observed = this.offsets.floorEntry(time);
-		return (observed != null) ? observed.getValue() : 0;
-	}
-
-	synchronized boolean isReplicaMissing() {
-		return this.missingSince != null;
-	}
-
-	private void setCounted(int replicas) {
-		if (replicas != this.counted && this.configured == null) {
-			this.lostLastReplica = replicas == 0;
-			logger.info("Redis node {} has {} replica(s) to wait for instead of {}", this.name, replicas, this.counted);
-			if (this.lostLastReplica) {
-				logger.warn("Redis node {} may be unsafe for locks: {}", this.name, NO_REPLICA);
-			}
-		}
-		this.counted = replicas;
+	synchronized void sentinelsFound() {
+		logger.info("Redis node {} is monitored by Sentinel. If its last replica leaves, locking pauses for up to {}s",
+				this.name, TimeUnit.NANOSECONDS.toSeconds(CountedReplicas.DEMOTION_NANOS));
+		this.counted.markMonitored();
 	}
 
 	/** Return the command to send after a write, or {@code null} if none is needed. */
 	synchronized @Nullable Wait nextWait() {
-		int required = (this.configured != null) ? this.configured : (this.unsupported != null) ? 0 : this.counted;
+		boolean refused = this.refusedAt != null && now() - this.refusedAt < REFUSAL_NANOS;
+		int required = (this.configured != null) ? this.configured : refused ? 0 : this.counted.size();
 		return (required > 0) ? new Wait(required, Math.max(this.timeout.toMillis(), 1)) : null;
 	}
 
@@ -231,51 +208,112 @@ final class ReplicaRequirement {
 	 * votes count
 	 */
 	synchronized Vote.@Nullable Failed check(Wait wait, @Nullable Object reply) {
-		if (reply instanceof Long acknowledged && acknowledged >= wait.replicas()) {
-			this.shortfall = null;
-			return null;
-		}
-		if (this.configured == null && NodeErrors.isUnsupported(reply)) {
-			if (this.unsupported == null) {
-				this.unsupported = "a failover can lose held locks, because WAIT is denied or unsupported ("
-						+ StringUtils.uncapitalize(fix(reply)) + ", or set wait-for-replicas to 0 to accept this risk)";
-				logger.warn("Redis node {} may be unsafe for locks: {}", this.name, this.unsupported);
+		this.failing = false;
+		if (reply instanceof Long replicas) {
+			this.everAcknowledged = true;
+			this.refusal = null;
+			// A replica that has just joined cannot stand in for one that has left.
+			long acknowledged = (this.disconnected > 0) ? Math.min(replicas, wait.replicas() - 1) : replicas;
+			if (acknowledged >= wait.replicas()) {
+				this.replicated = acknowledged >= this.listed;
+				this.shortfall = null;
+				return null;
 			}
-			return null;
-		}
-		this.shortfall = describe(wait, reply);
-
-		return new Vote.Failed(FailureReason.UNREPLICATED,
-				new IllegalStateException(this.shortfall, (reply instanceof Throwable error) ? error : null));
-	}
-
-	private String describe(Wait wait, @Nullable Object reply) {
-		if (reply instanceof Long acknowledged) {
-			return "only " + acknowledged + " of " + wait.replicas() + " replica(s) of " + this.name
+			return fail("only " + acknowledged + " of " + wait.replicas() + " replica(s) of " + this.name
 					+ " acknowledged a lock within " + wait.timeoutMillis()
 					+ "ms. Restore or remove the replica, increase redlock.replica-timeout if it is slow, or set"
-					+ " wait-for-replicas to a lower number and accept that a failover can lose locks";
+					+ " wait-for-replicas to a lower number and accept that a failover can lose locks", null);
 		}
-		return "the WAIT command failed on " + this.name + ". "
-				+ (NodeErrors.isUnsupported(reply)
-						? fix(reply) + ", or set wait-for-replicas to 0 and accept that a failover can lose locks"
-						: "This is expected during a failover; otherwise, check that the server is the master");
+		if (this.configured == null && isRefusal(reply)) {
+			goOnWithoutWait(reply);
+			return null;
+		}
+		return fail(
+				"the WAIT command failed on " + this.name + ". "
+						+ (NodeErrors.mayBeRefusal(reply)
+								? fix(reply)
+										+ ", or set wait-for-replicas to 0 and accept that a failover can lose locks"
+								: "This is expected during a failover; otherwise, check that the server is the master"),
+				reply);
+	}
+
+	/** Return whether the latest {@code WAIT} command has failed. */
+	synchronized boolean isFailing() {
+		return this.failing;
+	}
+
+	/**
+	 * A proxy can refuse the command in any words. An unknown error is not a refusal if
+	 * the command has worked before.
+	 */
+	private boolean isRefusal(@Nullable Object reply) {
+		return NodeErrors.isUnsupported(reply) || (!this.everAcknowledged && NodeErrors.mayBeRefusal(reply));
+	}
+
+	private void goOnWithoutWait(@Nullable Object reply) {
+		this.refusedAt = now();
+		this.replicated = false;
+		if (this.refusal == null) {
+			this.refusal = "a failover can lose held locks, because WAIT is denied or unsupported ("
+					+ StringUtils.uncapitalize(fix(reply)) + ", or set wait-for-replicas to 0 to accept this risk)";
+			warn(this.refusal);
+		}
+	}
+
+	private Vote.Failed fail(String message, @Nullable Object reply) {
+		this.failing = true;
+		this.shortfall = message;
+		return new Vote.Failed(FailureReason.UNREPLICATED,
+				new IllegalStateException(message, (reply instanceof Throwable error) ? error : null));
 	}
 
 	private static String fix(@Nullable Object reply) {
-		return (reply instanceof UnsupportedOperationException)
-				? "List the server in redlock.nodes instead of sharing this connection factory" : "Grant +wait";
+		if (reply instanceof UnsupportedOperationException) {
+			return "List the server in redlock.nodes instead of sharing this connection factory";
+		}
+		return NodeErrors.isUnsupported(reply) ? "Grant +wait" : "Allow WAIT in the proxy";
+	}
+
+	private void logCount(int count) {
+		if (count != this.loggedCount) {
+			logger.info("Redis node {} has {} replica(s) to wait for instead of {}", this.name, count,
+					this.loggedCount);
+			this.shortfall = (count < this.loggedCount) ? null : this.shortfall;
+			this.loggedCount = count;
+			this.lostLastReplica = count == 0;
+			if (this.lostLastReplica) {
+				warn(NO_REPLICA);
+			}
+		}
+	}
+
+	private void trackCatchingUp(boolean catchingUp) {
+		this.catchingUpSince = catchingUp ? Objects.requireNonNullElse(this.catchingUpSince, now()) : null;
+		boolean lasting = this.catchingUpSince != null && now() - this.catchingUpSince >= CountedReplicas.GRACE_NANOS;
+		if (lasting && !this.catchingUpLogged) {
+			warn(CATCHING_UP);
+		}
+		this.catchingUpLogged = lasting;
+	}
+
+	/** A server that denies {@code INFO} altogether already has a warning of its own. */
+	private void warnIfHidden(ReplicationInfo info) {
+		if (!this.hidden && this.configured == null && StringUtils.hasLength(this.server) && info.hidesReplicas()) {
+			this.hidden = true;
+			warn(HIDDEN);
+		}
+	}
+
+	private void warn(String problem) {
+		logger.warn("Redis node {} may be unsafe for locks: {}", this.name, problem);
 	}
 
 	synchronized List<String> warnings() {
 		return Stream
-			.of(this.unsupported, this.shortfall,
+			.of(this.hidden ? HIDDEN : null, this.refusal, this.shortfall,
 					(this.catchingUpSince != null) ? CATCHING_UP : this.lostLastReplica ? NO_REPLICA : null)
 			.filter(Objects::nonNull)
 			.toList();
-	}
-
-	private record FormerServer(String runId, int counted, long leftAt) {
 	}
 
 }

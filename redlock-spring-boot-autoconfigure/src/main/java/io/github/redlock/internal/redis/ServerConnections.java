@@ -38,7 +38,8 @@ final class ServerConnections implements Dispatcher {
 	ServerConnections(String name, ReplicaRequirement replicas, Function<ReplicaRequirement, ServerSession> opener,
 			LongSupplier clock, DispatcherListener listener) {
 		this.locks = new ServerDispatcher(name, replicas, () -> opener.apply(replicas), clock, listener);
-		ReplicaRequirement none = new ReplicaRequirement(name, 0, Duration.ZERO, clock);
+		ReplicaRequirement none = new ReplicaRequirement(name, 0, Duration.ZERO, clock, () -> {
+		});
 		this.inspectionFactory = () -> new ServerDispatcher(name, none, () -> opener.apply(none), clock,
 				listener.redirectsOnly());
 	}

@@ -96,9 +96,6 @@ final class ServerDispatcher implements Dispatcher {
 
 	private volatile @Nullable ServerSession session;
 
-	/** The most recent session, even if it has been closed. */
-	private @Nullable ServerSession lastSession;
-
 	private @Nullable Thread writer;
 
 	private volatile long connectedAt;
@@ -237,13 +234,7 @@ final class ServerDispatcher implements Dispatcher {
 			ServerSession opened = this.opener.get();
 			this.session = opened;
 			this.connectedAt = this.clock.getAsLong();
-			update(() -> {
-				this.pipeline.connected(opened.target, opened.repeatsCommands());
-				if (this.lastSession != null && opened.hasRestartedSince(this.lastSession)) {
-					this.pipeline.serverRestarted();
-				}
-				this.lastSession = opened;
-			});
+			update(() -> this.pipeline.connected(opened.target, opened.repeatsCommands()));
 			this.listener.onProgress();
 			// At the thread limit, the dispatcher thread sends one batch at a time.
 			DaemonThreads.tryStart("redlock-writer-" + this.node, () -> sendAhead(opened));
@@ -326,7 +317,8 @@ final class ServerDispatcher implements Dispatcher {
 		if (flight.waits) {
 			this.listener.onProgress();
 		}
-		if (open.isOutdated()) {
+		if (open.isWorthRepeating()) {
+			update(() -> this.pipeline.keepRepliesToReleases(replies));
 			reconnect();
 			return;
 		}

@@ -9,10 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
+import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The output of the Redis {@code INFO} command. Managed services omit some fields, so
@@ -27,12 +26,7 @@ record ServerInfo(Map<String, String> fields) {
 	 */
 	private static final Pattern REPLIES_BEFORE_FSYNC = Pattern.compile("Redis (8\\.([6-9]|\\d\\d)|9|\\d\\d)\\..*");
 
-	private static final Pattern REPLICA = Pattern.compile("slave\\d+");
-
-	/** Matches a replica that has reported to its master within the last two seconds. */
-	private static final Pattern UP_TO_DATE = Pattern.compile(".*\\blag=[0-2]\\b.*");
-
-	private static final Pattern OFFSET = Pattern.compile("\\boffset=(\\d{1,18})");
+	private static final Pattern NUMBER = Pattern.compile("-?\\d{1,18}");
 
 	static ServerInfo parse(String text) {
 		return new ServerInfo(text.lines()
@@ -43,6 +37,10 @@ record ServerInfo(Map<String, String> fields) {
 
 	Optional<String> get(String field) {
 		return Optional.ofNullable(this.fields.get(field)).filter((value) -> !value.isEmpty());
+	}
+
+	OptionalLong number(String field) {
+		return get(field).filter(NUMBER.asMatchPredicate()).stream().mapToLong(Long::parseLong).findFirst();
 	}
 
 	/** Return {@code standalone}, {@code cluster} or {@code sentinel}, if known. */
@@ -56,45 +54,6 @@ record ServerInfo(Map<String, String> fields) {
 	 */
 	boolean isStandalone() {
 		return mode().equals("standalone") && get("run_id").isPresent();
-	}
-
-	/** Return the master's position in its replication stream, or 0 if it is unknown. */
-	long masterOffset() {
-		return get("master_repl_offset").map(Long::parseLong).orElse(0L);
-	}
-
-	/**
-	 * Return the number of replicas that the master lists as online. It does so as soon
-	 * as it has sent the snapshot, and also for a client that only reads the stream.
-	 */
-	int countOnlineReplicas() {
-		return (int) onlineReplicas().count();
-	}
-
-	/** Return whether any replica has acknowledged something, and could be promoted. */
-	boolean hasReplicaWithData() {
-		return onlineReplicas().anyMatch((replica) -> offsetOf(replica) > 0);
-	}
-
-	/**
-	 * Return the number of replicas that respond and have acknowledged the given offset.
-	 */
-	int countReplicasAt(long offset) {
-		return (int) onlineReplicas().filter(UP_TO_DATE.asMatchPredicate())
-			.filter((replica) -> offsetOf(replica) >= Math.max(offset, 1))
-			.count();
-	}
-
-	private static long offsetOf(String replica) {
-		Matcher offset = OFFSET.matcher(replica);
-		return offset.find() ? Long.parseLong(offset.group(1)) : 0;
-	}
-
-	private Stream<String> onlineReplicas() {
-		return this.fields.entrySet()
-			.stream()
-			.filter((field) -> REPLICA.matcher(field.getKey()).matches() && field.getValue().contains("state=online"))
-			.map(Map.Entry::getValue);
 	}
 
 	/**

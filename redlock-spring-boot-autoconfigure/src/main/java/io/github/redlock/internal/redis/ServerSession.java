@@ -9,10 +9,12 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.redis.NodeSettings.Topology;
 import io.github.redlock.internal.redis.driver.DriverConnection;
 import io.github.redlock.internal.redis.driver.Wait;
 import io.github.redlock.internal.redis.script.Invocation;
@@ -42,9 +44,6 @@ final class ServerSession {
 
 	private final Optional<String> runId;
 
-	/** Whether the server continues the replication history of another server. */
-	private final boolean promoted;
-
 	private final ReplicaRequirement replicas;
 
 	/**
@@ -55,22 +54,29 @@ final class ServerSession {
 
 	private volatile Vote.@Nullable Failed rejection;
 
-	private volatile boolean outdated;
+	/** Whether the {@code WAIT} command before the latest one did not fail. */
+	private volatile boolean workedBefore;
 
-	private ServerSession(String node, DriverConnection connection, ServerCheck check, String probeKey, boolean shard,
-			ReplicaRequirement replicas) {
+	/** Whether the server can be asked if Sentinels monitor it. */
+	private volatile boolean revealsSentinels;
+
+	private volatile boolean firstBatch = true;
+
+	private ServerSession(String node, DriverConnection connection, ServerCheck check, String probeKey,
+			Topology topology, ReplicaRequirement replicas) {
 		this.node = node;
 		this.connection = connection;
 		this.check = check;
 		this.probeKey = probeKey;
 		this.replicas = replicas;
-		boolean cluster = shard || connection.isCluster();
+		boolean cluster = topology == Topology.CLUSTER || connection.isCluster();
+		this.revealsSentinels = topology == Topology.DIRECT && !cluster;
+		long askedAt = replicas.now();
 		ServerInfo info = parseInfo(connection.routesCommands()
 				? connection.send(List.of(info("default")), null).get().get(0) : connection.info());
 		this.runId = info.get("run_id");
-		this.promoted = info.get("second_repl_offset").filter((offset) -> !offset.equals("-1")).isPresent();
 		this.rejection = check.check(node, info, cluster);
-		replicas.connected(info);
+		replicas.connected(info, askedAt);
 		this.checksEveryBatch = !cluster && !check.quarantine().isZero() && connection.reconnectsSilently();
 		this.target = connection.isCluster() ? Pipeline.Target.ANY_SERVER
 				: info.isStandalone() ? Pipeline.Target.MERGED_REQUESTS : Pipeline.Target.SINGLE_REQUESTS;
@@ -78,14 +84,14 @@ final class ServerSession {
 
 	/**
 	 * Open a connection and check its server.
-	 * @param shard whether the connection leads to one shard of a Redis Cluster
+	 * @param topology how the address of the server was found
 	 */
 	static ServerSession open(String node, Supplier<DriverConnection> opener, ServerCheck check, String probeKey,
-			boolean shard, ReplicaRequirement replicas) {
+			Topology topology, ReplicaRequirement replicas) {
 		DriverConnection connection = null;
 		try {
 			connection = opener.get();
-			return new ServerSession(node, connection, check, probeKey, shard, replicas);
+			return new ServerSession(node, connection, check, probeKey, topology, replicas);
 		}
 		catch (RuntimeException | Error ex) {
 			if (connection != null) {
@@ -113,28 +119,22 @@ final class ServerSession {
 	}
 
 	/**
-	 * Return whether the latest batch must be repeated on a new connection, because it
-	 * has waited for the wrong number of replicas or for those of a former master.
+	 * Return whether to repeat the latest batch on a new connection instead of failing
+	 * it. The first failed {@code WAIT} can be due to a failover, or to a stall that is
+	 * over.
 	 */
-	boolean isOutdated() {
-		return this.outdated || (isUnreplicated() && isStale());
+	boolean isWorthRepeating() {
+		return isUnreplicated() && (this.workedBefore || this.connection.isStale());
 	}
 
+	/** Return whether to open a new connection before the next batch. */
 	boolean isStale() {
-		return this.connection.isStale();
+		return this.connection.isStale() || this.replicas.needsNewConnection();
 	}
 
 	/** See {@link DriverConnection#repeatsCommands()}. */
 	boolean repeatsCommands() {
 		return this.connection.repeatsCommands();
-	}
-
-	/**
-	 * Return whether this is neither the server of an earlier session nor a promoted
-	 * replica.
-	 */
-	boolean hasRestartedSince(ServerSession earlier) {
-		return !this.runId.equals(earlier.runId) && !this.promoted;
 	}
 
 	boolean canSendAhead() {
@@ -149,22 +149,19 @@ final class ServerSession {
 	 */
 	Supplier<List<?>> send(List<Invocation> batch, @Nullable Wait wait) {
 		try {
-			boolean countsReplicas = this.replicas.claimRefresh();
-
+			List<Query> queries = queries();
 			List<Invocation> all = new ArrayList<>(batch);
-			if (this.checksEveryBatch) {
-				all.add(info("server"));
-			}
-			if (countsReplicas) {
-				// Use no key, because the probe key can belong to another shard.
-				all.add(Invocation.withSource(new QueryCall(LockScript.INFO, List.of(), "replication")));
-			}
+			queries.forEach((query) -> all.add(query.invocation));
 			Supplier<List<?>> sent = this.connection.send(all, wait);
 			Runnable confirmation = (wait != null && this.connection.routesCommands()) ? confirm(wait) : null;
 			return () -> {
 				List<?> replies = sent.get();
-				checkServer(replies.listIterator(batch.size()), countsReplicas, wait);
-				if (confirmation != null && !isUnreplicated() && !this.outdated) {
+				Iterator<?> answers = replies.listIterator(batch.size());
+				queries.forEach((query) -> query.onReply.accept(answers.next()));
+				if (wait != null) {
+					checkReplicas(wait, answers.next());
+				}
+				if (confirmation != null && !isUnreplicated()) {
 					confirmation.run();
 				}
 				return replies.subList(0, batch.size());
@@ -177,28 +174,37 @@ final class ServerSession {
 		}
 	}
 
-	/** Evaluate the replies to the commands that follow a batch. */
-	private void checkServer(Iterator<?> replies, boolean countsReplicas, @Nullable Wait wait) {
-		Vote.Failed failure = this.checksEveryBatch ? this.check.checkIdentity(this.node, parseInfo(replies.next()))
-				: null;
-		if (countsReplicas && needsNewConnection(parseInfo(replies.next()), wait != null)) {
-
-			this.outdated = true;
-			return;
+	/** Return the questions about the server that are due with the next batch. */
+	private List<Query> queries() {
+		List<Query> queries = new ArrayList<>();
+		if (this.checksEveryBatch) {
+			queries.add(new Query(info("server"),
+					(reply) -> reject(this.check.checkIdentity(this.node, parseInfo(reply)))));
 		}
-		reject(failure);
-		if (wait != null) {
-			checkReplicas(wait, replies.next());
+		boolean countsReplicas = this.replicas.claimRefresh();
+		if (countsReplicas) {
+			long askedAt = this.replicas.now();
+			// Use no key, because the probe key can belong to another shard.
+			queries.add(new Query(Invocation.withSource(new QueryCall(LockScript.INFO, List.of(), "replication")),
+					(reply) -> this.replicas.refresh(parseInfo(reply), askedAt)));
 		}
+		if ((countsReplicas || this.firstBatch) && this.revealsSentinels && this.replicas.looksForSentinels()) {
+			queries.add(new Query(Invocation.withSource(new QueryCall(LockScript.SENTINELS, List.of())),
+					this::checkSentinels));
+		}
+		this.firstBatch = false;
+		return queries;
 	}
 
-	/**
-	 * Count the replicas. If one is missing, it may have been promoted. A {@code WAIT}
-	 * then fails and ends the connection, but an idle client sends none and must
-	 * reconnect too.
-	 */
-	private boolean needsNewConnection(ServerInfo info, boolean waited) {
-		return this.replicas.refresh(info) || (!waited && this.replicas.isReplicaMissing());
+	private void checkSentinels(@Nullable Object reply) {
+		if (reply instanceof List<?> fields && fields.size() == 2 && fields.get(1) instanceof Long sentinels) {
+			if (sentinels > 0) {
+				this.replicas.sentinelsFound();
+			}
+		}
+		else if (!(reply instanceof Throwable error && NodeErrors.isTemporary(error))) {
+			this.revealsSentinels = false;
+		}
 	}
 
 	/**
@@ -223,6 +229,7 @@ final class ServerSession {
 		if (reply instanceof Throwable error && NodeErrors.endsConnection(error)) {
 			throw new RedisSystemException("WAIT failed", error);
 		}
+		this.workedBefore = !this.replicas.isFailing();
 		reject(this.replicas.check(wait, reply));
 	}
 
@@ -250,6 +257,10 @@ final class ServerSession {
 
 	void close() {
 		this.connection.close();
+	}
+
+	/** A script that follows a batch, and the action that evaluates its reply. */
+	private record Query(Invocation invocation, Consumer<@Nullable Object> onReply) {
 	}
 
 }

@@ -128,6 +128,18 @@ class PipelineTests {
 	}
 
 	@Test
+	void repeatedReleaseKeepsTheReplyToItsFirstRun() {
+		add(LockCommand.RELEASE, "other");
+		add(LockCommand.ACQUIRE, "a");
+		answer(nextBatch());
+		add(LockCommand.RELEASE, "a");
+		this.pipeline.keepRepliesToReleases(execute(nextBatch()));
+		this.pipeline.replayAll();
+		answer(nextBatch());
+		assertThat(this.votes).last().isEqualTo(GRANTED);
+	}
+
+	@Test
 	void persistedReceiptConfirmsReleaseAfterRestart() {
 		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS, true);
 		add(LockCommand.ACQUIRE, "a");
@@ -135,7 +147,6 @@ class PipelineTests {
 		add(LockCommand.RELEASE, "a");
 		execute(nextBatch());
 		this.pipeline.replayAll();
-		this.pipeline.serverRestarted();
 		answer(nextBatch());
 		assertThat(this.votes).containsExactly(GRANTED, GRANTED);
 	}

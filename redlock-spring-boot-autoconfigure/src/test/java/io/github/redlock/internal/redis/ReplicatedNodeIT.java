@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
+import ch.qos.logback.classic.Level;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
@@ -22,8 +23,10 @@ import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.redis.PipelinedNodeIT.Driver;
 import io.github.redlock.support.AutoCloseExtension;
+import io.github.redlock.support.LogCapture;
 import io.github.redlock.support.RedisReplica;
 import io.github.redlock.support.RedisServer;
+import io.github.redlock.support.SentinelProcess;
 import io.github.redlock.support.TcpProxy;
 import io.github.redlock.support.Votes;
 import io.lettuce.core.ReadFrom;
@@ -32,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import redis.clients.jedis.Jedis;
 
@@ -92,8 +96,10 @@ class ReplicatedNodeIT {
 
 	@ParameterizedTest
 	@EnumSource
+	@Tag("long")
 	void plannedFailoverLosesNoGrantedLock(Driver driver) {
 		RedisReplica replica = replica();
+		RedisReplica.awaitUptime(replica.server());
 		LockNode node = connect(driver, null);
 		assertThat(ask(node, LockCommand.ACQUIRE, "before")).isEqualTo(Vote.Granted.INSTANCE);
 		replica.promote();
@@ -110,12 +116,13 @@ class ReplicatedNodeIT {
 	@Tag("long")
 	void reconnectsToFindThePromotedReplica(Driver driver) {
 		RedisReplica replica = replica();
+		RedisReplica.awaitUptime(replica.server());
 		LockNode node = connect(driver, null);
 		ask(node, LockCommand.ACQUIRE, "before");
 		replica.promote();
 		this.endpoint.setTarget(replica.server().port());
-		assertUnreplicated(ask(node, LockCommand.ACQUIRE, "a"));
 		assertThat(ask(node, LockCommand.ACQUIRE, "a")).isEqualTo(Vote.Granted.INSTANCE);
+		assertThat(this.opened.add(replica.server().connect()).exists("redlock:a")).isTrue();
 	}
 
 	@Test
@@ -249,6 +256,89 @@ class ReplicatedNodeIT {
 			this.endpoint.setTarget(replica.server().port());
 			await().until(() -> !promoted.exists("redlock:a"));
 		}
+	}
+
+	private Redlock client(Driver driver) {
+		RedisConnectionFactory shared = driver
+			.connect(new RedisStandaloneConfiguration("127.0.0.1", this.endpoint.port()));
+		this.opened.add(((DisposableBean) shared)::destroy);
+		return this.opened.add(Redlock.builder().node("node", shared).build());
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void releaseReportsLossAfterRestartFromSnapshot(Driver driver) {
+		replica();
+		Redlock redlock = client(driver);
+		this.opened.add(this.master.connect()).save();
+		LockHandle lock = redlock.acquire("a");
+		this.master.kill();
+		this.master.start();
+		assertThat(lock.release()).isFalse();
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	@Tag("long")
+	void releaseWhoseReplyIsLostInFailoverSucceeds(Driver driver) {
+		RedisReplica replica = replica();
+		RedisReplica.awaitUptime(replica.server());
+		Redlock redlock = client(driver);
+		redlock.acquire("first").release();
+		LockHandle lock = redlock.acquire("a");
+		Jedis promoted = this.opened.add(replica.server().connect());
+		this.endpoint.swallowReplies();
+		CompletableFuture<Boolean> released = lock.releaseAsync();
+		await().until(() -> !promoted.exists("redlock:a"));
+		replica.promote();
+		this.endpoint.setTarget(replica.server().port());
+		this.endpoint.cut();
+		assertThat(released.join()).isTrue();
+	}
+
+	@Test
+	void formerMasterGrantsNoLockAfterRestart() {
+		RedisReplica replica = replica();
+		LockNode node = connect(Driver.JEDIS_SOCKET, null);
+		assertThat(ask(node, LockCommand.ACQUIRE, "before")).isEqualTo(Vote.Granted.INSTANCE);
+		this.master.kill();
+		replica.promote();
+		this.master.start();
+		assertUnreplicated(ask(node, LockCommand.ACQUIRE, "a"));
+	}
+
+	@Test
+	void joiningReplicaDoesNotEndTheConnection() {
+		LockNode node = connect(Driver.JEDIS_SOCKET, null);
+		ask(node, LockCommand.ACQUIRE, "a");
+		this.endpoint.setTarget(1);
+		replica();
+		Jedis administrator = this.opened.add(this.master.connect());
+		administrator.configResetStat();
+		await().until(() -> {
+			assertThat(ask(node, LockCommand.EXTEND, "a")).isEqualTo(Vote.Granted.INSTANCE);
+			return administrator.info("commandstats").contains("cmdstat_wait");
+		});
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "JEDIS_SOCKET, true, true", "LETTUCE, true, true", "JEDIS_SOCKET, false, true",
+			"JEDIS_SOCKET, true, false" })
+	void detectsSentinelBehindEndpointIfPermitted(Driver driver, boolean monitored, boolean permitted) {
+		replica();
+		if (monitored) {
+			this.opened.add(new SentinelProcess(this.master.port()));
+			Jedis administrator = this.opened.add(this.master.connect());
+			await().until(() -> administrator.pubsubChannels().contains("__sentinel__:hello"));
+		}
+		if (!permitted) {
+			this.master.permit("-pubsub");
+		}
+		List<String> log = LogCapture.during(Level.INFO,
+				() -> assertThat(ask(connect(driver, null), LockCommand.ACQUIRE, "a"))
+					.isEqualTo(Vote.Granted.INSTANCE));
+		assertThat(log.toString().contains("monitored by Sentinel")).isEqualTo(monitored && permitted);
+		this.opened.add(this.master.connect()).aclLogReset();
 	}
 
 	@Test

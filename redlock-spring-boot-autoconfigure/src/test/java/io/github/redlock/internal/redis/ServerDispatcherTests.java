@@ -63,11 +63,14 @@ class ServerDispatcherTests {
 	private ServerDispatcher dispatcher = dispatcher(0);
 
 	private ServerDispatcher dispatcher(int waitForReplicas) {
-		ReplicaRequirement replicas = new ReplicaRequirement("node", waitForReplicas, Duration.ofSeconds(1),
-				this.clock::get);
+		// The replicas are never due to be counted, because their clock stands still.
+		ReplicaRequirement replicas = new ReplicaRequirement("node", waitForReplicas, Duration.ofSeconds(1), () -> 0,
+				() -> {
+				});
 		return new ServerDispatcher("node", replicas,
 				() -> ServerSession.open("node", this::open,
-						new ServerCheck(Duration.ZERO, new ServerIdentities(), false), "probe", false, replicas),
+						new ServerCheck(Duration.ZERO, new ServerIdentities(), false), "probe",
+						NodeSettings.Topology.DIRECT, replicas),
 				this.clock::get, () -> {
 				});
 	}
@@ -175,6 +178,19 @@ class ServerDispatcherTests {
 		assertThat(replay.invocations).containsExactly(first.invocations.get(0), second.invocations.get(0));
 		replay.grant();
 		assertThat(List.of(acquired.join(), released.join())).containsOnly(GRANTED);
+	}
+
+	@Test
+	void repeatsOnlyTheFirstBatchWhoseWaitFails() throws Exception {
+		waitForOneReplica();
+		CompletableFuture<Vote> stalled = send(LockCommand.ACQUIRE);
+		this.sent.take().grant(0);
+		this.sent.take().grant(1);
+		assertThat(stalled.join()).isEqualTo(GRANTED);
+		CompletableFuture<Vote> unreplicated = send(LockCommand.ACQUIRE);
+		this.sent.take().grant(0);
+		this.sent.take().grant(0);
+		assertThat(unreplicated.join()).isInstanceOf(Vote.Failed.class);
 	}
 
 	@Test

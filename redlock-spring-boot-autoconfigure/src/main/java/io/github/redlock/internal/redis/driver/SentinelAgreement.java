@@ -87,7 +87,7 @@ public final class SentinelAgreement {
 		ServerError known = ServerError.of(error);
 		return (known == ServerError.NOAUTH || known == ServerError.WRONGPASS)
 				? "authentication failed, so check sentinel.password and sentinel.username"
-				: NodeErrors.unreachable(error).describe();
+				: NodeErrors.describe(error);
 	}
 
 	/** Return whether a Sentinel was needed for the latest result. */

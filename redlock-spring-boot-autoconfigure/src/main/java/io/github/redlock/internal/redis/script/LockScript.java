@@ -24,6 +24,8 @@ public enum LockScript {
 
 	INFO("info.lua"),
 
+	SENTINELS("sentinels.lua"),
+
 	PING("ping.lua"),
 
 	PROBE("probe.lua"),

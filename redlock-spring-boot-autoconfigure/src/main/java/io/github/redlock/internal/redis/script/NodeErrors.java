@@ -36,6 +36,8 @@ public final class NodeErrors {
 
 	private static final Pattern UNEXPECTED_DATA = Pattern.compile("WRONGTYPE|REDLOCK ");
 
+	private static final Pattern NOT_MASTER = Pattern.compile("cannot be used with (replica|slave) instances");
+
 	private NodeErrors() {
 	}
 
@@ -61,6 +63,14 @@ public final class NodeErrors {
 		ServerError known = (reply instanceof Throwable error) ? ServerError.of(error) : null;
 		return known == ServerError.NOPERM || known == ServerError.UNKNOWN_COMMAND
 				|| reply instanceof UnsupportedOperationException;
+	}
+
+	/**
+	 * Return whether a reply to {@code WAIT} can mean that the command is not available,
+	 * because it is not an error with which Redis reports its own state.
+	 */
+	public static boolean mayBeRefusal(@Nullable Object reply) {
+		return reply instanceof Throwable error && !isTemporary(error) && !matches(error, NOT_MASTER);
 	}
 
 	/** Return whether a reply shows that the connection must be replaced. */
@@ -141,6 +151,11 @@ public final class NodeErrors {
 	public static Vote.Failed unreachable(Throwable error) {
 		return (ServerError.of(error) != null) ? toVote(error)
 				: new Vote.Failed(FailureReason.UNREACHABLE, ConnectionFailure.of(error));
+	}
+
+	/** Describe why a server could not be queried. */
+	public static String describe(Throwable error) {
+		return unreachable(error).describe();
 	}
 
 	private static boolean matches(Throwable error, Pattern pattern) {

@@ -30,6 +30,9 @@ public abstract class ScriptCall {
 	/** Whether the server may already have run this call before it was last sent. */
 	public boolean repeated;
 
+	/** The reply to the first run of a repeated release, unless that reply was lost. */
+	public @Nullable Object firstReply;
+
 	/** Whether this call is sent on the separate connection for inspections. */
 	public boolean inspection;
 

@@ -9,6 +9,7 @@ import java.math.BigInteger;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 import io.github.redlock.RedlockStatus.FailureReason;
@@ -149,11 +150,12 @@ public final class VoteCall extends ScriptCall {
 
 	@Override
 	public void complete(@Nullable Object reply) {
-		if (this.repeated) {
+		Vote first = scriptVote(this.firstReply);
+		if (this.repeated && first == null) {
 			this.callback.onRepeated();
 		}
 		Vote vote = scriptVote(reply);
-		deliver((vote != null) ? vote : failure(reply));
+		deliver((vote != null) ? Objects.requireNonNullElse(first, vote) : failure(reply));
 	}
 
 	@Override

@@ -1,0 +1,102 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.redis;
+
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The replication state that a server reports in {@code INFO}.
+ *
+ * @param id the ID of the server's replication history, or an empty string
+ * @param offset the server's position in that history, or 0 if it is unknown
+ * @param replicas the listed replicas in any state, by address
+ * @param reported the number of replicas that the server reports, if it does
+ * @see <a href="https://redis.io/docs/latest/commands/info/">INFO, section
+ * "replication"</a>
+ */
+record ReplicationInfo(String id, long offset, Map<String, Replica> replicas, OptionalLong reported) {
+
+	private static final Pattern REPLICA = Pattern.compile("slave\\d+");
+
+	static ReplicationInfo of(ServerInfo info) {
+		Map<String, Replica> replicas = new TreeMap<>();
+		new TreeMap<>(info.fields()).forEach((field, value) -> {
+			if (REPLICA.matcher(field).matches()) {
+				ServerInfo entry = ServerInfo.parse(value.replace(',', '\n').replace('=', ':'));
+				String address = entry.get("ip").orElse("") + ":" + entry.get("port").orElse("");
+				// Replicas behind the same gateway are listed with the same address.
+				while (replicas.putIfAbsent(address, Replica.of(entry)) != null) {
+					address += "+";
+				}
+			}
+		});
+		return new ReplicationInfo(info.get("master_replid").orElse(""), info.number("master_repl_offset").orElse(0),
+				replicas, info.number("connected_slaves"));
+	}
+
+	/** Return whether the server has said nothing about replicas. */
+	boolean isAbsent() {
+		return this.reported.isEmpty() && this.replicas.isEmpty();
+	}
+
+	/** Return whether the server may have replicas whose state it does not report. */
+	boolean hidesReplicas() {
+		return isAbsent() || this.reported.orElse(0) > this.replicas.size()
+				|| this.replicas.values().stream().anyMatch(Replica::placeholder);
+	}
+
+	/** Return the addresses of the replicas that meet a condition. */
+	Set<String> addresses(Predicate<Replica> condition) {
+		Map<String, Replica> matching = new TreeMap<>(this.replicas);
+		matching.values().removeIf(condition.negate());
+		return matching.keySet();
+	}
+
+	/** Return the replicas that have data. */
+	Stream<Replica> withData() {
+		return this.replicas.values().stream().filter(Replica::hasData);
+	}
+
+	/**
+	 * One replica, as its master sees it.
+	 *
+	 * @param online whether the master has sent its snapshot, which it also does for a
+	 * client that only reads the stream
+	 * @param offset the position that the replica has acknowledged
+	 * @param lag the seconds since the master last heard from the replica
+	 * @param placeholder whether the entry does not describe a real connection
+	 */
+	record Replica(boolean online, long offset, long lag, boolean placeholder) {
+
+		/** A replica reports once per second, and the lag is rounded to seconds. */
+		private static final int MAX_LAG = 2;
+
+		static Replica of(ServerInfo entry) {
+			OptionalLong offset = entry.number("offset");
+			return new Replica(entry.get("state").orElse("").equals("online"), offset.orElse(0),
+					entry.number("lag").orElse(0),
+					offset.isEmpty() || (offset.getAsLong() == 0 && entry.get("ip").orElse("").equals("0.0.0.0")));
+		}
+
+		/** Return whether it has acknowledged something, and could be promoted. */
+		boolean hasData() {
+			return this.online && this.offset > 0;
+		}
+
+		/** Return whether it responds, and has acknowledged the given position. */
+		boolean hasReached(long position) {
+			return hasData() && this.lag <= MAX_LAG && this.offset >= position;
+		}
+
+	}
+
+}
