@@ -23,7 +23,8 @@ class MutantSourceTests {
 
 	private static List<Mutant> all() {
 		return Stream
-			.of(Mutants.ALL, Mutants.SHARING, Mutants.CONTENTION, Mutants.CHANGES, Mutants.RESTARTS, Mutants.TRANSFERS)
+			.of(Mutants.ALL, Mutants.SHARING, Mutants.CONTENTION, Mutants.CHANGES, Mutants.RESTARTS, Mutants.FAILOVERS,
+					Mutants.TRANSFERS)
 			.flatMap(List::stream)
 			.toList();
 	}

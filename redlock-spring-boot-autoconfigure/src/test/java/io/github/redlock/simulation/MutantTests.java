@@ -69,6 +69,11 @@ class MutantTests {
 		return find(Mutants.RESTARTS, "RestartSimulation", 0);
 	}
 
+	@TestFactory
+	Stream<DynamicTest> detectsEveryFailoverMutant() {
+		return find(Mutants.FAILOVERS, "FailoverSimulation", 0);
+	}
+
 	private static Stream<DynamicTest> find(List<Mutant> mutants, String simulation, long firstSeed) {
 		// Use a fixed thread pool, because CompletableFuture starts a new thread for
 		// each task by default on machines with few processors.

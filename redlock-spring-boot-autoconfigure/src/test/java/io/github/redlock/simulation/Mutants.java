@@ -8,6 +8,7 @@ package io.github.redlock.simulation;
 import java.util.List;
 
 import io.github.redlock.simulation.ContentionSimulation.Situation;
+import io.github.redlock.simulation.FailoverSimulation.Access;
 import io.github.redlock.simulation.Scenario.Kind;
 
 /**
@@ -404,6 +405,35 @@ final class Mutants {
 			Mutant.of("a lock is repaired only after a successful extension")
 				.edit("Renewal.java", "this.repair.watchFailed(failed);", ""),
 			Mutant.of("a repair ignores a forced release").edit("repair.lua", "if revoked and", "if false and"));
+
+	/** Bugs that affect one node with replicas. */
+	static final List<Mutant> FAILOVERS = List.of(
+			Mutant.of("one Sentinel is believed")
+				.revealedBy(Access.SENTINELS)
+				.edit("SentinelAgreement.java", "(sentinels.size() + 1) / 2;", "1;")
+				.edit("SentinelAgreement.java", "lead(server, votes) > unasked", "true"),
+			Mutant.of("any server with a replication history has kept the keys")
+				.edit("ReplicaRequirement.java", "!(promoted && this.replicated)",
+						"info.number(\"second_repl_offset\").orElse(-1) == -1"),
+			Mutant.of("a restarted master has no grace period")
+				.revealedBy(Access.ENDPOINT)
+				.edit("CountedReplicas.java", "this.counted.addAll(this.present);\n\t\t}", "countOnlyPresent(); }"),
+			Mutant.of("the grace period ends before Sentinel demotes the former master")
+				.revealedBy(Access.PROXY)
+				.edit("CountedReplicas.java", " && !awaitsDemotion", ""),
+			Mutant.of("a master that restarts from a snapshot counts as promoted")
+				.edit("CountedReplicas.java", " && uptime > now - this.runningAt", ""),
+			Mutant.of("the former master is forgotten after a promotion")
+				.revealedBy(Access.PROXY)
+				.edit("CountedReplicas.java", "this.counted.addAll(this.master.replicas);", ""),
+			Mutant.of("a joining replica stands in for a promoted one")
+				.revealedBy(Access.PROXY)
+				.edit("ReplicaRequirement.java", "(this.disconnected > 0)", "false"),
+			Mutant.of("a stall fails the batch that waits for replicas")
+				.edit("ServerSession.java", "this.workedBefore || ", ""),
+			Mutant.of("an idle client keeps its connection to the former master")
+				.revealedBy(Access.ENDPOINT)
+				.edit("ServerSession.java", " || this.replicas.needsNewConnection()", ""));
 
 	/** Bugs that affect downgrading, detaching, and resuming a lock. */
 	static final List<Mutant> TRANSFERS = List.of(
