@@ -49,14 +49,17 @@ public interface DistributedReentrantLock extends Lock {
 	boolean tryLock(long waitTime, long leaseTime, TimeUnit unit) throws InterruptedException;
 
 	/**
-	 * Return whether the current thread has locked this lock and the lock is still valid,
-	 * without contacting Redis. A lock that the thread holds only through a callback or
-	 * an annotated method does not count, because {@link #unlock()} cannot release it.
+	 * Return whether the current thread still holds this lock; <b>a result of
+	 * {@code false} also ends a lost hold</b>, as {@link #unlock()} would. Stop the
+	 * protected work in that case, and do not call this method only to log its result. A
+	 * transaction that is already open still cannot commit, but later transactions are
+	 * not guarded by that hold. A later call to {@code unlock()} throws a
+	 * {@link LockLostException}.
 	 * <p>
-	 * If the lock was lost, this method also unlocks it, so a caller that skips
-	 * {@code unlock()} leaves nothing on its thread. A transaction that is already open
-	 * still cannot commit, but later transactions are not guarded by the lock. A later
-	 * call to {@code unlock()} throws a {@link LockLostException}.
+	 * Each call ends only the innermost hold of a reentered lock, so the outer code stays
+	 * guarded. This method does not contact Redis. A lock that the thread holds only
+	 * through a callback or an annotated method does not count, because {@code unlock()}
+	 * cannot release it.
 	 * @return {@code true} if the current thread holds the lock
 	 */
 	boolean isHeldByCurrentThread();

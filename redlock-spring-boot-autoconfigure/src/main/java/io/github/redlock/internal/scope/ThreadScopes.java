@@ -192,17 +192,16 @@ public final class ThreadScopes {
 	}
 
 	/**
-	 * Return whether a scope with the given tag has a valid lock, and end the lost ones.
+	 * Return whether the innermost scope with the given tag has a valid lock. If not, end
+	 * only that scope, because the work of the outer ones continues.
 	 */
 	public boolean isLocked(String resource, Object tag) {
-		List<LockScope> scopes = lockedBy(resource, tag).toList();
-		if (!scopes.isEmpty() && scopes.get(0).handle().isValid()) {
-			return true;
+		LockScope scope = lockedBy(resource, tag).findFirst().orElse(null);
+		if (scope == null || scope.handle().isValid()) {
+			return scope != null;
 		}
-		for (LockScope scope : scopes) {
-			scope.claim().context().transactions().exiting();
-			endIfLost(scope, resource, EXPIRED.get());
-		}
+		scope.claim().context().transactions().exiting();
+		endIfLost(scope, resource, EXPIRED.get());
 		return false;
 	}
 

@@ -171,6 +171,8 @@ class DefaultLockTests {
 		this.cluster.nodes().forEach((node) -> node.hold("a", "theirs", seconds(20)));
 		this.cluster.time().advance(seconds(30));
 		assertThat(this.lock.isHeldByCurrentThread()).isFalse();
+		assertThat(CurrentLock.find()).as("the outer hold").isPresent();
+		assertThat(this.lock.isHeldByCurrentThread()).isFalse();
 		assertThat(CurrentLock.find()).isEmpty();
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(this.lock::unlock);
 		assertThat(this.lock.tryLock()).isTrue();
