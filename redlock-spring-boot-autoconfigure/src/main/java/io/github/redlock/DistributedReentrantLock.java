@@ -22,9 +22,12 @@ public interface DistributedReentrantLock extends Lock {
 
 	/**
 	 * Acquire the lock like {@link #lock()}, but for a fixed lease. A reentrant call
-	 * keeps the lease of the outermost call, as does a lock that the current transaction
-	 * still keeps. A TTL under {@code redlock.locks} replaces the lease. Unlock the lock
-	 * even if its lease has ended.
+	 * keeps the lease of the outermost call. A TTL under {@code redlock.locks} replaces
+	 * the lease. Unlock the lock even if its lease has ended.
+	 * <p>
+	 * If the lock is unlocked in time but its transaction still keeps it, the lock is
+	 * renewed until that transaction completes or {@link LockOptions.Builder#maxHold
+	 * maxHold} ends it. Locking it again in that transaction restarts the first lease.
 	 * @param leaseTime the time after which the lock expires, which must be a whole
 	 * number of milliseconds. With -1, or any other value that is not positive, the lock
 	 * is renewed until it is unlocked

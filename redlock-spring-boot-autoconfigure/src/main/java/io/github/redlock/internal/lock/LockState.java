@@ -160,7 +160,7 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 	 * Return whether this lock has ended as planned, after its TTL or maximum hold time.
 	 */
 	public boolean hasExpired() {
-		return this.renewal.remainingNanos() <= 0 && (!this.settings.autoExtend() || this.renewal.endsByMaxHold());
+		return this.renewal.remainingNanos() <= 0 && (!this.renewal.isRenewed() || this.renewal.endsByMaxHold());
 	}
 
 	/** Return whether this lock is held, and report its loss if it has expired. */

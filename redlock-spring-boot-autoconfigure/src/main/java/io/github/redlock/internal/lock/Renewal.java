@@ -101,6 +101,9 @@ public final class Renewal implements VotingRound.Owner, Runnable {
 
 	private boolean stopped;
 
+	/** Whether the lock is renewed regardless of its settings. */
+	private volatile boolean kept;
+
 	/** The start of the voting round that confirmed {@link #ttl}. */
 	private long confirmedAt;
 
@@ -186,7 +189,7 @@ public final class Renewal implements VotingRound.Owner, Runnable {
 		}
 		else {
 			this.lock.lose("its validity ended before it was released"
-					+ (this.settings.autoExtend() ? ". Check for long process pauses, or increase the TTL"
+					+ (isRenewed() ? ". Check for long process pauses, or increase the TTL"
 							: ". Increase the TTL or enable 'autoExtend'"),
 					null);
 		}
@@ -220,8 +223,28 @@ public final class Renewal implements VotingRound.Owner, Runnable {
 		}
 	}
 
+	/**
+	 * Renew the lock even if its settings disable that, or else give it one last TTL.
+	 * Neither revives a lock that has expired.
+	 */
+	public void setKept(boolean kept) {
+		synchronized (this.lock) {
+			if (kept != this.kept && !this.settings.autoExtend() && checkHeld()) {
+				this.kept = kept;
+				if (!kept) {
+					renewNow();
+				}
+				schedule();
+			}
+		}
+	}
+
+	boolean isRenewed() {
+		return this.settings.autoExtend() || this.kept;
+	}
+
 	private boolean renewsNext() {
-		return this.settings.autoExtend() && !this.undelivered && this.round == null && !endsByMaxHold();
+		return isRenewed() && !this.undelivered && this.round == null && !endsByMaxHold();
 	}
 
 	/**

@@ -335,6 +335,7 @@ public final class DefaultLockHandle implements LockHandle {
 	 */
 	void reenter(LockScope scope) {
 		LockClaim claim = scope.claim();
+		boolean beginsLease = !claim.options().autoExtend().orElse(true) && isOnlyKept();
 		synchronized (this.users) {
 			if (!this.users.isEmpty() && !claim.isRead()
 					&& (mode() == LockMode.READ || claim.permits() < permits() || hasOnlyReaders())) {
@@ -345,6 +346,19 @@ public final class DefaultLockHandle implements LockHandle {
 						+ " because it was lost or released; the nested call was not run", findLoss());
 			}
 			this.users.add(scope);
+		}
+		if (beginsLease) {
+			this.state.renewal.setKept(false);
+		}
+	}
+
+	/**
+	 * Renew this lock while only transactions need it. A TTL that is not renewed limits
+	 * the work under the lock, and that work has ended in time.
+	 */
+	void renewIfOnlyKept() {
+		if (!this.state.settings().autoExtend() && isOnlyKept()) {
+			this.state.renewal.setKept(true);
 		}
 	}
 

@@ -11,7 +11,9 @@ import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 
 import io.github.redlock.DistributedReentrantLock;
+import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
+import io.github.redlock.LockOptions;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.scope.ThreadScopes;
 import io.github.redlock.support.AutoCloseExtension;
@@ -20,6 +22,8 @@ import io.github.redlock.support.FakeCluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -91,6 +95,69 @@ class LeaseTransactionTests {
 		lossOf(this::commit);
 		assertThat(this.lock.isHeldByCurrentThread()).isFalse();
 		commit();
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void leaseThatIsUnlockedInTimeIsRenewedUntilTheCommit(boolean fencingTable) {
+		start(fencingTable);
+		transaction(() -> {
+			lease();
+			elapse(0.9);
+			this.lock.unlock();
+			elapse(10);
+			assertThat(this.cluster.holding("a")).isOne();
+		});
+		assertThat(this.cluster.holding("a")).isZero();
+	}
+
+	@Test
+	void callbackWithoutRenewalIsRenewedAfterItHasReturned() {
+		start(true);
+		transaction(() -> {
+			this.redlock.run("a", LockOptions.builder().ttl(LEASE).autoExtend(false).build(), LockHandle::ensureValid);
+			elapse(10);
+		});
+	}
+
+	@Test
+	void maxHoldEndsKeptLease() {
+		start(true);
+		LockOptions options = LockOptions.builder().ttl(LEASE).autoExtend(false).maxHold(LEASE.multipliedBy(3)).build();
+		assertThat(lossOf(() -> transaction(() -> {
+			this.redlock.run("a", options, LockHandle::ensureValid);
+			elapse(4);
+		}))).hasMessageContaining("maximum hold time");
+	}
+
+	@Test
+	void leaseIsNotRenewedWhileOuterHoldContinues() {
+		start(true);
+		lossOf(() -> transaction(() -> {
+			lease();
+			lease();
+			this.lock.unlock();
+			elapse(2);
+			assertThat(this.cluster.holding("a")).isZero();
+			lossOf(this.lock::unlock);
+			elapse(1);
+			assertThat(this.cluster.holding("a")).isZero();
+		}));
+	}
+
+	@Test
+	void keptLockThatIsLeasedAgainExpiresAfterWholeLease() {
+		start(false);
+		transaction(() -> {
+			lease();
+			elapse(0.3);
+			this.lock.unlock();
+			lease();
+		});
+		elapse(0.9);
+		assertThat(this.lock.isHeldByCurrentThread()).isTrue();
+		elapse(0.2);
+		assertThat(this.cluster.holding("a")).isZero();
 	}
 
 }
