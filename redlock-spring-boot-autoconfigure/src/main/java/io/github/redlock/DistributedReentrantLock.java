@@ -13,7 +13,8 @@ import java.util.concurrent.locks.Lock;
  * are thread-safe.
  * <p>
  * With the fencing table, a fenced lock must be unlocked even if it has expired. Until
- * then, transactions and reentry on its thread throw a {@link LockLostException}.
+ * then, read-write transactions and reentry on its thread throw a
+ * {@link LockLostException}.
  *
  * @since 1.0.0
  * @see Redlock#getLock(String, LockOptions)

@@ -77,6 +77,12 @@ class LeaseTransactionTests {
 		new TransactionTemplate(this.manager).executeWithoutResult((status) -> work.run());
 	}
 
+	private void readOnly(Runnable work) {
+		TransactionTemplate template = new TransactionTemplate(this.manager);
+		template.setReadOnly(true);
+		template.executeWithoutResult((status) -> work.run());
+	}
+
 	private void commit() {
 		transaction(() -> elapse(0));
 	}
@@ -158,6 +164,34 @@ class LeaseTransactionTests {
 		assertThat(this.lock.isHeldByCurrentThread()).isTrue();
 		elapse(0.2);
 		assertThat(this.cluster.holding("a")).isZero();
+	}
+
+	@Test
+	void readOnlyTransactionIgnoresEndedLeaseWithoutEndingItsHold() {
+		start(true);
+		lease();
+		elapse(2);
+		readOnly(() -> elapse(0));
+		lossOf(this::commit);
+		lossOf(this.lock::unlock);
+	}
+
+	@Test
+	void readOnlyTransactionReportsLeaseThatEndsWhileItRuns() {
+		start(true);
+		lease();
+		lossOf(() -> readOnly(() -> elapse(2)));
+		lossOf(this.lock::unlock);
+	}
+
+	@Test
+	void readOnlyTransactionReportsLossOfRenewedLock() {
+		start(true);
+		this.lock.lock();
+		this.cluster.node(0).wipe();
+		elapse(60);
+		lossOf(() -> readOnly(() -> elapse(0)));
+		lossOf(this.lock::unlock);
 	}
 
 }
