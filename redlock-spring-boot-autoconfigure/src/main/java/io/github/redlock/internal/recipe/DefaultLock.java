@@ -151,7 +151,7 @@ public final class DefaultLock implements DistributedReentrantLock {
 
 	@Override
 	public void unlock() {
-		if (!ThreadScopes.get().unlock(this.id.name, this.id)) {
+		if (!ThreadScopes.get().unlock(this.id.context, this.id.name, this.id)) {
 			throw notLocked();
 		}
 	}

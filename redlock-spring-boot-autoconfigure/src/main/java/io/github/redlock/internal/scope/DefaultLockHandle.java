@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
@@ -63,6 +64,12 @@ public final class DefaultLockHandle implements LockHandle {
 	 * commit that fails can still have taken effect, so this flag is never reset.
 	 */
 	private volatile boolean committed;
+
+	/**
+	 * Whether a loss has rolled back a transaction under this lock, and none has
+	 * committed. {@link ThreadScopes} keeps this flag for longer than the handle.
+	 */
+	final AtomicBoolean rolledBack = new AtomicBoolean();
 
 	private volatile boolean canceled;
 
@@ -427,6 +434,12 @@ public final class DefaultLockHandle implements LockHandle {
 	/** Record that a transaction has started to commit under this lock. */
 	public void markCommitted() {
 		this.committed = true;
+		this.rolledBack.set(false);
+	}
+
+	/** Record that the first transaction under this lock is rolled back for a loss. */
+	public void markRolledBack() {
+		this.rolledBack.set(true);
 	}
 
 	public boolean isCommitted() {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -42,9 +43,10 @@ public final class ThreadScopes {
 
 	/**
 	 * The latest locks that expired while they were locked, each as its resource, the
-	 * text of its tag, and the message of its loss.
+	 * text of its tag, the message of its loss, and its
+	 * {@link DefaultLockHandle#rolledBack} flag.
 	 */
-	private static final ThreadLocal<Deque<List<String>>> EXPIRED = ThreadLocal.withInitial(ArrayDeque::new);
+	private static final ThreadLocal<Deque<List<Object>>> EXPIRED = ThreadLocal.withInitial(ArrayDeque::new);
 
 	private static final int MAX_EXPIRED = 32;
 
@@ -155,13 +157,13 @@ public final class ThreadScopes {
 		scope.tag(tag);
 		bind(scope);
 		if (scope.isUnrenewedLock() && !scope.isReentered()) {
-			Deque<List<String>> expired = EXPIRED.get();
+			Deque<List<Object>> expired = EXPIRED.get();
 			String resource = scope.claim().resources().get(0);
 			scope.handle().lost().thenRun(() -> endExpiredLocks(resource, expired));
 		}
 	}
 
-	private void endExpiredLocks(String resource, Deque<List<String>> expired) {
+	private void endExpiredLocks(String resource, Deque<List<Object>> expired) {
 		for (LockScope scope : scopesOn(resource)) {
 			if (scope.isExpiredLock() && !scope.mustBeUnlocked()) {
 				endIfLost(scope, resource, expired);
@@ -172,11 +174,12 @@ public final class ThreadScopes {
 	/**
 	 * End the scope of a lost {@code Lock}, and remember the loss for {@link #unlock}.
 	 */
-	private void endIfLost(LockScope scope, String resource, Deque<List<String>> expired) {
+	private void endIfLost(LockScope scope, String resource, Deque<List<Object>> expired) {
 		LockLostException loss = scope.findLoss();
 		synchronized (expired) {
 			if (loss != null && scope.stopRunning()) {
-				expired.push(List.of(resource, String.valueOf(scope.tag()), String.valueOf(loss.getMessage())));
+				expired.push(List.of(resource, String.valueOf(scope.tag()), String.valueOf(loss.getMessage()),
+						scope.handle().rolledBack));
 				if (expired.size() > MAX_EXPIRED) {
 					expired.removeLast();
 				}
@@ -214,13 +217,26 @@ public final class ThreadScopes {
 		throwIfExpired((lock) -> lock.get(0).equals(resource));
 	}
 
-	private static void throwIfExpired(Predicate<List<String>> filter) {
-		Deque<List<String>> expired = EXPIRED.get();
+	private static void throwIfExpired(Predicate<List<Object>> filter) {
+		Deque<List<Object>> expired = EXPIRED.get();
 		synchronized (expired) {
 			expired.stream().filter(filter).findFirst().ifPresent((lock) -> {
 				expired.remove(lock);
-				throw new LockLostException(List.of(lock.get(0)), lock.get(2), null);
+				throw new LockLostException(List.of((String) lock.get(0)), (String) lock.get(2), null,
+						rolledBack(lock).get());
 			});
+		}
+	}
+
+	private static AtomicBoolean rolledBack(List<Object> expiredLock) {
+		return (AtomicBoolean) expiredLock.get(3);
+	}
+
+	/** Record a commit on this thread, which its expired locks no longer guard. */
+	public static void markCommitted() {
+		Deque<List<Object>> expired = EXPIRED.get();
+		synchronized (expired) {
+			expired.forEach((lock) -> rolledBack(lock).set(false));
 		}
 	}
 
@@ -229,15 +245,21 @@ public final class ThreadScopes {
 	 * @return whether there was such a scope
 	 * @throws LockLostException if the lock was lost
 	 */
-	public boolean unlock(String resource, Object tag) {
+	public boolean unlock(ScopeContext context, String resource, Object tag) {
 		for (LockScope scope : scopesOn(resource)) {
 			if (tag.equals(scope.tag()) && scope.stopRunning()) {
 				if (exit(scope) instanceof LockLostException loss) {
-					throw loss;
+					context.transactions().reportingLoss();
+					// In a finally block, this exception replaces that of the
+					// transaction.
+					throw scope.handle().rolledBack.get()
+							? new LockLostException(loss.getResources(), String.valueOf(loss.getMessage()), loss, true)
+							: loss;
 				}
 				return true;
 			}
 		}
+		context.transactions().reportingLoss();
 		throwIfExpired((lock) -> lock.get(1).equals(tag.toString()));
 		return false;
 	}

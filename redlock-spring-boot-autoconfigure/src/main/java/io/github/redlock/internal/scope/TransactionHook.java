@@ -26,6 +26,12 @@ public interface TransactionHook {
 	 */
 	void exiting();
 
+	/**
+	 * Called before {@code unlock()} reports a loss, so that a transaction that depends
+	 * on the lock can record that it will be rolled back.
+	 */
+	void reportingLoss();
+
 	/** Return whether the current thread is in a read-write transaction. */
 	boolean isWriting();
 

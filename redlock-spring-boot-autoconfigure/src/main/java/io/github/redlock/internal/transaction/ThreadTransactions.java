@@ -5,6 +5,8 @@
 
 package io.github.redlock.internal.transaction;
 
+import java.util.Optional;
+
 import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.internal.scope.LockScope;
 import io.github.redlock.internal.scope.TransactionHook;
@@ -30,6 +32,11 @@ public final class ThreadTransactions implements TransactionHook {
 	@Override
 	public void exiting() {
 		GuardedTransaction.current();
+	}
+
+	@Override
+	public void reportingLoss() {
+		Optional.ofNullable(GuardedTransaction.find()).ifPresent(GuardedTransaction::findObstacle);
 	}
 
 	@Override

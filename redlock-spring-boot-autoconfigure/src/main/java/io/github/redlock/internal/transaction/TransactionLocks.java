@@ -68,6 +68,9 @@ final class TransactionLocks {
 				boolean committed = scopes.stream()
 					.flatMap((each) -> each.locks().stream())
 					.anyMatch(DefaultLockHandle::isCommitted);
+				if (!committed) {
+					scopes.forEach((each) -> each.locks().forEach(DefaultLockHandle::markRolledBack));
+				}
 				return new LockLostException(loss.getResources(),
 						loss.getMessage() + ". The current transaction was rolled back", loss.getCause(), !committed);
 			}

@@ -194,4 +194,50 @@ class LeaseTransactionTests {
 		lossOf(this.lock::unlock);
 	}
 
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void unlockReportsRollbackOfEarlierTransaction(boolean fencingTable) {
+		start(fencingTable);
+		lease();
+		lossOf(() -> transaction(() -> elapse(2)));
+		assertThat(lossOf(this.lock::unlock).isRolledBack()).isTrue();
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void unlockReportsRollbackOfSurroundingTransaction(boolean fencingTable) {
+		start(fencingTable);
+		lossOf(() -> transaction(() -> {
+			lease();
+			elapse(2);
+			assertThat(lossOf(this.lock::unlock).isRolledBack()).isTrue();
+		}));
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void unlockReportsNoRollbackIfAnotherTransactionHasCommitted(boolean fencingTable) {
+		start(fencingTable);
+		lease();
+		commit();
+		lossOf(() -> transaction(() -> elapse(2)));
+		assertThat(lossOf(this.lock::unlock).isRolledBack()).isFalse();
+	}
+
+	@Test
+	void unlockReportsNoRollbackIfUnguardedRetryHasCommitted() {
+		start(false);
+		lease();
+		lossOf(() -> transaction(() -> elapse(2)));
+		commit();
+		assertThat(lossOf(this.lock::unlock).isRolledBack()).isFalse();
+	}
+
+	@Test
+	void unlockReportsNoRollbackWithoutTransaction() {
+		lease();
+		elapse(2);
+		assertThat(lossOf(this.lock::unlock).isRolledBack()).isFalse();
+	}
+
 }
