@@ -69,6 +69,15 @@ public interface DistributedReentrantLock extends Lock {
 	boolean isHeldByCurrentThread();
 
 	/**
+	 * Return how often the current thread must still {@linkplain #unlock() unlock} this
+	 * lock. Unlike {@link #isHeldByCurrentThread()}, this method never ends a hold, and
+	 * it also counts lost holds. An ended lease counts only if it uses the fencing table.
+	 * Callbacks and annotated methods do not count. This method does not contact Redis.
+	 * @return the number of holds, or zero
+	 */
+	int getHoldCount();
+
+	/**
 	 * Return the {@linkplain LockHandle#fencingToken() fencing token} of the current
 	 * thread's lock. Reentering the lock does not change the token.
 	 * @return a positive number below 2^53

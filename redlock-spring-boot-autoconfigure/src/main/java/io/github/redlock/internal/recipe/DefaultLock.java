@@ -162,6 +162,11 @@ public final class DefaultLock implements DistributedReentrantLock {
 	}
 
 	@Override
+	public int getHoldCount() {
+		return (int) ThreadScopes.get().lockedBy(this.id.name, this.id).filter((scope) -> !scope.isForgotten()).count();
+	}
+
+	@Override
 	public long fencingToken() {
 		return ThreadScopes.get()
 			.lockedBy(this.id.name, this.id)

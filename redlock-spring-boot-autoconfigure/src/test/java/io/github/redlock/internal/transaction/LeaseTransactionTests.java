@@ -6,6 +6,8 @@
 package io.github.redlock.internal.transaction;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 import javax.sql.DataSource;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -238,6 +241,21 @@ class LeaseTransactionTests {
 		lease();
 		elapse(2);
 		assertThat(lossOf(this.lock::unlock).isRolledBack()).isFalse();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "false, 0", "true, 2" })
+	void holdCountIncludesEndedLeaseOnlyIfItMustBeUnlocked(boolean fencingTable, int remaining) {
+		start(fencingTable);
+		assertThat(this.lock.getHoldCount()).isZero();
+		lease();
+		lease();
+		assertThat(this.redlock.getLock("a").getHoldCount()).isEqualTo(2);
+		assertThat(CompletableFuture.supplyAsync(this.lock::getHoldCount).join()).isZero();
+		elapse(2);
+		assertThat(List.of(this.lock.getHoldCount(), this.lock.getHoldCount())).containsOnly(remaining);
+		lossOf(this.lock::unlock);
+		lossOf(this.lock::unlock);
 	}
 
 }
