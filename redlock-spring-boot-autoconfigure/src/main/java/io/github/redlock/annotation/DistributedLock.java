@@ -110,8 +110,9 @@ import org.springframework.core.annotation.AliasFor;
  * <h2>Proxies</h2>
  * <p>
  * As with {@code @Transactional}, self-invocation bypasses the proxy, so no lock is
- * acquired; {@link io.github.redlock.CurrentLock#assertLocked(String...)} can detect such
- * calls. Annotating a private, static or final method fails startup.
+ * acquired. Most such calls cause a warning at startup, and
+ * {@link io.github.redlock.CurrentLock#assertLocked(String...)} detects the rest.
+ * Annotating a private, static or final method fails startup.
  *
  * @since 1.0.0
  */
@@ -212,7 +213,8 @@ public @interface DistributedLock {
 
 	/**
 	 * Whether to renew the lock while the method runs. Without renewal, the lock is lost
-	 * when its TTL elapses.
+	 * when its TTL elapses. If the method returns in time, but its caller's transaction
+	 * keeps the lock, the lock is still renewed until that transaction completes.
 	 * @return {@code true} by default
 	 */
 	boolean autoExtend() default true;

@@ -117,7 +117,7 @@ public final class LockAnnotations {
 	 * An annotation is also omitted if a more specific annotation declares the same lock.
 	 * @throws io.github.redlock.RedlockConfigurationException if declarations conflict
 	 */
-	static List<MergedAnnotation<DistributedLock>> findEffective(Method method, Class<?> targetClass) {
+	public static List<MergedAnnotation<DistributedLock>> findEffective(Method method, Class<?> targetClass) {
 		List<MergedAnnotation<DistributedLock>> all = find(method, targetClass);
 		Map<List<Object>, MergedAnnotation<DistributedLock>> effective = new LinkedHashMap<>();
 		for (MergedAnnotation<DistributedLock> each : all) {

@@ -118,12 +118,18 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 	 */
 	private Set<String> validate() {
 		Set<String> locked = new LinkedHashSet<>();
+		Set<Class<?>> classes = new LinkedHashSet<>();
 		for (String beanName : this.beanFactory.getBeanDefinitionNames()) {
 			lockedTypes(this.beanFactory, beanName).forEach((type) -> {
 				validate(beanName, type, LockAnnotations.lockedMethods(type));
 				locked.add(beanName);
+				// In a default method of a JDK proxy, "this" is the proxy itself.
+				if (!type.isInterface()) {
+					classes.add(type);
+				}
 			});
 		}
+		SelfInvocationCheck.warn(classes);
 		return locked;
 	}
 
