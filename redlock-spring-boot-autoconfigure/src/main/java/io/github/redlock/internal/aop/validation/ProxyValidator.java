@@ -13,10 +13,17 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
+import io.github.redlock.internal.aop.DistributedLockAdvisor;
 import io.github.redlock.internal.aop.LockAnnotations;
 import io.github.redlock.internal.aop.key.MethodDescription;
 
+import org.springframework.aop.Advisor;
+import org.springframework.aop.Pointcut;
+import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.config.AopConfigUtils;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.ConcurrentReferenceHashMap;
@@ -80,6 +87,36 @@ public final class ProxyValidator implements BeanPostProcessor {
 			}
 		}
 		return bean;
+	}
+
+	/**
+	 * Reject a lock that would be released as soon as its method has been submitted to an
+	 * executor. Only the finished proxy shows this, because post-processors can add
+	 * advice regardless of its order value, or wrap one proxy in another.
+	 */
+	@Override
+	public Object postProcessAfterInitialization(Object bean, String beanName) {
+		boolean locked = false;
+		for (Object each = bean; each instanceof Advised proxy; each = AopProxyUtils.getSingletonTarget(each)) {
+			for (Advisor advisor : proxy.getAdvisors()) {
+				locked |= advisor instanceof DistributedLockAdvisor;
+				if (locked && advisor instanceof PointcutAdvisor async
+						&& async.getAdvice() instanceof AsyncExecutionInterceptor) {
+					rejectAsyncMethods(AopProxyUtils.ultimateTargetClass(bean), async.getPointcut());
+				}
+			}
+		}
+		return bean;
+	}
+
+	private static void rejectAsyncMethods(Class<?> type, Pointcut async) {
+		for (Method method : LockAnnotations.lockedMethods(type)) {
+			if (async.getClassFilter().matches(type) && async.getMethodMatcher().matches(method, type)) {
+				throw new MethodDescription(method).unsupported(
+						"the lock advice runs outside the @Async advice, so the method would run on another thread without the lock",
+						"Remove 'order' from @EnableAsync, or move the locked code to another bean and call it from the @Async method");
+			}
+		}
 	}
 
 	private boolean usesSubclassProxy(Class<?> type) {
