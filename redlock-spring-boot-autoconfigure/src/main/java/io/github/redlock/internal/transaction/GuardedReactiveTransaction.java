@@ -115,7 +115,7 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 	public void join(LockScope scope) {
 		if (!scope.isReentered() && scope.claim().isExclusive() && !scope.claim().suspendsTransaction()
 				&& !this.context.isCurrentTransactionReadOnly()) {
-			this.warnings.lateLock(scope);
+			this.warnings.lateLock(scope, "reactive", false);
 		}
 		if (scope.claim().isKeptByTransaction()) {
 			retain(scope);

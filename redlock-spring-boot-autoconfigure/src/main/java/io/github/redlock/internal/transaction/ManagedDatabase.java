@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 
 import javax.sql.DataSource;
 
+import io.github.redlock.internal.concurrent.SystemTimeSource;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -27,6 +28,8 @@ public final class ManagedDatabase {
 
 	static final boolean JPA = ClassUtils.isPresent("org.springframework.orm.jpa.JpaTransactionManager",
 			ManagedDatabase.class.getClassLoader());
+
+	final FencingFailureLog failures = new FencingFailureLog(SystemTimeSource::systemNanoTime);
 
 	private final DataSource dataSource;
 

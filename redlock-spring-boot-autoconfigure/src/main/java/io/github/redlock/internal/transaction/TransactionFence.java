@@ -76,6 +76,8 @@ final class TransactionFence {
 
 	private boolean mayEndEarly;
 
+	private boolean checksSnapshot;
+
 	private @Nullable RuntimeException failure;
 
 	private @Nullable String location;
@@ -91,6 +93,13 @@ final class TransactionFence {
 
 	@Nullable RuntimeException failure() {
 		return this.failure;
+	}
+
+	/**
+	 * Return whether a lock of this transaction had to be checked against its snapshot.
+	 */
+	boolean checksSnapshot() {
+		return this.checksSnapshot;
 	}
 
 	/**
@@ -122,9 +131,7 @@ final class TransactionFence {
 			return table != null || locks.isEmpty();
 		}
 		catch (RuntimeException ex) {
-			// Log the cause now. Some databases reject all further statements of the
-			// transaction, so the caller can get a different exception.
-			logger.warn("Failed to fence a transaction, which will be rolled back: {}", ex.toString());
+			this.database.failures.log(ex);
 			this.failure = ex;
 			return true;
 		}
@@ -190,6 +197,7 @@ final class TransactionFence {
 		// An inherited transaction ignores the isolation level that is declared later.
 		boolean checkSnapshot = late && !missing.isEmpty() && table.hidesStaleSnapshots() && (table.inheritsSnapshots()
 				|| database.isolation(this.declaredIsolation) == TransactionDefinition.ISOLATION_REPEATABLE_READ);
+		this.checksSnapshot |= checkSnapshot;
 		missing.forEach((key, lock) -> store(table, key, lock, checkSnapshot));
 		this.mayEndEarly |= table.endsTransactionsImplicitly();
 	}
@@ -243,8 +251,7 @@ final class TransactionFence {
 	private static DataAccessException staleSnapshot(DefaultLockHandle lock, @Nullable Throwable cause) {
 		return new OptimisticLockingFailureException(
 				"The snapshot of this transaction predates the last commit under the lock on " + lock.resources()
-						+ ". Retry the transaction. To avoid this failure, acquire the lock"
-						+ " before the transaction begins, or use READ_COMMITTED isolation",
+						+ ". Retry the transaction. " + Warnings.STALE_SNAPSHOT_FIX,
 				cause);
 	}
 

@@ -7,12 +7,17 @@ package io.github.redlock.internal.transaction;
 
 import java.io.Serializable;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.internal.scope.LockScope;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Warns about code that can lose updates or stall under contention. Each warning is
@@ -28,6 +33,9 @@ public final class Warnings implements Serializable {
 			+ " persistence context, call EntityManager.refresh() under the lock, or acquire the lock before the"
 			+ " transaction begins and set spring.jpa.open-in-view=false";
 
+	static final String STALE_SNAPSHOT_FIX = "To avoid this failure, acquire the lock before the transaction begins, or set"
+			+ " spring.datasource.hikari.transaction-isolation=TRANSACTION_READ_COMMITTED for the whole application";
+
 	private static final long serialVersionUID = 1L;
 
 	private static final Logger logger = LoggerFactory.getLogger(Warnings.class);
@@ -42,12 +50,29 @@ public final class Warnings implements Serializable {
 		this.enabled = enabled;
 	}
 
-	/** Report a lock that was first acquired inside a read-write transaction. */
-	void lateLock(LockScope scope) {
-		warn(scope, "late", "{} acquired the lock on {} inside a running transaction. The lock does not protect what"
-				+ " that transaction has read before, and a session cache (JPA, MyBatis) or a repeatable-read snapshot"
-				+ " can return the old data again. Acquire the lock before the transaction begins. Otherwise, load the"
-				+ " data only under the lock and with READ_COMMITTED isolation, or add @Version");
+	/**
+	 * Report a lock that was first acquired inside a read-write transaction.
+	 * @param transaction the name of the transaction, if it has one
+	 * @param checksSnapshot whether the fencing table rejects a stale snapshot
+	 */
+	void lateLock(LockScope scope, @Nullable String transaction, boolean checksSnapshot) {
+		if (!this.enabled) {
+			return;
+		}
+		String name = (transaction != null) ? transaction : templateCaller();
+		String method = method(scope);
+		if (this.logged.add("late " + method + " " + name)) {
+			logger.warn(
+					"{} acquired the lock on {} inside a running transaction ({}). The lock does not protect what that"
+							+ " transaction has read before, and a session cache (JPA, MyBatis) or a repeatable-read snapshot"
+							+ " can return the old data again. {}",
+					method, scope.handle().resources(), name,
+					checksSnapshot
+							? "With the fencing table, contended calls will fail if the transaction has already read or locked"
+									+ " something. " + STALE_SNAPSHOT_FIX
+							: "Acquire the lock before the transaction begins. Otherwise, load the data only under the lock and"
+									+ " with READ_COMMITTED isolation, or add @Version");
+		}
 	}
 
 	/** Report a lock whose method suspends the caller's transaction. */
@@ -120,11 +145,20 @@ public final class Warnings implements Serializable {
 
 	/** Return the innermost application method on the stack of the current thread. */
 	private static String caller() {
+		return caller((frame) -> false).orElse("A method");
+	}
+
+	/** Return the application method that has begun a programmatic transaction. */
+	private static String templateCaller() {
+		return caller((frame) -> frame.getDeclaringClass() != TransactionTemplate.class).orElse("unnamed");
+	}
+
+	private static Optional<String> caller(Predicate<StackWalker.StackFrame> skipped) {
 		return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
-			.walk((frames) -> frames.filter((frame) -> isApplication(frame.getDeclaringClass()))
+			.walk((frames) -> frames.dropWhile(skipped)
+				.filter((frame) -> isApplication(frame.getDeclaringClass()))
 				.map((frame) -> frame.getClassName() + "." + frame.getMethodName())
-				.findFirst()
-				.orElse("A method"));
+				.findFirst());
 	}
 
 	private static boolean isApplication(Class<?> type) {

@@ -5,24 +5,33 @@
 
 package io.github.redlock.internal.transaction;
 
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
 import io.github.redlock.LockHandle;
+import io.github.redlock.Redlock;
 import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.DatabaseServer;
+import io.github.redlock.support.LogCapture;
 import io.github.redlock.test.InMemoryLocks;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.support.TransactionTemplate;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.mockito.ArgumentMatchers.any;
@@ -51,7 +60,7 @@ class TransactionFenceTests {
 	void rejectsSnapshotThatLacksTheLastCommit() {
 		commitTwiceAndHaveSnapshotAt(1);
 		assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(this::commit)
-			.withMessageContaining("snapshot");
+			.withMessageContainingAll("snapshot", "before the transaction begins", "TRANSACTION_READ_COMMITTED");
 	}
 
 	@Test
@@ -76,6 +85,40 @@ class TransactionFenceTests {
 			this.jdbc.update("UPDATE redlock_fence SET version = version + 1");
 			assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(fence::verifyRows);
 		});
+	}
+
+	@Test
+	void logsStaleSnapshotsOncePerMinuteButEveryOtherFailure() {
+		AtomicLong now = new AtomicLong();
+		FencingFailureLog log = new FencingFailureLog(now::get);
+		assertThat(LogCapture.during(() -> {
+			for (int i = 0; i < 3; i++) {
+				log.log(new OptimisticLockingFailureException("stale"));
+				log.log(new IllegalStateException("other"));
+			}
+			now.addAndGet(FencingFailureLog.INTERVAL_NANOS);
+			log.log(new OptimisticLockingFailureException("stale"));
+		})).hasSize(5).last().asString().contains("2 similar failures");
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "REPEATABLE_READ, true", "READ_COMMITTED, false" })
+	void warningNamesEachTransactionAndPredictsFailuresOnlyIfSnapshotIsChecked(Isolation isolation, boolean checked) {
+		willReturn(true).given(this.table).hidesStaleSnapshots();
+		willReturn(0L, 1L, 2L).given(this.table).versionInSnapshot(any(), any());
+		DataSourceTransactionManager manager = new DataSourceTransactionManager(this.dataSource);
+		new TransactionGuard(new Warnings(true), () -> this.table).postProcessAfterInitialization(manager, "manager");
+		Redlock redlock = this.opened.add(InMemoryLocks.create()).getRedlock();
+		List<String> warnings = LogCapture.during(() -> Stream.of("Orders.pay", "Orders.pay", null).forEach((name) -> {
+			TransactionTemplate template = new TransactionTemplate(manager);
+			template.setName(name);
+			template.setIsolationLevel(isolation.value());
+			template.executeWithoutResult((status) -> redlock.run("b", LockHandle::ensureValid));
+		}));
+		assertThat(warnings).satisfiesExactly((first) -> assertThat(first).contains("(Orders.pay)"),
+				(second) -> assertThat(second).contains("transaction (" + getClass().getName()));
+		assertThat(warnings).allMatch((warning) -> checked == (warning.contains("contended calls will fail")
+				&& warning.contains("TRANSACTION_READ_COMMITTED")));
 	}
 
 	private void commit() {
