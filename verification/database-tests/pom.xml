@@ -171,6 +171,7 @@
 				<configuration>
 					<testIncludes>
 						<testInclude>io/github/redlock/database/**</testInclude>
+						<testInclude>org/apache/shardingsphere/**</testInclude>
 						<testInclude>io/github/redlock/support/RedisServer*.java</testInclude>
 						<testInclude>io/github/redlock/support/TlsServers.java</testInclude>
 						<testInclude>io/github/redlock/support/DatabaseServer.java</testInclude>

@@ -43,6 +43,7 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
 
 /**
  * The table {@code redlock_fence}, which stores the highest fencing token of each
@@ -72,6 +73,8 @@ public final class FencingTable {
 	private static final String LOCK = "INSERT INTO redlock_fence (resource_key, token, version) VALUES (?, 0, 0)"
 			+ " ON DUPLICATE KEY UPDATE version = version";
 
+	private static final String SHARDING_CONNECTION = "org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConnection";
+
 	private static final RowMapper<Row> ROW = (row, number) -> new Row(row.getLong(1), row.getLong(2));
 
 	private final DataSource dataSource;
@@ -98,6 +101,7 @@ public final class FencingTable {
 	 */
 	public static FencingTable open(DataSource dataSource, Predicate<Boolean> initialize) {
 		try (Connection connection = dataSource.getConnection()) {
+			rejectShardingSphere(connection);
 			DatabaseMetaData metadata = connection.getMetaData();
 			String product = metadata.getDatabaseProductName();
 			FencingDialect dialect = FencingDialect.of(product)
@@ -116,6 +120,17 @@ public final class FencingTable {
 		catch (SQLException ex) {
 			throw new RedlockConfigurationException("Cannot connect to the database of the fencing table.",
 					"Check the data source, or set redlock.fencing.jdbc.enabled=false.", ex);
+		}
+	}
+
+	private static void rejectShardingSphere(Connection connection) throws SQLException {
+		if (ClassUtils.isPresent(SHARDING_CONNECTION, null)
+				&& connection.isWrapperFor(ClassUtils.resolveClassName(SHARDING_CONNECTION, null))) {
+			throw new RedlockConfigurationException(
+					"The fencing table does not support ShardingSphere, which can commit the token and the data in"
+							+ " different databases and thus lose updates.",
+					"Set redlock.fencing.jdbc.enabled=false. Locks work without the table. To stop a paused holder, store the"
+							+ " fencing token in the protected row.");
 		}
 	}
 

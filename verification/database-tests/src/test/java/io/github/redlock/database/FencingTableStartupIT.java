@@ -14,6 +14,7 @@ import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.internal.transaction.FencingTable;
+import org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConnection;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -125,6 +126,16 @@ class FencingTableStartupIT {
 	void rejectsInvalidSettings() {
 		assertFails(this.runner.withPropertyValues("redlock.fencing.jdbc.retention=3600"),
 				"redlock.fencing.jdbc.retention", "shorter than one minute");
+	}
+
+	@Test
+	void rejectsShardingSphereOnlyIfTableIsEnabled() throws SQLException {
+		DataSource sharded = mock(RETURNS_DEEP_STUBS);
+		given(sharded.getConnection().isWrapperFor(ShardingSphereConnection.class)).willReturn(true);
+		ApplicationContextRunner runner = this.runner.withBean(DataSource.class, () -> sharded);
+		assertFails(runner, "does not support ShardingSphere");
+		runner.withPropertyValues("redlock.fencing.jdbc.enabled=false")
+			.run((context) -> assertThat(context).hasNotFailed());
 	}
 
 }
