@@ -196,7 +196,7 @@ final class TransactionConfiguration {
 			SystemTimeSource time = new SystemTimeSource();
 			// A test slice such as @WebMvcTest has no transactions to fence.
 			if (inMemory.getIfAvailable() == null || managers.stream().findAny().isPresent()) {
-				new FencingTableCleanup(table.getObject(), fencing.jdbc().retention(), time).schedule();
+				new FencingTableCleanup(table.getObject(), fencing.jdbc().retention(), time).start();
 			}
 			return time::close;
 		}

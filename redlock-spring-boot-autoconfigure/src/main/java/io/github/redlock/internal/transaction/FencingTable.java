@@ -332,8 +332,7 @@ public final class FencingTable {
 	 * @return the number of deleted rows
 	 */
 	int deleteBelow(long token) {
-		TransactionTemplate transaction = new TransactionTemplate(new DataSourceTransactionManager(this.dataSource));
-		transaction.setIsolationLevel(TransactionDefinition.ISOLATION_READ_COMMITTED);
+		TransactionTemplate transaction = cleanupTransaction();
 		int deleted = 0;
 		String after = "";
 		while (true) {
@@ -351,13 +350,28 @@ public final class FencingTable {
 
 	/** Skip locked rows, so that the cleanup never waits while it blocks other rows. */
 	private int deleteUnlocked(List<String> keys, long token) {
-		List<String> locked = this.jdbc.query(
-				"SELECT resource_key FROM redlock_fence WHERE token < " + token + " AND resource_key IN ("
-						+ String.join(", ", Collections.nCopies(keys.size(), "?")) + ") FOR UPDATE SKIP LOCKED",
-				(row, number) -> row.getString(1), keys.toArray());
+		List<String> locked = lockUnlocked(keys, token);
 		this.jdbc.batchUpdate("DELETE FROM redlock_fence WHERE resource_key = ?",
 				locked.stream().map((key) -> new Object[] { key }).toList());
 		return locked.size();
+	}
+
+	private List<String> lockUnlocked(List<String> keys, long token) {
+		return this.jdbc.query(
+				"SELECT resource_key FROM redlock_fence WHERE token < " + token + " AND resource_key IN ("
+						+ String.join(", ", Collections.nCopies(keys.size(), "?")) + ") FOR UPDATE SKIP LOCKED",
+				(row, number) -> row.getString(1), keys.toArray());
+	}
+
+	/** Run the locking query of the cleanup for a row that does not exist. */
+	void tryCleanup() {
+		cleanupTransaction().execute((status) -> lockUnlocked(List.of(""), 0));
+	}
+
+	private TransactionTemplate cleanupTransaction() {
+		TransactionTemplate transaction = new TransactionTemplate(new DataSourceTransactionManager(this.dataSource));
+		transaction.setIsolationLevel(TransactionDefinition.ISOLATION_READ_COMMITTED);
+		return transaction;
 	}
 
 	/**

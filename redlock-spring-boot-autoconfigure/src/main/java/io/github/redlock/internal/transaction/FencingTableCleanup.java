@@ -13,6 +13,8 @@ import io.github.redlock.internal.concurrent.TimeSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.jdbc.BadSqlGrammarException;
+
 /**
  * Periodically deletes old rows from the {@link FencingTable}. Tokens are timestamps in
  * microseconds, so the token of a row tells how old it is. This class is thread-safe.
@@ -34,6 +36,23 @@ public final class FencingTableCleanup {
 		this.table = table;
 		this.retentionNanos = Nanos.of(retention);
 		this.time = time;
+	}
+
+	/** Schedule the first run, unless the database lacks the required syntax. */
+	public void start() {
+		try {
+			this.table.tryCleanup();
+		}
+		catch (BadSqlGrammarException ex) {
+			logger.warn("Old rows cannot be deleted from the fencing table, because the database rejects SKIP LOCKED."
+					+ " Upgrade the database, or regularly delete the rows whose token, a Unix time in microseconds, is"
+					+ " older than redlock.fencing.jdbc.retention");
+			return;
+		}
+		catch (RuntimeException ex) {
+			logger.debug("Failed to try the cleanup of the fencing table", ex);
+		}
+		schedule();
 	}
 
 	/** Schedule the next run at a random time, so that instances do not run together. */

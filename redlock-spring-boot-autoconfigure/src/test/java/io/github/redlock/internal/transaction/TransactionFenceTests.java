@@ -5,6 +5,8 @@
 
 package io.github.redlock.internal.transaction;
 
+import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -18,6 +20,7 @@ import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.DatabaseServer;
 import io.github.redlock.support.LogCapture;
+import io.github.redlock.support.VirtualTime;
 import io.github.redlock.test.InMemoryLocks;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -25,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.jdbc.BadSqlGrammarException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
@@ -36,6 +40,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.BDDMockito.willReturn;
+import static org.mockito.BDDMockito.willThrow;
 import static org.mockito.Mockito.spy;
 
 /**
@@ -119,6 +124,17 @@ class TransactionFenceTests {
 				(second) -> assertThat(second).contains("transaction (" + getClass().getName()));
 		assertThat(warnings).allMatch((warning) -> checked == (warning.contains("contended calls will fail")
 				&& warning.contains("TRANSACTION_READ_COMMITTED")));
+	}
+
+	@Test
+	void cleanupWarnsOnceAndStopsOnlyIfDatabaseRejectsItsQuery() {
+		VirtualTime time = new VirtualTime();
+		FencingTableCleanup cleanup = new FencingTableCleanup(this.table, Duration.ofDays(1), time);
+		assertThat(LogCapture.during(cleanup::start)).isEmpty();
+		assertThat(time.scheduled()).isOne();
+		willThrow(new BadSqlGrammarException("", "", new SQLException())).given(this.table).tryCleanup();
+		assertThat(LogCapture.during(cleanup::start)).singleElement().asString().contains("SKIP LOCKED");
+		assertThat(time.scheduled()).isOne();
 	}
 
 	private void commit() {
