@@ -113,7 +113,8 @@ public final class FencingTable {
 			connection.setAutoCommit(true);
 			boolean embedded = dialect == FencingDialect.H2 && metadata.getURL().contains(":mem:");
 			check(connection, dialect, initialize.test(embedded) ? create(connection, dialect) : null);
-			logger.info("Transactions under exclusive locks are fenced in the table redlock_fence ({})", product);
+			logger.info("Spring-managed transactions under exclusive locks are fenced in the table redlock_fence ({})",
+					product);
 			connection.setAutoCommit(autoCommit);
 			return new FencingTable(dataSource, dialect, autoCommit);
 		}
