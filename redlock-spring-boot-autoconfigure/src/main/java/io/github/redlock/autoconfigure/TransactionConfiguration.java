@@ -34,6 +34,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -68,6 +69,32 @@ final class TransactionConfiguration {
 		Warnings warnings = new Warnings(binder.bind(DETECT_STALE_READS, Boolean.class).orElseGet(() -> true));
 		return new TransactionGuard(warnings, binder.bind(FENCING_TABLE, Boolean.class).orElseGet(() -> false)
 				? SingletonSupplier.of(table::getObject)::obtain : null);
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(name = UnprotectedStacks.DS_TRANSACTIONAL)
+	static final class DynamicDataSourceConfiguration {
+
+		@Bean
+		@Lazy(false)
+		SmartInitializingSingleton distributedLockDynamicDataSourceCheck(ConfigurableListableBeanFactory beanFactory) {
+			return () -> UnprotectedStacks.checkDynamicDataSource(beanFactory);
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(name = { "org.eclipse.persistence.jpa.PersistenceProvider",
+			"org.springframework.orm.jpa.JpaTransactionManager" })
+	@ConditionalOnBooleanProperty(FENCING_TABLE)
+	static final class EclipseLinkConfiguration {
+
+		@Bean
+		@Lazy(false)
+		SmartInitializingSingleton distributedLockSharedCacheCheck(ObjectProvider<EntityManagerFactory> factories) {
+			return () -> factories.stream().distinct().forEach(UnprotectedStacks.EclipseLink::checkSharedCache);
+		}
+
 	}
 
 	@Configuration(proxyBeanMethods = false)
