@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Downloads the oldest and newest supported servers from conda-forge, for the compatibility tests. Requires micromamba.
+# Downloads the oldest and newest supported servers from conda-forge, for the compatibility tests, and MySQL for the
+# database tests. Requires micromamba.
 #
 # Usage:
 #   scripts/servers.sh [directory]    (default: target/servers)
@@ -18,3 +19,6 @@ for server in redis-6.2 redis-8.8 valkey-9.1; do
 	fi
 	echo "$target/redis-server: $("$target/redis-server" --version)"
 done
+
+[[ -x $directory/mysql/bin/mysqld ]] || micromamba create --quiet --yes --prefix "$directory/mysql" --channel conda-forge mysql-server=9.6
+"$directory/mysql/bin/mysqld" --version

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -28,8 +29,8 @@ import org.springframework.util.FileSystemUtils;
 import static org.awaitility.Awaitility.await;
 
 /**
- * An empty database with its default isolation level. PostgreSQL and MariaDB run as child
- * processes. If they are not installed, a test is skipped, unless the {@code CI}
+ * An empty database with its default isolation level. PostgreSQL, MySQL and MariaDB run
+ * as child processes. If they are not installed, a test is skipped, unless the {@code CI}
  * environment variable is set.
  */
 public final class DatabaseServer implements AutoCloseable {
@@ -76,15 +77,45 @@ public final class DatabaseServer implements AutoCloseable {
 		return ready("jdbc:mariadb://127.0.0.1:" + port + "/test", server, directory, "KILL");
 	}
 
+	/** Start the server that {@code scripts/servers.sh} has downloaded. */
+	public static DatabaseServer mysql() {
+		String executable = require("MySQL",
+				Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent)
+					.map((parent) -> parent.resolve("target/servers/mysql/bin/mysqld")))
+			.toString();
+		Path directory = directory();
+		int port = RedisServer.freePort();
+		List<String> server = List.of(executable, "--no-defaults", "--user=" + System.getProperty("user.name"),
+				"--datadir=" + directory.resolve("data"), "--innodb-redo-log-capacity=8M",
+				"--innodb-flush-log-at-trx-commit=0", "--innodb-flush-method=nosync", "--skip-log-bin");
+		start(directory, server, "--initialize-insecure").onExit().join();
+		return ready("jdbc:mysql://127.0.0.1:" + port + "/test?createDatabaseIfNotExist=true",
+				start(directory, server, "--socket=" + directory.resolve("socket"), "--port=" + port,
+						"--bind-address=127.0.0.1", "--mysqlx=off", "--init-file=" + createUser(directory)),
+				directory, "KILL");
+	}
+
+	private static Path createUser(Path directory) {
+		try {
+			return Files.writeString(directory.resolve("init.sql"),
+					"CREATE USER %1$s;\nGRANT ALL ON *.* TO %1$s;\n".formatted(USER));
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
 	/** Find a program on the path, or in the directories of Debian's packages. */
 	private static Path find(String program) {
 		File[] versions = new File("/usr/lib/postgresql").listFiles();
 		Stream<String> debian = Stream.concat(Stream.of("/usr/sbin"),
 				Stream.ofNullable(versions).flatMap(Arrays::stream).map((version) -> version + "/bin"));
-		Optional<Path> found = Stream.concat(Stream.of(System.getenv("PATH").split(File.pathSeparator)), debian)
-			.map((directory) -> Path.of(directory, program))
-			.filter(Files::isExecutable)
-			.findFirst();
+		return require(program, Stream.concat(Stream.of(System.getenv("PATH").split(File.pathSeparator)), debian)
+			.map((directory) -> Path.of(directory, program)));
+	}
+
+	private static Path require(String program, Stream<Path> candidates) {
+		Optional<Path> found = candidates.filter(Files::isExecutable).findFirst();
 		Assumptions.assumeTrue(found.isPresent() || System.getenv("CI") != null, program + " is not installed");
 		return found.orElseThrow(() -> new IllegalStateException(program + " is not installed; see .ci/run"));
 	}

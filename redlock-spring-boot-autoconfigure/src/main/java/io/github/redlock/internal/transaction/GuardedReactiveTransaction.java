@@ -8,6 +8,7 @@ package io.github.redlock.internal.transaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -115,7 +116,7 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 	public void join(LockScope scope) {
 		if (!scope.isReentered() && scope.claim().isExclusive() && !scope.claim().suspendsTransaction()
 				&& !this.context.isCurrentTransactionReadOnly()) {
-			this.warnings.lateLock(scope, "reactive", false);
+			this.warnings.lateLock(scope, Objects.toString(this.context.getCurrentTransactionName(), "unnamed"), false);
 		}
 		if (scope.claim().isKeptByTransaction()) {
 			retain(scope);

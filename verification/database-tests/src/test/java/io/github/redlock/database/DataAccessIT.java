@@ -344,4 +344,15 @@ class DataAccessIT {
 
 	}
 
+	@Nested
+	@Tag("long")
+	class MySql extends Contract {
+
+		@Override
+		DatabaseServer startDatabase() {
+			return DatabaseServer.mysql();
+		}
+
+	}
+
 }

@@ -253,9 +253,11 @@ class FencingTableIT {
 		void databaseTimeoutEndsOpenTransactionOfPausedHolder() {
 			assumeFalse(this.database.url().contains("h2"), "H2 does not end idle transactions");
 			LogCapture.during(() -> assertThatRuntimeException().isThrownBy(() -> stock().locked(() -> {
-				this.context.getBean(JdbcTemplate.class)
-					.execute(this.database.url().contains("postgresql")
-							? "SET idle_in_transaction_session_timeout = '1s'" : "SET idle_transaction_timeout = 1");
+				this.context.getBean(JdbcTemplate.class).execute(switch (this.database.url().split(":")[1]) {
+					case "postgresql" -> "SET idle_in_transaction_session_timeout = '1s'";
+					case "mysql" -> "SET wait_timeout = 1";
+					default -> "SET idle_transaction_timeout = 1";
+				});
 				this.redis.flushAll();
 				assertThat(inBackground(this::sellAsRival)).succeedsWithin(TIMEOUT);
 				stock().write(100);
@@ -430,7 +432,8 @@ class FencingTableIT {
 
 		@Test
 		void transactionIsRolledBackIfImplicitCommitHasLetSuccessorIn() {
-			assumeTrue(this.database.url().contains("mariadb"), "Only MariaDB commits implicitly");
+			assumeTrue(this.database.url().matches("jdbc:(mariadb|mysql):.*"),
+					"Only MySQL and MariaDB commit implicitly");
 			Runnable truncate = () -> this.context.getBean(JdbcTemplate.class).execute("TRUNCATE TABLE audit");
 			stock().locked(truncate);
 			LogCapture.during(() -> assertThatExceptionOfType(OptimisticLockingFailureException.class)
@@ -738,6 +741,17 @@ class FencingTableIT {
 		@Override
 		DatabaseServer startDatabase() {
 			return DatabaseServer.mariadb();
+		}
+
+	}
+
+	@Nested
+	@Tag("long")
+	class MySql extends Contract {
+
+		@Override
+		DatabaseServer startDatabase() {
+			return DatabaseServer.mysql();
 		}
 
 	}

@@ -206,4 +206,15 @@ class JdbcIT {
 
 	}
 
+	@Nested
+	@Tag("long")
+	class MySql extends Contract {
+
+		@Override
+		DatabaseServer startDatabase() {
+			return DatabaseServer.mysql();
+		}
+
+	}
+
 }

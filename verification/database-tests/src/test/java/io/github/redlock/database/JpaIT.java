@@ -599,4 +599,15 @@ class JpaIT {
 
 	}
 
+	@Nested
+	@Tag("long")
+	class MySql extends Contract {
+
+		@Override
+		DatabaseServer startDatabase() {
+			return DatabaseServer.mysql();
+		}
+
+	}
+
 }

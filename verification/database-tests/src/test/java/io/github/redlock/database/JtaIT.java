@@ -150,4 +150,15 @@ class JtaIT {
 
 	}
 
+	@Nested
+	@Tag("long")
+	class MySql extends Contract {
+
+		@Override
+		DatabaseServer startDatabase() {
+			return DatabaseServer.mysql();
+		}
+
+	}
+
 }

@@ -201,4 +201,14 @@ class RoutingIT {
 
 	}
 
+	@Nested
+	class MySql extends Contract {
+
+		@Override
+		DatabaseServer startDatabase() {
+			return DatabaseServer.mysql();
+		}
+
+	}
+
 }

@@ -764,4 +764,20 @@ class StaleEntityIT {
 
 	}
 
+	@Nested
+	@Tag("long")
+	class MySql extends Contract {
+
+		@Override
+		DatabaseServer startDatabase() {
+			return DatabaseServer.mysql();
+		}
+
+		@Override
+		String[] trigger() {
+			return new String[] { "CREATE TRIGGER stamp BEFORE INSERT ON stamped FOR EACH ROW SET NEW.revision = 1" };
+		}
+
+	}
+
 }
