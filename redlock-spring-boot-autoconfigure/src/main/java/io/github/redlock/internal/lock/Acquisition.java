@@ -354,6 +354,9 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 		if (failure.reason() == Reason.NO_QUORUM && this.backoff.failsFast(now, this.nodes.outageNanos())) {
 			fail(AcquisitionFailure.longOutage(attempt.round));
 		}
+		else if (attempt.round.isInvalid()) {
+			fail(failure);
+		}
 		else {
 			pauseOrFail(attempt, failure, now);
 		}

@@ -156,4 +156,18 @@ public sealed interface Vote {
 
 	}
 
+	/**
+	 * The error of a request that its node will never accept, however often it is
+	 * retried.
+	 */
+	final class InvalidRequestException extends RuntimeException {
+
+		private static final long serialVersionUID = 1L;
+
+		public InvalidRequestException(String message, Throwable cause) {
+			super(message, cause);
+		}
+
+	}
+
 }

@@ -204,6 +204,15 @@ public final class VotingRound {
 		return this.denied > this.quorum.tolerated;
 	}
 
+	/**
+	 * Return whether so many nodes can never accept the request that a retry is useless.
+	 */
+	public boolean isInvalid() {
+		return votesOf(Vote.Failed.class).stream()
+			.filter((failure) -> failure.error() instanceof Vote.InvalidRequestException)
+			.count() > this.quorum.tolerated;
+	}
+
 	/** Record that a node may have run the request twice, before it votes. */
 	synchronized void markRepeated(int node) {
 		this.repeatedOn |= 1L << node;

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -87,6 +88,20 @@ class AcquirerTests {
 		assertThat(lock.resources()).containsExactly("a");
 		assertThat(lock.ttl()).isEqualTo(TTL);
 		assertThat(lock.isValid()).isTrue();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1, true", "2, false" })
+	void invalidRequestFailsImmediatelyUnlessQuorumCanAcceptIt(int rejecting, boolean acquired) {
+		FakeCluster cluster = new FakeCluster(3);
+		Redlock redlock = cluster.client();
+		cluster.nodes()
+			.subList(0, rejecting)
+			.forEach((node) -> node.failWith(FailureReason.REJECTED,
+					new Vote.InvalidRequestException("several slots", null)));
+		LockOptions options = LockOptions.builder().waitTime(Duration.ofMinutes(1)).build();
+		assertThat(catchThrowable(() -> redlock.acquire(List.of("a", "b"), options)) == null).isEqualTo(acquired);
+		assertThat(cluster.time().elapsed()).isLessThan(Duration.ofMillis(100));
 	}
 
 	@Test

@@ -114,9 +114,10 @@ public final class NodeErrors {
 	 */
 	static Vote.Failed toVote(Throwable error) {
 		if (matches(error, CROSS_SLOT)) {
-			return new Vote.Failed(FailureReason.REJECTED, new NonTransientDataAccessResourceException(
-					"the keys are not in the same Redis Cluster slot; give resources that are locked together a common"
-							+ " hash tag, as in {order:42}:stock and {order:42}:payment, and use no closing brace outside it",
+			return new Vote.Failed(FailureReason.REJECTED, new Vote.InvalidRequestException(
+					"the keys are not in the same Redis Cluster slot; lock each resource with a separate annotation or call,"
+							+ " or put all locks into one slot with a common hash tag, as in redlock.key-prefix={redlock}:"
+							+ " (do not change the prefix in a rolling update)",
 					error));
 		}
 		if (matches(error, UNEXPECTED_DATA)) {

@@ -27,7 +27,8 @@ class NodeErrorsTests {
 		Vote.Failed vote = NodeErrors
 			.toVote(new InvalidDataAccessApiUsageException("driver", new IllegalStateException(message)));
 		assertThat(vote.reason()).isEqualTo(FailureReason.REJECTED);
-		assertThat(vote.error()).hasMessageContaining("common hash tag");
+		assertThat(vote.error()).isInstanceOf(Vote.InvalidRequestException.class)
+			.hasMessageContainingAll("separate annotation", "redlock.key-prefix={redlock}:");
 	}
 
 	/** Lettuce uses these messages for a closed connection. */
