@@ -10,46 +10,47 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
 /**
- * Acquires both the old and the new lock during a rolling migration. The migration guide
- * contains a copy of this code.
+ * Acquires both the old and the new lock during a rolling migration. The new lock is
+ * taken first and released last. A transaction keeps it, so any other order would
+ * deadlock if that transaction locked twice.
  */
 record BothLocks(Lock old, Lock next) implements Lock {
 
 	@Override
 	public void lock() {
-		this.old.lock();
+		this.next.lock();
 		boolean both = false;
 		try {
-			this.next.lock();
+			this.old.lock();
 			both = true;
 		}
 		finally {
-			unlockOldUnless(both);
+			unlockNextUnless(both);
 		}
 	}
 
 	@Override
 	public void lockInterruptibly() throws InterruptedException {
-		this.old.lockInterruptibly();
+		this.next.lockInterruptibly();
 		boolean both = false;
 		try {
-			this.next.lockInterruptibly();
+			this.old.lockInterruptibly();
 			both = true;
 		}
 		finally {
-			unlockOldUnless(both);
+			unlockNextUnless(both);
 		}
 	}
 
 	@Override
 	public boolean tryLock() {
 		boolean both = false;
-		if (this.old.tryLock()) {
+		if (this.next.tryLock()) {
 			try {
-				both = this.next.tryLock();
+				both = this.old.tryLock();
 			}
 			finally {
-				unlockOldUnless(both);
+				unlockNextUnless(both);
 			}
 		}
 		return both;
@@ -58,30 +59,30 @@ record BothLocks(Lock old, Lock next) implements Lock {
 	@Override
 	public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
 		boolean both = false;
-		if (this.old.tryLock(time, unit)) {
+		if (this.next.tryLock(time, unit)) {
 			try {
-				both = this.next.tryLock(time, unit);
+				both = this.old.tryLock(time, unit);
 			}
 			finally {
-				unlockOldUnless(both);
+				unlockNextUnless(both);
 			}
 		}
 		return both;
 	}
 
-	private void unlockOldUnless(boolean both) {
+	private void unlockNextUnless(boolean both) {
 		if (!both) {
-			this.old.unlock();
+			this.next.unlock();
 		}
 	}
 
 	@Override
 	public void unlock() {
 		try {
-			this.next.unlock();
+			this.old.unlock();
 		}
 		finally {
-			this.old.unlock();
+			this.next.unlock();
 		}
 	}
 

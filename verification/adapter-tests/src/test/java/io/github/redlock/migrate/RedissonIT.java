@@ -27,6 +27,9 @@ import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
 import org.redisson.spring.data.connection.RedissonConnectionFactory;
 
+import org.springframework.batch.infrastructure.support.transaction.ResourcelessTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
@@ -89,6 +92,28 @@ class RedissonIT extends AbstractMigrationIT {
 			both.unlock();
 			assertThat(old.isLocked()).isFalse();
 			assertThat(CurrentLock.find()).isEmpty();
+		}
+		finally {
+			redisson.shutdown();
+		}
+	}
+
+	@Test
+	void combinedLockDoesNotDeadlockInTransactionThatLocksTwice() {
+		RedissonClient redisson = redisson();
+		try {
+			Redlock redlock = instance();
+			Lock both = new BothLocks(redisson.getLock("d"), redlock.getLock("d"));
+			CompletableFuture<Void> other = new TransactionTemplate(new ResourcelessTransactionManager())
+				.execute((status) -> {
+					Shop.locked(both, Thread::yield);
+					CompletableFuture<Void> waiter = CompletableFuture.runAsync(() -> Shop.locked(both, Thread::yield));
+					await().until(() -> redlock.inspect("d").orElseThrow().waiters() > 0);
+					assertThat(both.tryLock()).isTrue();
+					both.unlock();
+					return waiter;
+				});
+			assertThat(other).succeedsWithin(Duration.ofSeconds(20));
 		}
 		finally {
 			redisson.shutdown();

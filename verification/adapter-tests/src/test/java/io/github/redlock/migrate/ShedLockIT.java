@@ -131,10 +131,10 @@ class ShedLockIT extends AbstractMigrationIT {
 	}
 
 	private static LockProvider bothProviders(LockProvider old, LockProvider next) {
-		return (configuration) -> old.lock(configuration).flatMap((first) -> {
+		return (configuration) -> next.lock(configuration).flatMap((first) -> {
 			Optional<SimpleLock> second = Optional.empty();
 			try {
-				second = next.lock(configuration);
+				second = old.lock(configuration);
 			}
 			finally {
 				if (second.isEmpty()) {
