@@ -77,6 +77,19 @@
 			</exclusions>
 		</dependency>
 		<dependency>
+			<groupId>com.baomidou</groupId>
+			<artifactId>lock4j-redisson-spring-boot-starter</artifactId>
+			<version>2.2.7</version>
+			<scope>test</scope>
+			<exclusions>
+				<!-- Excludes outdated Spring Boot and Redisson versions. -->
+				<exclusion>
+					<groupId>*</groupId>
+					<artifactId>*</artifactId>
+				</exclusion>
+			</exclusions>
+		</dependency>
+		<dependency>
 			<groupId>org.springframework.kafka</groupId>
 			<artifactId>spring-kafka</artifactId>
 			<scope>test</scope>

@@ -51,7 +51,13 @@ class RedissonIT extends AbstractMigrationIT {
 	}
 
 	private static RedissonClient redisson() {
+		return redisson(server, (config) -> {
+		});
+	}
+
+	static RedissonClient redisson(RedisServer server, Consumer<Config> customizer) {
 		Config config = new Config();
+		customizer.accept(config);
 		config.useSingleServer().setAddress("redis://127.0.0.1:" + server.port()).setConnectionMinimumIdleSize(1);
 		return Redisson.create(config);
 	}
