@@ -28,7 +28,8 @@ public interface DistributedReentrantLock extends Lock {
 	 * <p>
 	 * If the lock is unlocked in time but its transaction still keeps it, the lock is
 	 * renewed until that transaction completes or {@link LockOptions.Builder#maxHold
-	 * maxHold} ends it. Locking it again in that transaction restarts the first lease.
+	 * maxHold} ends it. Locking it again with a lease in that transaction restarts the
+	 * first lease.
 	 * @param leaseTime the time after which the lock expires, which must be a whole
 	 * number of milliseconds. With -1, or any other value that is not positive, the lock
 	 * is renewed until it is unlocked
@@ -69,10 +70,11 @@ public interface DistributedReentrantLock extends Lock {
 	boolean isHeldByCurrentThread();
 
 	/**
-	 * Return how often the current thread must still {@linkplain #unlock() unlock} this
-	 * lock. Unlike {@link #isHeldByCurrentThread()}, this method never ends a hold, and
-	 * it also counts lost holds. An ended lease counts only if it uses the fencing table.
-	 * Callbacks and annotated methods do not count. This method does not contact Redis.
+	 * Return how many times the current thread must still {@linkplain #unlock() unlock}
+	 * this lock. Unlike {@link #isHeldByCurrentThread()}, this method never ends a hold,
+	 * and it also counts lost holds. An ended lease counts only if it uses the fencing
+	 * table. Callbacks and annotated methods do not count. This method does not contact
+	 * Redis.
 	 * @return the number of holds, or zero
 	 */
 	int getHoldCount();

@@ -36,7 +36,8 @@ class ConfigurationMetadataTests {
 			assertThat((String) property.get("description")).as("description of %s", property).isNotBlank();
 			if (!List
 				.of("redlock.wait-time", "redlock.max-hold", "redlock.sets", "redlock.credentials",
-						"redlock.client-type", "redlock.wait-for-replicas", "redlock.locks", "redlock.fail-fast-after")
+						"redlock.client-type", "redlock.wait-for-replicas", "redlock.locks", "redlock.fail-fast-after",
+						"redlock.command-timeout")
 				.contains(property.get("name"))) {
 				assertThat(property).as("default of %s", property).containsKey("defaultValue");
 			}

@@ -295,7 +295,7 @@ final class Mutants {
 				.edit("Renewal.java", "if (this.timer != null)", "if (this.timer != null && !this.retrying)"),
 			Mutant.of("auto-extension never begins")
 				.revealedBy(Scenario::hasLongHoldsWithoutFaults)
-				.edit("Renewal.java", "return this.settings.autoExtend() &&", "return false &&"),
+				.edit("Renewal.java", "return isRenewed() &&", "return false &&"),
 			// Loss
 			Mutant.of("the loss is reported twice")
 				.edit("LockState.java", "this.reporter.lost(error);",

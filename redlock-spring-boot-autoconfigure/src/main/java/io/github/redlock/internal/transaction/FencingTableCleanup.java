@@ -50,7 +50,7 @@ public final class FencingTableCleanup {
 			return;
 		}
 		catch (RuntimeException ex) {
-			logger.debug("Failed to try the cleanup of the fencing table", ex);
+			logger.debug("Failed to test the cleanup query of the fencing table", ex);
 		}
 		schedule();
 	}

@@ -44,7 +44,8 @@ class BatchIT extends AbstractMigrationIT {
 	private static final List<String> executions = new CopyOnWriteArrayList<>();
 
 	@Configuration(proxyBeanMethods = false)
-	@EnableAutoConfiguration(excludeName = "com.baomidou.lock.spring.boot.autoconfigure.LockAutoConfiguration")
+	@EnableAutoConfiguration(excludeName = { "com.baomidou.lock.spring.boot.autoconfigure.LockAutoConfiguration",
+			"com.baomidou.lock.spring.boot.autoconfigure.RedissonLockAutoConfiguration" })
 	@EnableBatchProcessing
 	static class Instance {
 

@@ -45,7 +45,8 @@ class ShedLockIT extends AbstractMigrationIT {
 	private static final List<String> executions = new CopyOnWriteArrayList<>();
 
 	@Configuration(proxyBeanMethods = false)
-	@EnableAutoConfiguration(excludeName = "com.baomidou.lock.spring.boot.autoconfigure.LockAutoConfiguration")
+	@EnableAutoConfiguration(excludeName = { "com.baomidou.lock.spring.boot.autoconfigure.LockAutoConfiguration",
+			"com.baomidou.lock.spring.boot.autoconfigure.RedissonLockAutoConfiguration" })
 	@EnableSchedulerLock(defaultLockAtMostFor = "10m")
 	static class Instance {
 

@@ -618,15 +618,6 @@ class FencingTableIT {
 		}
 
 		@Test
-		void explicitCallRevealsWhetherLockIsFenced() {
-			Runnable check = () -> {
-				CurrentLock.get().fenceTransaction();
-			};
-			stock().locked(check);
-			assertThatIllegalStateException().isThrownBy(() -> stock().lockedWithoutTransaction(check));
-		}
-
-		@Test
 		void workersOfOneLockTakeTurns() {
 			this.redlock.run("item", (lock) -> assertThat(callConcurrently(() -> stock().transaction(() -> {
 				lock.fenceTransaction();

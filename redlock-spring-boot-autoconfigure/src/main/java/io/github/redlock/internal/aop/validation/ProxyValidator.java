@@ -113,7 +113,7 @@ public final class ProxyValidator implements BeanPostProcessor {
 		for (Method method : LockAnnotations.lockedMethods(type)) {
 			if (async.getClassFilter().matches(type) && async.getMethodMatcher().matches(method, type)) {
 				throw new MethodDescription(method).unsupported(
-						"the lock advice runs outside the @Async advice, so the method would run on another thread without the lock",
+						"the lock advice runs outside the @Async advice, so the lock would not guard the thread on which the method runs",
 						"Remove 'order' from @EnableAsync, or move the locked code to another bean and call it from the @Async method");
 			}
 		}

@@ -12,6 +12,7 @@ import io.github.redlock.support.FakeCluster;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.Ordered;
 import org.springframework.scheduling.annotation.Async;
@@ -25,7 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class AsyncOrderTests {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(DistributedLockAutoConfiguration.class))
+		.withConfiguration(AutoConfigurations.of(DistributedLockAutoConfiguration.class, AopAutoConfiguration.class))
 		.withBean(Redlock.class, new FakeCluster(1)::client);
 
 	@Test
@@ -33,7 +34,7 @@ class AsyncOrderTests {
 		this.runner.withUserConfiguration(AsyncFirst.class, Combined.class)
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
-				.hasMessageContainingAll("Combined.run", "@EnableAsync"));
+				.hasMessageContainingAll("Combined.run", "outside the @Async advice"));
 	}
 
 	@Test
