@@ -234,6 +234,7 @@ public final class ThreadScopes {
 
 	/** Record a commit on this thread, which its expired locks no longer guard. */
 	public static void markCommitted() {
+		BOUND.get().forEach((scope) -> scope.handle().rolledBack.set(false));
 		Deque<List<Object>> expired = EXPIRED.get();
 		synchronized (expired) {
 			expired.forEach((lock) -> rolledBack(lock).set(false));

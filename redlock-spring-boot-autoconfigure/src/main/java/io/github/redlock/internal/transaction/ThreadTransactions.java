@@ -36,7 +36,7 @@ public final class ThreadTransactions implements TransactionHook {
 
 	@Override
 	public void reportingLoss() {
-		Optional.ofNullable(GuardedTransaction.find()).ifPresent(GuardedTransaction::findObstacle);
+		Optional.ofNullable(GuardedTransaction.find()).ifPresent(GuardedTransaction::recordLossOfKeptLocks);
 	}
 
 	@Override

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
 
 import javax.sql.DataSource;
 
@@ -256,6 +257,20 @@ class LeaseTransactionTests {
 		assertThat(List.of(this.lock.getHoldCount(), this.lock.getHoldCount())).containsOnly(remaining);
 		lossOf(this.lock::unlock);
 		lossOf(this.lock::unlock);
+	}
+
+	@Test
+	void unlockReportsNoRollbackIfTransactionDoesNotKeepTheLock() {
+		start(false);
+		Lock released = this.redlock.getLock("a", LockOptions.builder().releaseAfterTransaction(false).build());
+		transaction(() -> {
+			released.lock();
+			released.lock();
+			this.cluster.node(0).wipe();
+			elapse(60);
+			assertThat(List.of(lossOf(released::unlock), lossOf(released::unlock)))
+				.noneMatch(LockLostException::isRolledBack);
+		});
 	}
 
 }
