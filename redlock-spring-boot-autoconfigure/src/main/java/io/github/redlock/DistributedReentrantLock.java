@@ -62,7 +62,8 @@ public interface DistributedReentrantLock extends Lock {
 	 * {@link LockLostException}.
 	 * <p>
 	 * Each call ends only the innermost hold of a reentered lock, so the outer code stays
-	 * guarded. This method does not contact Redis. A lock that the thread holds only
+	 * guarded. Do not check or unlock the same hold again, because that would end the
+	 * outer hold. This method does not contact Redis. A lock that the thread holds only
 	 * through a callback or an annotated method does not count, because {@code unlock()}
 	 * cannot release it.
 	 * @return {@code true} if the current thread holds the lock

@@ -390,7 +390,8 @@ public final class LockOptions {
 		/**
 		 * Set whether the lock is renewed until it is released. An automatically renewed
 		 * lock that is never released remains held for the life of the process, unless
-		 * {@link #maxHold maxHold} is set.
+		 * {@link #maxHold maxHold} is set. If the work under a lock ends in time, but a
+		 * transaction keeps the lock, it is renewed regardless of this option.
 		 * @param autoExtend whether to renew the lock; by default, the {@code acquire}
 		 * and {@code tryAcquire} methods of {@link Redlock} do not renew the lock,
 		 * whereas callbacks, annotated methods, {@code Lock} objects and semaphores do
