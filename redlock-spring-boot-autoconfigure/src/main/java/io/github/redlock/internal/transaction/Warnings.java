@@ -7,7 +7,9 @@ package io.github.redlock.internal.transaction;
 
 import java.io.Serializable;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
@@ -38,11 +40,19 @@ public final class Warnings implements Serializable {
 
 	private static final long serialVersionUID = 1L;
 
+	/**
+	 * Limits the warnings for each method, because transaction names can be generated.
+	 */
+	private static final int MAX_TRANSACTIONS = 20;
+
 	private static final Logger logger = LoggerFactory.getLogger(Warnings.class);
 
 	private static final List<String> FRAMEWORKS = List.of("java.", "jdk.", "org.springframework.", "org.hibernate.");
 
 	private final ConcurrentHashMap.KeySetView<String, Boolean> logged = ConcurrentHashMap.newKeySet();
+
+	/** The transactions in which each method has been reported to lock. */
+	private final ConcurrentHashMap<String, Set<String>> lateTransactions = new ConcurrentHashMap<>();
 
 	private final boolean enabled;
 
@@ -59,9 +69,12 @@ public final class Warnings implements Serializable {
 		if (!this.enabled) {
 			return;
 		}
-		String name = (transaction != null) ? transaction : templateCaller();
 		String method = method(scope);
-		if (this.logged.add("late " + method + " " + name)) {
+		Set<String> reported = this.lateTransactions.computeIfAbsent(method, (key) -> ConcurrentHashMap.newKeySet());
+		// Unnamed transactions share one entry, so that only the first one walks the
+		// stack.
+		if (reported.size() < MAX_TRANSACTIONS && reported.add(Objects.toString(transaction, ""))) {
+			String name = (transaction != null) ? transaction : templateCaller();
 			logger.warn(
 					"{} acquired the lock on {} inside a running transaction ({}). The lock does not protect what that"
 							+ " transaction has read before, and a session cache (JPA, MyBatis) or a repeatable-read snapshot"
