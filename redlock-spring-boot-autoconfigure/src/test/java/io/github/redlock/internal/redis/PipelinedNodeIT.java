@@ -150,7 +150,9 @@ class PipelinedNodeIT {
 		RedisServer server = this.opened.add(new RedisServer());
 		JedisConnectionFactory factory = new JedisConnectionFactory(
 				new RedisStandaloneConfiguration("127.0.0.1", server.port()),
-				JedisClientConfiguration.builder().readTimeout(Duration.ofMillis(300)).usePooling().build());
+				JedisClientConfiguration.builder().readTimeout(Duration.ofMillis(300)).usePooling().build()) {
+			// The library borrows the sockets of a subclass.
+		};
 		factory.afterPropertiesSet();
 		this.opened.add(factory::destroy);
 		Redlock redlock = this.opened.add(Redlock.builder().node("node", factory).build());

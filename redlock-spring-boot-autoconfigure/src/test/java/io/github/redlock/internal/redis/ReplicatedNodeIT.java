@@ -342,6 +342,19 @@ class ReplicatedNodeIT {
 	}
 
 	@Test
+	void doesNotUsePooledSocketThatLeadsToFormerMaster() {
+		RedisServer next = this.opened.add(new RedisServer());
+		RedisConnectionFactory pooled = Driver.JEDIS
+			.connect(new RedisStandaloneConfiguration("127.0.0.1", this.endpoint.port()));
+		try (RedisConnection application = pooled.getConnection()) {
+			application.ping();
+		}
+		this.endpoint.setTarget(next.port());
+		assertThat(ask(connect(pooled, null), LockCommand.ACQUIRE, "a")).isEqualTo(Vote.Granted.INSTANCE);
+		assertThat(this.opened.add(next.connect()).exists("redlock:a")).isTrue();
+	}
+
+	@Test
 	void fixedNumberOverridesTheReplicasThatAreOnline() {
 		assertUnreplicated(ask(connect(Driver.JEDIS, 1), LockCommand.ACQUIRE, "a"));
 		replica().stall();

@@ -6,6 +6,7 @@
 package io.github.redlock.internal.redis.driver;
 
 import java.time.Duration;
+import java.util.Objects;
 
 import io.github.redlock.internal.concurrent.BackgroundLogger;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +70,10 @@ public final class FactorySource extends ConnectionSource {
 
 	@Override
 	DriverConnection open(String node, Purpose purpose, Duration readTimeout) {
+		if (!this.owned && purpose == Purpose.SCRIPTS && this.factory instanceof JedisConnectionFactory jedis
+				&& jedis.getClass() == JedisConnectionFactory.class) {
+			return openUnpooled(jedis, node, readTimeout);
+		}
 		RedisConnection connection = this.factory.getConnection();
 		if (connection instanceof LettuceConnection lettuce) {
 			return (purpose != Purpose.SUBSCRIPTION)
@@ -91,6 +96,24 @@ public final class FactorySource extends ConnectionSource {
 			jedis.setMinReadTimeout(readTimeout);
 		}
 		return jedis;
+	}
+
+	/**
+	 * Open a new socket with the settings of the application's factory. A socket from its
+	 * pool can still lead to a former master. A subclass may open connections in its own
+	 * way, so its settings are not copied.
+	 */
+	private static DriverConnection openUnpooled(JedisConnectionFactory original, String node, Duration readTimeout) {
+		ConnectionSource copy = dedicated(
+				JedisFactories.dedicatedCopy(original, Objects.requireNonNull(original.getStandaloneConfiguration()),
+						null, original.getClientConfiguration().getConnectTimeout()));
+		try {
+			return copy.open(node, Purpose.SCRIPTS, readTimeout);
+		}
+		catch (RuntimeException ex) {
+			copy.release();
+			throw ex;
+		}
 	}
 
 	@Override
