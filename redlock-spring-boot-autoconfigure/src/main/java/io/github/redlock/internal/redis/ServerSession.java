@@ -54,7 +54,7 @@ final class ServerSession {
 
 	private volatile Vote.@Nullable Failed rejection;
 
-	/** Whether the {@code WAIT} command before the latest one did not fail. */
+	/** Whether the batch before the latest one did not fail its {@code WAIT} command. */
 	private volatile boolean workedBefore;
 
 	/** Whether the server can be asked if Sentinels monitor it. */
@@ -159,6 +159,7 @@ final class ServerSession {
 				Iterator<?> answers = replies.listIterator(batch.size());
 				queries.forEach((query) -> query.onReply.accept(answers.next()));
 				if (wait != null) {
+					this.workedBefore = !this.replicas.isFailing();
 					checkReplicas(wait, answers.next());
 				}
 				if (confirmation != null && !isUnreplicated()) {
@@ -174,7 +175,7 @@ final class ServerSession {
 		}
 	}
 
-	/** Return the questions about the server that are due with the next batch. */
+	/** Return the queries about the server that are due with the next batch. */
 	private List<Query> queries() {
 		List<Query> queries = new ArrayList<>();
 		if (this.checksEveryBatch) {
@@ -229,7 +230,6 @@ final class ServerSession {
 		if (reply instanceof Throwable error && NodeErrors.endsConnection(error)) {
 			throw new RedisSystemException("WAIT failed", error);
 		}
-		this.workedBefore = !this.replicas.isFailing();
 		reject(this.replicas.check(wait, reply));
 	}
 

@@ -11,10 +11,12 @@ import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.redis.driver.Wait;
 import io.github.redlock.support.LogCapture;
+import io.lettuce.core.RedisCommandTimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import redis.clients.jedis.exceptions.JedisDataException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -353,7 +355,7 @@ class ReplicaRequirementTests {
 
 	@Test
 	void unknownErrorIsRefusalOnlyUntilWaitHasWorked() {
-		Exception refused = new IllegalStateException("ERR command not support");
+		Exception refused = new JedisDataException("ERR command not support");
 		connect(server("a", 0));
 		assertThat(reply(refused)).isNull();
 		assertThat(required()).isZero();
@@ -379,9 +381,16 @@ class ReplicaRequirementTests {
 	@Test
 	void otherErrorDoesNotCountAsAcknowledgment() {
 		connect(server("a", 0));
-		assertThat(reply(new IllegalStateException("ERR WAIT cannot be used with replica instances")).error())
+		assertThat(reply(new JedisDataException("ERR WAIT cannot be used with replica instances")).error())
 			.hasMessageContaining("failover")
 			.hasMessageNotContaining("+wait");
+	}
+
+	@Test
+	void timeoutOfDriverDoesNotDisableWait() {
+		connect(server("a", 0));
+		assertThat(reply(new RedisCommandTimeoutException("Command timed out"))).isNotNull();
+		assertThat(required()).isOne();
 	}
 
 }

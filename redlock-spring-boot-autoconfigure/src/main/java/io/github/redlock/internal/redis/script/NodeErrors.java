@@ -6,6 +6,7 @@
 package io.github.redlock.internal.redis.script;
 
 import java.io.IOException;
+import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -70,7 +71,17 @@ public final class NodeErrors {
 	 * because it is not an error with which Redis reports its own state.
 	 */
 	public static boolean mayBeRefusal(@Nullable Object reply) {
-		return reply instanceof Throwable error && !isTemporary(error) && !matches(error, NOT_MASTER);
+		return isUnsupported(reply) || (reply instanceof Throwable error && anyCause(error, NodeErrors::isErrorReply)
+				&& !isTemporary(error) && !matches(error, NOT_MASTER));
+	}
+
+	/**
+	 * Return whether an exception is a reply of the server, and not raised by the driver.
+	 */
+	private static boolean isErrorReply(Throwable error) {
+		// Compare names, because either driver can be missing from the classpath.
+		return Set.of("JedisDataException", "RedisCommandExecutionException")
+			.contains(error.getClass().getSimpleName());
 	}
 
 	/** Return whether a reply shows that the connection must be replaced. */
