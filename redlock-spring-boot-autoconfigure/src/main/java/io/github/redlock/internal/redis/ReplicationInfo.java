@@ -5,6 +5,8 @@
 
 package io.github.redlock.internal.redis;
 
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -28,17 +30,24 @@ record ReplicationInfo(String id, long offset, Map<String, Replica> replicas, Op
 	private static final Pattern REPLICA = Pattern.compile("slave\\d+");
 
 	static ReplicationInfo of(ServerInfo info) {
+		List<ServerInfo> entries = info.fields()
+			.entrySet()
+			.stream()
+			.filter((field) -> REPLICA.matcher(field.getKey()).matches())
+			.map((field) -> ServerInfo.parse(field.getValue().replace(',', '\n').replace('=', ':')))
+			// A replica that has reconnected keeps its address, and its dead link does
+			// not.
+			.sorted(Comparator.comparing((ServerInfo entry) -> !Replica.of(entry).hasData())
+				.thenComparingLong((entry) -> Replica.of(entry).lag()))
+			.toList();
 		Map<String, Replica> replicas = new TreeMap<>();
-		new TreeMap<>(info.fields()).forEach((field, value) -> {
-			if (REPLICA.matcher(field).matches()) {
-				ServerInfo entry = ServerInfo.parse(value.replace(',', '\n').replace('=', ':'));
-				String address = entry.get("ip").orElse("") + ":" + entry.get("port").orElse("");
-				// Replicas behind the same gateway are listed with the same address.
-				while (replicas.putIfAbsent(address, Replica.of(entry)) != null) {
-					address += "+";
-				}
+		for (ServerInfo entry : entries) {
+			String address = entry.get("ip").orElse("") + ":" + entry.get("port").orElse("");
+			// Replicas behind the same gateway are listed with the same address.
+			while (replicas.putIfAbsent(address, Replica.of(entry)) != null) {
+				address += "+";
 			}
-		});
+		}
 		return new ReplicationInfo(info.get("master_replid").orElse(""), info.number("master_repl_offset").orElse(0),
 				replicas, info.number("connected_slaves"));
 	}

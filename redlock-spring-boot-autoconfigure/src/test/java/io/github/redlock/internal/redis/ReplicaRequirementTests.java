@@ -393,4 +393,12 @@ class ReplicaRequirementTests {
 		assertThat(required()).isOne();
 	}
 
+	@Test
+	void droppingDeadLinkOfReconnectedReplicaIsNotDeparture() {
+		String replica = ":ip=10.0.0.1,port=6379,state=online,offset=7,lag=";
+		connect(ServerInfo.parse("run_id:a\nslave0" + replica + "9\nslave1" + replica + "0"));
+		refresh(server("a", 0));
+		assertThat(reply(1L)).isNull();
+	}
+
 }
