@@ -89,6 +89,8 @@ final class ReplicaRequirement {
 
 	private boolean hidden;
 
+	private boolean hiddenLogged;
+
 	private @Nullable String shortfall;
 
 	private @Nullable String refusal;
@@ -128,6 +130,7 @@ final class ReplicaRequirement {
 			this.server = runId;
 			this.replicated = false;
 			this.refusedAt = null;
+			this.refusal = null;
 			this.shortfall = null;
 			this.catchingUpSince = null;
 		}
@@ -298,8 +301,9 @@ final class ReplicaRequirement {
 
 	/** A server that denies {@code INFO} altogether already has a warning of its own. */
 	private void warnIfHidden(ReplicationInfo info) {
-		if (!this.hidden && this.configured == null && StringUtils.hasLength(this.server) && info.hidesReplicas()) {
-			this.hidden = true;
+		this.hidden = this.configured == null && StringUtils.hasLength(this.server) && info.hidesReplicas();
+		if (this.hidden && !this.hiddenLogged) {
+			this.hiddenLogged = true;
 			warn(HIDDEN);
 		}
 	}

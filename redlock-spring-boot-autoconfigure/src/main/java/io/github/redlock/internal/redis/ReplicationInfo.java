@@ -92,8 +92,8 @@ record ReplicationInfo(String id, long offset, Map<String, Replica> replicas, Op
 		static Replica of(ServerInfo entry) {
 			OptionalLong offset = entry.number("offset");
 			return new Replica(entry.get("state").orElse("").equals("online"), offset.orElse(0),
-					entry.number("lag").orElse(0),
-					offset.isEmpty() || (offset.getAsLong() == 0 && entry.get("ip").orElse("").equals("0.0.0.0")));
+					entry.number("lag").orElse(0), offset.isEmpty() || entry.get("state").isEmpty()
+							|| (offset.getAsLong() == 0 && entry.get("ip").orElse("").equals("0.0.0.0")));
 		}
 
 		/** Return whether it has acknowledged something, and could be promoted. */
