@@ -31,8 +31,8 @@ import org.springframework.util.StringUtils;
  */
 final class ReplicaRequirement {
 
-	/** How long no {@code WAIT} command is sent after the server has refused one. */
-	static final long REFUSAL_NANOS = Duration.ofSeconds(5).toNanos();
+	/** How long no {@code WAIT} command is sent after the server has rejected one. */
+	static final long REJECTION_NANOS = Duration.ofSeconds(5).toNanos();
 
 	private static final String NO_REPLICA = "no replica is online anymore, so a failover can lose held locks"
 			+ " (restore the replica)";
@@ -74,7 +74,7 @@ final class ReplicaRequirement {
 
 	private boolean failing;
 
-	private @Nullable Long refusedAt;
+	private @Nullable Long rejectedAt;
 
 	// The state of the warnings
 
@@ -93,7 +93,7 @@ final class ReplicaRequirement {
 
 	private @Nullable String shortfall;
 
-	private @Nullable String refusal;
+	private @Nullable String rejection;
 
 	/**
 	 * Create the requirement for one server.
@@ -129,8 +129,8 @@ final class ReplicaRequirement {
 			}
 			this.server = runId;
 			this.replicated = false;
-			this.refusedAt = null;
-			this.refusal = null;
+			this.rejectedAt = null;
+			this.rejection = null;
 			this.shortfall = null;
 			this.catchingUpSince = null;
 		}
@@ -200,8 +200,8 @@ final class ReplicaRequirement {
 
 	/** Return the command to send after a write, or {@code null} if none is needed. */
 	synchronized @Nullable Wait nextWait() {
-		boolean refused = this.refusedAt != null && now() - this.refusedAt < REFUSAL_NANOS;
-		int required = (this.configured != null) ? this.configured : refused ? 0 : this.counted.size();
+		boolean rejected = this.rejectedAt != null && now() - this.rejectedAt < REJECTION_NANOS;
+		int required = (this.configured != null) ? this.configured : rejected ? 0 : this.counted.size();
 		return (required > 0) ? new Wait(required, Math.max(this.timeout.toMillis(), 1)) : null;
 	}
 
@@ -214,7 +214,7 @@ final class ReplicaRequirement {
 		this.failing = false;
 		if (reply instanceof Long replicas) {
 			this.everAcknowledged = true;
-			this.refusal = null;
+			this.rejection = null;
 			// A replica that has just joined cannot stand in for one that has left.
 			long acknowledged = (this.disconnected > 0) ? Math.min(replicas, wait.replicas() - 1) : replicas;
 			if (acknowledged >= wait.replicas()) {
@@ -227,13 +227,13 @@ final class ReplicaRequirement {
 					+ "ms. Restore or remove the replica, increase redlock.replica-timeout if it is slow, or set"
 					+ " wait-for-replicas to a lower number and accept that a failover can lose locks", null);
 		}
-		if (this.configured == null && isRefusal(reply)) {
-			goOnWithoutWait(reply);
+		if (this.configured == null && rejectsWait(reply)) {
+			continueWithoutWait(reply);
 			return null;
 		}
 		return fail(
 				"the WAIT command failed on " + this.name + ". "
-						+ (NodeErrors.mayBeRefusal(reply)
+						+ (NodeErrors.mayRejectWait(reply)
 								? fix(reply)
 										+ ", or set wait-for-replicas to 0 and accept that a failover can lose locks"
 								: "This is expected during a failover; otherwise, check that the server is the master"),
@@ -246,20 +246,20 @@ final class ReplicaRequirement {
 	}
 
 	/**
-	 * A proxy can refuse the command in any words. An unknown error is not a refusal if
+	 * A proxy can reject the command in any words. An unknown error is not a rejection if
 	 * the command has worked before.
 	 */
-	private boolean isRefusal(@Nullable Object reply) {
-		return NodeErrors.isUnsupported(reply) || (!this.everAcknowledged && NodeErrors.mayBeRefusal(reply));
+	private boolean rejectsWait(@Nullable Object reply) {
+		return NodeErrors.isUnsupported(reply) || (!this.everAcknowledged && NodeErrors.mayRejectWait(reply));
 	}
 
-	private void goOnWithoutWait(@Nullable Object reply) {
-		this.refusedAt = now();
+	private void continueWithoutWait(@Nullable Object reply) {
+		this.rejectedAt = now();
 		this.replicated = false;
-		if (this.refusal == null) {
-			this.refusal = "a failover can lose held locks, because WAIT is denied or unsupported ("
+		if (this.rejection == null) {
+			this.rejection = "a failover can lose held locks, because WAIT is denied or unsupported ("
 					+ StringUtils.uncapitalize(fix(reply)) + ", or set wait-for-replicas to 0 to accept this risk)";
-			warn(this.refusal);
+			warn(this.rejection);
 		}
 	}
 
@@ -314,7 +314,7 @@ final class ReplicaRequirement {
 
 	synchronized List<String> warnings() {
 		return Stream
-			.of(this.hidden ? HIDDEN : null, this.refusal, this.shortfall,
+			.of(this.hidden ? HIDDEN : null, this.rejection, this.shortfall,
 					(this.catchingUpSince != null) ? CATCHING_UP : this.lostLastReplica ? NO_REPLICA : null)
 			.filter(Objects::nonNull)
 			.toList();

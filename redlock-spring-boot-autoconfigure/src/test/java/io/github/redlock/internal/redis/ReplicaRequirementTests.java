@@ -306,7 +306,7 @@ class ReplicaRequirementTests {
 
 	@ParameterizedTest
 	@CsvSource({ "0, 15", "4, 11", "12, 5" })
-	void monitoredMasterGoesOnAloneFifteenSecondsAfterItHeardFromReplica(int lag, int seconds) {
+	void monitoredMasterContinuesAloneFifteenSecondsAfterItHeardFromReplica(int lag, int seconds) {
 		connect(server("a", 0));
 		this.requirement.sentinelsFound();
 		refresh(server("a", lag));
@@ -354,16 +354,16 @@ class ReplicaRequirementTests {
 	}
 
 	@Test
-	void unknownErrorIsRefusalOnlyUntilWaitHasWorked() {
-		Exception refused = new JedisDataException("ERR command not support");
+	void unknownErrorIsRejectionOnlyUntilWaitHasWorked() {
+		Exception rejected = new JedisDataException("ERR command not support");
 		connect(server("a", 0));
-		assertThat(reply(refused)).isNull();
+		assertThat(reply(rejected)).isNull();
 		assertThat(required()).isZero();
 		assertThat(this.requirement.warnings()).singleElement().asString().contains("proxy", "wait-for-replicas");
-		this.now += ReplicaRequirement.REFUSAL_NANOS;
+		this.now += ReplicaRequirement.REJECTION_NANOS;
 		assertThat(reply(1L)).isNull();
 		assertThat(this.requirement.warnings()).isEmpty();
-		assertThat(reply(refused).error()).hasMessageContaining("wait-for-replicas");
+		assertThat(reply(rejected).error()).hasMessageContaining("wait-for-replicas");
 	}
 
 	@Test

@@ -70,7 +70,7 @@ public final class NodeErrors {
 	 * Return whether a reply to {@code WAIT} can mean that the command is not available,
 	 * because it is not an error with which Redis reports its own state.
 	 */
-	public static boolean mayBeRefusal(@Nullable Object reply) {
+	public static boolean mayRejectWait(@Nullable Object reply) {
 		return isUnsupported(reply) || (reply instanceof Throwable error && anyCause(error, NodeErrors::isErrorReply)
 				&& !isTemporary(error) && !matches(error, NOT_MASTER));
 	}
