@@ -100,9 +100,10 @@ final class SelfInvocationCheck {
 		written.stream()
 			.filter((body) -> !body.is(Opcodes.ACC_PRIVATE) && !isOverridden(body))
 			.forEach((body) -> follow(body, body, 0, locksOf(body)));
-		// The container can call a private method too, such as a scheduled one.
+		// The container can call an annotated private method too, such as a scheduled
+		// one.
 		written.stream()
-			.filter((body) -> body.is(Opcodes.ACC_PRIVATE) && !this.visited.containsKey(id(body)))
+			.filter((body) -> body.is(Opcodes.ACC_PRIVATE) && !this.visited.containsKey(id(body)) && isAnnotated(body))
 			.forEach((body) -> follow(body, body, 0, Set.of()));
 		return this.mistakes;
 	}
@@ -185,6 +186,11 @@ final class SelfInvocationCheck {
 	/** Kotlin does not mark all of its generated methods as synthetic. */
 	private static boolean isGenerated(Body body) {
 		return body.is(Opcodes.ACC_SYNTHETIC) || body.name().contains("$lambda");
+	}
+
+	private boolean isAnnotated(Body body) {
+		Method method = this.methods.get(body);
+		return method != null && method.getAnnotations().length > 0;
 	}
 
 	private static String id(Body body) {

@@ -29,6 +29,7 @@ import org.springframework.aop.framework.AopContext;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.ReflectionUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -143,6 +144,23 @@ class SelfInvocationCheckTests {
 			sell("a");
 		}
 
+		private void correctHelperOfInnerClass() {
+			sell("a");
+		}
+
+		@DistributedLock(name = "stock")
+		public void correctLocalClass() {
+			class Local {
+
+				void call() {
+					correctHelperOfInnerClass();
+				}
+
+			}
+			new Local().call();
+		}
+
+		@Scheduled(fixedDelay = 1000)
 		private void wrongCalledByContainer() {
 			sell("a");
 		}
