@@ -7,7 +7,6 @@ package io.github.redlock.internal.transaction;
 
 import java.io.Serializable;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -73,7 +72,7 @@ public final class Warnings implements Serializable {
 		Set<String> reported = this.lateTransactions.computeIfAbsent(method, (key) -> ConcurrentHashMap.newKeySet());
 		// Unnamed transactions share one entry, so that only the first one walks the
 		// stack.
-		if (reported.size() < MAX_TRANSACTIONS && reported.add(Objects.toString(transaction, ""))) {
+		if (reported.size() < MAX_TRANSACTIONS && reported.add(transaction + " " + checksSnapshot)) {
 			String name = (transaction != null) ? transaction : templateCaller();
 			logger.warn(
 					"{} acquired the lock on {} inside a running transaction ({}). The lock does not protect what that"
