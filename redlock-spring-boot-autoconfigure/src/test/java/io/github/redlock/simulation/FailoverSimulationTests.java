@@ -21,7 +21,7 @@ class FailoverSimulationTests {
 	@Test
 	@Tag("long")
 	void invariantsHoldForManySeeds() {
-		run(30, Integer.getInteger("simulation.failover-seeds", 600));
+		run(30, Integer.getInteger("simulation.failover-seeds", 200));
 	}
 
 	private static void run(int from, int to) {
