@@ -170,7 +170,9 @@ class MaintenanceIT {
 		busy.forEach(BusyClient::reset);
 
 		action.run();
-		awaitSteadyLocking(busy, OBSERVATION);
+		// An emptied shard is briefly a replica, which may pause only an idle client.
+		boolean removesShard = event.addedShards < 0;
+		awaitSteadyLocking(busy, removesShard ? DEPARTURE : OBSERVATION);
 
 		logger.info("{} | {}", test.getDisplayName(), busy);
 		for (BusyClient client : busy) {
@@ -188,6 +190,10 @@ class MaintenanceIT {
 			assertThat(client.lockOnce(this.resources.next())).as("first call of an idle client").isTrue();
 		}
 		Stream.concat(idle.stream(), busy.stream()).forEach((client) -> client.held.extend(Duration.ofSeconds(30)));
+		if (removesShard) {
+			// A client learns that a slot has left the shard when it uses that slot.
+			Stream.concat(idle.stream(), busy.stream()).forEach(Client::useAllSlots);
+		}
 		// Each client has one connection and two threads for each shard.
 		int added = event.addedShards * (idle.size() + busy.size());
 		await().untilAsserted(() -> {
@@ -253,6 +259,10 @@ class MaintenanceIT {
 
 		boolean lockOnce(String resource) {
 			return this.redlock.tryAcquire(resource).orElseThrow().release();
+		}
+
+		void useAllSlots() {
+			RESOURCES.forEach((resource) -> this.redlock.tryAcquire(resource).ifPresent(LockHandle::close));
 		}
 
 	}
