@@ -460,6 +460,8 @@ class FencingTableIT {
 
 		@Test
 		void otherCallsWaitForTheirRelease() {
+			// The heartbeat of a second client would also count as a blocked client.
+			this.rival.close();
 			List<Consumer<Runnable>> calls = List.of(stock()::lockedWithoutWaiting, stock()::partlyFenced,
 					stock()::exempt, stock()::readOnly, stock()::lockedWithoutTransaction,
 					(body) -> stock().lockedWithoutTransaction(() -> stock().locked(body)));
