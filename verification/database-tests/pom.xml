@@ -151,6 +151,12 @@
 			<scope>test</scope>
 		</dependency>
 		<dependency>
+			<groupId>com.alibaba</groupId>
+			<artifactId>druid</artifactId>
+			<version>1.2.28</version>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
 			<groupId>com.mysql</groupId>
 			<artifactId>mysql-connector-j</artifactId>
 			<scope>test</scope>
@@ -195,6 +201,8 @@
 				<configuration>
 					<testIncludes>
 						<testInclude>io/github/redlock/database/**</testInclude>
+						<testInclude>io/github/redlock/internal/transaction/MySqlUpsertContract.java</testInclude>
+						<testInclude>io/github/redlock/internal/transaction/MySqlUpsertIT.java</testInclude>
 						<testInclude>org/apache/shardingsphere/**</testInclude>
 						<testInclude>io/github/redlock/support/RedisServer*.java</testInclude>
 						<testInclude>io/github/redlock/support/TlsServers.java</testInclude>

@@ -8,6 +8,7 @@ package io.github.redlock.internal.transaction;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
@@ -51,8 +52,9 @@ import org.springframework.util.ClassUtils;
  * locked until the transaction ends. A former holder therefore either commits before its
  * successor reads, or finds a higher token and is rolled back.
  * <p>
- * Each row also counts its updates. The token alone cannot reveal a stale snapshot,
- * because one holder can commit several transactions. This class is thread-safe.
+ * Each row also has a version, which every fenced transaction changes. The token alone
+ * cannot reveal a stale snapshot, because one holder can commit several transactions.
+ * This class is thread-safe.
  *
  * @see <a href=
  * "https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html"> How to do
@@ -73,6 +75,21 @@ public final class FencingTable {
 	private static final String LOCK = "INSERT INTO redlock_fence (resource_key, token, version) VALUES (?, 0, 0)"
 			+ " ON DUPLICATE KEY UPDATE version = version";
 
+	/** Changes no column for a stale token, and always changes the version otherwise. */
+	private static final String STORE_UNLESS_STALE = "INSERT INTO redlock_fence (resource_key, token, version) VALUES (?, ?, ?)"
+			+ " ON DUPLICATE KEY UPDATE version = CASE WHEN token > ? THEN version ELSE ? END, token = GREATEST(token, ?)";
+
+	/**
+	 * The update count of an upsert that has changed an existing row. By default, the
+	 * drivers report the same count for a new row as for an unchanged one.
+	 * @see <a href="https://dev.mysql.com/doc/refman/8.4/en/insert-on-duplicate.html">The
+	 * MySQL reference</a>
+	 */
+	private static final int ROW_CHANGED = 2;
+
+	/** Leaves room for the increments of later transactions. */
+	private static final long MAX_RANDOM_VERSION = Long.MAX_VALUE / 2;
+
 	private static final String SHARDING_CONNECTION = "org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConnection";
 
 	private static final RowMapper<Row> ROW = (row, number) -> new Row(row.getLong(1), row.getLong(2));
@@ -85,7 +102,9 @@ public final class FencingTable {
 
 	private final boolean autoCommit;
 
-	private FencingTable(DataSource dataSource, FencingDialect dialect, boolean autoCommit) {
+	private final SecureRandom random = new SecureRandom();
+
+	FencingTable(DataSource dataSource, FencingDialect dialect, boolean autoCommit) {
 		this.autoCommit = autoCommit;
 		this.dataSource = dataSource;
 		this.jdbc = new JdbcTemplate(dataSource);
@@ -200,7 +219,7 @@ public final class FencingTable {
 	 * the wait.
 	 */
 	long versionInSnapshot(String key, @Nullable Duration timeout) {
-		withTimeout(timeout).update(LOCK, key);
+		inTransaction(timeout).update(LOCK, key);
 		List<Row> rows = this.jdbc.query(SELECT, ROW, key);
 		return rows.isEmpty() ? 0 : rows.get(0).version();
 	}
@@ -265,13 +284,25 @@ public final class FencingTable {
 	}
 
 	/**
-	 * Lock a row, raise its token to the given one, and return its current state.
+	 * Lock a row, raise its token to the given one, and return its current state. The
+	 * version changes unless the token is stale.
 	 * @param timeout how long to wait for the row, unless the transaction has a timeout
 	 */
 	Row store(String key, long token, @Nullable Duration timeout) {
-		Assert.state(TransactionSynchronizationManager.hasResource(this.dataSource),
-				"The transaction manager does not expose its JDBC connection. Configure a JpaDialect that supports it");
-		JdbcTemplate jdbc = withTimeout(timeout);
+		if (this.dialect != FencingDialect.MYSQL) {
+			return storeAndIncrement(key, token, timeout);
+		}
+		// The upsert cannot return the row, so choose its version instead of reading it.
+		long version = this.random.nextLong(1, MAX_RANDOM_VERSION);
+		int count = inTransaction(timeout).update(STORE_UNLESS_STALE, key, token, version, token, version, token);
+		return (count == ROW_CHANGED) ? new Row(token, version) : Objects.requireNonNull(read(this.jdbc, key));
+	}
+
+	/**
+	 * Like {@link #store}, but raise the version by one, which reveals the former one.
+	 */
+	Row storeAndIncrement(String key, long token, @Nullable Duration timeout) {
+		JdbcTemplate jdbc = inTransaction(timeout);
 		if (this.dialect == FencingDialect.POSTGRESQL) {
 			return jdbc.query(this.dialect.upsert, ROW, key, token, token).get(0);
 		}
@@ -285,7 +316,9 @@ public final class FencingTable {
 		return Objects.requireNonNull(read(this.jdbc, key));
 	}
 
-	private JdbcTemplate withTimeout(@Nullable Duration timeout) {
+	private JdbcTemplate inTransaction(@Nullable Duration timeout) {
+		Assert.state(TransactionSynchronizationManager.hasResource(this.dataSource),
+				"The transaction manager does not expose its JDBC connection. Configure a JpaDialect that supports it");
 		if (timeout == null) {
 			return this.jdbc;
 		}
@@ -379,7 +412,7 @@ public final class FencingTable {
 	 * The state of a row.
 	 *
 	 * @param token the highest token that has been stored
-	 * @param version the number of transactions that have updated the row
+	 * @param version a number that each fenced transaction changes
 	 */
 	record Row(long token, long version) {
 	}

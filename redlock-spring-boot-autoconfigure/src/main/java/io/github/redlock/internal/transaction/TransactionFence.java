@@ -212,7 +212,8 @@ final class TransactionFence {
 		Fencing outcome = Fencing.FAILED;
 		try {
 			long expectedVersion = checkSnapshot ? table.versionInSnapshot(key, timeout) + 1 : 0;
-			FencingTable.Row row = table.store(key, token, timeout);
+			FencingTable.Row row = checkSnapshot ? table.storeAndIncrement(key, token, timeout)
+					: table.store(key, token, timeout);
 			this.rows.put(key, new LockedRow(this.rows.size(), row, table.currentConnection()));
 			if (row.token() > token) {
 				outcome = Fencing.STALE_TOKEN;

@@ -139,6 +139,10 @@ class FencingTableIT {
 			return this.admin.queryForList("SELECT token FROM redlock_fence", Long.class);
 		}
 
+		private long version() {
+			return this.admin.queryForObject("SELECT version FROM redlock_fence", Long.class);
+		}
+
 		private void sellAsRival() {
 			this.rival.run("item", (lock) -> stock().transaction(stock()::sell));
 		}
@@ -413,6 +417,7 @@ class FencingTableIT {
 		@Test
 		void rejectsSnapshotThatPredatesInnerCommitOfRolledBackTransaction() {
 			stock().locked(stock()::read);
+			long version = version();
 			Runnable attempt = () -> assertThatIllegalStateException().isThrownBy(() -> stock().locked(() -> {
 				stock().newTransaction(stock()::sell);
 				stock().audit("attempted");
@@ -427,7 +432,7 @@ class FencingTableIT {
 						stock().locked(() -> stock().write(100));
 					})));
 			assertThat(sold()).isOne();
-			assertThat(this.admin.queryForObject("SELECT version FROM redlock_fence", Long.class)).isEqualTo(2);
+			assertThat(version()).isEqualTo(version + 1);
 		}
 
 		@Test

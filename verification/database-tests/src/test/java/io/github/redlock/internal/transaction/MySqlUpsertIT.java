@@ -1,0 +1,89 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.transaction;
+
+import java.sql.SQLException;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
+
+import com.alibaba.druid.pool.DruidDataSource;
+import io.github.redlock.support.DatabaseServer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Runs MySQL's upsert with each driver and its settings for update counts. */
+@Tag("long")
+@ParameterizedClass
+@CsvSource(textBlock = """
+		MySQL,   mysql,   useAffectedRows=false,   ''
+		MySQL,   mysql,   useAffectedRows=true,    ''
+		MySQL,   mysql,   useServerPrepStmts=true, ''
+		MySQL,   mysql,   useAffectedRows=false,   wall
+		MySQL,   mariadb, useAffectedRows=false,   ''
+		MySQL,   mariadb, useAffectedRows=true,    ''
+		MariaDB, mariadb, useAffectedRows=false,   ''
+		MariaDB, mariadb, useAffectedRows=true,    ''
+		MariaDB, mariadb, useServerPrepStmts=true, ''
+		MariaDB, mariadb, useAffectedRows=false,   wall
+		""")
+class MySqlUpsertIT extends MySqlUpsertContract {
+
+	private static DatabaseServer mysql;
+
+	private static DatabaseServer mariadb;
+
+	private final DruidDataSource dataSource = new DruidDataSource();
+
+	MySqlUpsertIT(String server, String driver, String setting, String filter) throws SQLException {
+		String url = (server.equals("MySQL") ? mysql : mariadb).url();
+		this.dataSource.setUrl(url.replaceAll("jdbc:\\w+(:[^?]*).*", "jdbc:" + driver + "$1?" + setting));
+		this.dataSource.setUsername(DatabaseServer.USER);
+		this.dataSource.setFilters(filter);
+		// LAST_INSERT_ID() belongs to a connection.
+		this.dataSource.setMaxActive(1);
+	}
+
+	@BeforeAll
+	static void start() {
+		mysql = DatabaseServer.mysql();
+		mariadb = DatabaseServer.mariadb();
+	}
+
+	@AfterAll
+	static void stop() {
+		Stream.of(mysql, mariadb).filter(Objects::nonNull).forEach(DatabaseServer::close);
+	}
+
+	@AfterEach
+	void closePool() {
+		this.dataSource.close();
+	}
+
+	@Override
+	DataSource dataSource() {
+		return this.dataSource;
+	}
+
+	@Test
+	void leavesLastInsertIdAlone() {
+		JdbcTemplate jdbc = new JdbcTemplate(this.dataSource);
+		jdbc.execute("SELECT LAST_INSERT_ID(42)");
+		Stream.of(5, 6, 4).forEach(this::store);
+		assertThat(jdbc.queryForObject("SELECT LAST_INSERT_ID()", Long.class)).isEqualTo(42);
+	}
+
+}
