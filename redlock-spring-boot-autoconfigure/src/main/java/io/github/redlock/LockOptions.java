@@ -95,11 +95,12 @@ public final class LockOptions {
 	}
 
 	/**
-	 * Return the name used in metrics and status reports.
+	 * Return the label that identifies the lock in metrics, status reports and
+	 * properties.
 	 * @return the value, if set
 	 */
-	public Optional<String> name() {
-		return get(Setting.NAME, String.class);
+	public Optional<String> label() {
+		return get(Setting.LABEL, String.class);
 	}
 
 	/**
@@ -249,7 +250,7 @@ public final class LockOptions {
 
 	private enum Setting {
 
-		NAME, TTL, WAIT_TIME, RETRY_COUNT, RETRY_DELAY, RETRY_JITTER, DRIFT_FACTOR, INTERRUPTIBLE, AUTO_EXTEND,
+		LABEL, TTL, WAIT_TIME, RETRY_COUNT, RETRY_DELAY, RETRY_JITTER, DRIFT_FACTOR, INTERRUPTIBLE, AUTO_EXTEND,
 		HOLD_AT_LEAST, MAX_HOLD, MODE, PERMITS, ASYNC_RELEASE, RELEASE_AFTER_TRANSACTION, FENCED, FAIL_FAST_AFTER
 
 	}
@@ -273,19 +274,22 @@ public final class LockOptions {
 		}
 
 		/**
-		 * Set the name used in metrics, status reports and {@code redlock.locks.<name>.*}
-		 * properties. Because the name becomes a metric tag, use the same name for all
-		 * resources of the same kind, for example {@code pay} instead of
-		 * {@code pay order 42}.
-		 * @param name a non-blank name; by default, a programmatic lock has no name,
-		 * whereas an annotated method uses its class and method name
+		 * Set the label that identifies the lock in metrics, status reports and
+		 * {@code redlock.locks.<name>.*} properties. Unlike the {@code name} attribute of
+		 * an annotation, a label is not part of the resource, so it does not affect which
+		 * callers exclude each other. Because the label becomes the {@code name} tag of
+		 * metrics, use the same label for all resources of the same kind, for example
+		 * {@code pay} instead of {@code pay order 42}.
+		 * @param label a non-blank label; by default, a programmatic lock has no label,
+		 * whereas an annotated method uses its {@code name} attribute, or else its class
+		 * and method name
 		 * @return this builder
 		 */
-		public Builder name(String name) {
-			if (name.isBlank()) {
-				throw new IllegalArgumentException("name \"" + name + "\" is blank; omit it or specify a name");
+		public Builder label(String label) {
+			if (label.isBlank()) {
+				throw new IllegalArgumentException("label \"" + label + "\" is blank; omit it or specify a label");
 			}
-			return set(Setting.NAME, name);
+			return set(Setting.LABEL, label);
 		}
 
 		/**

@@ -93,7 +93,8 @@ public record RedlockStatus(String name, int quorum, List<NodeStatus> nodes, Lis
 	 * A lock that this instance holds.
 	 *
 	 * @param resources the locked resources
-	 * @param name the {@link LockOptions#name() lock name}, or an empty string
+	 * @param name the name attribute of the annotation or the
+	 * {@linkplain LockOptions#label() label}, or an empty string
 	 * @param heldFor the time since the lock was acquired
 	 * @param remainingValidity the time until the lock expires unless it is extended
 	 * @param extensions the number of extensions
@@ -108,7 +109,8 @@ public record RedlockStatus(String name, int quorum, List<NodeStatus> nodes, Lis
 	 * An acquisition in progress.
 	 *
 	 * @param resources the requested resources
-	 * @param name the {@link LockOptions#name() lock name}, or an empty string
+	 * @param name the name attribute of the annotation or the
+	 * {@linkplain LockOptions#label() label}, or an empty string
 	 * @param waitingFor the time since the lock was requested
 	 * @param thread the name of the thread that requested the lock
 	 */

@@ -35,7 +35,7 @@ class LockOptionsTests {
 		LockOptions same = LockOptions.builder().autoExtend(true).waitTime(Duration.ofMillis(1000)).build();
 		assertThat(options).isEqualTo(same).hasSameHashCodeAs(same).isEqualTo(options.toBuilder().build());
 		assertThat(options).isNotEqualTo(options.toBuilder().autoExtend(false).build())
-			.isNotEqualTo(options.toBuilder().name("a").build())
+			.isNotEqualTo(options.toBuilder().label("a").build())
 			.isNotEqualTo(LockOptions.defaults());
 	}
 

@@ -218,10 +218,10 @@ class OperatorViewIT {
 	void endpointShowsLocksOwnersAndWaiters() throws Exception {
 		start();
 		LockHandle lock = redlock().acquire(List.of("order:42"),
-				LockOptions.builder().ttl(TTL).name("pay").autoExtend(true).build());
+				LockOptions.builder().ttl(TTL).label("pay").autoExtend(true).build());
 		lock.extend();
 		redlock().acquireAsync(List.of("order:42"),
-				LockOptions.builder().ttl(TTL).name("refund").waitTime(Duration.ofMinutes(1)).build());
+				LockOptions.builder().ttl(TTL).label("refund").waitTime(Duration.ofMinutes(1)).build());
 		String thread = "\"thread\":\"" + Thread.currentThread().getName() + "\"";
 		assertThat(get("/redlock")).contains("\"quorum\":2", "\"availableNodes\":3")
 			.containsPattern("\"nextChange\":\"(READY|BLOCKED)\"")

@@ -51,7 +51,7 @@ class NamedLockTests {
 				Redlock redlock = context.getBean(Redlock.class);
 				assertThat(context.getBean(Service.class).pay(1).ttl()).hasSeconds(7);
 				assertThat(context.getBean(Service.class).unnamed().ttl()).hasSeconds(8);
-				assertThat(ttlOf(redlock.acquire("order:1", LockOptions.builder().name("order").build())))
+				assertThat(ttlOf(redlock.acquire("order:1", LockOptions.builder().label("order").build())))
 					.hasSeconds(7);
 				assertThat(redlock.using("nightly-report", Duration.ofSeconds(1), LockHandle::ttl)).hasSeconds(9);
 				assertThat(ttlOf(redlock.tryAcquireAsync("nightly-report").join().orElseThrow())).hasSeconds(9);

@@ -78,7 +78,7 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 			throw description().invalid("name", name, "looks like an expression, but 'name' is treated as literal text",
 					"Move the expression to the 'key' attribute, as in name = \"job\", key = \"#id\"");
 		}
-		LockOptions.Builder options = options().name(name.isEmpty() ? description().sectionName() : name);
+		LockOptions.Builder options = options().label(name.isEmpty() ? description().sectionName() : name);
 		if (keys.isEmpty()) {
 			name = name.isEmpty() ? description().qualifiedName() : name;
 			description().require("name", name, LockRules::resource);

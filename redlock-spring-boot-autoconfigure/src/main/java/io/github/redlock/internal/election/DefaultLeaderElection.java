@@ -80,7 +80,7 @@ public final class DefaultLeaderElection implements LeaderElection {
 	public static LockOptions lockOptions(LockOptions requested, LockOptions options) {
 		check(requested);
 		return options.toBuilder()
-			.name(options.name().orElse("leader-election"))
+			.label(options.label().orElse("leader-election"))
 			.retryDelay(options.retryDelay().orElse(RETRY_DELAY))
 			.holdAtLeast(options.holdAtLeast().orElse(Duration.ZERO))
 			.mode(LockMode.EXCLUSIVE)

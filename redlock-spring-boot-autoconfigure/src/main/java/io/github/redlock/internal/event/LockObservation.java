@@ -72,7 +72,7 @@ public final class LockObservation {
 		if (registry.isNoop()) {
 			return NONE;
 		}
-		String section = Objects.requireNonNull(options, "options must not be null").name().orElse("none");
+		String section = Objects.requireNonNull(options, "options must not be null").label().orElse("none");
 		Observation observation = Observation
 			.createNotStarted(NAME,
 					() -> new Observation.Context()

@@ -42,7 +42,7 @@ public final class LockOverrides {
 		}
 		Optional<String> resource = (resources.size() == 1) ? Optional.ofNullable(resources.iterator().next())
 				: Optional.empty();
-		return options.name().flatMap(this::find).or(() -> resource.map(this.entries::get));
+		return options.label().flatMap(this::find).or(() -> resource.map(this.entries::get));
 	}
 
 	/** Find a name, which comes from the code. A resource can come from a request. */
@@ -74,7 +74,7 @@ public final class LockOverrides {
 	private static LockOptions merge(LockOptions entry, LockOptions options, Collection<String> resources) {
 		if (entry.permits().orElse(1) > 1 && options.permits().orElse(1) == 1) {
 			throw new IllegalArgumentException("redlock.locks sets permits = " + entry.permits().orElseThrow() + " for "
-					+ options.name().orElseGet(() -> LockRules.format(List.copyOf(resources)))
+					+ options.label().orElseGet(() -> LockRules.format(List.copyOf(resources)))
 					+ ", which is not a semaphore; remove the property");
 		}
 		return entry.withDefaults(options);

@@ -57,8 +57,8 @@ public record LockSettings(String name, Duration ttl, @Nullable Duration waitTim
 	public static LockSettings of(LockOptions requested, LockOptions defaults) {
 		LockOptions options = requested.withDefaults(defaults);
 		int permits = (options.mode().orElse(null) == LockMode.READ) ? LockRequest.SHARED : options.permits().orElse(1);
-		return new LockSettings(options.name().orElse(""), options.ttl().orElseThrow(), options.waitTime().orElse(null),
-				options.retryCount().orElseThrow(), options.retryDelay().orElseThrow(),
+		return new LockSettings(options.label().orElse(""), options.ttl().orElseThrow(),
+				options.waitTime().orElse(null), options.retryCount().orElseThrow(), options.retryDelay().orElseThrow(),
 				options.retryJitter().orElseThrow(), options.failFastAfter().orElse(null),
 				options.interruptible().orElse(true), options.driftFactor().orElseThrow(),
 				requested.autoExtend().orElse(false), options.holdAtLeast().orElseThrow(),

@@ -131,7 +131,7 @@ public final class Warnings implements Serializable {
 	void unfenced(List<LockScope> scopes, String manager) {
 		for (LockScope scope : scopes) {
 			if (scope.claim().usesFencingTable() && this.logged
-				.add("unfenced " + manager + (equals(WITHOUT_CONTEXT) ? scope.claim().options().name() : ""))) {
+				.add("unfenced " + manager + (equals(WITHOUT_CONTEXT) ? scope.claim().options().label() : ""))) {
 				logger
 					.warn("A transaction of {} runs under the lock on {} but is not fenced, because it has no access to"
 							+ " the fencing table. A paused holder can overwrite its updates. Check CurrentLock.get().fencingToken()"

@@ -42,7 +42,7 @@ class UsingObservationTests {
 
 	private static final Duration TTL = Duration.ofSeconds(20);
 
-	private static final LockOptions PAY = LockOptions.builder().name("pay").waitTime(Duration.ZERO).build();
+	private static final LockOptions PAY = LockOptions.builder().label("pay").waitTime(Duration.ZERO).build();
 
 	private final TestObservationRegistry registry = TestObservationRegistry.create();
 
@@ -117,8 +117,8 @@ class UsingObservationTests {
 	void failedNestedAcquisitionDoesNotChangeOutcome() {
 		run((redlock, locks) -> {
 			locks.hold("b", Duration.ofHours(1));
-			assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(
-					() -> pay(redlock, (lock) -> redlock.acquire("b", PAY.toBuilder().name("b").build().withTtl(TTL))));
+			assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> pay(redlock,
+					(lock) -> redlock.acquire("b", PAY.toBuilder().label("b").build().withTtl(TTL))));
 			assertOne("pay", "acquired");
 		});
 	}

@@ -32,7 +32,7 @@ class RedlockObserverTests {
 
 	private static final Duration TTL = Duration.ofSeconds(10);
 
-	private static final LockOptions PAY = LockOptions.builder().name("pay").build();
+	private static final LockOptions PAY = LockOptions.builder().label("pay").build();
 
 	private final FakeCluster cluster = new FakeCluster(3);
 
@@ -214,8 +214,8 @@ class RedlockObserverTests {
 
 	@Test
 	void rejectsBlankLockName() {
-		assertThatIllegalArgumentException().isThrownBy(() -> LockOptions.builder().name(" "))
-			.withMessageContaining("name \" \" is blank");
+		assertThatIllegalArgumentException().isThrownBy(() -> LockOptions.builder().label(" "))
+			.withMessageContaining("label \" \" is blank");
 	}
 
 }

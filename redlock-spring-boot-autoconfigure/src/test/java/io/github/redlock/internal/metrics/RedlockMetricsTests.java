@@ -59,12 +59,12 @@ class RedlockMetricsTests {
 	 */
 	private void triggerAllMeters() {
 		this.metrics.bind(new RedlockSet("orders", this.redlock, null));
-		LockOptions extended = LockOptions.builder().name("pay").autoExtend(true).build();
+		LockOptions extended = LockOptions.builder().label("pay").autoExtend(true).build();
 		LockHandle lost = this.redlock.acquire(List.of("a"), extended.withTtl(TTL));
 		LockHandle unconfirmed = this.redlock.acquire(List.of("b"),
 				LockOptions.defaults().withTtl(TTL.multipliedBy(10)));
 		this.redlock.acquireAsync(List.of("b"),
-				LockOptions.builder().ttl(TTL).waitTime(Duration.ofSeconds(1)).name("wait").build());
+				LockOptions.builder().ttl(TTL).waitTime(Duration.ofSeconds(1)).label("wait").build());
 		this.cluster.time().advance(Duration.ofSeconds(2));
 		this.cluster.nodes().subList(0, 2).forEach((node) -> node.refuse(true));
 		this.cluster.time().advance(TTL);

@@ -357,7 +357,7 @@ class TransactionReleaseTests {
 
 	@Test
 	void warnsOncePerNameIfHandleIsReleasedInsideReadWriteTransaction() {
-		LockOptions named = LockOptions.builder().name("orders").build();
+		LockOptions named = LockOptions.builder().label("orders").build();
 		Consumer<TransactionStatus> release = (status) -> this.redlock.acquire("a", named).release();
 		run((bean, transaction) -> {
 			transaction.setReadOnly(true);

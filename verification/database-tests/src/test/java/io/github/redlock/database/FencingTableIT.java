@@ -505,7 +505,7 @@ class FencingTableIT {
 
 				@Override
 				public void afterCompletion(int status) {
-					Contract.this.redlock.run("item", LockOptions.builder().name(name).build(),
+					Contract.this.redlock.run("item", LockOptions.builder().label(name).build(),
 							(lock) -> stock().transaction(stock()::sell));
 				}
 
@@ -533,7 +533,7 @@ class FencingTableIT {
 
 		@Test
 		void commitCallbackCanUseLockWithoutWarning() {
-			LockOptions options = LockOptions.builder().name("callback of " + getClass().getSimpleName()).build();
+			LockOptions options = LockOptions.builder().label("callback of " + getClass().getSimpleName()).build();
 			Function<Runnable, List<String>> afterCommit = (work) -> LogCapture.during(() -> stock().transaction(
 					() -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
 
