@@ -9,10 +9,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Elects one leader among all candidates that use the same name. The leader holds an
- * automatically renewed exclusive lock on that name, and confirms the lock with the nodes
- * at least every 400ms. A former leader becomes a candidate again after 500ms. If it
- * repeatedly loses its leadership within 30s of being elected, that delay grows to a
+ * Elects one leader among all candidates that use the same resource. The leader holds an
+ * automatically renewed exclusive lock on that resource, and confirms the lock with the
+ * nodes at least every 400ms. A former leader becomes a candidate again after 500ms. If
+ * it repeatedly loses its leadership within 30s of being elected, that delay grows to a
  * maximum of 30s.
  * <p>
  * An application context starts its election beans when the application is ready, and

@@ -507,19 +507,19 @@ public interface Redlock extends AutoCloseable {
 
 	/**
 	 * Return a {@link Lock} with the default options.
-	 * @param name the resource to lock
+	 * @param resource the resource to lock
 	 * @return the lock, which is not yet acquired
 	 * @see #getLock(String, LockOptions)
 	 */
-	default DistributedReentrantLock getLock(String name) {
-		return getLock(name, LockOptions.defaults());
+	default DistributedReentrantLock getLock(String resource) {
+		return getLock(resource, LockOptions.defaults());
 	}
 
 	/**
 	 * Return a reentrant, thread-safe {@link Lock}. All {@code Lock} objects that this
-	 * {@code Redlock} returns for the same name, mode and permits are interchangeable.
-	 * While the lock is held, it is renewed automatically and its {@link LockHandle} is
-	 * available from {@link CurrentLock}.
+	 * {@code Redlock} returns for the same resource, mode and permits are
+	 * interchangeable. While the lock is held, it is renewed automatically and its
+	 * {@link LockHandle} is available from {@link CurrentLock}.
 	 * <ul>
 	 * <li>{@code lock} and {@code lockInterruptibly} wait indefinitely, even during an
 	 * outage, unless {@link LockOptions.Builder#failFastAfter failFastAfter} is set.
@@ -541,22 +541,22 @@ public interface Redlock extends AutoCloseable {
 	 * lock prevents transactions from committing until it is unlocked.</li>
 	 * <li>Conditions are not supported.</li>
 	 * </ul>
-	 * @param name the resource to lock
+	 * @param resource the resource to lock
 	 * @param options the settings that differ from the defaults; the methods of
 	 * {@code Lock} determine how long to wait and whether the wait is interruptible
 	 * @return the lock, which is not yet acquired
-	 * @throws IllegalArgumentException if the name is invalid or a wait time is set
+	 * @throws IllegalArgumentException if the resource is invalid or a wait time is set
 	 */
-	DistributedReentrantLock getLock(String name, LockOptions options);
+	DistributedReentrantLock getLock(String resource, LockOptions options);
 
 	/**
 	 * Return a {@link ReadWriteLock} with the default options.
-	 * @param name the resource to lock
+	 * @param resource the resource to lock
 	 * @return the pair of locks, which are not yet acquired
 	 * @see #getReadWriteLock(String, LockOptions)
 	 */
-	default DistributedReadWriteLock getReadWriteLock(String name) {
-		return getReadWriteLock(name, LockOptions.defaults());
+	default DistributedReadWriteLock getReadWriteLock(String resource) {
+		return getReadWriteLock(resource, LockOptions.defaults());
 	}
 
 	/**
@@ -568,36 +568,36 @@ public interface Redlock extends AutoCloseable {
 	 * write lock then {@linkplain LockHandle#downgrade() downgrades} the lock atomically.
 	 * A thread that holds only the read lock cannot upgrade: any request for the write
 	 * lock throws an {@link IllegalStateException} and leaves the read lock held.
-	 * @param name the resource to lock
+	 * @param resource the resource to lock
 	 * @param options the settings that differ from the defaults
 	 * @return the pair of locks, which are not yet acquired
-	 * @throws IllegalArgumentException if the name is invalid, or if a wait time, a mode
-	 * or permits are set
+	 * @throws IllegalArgumentException if the resource is invalid, or if a wait time, a
+	 * mode or permits are set
 	 */
-	DistributedReadWriteLock getReadWriteLock(String name, LockOptions options);
+	DistributedReadWriteLock getReadWriteLock(String resource, LockOptions options);
 
 	/**
 	 * Return a semaphore with the default options.
-	 * @param name the resource
+	 * @param resource the resource whose permits are counted
 	 * @param permits the maximum number of concurrent holders, from 1 to
 	 * {@value LockOptions#MAX_PERMITS}
 	 * @return the semaphore
 	 */
-	default DistributedSemaphore getSemaphore(String name, int permits) {
-		return getSemaphore(name, permits, LockOptions.defaults());
+	default DistributedSemaphore getSemaphore(String resource, int permits) {
+		return getSemaphore(resource, permits, LockOptions.defaults());
 	}
 
 	/**
 	 * Return a semaphore. This method does not contact the nodes.
-	 * @param name the resource
+	 * @param resource the resource whose permits are counted
 	 * @param permits the maximum number of concurrent holders, from 1 to
 	 * {@value LockOptions#MAX_PERMITS}
 	 * @param options the settings that override the defaults for each permit
 	 * @return the semaphore
-	 * @throws IllegalArgumentException if the name or the number is invalid, or if the
-	 * options specify a read lock or another number of permits
+	 * @throws IllegalArgumentException if the resource or the number is invalid, or if
+	 * the options specify a read lock or another number of permits
 	 */
-	DistributedSemaphore getSemaphore(String name, int permits, LockOptions options);
+	DistributedSemaphore getSemaphore(String resource, int permits, LockOptions options);
 
 	/**
 	 * Take over a lock that was {@link LockHandle#detach() detached} in this or another
@@ -649,7 +649,7 @@ public interface Redlock extends AutoCloseable {
 	 * This method does not modify any lock.
 	 * @param resource the resource name, without the key prefix
 	 * @return a snapshot of the lock, or empty if the resource is free
-	 * @throws IllegalArgumentException if the name is blank or reserved
+	 * @throws IllegalArgumentException if the resource is blank or reserved
 	 * @throws IllegalStateException if this instance is closed
 	 * @throws RedlockException if fewer than a quorum of nodes respond, or if the thread
 	 * is interrupted; its interrupt flag is then restored
@@ -690,7 +690,7 @@ public interface Redlock extends AutoCloseable {
 	 * interrupts. The call is logged as a warning.
 	 * @param resource the resource name, without the key prefix
 	 * @return whether any node had a holder
-	 * @throws IllegalArgumentException if the name is blank or reserved
+	 * @throws IllegalArgumentException if the resource is blank or reserved
 	 * @throws IllegalStateException if this instance is closed
 	 * @throws RedlockException if no quorum of nodes confirmed the deletion; the resource
 	 * may still be locked
@@ -699,27 +699,29 @@ public interface Redlock extends AutoCloseable {
 
 	/**
 	 * Create a candidate for a leader election with the default TTL.
-	 * @param name the name of the election, which is also the locked resource
+	 * @param resource the resource that the leader locks, which also identifies the
+	 * election
 	 * @return a new candidate that has not been started
 	 * @see #getLeaderElection(String, LockOptions)
 	 */
-	default LeaderElection getLeaderElection(String name) {
-		return getLeaderElection(name, LockOptions.defaults());
+	default LeaderElection getLeaderElection(String resource) {
+		return getLeaderElection(resource, LockOptions.defaults());
 	}
 
 	/**
 	 * Create a candidate for a leader election. The configured defaults for the wait
 	 * time, retries and hold times do not apply: a candidate waits indefinitely, and a
 	 * leader keeps the lock until it steps down or loses it.
-	 * @param name the name of the election, which is also the locked resource
+	 * @param resource the resource that the leader locks, which also identifies the
+	 * election
 	 * @param options the lock options. The TTL limits how long the election has no leader
 	 * after the leader crashes. The retry delay defaults to 300ms
 	 * @return a new candidate that has not been started
-	 * @throws IllegalArgumentException if the name or the TTL is invalid, or if the
+	 * @throws IllegalArgumentException if the resource or the TTL is invalid, or if the
 	 * options set {@code waitTime}, {@code retryCount}, {@code failFastAfter} or
 	 * {@code maxHold}, request a read lock or a semaphore, or disable {@code autoExtend}
 	 */
-	LeaderElection getLeaderElection(String name, LockOptions options);
+	LeaderElection getLeaderElection(String resource, LockOptions options);
 
 	/**
 	 * Return a snapshot of the nodes, locks and waiters of this instance. This method

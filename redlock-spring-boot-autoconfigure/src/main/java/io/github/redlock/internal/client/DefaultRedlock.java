@@ -210,28 +210,28 @@ public final class DefaultRedlock implements Redlock {
 	}
 
 	@Override
-	public DistributedReentrantLock getLock(String name, LockOptions options) {
-		return new DefaultLock(name, options, this::claim);
+	public DistributedReentrantLock getLock(String resource, LockOptions options) {
+		return new DefaultLock(resource, options, this::claim);
 	}
 
 	@Override
-	public DistributedReadWriteLock getReadWriteLock(String name, LockOptions options) {
-		return DefaultLock.readWrite(name, options, this::claim);
+	public DistributedReadWriteLock getReadWriteLock(String resource, LockOptions options) {
+		return DefaultLock.readWrite(resource, options, this::claim);
 	}
 
 	@Override
-	public DistributedSemaphore getSemaphore(String name, int permits, LockOptions options) {
-		List<String> resources = List.of(LockRules.require("name", name, LockRules::resource));
+	public DistributedSemaphore getSemaphore(String resource, int permits, LockOptions options) {
+		List<String> resources = List.of(LockRules.require("resource", resource, LockRules::resource));
 		DefaultSemaphore.check(permits, options);
-		return new DefaultSemaphore(this, name, effectivePermits(resources, options, permits), options);
+		return new DefaultSemaphore(this, resource, effectivePermits(resources, options, permits), options);
 	}
 
 	@Override
-	public LeaderElection getLeaderElection(String name, LockOptions options) {
-		List<String> resources = List.of(LockRules.require("name", name, LockRules::resource));
+	public LeaderElection getLeaderElection(String resource, LockOptions options) {
+		List<String> resources = List.of(LockRules.require("resource", resource, LockRules::resource));
 		LockOptions effective = DefaultLeaderElection.lockOptions(options, effectiveOptions(resources, options));
-		return new DefaultLeaderElection(name, this.acquirer.settings(effective).ttl(), this.nodes, this.elections,
-				() -> handleOrThrow(this.acquirer.acquire(resources, effective)), () -> inspect(name));
+		return new DefaultLeaderElection(resource, this.acquirer.settings(effective).ttl(), this.nodes, this.elections,
+				() -> handleOrThrow(this.acquirer.acquire(resources, effective)), () -> inspect(resource));
 	}
 
 	@Override

@@ -45,28 +45,29 @@ public final class DefaultLock implements DistributedReentrantLock {
 	 * Create a lock.
 	 * @param claims creates the claim for the given resources and options
 	 */
-	public DefaultLock(String name, LockOptions options, BiFunction<List<String>, LockOptions, LockClaim> claims) {
+	public DefaultLock(String resource, LockOptions options, BiFunction<List<String>, LockOptions, LockClaim> claims) {
 		if (options.waitTime().isPresent()) {
 			throw new IllegalArgumentException("waitTime = " + LockRules.format(options.waitTime().get())
 					+ " cannot be an option of a Lock; use tryLock(time, unit) to limit the wait");
 		}
 		this.options = options;
 		this.claims = claims;
-		this.claim = claims
-			.apply(LockRules.requireResources(List.of(LockRules.require("name", name, LockRules::resource))), options);
-		this.id = new Id(this.claim.context(), name, options.mode().orElse(LockMode.EXCLUSIVE),
+		this.claim = claims.apply(
+				LockRules.requireResources(List.of(LockRules.require("resource", resource, LockRules::resource))),
+				options);
+		this.id = new Id(this.claim.context(), resource, options.mode().orElse(LockMode.EXCLUSIVE),
 				options.permits().orElse(1));
 
 	}
 
-	public static DistributedReadWriteLock readWrite(String name, LockOptions options,
+	public static DistributedReadWriteLock readWrite(String resource, LockOptions options,
 			BiFunction<List<String>, LockOptions, LockClaim> claims) {
 		if (options.mode().isPresent() || options.permits().orElse(1) != 1) {
 			throw new IllegalArgumentException(
 					"A ReadWriteLock does not support the 'mode' and 'permits' options; remove them");
 		}
-		return new Pair(new DefaultLock(name, options.toBuilder().mode(LockMode.READ).build(), claims),
-				new DefaultLock(name, options, claims));
+		return new Pair(new DefaultLock(resource, options.toBuilder().mode(LockMode.READ).build(), claims),
+				new DefaultLock(resource, options, claims));
 	}
 
 	/** Return the client that has created this lock. */
@@ -140,7 +141,7 @@ public final class DefaultLock implements DistributedReentrantLock {
 		StackReserve.check();
 		LockOptions options = claim.options().toBuilder().waitTime(waitTime).interruptible(interruptible).build();
 		ThreadScopes thread = ThreadScopes.get();
-		LockScope scope = thread.enter(claim, () -> claim.redlock().tryAcquire(this.id.name, options).orElse(null));
+		LockScope scope = thread.enter(claim, () -> claim.redlock().tryAcquire(this.id.resource, options).orElse(null));
 		if (scope == null) {
 			return false;
 		}
@@ -151,25 +152,28 @@ public final class DefaultLock implements DistributedReentrantLock {
 
 	@Override
 	public void unlock() {
-		if (!ThreadScopes.get().unlock(this.id.context, this.id.name, this.id)) {
+		if (!ThreadScopes.get().unlock(this.id.context, this.id.resource, this.id)) {
 			throw notLocked();
 		}
 	}
 
 	@Override
 	public boolean isHeldByCurrentThread() {
-		return ThreadScopes.get().isLocked(this.id.name, this.id);
+		return ThreadScopes.get().isLocked(this.id.resource, this.id);
 	}
 
 	@Override
 	public int getHoldCount() {
-		return (int) ThreadScopes.get().lockedBy(this.id.name, this.id).filter((scope) -> !scope.isForgotten()).count();
+		return (int) ThreadScopes.get()
+			.lockedBy(this.id.resource, this.id)
+			.filter((scope) -> !scope.isForgotten())
+			.count();
 	}
 
 	@Override
 	public long fencingToken() {
 		return ThreadScopes.get()
-			.lockedBy(this.id.name, this.id)
+			.lockedBy(this.id.resource, this.id)
 			.findFirst()
 			.orElseThrow(this::notLocked)
 			.handle()
@@ -188,10 +192,10 @@ public final class DefaultLock implements DistributedReentrantLock {
 
 	@Override
 	public String toString() {
-		return "'" + LockRules.format(this.id.name) + "' (" + this.id.mode + ")";
+		return "'" + LockRules.format(this.id.resource) + "' (" + this.id.mode + ")";
 	}
 
-	private record Id(ScopeContext context, String name, LockMode mode, int permits) {
+	private record Id(ScopeContext context, String resource, LockMode mode, int permits) {
 	}
 
 	private record Pair(DistributedReentrantLock readLock,

@@ -28,13 +28,13 @@ public final class DefaultSemaphore implements DistributedSemaphore {
 
 	private final Redlock redlock;
 
-	private final String name;
+	private final String resource;
 
 	private final LockOptions options;
 
-	public DefaultSemaphore(Redlock redlock, String name, int permits, LockOptions options) {
+	public DefaultSemaphore(Redlock redlock, String resource, int permits, LockOptions options) {
 		this.redlock = redlock;
-		this.name = name;
+		this.resource = resource;
 		this.options = LockSettings.renewedByDefault(options)
 			.toBuilder()
 			.permits(permits)
@@ -55,49 +55,49 @@ public final class DefaultSemaphore implements DistributedSemaphore {
 
 	@Override
 	public LockHandle acquire() {
-		return this.redlock.acquire(this.name, this.options);
+		return this.redlock.acquire(this.resource, this.options);
 	}
 
 	@Override
 	public CompletableFuture<LockHandle> acquireAsync() {
-		return this.redlock.acquireAsync(this.name, this.options);
+		return this.redlock.acquireAsync(this.resource, this.options);
 	}
 
 	@Override
 	public Optional<LockHandle> tryAcquire() {
-		return this.redlock.tryAcquire(this.name,
+		return this.redlock.tryAcquire(this.resource,
 				this.options.toBuilder().waitTime(Duration.ZERO).interruptible(false).build());
 	}
 
 	@Override
 	public Optional<LockHandle> tryAcquire(Duration waitTime) {
-		return this.redlock.tryAcquire(this.name, this.options.toBuilder().waitTime(waitTime).build());
+		return this.redlock.tryAcquire(this.resource, this.options.toBuilder().waitTime(waitTime).build());
 	}
 
 	@Override
 	public CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Duration waitTime) {
-		return this.redlock.tryAcquireAsync(this.name, this.options.toBuilder().waitTime(waitTime).build());
+		return this.redlock.tryAcquireAsync(this.resource, this.options.toBuilder().waitTime(waitTime).build());
 	}
 
 	@Override
 	public <X extends Throwable> void runChecked(LockRunnable<X> callback) throws X {
-		this.redlock.runChecked(this.name, this.options, callback);
+		this.redlock.runChecked(this.resource, this.options, callback);
 	}
 
 	@Override
 	public <T extends @Nullable Object, X extends Throwable> T usingChecked(LockCallback<T, X> callback) throws X {
-		return this.redlock.usingChecked(this.name, this.options, callback);
+		return this.redlock.usingChecked(this.resource, this.options, callback);
 	}
 
 	@Override
 	public <T> CompletableFuture<T> usingAsync(AsyncLockCallback<T> callback) {
-		return this.redlock.usingAsync(this.name, this.options, callback);
+		return this.redlock.usingAsync(this.resource, this.options, callback);
 	}
 
 	@Override
 	public int availablePermits() {
 		int permits = this.options.permits().orElseThrow();
-		return this.redlock.inspect(this.name)
+		return this.redlock.inspect(this.resource)
 			.map((info) -> (info.permits() == 0) ? 0 : Math.max(permits - info.permits(), 0))
 			.orElse(permits);
 	}
