@@ -248,13 +248,14 @@ public interface LockHandle extends AutoCloseable {
 	 * restriction
 	 */
 	default boolean release() {
-		return release(Duration.ZERO);
+		return releaseAfter(Duration.ZERO);
 	}
 
 	/**
 	 * {@linkplain #release() Release} the lock, but keep the resource locked for an
-	 * additional time. Use this method after a short scheduled task, so that an instance
-	 * whose clock is behind does not repeat the task.
+	 * additional time. This handle becomes invalid immediately, and the call does not
+	 * wait for the delay. Use this method after a short scheduled task, so that an
+	 * instance whose clock is behind does not repeat the task.
 	 * @param delay how long the resource stays locked, from zero to
 	 * {@link Redlock#MAX_TTL}; if more of the {@link LockOptions.Builder#holdAtLeast
 	 * holdAtLeast} time remains, the resource stays locked for that time instead
@@ -265,7 +266,7 @@ public interface LockHandle extends AutoCloseable {
 	 * @throws LockReleaseException if no quorum confirmed the release; the handle is
 	 * invalid, and the release is retried in the background
 	 */
-	boolean release(Duration delay);
+	boolean releaseAfter(Duration delay);
 
 	/**
 	 * Release the lock without blocking.

@@ -135,7 +135,7 @@ public final class RedlockLockProvider implements ExtensibleLockProvider {
 		private void release(Duration remaining) {
 			this.unbind.run();
 			try {
-				this.lock.release(remaining);
+				this.lock.releaseAfter(remaining);
 			}
 			catch (LockReleaseException ex) {
 				// The lock was held throughout the task, so do not fail the task. The

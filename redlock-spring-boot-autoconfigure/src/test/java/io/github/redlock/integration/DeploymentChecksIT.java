@@ -113,7 +113,7 @@ class DeploymentChecksIT {
 					LogCapture.during(() -> context.getBean(Redlock.class)
 						.acquire("a", options.withTtl(Duration.ofSeconds(8)))
 						.extend(Duration.ofSeconds(9))
-						.release(Duration.ofSeconds(10)))))
+						.releaseAfter(Duration.ofSeconds(10)))))
 				.contains("holdAtLeast 7000ms exceeds", "TTL 8000ms exceeds", "TTL 9000ms exceeds",
 						"holdAtLeast 10000ms exceeds");
 		});

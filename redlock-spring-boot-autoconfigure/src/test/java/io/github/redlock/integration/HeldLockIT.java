@@ -74,7 +74,7 @@ class HeldLockIT {
 		assertThat(redlock.status().availableNodes()).isZero();
 		assertThat(locks).allSatisfy(
 				(lock) -> assertThat(lock.extendAsync(Duration.ofMinutes(1))).succeedsWithin(Duration.ofSeconds(10)));
-		assertThat(locks.get(1).release(Duration.ofSeconds(1))).isTrue();
+		assertThat(locks.get(1).releaseAfter(Duration.ofSeconds(1))).isTrue();
 		assertThat(locks).allMatch(LockHandle::release);
 	}
 

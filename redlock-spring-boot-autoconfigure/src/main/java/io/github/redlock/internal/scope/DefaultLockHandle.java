@@ -217,7 +217,7 @@ public final class DefaultLockHandle implements LockHandle {
 	}
 
 	@Override
-	public boolean release(Duration delay) {
+	public boolean releaseAfter(Duration delay) {
 		checkRelease();
 		this.state.context.nodes().ttls.warnIfAboveQuarantine("holdAtLeast",
 				LockRules.require("delay", delay, LockRules::holdAtLeast));

@@ -63,7 +63,7 @@ class AcquisitionTests {
 		cluster.time().advance(Duration.ofMillis(1));
 		holder.release();
 		cluster.time().advance(Duration.ofMillis(1));
-		first.getNow(null).release(Duration.ofSeconds(1));
+		first.getNow(null).releaseAfter(Duration.ofSeconds(1));
 		cluster.time().advance(Duration.ofSeconds(1));
 		assertThat(second).isNotDone();
 		cluster.time().advance(Duration.ofMillis(50));

@@ -53,10 +53,10 @@ class HoldTimeTests {
 	@Test
 	void delayedReleaseKeepsResourceLockedForGivenDuration() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
-		assertThatIllegalArgumentException().isThrownBy(() -> lock.release(Duration.ofSeconds(-1)))
+		assertThatIllegalArgumentException().isThrownBy(() -> lock.releaseAfter(Duration.ofSeconds(-1)))
 			.withMessageContaining("delay");
 		assertThat(lock.isValid()).isTrue();
-		assertThat(lock.release(MINUTE)).isTrue();
+		assertThat(lock.releaseAfter(MINUTE)).isTrue();
 		assertThat(lock.isValid()).isFalse();
 		advance(Duration.ofSeconds(59));
 		assertThat(this.redlock.tryAcquire("a")).isEmpty();

@@ -118,7 +118,7 @@ class MembershipTests {
 			case "held" -> old.acquire("job", tenMinutes);
 			case "extended" -> old.acquire("job").extend(tenMinutes);
 			case "left" -> {
-				old.acquire("job").release(tenMinutes);
+				old.acquire("job").releaseAfter(tenMinutes);
 				advanceSeconds(5);
 			}
 			default -> {

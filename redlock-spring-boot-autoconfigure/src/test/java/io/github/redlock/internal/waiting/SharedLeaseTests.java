@@ -148,7 +148,7 @@ class SharedLeaseTests {
 	void releaseDelayOutlastsTheLastReader() {
 		LockHandle first = read();
 		LockHandle second = read();
-		assertThat(first.release(Duration.ofSeconds(20))).isTrue();
+		assertThat(first.releaseAfter(Duration.ofSeconds(20))).isTrue();
 		assertThat(this.cluster.node(0).ttlOf("a")).isGreaterThan(Duration.ofSeconds(20));
 		assertThat(second.release()).isTrue();
 		advance(20_000);
