@@ -77,7 +77,7 @@ public final class CurrentLock {
 	 * not write the data that the locks protect.
 	 * @param action the action, whose exceptions are propagated
 	 */
-	public static void runUnguarded(Runnable action) {
+	public static void unguarded(Runnable action) {
 		ThreadScopes.get().runUnbound(action);
 	}
 

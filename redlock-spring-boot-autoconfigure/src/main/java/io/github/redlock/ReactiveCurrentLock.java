@@ -53,7 +53,7 @@ public final class ReactiveCurrentLock {
 
 	/**
 	 * Decorate work whose transactions do not depend on the locks of the current reactive
-	 * chain. This is the reactive form of {@link CurrentLock#runUnguarded(Runnable)}.
+	 * chain. This is the reactive form of {@link CurrentLock#unguarded(Runnable)}.
 	 * @param work the work, which does not see the locks of the chain
 	 * @param <T> the result type
 	 * @return the decorated work

@@ -289,7 +289,7 @@ class TransactionGuideTests {
 				this.accountService.withdraw(id, 10);
 			}
 			catch (RuntimeException ex) {
-				CurrentLock.runUnguarded(() -> this.auditLog.record("Failed to settle " + id));
+				CurrentLock.unguarded(() -> this.auditLog.record("Failed to settle " + id));
 				throw ex;
 			}
 		}

@@ -572,7 +572,7 @@ class FencingTableIT {
 			this.redlock.run("item", LockOptions.builder().fenced(false).build(), (lock) -> sell.run());
 			this.redlock.run("item", LockOptions.builder().mode(LockMode.READ).build(), (lock) -> sell.run());
 			this.redlock.run("item", LockOptions.builder().permits(2).build(), (lock) -> sell.run());
-			this.redlock.run("item", (lock) -> CurrentLock.runUnguarded(sell));
+			this.redlock.run("item", (lock) -> CurrentLock.unguarded(sell));
 			assertThat(tokens()).isEmpty();
 		}
 

@@ -98,7 +98,7 @@ class JdbcIT {
 				stock().sell();
 				lose(CurrentLock.get());
 				assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> stock().audit("guarded"));
-				CurrentLock.runUnguarded(() -> stock().audit("unguarded"));
+				CurrentLock.unguarded(() -> stock().audit("unguarded"));
 			})).matches(LockLostException::isRolledBack);
 			assertThat(audit()).containsExactly("unguarded");
 			assertThat(sold()).isZero();
