@@ -756,10 +756,10 @@ public interface Redlock extends AutoCloseable {
 	}
 
 	/**
-	 * Builder for a {@link Redlock}. The defaults match those of the {@code redlock.*}
-	 * properties. A value that is out of range causes an
-	 * {@link IllegalArgumentException}. Builders are not thread-safe. This interface is
-	 * not intended to be implemented by applications.
+	 * Builder for a {@link Redlock}. A method that corresponds to a {@code redlock.*}
+	 * property has the name and the default of that property. A value that is out of
+	 * range causes an {@link IllegalArgumentException}. Builders are not thread-safe.
+	 * This interface is not intended to be implemented by applications.
 	 */
 	interface Builder {
 
@@ -800,19 +800,19 @@ public interface Redlock extends AutoCloseable {
 		Builder keyPrefix(String keyPrefix);
 
 		/**
-		 * Set the label that identifies this instance as the owner of its locks.
-		 * @param owner up to 100 ASCII characters, or an empty string for no label; the
-		 * host name and process ID by default
+		 * Set the name that identifies this instance as the owner of its locks.
+		 * @param owner up to 100 ASCII characters, or an empty string to omit the owner;
+		 * the host name and process ID by default
 		 * @return this builder
 		 */
 		Builder owner(String owner);
 
 		/**
 		 * Set the TTL for calls that do not specify one.
-		 * @param defaultTtl a positive number of whole milliseconds; 30s by default
+		 * @param ttl a positive number of whole milliseconds; 30s by default
 		 * @return this builder
 		 */
-		Builder defaultTtl(Duration defaultTtl);
+		Builder ttl(Duration ttl);
 
 		/**
 		 * Set the options that apply unless a call overrides them.
@@ -869,16 +869,15 @@ public interface Redlock extends AutoCloseable {
 		 * @param fraction above 0 and at most 0.9; one third by default
 		 * @return this builder
 		 */
-		Builder extendAfter(double fraction);
+		Builder autoExtendAfter(double fraction);
 
 		/**
-		 * Set whether {@link #build()} fails if a running instance uses an incompatible
-		 * node list. If this setting is {@code false}, the conflict is only logged and
-		 * published as an event.
-		 * @param fail {@code true} by default
+		 * Set what {@link #build()} does if a running instance uses an incompatible node
+		 * list.
+		 * @param policy the policy; {@link NodeConflictPolicy#FAIL} by default
 		 * @return this builder
 		 */
-		Builder failOnConflictingNodes(boolean fail);
+		Builder onConflictingNodes(NodeConflictPolicy policy);
 
 		/**
 		 * Set how long {@link Redlock#close()} waits for held locks to be released.

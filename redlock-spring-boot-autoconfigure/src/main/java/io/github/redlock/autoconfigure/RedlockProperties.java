@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.github.redlock.NodeConflictPolicy;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -80,7 +81,7 @@ public record RedlockProperties(@DefaultValue("redis") Mode mode, @DefaultValue 
 		@DefaultValue("0s") Duration restartQuarantine, @Nullable Integer waitForReplicas,
 		@DefaultValue("1s") Duration replicaTimeout, @Nullable ClientType clientType,
 		@DefaultValue("true") boolean ownerInValues, @DefaultValue("false") boolean lockEvents,
-		@DefaultValue("false") boolean asyncRelease, @DefaultValue("fail") OnConflictingNodes onConflictingNodes,
+		@DefaultValue("false") boolean asyncRelease, @DefaultValue("fail") NodeConflictPolicy onConflictingNodes,
 		@Nullable Duration maxHold, @DefaultValue Map<String, Lock> locks, @DefaultValue Map<String, NodeSet> sets,
 		@DefaultValue Map<String, Credentials> credentials, @DefaultValue Annotation annotation,
 		@DefaultValue Retry retry, @DefaultValue AutoExtend autoExtend, @DefaultValue Fencing fencing,
@@ -117,23 +118,6 @@ public record RedlockProperties(@DefaultValue("redis") Mode mode, @DefaultValue 
 		 * context and are intended for tests.
 		 */
 		IN_MEMORY
-
-	}
-
-	/**
-	 * Actions to take at startup when a running instance has an incompatible node list.
-	 */
-	public enum OnConflictingNodes {
-
-		/**
-		 * Fail application startup.
-		 */
-		FAIL,
-
-		/**
-		 * Report the conflict and continue. Two instances may then hold the same lock.
-		 */
-		WARN
 
 	}
 

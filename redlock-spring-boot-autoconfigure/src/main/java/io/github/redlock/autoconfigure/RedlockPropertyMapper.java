@@ -16,7 +16,6 @@ import java.util.stream.StreamSupport;
 
 import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockConfigurationException;
-import io.github.redlock.autoconfigure.RedlockProperties.OnConflictingNodes;
 import io.github.redlock.internal.client.DefaultRedlockBuilder;
 import io.github.redlock.internal.client.ProcessName;
 import io.github.redlock.internal.options.LockOverrides;
@@ -67,13 +66,13 @@ record RedlockPropertyMapper(RedlockProperties properties, Environment environme
 		if (set != null && source.sets().containsKey(set)) {
 			group.map("sets." + set + ".key-prefix", source.sets().get(set).keyPrefix(), builder::keyPrefix);
 		}
-		group.map("ttl", source.ttl(), UnitRule.TTL, builder::defaultTtl);
+		group.map("ttl", source.ttl(), UnitRule.TTL, builder::ttl);
 		group.map("connect-timeout", source.connectTimeout(), UnitRule.WAIT, builder::connectTimeout);
 		group.map("command-timeout", source.commandTimeout(), UnitRule.WAIT, builder::commandTimeout);
 		group.map("replica-timeout", source.replicaTimeout(), UnitRule.WAIT, builder::replicaTimeout);
 		group.map("restart-quarantine", source.restartQuarantine(), UnitRule.ALWAYS, builder::restartQuarantine);
 		group.map("wait-for-replicas", source.waitForReplicas(), builder::waitForReplicas);
-		group.map("auto-extend.after", source.autoExtend().after(), builder::extendAfter);
+		group.map("auto-extend.after", source.autoExtend().after(), builder::autoExtendAfter);
 		LockOptions.Builder options = LockOptions.builder().asyncRelease(source.asyncRelease());
 		group.map("retry.count", source.retry().count(), options::retryCount);
 		group.map("retry.delay", source.retry().delay(), UnitRule.RETRY, options::retryDelay);
@@ -84,7 +83,7 @@ record RedlockPropertyMapper(RedlockProperties properties, Environment environme
 		group.map("drift-factor", source.driftFactor(), options::driftFactor);
 		builder.defaultOptions(options.build())
 			.owner(source.ownerInValues() ? ProcessName.of(this.environment) : "")
-			.failOnConflictingNodes(source.onConflictingNodes() == OnConflictingNodes.FAIL)
+			.onConflictingNodes(source.onConflictingNodes())
 			.overrides(overrides());
 	}
 

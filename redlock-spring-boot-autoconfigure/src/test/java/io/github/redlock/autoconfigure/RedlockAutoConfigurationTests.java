@@ -208,7 +208,7 @@ class RedlockAutoConfigurationTests {
 	void builderCustomizerOverridesProperties() {
 		this.runner.withPropertyValues(THREE_NODES)
 			.withPropertyValues("redlock.ttl=10s")
-			.withBean(RedlockBuilderCustomizer.class, () -> (builder) -> builder.defaultTtl(Duration.ofSeconds(5)))
+			.withBean(RedlockBuilderCustomizer.class, () -> (builder) -> builder.ttl(Duration.ofSeconds(5)))
 			.run((context) -> assertThat(context.getBean(Redlock.class).defaultOptions().ttl().orElseThrow())
 				.isEqualTo(Duration.ofSeconds(5)));
 	}

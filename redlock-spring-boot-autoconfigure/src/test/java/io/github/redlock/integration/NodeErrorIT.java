@@ -358,8 +358,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 		for (int i = 0; i < 3; i++) {
 			nodes.add(TestConnections.named("node" + i), TestConnections.to(this.servers.server(i).port()));
 		}
-		return opened(
-				TestClients.builder().nodes(nodes.nodes()).defaultTtl(quarantine).listener(this.recorder).assemble(),
+		return opened(TestClients.builder().nodes(nodes.nodes()).ttl(quarantine).listener(this.recorder).assemble(),
 				nodes);
 	}
 

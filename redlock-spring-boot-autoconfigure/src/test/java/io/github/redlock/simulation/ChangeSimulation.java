@@ -18,6 +18,7 @@ import java.util.concurrent.CompletionStage;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
+import io.github.redlock.NodeConflictPolicy;
 import io.github.redlock.event.NodeListConflictEvent;
 import io.github.redlock.internal.node.MembershipStore;
 
@@ -268,7 +269,7 @@ final class ChangeSimulation {
 			if (event instanceof NodeListConflictEvent conflict) {
 				this.world.fail("false alarm: " + conflict.description());
 			}
-		}).failOnConflictingNodes(true).commandTimeout(COMMAND_TIMEOUT).assemble());
+		}).onConflictingNodes(NodeConflictPolicy.FAIL).commandTimeout(COMMAND_TIMEOUT).assemble());
 		return process;
 	}
 

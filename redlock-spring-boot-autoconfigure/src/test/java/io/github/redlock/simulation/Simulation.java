@@ -177,7 +177,7 @@ final class Simulation {
 		process.links().forEach((link) -> link.withoutPersistence = this.scenario.has(Fault.DATA_LOSS));
 		process.setRedlock(process.builder(this.oracle)
 			.commandTimeout(this.scenario.commandTimeout())
-			.defaultTtl(this.scenario.ttls().get(0))
+			.ttl(this.scenario.ttls().get(0))
 			.assemble());
 		this.allProcesses.add(process);
 		return process;

@@ -7,6 +7,7 @@ package io.github.redlock.support;
 
 import java.time.Duration;
 
+import io.github.redlock.NodeConflictPolicy;
 import io.github.redlock.internal.client.DefaultRedlockBuilder;
 
 /** Creates clients on nodes that a test provides. */
@@ -20,7 +21,9 @@ public final class TestClients {
 	 * closes without waiting.
 	 */
 	public static DefaultRedlockBuilder builder() {
-		return new DefaultRedlockBuilder().owner("").failOnConflictingNodes(false).closeTimeout(Duration.ZERO);
+		return new DefaultRedlockBuilder().owner("")
+			.onConflictingNodes(NodeConflictPolicy.WARN)
+			.closeTimeout(Duration.ZERO);
 	}
 
 }

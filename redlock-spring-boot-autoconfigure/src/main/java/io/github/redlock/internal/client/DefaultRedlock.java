@@ -362,7 +362,7 @@ public final class DefaultRedlock implements Redlock {
 	 * Return the result of the startup check of the node list. The check takes at most 15
 	 * seconds, and lock calls never wait for it.
 	 * @return a stage that completes with a description of the conflict if
-	 * {@code failOnConflictingNodes} is enabled and a running instance has an
+	 * {@code onConflictingNodes} is {@code FAIL} and a running instance has an
 	 * incompatible node list. After a conflict, the caller must close this client.
 	 */
 	public CompletionStage<Optional<String>> startupConflict() {

@@ -18,6 +18,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 import io.github.redlock.LockOptions;
+import io.github.redlock.NodeConflictPolicy;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.RedlockListener;
@@ -157,8 +158,8 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 	}
 
 	@Override
-	public DefaultRedlockBuilder defaultTtl(Duration defaultTtl) {
-		this.defaultTtl = LockRules.require("defaultTtl", defaultTtl, LockRules::ttl);
+	public DefaultRedlockBuilder ttl(Duration ttl) {
+		this.defaultTtl = LockRules.require("ttl", ttl, LockRules::ttl);
 		return this;
 	}
 
@@ -170,7 +171,7 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 					"'mode', 'permits' and 'autoExtend' cannot be default options; set them per lock");
 		}
 		this.options = options;
-		options.ttl().ifPresent(this::defaultTtl);
+		options.ttl().ifPresent(this::ttl);
 		return this;
 	}
 
@@ -205,14 +206,14 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 	}
 
 	@Override
-	public DefaultRedlockBuilder extendAfter(double fraction) {
-		this.extendAfter = LockRules.require("extendAfter", fraction, LockRules::extendAfter);
+	public DefaultRedlockBuilder autoExtendAfter(double fraction) {
+		this.extendAfter = LockRules.require("autoExtendAfter", fraction, LockRules::extendAfter);
 		return this;
 	}
 
 	@Override
-	public DefaultRedlockBuilder failOnConflictingNodes(boolean fail) {
-		this.failOnConflict = fail;
+	public DefaultRedlockBuilder onConflictingNodes(NodeConflictPolicy policy) {
+		this.failOnConflict = Objects.requireNonNull(policy, "policy must not be null") == NodeConflictPolicy.FAIL;
 		return this;
 	}
 
@@ -343,7 +344,7 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 			throw new RedlockConfigurationException(conflict + ".",
 					"Correct the node list, and add or remove only one node per rolling update. Give unrelated"
 							+ " applications different key prefixes (redlock.key-prefix). To start anyway, set"
-							+ " redlock.on-conflicting-nodes=warn or call failOnConflictingNodes(false) on the builder.");
+							+ " redlock.on-conflicting-nodes=warn or call onConflictingNodes(WARN) on the builder.");
 		});
 		return redlock;
 	}

@@ -40,9 +40,9 @@ class DefaultRedlockBuilderTests {
 		.nodes(List.of(this.node))
 		.name("orders")
 		.owner("host")
-		.defaultTtl(TTL)
+		.ttl(TTL)
 		.defaultOptions(LockOptions.builder().retryCount(0).build())
-		.extendAfter(0.5)
+		.autoExtendAfter(0.5)
 
 		.values(() -> "value" + this.values.incrementAndGet())
 		.time(this.time)

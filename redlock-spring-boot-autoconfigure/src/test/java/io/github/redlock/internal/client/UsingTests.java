@@ -145,13 +145,13 @@ class UsingTests extends LockedWorkContract {
 	void builderRejectsInvalidSettings() {
 		DefaultRedlockBuilder builder = TestClients.builder();
 		assertThatIllegalArgumentException().isThrownBy(builder::assemble).withMessageContaining("nodes");
-		builder.nodes(this.cluster.nodes()).defaultTtl(Duration.ofMillis(1));
+		builder.nodes(this.cluster.nodes()).ttl(Duration.ofMillis(1));
 		assertThatIllegalArgumentException().isThrownBy(builder::assemble).withMessageContaining("ttl");
 		assertThatIllegalArgumentException().isThrownBy(() -> builder.commandTimeout(Duration.ZERO))
 			.withMessageContaining("commandTimeout");
 		for (double fraction : new double[] { 0, -1, 0.91, Double.NaN }) {
-			assertThatIllegalArgumentException().isThrownBy(() -> builder.extendAfter(fraction))
-				.withMessageContaining("extendAfter");
+			assertThatIllegalArgumentException().isThrownBy(() -> builder.autoExtendAfter(fraction))
+				.withMessageContaining("autoExtendAfter");
 		}
 	}
 

@@ -192,7 +192,7 @@ class DefaultLeaderElectionTests {
 
 	@Test
 	void leaderDetectsMissingKeysLongBeforeItsNextRegularRenewal() throws Exception {
-		start(client(TestClients.builder().defaultTtl(Duration.ofHours(1)).extendAfter(0.9)), "a");
+		start(client(TestClients.builder().ttl(Duration.ofHours(1)).autoExtendAfter(0.9)), "a");
 		expect("a elected");
 		this.memory.free("job");
 		expect("a revoked", "a elected");
@@ -232,7 +232,7 @@ class DefaultLeaderElectionTests {
 	@Test
 	@Tag("long")
 	void candidateIsElectedAgainAfterOutage() throws Exception {
-		DefaultRedlock client = client(TestClients.builder().defaultTtl(Duration.ofSeconds(1)));
+		DefaultRedlock client = client(TestClients.builder().ttl(Duration.ofSeconds(1)));
 		LeaderElection election = start(client, "a");
 		expect("a elected");
 		this.memory.fail();

@@ -59,7 +59,7 @@ class AbandonedLockTests {
 				super.send(command, request, callback);
 			}
 		}))
-		.extendAfter(0.02)
+		.autoExtendAfter(0.02)
 		.listener(this.events)
 		.assemble();
 

@@ -56,7 +56,7 @@ class RenewalConcurrencyTests {
 	@Tag("long")
 	@Test
 	void manyLocksStayValidWhenRenewedCloseToExpiry() {
-		DefaultRedlock late = this.cluster.client((builder) -> builder.listener(this.recorder).extendAfter(0.9));
+		DefaultRedlock late = this.cluster.client((builder) -> builder.listener(this.recorder).autoExtendAfter(0.9));
 		List<LockHandle> locks = new ArrayList<>();
 		for (int i = 0; i < 3000; i++) {
 			locks.add(late.acquire("late" + i, AUTO.withTtl(Duration.ofSeconds(3))));

@@ -390,7 +390,7 @@ class RenewalTests {
 
 	@Test
 	void autoExtensionBeginsAfterConfiguredFractionOfTtl() {
-		Redlock late = this.cluster.client((builder) -> builder.extendAfter(0.5));
+		Redlock late = this.cluster.client((builder) -> builder.autoExtendAfter(0.5));
 		late.acquire("a", AUTO.withTtl(TTL));
 		this.cluster.clearLogs();
 		advance(ms(4500 - 4500 / 32));
@@ -401,7 +401,7 @@ class RenewalTests {
 
 	@Test
 	void autoExtensionKeepsLockWithMaximumDriftFactor() {
-		Redlock drifting = this.cluster.client((builder) -> builder.extendAfter(0.9));
+		Redlock drifting = this.cluster.client((builder) -> builder.autoExtendAfter(0.9));
 		LockHandle lock = drifting.acquire("a",
 				LockOptions.builder().ttl(TTL).autoExtend(true).driftFactor(LockOptions.MAX_DRIFT_FACTOR).build());
 		advance(Duration.ofMinutes(5));

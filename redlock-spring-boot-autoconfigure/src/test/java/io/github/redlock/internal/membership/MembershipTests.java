@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
+import io.github.redlock.NodeConflictPolicy;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.node.MembershipStore;
 import io.github.redlock.internal.redis.ImmediateLockNode;
@@ -156,7 +157,7 @@ class MembershipTests {
 			.time(this.time)
 			.random(this.random)
 			.listener(this.recorder)
-			.failOnConflictingNodes(true)
+			.onConflictingNodes(NodeConflictPolicy.FAIL)
 			.assemble();
 		advanceSeconds(0);
 		return redlock;

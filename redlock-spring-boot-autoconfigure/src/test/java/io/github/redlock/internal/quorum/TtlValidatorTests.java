@@ -73,7 +73,7 @@ class TtlValidatorTests {
 
 	@Test
 	void warnsAboutShortDefaultTtlAtStartup() {
-		this.cluster.client((builder) -> builder.defaultTtl(Duration.ofMillis(597)));
+		this.cluster.client((builder) -> builder.ttl(Duration.ofMillis(597)));
 		assertThat(loggedTtlMillis()).containsExactly(597L);
 	}
 

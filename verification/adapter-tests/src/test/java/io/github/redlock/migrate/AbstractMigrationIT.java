@@ -59,7 +59,7 @@ abstract class AbstractMigrationIT {
 		DefaultRedlock redlock = new DefaultRedlockBuilder().owner("")
 			.closeTimeout(Duration.ZERO)
 			.nodes(nodes.nodes())
-			.defaultTtl(ttl)
+			.ttl(ttl)
 			.assemble();
 		redlock.acquire("warm-up").close();
 		opened.add(redlock);

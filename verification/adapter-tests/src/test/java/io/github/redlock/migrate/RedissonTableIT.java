@@ -73,7 +73,7 @@ class RedissonTableIT {
 					}
 
 				}));
-		redlock = Redlock.builder().node("redis://127.0.0.1:" + server.port()).defaultTtl(WATCHDOG).build();
+		redlock = Redlock.builder().node("redis://127.0.0.1:" + server.port()).ttl(WATCHDOG).build();
 	}
 
 	@AfterAll

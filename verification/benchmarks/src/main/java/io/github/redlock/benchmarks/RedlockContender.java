@@ -64,7 +64,7 @@ final class RedlockContender implements Contender {
 		this.redlock = new DefaultRedlockBuilder().owner("")
 			.closeTimeout(Duration.ZERO)
 			.nodes(this.nodes.nodes())
-			.defaultTtl(ttl)
+			.ttl(ttl)
 			.assemble();
 	}
 
