@@ -201,8 +201,8 @@
 				<configuration>
 					<testIncludes>
 						<testInclude>io/github/redlock/database/**</testInclude>
-						<testInclude>io/github/redlock/internal/transaction/MySqlUpsertContract.java</testInclude>
-						<testInclude>io/github/redlock/internal/transaction/MySqlUpsertIT.java</testInclude>
+						<testInclude>io/github/redlock/internal/fencing/MySqlUpsertContract.java</testInclude>
+						<testInclude>io/github/redlock/internal/fencing/MySqlUpsertIT.java</testInclude>
 						<testInclude>org/apache/shardingsphere/**</testInclude>
 						<testInclude>io/github/redlock/support/RedisServer*.java</testInclude>
 						<testInclude>io/github/redlock/support/TlsServers.java</testInclude>

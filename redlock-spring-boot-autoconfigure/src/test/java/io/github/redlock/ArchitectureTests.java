@@ -122,7 +122,8 @@ class ArchitectureTests {
 					scope         | concurrent options event quorum lock detach
 					recipe        | concurrent options lock scope
 					election      | concurrent options event quorum lock scope
-					transaction   | concurrent options event scope
+					fencing       | concurrent options event scope
+					transaction   | concurrent options event scope fencing
 					redis.script  | concurrent node
 					redis.driver  | concurrent redis.script
 					redis         | concurrent node options redis.script redis.driver
@@ -132,7 +133,7 @@ class ArchitectureTests {
 					metrics       | event lock client
 					aop.key       | options
 					aop           | concurrent event options scope transaction client aop.key
-					aop.validation| options scope transaction client aop aop.key
+					aop.validation| options scope fencing transaction client aop aop.key
 					""")
 	void internalPackageDependsOnlyOnLowerLayers(String name, String allowed) {
 		String[] packages = Stream.of((name + " " + Objects.toString(allowed, "")).split(" "))
@@ -149,11 +150,22 @@ class ArchitectureTests {
 	void algorithmDoesNotDependOnSpringOrRedis() {
 		noClasses()
 			.that(INTERNAL.and(resideOutsideOfPackages("..internal.aop..", "..internal.transaction..",
-					"..internal.redis..", "..internal.connection..", "..internal.client..", "..internal.metrics..")))
+					"..internal.fencing..", "..internal.redis..", "..internal.connection..", "..internal.client..",
+					"..internal.metrics..")))
 			.should()
 			.dependOnClassesThat(
 					resideInAnyPackage("org.springframework..", "redis.clients..", "io.lettuce..", "io.micrometer..")
 						.and(resideOutsideOfPackages("io.micrometer.observation..", "io.micrometer.common..")))
+			.check(CLASSES);
+	}
+
+	@Test
+	void onlyFencingPackageUsesJdbc() {
+		noClasses().that(INTERNAL.and(resideOutsideOfPackages("..internal.fencing")))
+			.should()
+			.dependOnClassesThat(resideInAnyPackage("java.sql..", "javax.sql..", "org.springframework.jdbc..")
+				// The attributes of an entity can have these types.
+				.and(not(belongToAnyOf(java.sql.Date.class, java.sql.Time.class))))
 			.check(CLASSES);
 	}
 
@@ -183,7 +195,8 @@ class ArchitectureTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "lock", "waiting", "detach", "recipe", "election", "client", "connection", "quorum",
-			"membership", "redis", "redis.driver", "redis.script", "aop", "aop.key", "aop.validation", "transaction" })
+			"membership", "redis", "redis.driver", "redis.script", "aop", "aop.key", "aop.validation", "transaction",
+			"fencing" })
 	void typesWithinPackageAreFreeOfCycles(String name) {
 		slices().assignedFrom(new TypesOf(ROOT + ".internal." + name)).should().beFreeOfCycles().check(CLASSES);
 	}

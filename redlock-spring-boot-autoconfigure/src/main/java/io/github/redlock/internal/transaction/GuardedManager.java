@@ -5,6 +5,7 @@
 
 package io.github.redlock.internal.transaction;
 
+import io.github.redlock.internal.fencing.ManagedDatabase;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 import io.github.redlock.LockHandle;
+import io.github.redlock.internal.fencing.TransactionFence;
 import io.github.redlock.internal.scope.LockScope;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,9 +34,6 @@ public final class Warnings implements Serializable {
 	static final String STALE_ENTITY_FIX = "Load the entity under the lock, or add @Version. If it is already in the"
 			+ " persistence context, call EntityManager.refresh() under the lock, or acquire the lock before the"
 			+ " transaction begins and set spring.jpa.open-in-view=false";
-
-	static final String STALE_SNAPSHOT_FIX = "To avoid this failure, acquire the lock before the transaction begins, or set"
-			+ " spring.datasource.hikari.transaction-isolation=TRANSACTION_READ_COMMITTED for the whole application";
 
 	private static final long serialVersionUID = 1L;
 
@@ -81,7 +79,7 @@ public final class Warnings implements Serializable {
 					method, scope.handle().resources(), name,
 					checksSnapshot
 							? "With the fencing table, contended calls will fail if the transaction has already read or locked"
-									+ " something. " + STALE_SNAPSHOT_FIX
+									+ " something. " + TransactionFence.STALE_SNAPSHOT_FIX
 							: "Acquire the lock before the transaction begins. Otherwise, load the data only under the lock and"
 									+ " with READ_COMMITTED isolation, or add @Version");
 		}

@@ -5,8 +5,7 @@
 
 /**
  * Connects locks to Spring transactions. A transaction keeps the locks that protect it,
- * and rolls back if one of them is lost. This package also detects stale reads and
- * implements the fencing table.
+ * and rolls back if one of them is lost.
  */
 @NullMarked
 package io.github.redlock.internal.transaction;

@@ -18,6 +18,7 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.fencing.FencingTable;
 import io.github.redlock.internal.scope.ThreadScopes;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.DatabaseServer;

@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.transaction;
+package io.github.redlock.internal.fencing;
 
 import java.sql.Connection;
 import java.util.function.Supplier;
@@ -40,8 +40,23 @@ public final class ManagedDatabase {
 
 	ManagedDatabase(DataSource dataSource, @Nullable Supplier<FencingTable> table) {
 		this.dataSource = dataSource;
-
 		this.table = table;
+	}
+
+	/**
+	 * Return the database of a JDBC or JPA transaction manager, if any.
+	 * @param table supplies the fencing table, or {@code null} if it is disabled
+	 */
+	public static @Nullable ManagedDatabase of(PlatformTransactionManager manager,
+			@Nullable Supplier<FencingTable> table) {
+		DataSource dataSource = dataSourceOf(manager);
+		return (dataSource != null) ? new ManagedDatabase(dataSource, table) : null;
+	}
+
+	/** Return the resource factory of a manager, unless it is a data source. */
+	public static @Nullable Object sessionFactoryOf(PlatformTransactionManager manager) {
+		return (manager instanceof ResourceTransactionManager owner
+				&& !(owner.getResourceFactory() instanceof DataSource)) ? owner.getResourceFactory() : null;
 	}
 
 	/** Return the data source of a JDBC or JPA transaction manager, if any. */
@@ -54,7 +69,7 @@ public final class ManagedDatabase {
 	}
 
 	/** Return the holder of the connection that is bound to this thread, if any. */
-	@Nullable Object boundConnection() {
+	public @Nullable Object boundConnection() {
 		return TransactionSynchronizationManager.getResource(this.dataSource);
 	}
 

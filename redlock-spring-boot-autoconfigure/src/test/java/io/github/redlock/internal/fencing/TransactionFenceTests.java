@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.transaction;
+package io.github.redlock.internal.fencing;
 
 import java.sql.SQLException;
 import java.time.Duration;
@@ -17,6 +17,8 @@ import javax.sql.DataSource;
 import io.github.redlock.LockHandle;
 import io.github.redlock.Redlock;
 import io.github.redlock.internal.scope.DefaultLockHandle;
+import io.github.redlock.internal.transaction.TransactionGuard;
+import io.github.redlock.internal.transaction.Warnings;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.DatabaseServer;
 import io.github.redlock.support.LogCapture;

@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.transaction;
+package io.github.redlock.internal.fencing;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -39,7 +39,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * {@link #failure()} of the transaction. Nothing is thrown at first, because Spring does
  * not clean up a transaction whose {@code afterBegin} listener fails. Not thread-safe.
  */
-final class TransactionFence {
+public final class TransactionFence {
+
+	public static final String STALE_SNAPSHOT_FIX = "To avoid this failure, acquire the lock before the transaction begins, or set"
+			+ " spring.datasource.hikari.transaction-isolation=TRANSACTION_READ_COMMITTED for the whole application";
 
 	private static final Logger logger = LoggerFactory.getLogger(TransactionFence.class);
 
@@ -86,19 +89,19 @@ final class TransactionFence {
 	 * Create the fence of the transaction that has just begun.
 	 * @param database the database, or {@code null} if the transaction is not fenced
 	 */
-	TransactionFence(@Nullable ManagedDatabase database, @Nullable TransactionFence outer) {
+	public TransactionFence(@Nullable ManagedDatabase database, @Nullable TransactionFence outer) {
 		this.database = database;
 		this.outer = outer;
 	}
 
-	@Nullable RuntimeException failure() {
+	public @Nullable RuntimeException failure() {
 		return this.failure;
 	}
 
 	/**
 	 * Return whether a lock of this transaction had to be checked against its snapshot.
 	 */
-	boolean checksSnapshot() {
+	public boolean checksSnapshot() {
 		return this.checksSnapshot;
 	}
 
@@ -107,7 +110,7 @@ final class TransactionFence {
 	 * @param late whether the transaction may already have read data
 	 * @return {@code false} if this transaction has no access to the fencing table
 	 */
-	boolean store(List<LockScope> scopes, boolean late) {
+	public boolean store(List<LockScope> scopes, boolean late) {
 		if (this.failure != null || scopes.isEmpty()) {
 			return true;
 		}
@@ -138,7 +141,7 @@ final class TransactionFence {
 	}
 
 	/** Implement {@link LockHandle#fenceTransaction()}. */
-	void store(DefaultLockHandle lock) {
+	public void store(DefaultLockHandle lock) {
 		if (this.database == null) {
 			throw new IllegalStateException("Cannot fence " + lock.resources()
 					+ ": the current transaction is read-only"
@@ -203,7 +206,6 @@ final class TransactionFence {
 	}
 
 	private void store(FencingTable table, String key, DefaultLockHandle lock, boolean checkSnapshot) {
-
 		long token = lock.fencingToken();
 		// A savepoint that Spring does not know can keep the row of an aborted
 		// transaction.
@@ -252,7 +254,7 @@ final class TransactionFence {
 	private static DataAccessException staleSnapshot(DefaultLockHandle lock, @Nullable Throwable cause) {
 		return new OptimisticLockingFailureException(
 				"The snapshot of this transaction predates the last commit under the lock on " + lock.resources()
-						+ ". Retry the transaction. " + Warnings.STALE_SNAPSHOT_FIX,
+						+ ". Retry the transaction. " + STALE_SNAPSHOT_FIX,
 				cause);
 	}
 
@@ -303,7 +305,7 @@ final class TransactionFence {
 	/**
 	 * Record that something else can end this transaction, which unlocks its rows.
 	 */
-	void mayEndEarly() {
+	public void mayEndEarly() {
 		this.mayEndEarly = true;
 	}
 
@@ -311,7 +313,7 @@ final class TransactionFence {
 	 * Fail if a row on which this transaction relies was unlocked and has changed. The
 	 * database can end a suspended transaction, for example because it is idle.
 	 */
-	void verifyRows() {
+	public void verifyRows() {
 		this.outerRows.forEach(TransactionFence::verify);
 		if (this.mayEndEarly) {
 			this.rows.forEach(TransactionFence::verify);
@@ -326,29 +328,29 @@ final class TransactionFence {
 		}
 	}
 
-	boolean hasStored(DefaultLockHandle lock) {
+	public boolean hasStored(DefaultLockHandle lock) {
 		return !this.rows.isEmpty() && this.rows.keySet().containsAll(keys(lock));
 	}
 
 	/** Return whether the commit included the token of each lock of the given scope. */
-	boolean hasCommitted(LockScope scope) {
+	public boolean hasCommitted(LockScope scope) {
 		return !this.committedKeys.isEmpty() && scope.claim().isFenced()
 				&& scope.locks().stream().allMatch((lock) -> this.committedKeys.containsAll(keys(lock)));
 	}
 
-	void savepoint(Object savepoint) {
+	public void savepoint(Object savepoint) {
 		if (!this.rows.isEmpty()) {
 			this.savepoints.put(savepoint, this.rows.size());
 		}
 	}
 
-	void rollBackTo(Object savepoint) {
+	public void rollBackTo(Object savepoint) {
 		int count = this.savepoints.getOrDefault(savepoint, 0);
 		this.rows.values().removeIf((row) -> row.position >= count);
 	}
 
 	/** Record that the transaction has committed, which has unlocked its rows. */
-	void committed() {
+	public void committed() {
 		if (!this.rows.isEmpty()) {
 			this.committedKeys = Set.copyOf(this.rows.keySet());
 			this.lentRows.keySet().removeAll(this.committedKeys);
@@ -366,7 +368,7 @@ final class TransactionFence {
 	 * leave its mark in the table even if the row on which it relied was rolled back.
 	 * Otherwise, a later holder would not notice that its snapshot is stale.
 	 */
-	void completed() {
+	public void completed() {
 		unlockRows();
 		FencingTable table = (this.database != null && !this.lentRows.isEmpty()) ? this.database.fencingTable() : null;
 		if (table != null) {
