@@ -124,6 +124,7 @@ class ArchitectureTests {
 					election      | concurrent options event quorum lock scope
 					fencing       | concurrent options event scope
 					transaction   | concurrent options event scope fencing
+					hibernate     | scope transaction
 					redis.script  | concurrent node
 					redis.driver  | concurrent redis.script
 					redis         | concurrent node options redis.script redis.driver
@@ -150,8 +151,8 @@ class ArchitectureTests {
 	void algorithmDoesNotDependOnSpringOrRedis() {
 		noClasses()
 			.that(INTERNAL.and(resideOutsideOfPackages("..internal.aop..", "..internal.transaction..",
-					"..internal.fencing..", "..internal.redis..", "..internal.connection..", "..internal.client..",
-					"..internal.metrics..")))
+					"..internal.fencing..", "..internal.hibernate..", "..internal.redis..", "..internal.connection..",
+					"..internal.client..", "..internal.metrics..")))
 			.should()
 			.dependOnClassesThat(
 					resideInAnyPackage("org.springframework..", "redis.clients..", "io.lettuce..", "io.micrometer..")
@@ -166,6 +167,14 @@ class ArchitectureTests {
 			.dependOnClassesThat(resideInAnyPackage("java.sql..", "javax.sql..", "org.springframework.jdbc..")
 				// The attributes of an entity can have these types.
 				.and(not(belongToAnyOf(java.sql.Date.class, java.sql.Time.class))))
+			.check(CLASSES);
+	}
+
+	@Test
+	void onlyHibernatePackageUsesHibernate() {
+		noClasses().that(resideOutsideOfPackages("..internal.hibernate"))
+			.should()
+			.dependOnClassesThat(resideInAPackage("org.hibernate.."))
 			.check(CLASSES);
 	}
 
@@ -196,7 +205,7 @@ class ArchitectureTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "lock", "waiting", "detach", "recipe", "election", "client", "connection", "quorum",
 			"membership", "redis", "redis.driver", "redis.script", "aop", "aop.key", "aop.validation", "transaction",
-			"fencing" })
+			"fencing", "hibernate" })
 	void typesWithinPackageAreFreeOfCycles(String name) {
 		slices().assignedFrom(new TypesOf(ROOT + ".internal." + name)).should().beFreeOfCycles().check(CLASSES);
 	}

@@ -19,9 +19,10 @@ import io.github.redlock.internal.fencing.FencingTable;
 import io.github.redlock.internal.fencing.FencingTableCleanup;
 import io.github.redlock.internal.fencing.LazyRouting;
 import io.github.redlock.internal.fencing.ManagedDatabase;
+import io.github.redlock.internal.hibernate.HibernateSessions;
+import io.github.redlock.internal.hibernate.StaleEntityDetector;
 import io.github.redlock.internal.memory.InMemoryNodes;
 import io.github.redlock.internal.options.LockRules;
-import io.github.redlock.internal.transaction.StaleEntityDetector;
 import io.github.redlock.internal.transaction.TransactionGuard;
 import io.github.redlock.internal.transaction.Warnings;
 import jakarta.persistence.EntityManagerFactory;
@@ -68,7 +69,7 @@ final class TransactionConfiguration {
 		Binder binder = Binder.get(environment);
 		Warnings warnings = new Warnings(binder.bind(DETECT_STALE_READS, Boolean.class).orElseGet(() -> true));
 		return new TransactionGuard(warnings, binder.bind(FENCING_TABLE, Boolean.class).orElseGet(() -> false)
-				? SingletonSupplier.of(table::getObject)::obtain : null);
+				? SingletonSupplier.of(table::getObject)::obtain : null, HibernateSessions::isFlushedManually);
 	}
 
 	@Configuration(proxyBeanMethods = false)

@@ -5,6 +5,7 @@
 
 package io.github.redlock.internal.transaction;
 
+import java.util.List;
 import java.util.Optional;
 
 import io.github.redlock.internal.scope.DefaultLockHandle;
@@ -20,6 +21,15 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 public final class ThreadTransactions implements TransactionHook {
 
 	private final Warnings warnings = new Warnings(true);
+
+	/**
+	 * Return exclusive scopes of the current transaction in the order of their
+	 * acquisition. The list includes the first and the last one.
+	 */
+	public static List<LockScope> exclusiveScopes() {
+		GuardedTransaction transaction = GuardedTransaction.find();
+		return (transaction != null && transaction.isLocked()) ? transaction.exclusiveScopes() : List.of();
+	}
 
 	@Override
 	public void entered(LockScope scope) {

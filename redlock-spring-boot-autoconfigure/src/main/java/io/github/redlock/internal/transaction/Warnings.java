@@ -31,7 +31,7 @@ public final class Warnings implements Serializable {
 	/** For transactions whose application context, and thus its settings, are unknown. */
 	static final Warnings WITHOUT_CONTEXT = new Warnings(false);
 
-	static final String STALE_ENTITY_FIX = "Load the entity under the lock, or add @Version. If it is already in the"
+	public static final String STALE_ENTITY_FIX = "Load the entity under the lock, or add @Version. If it is already in the"
 			+ " persistence context, call EntityManager.refresh() under the lock, or acquire the lock before the"
 			+ " transaction begins and set spring.jpa.open-in-view=false";
 
@@ -93,7 +93,7 @@ public final class Warnings implements Serializable {
 	}
 
 	/** Report the update of an entity that was loaded before the lock was acquired. */
-	void staleEntity(LockScope scope, String entity) {
+	public void staleEntity(LockScope scope, String entity) {
 		warn(scope, entity,
 				"{} updates a " + entity + " entity that was loaded before the lock on {} was acquired,"
 						+ " so the call fails whenever the row has changed in between. " + STALE_ENTITY_FIX
@@ -101,7 +101,7 @@ public final class Warnings implements Serializable {
 	}
 
 	/** Report the merge of an entity that was not loaded under the lock. */
-	void detachedEntity(LockScope scope, String entity) {
+	public void detachedEntity(LockScope scope, String entity) {
 		warn(scope, "detached " + entity, "{} merges a " + entity
 				+ " entity that was not loaded under the lock on {}, so it"
 				+ " may overwrite any change since it was read. Pass its ID and load the entity under the lock, or add @Version");

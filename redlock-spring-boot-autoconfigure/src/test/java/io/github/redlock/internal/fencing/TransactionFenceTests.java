@@ -114,7 +114,8 @@ class TransactionFenceTests {
 		willReturn(true).given(this.table).hidesStaleSnapshots();
 		willReturn(0L, 1L, 2L).given(this.table).versionInSnapshot(any(), any());
 		DataSourceTransactionManager manager = new DataSourceTransactionManager(this.dataSource);
-		new TransactionGuard(new Warnings(true), () -> this.table).postProcessAfterInitialization(manager, "manager");
+		new TransactionGuard(new Warnings(true), () -> this.table, (resource) -> false)
+			.postProcessAfterInitialization(manager, "manager");
 		Redlock redlock = this.opened.add(InMemoryLocks.create()).getRedlock();
 		List<String> warnings = LogCapture.during(() -> Stream.of("Orders.pay", "Orders.pay", null).forEach((name) -> {
 			TransactionTemplate template = new TransactionTemplate(manager);

@@ -63,7 +63,7 @@ class LeaseTransactionTests {
 	private void start(boolean fencingTable) {
 		FencingTable table = FencingTable.open(this.dataSource, (embedded) -> true);
 		this.manager = new DataSourceTransactionManager(this.dataSource);
-		new TransactionGuard(new Warnings(false), fencingTable ? () -> table : null)
+		new TransactionGuard(new Warnings(false), fencingTable ? () -> table : null, (resource) -> false)
 			.postProcessAfterInitialization(this.manager, "manager");
 		if (fencingTable) {
 			this.redlock.scopeContext().enableFencingTable();

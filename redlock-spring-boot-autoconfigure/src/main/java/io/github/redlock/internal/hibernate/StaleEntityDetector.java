@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.transaction;
+package io.github.redlock.internal.hibernate;
 
 import java.util.Arrays;
 import java.util.BitSet;
@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.internal.scope.LockScope;
 import io.github.redlock.internal.scope.ThreadScopes;
+import io.github.redlock.internal.transaction.ThreadTransactions;
+import io.github.redlock.internal.transaction.Warnings;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.PersistenceException;
 import org.hibernate.Hibernate;
@@ -113,7 +115,7 @@ public final class StaleEntityDetector
 
 	@Override
 	public void onMerge(MergeEvent event) {
-		List<LockScope> scopes = exclusiveScopes();
+		List<LockScope> scopes = ThreadTransactions.exclusiveScopes();
 		if (scopes.isEmpty() || !Hibernate.isInitialized(event.getOriginal())) {
 			return;
 		}
@@ -162,13 +164,8 @@ public final class StaleEntityDetector
 		history.changed.or(dirty);
 	}
 
-	private static List<LockScope> exclusiveScopes() {
-		GuardedTransaction transaction = GuardedTransaction.find();
-		return (transaction != null && transaction.isLocked()) ? transaction.exclusiveScopes() : List.of();
-	}
-
 	private void check(FlushEntityEvent event, History history, BitSet dirty, boolean written) {
-		List<LockScope> scopes = exclusiveScopes();
+		List<LockScope> scopes = ThreadTransactions.exclusiveScopes();
 		LockScope latest = scopes.isEmpty() ? null : scopes.get(scopes.size() - 1);
 		if (latest == null || history.loadedAfter >= latest.sequence()) {
 			return;

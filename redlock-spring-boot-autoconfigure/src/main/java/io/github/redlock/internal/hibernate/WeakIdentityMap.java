@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.transaction;
+package io.github.redlock.internal.hibernate;
 
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
