@@ -127,7 +127,8 @@ class ArchitectureTests {
 					hibernate     | scope transaction
 					redis.script  | concurrent node
 					redis.driver  | concurrent redis.script
-					redis         | concurrent node options redis.script redis.driver
+					redis.replica | concurrent node redis.script redis.driver
+					redis         | concurrent node options redis.script redis.driver redis.replica
 					connection    | redis redis.driver
 					client        | concurrent node options event quorum waiting lock membership inspection detach scope recipe election transaction redis connection
 					memory        | concurrent node options lock client
@@ -204,8 +205,8 @@ class ArchitectureTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "lock", "waiting", "detach", "recipe", "election", "client", "connection", "quorum",
-			"membership", "redis", "redis.driver", "redis.script", "aop", "aop.key", "aop.validation", "transaction",
-			"fencing", "hibernate" })
+			"membership", "redis", "redis.driver", "redis.replica", "redis.script", "aop", "aop.key", "aop.validation",
+			"transaction", "fencing", "hibernate" })
 	void typesWithinPackageAreFreeOfCycles(String name) {
 		slices().assignedFrom(new TypesOf(ROOT + ".internal." + name)).should().beFreeOfCycles().check(CLASSES);
 	}

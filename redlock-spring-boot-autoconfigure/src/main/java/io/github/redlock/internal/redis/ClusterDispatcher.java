@@ -32,6 +32,7 @@ import io.github.redlock.internal.concurrent.DaemonThreads;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.redis.driver.Address;
 import io.github.redlock.internal.redis.driver.ClusterConnector;
+import io.github.redlock.internal.redis.replica.ReplicaRequirement;
 import io.github.redlock.internal.redis.script.ConnectionFailure;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.internal.redis.script.LockScript;

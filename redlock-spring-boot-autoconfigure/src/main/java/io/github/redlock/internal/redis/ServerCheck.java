@@ -10,6 +10,7 @@ import java.time.Duration;
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.redis.script.ServerError;
+import io.github.redlock.internal.redis.script.ServerInfo;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -22,6 +22,7 @@ import io.github.redlock.internal.concurrent.DaemonThreads;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.redis.Pipeline.Outcome;
 import io.github.redlock.internal.redis.driver.Wait;
+import io.github.redlock.internal.redis.replica.ReplicaRequirement;
 import io.github.redlock.internal.redis.script.ConnectionFailure;
 import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockScript;

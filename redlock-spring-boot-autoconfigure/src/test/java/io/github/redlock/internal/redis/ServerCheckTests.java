@@ -9,6 +9,7 @@ import java.time.Duration;
 
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.redis.script.ServerInfo;
 import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 import io.github.redlock.internal.concurrent.TimeSource;
 import io.github.redlock.internal.redis.driver.SpringDataConnection;
 import io.github.redlock.internal.redis.driver.Wait;
+import io.github.redlock.internal.redis.replica.ReplicaRequirement;
 import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.internal.redis.script.LockScript;
@@ -32,7 +33,8 @@ import org.springframework.data.redis.connection.RedisConnection;
  */
 public final class SessionLockNode extends ScriptLockNode {
 
-	private static final long TICK_NANOS = CountedReplicas.JOINING_REFRESH_NANOS;
+	/** The shortest interval at which the replicas are counted. */
+	private static final long TICK_NANOS = Duration.ofMillis(250).toNanos();
 
 	private static final Duration REPLICA_TIMEOUT = Duration.ofSeconds(1);
 

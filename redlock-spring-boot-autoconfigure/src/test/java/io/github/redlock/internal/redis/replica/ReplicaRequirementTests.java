@@ -3,13 +3,14 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.redis;
+package io.github.redlock.internal.redis.replica;
 
 import java.time.Duration;
 
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.redis.driver.Wait;
+import io.github.redlock.internal.redis.script.ServerInfo;
 import io.github.redlock.support.LogCapture;
 import io.lettuce.core.RedisCommandTimeoutException;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.redis;
+package io.github.redlock.internal.redis.script;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  *
  * @param fields the values by field name
  */
-record ServerInfo(Map<String, String> fields) {
+public record ServerInfo(Map<String, String> fields) {
 	/**
 	 * Matches Redis 8.6 and later. With I/O threads enabled, these versions can reply to
 	 * a command before writing it to the append-only file.
@@ -28,23 +28,23 @@ record ServerInfo(Map<String, String> fields) {
 
 	private static final Pattern NUMBER = Pattern.compile("-?\\d{1,18}");
 
-	static ServerInfo parse(String text) {
+	public static ServerInfo parse(String text) {
 		return new ServerInfo(text.lines()
 			.map((line) -> line.split(":", 2))
 			.filter((pair) -> pair.length == 2)
 			.collect(Collectors.toMap((pair) -> pair[0], (pair) -> pair[1].strip(), (first, second) -> first)));
 	}
 
-	Optional<String> get(String field) {
+	public Optional<String> get(String field) {
 		return Optional.ofNullable(this.fields.get(field)).filter((value) -> !value.isEmpty());
 	}
 
-	OptionalLong number(String field) {
+	public OptionalLong number(String field) {
 		return get(field).filter(NUMBER.asMatchPredicate()).stream().mapToLong(Long::parseLong).findFirst();
 	}
 
 	/** Return {@code standalone}, {@code cluster} or {@code sentinel}, if known. */
-	String mode() {
+	public String mode() {
 		return get("redis_mode").or(() -> get("server_mode")).orElse("");
 	}
 
@@ -52,7 +52,7 @@ record ServerInfo(Map<String, String> fields) {
 	 * Return whether the server is known to store all keys itself. A proxy could route a
 	 * script by its first key, and run the other requests on the wrong shard.
 	 */
-	boolean isStandalone() {
+	public boolean isStandalone() {
 		return mode().equals("standalone") && get("run_id").isPresent();
 	}
 
@@ -60,7 +60,7 @@ record ServerInfo(Map<String, String> fields) {
 	 * Return the product name and version of the server. Kvrocks and Valkey are checked
 	 * first, because they also report a {@code redis_version} field.
 	 */
-	Optional<String> product() {
+	public Optional<String> product() {
 		return get("kvrocks_version").map("Kvrocks "::concat)
 			.or(() -> get("valkey_version").map("Valkey "::concat))
 			.or(() -> get("redis_version").map("Redis "::concat));
@@ -70,7 +70,7 @@ record ServerInfo(Map<String, String> fields) {
 	 * Return a warning for each server setting that could allow two clients to hold the
 	 * same lock.
 	 */
-	List<String> warnings(boolean quarantined) {
+	public List<String> warnings(boolean quarantined) {
 		List<String> warnings = new ArrayList<>();
 		if (evictsKeys()) {
 			warnings.add("maxmemory-policy " + evictionPolicy()
@@ -96,7 +96,7 @@ record ServerInfo(Map<String, String> fields) {
 	 * it does not report its settings.
 	 * @param quarantined whether the restart quarantine covers a loss in a restart
 	 */
-	boolean mayLoseKeys(boolean quarantined) {
+	public boolean mayLoseKeys(boolean quarantined) {
 		return get("run_id").isEmpty() || evictsKeys() || (!quarantined && (lacksAof() || repliesBeforeFsync()));
 	}
 

@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.redis;
+package io.github.redlock.internal.redis.replica;
 
 import java.time.Duration;
 import java.util.Comparator;
@@ -17,7 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-import io.github.redlock.internal.redis.ReplicationInfo.Replica;
+import io.github.redlock.internal.redis.replica.ReplicationInfo.Replica;
+import io.github.redlock.internal.redis.script.ServerInfo;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.redis;
+package io.github.redlock.internal.redis.replica;
 
 import java.util.Comparator;
 import java.util.List;
@@ -14,6 +14,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+
+import io.github.redlock.internal.redis.script.ServerInfo;
 
 /**
  * The replication state that a server reports in {@code INFO}.

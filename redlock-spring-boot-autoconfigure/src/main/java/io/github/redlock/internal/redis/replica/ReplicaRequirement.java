@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.redis;
+package io.github.redlock.internal.redis.replica;
 
 import java.time.Duration;
 import java.util.List;
@@ -16,9 +16,10 @@ import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.concurrent.BackgroundLogger;
 import io.github.redlock.internal.concurrent.Nanos;
 import io.github.redlock.internal.node.Vote;
-import io.github.redlock.internal.redis.ReplicationInfo.Replica;
 import io.github.redlock.internal.redis.driver.Wait;
+import io.github.redlock.internal.redis.replica.ReplicationInfo.Replica;
 import io.github.redlock.internal.redis.script.NodeErrors;
+import io.github.redlock.internal.redis.script.ServerInfo;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -29,7 +30,7 @@ import org.springframework.util.StringUtils;
  * counts, and warns if a failover can lose locks. Unless a number is configured, it is
  * that of the {@link CountedReplicas}. Thread-safe.
  */
-final class ReplicaRequirement {
+public final class ReplicaRequirement {
 
 	/** How long no {@code WAIT} command is sent after the server has rejected one. */
 	static final long REJECTION_NANOS = Duration.ofSeconds(5).toNanos();
@@ -102,7 +103,7 @@ final class ReplicaRequirement {
 	 * @param onNewGeneration see
 	 * {@link io.github.redlock.internal.node.LockNode#generation()}
 	 */
-	ReplicaRequirement(String name, @Nullable Integer configured, Duration timeout, LongSupplier clock,
+	public ReplicaRequirement(String name, @Nullable Integer configured, Duration timeout, LongSupplier clock,
 			Runnable onNewGeneration) {
 		this.name = name;
 		this.configured = configured;
@@ -113,12 +114,12 @@ final class ReplicaRequirement {
 	}
 
 	/** Return the current time, which the caller notes before it requests a report. */
-	long now() {
+	public long now() {
 		return this.clock.getAsLong();
 	}
 
 	/** Count the replicas of the server to which a new connection leads. */
-	synchronized void connected(ServerInfo info, long askedAt) {
+	public synchronized void connected(ServerInfo info, long askedAt) {
 		String runId = info.get("run_id").orElse("");
 		boolean sameServer = runId.equals(this.server);
 		this.connectedAt = now();
@@ -141,19 +142,19 @@ final class ReplicaRequirement {
 	}
 
 	/** Return the time until the replicas must be counted again. */
-	synchronized long nanosUntilRefresh() {
+	public synchronized long nanosUntilRefresh() {
 		return Objects.equals(this.configured, 0) ? Nanos.FOREVER : this.refreshAt - now();
 	}
 
 	/** Return whether to count the replicas again, and if so, start a new interval. */
-	synchronized boolean claimRefresh() {
+	public synchronized boolean claimRefresh() {
 		boolean due = nanosUntilRefresh() <= 0;
 		this.refreshAt = due ? now() + CountedReplicas.REFRESH_NANOS : this.refreshAt;
 		return due;
 	}
 
 	/** Count the replicas of the server to which the current connection leads. */
-	synchronized void refresh(ServerInfo server, long askedAt) {
+	public synchronized void refresh(ServerInfo server, long askedAt) {
 		ReplicationInfo info = ReplicationInfo.of(server);
 		warnIfHidden(info);
 		if (!info.isAbsent()) {
@@ -182,24 +183,24 @@ final class ReplicaRequirement {
 	 * Return whether a replica is missing, and the current connection is too old to show
 	 * whether the node's address now leads to that replica.
 	 */
-	synchronized boolean needsNewConnection() {
+	public synchronized boolean needsNewConnection() {
 		return this.counted.isMissing()
 				&& (now() - this.connectedAt >= CountedReplicas.REFRESH_NANOS || this.counted.isGraceOver(now()));
 	}
 
 	/** Return whether it is useful to check if Sentinels monitor the server. */
-	synchronized boolean looksForSentinels() {
+	public synchronized boolean looksForSentinels() {
 		return this.configured == null && this.counted.size() > 0 && !this.counted.isMonitored();
 	}
 
-	synchronized void sentinelsFound() {
+	public synchronized void sentinelsFound() {
 		logger.info("Redis node {} is monitored by Sentinel. If its last replica leaves, locking pauses for up to {}s",
 				this.name, TimeUnit.NANOSECONDS.toSeconds(CountedReplicas.DEMOTION_NANOS));
 		this.counted.markMonitored();
 	}
 
 	/** Return the command to send after a write, or {@code null} if none is needed. */
-	synchronized @Nullable Wait nextWait() {
+	public synchronized @Nullable Wait nextWait() {
 		boolean rejected = this.rejectedAt != null && now() - this.rejectedAt < REJECTION_NANOS;
 		int required = (this.configured != null) ? this.configured : rejected ? 0 : this.counted.size();
 		return (required > 0) ? new Wait(required, Math.max(this.timeout.toMillis(), 1)) : null;
@@ -210,7 +211,7 @@ final class ReplicaRequirement {
 	 * @return the failure to report instead of the server's votes, or {@code null} if the
 	 * votes count
 	 */
-	synchronized Vote.@Nullable Failed check(Wait wait, @Nullable Object reply) {
+	public synchronized Vote.@Nullable Failed check(Wait wait, @Nullable Object reply) {
 		this.failing = false;
 		if (reply instanceof Long replicas) {
 			this.everAcknowledged = true;
@@ -241,7 +242,7 @@ final class ReplicaRequirement {
 	}
 
 	/** Return whether the latest {@code WAIT} command has failed. */
-	synchronized boolean isFailing() {
+	public synchronized boolean isFailing() {
 		return this.failing;
 	}
 
@@ -312,7 +313,7 @@ final class ReplicaRequirement {
 		logger.warn("Redis node {} may be unsafe for locks: {}", this.name, problem);
 	}
 
-	synchronized List<String> warnings() {
+	public synchronized List<String> warnings() {
 		return Stream
 			.of(this.hidden ? HIDDEN : null, this.rejection, this.shortfall,
 					(this.catchingUpSince != null) ? CATCHING_UP : this.lostLastReplica ? NO_REPLICA : null)
