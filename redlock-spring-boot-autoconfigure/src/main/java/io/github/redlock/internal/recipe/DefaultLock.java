@@ -21,6 +21,7 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.internal.concurrent.StackReserve;
 import io.github.redlock.internal.options.LockRules;
+import io.github.redlock.internal.scope.Expiry;
 import io.github.redlock.internal.scope.LockClaim;
 import io.github.redlock.internal.scope.LockScope;
 import io.github.redlock.internal.scope.ScopeContext;
@@ -166,7 +167,7 @@ public final class DefaultLock implements DistributedReentrantLock {
 	public int getHoldCount() {
 		return (int) ThreadScopes.get()
 			.lockedBy(this.id.resource, this.id)
-			.filter((scope) -> !scope.isForgotten())
+			.filter((scope) -> scope.expiry() != Expiry.LEASE_ENDED)
 			.count();
 	}
 

@@ -67,7 +67,7 @@ public final class DefaultLockHandle implements LockHandle {
 
 	/**
 	 * Whether a loss has rolled back a transaction under this lock, and none has
-	 * committed. {@link ThreadScopes} keeps this flag for longer than the handle.
+	 * committed. {@link ExpiredLocks} keeps this flag for longer than the handle.
 	 */
 	final AtomicBoolean rolledBack = new AtomicBoolean();
 
@@ -342,7 +342,7 @@ public final class DefaultLockHandle implements LockHandle {
 	 */
 	void reenter(LockScope scope) {
 		LockClaim claim = scope.claim();
-		boolean beginsLease = !claim.options().autoExtend().orElse(true) && isOnlyKept();
+		boolean beginsLease = scope.isLease() && isOnlyKept();
 		synchronized (this.users) {
 			if (!this.users.isEmpty() && !claim.isRead()
 					&& (mode() == LockMode.READ || claim.permits() < permits() || hasOnlyReaders())) {

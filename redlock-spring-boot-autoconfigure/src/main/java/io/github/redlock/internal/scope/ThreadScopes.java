@@ -5,15 +5,12 @@
 
 package io.github.redlock.internal.scope;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -40,15 +37,6 @@ public final class ThreadScopes {
 
 	/** The bound scopes, innermost first. */
 	private static final ThreadLocal<Deque<LockScope>> BOUND = ThreadLocal.withInitial(ConcurrentLinkedDeque::new);
-
-	/**
-	 * The latest locks that expired while they were locked, each as its resource, the
-	 * text of its tag, the message of its loss, and its
-	 * {@link DefaultLockHandle#rolledBack} flag.
-	 */
-	private static final ThreadLocal<Deque<List<Object>>> EXPIRED = ThreadLocal.withInitial(ArrayDeque::new);
-
-	private static final int MAX_EXPIRED = 32;
 
 	private final Map<String, Deque<LockScope>> owned = OWNED.get();
 
@@ -78,7 +66,7 @@ public final class ThreadScopes {
 	public @Nullable LockScope enter(LockClaim claim, Supplier<@Nullable LockHandle> acquire) {
 		if (!this.owned.isEmpty()) {
 			for (String resource : claim.resources()) {
-				endExpiredLocks(resource, EXPIRED.get());
+				endExpiredLocks(resource, ExpiredLocks.ofCurrentThread());
 				rejectExpiredLock(claim, resource);
 			}
 		}
@@ -104,7 +92,7 @@ public final class ThreadScopes {
 
 	private void rejectExpiredLock(LockClaim claim, String resource) {
 		for (LockScope scope : scopesOn(resource)) {
-			if (scope.mustBeUnlocked() && scope.handle().overlaps(claim)) {
+			if (scope.expiry().mustBeUnlocked() && scope.handle().overlaps(claim)) {
 				LockLostException loss = scope.findLoss();
 				if (loss != null) {
 					throw loss;
@@ -146,45 +134,25 @@ public final class ThreadScopes {
 	}
 
 	/**
-	 * Bind the scope of a {@code Lock} until it is {@linkplain #exit exited}. A lock that
-	 * is not renewed is also ended when it expires, so that it does not stay on a pooled
-	 * thread. A lock that exceeds its maximum hold time still guards transactions until
-	 * it is locked again. Neither applies to a lock that
-	 * {@linkplain LockScope#mustBeUnlocked() must be unlocked}.
+	 * Bind the scope of a {@code Lock} until it is {@linkplain #exit exited}. A lease is
+	 * also ended when it expires, unless its {@link Expiry} requires an unlock.
 	 * @param tag the object by which {@link #unlock} finds the scope
 	 */
 	public void bind(LockScope scope, Object tag) {
 		scope.tag(tag);
 		bind(scope);
-		if (scope.isUnrenewedLock() && !scope.isReentered()) {
-			Deque<List<Object>> expired = EXPIRED.get();
+		if (scope.isLease() && !scope.isReentered()) {
+			ExpiredLocks expired = ExpiredLocks.ofCurrentThread();
 			String resource = scope.claim().resources().get(0);
 			scope.handle().lost().thenRun(() -> endExpiredLocks(resource, expired));
 		}
 	}
 
-	private void endExpiredLocks(String resource, Deque<List<Object>> expired) {
+	private void endExpiredLocks(String resource, ExpiredLocks expired) {
 		for (LockScope scope : scopesOn(resource)) {
-			if (scope.isExpiredLock() && !scope.mustBeUnlocked()) {
-				endIfLost(scope, resource, expired);
-			}
-		}
-	}
-
-	/**
-	 * End the scope of a lost {@code Lock}, and remember the loss for {@link #unlock}.
-	 */
-	private void endIfLost(LockScope scope, String resource, Deque<List<Object>> expired) {
-		LockLostException loss = scope.findLoss();
-		synchronized (expired) {
-			if (loss != null && scope.stopRunning()) {
-				expired.push(List.of(resource, String.valueOf(scope.tag()), String.valueOf(loss.getMessage()),
-						scope.handle().rolledBack));
-				if (expired.size() > MAX_EXPIRED) {
-					expired.removeLast();
-				}
-				unbind(scope);
-				scope.discard();
+			Expiry expiry = scope.expiry();
+			if (expiry != Expiry.NONE && !expiry.mustBeUnlocked()) {
+				expired.endIfLost(scope, resource, this::unbind);
 			}
 		}
 	}
@@ -204,7 +172,7 @@ public final class ThreadScopes {
 			return scope != null;
 		}
 		scope.claim().context().transactions().exiting();
-		endIfLost(scope, resource, EXPIRED.get());
+		ExpiredLocks.ofCurrentThread().endIfLost(scope, resource, this::unbind);
 		return false;
 	}
 
@@ -213,32 +181,14 @@ public final class ThreadScopes {
 	 * @throws LockLostException if such a lock on the resource has not been reported yet
 	 */
 	public void reportExpiry(String resource) {
-		endExpiredLocks(resource, EXPIRED.get());
-		throwIfExpired((lock) -> lock.get(0).equals(resource));
-	}
-
-	private static void throwIfExpired(Predicate<List<Object>> filter) {
-		Deque<List<Object>> expired = EXPIRED.get();
-		synchronized (expired) {
-			expired.stream().filter(filter).findFirst().ifPresent((lock) -> {
-				expired.remove(lock);
-				throw new LockLostException(List.of((String) lock.get(0)), (String) lock.get(2), null,
-						rolledBack(lock).get());
-			});
-		}
-	}
-
-	private static AtomicBoolean rolledBack(List<Object> expiredLock) {
-		return (AtomicBoolean) expiredLock.get(3);
+		endExpiredLocks(resource, ExpiredLocks.ofCurrentThread());
+		ExpiredLocks.ofCurrentThread().throwForResource(resource);
 	}
 
 	/** Record a commit on this thread, which its expired locks no longer guard. */
 	public static void markCommitted() {
 		BOUND.get().forEach((scope) -> scope.handle().rolledBack.set(false));
-		Deque<List<Object>> expired = EXPIRED.get();
-		synchronized (expired) {
-			expired.forEach((lock) -> rolledBack(lock).set(false));
-		}
+		ExpiredLocks.ofCurrentThread().markCommitted();
 	}
 
 	/**
@@ -261,7 +211,7 @@ public final class ThreadScopes {
 			}
 		}
 		context.transactions().reportingLoss();
-		throwIfExpired((lock) -> lock.get(1).equals(tag.toString()));
+		ExpiredLocks.ofCurrentThread().throwForTag(tag);
 		return false;
 	}
 

@@ -16,6 +16,7 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
+import io.github.redlock.internal.scope.Expiry;
 import io.github.redlock.internal.scope.ThreadScopes;
 import io.github.redlock.support.FakeCluster;
 import org.junit.jupiter.api.Test;
@@ -49,7 +50,7 @@ class DefaultLockExpiryTests {
 		limited.getLock("overrun").lock();
 		this.cluster.time().advance(TTL.multipliedBy(2));
 		assertThat(ThreadScopes.get().stack().scopes()).singleElement()
-			.matches((scope) -> scope.findLoss() != null && !scope.isForgotten());
+			.matches((scope) -> scope.findLoss() != null && scope.expiry() != Expiry.LEASE_ENDED);
 		limited.run("overrun", LockHandle::ensureValid);
 		assertThat(ThreadScopes.get().all()).isEmpty();
 	}

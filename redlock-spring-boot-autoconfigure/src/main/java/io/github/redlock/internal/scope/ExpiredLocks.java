@@ -1,0 +1,102 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.scope;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+import io.github.redlock.LockLostException;
+
+/**
+ * The losses that one thread has yet to learn of, because the scope of its {@code Lock}
+ * was ended before it was unlocked. This class is thread-safe.
+ */
+final class ExpiredLocks {
+
+	/**
+	 * The latest losses, most recent first. Each is stored as a list of JDK types, so
+	 * that an idle thread does not retain this library's class loader.
+	 */
+	private static final ThreadLocal<Deque<List<Object>>> LOSSES = ThreadLocal.withInitial(ArrayDeque::new);
+
+	private static final int MAX_LOSSES = 32;
+
+	private final Deque<List<Object>> losses = LOSSES.get();
+
+	private ExpiredLocks() {
+	}
+
+	static ExpiredLocks ofCurrentThread() {
+		return new ExpiredLocks();
+	}
+
+	/** Unbind and end a running scope if its lock is lost, and remember the loss. */
+	void endIfLost(LockScope scope, String resource, Consumer<LockScope> unbind) {
+		LockLostException error = scope.findLoss();
+		synchronized (this.losses) {
+			if (error != null && scope.stopRunning()) {
+				this.losses.push(new Loss(resource, String.valueOf(scope.tag()), String.valueOf(error.getMessage()),
+						scope.handle().rolledBack)
+					.toList());
+				if (this.losses.size() > MAX_LOSSES) {
+					this.losses.removeLast();
+				}
+				unbind.accept(scope);
+				scope.discard();
+			}
+		}
+	}
+
+	/** Throw and forget the latest loss of a resource, if any. */
+	void throwForResource(String resource) {
+		throwFirst((loss) -> loss.resource.equals(resource));
+	}
+
+	/** Throw and forget the latest loss of a scope with the given tag, if any. */
+	void throwForTag(Object tag) {
+		throwFirst((loss) -> loss.tag.equals(tag.toString()));
+	}
+
+	private void throwFirst(Predicate<Loss> filter) {
+		synchronized (this.losses) {
+			this.losses.stream().map(Loss::of).filter(filter).findFirst().ifPresent((loss) -> {
+				this.losses.remove(loss.toList());
+				throw new LockLostException(List.of(loss.resource), loss.message, null, loss.rolledBack.get());
+			});
+		}
+	}
+
+	/** Record that the thread has committed a transaction since these losses. */
+	void markCommitted() {
+		synchronized (this.losses) {
+			this.losses.forEach((loss) -> Loss.of(loss).rolledBack.set(false));
+		}
+	}
+
+	/**
+	 * The loss of one {@code Lock}.
+	 *
+	 * @param tag the text of the scope's tag
+	 * @param rolledBack the {@link DefaultLockHandle#rolledBack} flag of the lock
+	 */
+	private record Loss(String resource, String tag, String message, AtomicBoolean rolledBack) {
+
+		static Loss of(List<Object> stored) {
+			return new Loss((String) stored.get(0), (String) stored.get(1), (String) stored.get(2),
+					(AtomicBoolean) stored.get(3));
+		}
+
+		List<Object> toList() {
+			return List.of(this.resource, this.tag, this.message, this.rolledBack);
+		}
+
+	}
+
+}
