@@ -11,7 +11,6 @@ import java.util.List;
 import io.github.redlock.internal.concurrent.Nanos;
 import io.github.redlock.internal.concurrent.StackReserve;
 import io.github.redlock.internal.lock.LockState;
-import io.github.redlock.internal.lock.Renewal;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.quorum.Lease;
@@ -48,10 +47,10 @@ public final class Detachment {
 					+ " because it is released when its scope ends. Obtain the lock with acquire() or tryAcquire() instead");
 		}
 		this.lock.ensureValid();
-		boolean copy = this.lock.shared != null && !this.lock.shared.close();
+		boolean copy = this.lock.stopSharing();
 		if (copy) {
 			// Confirm the lock first, because a copy must not restore a lost lock.
-			this.nodes.time.join(this.lock.renewal.extend(this.lock.ttl()));
+			this.nodes.time.join(this.lock.extend(this.lock.ttl()));
 		}
 		Duration keep;
 		String reference;
@@ -61,7 +60,7 @@ public final class Detachment {
 			reference = describe(keep).format(this.lock.context.values().get());
 			this.lock.beginTransfer(keep, "was detached; resume it with its reference");
 		}
-		swap(copy ? copyReadLock() : this.lock.votes.lease, LockReference.valueOf(reference), keep, copy);
+		swap(copy ? copyReadLock() : this.lock.lease(), LockReference.valueOf(reference), keep, copy);
 		if (copy) {
 			this.lock.releaseOnNodes(Duration.ZERO, null);
 		}
@@ -72,14 +71,13 @@ public final class Detachment {
 
 	/** Replace the value of a lease on a quorum, or end the lock as lost. */
 	private void swap(Lease lease, String value, Duration keep, boolean copy) {
-		Renewal renewal = this.lock.renewal;
 		ValueSwap swap = new ValueSwap(this.nodes, lease, value, keep);
 		VotingRound round = swap.run(true);
 		boolean confirmed = round.isWon() && !copy;
 		// No one can repair a detached lock, so put it on all available nodes now.
 		for (int i = 0; i < MAX_REPAIRS && (i == 0 || !round.isWon()); i++) {
-			List<Integer> missing = renewal.repair.repairableNodes(round);
-			if (missing.isEmpty() || renewal.remainingNanos() <= 0) {
+			List<Integer> missing = this.lock.repairableNodes(round);
+			if (missing.isEmpty() || this.lock.isPastDeadline()) {
 				break;
 			}
 			VotingRound repair = this.nodes.open(LockCommand.REPAIR, lease.request().withTtl(this.lock.ttl()), lease,
@@ -88,7 +86,7 @@ public final class Detachment {
 			round = swap.run(true);
 		}
 		// Keys that were created for the swap count only while the lock is valid.
-		confirmed |= round.isWon() && renewal.remainingNanos() > 0;
+		confirmed |= round.isWon() && !this.lock.isPastDeadline();
 		this.nodes.releaseInBackground(lease);
 		if (!confirmed) {
 			this.nodes.releaseInBackground(swap.lease);
@@ -124,7 +122,7 @@ public final class Detachment {
 	}
 
 	private LockReference describe(Duration keep) {
-		LockRequest request = this.lock.votes.lease.request().withTtl(this.lock.ttl());
+		LockRequest request = this.lock.lease().request().withTtl(this.lock.ttl());
 		long now = this.nodes.time.wallClockMicros();
 		return new LockReference(request.isFenced() ? request.withTokens(this.lock.fencingToken(), 1) : request,
 				Math.max(now - this.lock.heldFor().toNanos() / 1000, 0), now + keep.toMillis() * 1000,

@@ -81,7 +81,7 @@ public final class Resumption {
 		LockState lock = new LockState(this.context, round, request.resources(),
 				detached.requestedAt - TimeUnit.MICROSECONDS.toNanos(heldMicros), this.settings, List.of(round),
 				new CallerContext(this.context.callbacks()), null);
-		if (lock.renewal.endsByMaxHold() && !lock.isValid()) {
+		if (lock.endsByMaxHold() && !lock.isValid()) {
 			this.nodes.releaseInBackground(round.lease);
 			this.nodes.releaseInBackground(detached);
 			throw fail(round, Reason.EXPIRED,

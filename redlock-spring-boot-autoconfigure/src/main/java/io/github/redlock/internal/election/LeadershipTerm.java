@@ -56,7 +56,7 @@ final class LeadershipTerm {
 		this.time.schedule(Math.min(interval, MAX_INTERVAL_NANOS), () -> {
 			if (isActive()) {
 				scheduleConfirmation();
-				this.lock.renewal.renewNow();
+				this.lock.renewNow();
 			}
 		});
 	}

@@ -21,9 +21,12 @@ import io.github.redlock.internal.concurrent.BackgroundLogger;
 import io.github.redlock.internal.concurrent.CallerContext;
 import io.github.redlock.internal.concurrent.Nanos;
 import io.github.redlock.internal.concurrent.StackReserve;
+import io.github.redlock.internal.concurrent.TimeSource;
+import io.github.redlock.internal.event.RedlockObserver;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.options.LockSettings;
 import io.github.redlock.internal.options.Validity;
+import io.github.redlock.internal.quorum.Lease;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.VotingRound;
 import io.github.redlock.internal.waiting.SharedLease;
@@ -48,14 +51,14 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 	 * Runs the holder's callbacks with the context class loader of the thread that
 	 * requested the lock.
 	 */
-	public final CallerContext caller;
+	final CallerContext caller;
 
 	public final LockContext context;
 
 	private final NodeGroup nodes;
 
 	/** The voting round in which a quorum granted the lock. */
-	public final VotingRound votes;
+	final VotingRound votes;
 
 	private final List<String> resources;
 
@@ -67,10 +70,10 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 
 	private final List<VotingRound> attempts;
 
-	public final Renewal renewal;
+	final Renewal renewal;
 
 	/** The lease that this read lock shares with other local readers, if any. */
-	public final @Nullable SharedLease shared;
+	private final @Nullable SharedLease shared;
 
 	private final LossFuture lost = new LossFuture();
 
@@ -136,6 +139,20 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 		return this.votes.request.value();
 	}
 
+	/** Return the lock value on the nodes. */
+	public Lease lease() {
+		return this.votes.lease;
+	}
+
+	public TimeSource time() {
+		return this.nodes.time;
+	}
+
+	/** Return the thread that requested the lock, and the executor of its callbacks. */
+	public CallerContext caller() {
+		return this.caller;
+	}
+
 	public Duration ttl() {
 		return this.renewal.ttl;
 	}
@@ -160,7 +177,17 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 	 * Return whether this lock has ended as planned, after its TTL or maximum hold time.
 	 */
 	public boolean hasExpired() {
-		return this.renewal.remainingNanos() <= 0 && (!this.renewal.isRenewed() || this.renewal.endsByMaxHold());
+		return isPastDeadline() && (!this.renewal.isRenewed() || endsByMaxHold());
+	}
+
+	/** Return whether the validity ends at the maximum hold time. */
+	public boolean endsByMaxHold() {
+		return this.renewal.endsByMaxHold();
+	}
+
+	/** Return whether the validity has ended, regardless of a release or a loss. */
+	public boolean isPastDeadline() {
+		return this.renewal.remainingNanos() <= 0;
 	}
 
 	/** Return whether this lock is held, and report its loss if it has expired. */
@@ -277,6 +304,55 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 		return new LockLostException(first.getResources(), String.valueOf(first.getMessage()), first);
 	}
 
+	/** Record that the holder has received its handle, which can leak from now on. */
+	public void delivered(Object handle) {
+		if (this.settings.autoExtend()) {
+			this.renewal.delivered(time().watchReachability(handle));
+		}
+	}
+
+	/** See {@link Renewal#extend}. */
+	public CompletableFuture<Boolean> extend(Duration ttl) {
+		return this.renewal.extend(ttl);
+	}
+
+	/** See {@link Renewal#renewNow}. */
+	public void renewNow() {
+		this.renewal.renewNow();
+	}
+
+	/** See {@link Renewal#setKept}. */
+	public void setKept(boolean kept) {
+		this.renewal.setKept(kept);
+	}
+
+	/**
+	 * Return the nodes on which a repair can restore the keys that a round has missed.
+	 */
+	public List<Integer> repairableNodes(VotingRound round) {
+		return this.renewal.repair.repairableNodes(round);
+	}
+
+	/** Stop sharing the lease, and return whether other local readers still use it. */
+	public boolean stopSharing() {
+		return this.shared != null && !this.shared.close();
+	}
+
+	/** Warn if the restart quarantine is too short for the given time. */
+	public void warnIfAboveQuarantine(String option, Duration time) {
+		this.nodes.ttls.warnIfAboveQuarantine(option, time);
+	}
+
+	/** Ensure that the later fencing tokens of this client exceed the given token. */
+	public void learnToken(long token) {
+		this.context.tokens().learn(token);
+	}
+
+	/** Record the outcome of storing this lock's token in the fencing table. */
+	public void fenced(RedlockObserver.Fencing outcome) {
+		this.nodes.events.observe((observer) -> observer.fenced(this.settings.name(), outcome));
+	}
+
 	/**
 	 * Convert this lock to a read lock by sending an extension request for a read lock.
 	 * The lock stays valid during the conversion, because a node that still has the
@@ -288,7 +364,7 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 		synchronized (this) {
 			ensureValid();
 			this.downgraded = true;
-			this.votes.lease.replaceRequest(this.votes.lease.request().downgraded());
+			lease().replaceRequest(lease().request().downgraded());
 			confirmed = this.renewal.extend(ttl());
 		}
 		resumeWaiters();

@@ -35,7 +35,7 @@ import org.slf4j.Logger;
  * The state of this class is guarded by the monitor of the lock. Requests are sent while
  * holding that monitor, so no extension is sent after the release.
  */
-public final class Renewal implements VotingRound.Owner, Runnable {
+final class Renewal implements VotingRound.Owner, Runnable {
 
 	/** An automatic extension is sent early by at most this fraction of its interval. */
 	private static final int STEPS_PER_PERIOD = 32;
@@ -58,7 +58,7 @@ public final class Renewal implements VotingRound.Owner, Runnable {
 
 	final long heldSince;
 
-	public final LockRepair repair;
+	final LockRepair repair;
 
 	/**
 	 * The TTL that a quorum last confirmed.
@@ -136,7 +136,7 @@ public final class Renewal implements VotingRound.Owner, Runnable {
 	}
 
 	/** Record that the holder of a renewed lock has received its handle. */
-	public void delivered(BooleanSupplier handleUnreachable) {
+	void delivered(BooleanSupplier handleUnreachable) {
 		this.leakCheck = handleUnreachable;
 		if (this.undelivered) {
 			synchronized (this.lock) {
@@ -152,12 +152,12 @@ public final class Renewal implements VotingRound.Owner, Runnable {
 		return (maxHold != null) ? this.heldSince + Math.min(end - this.heldSince, Nanos.of(maxHold)) : end;
 	}
 
-	public boolean endsByMaxHold() {
+	boolean endsByMaxHold() {
 		Duration maxHold = this.settings.maxHold();
 		return maxHold != null && this.deadline - this.heldSince >= Nanos.of(maxHold);
 	}
 
-	public long remainingNanos() {
+	long remainingNanos() {
 		return this.deadline - this.nodes.time.nanoTime();
 	}
 
@@ -227,7 +227,7 @@ public final class Renewal implements VotingRound.Owner, Runnable {
 	 * Renew the lock even if its settings disable that, or else give it one last TTL.
 	 * Neither revives a lock that has expired.
 	 */
-	public void setKept(boolean kept) {
+	void setKept(boolean kept) {
 		synchronized (this.lock) {
 			if (kept != this.kept && !this.settings.autoExtend() && checkHeld()) {
 				this.kept = kept;
@@ -280,7 +280,7 @@ public final class Renewal implements VotingRound.Owner, Runnable {
 	}
 
 	/** Extend the lock by its TTL ahead of schedule, unless it is being extended. */
-	public void renewNow() {
+	void renewNow() {
 		synchronized (this.lock) {
 			if (checkHeld() && !isExtending()) {
 				sendRound(this.ttl);
@@ -294,7 +294,7 @@ public final class Renewal implements VotingRound.Owner, Runnable {
 	 * @return a future that completes with {@code false} if the lock is lost or released
 	 * first
 	 */
-	public CompletableFuture<Boolean> extend(Duration wanted) {
+	CompletableFuture<Boolean> extend(Duration wanted) {
 		synchronized (this.lock) {
 			if (!checkHeld()) {
 				return CompletableFuture.completedFuture(false);

@@ -147,7 +147,7 @@ public final class DefaultLock implements DistributedReentrantLock {
 			return false;
 		}
 		thread.bind(scope, this.id);
-		scope.handle().state().ownedBy(Thread.currentThread());
+		scope.handle().ownedBy(Thread.currentThread());
 		return true;
 	}
 

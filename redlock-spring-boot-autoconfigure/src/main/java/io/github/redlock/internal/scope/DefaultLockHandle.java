@@ -82,9 +82,7 @@ public final class DefaultLockHandle implements LockHandle {
 	/** Create the handle of the lock's holder. */
 	public static DefaultLockHandle deliver(LockState state, ScopeContext context) {
 		DefaultLockHandle handle = new DefaultLockHandle(state, context);
-		if (state.settings().autoExtend()) {
-			state.renewal.delivered(state.context.nodes().time.watchReachability(handle));
-		}
+		state.delivered(handle);
 		return handle;
 	}
 
@@ -157,7 +155,7 @@ public final class DefaultLockHandle implements LockHandle {
 	public LockHandle extend(Duration ttl) {
 		checkExtension(ttl);
 		try {
-			return awaitExtension(this.state.renewal.extend(ttl));
+			return awaitExtension(this.state.extend(ttl));
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
@@ -168,18 +166,18 @@ public final class DefaultLockHandle implements LockHandle {
 	@Override
 	public CompletableFuture<LockHandle> extendAsync(Duration ttl) {
 		checkExtension(ttl);
-		return this.state.renewal.extend(ttl).thenApplyAsync(this::extendedOrThrow, this.state.caller);
+		return this.state.extend(ttl).thenApplyAsync(this::extendedOrThrow, this.state.caller());
 	}
 
 	private void checkExtension(Duration ttl) {
 		StackReserve.check();
 		Validity.check(ttl, this.state.settings().driftFactor());
-		this.state.context.nodes().ttls.warnIfAboveQuarantine("TTL", ttl);
+		this.state.warnIfAboveQuarantine("TTL", ttl);
 	}
 
 	private LockHandle awaitExtension(CompletableFuture<Boolean> confirmed) throws InterruptedException {
 		try {
-			return extendedOrThrow(this.state.context.nodes().time.await(confirmed));
+			return extendedOrThrow(this.state.time().await(confirmed));
 		}
 		catch (ExecutionException ex) {
 			throw new IllegalStateException(ex.getCause());
@@ -219,8 +217,7 @@ public final class DefaultLockHandle implements LockHandle {
 	@Override
 	public boolean releaseAfter(Duration delay) {
 		checkRelease();
-		this.state.context.nodes().ttls.warnIfAboveQuarantine("holdAtLeast",
-				LockRules.require("delay", delay, LockRules::holdAtLeast));
+		this.state.warnIfAboveQuarantine("holdAtLeast", LockRules.require("delay", delay, LockRules::holdAtLeast));
 		return wasValidOrThrow(keepReachableUntil(new Release(this.state).run(delay)));
 	}
 
@@ -275,14 +272,28 @@ public final class DefaultLockHandle implements LockHandle {
 		this.state.lose(reason, cause);
 	}
 
+	/** See {@link LockState#ownedBy}. */
+	public void ownedBy(Thread thread) {
+		this.state.ownedBy(thread);
+	}
+
+	/** See {@link LockState#hasExpired}. */
+	boolean hasExpired() {
+		return this.state.hasExpired();
+	}
+
+	/** See {@link LockState#skipReleaseConfirmation}. */
+	void skipReleaseConfirmation() {
+		this.state.skipReleaseConfirmation();
+	}
+
 	public boolean isRequestedByCurrentThread() {
-		return this.state.caller.isCurrentThread();
+		return this.state.caller().isCurrentThread();
 	}
 
 	/** Run a task on the callback executor after the given delay. */
 	public Cancellable schedule(Duration delay, Runnable task) {
-		return this.state.context.nodes().time.scheduleForWaiter(Nanos.of(delay),
-				() -> this.state.caller.execute(task));
+		return this.state.time().scheduleForWaiter(Nanos.of(delay), () -> this.state.caller().execute(task));
 	}
 
 	public ScopeContext context() {
@@ -291,12 +302,12 @@ public final class DefaultLockHandle implements LockHandle {
 
 	/** Ensure that the later fencing tokens of this client exceed the given token. */
 	public void learnToken(long token) {
-		this.state.context.tokens().learn(token);
+		this.state.learnToken(token);
 	}
 
 	/** Record the outcome of storing this lock's token in the fencing table. */
 	public void fenced(RedlockObserver.Fencing outcome) {
-		this.state.context.nodes().events.observe((observer) -> observer.fenced(this.state.settings().name(), outcome));
+		this.state.fenced(outcome);
 	}
 
 	/** Return the {@link #sequence()} of the lock that was acquired most recently. */
@@ -355,7 +366,7 @@ public final class DefaultLockHandle implements LockHandle {
 			this.users.add(scope);
 		}
 		if (beginsLease) {
-			this.state.renewal.setKept(false);
+			this.state.setKept(false);
 		}
 	}
 
@@ -365,7 +376,7 @@ public final class DefaultLockHandle implements LockHandle {
 	 */
 	void renewIfOnlyKept() {
 		if (!this.state.settings().autoExtend() && isOnlyKept()) {
-			this.state.renewal.setKept(true);
+			this.state.setKept(true);
 		}
 	}
 
