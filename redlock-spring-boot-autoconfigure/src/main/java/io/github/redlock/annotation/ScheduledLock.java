@@ -105,4 +105,13 @@ public @interface ScheduledLock {
 	@AliasFor(annotation = DistributedLock.class)
 	boolean fenced() default true;
 
+	/**
+	 * The name or qualifier of the {@link io.github.redlock.Redlock} bean to use. For
+	 * nodes that are configured under {@code redlock.sets.<name>}, use the name of the
+	 * node set.
+	 * @return the bean name, empty by default for the primary bean
+	 */
+	@AliasFor(annotation = DistributedLock.class)
+	String redlock() default "";
+
 }

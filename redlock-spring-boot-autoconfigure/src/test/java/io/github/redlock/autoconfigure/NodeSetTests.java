@@ -15,6 +15,7 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.annotation.ScheduledLock;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.memory.InMemoryNodes;
 import io.github.redlock.support.FakeCluster;
@@ -162,6 +163,32 @@ class NodeSetTests {
 	/**
 	 * Locks on the same resource in different node sets are independent.
 	 */
+	static class Task {
+
+		@ScheduledLock(name = "a", holdAtLeast = "1m", redlock = "billing")
+		public void run() {
+		}
+
+	}
+
+	@Test
+	void scheduledLockUsesSelectedNodeSet() {
+		this.runner.withPropertyValues("redlock.mode=in-memory", "redlock.sets.billing.key-prefix=x")
+			.withBean(Task.class)
+			.run((context) -> {
+				context.getBean(Task.class).run();
+				assertThat(isLocked(context.getBean("billingRedlock", Redlock.class))).isTrue();
+				assertThat(isLocked(context.getBean(Redlock.class))).isFalse();
+			});
+	}
+
+	@Test
+	void scheduledLockWithUnknownNodeSetFailsStartup() {
+		this.runner.withPropertyValues("redlock.mode=in-memory")
+			.withBean(Task.class)
+			.run((context) -> assertThat(context).getFailure().hasMessageContaining("billing"));
+	}
+
 	@Test
 	void nestedMethodOnDifferentSetAcquiresSeparateLock() {
 		this.runner.withPropertyValues("redlock.mode=in-memory", "redlock.sets.billing.key-prefix=x", "which=redlock")
