@@ -60,8 +60,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * an incompatible node list.
  * @param maxHold Maximum time for which a lock can be held. After this time, the lock is
  * no longer extended and is reported as lost. Unlimited by default.
- * @param locks Settings of individual locks, by lock name or resource. These settings
- * take precedence over the options and annotation attributes in the code.
+ * @param locks Settings of individual locks, by annotation name, label or resource. Names
+ * and labels match regardless of case, dashes and underscores, whereas resources must
+ * match exactly. These settings take precedence over the options and annotation
+ * attributes in the code.
  * @param sets Additional node sets, by name. Each set creates a Redlock bean that is
  * qualified with the name of the set.
  * @param credentials Credentials by node name. Allows secrets to be configured separately

@@ -22,11 +22,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -57,6 +59,57 @@ class NamedLockTests {
 				assertThat(ttlOf(redlock.tryAcquireAsync("nightly-report").join().orElseThrow())).hasSeconds(9);
 				assertThat(ttlOf(redlock.acquire("other"))).hasSeconds(30);
 			});
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { ".upgrade-pipeline", ".upgradePipeline", ".upgrade_pipeline", ".upgradepipeline",
+			"[upgrade-pipeline]" })
+	void nameFollowsRelaxedBinding(String key) {
+		this.runner.withPropertyValues("redlock.locks" + key + ".ttl=7s").run((context) -> {
+			assertThat(context.getBean(Service.class).upgrade(1).ttl()).hasSeconds(7);
+			assertThat(List.of("upgrade-pipeline", "UPGRADE_PIPELINE", "upgradepipeline"))
+				.allSatisfy((label) -> assertThat(ttlOfLabel(context, label)).hasSeconds(7));
+			assertThat(ttlOfLabel(context, "upgrade-pipelines")).hasSeconds(30);
+		});
+	}
+
+	@Test
+	void spellingsOfOneNameAreMergedByPrecedence() {
+		this.runner
+			.withPropertyValues("redlock.locks.upgrade-pipeline.ttl=5s", "redlock.locks.upgradePipeline.max-hold=3s")
+			.withInitializer((context) -> context.getEnvironment()
+				.getPropertySources()
+				.addFirst(new SystemEnvironmentPropertySource("test-systemEnvironment",
+						Map.of("REDLOCK_LOCKS_UPGRADEPIPELINE_TTL", "7s"))))
+			.run((context) -> assertThat(List.of("upgrade-pipeline", "upgradePipeline", "Upgrade_Pipeline"))
+				.allSatisfy((label) -> context.getBean(Redlock.class)
+					.run("a", LockOptions.builder().label(label).build(), (lock) -> {
+						assertThat(lock.ttl()).hasSeconds(7);
+						assertThat(lock.remainingValidity()).isLessThanOrEqualTo(Duration.ofSeconds(3));
+					})));
+	}
+
+	@Test
+	void exactSpellingSelectsOneOfSimilarEntries() {
+		this.runner
+			.withPropertyValues("redlock.locks[upgrade-pipeline].ttl=5s", "redlock.locks[upgradePipeline].ttl=7s")
+			.run((context) -> {
+				assertThat(context.getBean(Service.class).upgrade(1).ttl()).hasSeconds(7);
+				assertThat(ttlOfLabel(context, "upgrade-pipeline")).hasSeconds(5);
+				assertThat(ttlOf(context.getBean(Redlock.class).acquire("upgrade-pipeline"))).hasSeconds(5);
+			});
+	}
+
+	@Test
+	void nameThatMatchesDifferentEntriesFailsStartup() {
+		this.runner
+			.withPropertyValues("redlock.locks[upgrade-pipeline].ttl=5s", "redlock.locks[UPGRADE_PIPELINE].ttl=7s")
+			.run((context) -> assertThat(context).getFailure()
+				.hasMessageContainingAll("'upgradePipeline'", "[UPGRADE_PIPELINE, upgrade-pipeline]"));
+	}
+
+	private static Duration ttlOfLabel(ApplicationContext context, String label) {
+		return ttlOf(context.getBean(Redlock.class).acquire("a", LockOptions.builder().label(label).build()));
 	}
 
 	private static Duration ttlOf(LockHandle lock) {
@@ -131,6 +184,11 @@ class NamedLockTests {
 
 		@DistributedLock(name = "partner", permitsString = "#limit")
 		public LockHandle call(int limit) {
+			return CurrentLock.get();
+		}
+
+		@DistributedLock(name = "upgradePipeline", key = "#id")
+		public LockHandle upgrade(int id) {
 			return CurrentLock.get();
 		}
 

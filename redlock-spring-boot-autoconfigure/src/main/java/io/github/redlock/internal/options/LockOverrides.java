@@ -12,13 +12,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 import io.github.redlock.LockOptions;
 
 /**
  * The settings under {@code redlock.locks}, which take precedence over the options in the
- * code. An entry applies to a lock with that name. If the lock's name has no entry, an
- * entry applies to a lock on exactly that single resource. Immutable.
+ * code. An entry applies to a lock with that label, regardless of case, dashes and
+ * underscores. If the label has no entry, an entry applies to a lock on exactly that
+ * single resource. Immutable.
  */
 public final class LockOverrides {
 
@@ -26,8 +28,12 @@ public final class LockOverrides {
 
 	private final Map<String, LockOptions> entries;
 
+	/** The sorted keys of the entries, by their {@link #normalize normalized} form. */
+	private final Map<String, List<String>> spellings;
+
 	public LockOverrides(Map<String, LockOptions> entries) {
 		this.entries = new HashMap<>(entries);
+		this.spellings = entries.keySet().stream().sorted().collect(Collectors.groupingBy(LockOverrides::normalize));
 	}
 
 	/** Return the form that a name has in an environment variable. */
@@ -45,9 +51,21 @@ public final class LockOverrides {
 		return options.label().flatMap(this::find).or(() -> resource.map(this.entries::get));
 	}
 
-	/** Find a name, which comes from the code. A resource can come from a request. */
-	private Optional<LockOptions> find(String name) {
-		return Optional.ofNullable(this.entries.getOrDefault(name, this.entries.get(normalize(name))));
+	/**
+	 * Find a label, which comes from the code. A resource can come from a request. Keys
+	 * in brackets can differ only in their spelling and still have different settings.
+	 */
+	private Optional<LockOptions> find(String label) {
+		if (this.entries.containsKey(label)) {
+			return Optional.of(this.entries.get(label));
+		}
+		List<String> keys = this.spellings.getOrDefault(normalize(label), List.of());
+		if (keys.size() > 1 && keys.stream().map(this.entries::get).distinct().count() > 1) {
+			throw new IllegalArgumentException("The name '" + LockRules.format(label) + "' matches the entries "
+					+ LockRules.format(keys) + " of redlock.locks, which have different settings; merge them,"
+					+ " or spell one of them exactly like the name");
+		}
+		return keys.isEmpty() ? Optional.empty() : Optional.ofNullable(this.entries.get(keys.get(0)));
 	}
 
 	/**
