@@ -15,12 +15,14 @@ import java.util.concurrent.CompletionStage;
  * because extending the lock updates the existing handle (whereas node-redlock returns a
  * new lock object).
  * <p>
- * Keep a reference to the handle until the lock is released. If the handle of a renewed
- * lock is garbage collected, a leak is logged. A leaked semaphore permit is then lost,
- * whereas any other lock is renewed until the {@link Redlock} is closed.
+ * A lock is renewed until it is released, unless the call that acquired it set a TTL or
+ * disabled renewal. Always close the handle, or set a TTL so that a forgotten lock
+ * expires. Keep a reference to the handle until the lock is released. If the handle of a
+ * renewed lock is garbage collected, a leak is logged. A leaked semaphore permit is then
+ * lost, whereas any other lock is renewed until the {@link Redlock} is closed.
  * <p>
  * Handles are thread-safe. Any thread can extend or release the lock. <pre>{@code
- * try (LockHandle lock = redlock.acquire("order:42", Duration.ofSeconds(10))) {
+ * try (LockHandle lock = redlock.acquire("order:42")) {
  *     orders.pay(42, lock.fencingToken());
  * }
  * }</pre>
@@ -154,9 +156,10 @@ public interface LockHandle extends AutoCloseable {
 
 	/**
 	 * Extend the lock so that it expires after the given TTL, measured from now. Later
-	 * extensions, including automatic ones, use the same TTL. If the new TTL is shorter
-	 * than the remaining validity, this handle becomes invalid sooner, but the keys on
-	 * the nodes keep their later expiry time.
+	 * extensions, including automatic ones, use the same TTL. This method neither starts
+	 * nor stops automatic renewal. If the new TTL is shorter than the remaining validity,
+	 * this handle becomes invalid sooner, but the keys on the nodes keep their later
+	 * expiry time.
 	 * <p>
 	 * This method blocks until a quorum has confirmed the extension. If too few nodes
 	 * respond, the request is retried until the current validity ends.

@@ -295,7 +295,9 @@ public final class LockOptions {
 		/**
 		 * Set how long the nodes keep the lock unless it is extended. If the lock is
 		 * renewed automatically, the TTL limits how long the resource stays locked after
-		 * the holder's process dies.
+		 * the holder's process dies. If you pass a TTL to an {@code acquire} or
+		 * {@code tryAcquire} method of {@link Redlock}, the lock is renewed only if you
+		 * also enable {@link #autoExtend autoExtend}.
 		 * @param ttl a positive whole number of milliseconds, at most
 		 * {@link Redlock#MAX_TTL}; defaults to {@code redlock.ttl}, which is 30 seconds
 		 * @return this builder
@@ -396,9 +398,10 @@ public final class LockOptions {
 		 * lock that is never released remains held for the life of the process, unless
 		 * {@link #maxHold maxHold} is set. If the work under a lock ends in time, but a
 		 * transaction keeps the lock, it is renewed regardless of this option.
-		 * @param autoExtend whether to renew the lock; by default, the {@code acquire}
-		 * and {@code tryAcquire} methods of {@link Redlock} do not renew the lock,
-		 * whereas callbacks, annotated methods, {@code Lock} objects and semaphores do
+		 * @param autoExtend whether to renew the lock; by default, every lock is renewed,
+		 * except for a {@linkplain Redlock#resume(String) resumed} lock and a handle from
+		 * an {@code acquire} or {@code tryAcquire} call on a {@link Redlock} that sets a
+		 * {@linkplain #ttl TTL}
 		 * @return this builder
 		 */
 		public Builder autoExtend(boolean autoExtend) {

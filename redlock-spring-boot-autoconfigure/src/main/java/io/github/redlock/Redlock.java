@@ -31,9 +31,11 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
  * The {@code run} and {@code using} methods, {@code Lock} objects and blocking annotated
  * methods renew the lock automatically and expose it through {@link CurrentLock}. A lock
  * that was acquired in one of these ways can be reentered on the same thread in any of
- * these ways. {@code usingAsync} also renews the lock but is not reentrant. The low-level
- * {@code acquire} methods are not reentrant. Their caller is responsible for extending
- * and releasing the lock.
+ * these ways. {@code usingAsync} also renews the lock but is not reentrant. The
+ * {@code acquire} and {@code tryAcquire} methods and their asynchronous forms are not
+ * reentrant. They return a handle that is renewed until it is released, unless the call
+ * sets a TTL or disables {@link LockOptions.Builder#autoExtend autoExtend}. Always close
+ * the handle, or set a TTL so that a forgotten lock expires.
  * <p>
  * Each locking operation accepts a single resource, optionally with a TTL or
  * {@link LockOptions}, or a collection of resources with options. The {@code tryAcquire}
@@ -47,8 +49,9 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
  * asynchronous methods.</li>
  * <li>The asynchronous methods never block the calling thread. The returned futures
  * complete on a callback thread, so dependent actions are allowed to block. Canceling or
- * otherwise completing such a future abandons the acquisition and leaves nothing
- * locked.</li>
+ * otherwise completing such a future abandons the acquisition and leaves nothing locked.
+ * A timeout of {@code get} or of a dependent stage does not, so cancel the original
+ * future in that case.</li>
  * </ul>
  *
  * @see <a href=
@@ -69,13 +72,15 @@ public interface Redlock extends AutoCloseable {
 
 	/**
 	 * Return the default lock options, including the default TTL (30 seconds unless
-	 * configured).
+	 * configured). Because the result contains a TTL, derive the options of a call from
+	 * {@link LockOptions#defaults()} instead if its handle must be renewed.
 	 * @return the options that apply unless a call overrides them
 	 */
 	LockOptions defaultOptions();
 
 	/**
-	 * Acquire a lock using the default options.
+	 * Acquire a lock using the default options. The lock is renewed until the caller
+	 * closes the handle.
 	 * @param resource the resource to lock
 	 * @return the lock
 	 * @throws LockNotAcquiredException if the lock was not acquired
@@ -86,7 +91,7 @@ public interface Redlock extends AutoCloseable {
 	}
 
 	/**
-	 * Acquire a lock using the given TTL.
+	 * Acquire a lock that expires after the given TTL. The lock is not renewed.
 	 * @param resource the resource to lock
 	 * @param ttl how long the nodes keep the lock unless it is extended
 	 * @return the lock
@@ -110,8 +115,14 @@ public interface Redlock extends AutoCloseable {
 	}
 
 	/**
-	 * Acquire a lock, waiting if necessary. The lock is not reentrant and, unless
-	 * {@link LockOptions.Builder#autoExtend autoExtend} is set, it is not renewed.
+	 * Acquire a lock, waiting if necessary. The lock is not reentrant.
+	 * <p>
+	 * The lock is renewed until it is released, so a forgotten handle keeps the resource
+	 * locked. Close the handle, or set a TTL in the given options, which disables
+	 * renewal. A configured TTL, such as {@code redlock.ttl} or
+	 * {@code redlock.locks.<name>.ttl}, does not disable renewal. If the given options
+	 * set {@link LockOptions.Builder#autoExtend autoExtend}, that setting takes
+	 * precedence.
 	 * <p>
 	 * This method blocks for at most the wait time plus the duration of one attempt.
 	 * Without a wait time, the retry settings limit the wait, by default to less than a
@@ -126,7 +137,8 @@ public interface Redlock extends AutoCloseable {
 	LockHandle acquire(Collection<String> resources, LockOptions options);
 
 	/**
-	 * Try to acquire a lock using the default options.
+	 * Try to acquire a lock using the default options. The lock is renewed until the
+	 * caller closes the handle.
 	 * @param resource the resource to lock
 	 * @return the lock, or empty if another caller holds it or is ahead in the queue
 	 * @throws LockNotAcquiredException if the acquisition fails for a reason other than
@@ -154,7 +166,9 @@ public interface Redlock extends AutoCloseable {
 	 * Acquire a lock if it is available. This method waits only if the given options
 	 * specify a wait time; the default wait time and the retry count do not apply.
 	 * Without a wait time, the call takes a few round trips and is not interruptible. If
-	 * several callers request a free resource simultaneously, one of them gets it.
+	 * several callers request a free resource simultaneously, one of them gets it. The
+	 * lock is renewed as described for {@link #acquire(Collection, LockOptions) acquire},
+	 * so close the handle or set a TTL.
 	 * @param resources the resources to lock together, at least one
 	 * @param options the settings that differ from the defaults
 	 * @return the lock, or empty if another caller holds it or is ahead in the queue
@@ -164,7 +178,8 @@ public interface Redlock extends AutoCloseable {
 	Optional<LockHandle> tryAcquire(Collection<String> resources, LockOptions options);
 
 	/**
-	 * Acquire a lock asynchronously using the default options.
+	 * Acquire a lock asynchronously using the default options. The lock is renewed until
+	 * the caller closes the handle.
 	 * @param resource the resource to lock
 	 * @return a future that completes with the lock or a {@link LockNotAcquiredException}
 	 * @see #acquireAsync(Collection, LockOptions)
@@ -174,7 +189,8 @@ public interface Redlock extends AutoCloseable {
 	}
 
 	/**
-	 * Acquire a lock asynchronously using the given TTL.
+	 * Asynchronously acquire a lock that expires after the given TTL. The lock is not
+	 * renewed.
 	 * @param resource the resource to lock
 	 * @param ttl how long the nodes keep the lock unless it is extended
 	 * @return a future that completes with the lock or a {@link LockNotAcquiredException}
@@ -204,7 +220,8 @@ public interface Redlock extends AutoCloseable {
 	CompletableFuture<LockHandle> acquireAsync(Collection<String> resources, LockOptions options);
 
 	/**
-	 * Try to acquire a lock asynchronously using the default options.
+	 * Try to acquire a lock asynchronously using the default options. The lock is renewed
+	 * until the caller closes the handle.
 	 * @param resource the resource to lock
 	 * @return a future that completes with the lock, an empty result or a
 	 * {@link LockNotAcquiredException}

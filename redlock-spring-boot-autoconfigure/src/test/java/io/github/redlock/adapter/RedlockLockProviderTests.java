@@ -43,6 +43,19 @@ class RedlockLockProviderTests {
 		}
 	}
 
+	@Test
+	void lockIsNotRenewedBeyondLockAtMostFor() {
+		FakeCluster cluster = new FakeCluster(3);
+		try (DefaultRedlock redlock = cluster.client()) {
+			SimpleLock lock = new RedlockLockProvider(redlock)
+				.lock(new LockConfiguration(Instant.now(), "job", Duration.ofSeconds(5), Duration.ZERO))
+				.orElseThrow();
+			cluster.time().advance(Duration.ofSeconds(6));
+			assertThat(cluster.holding("job")).isZero();
+			lock.unlock();
+		}
+	}
+
 	/** An extension that has timed out can still succeed in the background. */
 	@Test
 	void extendsLockAfterEarlierExtensionTimedOut() {

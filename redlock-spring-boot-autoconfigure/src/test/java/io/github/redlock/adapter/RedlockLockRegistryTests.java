@@ -18,6 +18,8 @@ import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.TestClients;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.integration.support.locks.DistributedLock;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -35,6 +37,18 @@ class RedlockLockRegistryTests {
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::tryLock);
 		assertThat(lock.tryLock()).isTrue();
 		lock.unlock();
+	}
+
+	@Test
+	void lockWithTtlIsRenewedUntilItIsUnlocked() {
+		FakeCluster cluster = new FakeCluster(3);
+		try (DefaultRedlock redlock = cluster.client()) {
+			DistributedLock lock = (DistributedLock) new RedlockLockRegistry(redlock, "orders").obtain("1");
+			lock.lock(Duration.ofSeconds(5));
+			cluster.time().advance(Duration.ofMinutes(1));
+			assertThat(cluster.holding("orders:1")).isEqualTo(3);
+			lock.unlock();
+		}
 	}
 
 	@Test

@@ -47,6 +47,7 @@ import io.github.redlock.internal.membership.Membership;
 import io.github.redlock.internal.node.Inspectable.State;
 import io.github.redlock.internal.options.LockOverrides;
 import io.github.redlock.internal.options.LockRules;
+import io.github.redlock.internal.options.LockSettings;
 import io.github.redlock.internal.quorum.ManagedNode;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.recipe.DefaultLock;
@@ -119,27 +120,34 @@ public final class DefaultRedlock implements Redlock {
 
 	@Override
 	public LockHandle acquire(Collection<String> resources, LockOptions requested) {
-		LockOptions options = effectiveOptions(resources, requested);
+		LockOptions options = acquireOptions(resources, requested);
 		return mayDeadlock(options) ? acquireWithinOneTtl(resources, options)
 				: handleOrThrow(this.acquirer.acquire(resources, options));
 	}
 
 	@Override
 	public Optional<LockHandle> tryAcquire(Collection<String> resources, LockOptions requested) {
-		LockOptions options = this.config.overrides.applyToTry(resources, Acquirer.toTry(requested));
+		LockOptions options = tryAcquireOptions(resources, requested);
 		return mayDeadlock(options) ? Optional.of(acquireWithinOneTtl(resources, options))
 				: handleIfFree(this.acquirer.acquire(resources, options));
 	}
 
 	@Override
 	public CompletableFuture<LockHandle> acquireAsync(Collection<String> resources, LockOptions options) {
-		return this.acquirer.acquireAsync(resources, effectiveOptions(resources, options), this::handleOrThrow);
+		return this.acquirer.acquireAsync(resources, acquireOptions(resources, options), this::handleOrThrow);
 	}
 
 	@Override
 	public CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Collection<String> resources, LockOptions options) {
-		return this.acquirer.acquireAsync(resources,
-				this.config.overrides.applyToTry(resources, Acquirer.toTry(options)), this::handleIfFree);
+		return this.acquirer.acquireAsync(resources, tryAcquireOptions(resources, options), this::handleIfFree);
+	}
+
+	private LockOptions acquireOptions(Collection<String> resources, LockOptions requested) {
+		return effectiveOptions(resources, LockSettings.renewedWithoutTtl(requested));
+	}
+
+	private LockOptions tryAcquireOptions(Collection<String> resources, LockOptions requested) {
+		return this.config.overrides.applyToTry(resources, Acquirer.toTry(LockSettings.renewedWithoutTtl(requested)));
 	}
 
 	private DefaultLockHandle handleOrThrow(AcquisitionResult result) {

@@ -6,6 +6,7 @@
 package io.github.redlock.internal.options;
 
 import java.time.Duration;
+import java.util.Objects;
 
 import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
@@ -70,6 +71,15 @@ public record LockSettings(String name, Duration ttl, @Nullable Duration waitTim
 	 */
 	public static LockOptions renewedByDefault(LockOptions options) {
 		return options.autoExtend().isPresent() ? options : options.toBuilder().autoExtend(true).build();
+	}
+
+	/**
+	 * Return the options of a call for a handle, which is renewed by default unless the
+	 * call sets a TTL. Call this method before any configured TTL is applied.
+	 */
+	public static LockOptions renewedWithoutTtl(LockOptions options) {
+		return Objects.requireNonNull(options, "options must not be null").ttl().isPresent() ? options
+				: renewedByDefault(options);
 	}
 
 	/**

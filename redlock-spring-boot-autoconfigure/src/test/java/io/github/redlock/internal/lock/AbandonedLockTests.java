@@ -59,6 +59,7 @@ class AbandonedLockTests {
 				super.send(command, request, callback);
 			}
 		}))
+		.ttl(Duration.ofSeconds(2))
 		.autoExtendAfter(0.02)
 		.listener(this.events)
 		.assemble();
@@ -99,6 +100,31 @@ class AbandonedLockTests {
 			awaitExtensionsOf("a");
 		});
 		assertThat(warnings).singleElement().asString().startsWith("The lock on [a] has leaked");
+	}
+
+	@Test
+	void forgottenHandlesWithDefaultOptionsAreReportedAndStillRenewed() {
+		List<String> warnings = LogCapture.during(() -> {
+			List<WeakReference<LockHandle>> handles = List.of(new WeakReference<>(this.redlock.acquire("a")),
+					new WeakReference<>(this.redlock.tryAcquire("b").orElseThrow()),
+					new WeakReference<>(acquireAsyncAfterWaiting("c")),
+					new WeakReference<>(this.redlock.tryAcquireAsync("d").join().orElseThrow()));
+			await().until(() -> {
+				System.gc();
+				return handles.stream().allMatch((handle) -> handle.refersTo(null));
+			});
+			List.of("a", "b", "c", "d").forEach(this::awaitExtensionsOf);
+		});
+		assertThat(warnings).map((warning) -> warning.replaceFirst("The lock on \\[(.)] has leaked .*", "$1"))
+			.containsExactlyInAnyOrder("a", "b", "c", "d");
+	}
+
+	private LockHandle acquireAsyncAfterWaiting(String resource) {
+		LockHandle holder = this.redlock.acquire(resource);
+		CompletableFuture<LockHandle> next = this.redlock.acquireAsync(resource,
+				LockOptions.builder().waitTime(Duration.ofSeconds(30)).build());
+		holder.close();
+		return next.join();
 	}
 
 	@Test
