@@ -15,6 +15,9 @@ import java.util.concurrent.locks.Lock;
  * With the fencing table, a fenced lock must be unlocked even if it has expired. Until
  * then, read-write transactions and reentry on its thread throw a
  * {@link LockLostException}.
+ * <p>
+ * Applications do not implement this interface, and a minor release can add methods to
+ * it.
  *
  * @since 1.0.0
  * @see Redlock#getLock(String, LockOptions)

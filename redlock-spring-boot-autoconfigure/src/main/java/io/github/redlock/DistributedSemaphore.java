@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * can be reentered.
  * <p>
  * Instances are immutable and thread-safe.
+ * <p>
+ * Applications do not implement this interface, and a minor release can add methods to
+ * it.
  *
  * @since 1.0.0
  * @see Redlock#getSemaphore(String, int, LockOptions)

@@ -22,6 +22,9 @@ import java.util.Optional;
  * Instances are thread-safe. The callbacks run one at a time on a dedicated daemon thread
  * and may block. Each call of {@code onElected} is followed by exactly one call of
  * {@code onRevoked}.
+ * <p>
+ * Applications do not implement this interface, and a minor release can add methods to
+ * it.
  *
  * @since 1.0.0
  * @see Redlock#getLeaderElection(String, LockOptions)

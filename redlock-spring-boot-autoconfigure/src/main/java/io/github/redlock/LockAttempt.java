@@ -12,6 +12,9 @@ import java.util.List;
  * An immutable snapshot of the responses to one request that was sent to all nodes. The
  * snapshot may lack the results of slower nodes, because the outcome is decided as soon
  * as a quorum has been reached or can no longer be reached.
+ * <p>
+ * This record is diagnostic. Log it, but do not base decisions on it, because its
+ * structure and contents can change in a minor release.
  *
  * @param nodeCount the number of configured nodes, including unavailable ones
  * @param quorum the number of nodes that must agree

@@ -26,6 +26,9 @@ import java.util.concurrent.CompletionStage;
  *     orders.pay(42, lock.fencingToken());
  * }
  * }</pre>
+ * <p>
+ * Applications do not implement this interface, and a minor release can add methods to
+ * it.
  *
  * @since 1.0.0
  */
@@ -217,6 +220,9 @@ public interface LockHandle extends AutoCloseable {
 	 * lost, and later calls to {@link #close()} and {@link #release()} have no effect.
 	 * This method blocks until all available nodes have responded or the command timeout
 	 * has elapsed. Interrupts are ignored.
+	 * <p>
+	 * Detached locks are <strong>experimental</strong>. This method and the format of a
+	 * reference can change in a minor release.
 	 * @return a URL-safe reference of at most 4096 characters. Treat the reference as a
 	 * secret, because anyone who has it can take over the lock. The resource names in the
 	 * reference are encoded but not encrypted

@@ -14,6 +14,8 @@ import java.util.Optional;
  * instance holds the lock. Use the snapshot only for monitoring, because the lock can be
  * released or acquired at any time. Snapshots are immutable and never contain the secret
  * {@linkplain LockHandle#value() lock values}.
+ * <p>
+ * The constructor is not API, because a minor release can add components.
  *
  * @param resource the resource name, without the key prefix
  * @param mode {@link LockMode#READ} if all holders are readers, otherwise
@@ -23,7 +25,7 @@ import java.util.Optional;
  * @param holders the number of holders, from 1 to 1,000; further holders are not reported
  * @param owners the owner of each holder, sorted. An application instance with several
  * holders appears once per holder. A holder is omitted if its lock value does not include
- * an owner label
+ * an owner
  * @param remainingTtl the time until the last holder expires unless it is extended, or
  * empty if another client has set the key without a TTL
  * @param waiters the number of callers in the queue on the nodes. The number excludes

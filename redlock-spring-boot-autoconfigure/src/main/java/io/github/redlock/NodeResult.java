@@ -10,6 +10,9 @@ import java.time.Duration;
 
 /**
  * The response of one node in a {@link LockAttempt}.
+ * <p>
+ * This record is diagnostic. Log it, but do not base decisions on it, because its
+ * structure and contents can change in a minor release.
  *
  * @param node the name of the node
  * @param status the kind of response

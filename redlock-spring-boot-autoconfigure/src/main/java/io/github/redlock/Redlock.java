@@ -53,6 +53,9 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
  * A timeout of {@code get} or of a dependent stage does not, so cancel the original
  * future in that case.</li>
  * </ul>
+ * <p>
+ * Applications do not implement this interface, and a minor release can add methods to
+ * it. Annotated methods and the adapters reject other implementations.
  *
  * @see <a href=
  * "https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/"> Distributed
@@ -630,6 +633,9 @@ public interface Redlock extends AutoCloseable {
 	 * <p>
 	 * This method makes a single attempt, which takes at most one command timeout and
 	 * ignores interrupts. The wait time and retry count do not apply.
+	 * <p>
+	 * Detached locks are <strong>experimental</strong>. This method and the format of a
+	 * reference can change in a minor release.
 	 * @param reference the string returned by {@link LockHandle#detach()}
 	 * @param options the options of the new handle; the lock is not renewed unless
 	 * {@code autoExtend} is enabled
@@ -646,7 +652,7 @@ public interface Redlock extends AutoCloseable {
 
 	/**
 	 * {@link #resume(String, LockOptions) Resume} a detached lock with the default
-	 * options.
+	 * options. The lock is not renewed. Detached locks are <strong>experimental</strong>.
 	 * @param reference the string returned by {@link LockHandle#detach()}
 	 * @return the lock, which the caller must release or detach again
 	 */
@@ -776,7 +782,8 @@ public interface Redlock extends AutoCloseable {
 	 * Builder for a {@link Redlock}. A method that corresponds to a {@code redlock.*}
 	 * property has the name and the default of that property. A value that is out of
 	 * range causes an {@link IllegalArgumentException}. Builders are not thread-safe.
-	 * This interface is not intended to be implemented by applications.
+	 * Applications do not implement this interface, and a minor release can add methods
+	 * to it.
 	 */
 	interface Builder {
 

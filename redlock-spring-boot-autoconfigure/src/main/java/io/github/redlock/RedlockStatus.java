@@ -14,6 +14,9 @@ import java.util.OptionalLong;
  * An immutable snapshot of the local state of a {@link Redlock}. The snapshot never
  * contains the secret {@linkplain LockHandle#value() lock values}. To find the locks of
  * other instances, use {@link Redlock#findLocks}.
+ * <p>
+ * The constructors of this record and its nested records are not API, because a minor
+ * release can add components.
  *
  * @param name the name of the node set
  * @param quorum the number of nodes required for a quorum

@@ -19,6 +19,12 @@
  * <dd>The public types outside the {@code internal} packages form the API. From 1.0.0 on,
  * only a major release breaks source or binary compatibility. Message texts and the
  * serialized form of exceptions may change in any release.</dd>
+ * <dd>A minor release can add enum constants, event types and record components. Give a
+ * {@code switch} a default branch, and do not use the constructors of events and status
+ * records, or record patterns. {@link io.github.redlock.LockAttempt} and
+ * {@link io.github.redlock.NodeResult} are diagnostic, and detached locks are
+ * experimental, so they can change in a minor release. Of the auto-configuration and
+ * property classes, only the names are API.</dd>
  * </dl>
  *
  * @serial exclude

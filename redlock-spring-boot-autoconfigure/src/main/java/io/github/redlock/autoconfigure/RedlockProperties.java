@@ -21,6 +21,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
  * Configuration properties for Redlock.
+ * <p>
+ * The property names are API, but the constructors, accessors and nested types of this
+ * record are not.
  *
  * @param mode Storage for locks. In-memory locks apply only within one application
  * context and are intended for tests.

@@ -9,7 +9,8 @@
  * The supported API consists of the {@code redlock.*} properties, the customizer
  * interfaces and {@link io.github.redlock.autoconfigure.RedlockConnectionDetails}. The
  * auto-configuration classes and {@code RedlockProperties} are public only so that Spring
- * Boot can use them, and their methods may change in any release.
+ * Boot can use them. Their names are API, for example to exclude an auto-configuration,
+ * but their members can change in any release.
  */
 @NullMarked
 package io.github.redlock.autoconfigure;

@@ -13,6 +13,10 @@ package io.github.redlock.event;
  * Events are immutable. An event contains neither the secret lock value nor the
  * {@code LockHandle}, so a listener cannot extend or release a lock that belongs to
  * another caller.
+ * <p>
+ * A minor release can add event types, so give a {@code switch} over events a default
+ * branch. It can also add components to an event, so the constructors of events are not
+ * API.
  *
  * @since 1.0.0
  */

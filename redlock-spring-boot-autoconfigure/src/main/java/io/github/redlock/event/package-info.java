@@ -9,7 +9,7 @@
  * <p>
  * Events are published asynchronously on a callback thread, in order for each node set. A
  * later release may add new event types and may add components to the existing event
- * records.
+ * records, whose constructors are therefore not API.
  */
 @NullMarked
 package io.github.redlock.event;
