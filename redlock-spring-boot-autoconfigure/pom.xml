@@ -364,12 +364,31 @@
 								<accessModifier>protected</accessModifier>
 								<excludes>
 									<exclude>io.github.redlock.internal</exclude>
+									<exclude>io.github.redlock.autoconfigure.RedlockProperties$*</exclude>
+									<!-- Diagnostic -->
+									<exclude>io.github.redlock.LockAttempt</exclude>
+									<exclude>io.github.redlock.NodeResult</exclude>
+									<exclude>io.github.redlock.NodeResult$Status</exclude>
+									<!-- Experimental -->
+									<exclude>io.github.redlock.LockHandle#detach()</exclude>
+									<exclude>io.github.redlock.Redlock#resume(java.lang.String)</exclude>
+									<exclude>io.github.redlock.Redlock#resume(java.lang.String,io.github.redlock.LockOptions)</exclude>
 								</excludes>
+								<postAnalysisScript>${maven.multiModuleProjectDirectory}/scripts/public-api.groovy</postAnalysisScript>
+								<ignoreMissingOldVersion>false</ignoreMissingOldVersion>
 								<onlyModified>true</onlyModified>
 								<breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
 								<breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
 							</parameter>
 						</configuration>
+						<dependencies>
+							<dependency>
+								<!-- The plugin's own version of Groovy does not run on Java 25. -->
+								<groupId>org.apache.groovy</groupId>
+								<artifactId>groovy-jsr223</artifactId>
+								<version>5.1.3</version>
+							</dependency>
+						</dependencies>
 						<executions>
 							<execution>
 								<phase>verify</phase>
