@@ -18,14 +18,18 @@
 		<jmh.version>1.37</jmh.version>
 		<redisson.version>4.8.0</redisson.version>
 		<shedlock.version>7.10.1</shedlock.version>
-		<!-- Comma-separated benchmarks to run, or empty to run all. See CONTRIBUTING.md. -->
-		<benchmarks.only/>
-		<benchmarks.rounds>3</benchmarks.rounds>
+		<!-- These options are described in docs/design/performance.md. -->
+		<benchmarks.only>transactions,locks,cluster,contention</benchmarks.only>
+		<benchmarks.rounds>7</benchmarks.rounds>
+		<!-- Milliseconds of each implementation's warm-up, and of its turn in a round. -->
+		<benchmarks.warm-up>20000</benchmarks.warm-up>
+		<benchmarks.slice>800</benchmarks.slice>
 		<!-- Microseconds added to each round trip, and the appendfsync policy or "off". -->
 		<benchmarks.rtt>500</benchmarks.rtt>
 		<benchmarks.fsync>always</benchmarks.fsync>
-		<!-- The JDBC URL of a local PostgreSQL database for the transaction benchmark. -->
+		<!-- The directories that contain initdb and mysqld. -->
 		<benchmarks.postgresql/>
+		<benchmarks.mysql>${project.basedir}/../../target/servers/mysql/bin</benchmarks.mysql>
 		<benchmarks.skip>false</benchmarks.skip>
 		<!-- The Java executable that runs the benchmarks. -->
 		<benchmarks.java>${java.home}/bin/java</benchmarks.java>
@@ -93,6 +97,10 @@
 			<groupId>org.postgresql</groupId>
 			<artifactId>postgresql</artifactId>
 		</dependency>
+		<dependency>
+			<groupId>com.mysql</groupId>
+			<artifactId>mysql-connector-j</artifactId>
+		</dependency>
 		<!-- Spring Data's Jedis factory needs the libraries that the starter excludes. -->
 		<dependency>
 			<groupId>redis.clients</groupId>
@@ -133,6 +141,9 @@
 								<argument>-Dbenchmarks.rtt=${benchmarks.rtt}</argument>
 								<argument>-Dbenchmarks.fsync=${benchmarks.fsync}</argument>
 								<argument>-Dbenchmarks.postgresql=${benchmarks.postgresql}</argument>
+								<argument>-Dbenchmarks.mysql=${benchmarks.mysql}</argument>
+								<argument>-Dbenchmarks.warm-up=${benchmarks.warm-up}</argument>
+								<argument>-Dbenchmarks.slice=${benchmarks.slice}</argument>
 								<argument>-classpath</argument>
 								<classpath/>
 								<argument>io.github.redlock.benchmarks.Benchmarks</argument>

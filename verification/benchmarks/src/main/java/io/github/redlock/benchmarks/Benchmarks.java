@@ -39,9 +39,6 @@ import org.springframework.boot.SpringBootVersion;
  */
 final class Benchmarks {
 
-	private static final List<String> UNCONTENDED = List.of("redlock", "redisson-redlock", "redisson-rlock",
-			"spring-integration-spin", "shedlock", "jedis");
-
 	private static final List<String> ENCRYPTED = List.of("redlock", "redlock-tls");
 
 	private static final List<String> CONTENDED = List.of("redlock", "redisson-redlock", "redisson-rlock",
@@ -51,25 +48,25 @@ final class Benchmarks {
 
 	private final int rounds;
 
-	private final List<String> selected;
-
 	private final Report report;
 
-	private Benchmarks(Path directory, int rounds, List<String> selected) {
+	private Benchmarks(Path directory, int rounds) {
 		this.directory = directory;
 		this.rounds = rounds;
-		this.selected = selected;
 		this.report = new Report(header());
 	}
 
 	/**
 	 * Run the selected benchmarks.
-	 * @param args the report directory, the number of rounds, and an optional
-	 * comma-separated list of benchmarks (all by default)
+	 * @param args the report directory, the number of rounds, and a comma-separated list
+	 * of scenarios
 	 */
 	public static void main(String[] args) throws Exception {
-		List<String> selected = (args.length > 2 && !args[2].isBlank()) ? Arrays.asList(args[2].split(",")) : List.of();
-		new Benchmarks(Path.of(args[0]), Integer.parseInt(args[1]), selected).run();
+		Benchmarks benchmarks = new Benchmarks(Path.of(args[0]), Integer.parseInt(args[1]));
+		for (Scenario scenario : Arrays.stream(args[2].split(",")).map(benchmarks::scenario).toList()) {
+			scenario.run();
+			benchmarks.write();
+		}
 	}
 
 	private static String header() {
@@ -82,86 +79,55 @@ final class Benchmarks {
 				+ System.getProperty("os.arch") + ", Java " + Runtime.version() + ", Redis " + redis + " ("
 				+ Nodes.CONDITIONS + "), " + "Spring Boot " + SpringBootVersion.getVersion() + ", Redisson "
 				+ org.redisson.Version.class.getPackage().getImplementationVersion()
-				+ ".\n\nValues are the median [min..max] across rounds. Compare values only within a table.\n";
+				+ ".\n\nValues are medians of interleaved rounds, with their range in parentheses. Compare values only within a table.\n";
 	}
 
-	private void run() throws Exception {
-		if (isSelected("transactions")) {
-			LockedTransactions.run(this.report, this.rounds);
-			write();
-		}
-		if (isSelected("uncontended")) {
-			measureLocks("1 thread, 3 nodes, distinct resources", 1, 3, UNCONTENDED);
-		}
-		if (isSelected("five-nodes")) {
-			measureLocks("1 thread, 5 nodes, distinct resources", 1, 5, UNCONTENDED.subList(0, 3));
-		}
-		if (isSelected("threads")) {
-			measureLocks("64 threads, 3 nodes, distinct resources", 64, 3, UNCONTENDED);
-		}
-		if (isSelected("cluster")) {
-			measureLocks("64 threads, one Redis Cluster with 3 shards, distinct resources", 64, 3,
-					List.of("redlock-cluster-jedis", "redlock-cluster-lettuce", "redisson-cluster"));
-		}
-		if (isSelected("shared")) {
-			measureLocks("64 threads, 3 nodes, exclusive locks on distinct resources and read locks on one resource",
-					64, 3, List.of("redlock", "redlock-read"));
-		}
-		if (isSelected("tls")) {
-			measureLocks("Plaintext and TLS, 1 thread, 3 nodes, distinct resources", 1, 3, ENCRYPTED);
-			measureLocks("Plaintext and TLS, 64 threads, 3 nodes, distinct resources", 64, 3, ENCRYPTED);
-		}
-		if (isSelected("node-failure")) {
-			addLatencyTable("1 thread, 3 nodes, one node unavailable",
+	private Scenario scenario(String name) {
+		return switch (name) {
+			case "transactions" -> () -> LockedTransactions.run(this.rounds).forEach(this.report::addWithChart);
+			case "locks" -> () -> this.report.addWithChart(UncontendedLocks.standalone(this.rounds));
+			case "cluster" -> () -> this.report.add(UncontendedLocks.cluster(this.rounds));
+			case "contention" -> () -> Contention.run(this.report, "Contention", Contention.LOCK_TYPES, this.rounds);
+			case "contention-faults" ->
+				() -> Contention.run(this.report, "Contention with faults", Contention.FAULTS, this.rounds);
+			case "five-nodes" -> () -> measureLocks("1 thread, 5 nodes, distinct resources", 1, 5,
+					List.of("redlock", "redisson-redlock", "redisson-rlock"));
+			case "shared" -> () -> measureLocks(
+					"64 threads, 3 nodes, exclusive locks on distinct resources and read locks on one resource", 64, 3,
+					List.of("redlock", "redlock-read"));
+			case "tls" -> () -> {
+				measureLocks("Plaintext and TLS, 1 thread, 3 nodes, distinct resources", 1, 3, ENCRYPTED);
+				measureLocks("Plaintext and TLS, 64 threads, 3 nodes, distinct resources", 64, 3, ENCRYPTED);
+			};
+			case "node-failure" -> () -> addLatencyTable("1 thread, 3 nodes, one node unavailable",
 					rounds(new OptionsBuilder().include(LockBenchmark.class.getName()).threads(1), "nodeFault",
 							List.of("none", "frozen", "killed")),
 					1);
-		}
-		if (isSelected("annotation")) {
-			addLatencyTable("Annotation and API, 1 thread, 3 nodes",
+			case "annotation" -> () -> addLatencyTable("Annotation and API, 1 thread, 3 nodes",
 					rounds(new OptionsBuilder().include(AnnotationBenchmark.class.getName()).threads(1), "style",
 							List.of("api", "annotation")),
 					1);
-		}
-		if (isSelected("observed")) {
-			ObservedCalls.run(this.report, this.rounds);
-			write();
-		}
-		if (isSelected("many")) {
-			measureManyInFlight();
-		}
-		if (isSelected("hot")) {
-			Duration slice = Duration.ofSeconds(2);
-			new HotKey(1, 16, Duration.ZERO, slice).run(this.report, "One lock, 16 threads in one process", CONTENDED,
-					this.rounds);
-			new HotKey(4, 4, Duration.ZERO, slice).run(this.report, "One lock, 4 threads in each of 4 processes",
-					CONTENDED, this.rounds);
-			write();
-		}
-		if (isSelected("contention")) {
-			Contention.run(this.report, this.rounds);
-			write();
-		}
-		if (isSelected("long")) {
-			new HotKey(4, 13, Duration.ofMillis(100), Duration.ofSeconds(20)).run(this.report,
+			case "observed" -> () -> ObservedCalls.run(this.report, this.rounds);
+			case "many" -> this::measureManyInFlight;
+			case "hot" -> () -> {
+				Duration slice = Duration.ofSeconds(2);
+				new HotKey(1, 16, Duration.ZERO, slice).run(this.report, "One lock, 16 threads in one process",
+						CONTENDED, this.rounds);
+				new HotKey(4, 4, Duration.ZERO, slice).run(this.report, "One lock, 4 threads in each of 4 processes",
+						CONTENDED, this.rounds);
+			};
+			case "long" -> () -> new HotKey(4, 13, Duration.ofMillis(100), Duration.ofSeconds(20)).run(this.report,
 					"One lock, held for 100ms, 13 threads in each of 4 processes", List.of("redlock"), this.rounds);
-			write();
-		}
-		if (isSelected("keep-alive")) {
-			new KeepAlive(20_000, Duration.ofSeconds(6), Duration.ofSeconds(30)).run(this.report,
-					"Renewal of 20,000 locks, TTL 6s", List.of("redlock", "redisson-rlock"), 1);
-			new KeepAlive(100_000, Duration.ofSeconds(30), Duration.ofSeconds(60)).run(this.report,
-					"Renewal of 100,000 locks, TTL 30s", List.of("redlock"), 1);
-			write();
-		}
-		if (isSelected("startup")) {
-			StartupTime.run(this.report);
-		}
-		write();
-	}
-
-	private boolean isSelected(String benchmark) {
-		return this.selected.isEmpty() || this.selected.contains(benchmark);
+			case "keep-alive" -> () -> {
+				new KeepAlive(20_000, Duration.ofSeconds(6), Duration.ofSeconds(30)).run(this.report,
+						"Renewal of 20,000 locks, TTL 6s", List.of("redlock", "redisson-rlock"), 1);
+				new KeepAlive(100_000, Duration.ofSeconds(30), Duration.ofSeconds(60)).run(this.report,
+						"Renewal of 100,000 locks, TTL 30s", List.of("redlock"), 1);
+			};
+			case "startup" -> () -> StartupTime.run(this.report);
+			default -> throw new IllegalArgumentException("Unknown scenario '" + name
+					+ "' in 'benchmarks.only'. Use the names in docs/design/performance.md");
+		};
 	}
 
 	/**
@@ -173,21 +139,19 @@ final class Benchmarks {
 		System.out.println("Report written to " + this.directory);
 	}
 
-	private void measureLocks(String title, int threads, int nodes, List<String> contenders)
-			throws RunnerException, IOException {
+	private void measureLocks(String title, int threads, int nodes, List<String> contenders) throws RunnerException {
 		Map<String, List<RunResult>> results = rounds(new OptionsBuilder().include(LockBenchmark.class.getName())
 			.threads(threads)
 			.param("nodes", String.valueOf(nodes)), "contender", contenders);
 		addLatencyTable(title, results, threads);
 	}
 
-	private void addLatencyTable(String title, Map<String, List<RunResult>> results, int threads) throws IOException {
+	private void addLatencyTable(String title, Map<String, List<RunResult>> results, int threads) {
 		Report.Table table = this.report.table(title, "locks/s", "p50, us", "p99, us", "p99.99, us",
 				"bytes allocated per lock");
 		results.forEach((name, runs) -> table.add(name,
 				runs.stream().map((run) -> threads * 1e6 / run.getPrimaryResult().getScore()).toList(),
 				List.of(percentile(runs, 50), percentile(runs, 99), percentile(runs, 99.99), allocation(runs))));
-		write();
 	}
 
 	private static String percentile(List<RunResult> runs, double percent) {
@@ -202,7 +166,7 @@ final class Benchmarks {
 		}).toList());
 	}
 
-	private void measureManyInFlight() throws RunnerException, IOException {
+	private void measureManyInFlight() throws RunnerException {
 		List<String> kinds = (Runtime.version().feature() >= 21) ? List.of("futures", "virtual-threads")
 				: List.of("futures");
 		Map<String, List<Double>> rates = new LinkedHashMap<>();
@@ -217,7 +181,6 @@ final class Benchmarks {
 		}
 		Report.Table table = this.report.table("Many locks in flight, 3 nodes, distinct resources", "locks/s");
 		rates.forEach((name, all) -> table.add(name, all, List.of()));
-		write();
 	}
 
 	private Map<String, List<RunResult>> rounds(ChainedOptionsBuilder options, String parameter, List<String> values)
@@ -250,6 +213,13 @@ final class Benchmarks {
 			results.put(params.getParam(parameter), run);
 		}
 		return results;
+	}
+
+	@FunctionalInterface
+	private interface Scenario {
+
+		void run() throws Exception;
+
 	}
 
 }

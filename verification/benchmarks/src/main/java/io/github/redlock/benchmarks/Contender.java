@@ -44,15 +44,18 @@ interface Contender extends AutoCloseable {
 			case "redlock" -> new RedlockContender(ports, ttl);
 			case "redlock-read" -> new RedlockContender(ports, ttl, LockRequest.SHARED);
 			case "redlock-tls" -> new RedlockContender(RedlockContender.nodes(ports, true), ttl, 1);
-			case "redlock-cluster-jedis" -> new RedlockContender(RedlockContender.cluster(ports, false), ttl, 1);
-			case "redlock-cluster-lettuce" -> new RedlockContender(RedlockContender.cluster(ports, true), ttl, 1);
+			case "redlock-cluster-jedis" ->
+				new RedlockContender(RedlockContender.cluster(ports, false, RedlockContender.PREFIX), ttl, 1);
+			case "redlock-cluster-one-slot" ->
+				new RedlockContender(RedlockContender.cluster(ports, false, "{redlock}:"), ttl, 1);
+			case "redlock-cluster-lettuce" ->
+				new RedlockContender(RedlockContender.cluster(ports, true, RedlockContender.PREFIX), ttl, 1);
 			case "redisson-cluster" -> RedissonContender.cluster(ports, ttl);
 			case "redisson-redlock" -> new RedissonContender(ports, ttl);
 			case "redisson-rlock" -> new RedissonContender(ports.subList(0, 1), ttl);
 			case "spring-integration-spin" -> new SpringIntegrationContender(ports.get(0), false, ttl);
 			case "spring-integration-pubsub" -> new SpringIntegrationContender(ports.get(0), true, ttl);
 			case "shedlock" -> new ShedLockContender(ports.get(0));
-			case "jedis" -> new JedisContender(ports.get(0));
 			default -> throw new IllegalArgumentException("Unknown contender: " + name);
 		};
 	}

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -18,6 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
@@ -33,10 +35,17 @@ import org.redisson.config.Config;
 
 /**
  * Measures throughput, fairness and wait times when many instances compete for one
- * resource. Each instance is a separate client with one thread. Redlock uses three nodes,
- * and Redisson uses one.
+ * resource. Each instance is a separate client with one thread.
  */
 final class Contention {
+
+	static final List<Scenario> LOCK_TYPES = List.of(Scenario.ONE_LOCK, Scenario.READ_WRITE, Scenario.SEMAPHORE);
+
+	static final List<Scenario> FAULTS = List.of(Scenario.DISTANT_INSTANCES, Scenario.FROZEN_NODE);
+
+	private static final String REDISSON = "Redisson, one node";
+
+	private static final String REDISSON_FAIR = "Redisson fair lock, one node";
 
 	private static final int INSTANCES = 32;
 
@@ -48,11 +57,17 @@ final class Contention {
 
 	private static final Duration EXTRA_LATENCY = Duration.ofMillis(2);
 
-	private static final Duration WARM_UP = Duration.ofSeconds(8);
+	/**
+	 * By default, a slice is longer than the wait time, so that starved calls time out.
+	 */
+	private static final Duration SLICE = Comparison.SLICE.multipliedBy(5);
 
-	private static final Duration SLICE = Duration.ofSeconds(5);
+	/** The slices are long, and the hold time dominates them, so few rounds suffice. */
+	private static final int MAX_ROUNDS = 3;
 
-	private final Nodes nodes;
+	private final Nodes oneNode;
+
+	private final Nodes threeNodes;
 
 	private final ExecutorService threads;
 
@@ -60,19 +75,27 @@ final class Contention {
 
 	private int slices;
 
-	private Contention(Nodes nodes, ExecutorService threads) {
-		this.nodes = nodes;
+	private Contention(Nodes oneNode, Nodes threeNodes, ExecutorService threads) {
+		this.oneNode = oneNode;
+		this.threeNodes = threeNodes;
 		this.threads = threads;
 	}
 
-	static void run(Report report, int rounds) throws InterruptedException, ExecutionException {
+	static void run(Report report, String title, List<Scenario> scenarios, int rounds)
+			throws InterruptedException, ExecutionException {
 		ExecutorService threads = Executors.newFixedThreadPool(INSTANCES);
-		try (Nodes nodes = new Nodes(3)) {
-			Contention contention = new Contention(nodes, threads);
+		try (Nodes oneNode = new Nodes(1); Nodes threeNodes = new Nodes(3)) {
+			Contention contention = new Contention(oneNode, threeNodes, threads);
 			try {
-				for (Scenario scenario : Scenario.values()) {
-					contention.run(report, scenario, rounds);
+				List<List<String>> rows = new ArrayList<>();
+				rows.add(List.of("Scenario", "Implementation", "Relative throughput", "99th percentile wait",
+						"Timeouts", "Fairness"));
+				for (Scenario scenario : scenarios) {
+					Duration warmUp = Comparison.WARM_UP.dividedBy((scenario == scenarios.get(0)) ? 4 : 10);
+					rows.addAll(summarize(report, scenario,
+							contention.run(scenario, warmUp, Math.min(rounds, MAX_ROUNDS))));
 				}
+				report.add(title, rows);
 			}
 			finally {
 				contention.instances.values().forEach(Instance::close);
@@ -83,35 +106,49 @@ final class Contention {
 		}
 	}
 
-	private void run(Report report, Scenario scenario, int rounds) throws InterruptedException, ExecutionException {
+	private Map<String, List<List<Calls>>> run(Scenario scenario, Duration warmUp, int rounds)
+			throws InterruptedException, ExecutionException {
 		if (scenario == Scenario.FROZEN_NODE) {
-			this.nodes.freeze(2);
+			this.threeNodes.freeze(2);
 		}
 		Map<String, List<List<Calls>>> results = new LinkedHashMap<>();
 		for (String contender : scenario.contenders()) {
-			measure(scenario, contender, (scenario == Scenario.ONE_LOCK) ? WARM_UP : Duration.ofSeconds(2));
+			measure(scenario, contender, warmUp);
 		}
 		for (int round = 0; round < rounds; round++) {
 			for (String contender : scenario.contenders()) {
 				results.computeIfAbsent(contender, (key) -> new ArrayList<>()).add(measure(scenario, contender, SLICE));
 			}
 		}
-		Report.Table table = report.table(INSTANCES + " instances, " + scenario.title, "grants/s", "median wait, ms",
-				"p99 wait, ms", "min / max grants per instance", "timeouts");
-		results.forEach((contender, slices) -> summarize(table, contender, slices));
+		return results;
 	}
 
-	private static void summarize(Report.Table table, String contender, List<List<Calls>> slices) {
-		List<Calls> all = slices.stream().flatMap(List::stream).toList();
-		Samples waits = Samples.of(all.stream().flatMap((calls) -> calls.waitMillis.stream()).toList());
-		List<LongSummaryStatistics> grants = slices.stream()
-			.map((slice) -> slice.stream().mapToLong(Calls::grants).summaryStatistics())
-			.toList();
-		table.add(contender, grants.stream().map((each) -> (double) each.getSum() / SLICE.toSeconds()).toList(),
-				List.of(Report.number(waits.quantile(0.5)), Report.number(waits.quantile(0.99)),
-						Report.spread(grants.stream().map((each) -> (double) each.getMin() / each.getMax()).toList()),
-						Long.toString(all.stream().mapToLong(Calls::timeouts).sum())));
-		table.addWaitTimes(contender, waits);
+	/** Return a table row for each implementation, relative to the first one. */
+	private static List<List<String>> summarize(Report report, Scenario scenario,
+			Map<String, List<List<Calls>>> results) {
+		List<Double> baseline = rates(results.values().iterator().next());
+		List<List<String>> rows = new ArrayList<>();
+		results.forEach((contender, slices) -> {
+			List<Calls> all = slices.stream().flatMap(List::stream).toList();
+			Samples waits = Samples.of(all.stream().flatMap((calls) -> calls.waitMillis.stream()).toList());
+			Samples fairness = Samples
+				.of(grants(slices).map((each) -> (double) each.getMin() / each.getMax()).toList());
+			rows.add(List.of(rows.isEmpty() ? scenario.title : "", contender,
+					rows.isEmpty() ? Report.baseline(baseline) : Report.spread(Report.ratios(rates(slices), baseline)),
+					String.format(Locale.ROOT, "%,.0fms", waits.quantile(0.99)),
+					Long.toString(all.stream().mapToLong(Calls::timeouts).sum()),
+					Report.number(fairness.quantile(0.5))));
+			report.addWaitTimes(scenario.title, contender, waits);
+		});
+		return rows;
+	}
+
+	private static List<Double> rates(List<List<Calls>> slices) {
+		return grants(slices).map((each) -> each.getSum() * 1e3 / SLICE.toMillis()).toList();
+	}
+
+	private static Stream<LongSummaryStatistics> grants(List<List<Calls>> slices) {
+		return slices.stream().map((slice) -> slice.stream().mapToLong(Calls::grants).summaryStatistics());
 	}
 
 	private List<Calls> measure(Scenario scenario, String contender, Duration duration)
@@ -153,20 +190,21 @@ final class Contention {
 
 	private Instance instance(String contender, int number, boolean distant) {
 		return this.instances.computeIfAbsent(contender + number + distant, (key) -> {
-			List<Integer> ports = distant ? this.nodes.distantPorts(EXTRA_LATENCY) : this.nodes.ports();
-			return contender.equals("redlock") ? new RedlockInstance(ports)
-					: new RedissonInstance(ports.get(0), contender.equals("redisson-fair"));
+			Nodes nodes = contender.equals(Report.THREE_NODES) ? this.threeNodes : this.oneNode;
+			List<Integer> ports = distant ? nodes.distantPorts(EXTRA_LATENCY) : nodes.ports();
+			return contender.startsWith(Report.LIBRARY) ? new RedlockInstance(ports)
+					: new RedissonInstance(ports.get(0), contender.equals(REDISSON_FAIR));
 		});
 	}
 
 	private record Calls(List<Double> waitMillis, int grants, int timeouts) {
 	}
 
-	private enum Scenario {
+	enum Scenario {
 
-		ONE_LOCK("one lock"), DISTANT_INSTANCES("half with 2ms extra latency"),
-		READ_WRITE("25% writers and 75% readers"), SEMAPHORE(PERMITS + " permits"),
-		FROZEN_NODE("one of three nodes frozen");
+		ONE_LOCK("Exclusive lock"), DISTANT_INSTANCES("Half with 2ms extra latency"),
+		READ_WRITE("25% writers, 75% readers"), SEMAPHORE("Semaphore with " + PERMITS + " permits"),
+		FROZEN_NODE("One of three nodes frozen");
 
 		private final String title;
 
@@ -176,9 +214,10 @@ final class Contention {
 
 		private List<String> contenders() {
 			return switch (this) {
-				case ONE_LOCK, DISTANT_INSTANCES -> List.of("redlock", "redisson-fair", "redisson");
-				case READ_WRITE, SEMAPHORE -> List.of("redlock", "redisson");
-				case FROZEN_NODE -> List.of("redlock");
+				case ONE_LOCK, DISTANT_INSTANCES ->
+					List.of(Report.ONE_NODE, Report.THREE_NODES, REDISSON_FAIR, REDISSON);
+				case READ_WRITE, SEMAPHORE -> List.of(Report.ONE_NODE, Report.THREE_NODES, REDISSON);
+				case FROZEN_NODE -> List.of(Report.THREE_NODES);
 			};
 		}
 

@@ -50,7 +50,7 @@ public class LockBenchmark {
 	@Setup
 	public void start() throws Exception {
 		boolean tls = this.contender.contains("-tls");
-		Nodes servers = new Nodes(this.nodes, tls, this.contender.contains("-cluster"));
+		Nodes servers = new Nodes(this.nodes, tls, false);
 		Contender lock = Contender.create(this.contender, tls ? servers.tlsPorts() : servers.ports(), Contender.TTL);
 		this.servers = servers;
 		this.lock = lock;

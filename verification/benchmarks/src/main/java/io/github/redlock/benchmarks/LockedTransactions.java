@@ -5,151 +5,170 @@
 
 package io.github.redlock.benchmarks;
 
-import java.net.URI;
+import java.sql.DatabaseMetaData;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.github.redlock.annotation.DistributedLock;
 
+import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.jdbc.support.JdbcUtils;
+import org.springframework.jdbc.support.MetaDataAccessException;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.util.Assert;
 
 /**
- * Compares ways to protect a transactional method that reads and updates one row. The
- * {@code benchmarks.postgresql} system property must contain the JDBC URL of a PostgreSQL
- * database on the local machine.
+ * Compares ways to protect a transactional method that reads and updates one row, on
+ * PostgreSQL and MySQL. The run fails if an update is lost.
  */
-final class LockedTransactions {
+final class LockedTransactions implements AutoCloseable {
 
 	private static final int ROWS = 10_000;
 
 	private static final int THREADS = 16;
 
-	private static final Duration WARM_UP = Duration.ofSeconds(10);
+	private static final Workload MANY_THREADS = new Workload("16 threads", THREADS, ROWS);
 
-	private static final Duration SLICE = Duration.ofSeconds(2);
+	private static final List<Workload> WORKLOADS = List.of(new Workload("1 thread", 1, ROWS), MANY_THREADS,
+			new Workload("16 threads on one row", THREADS, 1));
 
-	private final Map<String, Call> calls = new LinkedHashMap<>();
+	private static final String FENCED = Report.LIBRARY + " with the fencing table";
 
-	private final Report report;
+	private static final String UNFENCED = Report.LIBRARY + " without the fencing table";
 
-	private final int rounds;
+	private static final String REDISSON = "Redisson `RLock`";
 
-	private LockedTransactions(Accounts accounts, Contender redisson, Report report, int rounds) {
-		this.calls.put("redlock, fencing table", accounts::depositFenced);
-		this.calls.put("redlock, no fencing table", accounts::depositUnfenced);
-		this.calls.put("redisson-rlock", (id) -> {
-			Object lock = Objects.requireNonNull(redisson.lock("redisson:" + id));
+	private final Nodes nodes = new Nodes(1);
+
+	private final Contender redisson = Contender.create("redisson-rlock", this.nodes.ports(), Contender.TTL);
+
+	private final HikariDataSource pool = new HikariDataSource();
+
+	private final List<ConfigurableApplicationContext> applications = new ArrayList<>();
+
+	private final AtomicLong deposits = new AtomicLong();
+
+	static List<Comparison<?>> run(int rounds) throws Exception {
+		try (Database mysql = Database.mysql();
+				Database postgresql = Database.postgresql();
+				LockedTransactions onPostgresql = new LockedTransactions();
+				LockedTransactions onMysql = new LockedTransactions()) {
+			List<Comparison<Workload>> comparisons = List.of(onPostgresql.prepare(postgresql), onMysql.prepare(mysql));
+			// The databases share this JVM, so each provides half of the warm-up.
+			// Both libraries get two turns. Redisson's turns also warm up the code of the
+			// row lock.
+			for (Comparison<Workload> comparison : comparisons) {
+				comparison.warmUp(List.of(FENCED, REDISSON, UNFENCED, REDISSON), MANY_THREADS,
+						Comparison.WARM_UP.dividedBy(2));
+			}
+			for (Comparison<Workload> comparison : comparisons) {
+				comparison.measure(WORKLOADS, rounds);
+			}
+			return List.copyOf(comparisons);
+		}
+	}
+
+	private Comparison<Workload> prepare(Database database) throws MetaDataAccessException {
+		this.pool.setJdbcUrl(database.url());
+		this.pool.setMaximumPoolSize(THREADS);
+		JdbcTemplate jdbc = new JdbcTemplate(this.pool);
+		jdbc.execute("CREATE TABLE account (id INT PRIMARY KEY, balance INT NOT NULL)");
+		jdbc.execute("INSERT INTO account VALUES "
+				+ IntStream.range(0, ROWS).mapToObj((id) -> "(" + id + ", 0)").collect(Collectors.joining(",")));
+		Accounts fenced = start(withLibrary().properties("redlock.fencing.jdbc.enabled=true",
+				"redlock.fencing.jdbc.initialize-schema=always"));
+		Accounts unfenced = start(withLibrary());
+		Accounts plain = start(new SpringApplicationBuilder());
+		fenced.depositLocked(0);
+		this.deposits.incrementAndGet();
+		Assert.state(query("SELECT COUNT(*) FROM redlock_fence") == 1, "The fencing table is not used");
+
+		Comparison<Workload> comparison = new Comparison<>(
+				"Locked transaction on "
+						+ JdbcUtils.extractDatabaseMetaData(this.pool,
+								(DatabaseMetaData server) -> server.getDatabaseProductName() + " "
+										+ server.getDatabaseMajorVersion() + "." + server.getDatabaseMinorVersion()),
+				REDISSON);
+		add(comparison, FENCED, fenced::depositLocked);
+		add(comparison, UNFENCED, unfenced::depositLocked);
+		add(comparison, REDISSON, (id) -> {
+			Object lock = Objects.requireNonNull(this.redisson.lock("redisson:" + id));
 			try {
-				accounts.deposit(id, "");
+				plain.deposit(id, "");
 			}
 			finally {
-				redisson.unlock(lock);
+				this.redisson.unlock(lock);
 			}
 		});
-		this.calls.put("SELECT ... FOR UPDATE", (id) -> accounts.deposit(id, " FOR UPDATE"));
-		this.report = report;
-		this.rounds = rounds;
+		add(comparison, "`SELECT ... FOR UPDATE`", (id) -> plain.deposit(id, " FOR UPDATE"));
+		return comparison;
 	}
 
-	static void run(Report report, int rounds) throws Exception {
-		String url = System.getProperty("benchmarks.postgresql", "");
-		if (url.isEmpty()) {
-			System.out.println("Skipping the transaction benchmark, because benchmarks.postgresql is not set");
-			return;
-		}
-		int port = URI.create(url.substring("jdbc:".length())).getPort();
-		try (Nodes nodes = new Nodes(1);
-				DelayProxy proxy = new DelayProxy(port, Nodes.DELAY_MICROS * 1000L);
-				HikariDataSource pool = new HikariDataSource();
-				Contender redisson = Contender.create("redisson-rlock", nodes.ports(), Contender.TTL)) {
-			pool.setJdbcUrl(url.replace(":" + port, ":" + proxy.port()));
-			pool.setMaximumPoolSize(THREADS);
-			JdbcTemplate jdbc = new JdbcTemplate(pool);
-			jdbc.execute("CREATE TABLE benchmark_account (id INT PRIMARY KEY, balance INT NOT NULL)");
-			try (ConfigurableApplicationContext context = start(nodes, jdbc, new DataSourceTransactionManager(pool))) {
-				jdbc.update("INSERT INTO benchmark_account SELECT id, 0 FROM generate_series(0, ?) id", ROWS - 1);
-				new LockedTransactions(context.getBean(Accounts.class), redisson, report, rounds).run();
-			}
-			finally {
-				jdbc.execute("DROP TABLE benchmark_account");
-			}
-		}
+	private static SpringApplicationBuilder withLibrary() {
+		return new SpringApplicationBuilder(StartupTime.Application.class).properties("redlock.command-timeout=2s",
+				"redlock.wait-time=30s");
 	}
 
-	private static ConfigurableApplicationContext start(Nodes nodes, JdbcTemplate jdbc,
-			DataSourceTransactionManager manager) {
-		return new SpringApplicationBuilder(StartupTime.Application.class, Transactions.class)
+	private Accounts start(SpringApplicationBuilder builder) {
+		ConfigurableApplicationContext application = builder.sources(Transactions.class)
 			.web(WebApplicationType.NONE)
+			.bannerMode(Banner.Mode.OFF)
 			.initializers((GenericApplicationContext context) -> {
-				context.registerBean(JdbcTemplate.class, () -> jdbc);
-				context.registerBean(DataSourceTransactionManager.class, () -> manager);
+				context.registerBean(JdbcTemplate.class, () -> new JdbcTemplate(this.pool));
+				context.registerBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(this.pool));
 			})
-			.properties("redlock.fencing.jdbc.enabled=true", "redlock.fencing.jdbc.initialize-schema=always",
-					"redlock.command-timeout=2s", "redlock.wait-time=30s")
-			.run(nodes.properties().toArray(String[]::new));
+			.run(this.nodes.properties().toArray(String[]::new));
+		this.applications.add(application);
+		return application.getBean(Accounts.class);
 	}
 
-	private void run() throws Exception {
-		for (Call call : this.calls.values()) {
-			measure(call, THREADS, ROWS, WARM_UP);
-		}
-		compare("Locked transaction, 1 thread, many rows", 1, ROWS);
-		compare("Locked transaction, 16 threads, many rows", THREADS, ROWS);
-		compare("Locked transaction, 16 threads, one row", THREADS, 1);
+	private void add(Comparison<Workload> comparison, String name, Call call) {
+		comparison.add(name, (Workload workload, Duration duration) -> {
+			double rate = Comparison.repeat(() -> {
+				call.deposit(ThreadLocalRandom.current().nextInt(workload.rows()));
+				this.deposits.incrementAndGet();
+			}, workload.threads(), duration);
+			long lost = this.deposits.get() - query("SELECT SUM(balance) FROM account");
+			Assert.state(lost == 0,
+					() -> "%s, %s: %s lost %d updates".formatted(comparison.title(), workload, name, lost));
+			return rate;
+		});
 	}
 
-	private void compare(String title, int threads, int rows) throws Exception {
-		Map<String, List<Double>> rates = new LinkedHashMap<>();
-		for (int round = 0; round < this.rounds; round++) {
-			for (Map.Entry<String, Call> call : this.calls.entrySet()) {
-				rates.computeIfAbsent(call.getKey(), (name) -> new ArrayList<>())
-					.add(measure(call.getValue(), threads, rows, SLICE));
-			}
-		}
-		Report.Table table = this.report.table(title, "transactions/s");
-		rates.forEach((name, values) -> table.add(name, values, List.of()));
+	private long query(String sql) {
+		return Objects.requireNonNull(new JdbcTemplate(this.pool).queryForObject(sql, Long.class));
 	}
 
-	/** Return the number of calls per second. */
-	private static double measure(Call call, int threads, int rows, Duration duration) throws Exception {
-		long start = System.nanoTime();
-		Callable<Long> caller = () -> {
-			long count = 0;
-			for (; System.nanoTime() - start < duration.toNanos(); count++) {
-				call.deposit(ThreadLocalRandom.current().nextInt(rows));
-			}
-			return count;
-		};
-		ExecutorService executor = Executors.newFixedThreadPool(threads);
-		try {
-			long total = 0;
-			for (Future<Long> count : executor.invokeAll(Collections.nCopies(threads, caller))) {
-				total += count.get();
-			}
-			return total * 1e9 / (System.nanoTime() - start);
+	@Override
+	public void close() {
+		this.applications.forEach(ConfigurableApplicationContext::close);
+		this.pool.close();
+		this.redisson.close();
+		this.nodes.close();
+	}
+
+	private record Workload(String heading, int threads, int rows) {
+
+		@Override
+		public String toString() {
+			return this.heading;
 		}
-		finally {
-			executor.shutdown();
-		}
+
 	}
 
 	@FunctionalInterface
@@ -175,19 +194,14 @@ final class LockedTransactions {
 		}
 
 		@DistributedLock(key = "'account:' + #id")
-		public void depositFenced(int id) {
-			deposit(id, "");
-		}
-
-		@DistributedLock(key = "'account:' + #id", fenced = false)
-		public void depositUnfenced(int id) {
+		public void depositLocked(int id) {
 			deposit(id, "");
 		}
 
 		public void deposit(int id, String lockingClause) {
-			Integer balance = this.jdbc.queryForObject(
-					"SELECT balance + 1 FROM benchmark_account WHERE id = ?" + lockingClause, Integer.class, id);
-			this.jdbc.update("UPDATE benchmark_account SET balance = ? WHERE id = ?", balance, id);
+			Integer balance = this.jdbc.queryForObject("SELECT balance + 1 FROM account WHERE id = ?" + lockingClause,
+					Integer.class, id);
+			this.jdbc.update("UPDATE account SET balance = ? WHERE id = ?", balance, id);
 		}
 
 	}

@@ -97,6 +97,11 @@ final class Nodes implements AutoCloseable {
 		}
 	}
 
+	/** Start a Redis Cluster with three shards. */
+	static Nodes cluster() {
+		return new Nodes(3, false, true);
+	}
+
 	private void formCluster(List<Integer> busPorts) {
 		int count = this.ports.size();
 		for (int i = 0; i < count; i++) {
@@ -133,7 +138,7 @@ final class Nodes implements AutoCloseable {
 		return proxy.port();
 	}
 
-	private static int freePort() {
+	static int freePort() {
 		try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
 			return socket.getLocalPort();
 		}

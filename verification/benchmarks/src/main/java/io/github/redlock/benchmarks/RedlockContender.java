@@ -32,6 +32,8 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
  */
 final class RedlockContender implements Contender {
 
+	static final String PREFIX = "redlock:";
+
 	private final DefaultRedlock redlock;
 
 	private final RedisLockNodes nodes;
@@ -73,7 +75,7 @@ final class RedlockContender implements Contender {
 			.useSsl()
 			.sslSocketFactory(Certificate.INSTANCE.createClientContext().getSocketFactory())
 			.build() : JedisClientConfiguration.defaultConfiguration();
-		RedisLockNodes nodes = noNodes();
+		RedisLockNodes nodes = noNodes(PREFIX);
 		for (int port : ports) {
 			String name = Nodes.HOST + ":" + port;
 			nodes.add(new NodeSettings(name, name, NodeSettings.Topology.DIRECT, null), () -> {
@@ -88,17 +90,17 @@ final class RedlockContender implements Contender {
 	}
 
 	/** Create one node for a Redis Cluster. */
-	static RedisLockNodes cluster(List<Integer> ports, boolean lettuce) {
+	static RedisLockNodes cluster(List<Integer> ports, boolean lettuce, String keyPrefix) {
 		RedisClusterConfiguration servers = new RedisClusterConfiguration(
 				ports.stream().map((port) -> Nodes.HOST + ":" + port).toList());
-		RedisLockNodes nodes = noNodes();
+		RedisLockNodes nodes = noNodes(keyPrefix);
 		nodes.add(new NodeSettings("cluster", "cluster", NodeSettings.Topology.CLUSTER, null), () -> FactorySource
 			.dedicated(lettuce ? new LettuceConnectionFactory(servers) : new JedisConnectionFactory(servers)));
 		return nodes;
 	}
 
-	private static RedisLockNodes noNodes() {
-		return new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(1), Duration.ofMillis(200),
+	private static RedisLockNodes noNodes(String keyPrefix) {
+		return new RedisLockNodes(keyPrefix, Duration.ZERO, Duration.ofSeconds(1), Duration.ofMillis(200),
 				Duration.ofSeconds(1));
 	}
 

@@ -15,18 +15,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Scanner;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 
 import com.sun.management.OperatingSystemMXBean;
+import org.slf4j.LoggerFactory;
 
 /**
  * A process that runs one implementation and executes commands from standard input.
- * {@code
- * RUN} makes threads compete for a resource, {@code KEEP} acquires and holds many locks,
- * and {@code CPU} prints the CPU time used so far. Each response ends with a {@code DONE}
- * line.
+ * {@code RUN} makes threads compete for a resource, {@code RATE} measures uncontended
+ * locks, {@code KEEP} acquires and holds many locks, and {@code CPU} prints the CPU time
+ * used so far. Each response ends with a {@code DONE} line.
  */
 final class Worker {
 
@@ -36,6 +38,8 @@ final class Worker {
 
 	/** Locks that are held until the process exits. */
 	private final List<Object> kept = new ArrayList<>();
+
+	private final AtomicLong resources = new AtomicLong();
 
 	private Worker(Contender contender, PrintStream out) {
 		this.contender = contender;
@@ -56,7 +60,14 @@ final class Worker {
 		out.println(WorkerProcess.DONE);
 		BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
 		for (String line = commands.readLine(); line != null; line = commands.readLine()) {
-			worker.execute(line.split(" "));
+			try {
+				worker.execute(line.split(" "));
+			}
+			catch (Exception ex) {
+				// Exit, because the threads of a client would keep the parent waiting.
+				LoggerFactory.getLogger(Worker.class).error("Command '{}' failed", line, ex);
+				Runtime.getRuntime().halt(1);
+			}
 			out.println(WorkerProcess.DONE);
 			out.flush();
 		}
@@ -68,10 +79,17 @@ final class Worker {
 		switch (command[0]) {
 			case "RUN" -> compete(command[1], Integer.parseInt(command[2]),
 					Duration.ofMillis(Long.parseLong(command[3])), Duration.ofMillis(Long.parseLong(command[4])));
+			case "RATE" -> this.out.println(Comparison.repeat(this::lockNewResource, Integer.parseInt(command[1]),
+					Duration.ofMillis(Long.parseLong(command[2]))));
 			case "KEEP" -> keep(command[1], Integer.parseInt(command[2]));
 			case "CPU" -> this.out.println(cpuNanos());
 			default -> throw new IOException("Unknown command: " + command[0]);
 		}
+	}
+
+	private void lockNewResource() throws Exception {
+		this.contender
+			.unlock(Objects.requireNonNull(this.contender.lock("resource-" + this.resources.incrementAndGet())));
 	}
 
 	private static long cpuNanos() {
