@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 
 import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
+import io.github.redlock.NoQuorumException;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.client.DefaultRedlockBuilder;
 import io.github.redlock.internal.node.LockRequest;
@@ -255,9 +256,16 @@ final class Contention {
 				.mode((permits == LockRequest.SHARED) ? LockMode.READ : LockMode.EXCLUSIVE)
 				.permits((permits == LockRequest.SHARED) ? 1 : permits)
 				.build();
-			return this.redlock.tryAcquire(resource, options.withTtl(Contender.TTL))
-				.<Runnable>map((lock) -> lock::close)
-				.orElse(null);
+			try {
+				return this.redlock.tryAcquire(resource, options.withTtl(Contender.TTL))
+					.<Runnable>map((lock) -> lock::close)
+					.orElse(null);
+			}
+			catch (NoQuorumException ex) {
+				// The nodes of an overloaded machine did not respond within the wait
+				// time.
+				return null;
+			}
 		}
 
 		@Override

@@ -15,6 +15,7 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.client.DefaultRedlockBuilder;
 import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.quorum.CommandTimeout;
 import io.github.redlock.internal.redis.NodeSettings;
 import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.internal.redis.driver.FactorySource;
@@ -75,7 +76,7 @@ final class RedlockContender implements Contender {
 			.useSsl()
 			.sslSocketFactory(Certificate.INSTANCE.createClientContext().getSocketFactory())
 			.build() : JedisClientConfiguration.defaultConfiguration();
-		RedisLockNodes nodes = noNodes(PREFIX);
+		RedisLockNodes nodes = noNodes(PREFIX, ports.size());
 		for (int port : ports) {
 			String name = Nodes.HOST + ":" + port;
 			nodes.add(new NodeSettings(name, name, NodeSettings.Topology.DIRECT, null), () -> {
@@ -93,15 +94,15 @@ final class RedlockContender implements Contender {
 	static RedisLockNodes cluster(List<Integer> ports, boolean lettuce, String keyPrefix) {
 		RedisClusterConfiguration servers = new RedisClusterConfiguration(
 				ports.stream().map((port) -> Nodes.HOST + ":" + port).toList());
-		RedisLockNodes nodes = noNodes(keyPrefix);
+		RedisLockNodes nodes = noNodes(keyPrefix, 1);
 		nodes.add(new NodeSettings("cluster", "cluster", NodeSettings.Topology.CLUSTER, null), () -> FactorySource
 			.dedicated(lettuce ? new LettuceConnectionFactory(servers) : new JedisConnectionFactory(servers)));
 		return nodes;
 	}
 
-	private static RedisLockNodes noNodes(String keyPrefix) {
-		return new RedisLockNodes(keyPrefix, Duration.ZERO, Duration.ofSeconds(1), Duration.ofMillis(200),
-				Duration.ofSeconds(1));
+	private static RedisLockNodes noNodes(String keyPrefix, int count) {
+		return new RedisLockNodes(keyPrefix, Duration.ZERO, Duration.ofSeconds(1),
+				CommandTimeout.of(null, count).limit(), Duration.ofSeconds(1));
 	}
 
 	DefaultRedlock redlock() {
