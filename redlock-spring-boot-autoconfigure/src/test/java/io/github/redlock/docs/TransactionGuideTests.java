@@ -38,8 +38,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Runs the examples of the transaction and fencing guides, and the consumer recipe,
- * against an H2 database.
+ * Runs the examples of the README, the transaction guide and reference, and the consumer
+ * recipe against an H2 database.
  */
 @SpringJUnitConfig
 @AutoConfigureRedlock
