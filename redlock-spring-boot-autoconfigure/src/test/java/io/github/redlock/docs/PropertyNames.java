@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 import io.github.redlock.autoconfigure.RedlockProperties;
@@ -36,6 +37,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 final class PropertyNames {
 
 	private static final String METADATA = "META-INF/spring-configuration-metadata.json";
+
+	/**
+	 * Properties of {@code spring-boot-jdbc}. That module is not on the test classpath,
+	 * because it would add a data source to every test application.
+	 */
+	private static final Set<String> DATA_SOURCE = Set.of("spring.datasource.url", "spring.datasource.username",
+			"spring.datasource.password", "spring.datasource.hikari.transaction-isolation");
 
 	private final Map<String, Map<String, Object>> byName = new TreeMap<>();
 
@@ -114,7 +122,7 @@ final class PropertyNames {
 	 * because binding the properties already validates those names.
 	 */
 	private boolean isKnown(String name) {
-		if (name.startsWith("redlock.") || this.byName.containsKey(name)) {
+		if (name.startsWith("redlock.") || this.byName.containsKey(name) || DATA_SOURCE.contains(name)) {
 			return true;
 		}
 		for (String parent = parent(name); !parent.isEmpty(); parent = parent(parent)) {

@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package com.example;
+package com.example.orders;
 
 import io.github.redlock.test.AutoConfigureRedlock;
 import org.junit.jupiter.api.Test;
