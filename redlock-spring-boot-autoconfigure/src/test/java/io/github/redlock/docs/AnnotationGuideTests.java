@@ -32,7 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-/** Runs the examples of the README and the annotation guide. */
+/** Runs the examples of the annotation guide. */
 @SpringJUnitConfig({ AopAutoConfiguration.class, AnnotationGuideTests.Examples.class,
 		AnnotationGuideTests.Recorder.class, CoroutineReservations.class })
 @AutoConfigureRedlock
@@ -56,9 +56,8 @@ class AnnotationGuideTests {
 
 	@Test
 	void locksResourceFromNameAndKey() {
-		this.examples.pay("41");
 		this.examples.pay(new Order("42"));
-		assertThat(this.recorder.resources).containsExactly("order:41", "order:42");
+		assertThat(this.recorder.resources).containsExactly("order:42");
 	}
 
 	@Test
@@ -135,11 +134,6 @@ class AnnotationGuideTests {
 			this.payments = recorder;
 			this.accounts = recorder;
 			this.seats = recorder;
-		}
-
-		@DistributedLock(name = "order", key = "#orderId")
-		public void pay(String orderId) {
-			this.payments.charge(orderId);
 		}
 
 		@DistributedLock(name = "order", key = "#order.id", waitTimeString = "5s")
