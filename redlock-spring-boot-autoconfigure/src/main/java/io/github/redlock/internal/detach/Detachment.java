@@ -36,7 +36,7 @@ public final class Detachment {
 
 	public Detachment(LockState lock) {
 		this.lock = lock;
-		this.nodes = lock.context.nodes();
+		this.nodes = lock.nodes();
 	}
 
 	/** Detach the lock and return its reference. */
@@ -57,7 +57,7 @@ public final class Detachment {
 		synchronized (this.lock) {
 			this.lock.ensureValid();
 			keep = timeToStayDetached();
-			reference = describe(keep).format(this.lock.context.values().get());
+			reference = describe(keep).format(this.lock.newValue());
 			this.lock.beginTransfer(keep, "was detached; resume it with its reference");
 		}
 		swap(copy ? copyReadLock() : this.lock.lease(), LockReference.valueOf(reference), keep, copy);
@@ -101,7 +101,7 @@ public final class Detachment {
 	 * without affecting the other readers of the shared lease.
 	 */
 	private Lease copyReadLock() {
-		LockRequest request = new LockRequest(this.lock.resources(), this.lock.context.values().get(), this.lock.ttl(),
+		LockRequest request = new LockRequest(this.lock.resources(), this.lock.newValue(), this.lock.ttl(),
 				LockRequest.NO_TOKEN, 1, LockRequest.SHARED, 0, null);
 		Lease lease = new Lease(request, this.nodes.time.nanoTime(), this.nodes.members.size());
 		this.nodes.sendToAll(this.nodes.open(LockCommand.REPAIR, request, lease, null));

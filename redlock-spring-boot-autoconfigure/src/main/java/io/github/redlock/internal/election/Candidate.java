@@ -205,7 +205,7 @@ final class Candidate {
 
 	private boolean lead(DefaultLockHandle lock) {
 		long start = this.nodes.time.nanoTime();
-		lock.state().markScoped();
+		lock.markScoped();
 		LeadershipTerm current = new LeadershipTerm(lock.state(), this.callbacks.margin, this.nodes.time);
 		if (!beginTerm(current)) {
 			return !this.active;

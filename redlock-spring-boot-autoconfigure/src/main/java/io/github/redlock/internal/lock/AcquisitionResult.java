@@ -58,7 +58,7 @@ public final class AcquisitionResult {
 		this.context = context;
 		this.resources = resources;
 		this.name = name;
-		this.startedAt = context.nodes().time.nanoTime();
+		this.startedAt = context.nanoTime();
 	}
 
 	/** Add a voting round to the history, unless it is already the latest one. */
@@ -162,7 +162,7 @@ public final class AcquisitionResult {
 	}
 
 	Duration elapsed() {
-		return Duration.ofNanos(this.context.nodes().time.nanoTime() - this.startedAt);
+		return Duration.ofNanos(this.context.nanoTime() - this.startedAt);
 	}
 
 }

@@ -30,4 +30,8 @@ public record LockContext(NodeGroup nodes, WaitQueues queues, ActiveLocks active
 		Supplier<String> values, FencingTokenGenerator tokens, double extendAfter, Executor callbacks,
 		Executor deliveries, Executor lossCallbacks) {
 
+	long nanoTime() {
+		return this.nodes.time.nanoTime();
+	}
+
 }

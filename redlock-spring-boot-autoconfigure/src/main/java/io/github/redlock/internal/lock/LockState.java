@@ -53,7 +53,7 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 	 */
 	final CallerContext caller;
 
-	public final LockContext context;
+	final LockContext context;
 
 	private final NodeGroup nodes;
 
@@ -142,6 +142,15 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 	/** Return the lock value on the nodes. */
 	public Lease lease() {
 		return this.votes.lease;
+	}
+
+	/** Return a lock value that has never been used. */
+	public String newValue() {
+		return this.context.values().get();
+	}
+
+	public NodeGroup nodes() {
+		return this.nodes;
 	}
 
 	public TimeSource time() {
@@ -483,7 +492,7 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 		if (this.shared != null) {
 			return this.shared.leave(keep, owner);
 		}
-		this.nodes.release(this.votes.lease, keep, owner);
+		this.nodes.release(lease(), keep, owner);
 		return true;
 	}
 
@@ -491,7 +500,7 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 	public void resumeWaiters() {
 		WaitQueue queue = this.context.queues().find(this.resources);
 		if (queue != null) {
-			queue.released(this.votes.lease);
+			queue.released(lease());
 		}
 	}
 

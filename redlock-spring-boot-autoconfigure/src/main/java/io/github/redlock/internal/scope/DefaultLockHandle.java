@@ -272,6 +272,11 @@ public final class DefaultLockHandle implements LockHandle {
 		this.state.lose(reason, cause);
 	}
 
+	/** Record that the library releases this lock, so that it cannot be detached. */
+	public void markScoped() {
+		this.state.markScoped();
+	}
+
 	/** See {@link LockState#ownedBy}. */
 	public void ownedBy(Thread thread) {
 		this.state.ownedBy(thread);
@@ -340,7 +345,7 @@ public final class DefaultLockHandle implements LockHandle {
 	 * Add the scope that has acquired this lock. The lock can then no longer be detached.
 	 */
 	void add(LockScope scope) {
-		this.state.markScoped();
+		markScoped();
 		synchronized (this.users) {
 			this.users.add(scope);
 		}
