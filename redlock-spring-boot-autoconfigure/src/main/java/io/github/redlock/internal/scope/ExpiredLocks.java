@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 import io.github.redlock.LockLostException;
 
 /**
- * The losses that one thread has yet to learn of, because the scope of its {@code Lock}
+ * The losses that have not been reported to one thread, because the scope of its {@code Lock}
  * was ended before it was unlocked. This class is thread-safe.
  */
 final class ExpiredLocks {
