@@ -15,6 +15,7 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
 
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -32,6 +33,8 @@ import static org.awaitility.Awaitility.await;
 class InMemoryResetTests {
 
 	private static final Duration HOUR = Duration.ofHours(1);
+
+	private static LockHandle backgroundLock;
 
 	@Autowired
 	private Redlock redlock;
@@ -72,6 +75,16 @@ class InMemoryResetTests {
 		assertThat(this.terms).hasValue(1);
 		assertThat(this.startupLock.isValid()).isTrue();
 		assertThat(List.of("startup", "leader")).allMatch(this.locks::isHeld);
+	}
+
+	@RepeatedTest(2)
+	void renewedHandleOfBackgroundThreadSurvivesReset(RepetitionInfo repetition) {
+		if (repetition.getCurrentRepetition() == 1) {
+			backgroundLock = CompletableFuture.supplyAsync(() -> this.redlock.acquire("working")).join();
+		}
+		else {
+			assertThat(backgroundLock.release()).isTrue();
+		}
 	}
 
 	@Configuration(proxyBeanMethods = false)
