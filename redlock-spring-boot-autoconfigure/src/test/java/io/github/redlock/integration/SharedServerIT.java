@@ -76,7 +76,7 @@ class SharedServerIT {
 				assertThat(context).hasFailed();
 				assertThat(context.getStartupFailure()).hasRootCauseInstanceOf(RedlockConfigurationException.class)
 					.rootCause()
-					.hasMessageContainingAll("are not independent Redis servers", "points to the same server",
+					.hasMessageContainingAll("are not suitable for locks", "points to the same server",
 							String.valueOf(twin.port()), String.valueOf(this.servers.server(0).port()));
 			});
 	}

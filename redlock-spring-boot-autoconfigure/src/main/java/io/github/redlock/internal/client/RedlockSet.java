@@ -30,8 +30,8 @@ public record RedlockSet(String name, DefaultRedlock redlock, @Nullable RedisLoc
 	public void checkServers(Duration timeout) {
 		Optional.ofNullable(this.nodes).flatMap((nodes) -> nodes.findSharedServer(timeout)).ifPresent((problem) -> {
 			this.redlock.close();
-			throw new RedlockConfigurationException("The nodes are not independent Redis servers: " + problem + ".",
-					"List each independent Redis server only once.");
+			throw new RedlockConfigurationException("The nodes are not suitable for locks: " + problem + ".",
+					"List each independent Redis or Valkey deployment once, with the settings for its topology.");
 		});
 	}
 

@@ -395,7 +395,7 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 			lose(problem, null);
 		}
 		else {
-			logger.warn("The lock on {} has leaked and is renewed until this process ends: {}", this.resources,
+			logger.warn("The lock on {} has leaked and is renewed until this process ends or maxHold elapses: {}", this.resources,
 					problem);
 		}
 	}
