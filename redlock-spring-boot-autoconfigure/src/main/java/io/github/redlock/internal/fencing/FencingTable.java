@@ -19,6 +19,7 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.function.Predicate;
 
 import javax.sql.DataSource;
@@ -173,8 +174,11 @@ public final class FencingTable {
 		try (Statement statement = connection.createStatement()) {
 			statement
 				.executeUpdate("UPDATE redlock_fence SET token = token, version = version WHERE resource_key = ''");
+			if (dialect == FencingDialect.MYSQL) {
+				rejectTableThatChangesRows(connection);
+			}
 		}
-		catch (SQLException ex) {
+		catch (SQLException | DataAccessException ex) {
 			throw new RedlockConfigurationException(
 					"The fencing table redlock_fence is missing or not writable: "
 							+ String.valueOf(ex.getMessage()).lines().findFirst().orElse(""),
@@ -182,6 +186,26 @@ public final class FencingTable {
 							+ ((creation == null) ? ", or set redlock.fencing.jdbc.initialize-schema=always" : "")
 							+ ". The application needs SELECT, INSERT, UPDATE and DELETE privileges on the table.",
 					(creation != null) ? creation : ex);
+		}
+	}
+
+	/**
+	 * Store a stale token in a row that is rolled back. Both the update count and the
+	 * snapshot check rely on an update that changes nothing.
+	 */
+	private static void rejectTableThatChangesRows(Connection connection) throws SQLException {
+		String key = UUID.randomUUID().toString();
+		connection.setAutoCommit(false);
+		try {
+			on(connection).update(STORE_UNLESS_STALE, key, 2, 1, 2, 1, 2);
+			if (on(connection).update(STORE_UNLESS_STALE, key, 1, 1, 1, 1, 1) == ROW_CHANGED) {
+				throw new RedlockConfigurationException(
+						"The fencing table redlock_fence changes rows by itself, which can hide a stale token or snapshot.",
+						"Remove its BEFORE UPDATE triggers and its system versioning.");
+			}
+		}
+		finally {
+			connection.rollback();
 		}
 	}
 

@@ -395,8 +395,8 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 			lose(problem, null);
 		}
 		else {
-			logger.warn("The lock on {} has leaked and is renewed until this process ends or maxHold elapses: {}", this.resources,
-					problem);
+			logger.warn("The lock on {} has leaked and is renewed until this process ends or maxHold elapses: {}",
+					this.resources, problem);
 		}
 	}
 

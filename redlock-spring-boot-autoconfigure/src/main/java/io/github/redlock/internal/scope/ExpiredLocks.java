@@ -15,8 +15,8 @@ import java.util.function.Predicate;
 import io.github.redlock.LockLostException;
 
 /**
- * The losses that have not been reported to one thread, because the scope of its {@code Lock}
- * was ended before it was unlocked. This class is thread-safe.
+ * The losses that have not been reported to one thread, because the scope of its
+ * {@code Lock} was ended before it was unlocked. This class is thread-safe.
  */
 final class ExpiredLocks {
 

@@ -8,8 +8,8 @@ package io.github.redlock.internal.scope;
 /**
  * The state of a {@code Lock} that may have expired without being unlocked. Applications
  * often let a lease expire on purpose, and it must not affect the next task of a pooled
- * thread. However, that task is indistinguishable from a late holder, which the fencing table
- * must stop.
+ * thread. However, that task is indistinguishable from a late holder, which the fencing
+ * table must stop.
  */
 public enum Expiry {
 
@@ -23,13 +23,14 @@ public enum Expiry {
 	FENCED_LEASE_ENDED,
 
 	/**
-	 * The maximum hold time has elapsed, and transactions fail until the thread unlocks the
-	 * lock or locks its resource again.
+	 * The maximum hold time has elapsed, and transactions fail until the thread unlocks
+	 * the lock or locks its resource again.
 	 */
 	MAX_HOLD_EXCEEDED,
 
 	/**
-	 * The maximum hold time has elapsed, and transactions fail until the lock is unlocked.
+	 * The maximum hold time has elapsed, and transactions fail until the lock is
+	 * unlocked.
 	 */
 	FENCED_MAX_HOLD_EXCEEDED;
 

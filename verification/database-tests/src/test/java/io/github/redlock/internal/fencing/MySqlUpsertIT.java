@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import com.alibaba.druid.pool.DruidDataSource;
+import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.support.DatabaseServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Runs MySQL's upsert with each driver and its settings for update counts. */
 @Tag("long")
@@ -48,8 +50,11 @@ class MySqlUpsertIT extends MySqlUpsertContract {
 
 	private final DruidDataSource dataSource = new DruidDataSource();
 
+	private final DatabaseServer server;
+
 	MySqlUpsertIT(String server, String driver, String setting, String filter) throws SQLException {
-		String url = (server.equals("MySQL") ? mysql : mariadb).url();
+		this.server = server.equals("MySQL") ? mysql : mariadb;
+		String url = this.server.url();
 		this.dataSource.setUrl(url.replaceAll("jdbc:\\w+(:[^?]*).*", "jdbc:" + driver + "$1?" + setting));
 		this.dataSource.setUsername(DatabaseServer.USER);
 		this.dataSource.setFilters(filter);
@@ -76,6 +81,24 @@ class MySqlUpsertIT extends MySqlUpsertContract {
 	@Override
 	DataSource dataSource() {
 		return this.dataSource;
+	}
+
+	@Test
+	void rejectsTableOnlyIfTriggerChangesItsRows() {
+		JdbcTemplate admin = this.server.jdbc();
+		admin.execute("ALTER TABLE redlock_fence ADD updates INT NOT NULL DEFAULT 0");
+		try {
+			FencingTable.open(this.dataSource, (embedded) -> false);
+			assertThat(admin.queryForList("SELECT * FROM redlock_fence WHERE token = 2")).isEmpty();
+			admin.execute(
+					"CREATE TRIGGER counter BEFORE UPDATE ON redlock_fence FOR EACH ROW SET NEW.updates = OLD.updates + 1");
+			assertThatExceptionOfType(RedlockConfigurationException.class)
+				.isThrownBy(() -> FencingTable.open(this.dataSource, (embedded) -> false))
+				.withMessageContaining("changes rows by itself");
+		}
+		finally {
+			admin.execute("DROP TABLE redlock_fence");
+		}
 	}
 
 	@Test
