@@ -50,8 +50,11 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
  * <li>The asynchronous methods never block the calling thread. The returned futures
  * complete on a callback thread, so dependent actions are allowed to block. Canceling or
  * otherwise completing such a future abandons the acquisition and leaves nothing locked.
- * A timeout of {@code get} or of a dependent stage does not, so cancel the original
- * future in that case.</li>
+ * A timeout of {@code get} or of a dependent stage does not, and neither does an
+ * interrupt. Limit the wait with a wait time or with {@code orTimeout} on the original
+ * future. If {@code cancel} returns {@code false}, the future may contain a handle, which
+ * the caller must close. In a reactive chain, use an annotated method or set a TTL,
+ * because a canceled subscription can drop the handle.</li>
  * </ul>
  * <p>
  * Applications do not implement this interface, and a minor release can add methods to
