@@ -198,7 +198,8 @@ public final class FencingTable {
 		connection.setAutoCommit(false);
 		try {
 			on(connection).update(STORE_UNLESS_STALE, key, 2, 1, 2, 1, 2);
-			if (on(connection).update(STORE_UNLESS_STALE, key, 1, 1, 1, 1, 1) == ROW_CHANGED) {
+			// With system versioning, the count includes a row of the history.
+			if (on(connection).update(STORE_UNLESS_STALE, key, 1, 1, 1, 1, 1) >= ROW_CHANGED) {
 				throw new RedlockConfigurationException(
 						"The fencing table redlock_fence changes rows by itself, which can hide a stale token or snapshot.",
 						"Remove its BEFORE UPDATE triggers and its system versioning.");

@@ -26,6 +26,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Runs MySQL's upsert with each driver and its settings for update counts. */
 @Tag("long")
@@ -92,13 +93,29 @@ class MySqlUpsertIT extends MySqlUpsertContract {
 			assertThat(admin.queryForList("SELECT * FROM redlock_fence WHERE token = 2")).isEmpty();
 			admin.execute(
 					"CREATE TRIGGER counter BEFORE UPDATE ON redlock_fence FOR EACH ROW SET NEW.updates = OLD.updates + 1");
-			assertThatExceptionOfType(RedlockConfigurationException.class)
-				.isThrownBy(() -> FencingTable.open(this.dataSource, (embedded) -> false))
-				.withMessageContaining("changes rows by itself");
+			assertTableIsRejected();
 		}
 		finally {
 			admin.execute("DROP TABLE redlock_fence");
 		}
+	}
+
+	@Test
+	void rejectsTableWithSystemVersioning() {
+		assumeTrue(this.server.equals(mariadb), "Only MariaDB has system versioning");
+		this.server.jdbc().execute("ALTER TABLE redlock_fence ADD SYSTEM VERSIONING");
+		try {
+			assertTableIsRejected();
+		}
+		finally {
+			this.server.jdbc().execute("DROP TABLE redlock_fence");
+		}
+	}
+
+	private void assertTableIsRejected() {
+		assertThatExceptionOfType(RedlockConfigurationException.class)
+			.isThrownBy(() -> FencingTable.open(this.dataSource, (embedded) -> false))
+			.withMessageContaining("changes rows by itself");
 	}
 
 	@Test
