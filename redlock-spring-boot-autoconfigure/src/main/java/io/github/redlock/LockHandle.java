@@ -16,11 +16,12 @@ import java.util.concurrent.CompletionStage;
  * new lock object).
  * <p>
  * A lock from the {@code acquire} and {@code tryAcquire} methods of {@link Redlock} is
- * renewed until it is released, unless the call sets a TTL or disables renewal. Always
- * close the handle, or set a TTL so that a forgotten lock expires. Keep a reference to
- * the handle until the lock is released. If the handle of a renewed lock is garbage
- * collected, a leak is logged. A leaked semaphore permit is then lost, whereas any other
- * lock is renewed until the {@link Redlock} is closed.
+ * renewed until it is released, unless the call sets a TTL or disables renewal. Their
+ * asynchronous forms renew it only on request. Always close the handle, or set a TTL so
+ * that a forgotten lock expires. Keep a reference to the handle until the lock is
+ * released. If the handle of a renewed lock is garbage collected, a leak is logged. A
+ * leaked semaphore permit is then lost, whereas any other lock is renewed until the
+ * {@link Redlock} is closed.
  * <p>
  * Handles are thread-safe. Any thread can extend or release the lock. <pre>{@code
  * try (LockHandle lock = redlock.acquire("order:42")) {

@@ -33,9 +33,11 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
  * that was acquired in one of these ways can be reentered on the same thread in any of
  * these ways. {@code usingAsync} also renews the lock but is not reentrant. The
  * {@code acquire} and {@code tryAcquire} methods and their asynchronous forms are not
- * reentrant. They return a handle that is renewed until it is released, unless the call
- * sets a TTL or disables {@link LockOptions.Builder#autoExtend autoExtend}. Always close
- * the handle, or set a TTL so that a forgotten lock expires.
+ * reentrant. The blocking forms return a handle that is renewed until it is released,
+ * unless the call sets a TTL or disables {@link LockOptions.Builder#autoExtend
+ * autoExtend}. Always close the handle, or set a TTL so that a forgotten lock expires.
+ * The asynchronous forms renew a lock only with {@code autoExtend(true)}, because a
+ * timeout or a cancellation can drop their handle.
  * <p>
  * Each locking operation accepts a single resource, optionally with a TTL or
  * {@link LockOptions}, or a collection of resources with options. The {@code tryAcquire}
@@ -53,8 +55,8 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
  * A timeout of {@code get} or of a dependent stage does not, and neither does an
  * interrupt. Limit the wait with a wait time or with {@code orTimeout} on the original
  * future. If {@code cancel} returns {@code false}, the future may contain a handle, which
- * the caller must close. In a reactive chain, use an annotated method or set a TTL,
- * because a canceled subscription can drop the handle.</li>
+ * the caller must close. In a reactive chain, use an annotated method, because a canceled
+ * subscription can drop the handle.</li>
  * </ul>
  * <p>
  * Applications do not implement this interface, and a minor release can add methods to
@@ -184,8 +186,8 @@ public interface Redlock extends AutoCloseable {
 	Optional<LockHandle> tryAcquire(Collection<String> resources, LockOptions options);
 
 	/**
-	 * Acquire a lock asynchronously using the default options. The lock is renewed until
-	 * the caller closes the handle.
+	 * Acquire a lock asynchronously using the default options. The lock is not renewed,
+	 * so it expires after the default TTL.
 	 * @param resource the resource to lock
 	 * @return a future that completes with the lock or a {@link LockNotAcquiredException}
 	 * @see #acquireAsync(Collection, LockOptions)
@@ -218,7 +220,15 @@ public interface Redlock extends AutoCloseable {
 	}
 
 	/**
-	 * Acquire a lock without blocking. See {@link #acquire(Collection, LockOptions)}.
+	 * Acquire a lock without blocking. The wait ends as described for
+	 * {@link #acquire(Collection, LockOptions) acquire}.
+	 * <p>
+	 * The lock is renewed only if the given options enable
+	 * {@link LockOptions.Builder#autoExtend autoExtend}. A timeout or a cancellation of a
+	 * dependent stage skips the function that would close the handle, and a renewed lock
+	 * would then be held until the process ends. Prefer
+	 * {@link #usingAsync(Collection, LockOptions, AsyncLockCallback) usingAsync}, which
+	 * renews the lock and always releases it.
 	 * @param resources the resources to lock together, at least one
 	 * @param options the settings that differ from the defaults
 	 * @return a future that completes with the lock or a {@link LockNotAcquiredException}
@@ -226,8 +236,8 @@ public interface Redlock extends AutoCloseable {
 	CompletableFuture<LockHandle> acquireAsync(Collection<String> resources, LockOptions options);
 
 	/**
-	 * Try to acquire a lock asynchronously using the default options. The lock is renewed
-	 * until the caller closes the handle.
+	 * Try to acquire a lock asynchronously using the default options. The lock is not
+	 * renewed, so it expires after the default TTL.
 	 * @param resource the resource to lock
 	 * @return a future that completes with the lock, an empty result or a
 	 * {@link LockNotAcquiredException}
@@ -251,7 +261,9 @@ public interface Redlock extends AutoCloseable {
 
 	/**
 	 * Acquire a lock if it is available, without blocking. See
-	 * {@link #tryAcquire(Collection, LockOptions)}.
+	 * {@link #tryAcquire(Collection, LockOptions)}. As with
+	 * {@link #acquireAsync(Collection, LockOptions) acquireAsync}, the lock is renewed
+	 * only if the given options enable {@code autoExtend}.
 	 * @param resources the resources to lock together, at least one
 	 * @param options the settings that differ from the defaults
 	 * @return a future that completes with the lock, an empty result or a

@@ -74,8 +74,8 @@ public record LockSettings(String name, Duration ttl, @Nullable Duration waitTim
 	}
 
 	/**
-	 * Return the options of a call for a handle, which is renewed by default unless the
-	 * call sets a TTL. Call this method before any configured TTL is applied.
+	 * Return the options of a blocking call for a handle, which is renewed by default
+	 * unless the call sets a TTL. Call this method before any configured TTL is applied.
 	 */
 	public static LockOptions renewedWithoutTtl(LockOptions options) {
 		return Objects.requireNonNull(options, "options must not be null").ttl().isPresent() ? options

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
@@ -39,7 +40,7 @@ class HandleRenewalTests {
 	private final Redlock redlock = this.cluster.client();
 
 	@ParameterizedTest
-	@EnumSource
+	@EnumSource(names = { "ACQUIRE", "TRY_ACQUIRE" })
 	void handleIsRenewedUntilItIsClosed(Call call) {
 		LockHandle lock = acquire(this.redlock, call, LockOptions.defaults());
 		assertRenewed(lock);
@@ -48,7 +49,33 @@ class HandleRenewalTests {
 	}
 
 	@ParameterizedTest
-	@EnumSource
+	@EnumSource(names = { "ACQUIRE_ASYNC", "TRY_ACQUIRE_ASYNC" })
+	void asynchronousHandleExpiresByDefault(Call call) {
+		assertExpiresAfter(acquire(this.redlock, call, LockOptions.defaults()), Duration.ofSeconds(30));
+		assertExpiresAfter(acquire(clientWithTtlFor("a"), call, LockOptions.defaults()), TTL);
+	}
+
+	@ParameterizedTest
+	@EnumSource(names = { "ACQUIRE_ASYNC", "TRY_ACQUIRE_ASYNC" })
+	void lockExpiresIfTimeoutOfDependentStageDropsItsHandle(Call call) {
+		LockHandle holder = this.redlock.acquire("a");
+		call.start(this.redlock, LockOptions.builder().waitTime(TTL).build())
+			.thenAccept((result) -> handleOf(result).close())
+			.completeExceptionally(new TimeoutException());
+		holder.close();
+		this.cluster.time().advance(Duration.ofSeconds(1));
+		assertThat(this.cluster.holding("a")).isEqualTo(3);
+		this.cluster.time().advance(Duration.ofSeconds(30));
+		assertFree();
+	}
+
+	@Test
+	void asynchronousPermitIsRenewed() {
+		assertRenewed(await(this.redlock.getSemaphore("a", 2).acquireAsync()));
+	}
+
+	@ParameterizedTest
+	@EnumSource(names = { "ACQUIRE", "TRY_ACQUIRE" })
 	void handleIsRenewedIfCallSetsOnlyOtherOptions(Call call) {
 		assertRenewed(acquire(this.redlock, call, LockOptions.builder().waitTime(TTL).label("pay").build()));
 	}
@@ -72,7 +99,7 @@ class HandleRenewalTests {
 	}
 
 	@ParameterizedTest
-	@EnumSource
+	@EnumSource(names = { "ACQUIRE", "TRY_ACQUIRE" })
 	void handleIsRenewedIfTtlIsConfiguredDefault(Call call) {
 		Redlock configured = this.cluster.client((builder) -> builder.defaultOptions(WITH_TTL));
 		LockHandle lock = acquire(configured, call, LockOptions.defaults());
@@ -81,7 +108,7 @@ class HandleRenewalTests {
 	}
 
 	@ParameterizedTest
-	@EnumSource
+	@EnumSource(names = { "ACQUIRE", "TRY_ACQUIRE" })
 	void handleIsRenewedIfTtlIsConfiguredForResource(Call call) {
 		LockHandle lock = acquire(clientWithTtlFor("a"), call, LockOptions.defaults());
 		assertThat(lock.ttl()).isEqualTo(TTL);
@@ -89,7 +116,7 @@ class HandleRenewalTests {
 	}
 
 	@ParameterizedTest
-	@EnumSource
+	@EnumSource(names = { "ACQUIRE", "TRY_ACQUIRE" })
 	void handleIsRenewedIfTtlIsConfiguredForLabel(Call call) {
 		LockHandle lock = acquire(clientWithTtlFor("pay"), call, LockOptions.builder().label("pay").build());
 		assertThat(lock.ttl()).isEqualTo(TTL);
@@ -184,7 +211,10 @@ class HandleRenewalTests {
 	}
 
 	private LockHandle acquire(Redlock client, Call call, LockOptions options) {
-		Object result = await(call.start(client, options));
+		return handleOf(await(call.start(client, options)));
+	}
+
+	private static LockHandle handleOf(Object result) {
 		return (LockHandle) ((result instanceof Optional<?> lock) ? lock.orElseThrow() : result);
 	}
 

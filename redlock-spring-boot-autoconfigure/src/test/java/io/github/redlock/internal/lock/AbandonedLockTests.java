@@ -103,12 +103,12 @@ class AbandonedLockTests {
 	}
 
 	@Test
-	void forgottenHandlesWithDefaultOptionsAreReportedAndStillRenewed() {
+	void forgottenHandlesAreReportedAndStillRenewed() {
 		List<String> warnings = LogCapture.during(() -> {
 			List<WeakReference<LockHandle>> handles = List.of(new WeakReference<>(this.redlock.acquire("a")),
 					new WeakReference<>(this.redlock.tryAcquire("b").orElseThrow()),
 					new WeakReference<>(acquireAsyncAfterWaiting("c")),
-					new WeakReference<>(this.redlock.tryAcquireAsync("d").join().orElseThrow()));
+					new WeakReference<>(this.redlock.tryAcquireAsync("d", RENEWED).join().orElseThrow()));
 			await().until(() -> {
 				System.gc();
 				return handles.stream().allMatch((handle) -> handle.refersTo(null));
@@ -122,7 +122,7 @@ class AbandonedLockTests {
 	private LockHandle acquireAsyncAfterWaiting(String resource) {
 		LockHandle holder = this.redlock.acquire(resource);
 		CompletableFuture<LockHandle> next = this.redlock.acquireAsync(resource,
-				LockOptions.builder().waitTime(Duration.ofSeconds(30)).build());
+				RENEWED.toBuilder().waitTime(Duration.ofSeconds(30)).build());
 		holder.close();
 		return next.join();
 	}
