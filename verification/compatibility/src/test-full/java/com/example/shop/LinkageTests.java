@@ -45,6 +45,10 @@ class LinkageTests {
 	private static final List<String> LIBRARIES = List.of("org/springframework/", "redis/clients/", "io/lettuce/",
 			"io/micrometer/common/", "io/micrometer/core/", "io/micrometer/observation/", "reactor/", "org/hibernate/");
 
+	/** The methods of Spring Data Redis 4.1 that the library calls only if they exist. */
+	private static final Set<String> GUARDED_METHODS = SpringBootVersion.getVersion().matches("(3|4\\.0)\\..*")
+			? Set.of("isUseUnifiedJedis", "getClientCustomizer") : Set.of();
+
 	private final Set<String> missing = new TreeSet<>();
 
 	private static boolean isExpected(String className) {
@@ -85,7 +89,7 @@ class LinkageTests {
 
 	private void checkMethod(String owner, String name, String descriptor) {
 		checkClass(owner);
-		if (isExpected(owner) && ClassUtils.isPresent(owner.replace('/', '.'), null)) {
+		if (isExpected(owner) && !GUARDED_METHODS.contains(name) && ClassUtils.isPresent(owner.replace('/', '.'), null)) {
 			Class<?> type = ClassUtils.resolveClassName(owner.replace('/', '.'), null);
 			if (executables(type).noneMatch((each) -> name(each).equals(name) && descriptor(each).equals(descriptor))) {
 				this.missing.add(owner + '.' + name + descriptor);

@@ -31,6 +31,8 @@ public final class FactorySource extends ConnectionSource {
 
 	private final boolean owned;
 
+	private volatile @Nullable RedisClientSockets sockets;
+
 	private FactorySource(RedisConnectionFactory factory, boolean owned) {
 		this.factory = factory;
 		this.owned = owned;
@@ -38,6 +40,12 @@ public final class FactorySource extends ConnectionSource {
 
 	/** Use a started factory that belongs to the application. */
 	public static ConnectionSource shared(RedisConnectionFactory factory) {
+		if (factory instanceof JedisConnectionFactory jedis
+				&& (jedis.isRedisSentinelAware() || jedis.isRedisClusterAware())
+				&& JedisFactories.customizesClient(jedis)) {
+			logger.warn("Locks ignore customizeClient() on a Jedis connection factory for Sentinel or Redis Cluster."
+					+ " If it sets addresses, a database, credentials or TLS, configure the node with these settings in redlock.nodes");
+		}
 		return new FactorySource(factory, false);
 	}
 
@@ -70,9 +78,14 @@ public final class FactorySource extends ConnectionSource {
 
 	@Override
 	DriverConnection open(String node, Purpose purpose, Duration readTimeout) {
-		if (!this.owned && purpose == Purpose.SCRIPTS && this.factory instanceof JedisConnectionFactory jedis
-				&& jedis.getClass() == JedisConnectionFactory.class) {
-			return openUnpooled(jedis, node, readTimeout);
+		if (!this.owned && purpose == Purpose.SCRIPTS && this.factory instanceof JedisConnectionFactory jedis) {
+			if (jedis.getClass() == JedisConnectionFactory.class && !JedisFactories.customizesClient(jedis)) {
+				return openUnpooled(jedis, node, readTimeout);
+			}
+			RedisClientSockets current = JedisFactories.usesRedisClient(jedis) ? socketsOf(jedis) : null;
+			if (current != null) {
+				return current.open(node, readTimeout);
+			}
 		}
 		RedisConnection connection = this.factory.getConnection();
 		if (connection instanceof LettuceConnection lettuce) {
@@ -114,6 +127,21 @@ public final class FactorySource extends ConnectionSource {
 			copy.release();
 			throw ex;
 		}
+	}
+
+	/**
+	 * Return the sockets of the factory's {@code RedisClient}, unless a subclass provides
+	 * another client. A stopped factory has no client, so the last one serves the locks
+	 * that are used during the shutdown.
+	 */
+	private @Nullable RedisClientSockets socketsOf(JedisConnectionFactory jedis) {
+		if (this.sockets == null || jedis.isRunning()) {
+			try (RedisConnection connection = jedis.getConnection()) {
+				Object client = connection.getNativeConnection();
+				this.sockets = RedisClientSockets.supports(client) ? new RedisClientSockets(client) : null;
+			}
+		}
+		return this.sockets;
 	}
 
 	@Override

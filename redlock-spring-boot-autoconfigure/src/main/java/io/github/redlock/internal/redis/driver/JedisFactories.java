@@ -15,6 +15,7 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
+import org.springframework.util.ClassUtils;
 
 /**
  * Connects to single servers with the settings of an application's Jedis factory. This
@@ -22,7 +23,20 @@ import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
  */
 final class JedisFactories {
 
+	/** Spring Data Redis 4.1 has added {@code RedisClient} and its customizer. */
+	private static final boolean SUPPORTS_REDIS_CLIENT = ClassUtils.hasMethod(JedisClientConfiguration.class,
+			"getClientCustomizer");
+
 	private JedisFactories() {
+	}
+
+	static boolean usesRedisClient(JedisConnectionFactory factory) {
+		return SUPPORTS_REDIS_CLIENT && factory.isUseUnifiedJedis();
+	}
+
+	/** Return whether a factory has settings that a {@link #dedicatedCopy} lacks. */
+	static boolean customizesClient(JedisConnectionFactory factory) {
+		return usesRedisClient(factory) && factory.getClientConfiguration().getClientCustomizer().isPresent();
 	}
 
 	/**
