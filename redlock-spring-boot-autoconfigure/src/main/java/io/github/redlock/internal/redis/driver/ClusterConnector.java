@@ -14,19 +14,30 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.github.redlock.internal.concurrent.BackgroundLogger;
+import io.github.redlock.internal.redis.script.ConnectionFailure;
 import io.github.redlock.internal.redis.script.QueryCall;
-import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import org.springframework.util.StringUtils;
 
 /**
  * Reads the topology of a Redis Cluster, and connects to its servers. The servers of the
  * latest topology are asked before the configured seeds, which may have left the cluster.
- * Thread-safe.
+ * <p>
+ * A server of another cluster can take over an address, and would grant every lock a
+ * second time. A server is therefore used only if it knows a node ID of the latest
+ * topology, or if IDs are not available. Thread-safe.
  *
  * @see <a href="https://redis.io/docs/latest/commands/cluster-slots/">CLUSTER SLOTS</a>
  */
 public final class ClusterConnector {
+
+	private static final Logger logger = BackgroundLogger.of(ClusterConnector.class);
 
 	private final NodeConnector connector;
 
@@ -35,6 +46,9 @@ public final class ClusterConnector {
 	 * announces in addition to its address, or an empty string.
 	 */
 	private volatile Map<Address, String> members = Map.of();
+
+	/** The node IDs in the latest topology that had any. */
+	private volatile Set<String> knownIds = Set.of();
 
 	public ClusterConnector(NodeConnector connector) {
 		this.connector = connector;
@@ -53,12 +67,70 @@ public final class ClusterConnector {
 		return this.connector.withSettings((settings) -> {
 			Stream<Address> candidates = Stream.concat(shuffled(healthy), candidates(settings))
 				.sorted(Comparator.comparing(failed::contains));
-			return NodeConnector.tryEach(candidates, (address) -> {
-				try (DriverConnection connection = open(settings, address, Purpose.DISCOVERY)) {
-					return parse(connection.query("CLUSTER", "SLOTS"), address);
-				}
-			});
+			Map<Address, List<?>> otherClusters = new HashMap<>();
+			try {
+				return NodeConnector.tryEach(candidates, (address) -> {
+					try (DriverConnection connection = open(settings, address, Purpose.DISCOVERY)) {
+						List<?> ranges = readRanges(connection);
+						if (!isSameCluster(ranges, connection)) {
+							otherClusters.put(address, ranges);
+							throw otherCluster(address);
+						}
+						return parse(ranges, address);
+					}
+				});
+			}
+			catch (RuntimeException ex) {
+				Address seed = seeds(settings).filter(otherClusters::containsKey).findFirst().orElseThrow(() -> ex);
+				logger.warn("Redis node {} now uses a different cluster at {}, because no known server responds."
+						+ " Unless the cluster was rebuilt, locks can have two holders; correct the address and restart",
+						node(), seed);
+				return parse(Objects.requireNonNull(otherClusters.get(seed)), seed);
+			}
 		});
+	}
+
+	private static List<?> readRanges(DriverConnection connection) {
+		return (connection.query("CLUSTER", "SLOTS") instanceof List<?> ranges) ? ranges : List.of();
+	}
+
+	private boolean isSameCluster(List<?> ranges, DriverConnection connection) {
+		Set<String> known = this.knownIds;
+		Set<String> ids = idsOf(ranges);
+		return known.isEmpty() || ids.isEmpty() || !Collections.disjoint(known, ids) || listsAny(connection, known);
+	}
+
+	/**
+	 * Search all members of a server's cluster. The slot ranges omit a master that has
+	 * failed over or has given away its slots, which may be the only known server.
+	 */
+	private static boolean listsAny(DriverConnection connection, Set<String> ids) {
+		try {
+			Object reply = connection.query("CLUSTER", "NODES");
+			// Lettuce wraps the text in a list.
+			String nodes = QueryCall.text((reply instanceof List<?> list) ? list.get(0) : reply);
+			return ids.stream().anyMatch(nodes::contains);
+		}
+		catch (RuntimeException ex) {
+			logger.debug("Failed to list the members of a cluster", ex);
+			return false;
+		}
+	}
+
+	/**
+	 * Return the IDs of the servers, each of which has the form {@code [host, port, ID]}.
+	 */
+	private static Set<String> idsOf(List<?> ranges) {
+		return ranges.stream()
+			.flatMap((range) -> ((List<?>) range).stream().skip(2))
+			.flatMap((server) -> ((List<?>) server).stream().skip(2).limit(1))
+			.map(QueryCall::text)
+			.filter(StringUtils::hasText)
+			.collect(Collectors.toSet());
+	}
+
+	private static ConnectionFailure otherCluster(Address address) {
+		return new ConnectionFailure("server " + address + " now belongs to another cluster", null);
 	}
 
 	private Stream<Address> candidates(ConnectionSource settings) {
@@ -77,8 +149,8 @@ public final class ClusterConnector {
 	}
 
 	/** Parse ranges of the form {@code [first slot, last slot, master, replica...]}. */
-	private Map<Address, BitSet> parse(@Nullable Object reply, Address source) {
-		if (!(reply instanceof List<?> ranges) || ranges.isEmpty()) {
+	private Map<Address, BitSet> parse(List<?> ranges, Address source) {
+		if (ranges.isEmpty()) {
 			throw new IllegalStateException(
 					"Server " + source + " does not belong to a cluster with assigned hash slots");
 		}
@@ -93,6 +165,10 @@ public final class ClusterConnector {
 			}
 		}
 		this.members = found;
+		Set<String> ids = idsOf(ranges);
+		if (!ids.isEmpty()) {
+			this.knownIds = ids;
+		}
 		return masters;
 	}
 
@@ -122,7 +198,20 @@ public final class ClusterConnector {
 
 	/** Open a connection to one shard, with the cluster's current settings. */
 	public DriverConnection openShard(Address address) {
-		return this.connector.withSettings((settings) -> open(settings, address, Purpose.SCRIPTS));
+		DriverConnection shard = this.connector.withSettings((settings) -> open(settings, address, Purpose.SCRIPTS));
+		try {
+			List<?> ranges = readRanges(shard);
+			if (!isSameCluster(ranges, shard)) {
+				throw otherCluster(address);
+			}
+			// A server without slots can still join another cluster.
+			shard.singleUse = ranges.isEmpty();
+			return shard;
+		}
+		catch (RuntimeException | Error ex) {
+			shard.close();
+			throw ex;
+		}
 	}
 
 	/** Connect to any server, because a cluster delivers each message to all of them. */

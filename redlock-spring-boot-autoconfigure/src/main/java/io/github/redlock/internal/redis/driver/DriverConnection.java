@@ -32,6 +32,9 @@ public abstract class DriverConnection implements AutoCloseable {
 	/** Watches for a failover if Sentinel has supplied the address of this connection. */
 	volatile @Nullable FailoverWatcher watcher;
 
+	/** Whether the server must be checked again after one batch. */
+	volatile boolean singleUse;
+
 	DriverConnection(Runnable disconnect, Runnable onClose) {
 		this.disconnect = disconnect;
 		this.onClose = onClose;
@@ -91,12 +94,12 @@ public abstract class DriverConnection implements AutoCloseable {
 	}
 
 	/**
-	 * Return whether the connection is known to be closed, or to be connected to a server
-	 * that is no longer the master.
+	 * Return whether the connection must be replaced before the next batch, for example
+	 * because it is closed or its server is no longer the master.
 	 */
 	public boolean isStale() {
 		FailoverWatcher current = this.watcher;
-		return current != null && current.hasMasterChanged();
+		return this.singleUse || (current != null && current.hasMasterChanged());
 	}
 
 	/**
