@@ -37,10 +37,11 @@ record ReplicationInfo(String id, long offset, Map<String, Replica> replicas, Op
 			.stream()
 			.filter((field) -> REPLICA.matcher(field.getKey()).matches())
 			.map((field) -> ServerInfo.parse(field.getValue().replace(',', '\n').replace('=', ':')))
-			// A replica that has reconnected keeps its address, and its dead link does
-			// not.
+			// Among replicas with the same address, list the responsive ones first, and
+			// of those the most advanced. A lagging replica then keeps its name.
 			.sorted(Comparator.comparing((ServerInfo entry) -> !Replica.of(entry).hasData())
-				.thenComparingLong((entry) -> Replica.of(entry).lag()))
+				.thenComparing((entry) -> !Replica.of(entry).isResponsive())
+				.thenComparingLong((entry) -> -Replica.of(entry).offset()))
 			.toList();
 		Map<String, Replica> replicas = new TreeMap<>();
 		for (ServerInfo entry : entries) {
@@ -103,9 +104,13 @@ record ReplicationInfo(String id, long offset, Map<String, Replica> replicas, Op
 			return this.online && this.offset > 0;
 		}
 
+		boolean isResponsive() {
+			return this.lag <= MAX_LAG;
+		}
+
 		/** Return whether it responds, and has acknowledged the given position. */
 		boolean hasReached(long position) {
-			return hasData() && this.lag <= MAX_LAG && this.offset >= position;
+			return hasData() && isResponsive() && this.offset >= position;
 		}
 
 	}

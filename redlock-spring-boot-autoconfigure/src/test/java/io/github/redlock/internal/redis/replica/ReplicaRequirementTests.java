@@ -402,4 +402,19 @@ class ReplicaRequirementTests {
 		assertThat(reply(1L)).isNull();
 	}
 
+	@Test
+	void stopsWaitingForLaggingReplicaThatSharesItsAddress() {
+		for (int second = 1; second <= 30; second++) {
+			// Both replicas respond, and either may have been the last to do so.
+			connect(ServerInfo.parse("""
+					run_id:a
+					master_repl_offset:%1$d
+					slave0:ip=10.0.0.1,port=6379,state=online,offset=1,lag=%2$d
+					slave1:ip=10.0.0.1,port=6379,state=online,offset=%1$d,lag=%3$d
+					""".formatted(second, second % 2, 1 - second % 2)));
+			assertThat(required()).as("second %d", second).isEqualTo((second < 10) ? 2 : 1);
+			advance(1);
+		}
+	}
+
 }
