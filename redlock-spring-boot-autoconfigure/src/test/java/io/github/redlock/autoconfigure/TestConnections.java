@@ -82,7 +82,7 @@ public final class TestConnections {
 
 	/** Create an empty set of nodes with the default timeouts. */
 	public static RedisLockNodes nodes(String keyPrefix) {
-		return new RedisLockNodes(keyPrefix, Duration.ZERO, Duration.ofSeconds(1), Duration.ofMillis(200),
+		return new RedisLockNodes(keyPrefix, Duration.ZERO, Duration.ofSeconds(1), Duration.ofMillis(400),
 				Duration.ofSeconds(1));
 	}
 

@@ -62,7 +62,7 @@ class InspectionIT {
 
 	private DefaultRedlock client(String prefix, String owner, RedisServers servers) {
 		RedisLockNodes nodes = this.opened.add(new RedisLockNodes(prefix, Duration.ZERO, Duration.ofSeconds(1),
-				Duration.ofSeconds(1), Duration.ofSeconds(1)));
+				Duration.ofSeconds(2), Duration.ofSeconds(1)));
 		servers.servers()
 			.forEach((server) -> nodes.add(TestConnections.named("node" + server.port()),
 					TestConnections.to(server.port())));
@@ -148,7 +148,7 @@ class InspectionIT {
 	void failsInsteadOfReportingFreeLockWhileRestartedServerIsInQuarantine() {
 		RedisServer server = this.opened.add(new RedisServers(1)).server(0);
 		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", Duration.ofSeconds(2),
-				Duration.ofSeconds(1), Duration.ofSeconds(1), Duration.ofSeconds(1)));
+				Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofSeconds(1)));
 		nodes.add(TestConnections.named("node"), TestConnections.to(server.port()));
 		Inspectable inspector = nodes.nodes().get(0).inspector();
 		await().ignoreExceptions().until(() -> inspector.inspect("a").join().holders().isEmpty());

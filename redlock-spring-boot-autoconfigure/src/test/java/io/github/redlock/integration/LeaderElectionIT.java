@@ -103,7 +103,7 @@ class LeaderElectionIT {
 
 	private static DefaultRedlock connect(String ports, String owner) {
 		RedisLockNodes nodes = new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(1),
-				Duration.ofSeconds(1), Duration.ofSeconds(1));
+				Duration.ofSeconds(2), Duration.ofSeconds(1));
 		for (String port : ports.split(",", -1)) {
 			nodes.add(TestConnections.named("127.0.0.1:" + port), TestConnections.to(Integer.parseInt(port)));
 		}

@@ -99,7 +99,7 @@ class MinimalPermissionsIT {
 		for (String permission : needed) {
 			try (Jedis jedis = server.connect();
 					RedisLockNodes nodes = new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(5),
-							Duration.ofSeconds(5), Duration.ofSeconds(1))) {
+							Duration.ofSeconds(10), Duration.ofSeconds(1))) {
 				jedis.scriptFlush();
 				jedis.aclDelUser("locker");
 				jedis.aclSetUser("locker",

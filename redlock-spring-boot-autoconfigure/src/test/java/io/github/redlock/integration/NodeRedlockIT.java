@@ -55,7 +55,7 @@ class NodeRedlockIT {
 			.isTrue();
 		this.servers = new RedisServers(3);
 		this.servers.servers().forEach((server) -> server.permit("~*", "&*", "+exists"));
-		this.nodes = new RedisLockNodes("", Duration.ZERO, Duration.ofSeconds(1), Duration.ofSeconds(1),
+		this.nodes = new RedisLockNodes("", Duration.ZERO, Duration.ofSeconds(1), Duration.ofSeconds(2),
 				Duration.ofSeconds(1));
 		this.servers.servers()
 			.forEach((server) -> this.nodes.add(TestConnections.named("node" + server.port()),

@@ -87,7 +87,7 @@ class SharedServerIT {
 		TcpProxy third = aliasFor(this.servers.server(1));
 		List<String> log = LogCapture.during(Level.ERROR, () -> {
 			RedisLockNodes nodes = new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(2),
-					Duration.ofSeconds(2), Duration.ofSeconds(1));
+					Duration.ofSeconds(4), Duration.ofSeconds(1));
 			for (int port : new int[] { this.servers.server(0).port(), second.port(), third.port() }) {
 				nodes.add(TestConnections.named("127.0.0.1:" + port), TestConnections.to(port));
 			}

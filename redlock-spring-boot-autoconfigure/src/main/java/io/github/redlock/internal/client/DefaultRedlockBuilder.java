@@ -320,7 +320,7 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 		}
 		this.redisNodes.check(!this.restartQuarantine.isZero());
 		RedisLockNodes redis = new RedisLockNodes(this.keyPrefix, this.restartQuarantine, this.connectTimeout,
-				CommandTimeout.of(this.commandTimeout, this.redisNodes.size()).limit(), this.replicaTimeout);
+				CommandTimeout.of(this.commandTimeout, this.redisNodes.size()).readTimeout(), this.replicaTimeout);
 		Runnable closeDriver = this.redisNodes.connect(redis, this.connectTimeout, this.waitForReplicas);
 		return new RedlockSet(this.name, start(redis.nodes(), () -> {
 			redis.close();

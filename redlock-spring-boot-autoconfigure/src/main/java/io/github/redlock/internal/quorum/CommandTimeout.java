@@ -33,4 +33,12 @@ public record CommandTimeout(Duration limit, Duration expected) {
 				: new CommandTimeout((nodes <= 2) ? DEFAULT_WITHOUT_SPARE_NODE : DEFAULT, DEFAULT);
 	}
 
+	/**
+	 * Return the time after which a silent connection is replaced. Its request has failed
+	 * by then, and a node that has just recovered has had the time to respond.
+	 */
+	public Duration readTimeout() {
+		return this.limit.plus(this.expected);
+	}
+
 }

@@ -50,15 +50,14 @@ public final class RedisLockNodes implements AutoCloseable {
 	 * @param restartQuarantine the minimum uptime of a server before it is used, or zero
 	 * @param connectTimeout the timeout that applies separately to opening the socket and
 	 * to the handshake
-	 * @param commandTimeout the timeout for lock commands. A connection is replaced if no
-	 * reply arrives within twice this time
+	 * @param readTimeout how long to wait for a reply before replacing the connection
 	 * @param replicaTimeout how long a server waits for its replicas
 	 */
-	public RedisLockNodes(String keyPrefix, Duration restartQuarantine, Duration connectTimeout,
-			Duration commandTimeout, Duration replicaTimeout) {
+	public RedisLockNodes(String keyPrefix, Duration restartQuarantine, Duration connectTimeout, Duration readTimeout,
+			Duration replicaTimeout) {
 		this.keys = new LockKeys(keyPrefix);
 		this.connectTimeout = connectTimeout;
-		this.readTimeout = commandTimeout.multipliedBy(2);
+		this.readTimeout = readTimeout;
 		this.replicaTimeout = replicaTimeout;
 		// Computing the hash tags for the key names is slow, so start the computation in
 		// the background instead of delaying the first lock request.

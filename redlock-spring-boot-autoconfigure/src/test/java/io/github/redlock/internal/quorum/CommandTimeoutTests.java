@@ -60,6 +60,12 @@ class CommandTimeoutTests {
 	}
 
 	@ParameterizedTest
+	@CsvSource({ "1, , 2200", "2, , 2200", "3, , 400", "1, PT2S, 4000", "3, PT0.7S, 1400" })
+	void connectionOutlastsItsRequest(int nodes, Duration configured, long expected) {
+		assertThat(CommandTimeout.of(configured, nodes).readTimeout()).hasMillis(expected);
+	}
+
+	@ParameterizedTest
 	@CsvSource({ "1, , 2000", "2, , 2000", "3, , 200", "1, 200, 200", "3, 700, 700" })
 	void silentNodesFailAttemptAfterTimeout(int nodes, Long configured, long expected) {
 		FakeCluster cluster = new FakeCluster(nodes);

@@ -62,7 +62,7 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 	void connectNode() {
 		this.jedis = server.connect();
 		this.jedis.flushAll();
-		this.nodes = new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(5), Duration.ofSeconds(5),
+		this.nodes = new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(5), Duration.ofSeconds(10),
 				Duration.ofSeconds(1));
 		connect(this.nodes, server.port());
 	}

@@ -76,7 +76,7 @@ class BadReplyTests {
 					Server second = new Server(input.random().nextLong(), input.anyOf(List.of(0.0, 0.5, 1.0)));
 					Server third = new Server(input.random().nextLong(), input.anyOf(List.of(0.5, 1.0)));
 					RedisLockNodes nodes = new RedisLockNodes("", Duration.ZERO, Duration.ofMillis(500),
-							Duration.ofMillis(80), Duration.ofSeconds(1))) {
+							Duration.ofMillis(160), Duration.ofSeconds(1))) {
 				List<Server> servers = List.of(first, second, third);
 				servers.forEach((server) -> nodes.add(TestConnections.named("node" + server.port()),
 						TestConnections.to(server.port())));

@@ -32,7 +32,7 @@ class HandshakeTimeoutTests {
 	void reconnectsAfterHandshakeTimeout() throws Exception {
 		try (ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
 				RedisLockNodes nodes = new RedisLockNodes("", Duration.ZERO, Duration.ofSeconds(1),
-						Duration.ofMillis(50), Duration.ofSeconds(1))) {
+						Duration.ofMillis(100), Duration.ofSeconds(1))) {
 			listener.setSoTimeout(20_000);
 			nodes.add(TestConnections.named("silent"),
 					TestConnections.to(listener.getLocalPort(), null, "secret", 0, null));

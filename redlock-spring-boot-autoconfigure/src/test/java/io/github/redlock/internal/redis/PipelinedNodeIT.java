@@ -80,8 +80,8 @@ class PipelinedNodeIT {
 
 	private LockNode connect(Driver driver) {
 		RedisConnectionFactory factory = start(driver);
-		RedisLockNodes nodes = this.opened
-			.add(new RedisLockNodes("redlock:", Duration.ZERO, TIMEOUT, TIMEOUT, Duration.ofSeconds(1)));
+		RedisLockNodes nodes = this.opened.add(
+				new RedisLockNodes("redlock:", Duration.ZERO, TIMEOUT, TIMEOUT.multipliedBy(2), Duration.ofSeconds(1)));
 		nodes.add("node", factory, null);
 		LockNode node = nodes.nodes().get(0);
 		assertThat(Votes.ask(node, LockCommand.RELEASE, request("unused")).join()).isEqualTo(Vote.Missing.INSTANCE);

@@ -76,7 +76,7 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 	void reconnectsAfterServerRestart() {
 		RedisServer own = new RedisServer();
 		RedisLockNodes ownNodes = new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(1),
-				Duration.ofSeconds(5), Duration.ofSeconds(1));
+				Duration.ofSeconds(10), Duration.ofSeconds(1));
 		ownNodes.add(TestConnections.named("own"), TestConnections.to(own.port()));
 		LockNode node = ownNodes.nodes().get(0);
 		assertThat(await(Votes.ask(node, LockCommand.PROBE, LockRequest.NOTHING))).isInstanceOf(Vote.Granted.class);
@@ -94,7 +94,7 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 	void reportsWrongPasswordAsUnhealthy() {
 		RedisServer own = new RedisServer().permit("resetpass", ">secret");
 		RedisLockNodes ownNodes = new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(1),
-				Duration.ofSeconds(5), Duration.ofSeconds(1));
+				Duration.ofSeconds(10), Duration.ofSeconds(1));
 		ownNodes.add(TestConnections.named("right"), TestConnections.to(own.port(), null, "secret", 3, null));
 		ownNodes.add(TestConnections.named("wrong"), TestConnections.to(own.port(), null, "guess", 0, null));
 		assertThat(await(Votes.ask(ownNodes.nodes().get(0), LockCommand.PROBE, LockRequest.NOTHING)))

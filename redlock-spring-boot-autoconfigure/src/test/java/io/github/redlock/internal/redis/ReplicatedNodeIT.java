@@ -72,7 +72,7 @@ class ReplicatedNodeIT {
 		this.factory = factory;
 		this.opened.add(((DisposableBean) this.factory)::destroy);
 		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(5),
-				Duration.ofSeconds(1), Duration.ofMillis(500)));
+				Duration.ofSeconds(2), Duration.ofMillis(500)));
 		nodes.add("node", this.factory, waitForReplicas);
 		return nodes.nodes().get(0);
 	}

@@ -66,7 +66,7 @@ class SecuredNodeIT {
 
 	private LockNode node(RedisServer server, String user, String password, SslBundle ssl) {
 		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(5),
-				Duration.ofSeconds(5), Duration.ofSeconds(1)));
+				Duration.ofSeconds(10), Duration.ofSeconds(1)));
 		nodes.add(TestConnections.named("secured"), TestConnections.to(server.port(), user, password, 0, ssl));
 		return nodes.nodes().get(0);
 	}
@@ -78,7 +78,7 @@ class SecuredNodeIT {
 
 	private LockNode node(int port, SslBundle tls) {
 		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", Duration.ZERO, CONNECT_TIMEOUT,
-				Duration.ofMillis(200), Duration.ofSeconds(1)));
+				Duration.ofMillis(400), Duration.ofSeconds(1)));
 		nodes.add(TestConnections.named("secured"), TestConnections.to(port, null, null, 0, tls));
 		return nodes.nodes().get(0);
 	}

@@ -102,7 +102,7 @@ final class RedlockContender implements Contender {
 
 	private static RedisLockNodes noNodes(String keyPrefix, int count) {
 		return new RedisLockNodes(keyPrefix, Duration.ZERO, Duration.ofSeconds(1),
-				CommandTimeout.of(null, count).limit(), Duration.ofSeconds(1));
+				CommandTimeout.of(null, count).readTimeout(), Duration.ofSeconds(1));
 	}
 
 	DefaultRedlock redlock() {
