@@ -8,6 +8,7 @@ package io.github.redlock.integration;
 import java.time.Duration;
 import java.util.function.Consumer;
 
+import io.github.redlock.NoQuorumException;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.support.AutoCloseExtension;
@@ -23,6 +24,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** Tests for a single server behind a proxy or a gateway, with the default timeouts. */
@@ -46,6 +48,23 @@ class ProxiedServerIT {
 			await().until(() -> lock.remainingValidity().toMillis() < 3400);
 			assertThat(lock.extend().isValid()).isTrue();
 		}));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "jedis", "lettuce" })
+	void locksIfProxyRejectsClientName(String driver) {
+		this.proxy.reject("CLIENT", "ERR command is not allowed");
+		withClient(driver, (redlock) -> assertThat(redlock.acquire("a").release()).isTrue());
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "jedis", "lettuce" })
+	void reportsMissingPassword(String driver) {
+		this.server.permit(">secret");
+		withClient(driver,
+				(redlock) -> assertThatExceptionOfType(NoQuorumException.class)
+					.isThrownBy(() -> redlock.tryAcquire("a"))
+					.withMessageContaining("authentication is required"));
 	}
 
 	private void withClient(String driver, Consumer<Redlock> test) {

@@ -12,11 +12,14 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 
 /**
  * A TCP proxy that injects network faults. The proxy can also simulate a failover by a
@@ -33,6 +36,8 @@ public final class TcpProxy implements AutoCloseable {
 	private volatile long delayNanos;
 
 	private volatile boolean blackHole;
+
+	private volatile UnaryOperator<String> requests = UnaryOperator.identity();
 
 	private volatile CountDownLatch held = new CountDownLatch(0);
 
@@ -94,6 +99,13 @@ public final class TcpProxy implements AutoCloseable {
 	/** Delay the traffic in each direction. */
 	public void delay(Duration oneWay) {
 		this.delayNanos = oneWay.toNanos();
+	}
+
+	/** Answer a command with an error, by forwarding a script that returns it. */
+	public void reject(String command, String error) {
+		Pattern request = Pattern.compile("\\*\\d+\r\n\\$\\d+\r\n" + command + "\r\n(\\$\\d+\r\n.*\r\n)*");
+		this.requests = (text) -> request.matcher(text)
+			.replaceAll("EVAL \"return {err = ARGV[1]}\" 0 \"" + error + "\"\r\n");
 	}
 
 	/** Close all current connections. */
@@ -179,7 +191,9 @@ public final class TcpProxy implements AutoCloseable {
 				for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
 					LockSupport.parkNanos(TcpProxy.this.delayNanos);
 					if (!this.dropping && !(this.droppingReplies && from == this.server)) {
-						out.write(buffer, 0, n);
+						String data = new String(buffer, 0, n, StandardCharsets.ISO_8859_1);
+						out.write(((from == this.client) ? TcpProxy.this.requests.apply(data) : data)
+							.getBytes(StandardCharsets.ISO_8859_1));
 					}
 				}
 			}

@@ -107,7 +107,7 @@ public final class JedisSource extends ConnectionSource {
 			jedis.clientSetname(Objects.requireNonNullElse(config.getClientName(), "redlock"));
 		}
 		catch (RuntimeException ex) {
-			if (!NodeErrors.isUnsupported(ex)) {
+			if (!NodeErrors.mayBeUnsupported(ex)) {
 				jedis.close();
 				throw ex;
 			}

@@ -234,7 +234,7 @@ public final class ReplicaRequirement {
 		}
 		return fail(
 				"the WAIT command failed on " + this.name + ". "
-						+ (NodeErrors.mayRejectWait(reply)
+						+ (NodeErrors.mayBeUnsupported(reply)
 								? fix(reply)
 										+ ", or set wait-for-replicas to 0 and accept that a failover can lose locks"
 								: "This is expected during a failover; otherwise, check that the server is the master"),
@@ -251,7 +251,7 @@ public final class ReplicaRequirement {
 	 * the command has worked before.
 	 */
 	private boolean rejectsWait(@Nullable Object reply) {
-		return NodeErrors.isUnsupported(reply) || (!this.everAcknowledged && NodeErrors.mayRejectWait(reply));
+		return NodeErrors.isUnsupported(reply) || (!this.everAcknowledged && NodeErrors.mayBeUnsupported(reply));
 	}
 
 	private void continueWithoutWait(@Nullable Object reply) {

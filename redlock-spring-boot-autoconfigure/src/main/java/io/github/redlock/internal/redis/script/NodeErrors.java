@@ -67,10 +67,11 @@ public final class NodeErrors {
 	}
 
 	/**
-	 * Return whether a reply to {@code WAIT} can mean that the command is not available,
-	 * because it is not an error with which Redis reports its own state.
+	 * Return whether a reply can mean that its command is not available, which a proxy
+	 * can say in any words. This excludes the errors with which Redis reports its own
+	 * state or a failed authentication.
 	 */
-	public static boolean mayRejectWait(@Nullable Object reply) {
+	public static boolean mayBeUnsupported(@Nullable Object reply) {
 		return isUnsupported(reply) || (reply instanceof Throwable error && anyCause(error, NodeErrors::isErrorReply)
 				&& !isTemporary(error) && !matches(error, NOT_MASTER));
 	}
