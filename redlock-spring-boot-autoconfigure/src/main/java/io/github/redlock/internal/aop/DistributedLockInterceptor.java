@@ -33,7 +33,11 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.aop.Advisor;
+import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.MethodClassKey;
@@ -65,7 +69,8 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 	public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
 		List<DistributedLockAttributes> declared = attributes(invocation);
 		DistributedLockAttributes first = declared.get(0);
-		if (isLockedByInnerProxy(invocation) && !first.kind().isReentrant(first.description().method())) {
+		if (isLockedByInnerProxy(invocation)
+				&& (!first.kind().isReentrant(first.description().method()) || isSubmittedByInnerProxy(invocation))) {
 			// The bean is proxied twice, so leave the locking to the inner proxy.
 			// Otherwise, the inner proxy would wait for the lock that this outer proxy
 			// holds.
@@ -151,6 +156,24 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 	private boolean isLockedByInnerProxy(MethodInvocation invocation) {
 		return invocation.getThis() instanceof Advised inner && inner.indexOf(this) >= 0
 				&& !attributes(invocation.getMethod(), AopUtils.getTargetClass(inner)).isEmpty();
+	}
+
+	/**
+	 * Return whether the call continues on another thread, which cannot reenter a lock.
+	 */
+	private static boolean isSubmittedByInnerProxy(MethodInvocation invocation) {
+		for (Object each = invocation.getThis(); each instanceof Advised proxy; each = AopProxyUtils
+			.getSingletonTarget(each)) {
+			for (Advisor advisor : proxy.getAdvisors()) {
+				if (advisor instanceof PointcutAdvisor async && async.getAdvice() instanceof AsyncExecutionInterceptor
+						&& async.getPointcut()
+							.getMethodMatcher()
+							.matches(invocation.getMethod(), AopProxyUtils.ultimateTargetClass(proxy))) {
+					return true;
+				}
+			}
+		}
+		return false;
 	}
 
 	private @Nullable Object run(LockedCall call, CriticalSection section) throws Throwable {

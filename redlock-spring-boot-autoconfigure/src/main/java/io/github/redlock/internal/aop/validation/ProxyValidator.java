@@ -99,7 +99,7 @@ public final class ProxyValidator implements BeanPostProcessor {
 		boolean locked = false;
 		for (Object each = bean; each instanceof Advised proxy; each = AopProxyUtils.getSingletonTarget(each)) {
 			for (Advisor advisor : proxy.getAdvisors()) {
-				locked |= advisor instanceof DistributedLockAdvisor;
+				locked |= advisor instanceof DistributedLockAdvisor && !isRepeatedByInnerProxy(advisor, proxy);
 				if (locked && advisor instanceof PointcutAdvisor async
 						&& async.getAdvice() instanceof AsyncExecutionInterceptor) {
 					rejectAsyncMethods(AopProxyUtils.ultimateTargetClass(bean), async.getPointcut());
@@ -107,6 +107,12 @@ public final class ProxyValidator implements BeanPostProcessor {
 			}
 		}
 		return bean;
+	}
+
+	/** In this case, the advice leaves an asynchronous method to the inner proxy. */
+	private static boolean isRepeatedByInnerProxy(Advisor advisor, Advised proxy) {
+		return AopProxyUtils.getSingletonTarget(proxy) instanceof Advised inner
+				&& inner.indexOf(advisor.getAdvice()) >= 0;
 	}
 
 	private static void rejectAsyncMethods(Class<?> type, Pointcut async) {

@@ -5,15 +5,28 @@
 
 package io.github.redlock.internal.aop.validation;
 
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+import io.github.redlock.CurrentLock;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.annotation.ScheduledLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
+import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.support.FakeCluster;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.framework.autoproxy.DefaultAdvisorAutoProxyCreator;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Primary;
 import org.springframework.core.Ordered;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
@@ -35,6 +48,30 @@ class AsyncOrderTests {
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
 				.hasMessageContainingAll("Combined.run", "outside the @Async advice"));
+	}
+
+	@ParameterizedTest
+	@ValueSource(classes = { SecondProxyCreator.class, Alias.class })
+	void beanWithTwoProxiesLocksOnlyOnExecutorThread(Class<?> secondProxy) {
+		new ApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class,
+					DistributedLockAutoConfiguration.class, AopAutoConfiguration.class))
+			.withPropertyValues("redlock.mode=in-memory")
+			.withUserConfiguration(DefaultOrder.class, secondProxy, Jobs.class)
+			.run((context) -> {
+				Jobs jobs = context.getBean(Jobs.class);
+				assertThat(AopProxyUtils.getSingletonTarget(jobs)).isInstanceOf(Advised.class);
+				CompletableFuture<Boolean> locked = new CompletableFuture<>();
+				jobs.runOnce(locked);
+				assertThat(locked).succeedsWithin(Duration.ofSeconds(10)).isEqualTo(true);
+				assertThat(jobs.compute()).succeedsWithin(Duration.ofSeconds(10)).isEqualTo(true);
+			});
+	}
+
+	@Test
+	void rejectsLockOutsideAsyncAdviceOfBeanWithTwoProxies() {
+		this.runner.withUserConfiguration(AsyncFirst.class, SecondProxyCreator.class, Combined.class)
+			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("outside the @Async advice"));
 	}
 
 	@Test
@@ -76,6 +113,43 @@ class AsyncOrderTests {
 
 		@DistributedLock("a")
 		public void run() {
+		}
+
+	}
+
+	static class SecondProxyCreator {
+
+		@Bean
+		static DefaultAdvisorAutoProxyCreator creator() {
+			DefaultAdvisorAutoProxyCreator creator = new DefaultAdvisorAutoProxyCreator();
+			creator.setProxyTargetClass(true);
+			return creator;
+		}
+
+	}
+
+	static class Alias {
+
+		@Bean
+		@Primary
+		Jobs alias(Jobs jobs) {
+			return jobs;
+		}
+
+	}
+
+	static class Jobs {
+
+		@Async
+		@ScheduledLock(name = "once", holdAtLeast = "1m")
+		public void runOnce(CompletableFuture<Boolean> locked) {
+			locked.complete(CurrentLock.get().isValid());
+		}
+
+		@Async
+		@DistributedLock("a")
+		public CompletableFuture<Boolean> compute() {
+			return CompletableFuture.completedFuture(CurrentLock.get().isValid());
 		}
 
 	}
