@@ -13,12 +13,14 @@ import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
 
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DuplicateKeyException;
@@ -70,6 +73,11 @@ public final class FencingTable {
 
 	/** The error ER_CHECKREAD, which MariaDB reports with innodb_snapshot_isolation. */
 	private static final int MARIADB_RECORD_CHANGED = 1020;
+
+	/** The errors ER_LOCK_WAIT_TIMEOUT and ER_LOCK_DEADLOCK of MySQL and MariaDB. */
+	private static final Set<Integer> MYSQL_BLOCKED = Set.of(1205, 1213);
+
+	private static final int CHECK_TIMEOUT_SECONDS = 2;
 
 	private static final String SELECT = "SELECT token, version FROM redlock_fence WHERE resource_key = ?";
 
@@ -181,7 +189,10 @@ public final class FencingTable {
 		catch (SQLException | DataAccessException ex) {
 			throw new RedlockConfigurationException(
 					"The fencing table redlock_fence is missing or not writable: "
-							+ String.valueOf(ex.getMessage()).lines().findFirst().orElse(""),
+							+ String.valueOf(NestedExceptionUtils.getMostSpecificCause(ex).getMessage())
+								.lines()
+								.findFirst()
+								.orElse(""),
 					"Create the table with the script classpath:" + dialect.schema()
 							+ ((creation == null) ? ", or set redlock.fencing.jdbc.initialize-schema=always" : "")
 							+ ". The application needs SELECT, INSERT, UPDATE and DELETE privileges on the table.",
@@ -195,15 +206,25 @@ public final class FencingTable {
 	 */
 	private static void rejectTableThatChangesRows(Connection connection) throws SQLException {
 		String key = UUID.randomUUID().toString();
+		JdbcTemplate jdbc = on(connection);
+		jdbc.setQueryTimeout(CHECK_TIMEOUT_SECONDS);
 		connection.setAutoCommit(false);
 		try {
-			on(connection).update(STORE_UNLESS_STALE, key, 2, 1, 2, 1, 2);
+			jdbc.update(STORE_UNLESS_STALE, key, 2, 1, 2, 1, 2);
 			// With system versioning, the count includes a row of the history.
-			if (on(connection).update(STORE_UNLESS_STALE, key, 1, 1, 1, 1, 1) >= ROW_CHANGED) {
+			if (jdbc.update(STORE_UNLESS_STALE, key, 1, 1, 1, 1, 1) >= ROW_CHANGED) {
 				throw new RedlockConfigurationException(
 						"The fencing table redlock_fence changes rows by itself, which can hide a stale token or snapshot.",
 						"Remove its BEFORE UPDATE triggers and its system versioning.");
 			}
+		}
+		catch (DataAccessException ex) {
+			if (!(ex.getCause() instanceof SQLException cause
+					&& (cause instanceof SQLTimeoutException || MYSQL_BLOCKED.contains(cause.getErrorCode())))) {
+				throw ex;
+			}
+			logger.warn("The fencing table was not checked for triggers, because another transaction blocks new rows."
+					+ " Verify that resource_key is its primary key, and that it has no BEFORE UPDATE trigger or system versioning");
 		}
 		finally {
 			connection.rollback();

@@ -5,6 +5,7 @@
 
 package io.github.redlock.internal.fencing;
 
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -14,11 +15,13 @@ import javax.sql.DataSource;
 import com.alibaba.druid.pool.DruidDataSource;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.support.DatabaseServer;
+import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -124,6 +127,19 @@ class MySqlUpsertIT extends MySqlUpsertContract {
 		jdbc.execute("SELECT LAST_INSERT_ID(42)");
 		Stream.of(5, 6, 4).forEach(this::store);
 		assertThat(jdbc.queryForObject("SELECT LAST_INSERT_ID()", Long.class)).isEqualTo(42);
+	}
+
+	@Test
+	@Timeout(30)
+	void startsWithWarningWhileAnotherTransactionBlocksNewRows() throws SQLException {
+		try (Connection other = this.server.jdbc().getDataSource().getConnection()) {
+			other.setAutoCommit(false);
+			other.createStatement().execute("SELECT * FROM redlock_fence FOR UPDATE");
+			assertThat(LogCapture.during(() -> FencingTable.open(this.dataSource, (embedded) -> false))).singleElement()
+				.asString()
+				.contains("not checked for triggers");
+		}
+		assertThat(store(5).token()).isEqualTo(5);
 	}
 
 }
