@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
@@ -24,12 +25,16 @@ import io.github.redlock.internal.options.LockRules.InvalidValueException;
 import io.github.redlock.internal.options.LockRules.UnitRule;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.core.env.Environment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
  * Passes the properties to the builders, which validate them. An error is restated with
@@ -39,6 +44,8 @@ import org.springframework.core.env.Environment;
  * @param environment provides the properties as they were written
  */
 record RedlockPropertyMapper(RedlockProperties properties, Environment environment) {
+
+	private static final ConfigurationPropertyName LOCKS = ConfigurationPropertyName.of("redlock.locks");
 
 	/** Check all properties now, even if the clients are created lazily. */
 	void check() {
@@ -90,20 +97,48 @@ record RedlockPropertyMapper(RedlockProperties properties, Environment environme
 	private LockOverrides overrides() {
 		Map<String, LockOptions> byName = new HashMap<>();
 		this.properties.locks().forEach((name, lock) -> byName.put(name, options(name, lock)));
+		List<String> inFiles = lockNamesAsWritten(sources()
+			.filter((source) -> !(source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource)));
+		inFiles.stream()
+			.distinct()
+			.collect(Collectors.groupingBy(LockOverrides::normalize))
+			.forEach((variable, spellings) -> {
+				String name = spellings.get(0);
+				if (spellings.size() == 1 && !name.equals(variable) && byName.containsKey(name)
+						&& byName.containsKey(variable)) {
+					bindTogether(name, variable).map((lock) -> options(name, lock))
+						.ifBound((merged) -> byName.putAll(Map.of(name, merged, variable, merged)));
+				}
+			});
 		// Spring Boot merges an environment variable into the entry of a file, and then
 		// uses the spelling of the variable.
-		for (String spelling : lockNamesAsWritten()) {
+		for (String spelling : lockNamesAsWritten(sources())) {
 			Optional.ofNullable(byName.get(LockOverrides.normalize(spelling)))
 				.ifPresent((options) -> byName.putIfAbsent(spelling, options));
 		}
 		return new LockOverrides(byName);
 	}
 
+	/**
+	 * Bind a name in brackets together with its environment variables, which Spring Boot
+	 * takes for another entry.
+	 */
+	private BindResult<RedlockProperties.Lock> bindTogether(String name, String variable) {
+		List<ConfigurationPropertyName> entries = List.of(LOCKS.append("[" + name + "]"),
+				LOCKS.append("[" + variable + "]"));
+		ConfigurationPropertySource settings = (setting) -> sources()
+			.flatMap((source) -> entries.stream()
+				.flatMap((entry) -> Stream.ofNullable(source.getConfigurationProperty(entry.append(setting)))))
+			.findFirst()
+			.orElse(null);
+		return new Binder(List.of(settings), new PropertySourcesPlaceholdersResolver(this.environment)).bind("",
+				RedlockProperties.Lock.class);
+	}
+
 	private LockOptions options(String name, RedlockProperties.Lock lock) {
 		String prefix = "redlock.locks." + name;
 		Group group = new Group(prefix, Binder.get(this.environment),
-				List.of(ConfigurationPropertyName.adapt(prefix, '.'),
-						ConfigurationPropertyName.of("redlock.locks").append("[" + name + "]")));
+				List.of(ConfigurationPropertyName.adapt(prefix, '.'), LOCKS.append("[" + name + "]")));
 		LockOptions.Builder options = LockOptions.builder();
 		group.map("ttl", lock.ttl(), UnitRule.TTL, options::ttl);
 		group.map("wait-time", lock.waitTime(), UnitRule.WAIT, options::waitTime);
@@ -118,13 +153,16 @@ record RedlockPropertyMapper(RedlockProperties properties, Environment environme
 		return options.build();
 	}
 
-	private List<String> lockNamesAsWritten() {
-		ConfigurationPropertyName locks = ConfigurationPropertyName.of("redlock.locks");
-		return StreamSupport.stream(ConfigurationPropertySources.get(this.environment).spliterator(), false)
+	private Stream<ConfigurationPropertySource> sources() {
+		return StreamSupport.stream(ConfigurationPropertySources.get(this.environment).spliterator(), false);
+	}
+
+	private static List<String> lockNamesAsWritten(Stream<ConfigurationPropertySource> sources) {
+		return sources
 			.flatMap((source) -> (source instanceof IterableConfigurationPropertySource names) ? names.stream()
 					: Stream.empty())
-			.filter(locks::isAncestorOf)
-			.map((name) -> name.getElement(locks.getNumberOfElements(), ConfigurationPropertyName.Form.ORIGINAL))
+			.filter(LOCKS::isAncestorOf)
+			.map((name) -> name.getElement(LOCKS.getNumberOfElements(), ConfigurationPropertyName.Form.ORIGINAL))
 			.toList();
 	}
 

@@ -16,6 +16,7 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.memory.InMemoryNodes;
 import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.Test;
@@ -87,6 +88,43 @@ class NamedLockTests {
 						assertThat(lock.ttl()).hasSeconds(7);
 						assertThat(lock.remainingValidity()).isLessThanOrEqualTo(Duration.ofSeconds(3));
 					})));
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "true, 7", "false, 5" })
+	void nameInBracketsIsMergedWithItsVariablesByPrecedence(boolean variablesFirst, int ttl) {
+		var variables = new SystemEnvironmentPropertySource("test-systemEnvironment",
+				Map.of("REDLOCK_LOCKS_UPGRADEPIPELINE_TTL", "7s", "REDLOCK_LOCKS_UPGRADEPIPELINE_RETRY_COUNT", "9",
+						"REDLOCK_LOCKS_UPGRADEPIPELINE_WAITTIME", "2s"));
+		this.runner
+			.withPropertyValues("redlock.locks[upgrade-pipeline].ttl=5s",
+					"redlock.locks[upgrade-pipeline].max-hold=${limit:3s}")
+			.withInitializer((context) -> {
+				var sources = context.getEnvironment().getPropertySources();
+				if (variablesFirst) {
+					sources.addFirst(variables);
+				}
+				else {
+					sources.addLast(variables);
+				}
+			})
+			.run((context) -> assertThat(List.of("upgrade-pipeline", "upgradePipeline")).allSatisfy((label) -> {
+				LockOptions.Builder options = LockOptions.builder().label(label);
+				assertThat(context.getBean(DefaultRedlock.class).effectiveOptions(List.of("a"), options.build()))
+					.isEqualTo(options.ttl(Duration.ofSeconds(ttl))
+						.maxHold(Duration.ofSeconds(3))
+						.waitTime(Duration.ofSeconds(2))
+						.retryCount(9)
+						.build());
+			}));
+	}
+
+	@Test
+	void similarNamesInFileStaySeparate() {
+		this.runner.withPropertyValues("redlock.locks[a-b].ttl=5s", "redlock.locks.ab.ttl=7s").run((context) -> {
+			assertThat(ttlOfLabel(context, "a-b")).hasSeconds(5);
+			assertThat(ttlOfLabel(context, "ab")).hasSeconds(7);
+		});
 	}
 
 	@Test
