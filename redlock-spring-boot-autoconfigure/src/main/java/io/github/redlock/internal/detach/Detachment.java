@@ -122,7 +122,8 @@ public final class Detachment {
 	}
 
 	private LockReference describe(Duration keep) {
-		LockRequest request = this.lock.lease().request().withTtl(this.lock.ttl());
+		// After a handoff, the lease lists the resources in its first holder's order.
+		LockRequest request = this.lock.lease().request().withResources(this.lock.resources()).withTtl(this.lock.ttl());
 		long now = this.nodes.time.wallClockMicros();
 		return new LockReference(request.isFenced() ? request.withTokens(this.lock.fencingToken(), 1) : request,
 				Math.max(now - this.lock.heldFor().toNanos() / 1000, 0), now + keep.toMillis() * 1000,

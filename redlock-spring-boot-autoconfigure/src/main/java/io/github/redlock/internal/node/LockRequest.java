@@ -71,6 +71,11 @@ public record LockRequest(List<String> resources, String value, Duration ttl, lo
 				this.ticket, this.previousValue);
 	}
 
+	public LockRequest withResources(List<String> resources) {
+		return new LockRequest(resources, this.value, this.ttl, this.token, this.block, this.permits, this.index,
+				this.ticket, this.previousValue);
+	}
+
 	public LockRequest withTokens(long token, int block) {
 		return new LockRequest(this.resources, this.value, this.ttl, token, block, this.permits, this.index,
 				this.ticket);

@@ -72,6 +72,22 @@ class DetachmentTests {
 	}
 
 	@Test
+	void resumedLockKeepsItsOrderOfResourcesAfterHandoff() {
+		LockHandle blocker = this.first.acquire(List.of("to", "from"), RENEWED);
+		CompletableFuture<LockHandle> predecessor = this.first.acquireAsync(List.of("to", "from"), RENEWED);
+		CompletableFuture<LockHandle> next = this.first.acquireAsync(List.of("from", "to"), RENEWED);
+		advance(10);
+		blocker.close();
+		advance(10);
+		predecessor.getNow(null).close();
+		advance(10);
+		assertThat(next.getNow(null).value()).as("value after a handoff").isEqualTo(predecessor.join().value());
+		LockHandle resumed = this.second.resume(next.join().detach());
+		assertThat(resumed.resources()).containsExactly("from", "to");
+		assertThat(resumed.extend().release()).isTrue();
+	}
+
+	@Test
 	void resumedLockKeepsResourcesTtlAndTokenAndRestartsItsValidity() {
 		LockHandle lock = this.first.acquire(List.of("b", "größe. /?"), RENEWED.withTtl(TTL));
 		String reference = lock.detach();
