@@ -74,7 +74,9 @@ public final class ConnectionFailure extends RedisConnectionFailureException {
 		boolean notConnected = isUnknownHost(error) || root instanceof ConnectException
 				|| root instanceof NoRouteToHostException
 				|| (root instanceof SocketTimeoutException && message.equalsIgnoreCase("connect timed out"));
-		return !notConnected && !message.startsWith("ERR ");
+		// A factory that is not running throws this exception without opening a socket.
+		boolean stopped = error instanceof IllegalStateException;
+		return !notConnected && !stopped && !message.startsWith("ERR ");
 	}
 
 	public static boolean isTimeout(Throwable error) {

@@ -12,8 +12,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.dao.InvalidDataAccessApiUsageException;
 import org.springframework.data.redis.RedisSystemException;
+import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /** Tests for {@link NodeErrors}. */
 class NodeErrorsTests {
@@ -38,6 +40,17 @@ class NodeErrorsTests {
 	void closedConnectionIsReportedAsUnreachable(String message) {
 		Vote.Failed vote = NodeErrors.toVote(new RedisSystemException("driver", new IllegalStateException(message)));
 		assertThat(vote.reason()).isEqualTo(FailureReason.UNREACHABLE);
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void stoppedFactoryGetsNoAdviceAboutTls(boolean tls) {
+		JedisConnectionFactory factory = new JedisConnectionFactory();
+		factory.start();
+		factory.stop();
+		assertThatIllegalStateException().isThrownBy(factory::getConnection)
+			.satisfies((ex) -> assertThat(ConnectionFailure.onOpening(ex, tls)).hasMessageContaining("STOPPED")
+				.hasMessageNotContaining("TLS"));
 	}
 
 }
