@@ -8,7 +8,6 @@ package io.github.redlock.internal.redis.replica;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -194,8 +193,9 @@ public final class ReplicaRequirement {
 	}
 
 	public synchronized void sentinelsFound() {
-		logger.info("Redis node {} is monitored by Sentinel. If its last replica leaves, locking pauses for up to {}s",
-				this.name, TimeUnit.NANOSECONDS.toSeconds(CountedReplicas.DEMOTION_NANOS));
+		// Noticing the departure and reconnecting add 3s to the wait for the demotion.
+		logger.info("Redis node {} is monitored by Sentinel. If its last replica leaves, locking pauses for about 18s",
+				this.name);
 		this.counted.markMonitored();
 	}
 
