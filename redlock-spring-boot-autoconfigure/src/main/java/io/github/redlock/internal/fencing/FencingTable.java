@@ -12,6 +12,7 @@ import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.sql.Statement;
@@ -38,7 +39,9 @@ import org.springframework.dao.DuplicateKeyException;
 import org.springframework.dao.support.DataAccessUtils;
 import org.springframework.jdbc.core.ArgumentPreparedStatementSetter;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.PreparedStatementCallback;
 import org.springframework.jdbc.core.RowMapper;
+import org.springframework.jdbc.core.RowMapperResultSetExtractor;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
@@ -78,6 +81,9 @@ public final class FencingTable {
 	private static final Set<Integer> MYSQL_BLOCKED = Set.of(1205, 1213);
 
 	private static final int CHECK_TIMEOUT_SECONDS = 2;
+
+	/** Some drivers store a timeout in milliseconds as an {@code int}. */
+	private static final Duration MAX_QUERY_TIMEOUT = Duration.ofSeconds(Integer.MAX_VALUE / 1000);
 
 	private static final String SELECT = "SELECT token, version FROM redlock_fence WHERE resource_key = ?";
 
@@ -219,8 +225,9 @@ public final class FencingTable {
 			}
 		}
 		catch (DataAccessException ex) {
-			if (!(ex.getCause() instanceof SQLException cause
-					&& (cause instanceof SQLTimeoutException || MYSQL_BLOCKED.contains(cause.getErrorCode())))) {
+			boolean blocked = isTimeout(ex)
+					|| (ex.getCause() instanceof SQLException cause && MYSQL_BLOCKED.contains(cause.getErrorCode()));
+			if (!blocked) {
 				throw ex;
 			}
 			logger.warn("The fencing table was not checked for triggers, because another transaction blocks new rows."
@@ -265,7 +272,7 @@ public final class FencingTable {
 	 * the wait.
 	 */
 	long versionInSnapshot(String key, @Nullable Duration timeout) {
-		inTransaction(timeout).update(LOCK, key);
+		lockRow(timeout, PreparedStatement::executeUpdate, LOCK, key);
 		List<Row> rows = this.jdbc.query(SELECT, ROW, key);
 		return rows.isEmpty() ? 0 : rows.get(0).version();
 	}
@@ -324,6 +331,14 @@ public final class FencingTable {
 				? cause.getErrorCode() == MARIADB_RECORD_CHANGED : "40001".equals(cause.getSQLState()));
 	}
 
+	/**
+	 * Return whether a query has timed out, which PostgreSQL reports as a cancellation.
+	 */
+	static boolean isTimeout(DataAccessException error) {
+		return error.getCause() instanceof SQLException cause
+				&& (cause instanceof SQLTimeoutException || "57014".equals(cause.getSQLState()));
+	}
+
 	/** Return whether PostgreSQL has refused a statement because of an earlier error. */
 	static boolean isAborted(DataAccessException error) {
 		return error.getCause() instanceof SQLException cause && "25P02".equals(cause.getSQLState());
@@ -332,7 +347,8 @@ public final class FencingTable {
 	/**
 	 * Lock a row, raise its token to the given one, and return its current state. The
 	 * version changes unless the token is stale.
-	 * @param timeout how long to wait for the row, unless the transaction has a timeout
+	 * @param timeout how long to wait for the row, unless the transaction has a shorter
+	 * timeout
 	 */
 	Row store(String key, long token, @Nullable Duration timeout) {
 		if (this.dialect != FencingDialect.MYSQL) {
@@ -340,7 +356,8 @@ public final class FencingTable {
 		}
 		// The upsert cannot return the row, so choose its version instead of reading it.
 		long version = this.random.nextLong(1, MAX_RANDOM_VERSION);
-		int count = inTransaction(timeout).update(STORE_UNLESS_STALE, key, token, version, token, version, token);
+		int count = lockRow(timeout, PreparedStatement::executeUpdate, STORE_UNLESS_STALE, key, token, version, token,
+				version, token);
 		return (count == ROW_CHANGED) ? new Row(token, version) : Objects.requireNonNull(read(this.jdbc, key));
 	}
 
@@ -348,29 +365,59 @@ public final class FencingTable {
 	 * Like {@link #store}, but raise the version by one, which reveals the former one.
 	 */
 	Row storeAndIncrement(String key, long token, @Nullable Duration timeout) {
-		JdbcTemplate jdbc = inTransaction(timeout);
 		if (this.dialect == FencingDialect.POSTGRESQL) {
-			return jdbc.query(this.dialect.upsert, ROW, key, token, token).get(0);
+			return lockRow(timeout, FencingTable::queryRow, this.dialect.upsert, key, token, token);
 		}
 		try {
-			jdbc.update(this.dialect.upsert, key, token, token);
+			lockRow(timeout, PreparedStatement::executeUpdate, this.dialect.upsert, key, token, token);
 		}
 		catch (DuplicateKeyException ex) {
 			// The MERGE statement of H2 fails if another transaction inserts the row.
-			jdbc.update(this.dialect.upsert, key, token, token);
+			lockRow(timeout, PreparedStatement::executeUpdate, this.dialect.upsert, key, token, token);
 		}
 		return Objects.requireNonNull(read(this.jdbc, key));
 	}
 
-	private JdbcTemplate inTransaction(@Nullable Duration timeout) {
+	private static Row queryRow(PreparedStatement statement) throws SQLException {
+		try (ResultSet rows = statement.executeQuery()) {
+			return new RowMapperResultSetExtractor<>(ROW).extractData(rows).get(0);
+		}
+	}
+
+	/**
+	 * Run a statement that can wait for a row. The timeout of a {@code JdbcTemplate} is
+	 * unsuitable, because the transaction's timeout replaces it even if that is longer.
+	 */
+	private <T> T lockRow(@Nullable Duration timeout, PreparedStatementCallback<T> execution, String sql,
+			Object... arguments) {
 		Assert.state(TransactionSynchronizationManager.hasResource(this.dataSource),
 				"The transaction manager does not expose its JDBC connection. Configure a JpaDialect that supports it");
-		if (timeout == null) {
-			return this.jdbc;
+		return this.jdbc.execute(sql, (PreparedStatement statement) -> {
+			new ArgumentPreparedStatementSetter(arguments).setValues(statement);
+			if (timeout == null || timeout.compareTo(MAX_QUERY_TIMEOUT) > 0) {
+				return execution.doInPreparedStatement(statement);
+			}
+			// A query timeout of zero is infinite.
+			int seconds = (int) Math.max(timeout.minusNanos(1).toSeconds() + 1, 1);
+			int original = statement.getQueryTimeout();
+			statement.setQueryTimeout((original > 0) ? Math.min(original, seconds) : seconds);
+			try {
+				return execution.doInPreparedStatement(statement);
+			}
+			finally {
+				restoreTimeout(statement, original);
+			}
+		});
+	}
+
+	/** H2 keeps a timeout on the connection, and a pool can cache the statement. */
+	private static void restoreTimeout(Statement statement, int seconds) {
+		try {
+			statement.setQueryTimeout(seconds);
 		}
-		JdbcTemplate jdbc = new JdbcTemplate(this.dataSource);
-		jdbc.setQueryTimeout((int) Math.min(timeout.plusMillis(999).toSeconds(), Integer.MAX_VALUE));
-		return jdbc;
+		catch (SQLException ex) {
+			logger.debug("Failed to restore a query timeout, probably because the connection is closed", ex);
+		}
 	}
 
 	/**

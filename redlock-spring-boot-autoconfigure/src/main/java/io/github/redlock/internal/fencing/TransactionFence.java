@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.dao.QueryTimeoutException;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -210,7 +211,11 @@ public final class TransactionFence {
 		// A savepoint that Spring does not know can keep the row of an aborted
 		// transaction.
 		boolean bounded = isWorkerOfOpenTransaction(lock) || (this.outer != null && this.outer.rows.containsKey(key));
-		Duration timeout = bounded ? lock.ttl() : null;
+		// A caller that waits beyond the end of its lock only occupies a connection.
+		Duration timeout = lock.timeUntilEnd();
+		if (bounded && (timeout == null || lock.ttl().compareTo(timeout) < 0)) {
+			timeout = lock.ttl();
+		}
 		Fencing outcome = Fencing.FAILED;
 		try {
 			long expectedVersion = checkSnapshot ? table.versionInSnapshot(key, timeout) + 1 : 0;
@@ -236,13 +241,19 @@ public final class TransactionFence {
 				outcome = Fencing.STALE_SNAPSHOT;
 				throw staleSnapshot(lock, ex);
 			}
-			if (timeout != null && isWorkerOfOpenTransaction(lock)) {
+			if (bounded && isWorkerOfOpenTransaction(lock)) {
 				throw new CannotAcquireLockException(
 						"Cannot fence " + lock.resources() + ": the holder's own transaction is still open on another"
 								+ " thread and needs the row of the fencing table. A worker waits for at most one TTL ("
-								+ LockRules.format(timeout)
+								+ LockRules.format(lock.ttl())
 								+ "), because the holder may be waiting for it. Wait for workers outside a transaction",
 						ex);
+			}
+			if (timeout != null && FencingTable.isTimeout(ex)) {
+				throw new QueryTimeoutException("Cannot fence " + lock.resources()
+						+ ": the wait for its row of the fencing table"
+						+ " timed out. A former holder's transaction is probably still open. Find out why it hangs, and let the"
+						+ " database end idle transactions", ex.getCause());
 			}
 			throw ex;
 		}

@@ -186,7 +186,12 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 	 * Return whether this lock has ended as planned, after its TTL or maximum hold time.
 	 */
 	public boolean hasExpired() {
-		return isPastDeadline() && (!this.renewal.isRenewed() || endsByMaxHold());
+		return isPastDeadline() && (!isRenewed() || endsByMaxHold());
+	}
+
+	/** Return whether this lock is renewed, which includes a lease that is kept. */
+	public boolean isRenewed() {
+		return this.renewal.isRenewed();
 	}
 
 	/** Return whether the validity ends at the maximum hold time. */

@@ -292,6 +292,19 @@ public final class DefaultLockHandle implements LockHandle {
 		this.state.skipReleaseConfirmation();
 	}
 
+	/**
+	 * Return the time until this lock must end unless its holder extends it, or
+	 * {@code null} if it is renewed without a limit. The time is not positive if it has
+	 * elapsed.
+	 */
+	public @Nullable Duration timeUntilEnd() {
+		if (!this.state.isRenewed()) {
+			return remainingValidity();
+		}
+		Duration maxHold = this.state.settings().maxHold();
+		return (maxHold != null) ? maxHold.minus(this.state.heldFor()) : null;
+	}
+
 	public boolean isRequestedByCurrentThread() {
 		return this.state.caller().isCurrentThread();
 	}

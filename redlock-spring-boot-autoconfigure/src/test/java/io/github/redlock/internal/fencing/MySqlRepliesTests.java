@@ -12,11 +12,18 @@ import java.sql.SQLException;
 import java.sql.SQLSyntaxErrorException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLTransientConnectionException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
+import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.internal.scope.DefaultLockHandle;
+import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,14 +32,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.Answers;
 
+import org.springframework.dao.QueryTimeoutException;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyInt;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.BDDMockito.then;
+import static org.mockito.BDDMockito.willAnswer;
 import static org.mockito.Mockito.mock;
 
 /**
@@ -104,6 +114,40 @@ class MySqlRepliesTests {
 	static Stream<SQLException> reportsRootCauseOfOtherError() {
 		return Stream.of(new SQLSyntaxErrorException("INSERT command denied", "42000", 1142),
 				new SQLTransientConnectionException("Connection reset"));
+	}
+
+	@ParameterizedTest
+	@CsvSource(textBlock = """
+			# renewed, kept, maxHold, other timeout, expected
+			false, false,     ,  0,  8
+			false, false,     , 20,  8
+			false, false,     ,  3,  3
+			false, false, PT5S,  0,  3
+			false, true,  PT1M,  0, 58
+			false, true,      ,  0,
+			true,  false, PT1M,  0, 58
+			true,  false,     ,  0,
+			""")
+	void waitsForRowUntilLockMustEnd(boolean renewed, boolean kept, Duration maxHold, int otherTimeout,
+			Integer expected) throws SQLException {
+		FakeCluster cluster = new FakeCluster(1);
+		LockOptions.Builder options = LockOptions.builder().ttl(Duration.ofSeconds(10)).autoExtend(renewed);
+		Optional.ofNullable(maxHold).ifPresent(options::maxHold);
+		DefaultLockHandle lock = (DefaultLockHandle) cluster.client().acquire("a", options.build());
+		lock.state().setKept(kept);
+		cluster.time().advance(Duration.ofMillis(2500));
+		FencingTable table = open();
+		List<Integer> timeouts = new ArrayList<>();
+		willAnswer((call) -> timeouts.add(call.getArgument(0))).given(this.statement).setQueryTimeout(anyInt());
+		given(this.statement.getQueryTimeout()).willReturn(otherTimeout);
+		given(this.statement.executeUpdate()).willThrow(new SQLTimeoutException());
+		new TransactionTemplate(new DataSourceTransactionManager(this.dataSource)).executeWithoutResult((status) -> {
+			TransactionFence fence = new TransactionFence(new ManagedDatabase(this.dataSource, () -> table), null);
+			assertThatExceptionOfType(QueryTimeoutException.class).isThrownBy(() -> fence.store(lock))
+				.matches((ex) -> ex.getMessage().contains("former holder") == (expected != null));
+			fence.completed();
+		});
+		assertThat(timeouts).isEqualTo((expected != null) ? List.of(expected, otherTimeout) : List.of());
 	}
 
 	private FencingTable open() {

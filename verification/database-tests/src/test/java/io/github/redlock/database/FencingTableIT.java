@@ -6,6 +6,8 @@
 package io.github.redlock.database;
 
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -40,6 +42,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.args.ClientPauseMode;
@@ -660,6 +663,77 @@ class FencingTableIT {
 					holder.accept(lock);
 				}
 			}
+			assertThat(sold()).isOne();
+		}
+
+		/** Keep the row locked, as the hung transaction of a former holder does. */
+		private Connection lockRowOfItem() throws SQLException {
+			assumeFalse(this.database.url().contains("h2"), "H2 applies only its own lock timeout");
+			sellAsRival();
+			Connection connection = this.admin.getDataSource().getConnection();
+			connection.setAutoCommit(false);
+			connection.createStatement().executeUpdate("UPDATE redlock_fence SET version = version + 1");
+			return connection;
+		}
+
+		@ParameterizedTest
+		@CsvSource({ "false, PT1M, -1", "true, PT1S, 100", "true, PT1M, 1" })
+		void waitForRowEndsWithLockOrTransaction(boolean renewed, Duration maxHold, int transactionTimeout)
+				throws SQLException {
+			LockOptions options = WAIT.toBuilder()
+				.ttl(Duration.ofSeconds(1))
+				.autoExtend(renewed)
+				.maxHold(maxHold)
+				.build();
+			TransactionTemplate template = transaction(TransactionDefinition.PROPAGATION_REQUIRED,
+					TransactionDefinition.ISOLATION_DEFAULT);
+			template.setTimeout(transactionTimeout);
+			try (Connection former = lockRowOfItem()) {
+				assertThat(inBackground(() -> this.redlock.run("item", options,
+						(lock) -> template.executeWithoutResult((status) -> stock().transaction(stock()::sell)))))
+					.failsWithin(Duration.ofSeconds(10))
+					.withThrowableThat()
+					.withMessageContaining("former holder's transaction is probably still open");
+				former.rollback();
+			}
+			assertThat(sold()).isOne();
+		}
+
+		@Test
+		void renewedLockWaitsForRowBeyondItsTtl() throws SQLException {
+			LockOptions options = WAIT.toBuilder().ttl(Duration.ofSeconds(2)).maxHold(Duration.ofMinutes(1)).build();
+			try (Connection former = lockRowOfItem()) {
+				CompletableFuture<Void> sale = inBackground(
+						() -> this.redlock.run("item", options, (lock) -> stock().transaction(stock()::sell)));
+				assertThat(sale).failsWithin(Duration.ofSeconds(5)).withThrowableOfType(TimeoutException.class);
+				former.rollback();
+				assertThat(sale).succeedsWithin(TIMEOUT);
+			}
+			assertThat(sold()).isEqualTo(2);
+		}
+
+		@Test
+		void timeoutForRowDoesNotApplyToLaterQueries() {
+			JdbcTemplate jdbc = this.context.getBean(JdbcTemplate.class);
+			String url = this.database.url();
+			this.redlock.run("item", WAIT.toBuilder().ttl(Duration.ofSeconds(2)).autoExtend(false).build(),
+					(lock) -> stock().transaction(() -> {
+						lock.extend(TIMEOUT);
+						assertThat(jdbc.<Integer>execute(Statement::getQueryTimeout)).isZero();
+						if (!url.contains("h2")) {
+							assertThat(jdbc.queryForObject(
+									url.contains("postgresql") ? "SELECT 0 FROM pg_sleep(2.2)" : "SELECT SLEEP(2.2)",
+									Integer.class))
+								.isZero();
+						}
+					}));
+		}
+
+		@ParameterizedTest
+		@ValueSource(ints = { 24, 25, 3650 })
+		void acceptsMaxHoldBeyondRangeOfQueryTimeouts(int days) {
+			this.redlock.run("item", WAIT.toBuilder().maxHold(Duration.ofDays(days)).build(),
+					(lock) -> stock().transaction(stock()::sell));
 			assertThat(sold()).isOne();
 		}
 
