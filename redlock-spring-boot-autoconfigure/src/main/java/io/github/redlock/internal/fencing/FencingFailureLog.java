@@ -5,7 +5,10 @@
 
 package io.github.redlock.internal.fencing;
 
+import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -13,12 +16,10 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import org.springframework.dao.OptimisticLockingFailureException;
-
 /**
  * Logs why transactions could not be fenced. Some databases reject all further statements
- * of such a transaction, so its caller can get a different exception. Stale snapshots are
- * logged only once per minute, because most contended calls can fail that way.
+ * of such a transaction, so its caller can get a different exception. Each kind of
+ * failure is logged only once per minute, because most calls can fail in the same way.
  * Thread-safe.
  */
 final class FencingFailureLog {
@@ -29,30 +30,29 @@ final class FencingFailureLog {
 
 	private final LongSupplier clock;
 
-	private final AtomicLong nextAt;
-
-	private final AtomicInteger omitted = new AtomicInteger();
+	/** The limits by exception type and SQL error. */
+	private final Map<String, Limit> limits = new ConcurrentHashMap<>();
 
 	FencingFailureLog(LongSupplier clock) {
 		this.clock = clock;
-		this.nextAt = new AtomicLong(clock.getAsLong());
 	}
 
 	void log(RuntimeException failure) {
-		boolean stale = failure instanceof OptimisticLockingFailureException;
-		if (stale && !claimInterval()) {
-			this.omitted.incrementAndGet();
+		long now = this.clock.getAsLong();
+		String kind = failure.getClass().getName() + ((failure.getCause() instanceof SQLException cause)
+				? cause.getSQLState() + cause.getErrorCode() : "");
+		Limit limit = this.limits.computeIfAbsent(kind, (key) -> new Limit(new AtomicLong(now), new AtomicInteger()));
+		long next = limit.nextAt.get();
+		if (now - next < 0 || !limit.nextAt.compareAndSet(next, now + INTERVAL_NANOS)) {
+			limit.omitted.incrementAndGet();
 			return;
 		}
-		int earlier = stale ? this.omitted.getAndSet(0) : 0;
+		int earlier = limit.omitted.getAndSet(0);
 		logger.warn("Failed to fence a transaction, which will be rolled back: {}{}", failure.toString(),
 				(earlier > 0) ? " (" + earlier + " similar failures were not logged)" : "");
 	}
 
-	private boolean claimInterval() {
-		long now = this.clock.getAsLong();
-		long next = this.nextAt.get();
-		return now - next >= 0 && this.nextAt.compareAndSet(next, now + INTERVAL_NANOS);
+	private record Limit(AtomicLong nextAt, AtomicInteger omitted) {
 	}
 
 }

@@ -95,13 +95,15 @@ class TransactionFenceTests {
 	}
 
 	@Test
-	void logsStaleSnapshotsOncePerMinuteButEveryOtherFailure() {
+	void logsEachKindOfFailureOncePerMinute() {
 		AtomicLong now = new AtomicLong();
 		FencingFailureLog log = new FencingFailureLog(now::get);
 		assertThat(LogCapture.during(() -> {
 			for (int i = 0; i < 3; i++) {
 				log.log(new OptimisticLockingFailureException("stale"));
 				log.log(new IllegalStateException("other"));
+				log.log(new IllegalStateException(new SQLException("read-only", "HY000", 1290)));
+				log.log(new IllegalStateException(new SQLException("lock wait timeout", "HY000", 1205)));
 			}
 			now.addAndGet(FencingFailureLog.INTERVAL_NANOS);
 			log.log(new OptimisticLockingFailureException("stale"));
