@@ -57,3 +57,10 @@ groups:
         annotations:
           summary: "More than 100 callers in {{ $labels.job }} are waiting for locks on node set {{ $labels.set }}"
           runbook_url: https://github.com/redlock/redlock-spring-boot/blob/main/docs/operations/monitoring.md#redlocktoomanywaiters
+      - alert: RedlockHeldTooLong
+        expr: max without (instance, pod) (redlock_held_age_seconds) > 3 * 3600
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} has held lock {{ $labels.name }} for {{ $value | humanizeDuration }}"
+          runbook_url: https://github.com/redlock/redlock-spring-boot/blob/main/docs/operations/monitoring.md#redlockheldtoolong

@@ -124,3 +124,31 @@ tests:
             value: 1
       - expr: ALERTS
         eval_time: 30m
+
+  - name: Only a lock that is held for more than three hours fires an alert
+    interval: 1m
+    input_series:
+      - series: redlock_held_age_seconds{job="shop", instance="a", set="redlock", name="nightly-report"}
+        values: 0+60x500
+      - series: redlock_held_age_seconds{job="shop", instance="b", set="redlock", name="nightly-report"}
+        values: 0x500
+      - series: redlock_held_age_seconds{job="shop", instance="a", set="redlock", name="import"}
+        values: 0+60x120 0+60x120
+    promql_expr_test:
+      - expr: ALERTS
+        eval_time: 179m
+      - expr: ALERTS
+        eval_time: 182m
+        exp_samples:
+          - labels: ALERTS{alertname="RedlockHeldTooLong", alertstate="firing", job="shop", set="redlock", name="nightly-report", severity="warning"}
+            value: 1
+      # The expression of the runbook
+      - expr: &override >
+          max without (instance, pod) (redlock_held_age_seconds{name!="nightly-report"}) > 3 * 3600
+          or max without (instance, pod) (redlock_held_age_seconds{name="nightly-report"}) > 8 * 3600
+        eval_time: 182m
+      - expr: *override
+        eval_time: 481m
+        exp_samples:
+          - labels: '{job="shop", set="redlock", name="nightly-report"}'
+            value: 28860

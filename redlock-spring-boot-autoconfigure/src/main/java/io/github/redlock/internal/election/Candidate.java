@@ -183,6 +183,7 @@ final class Candidate {
 		try {
 			DefaultLockHandle lock = this.acquire.get();
 			try {
+				lock.state().markLeadership();
 				return lead(lock);
 			}
 			finally {

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.RedlockStatus.LockStatus;
@@ -119,6 +120,19 @@ public final class ActiveLocks {
 		return this.held.keySet()
 			.stream()
 			.map(Holder::remainingValidity)
+			.max(Comparator.naturalOrder())
+			.orElse(Duration.ZERO);
+	}
+
+	/**
+	 * Return for how long the oldest lock with a matching label has been held, or zero.
+	 * Leaders are ignored, because they hold their locks indefinitely.
+	 */
+	public Duration longestHold(Predicate<String> label) {
+		return this.held.keySet()
+			.stream()
+			.filter((lock) -> !lock.isLeadership() && label.test(lock.settings().name()))
+			.map(Holder::heldFor)
 			.max(Comparator.naturalOrder())
 			.orElse(Duration.ZERO);
 	}
@@ -249,6 +263,11 @@ public final class ActiveLocks {
 	public interface Holder {
 
 		Duration remainingValidity();
+
+		Duration heldFor();
+
+		/** Return whether the lock belongs to a leader election. */
+		boolean isLeadership();
 
 		LockStatus status();
 

@@ -96,6 +96,8 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 
 	private volatile boolean scoped;
 
+	private volatile boolean leadership;
+
 	private volatile boolean asyncRelease;
 
 	public LockState(LockContext context, VotingRound votes, List<String> resources, long heldSince,
@@ -405,6 +407,15 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 		}
 	}
 
+	@Override
+	public boolean isLeadership() {
+		return this.leadership;
+	}
+
+	public void markLeadership() {
+		this.leadership = true;
+	}
+
 	public boolean isScoped() {
 		return this.scoped;
 	}
@@ -548,6 +559,7 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 		return this.settings;
 	}
 
+	@Override
 	public Duration heldFor() {
 		return Duration.ofNanos(this.nodes.time.nanoTime() - this.renewal.heldSince);
 	}

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
@@ -22,10 +23,12 @@ import io.github.redlock.RedlockStatus.NodeStatus;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.client.RedlockSet;
 import io.github.redlock.internal.event.RedlockObserver;
+import io.github.redlock.internal.lock.ActiveLocks;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.Timer;
 
 /**
@@ -39,6 +42,9 @@ public final class RedlockMetrics implements RedlockObserver {
 	private final MeterRegistry registry;
 
 	private final String set;
+
+	/** The locks of each bound node set. All copies for a client share this map. */
+	private final Map<String, ActiveLocks> activeLocks;
 
 	/**
 	 * The timers are cached, because looking them up in the meter registry for every lock
@@ -54,23 +60,25 @@ public final class RedlockMetrics implements RedlockObserver {
 	private final Map<String, List<Counter>> fencingCounters = new ConcurrentHashMap<>();
 
 	public RedlockMetrics(MeterRegistry registry) {
-		this(registry, "");
+		this(registry, "", new ConcurrentHashMap<>());
 	}
 
-	private RedlockMetrics(MeterRegistry registry, String set) {
+	private RedlockMetrics(MeterRegistry registry, String set, Map<String, ActiveLocks> activeLocks) {
 		this.registry = registry;
 		this.set = set;
+		this.activeLocks = activeLocks;
 	}
 
 	@Override
 	public RedlockObserver forClient(String name) {
-		return new RedlockMetrics(this.registry, name);
+		return new RedlockMetrics(this.registry, name, this.activeLocks);
 	}
 
 	/** Register the gauges of a node set. */
 	public void bind(RedlockSet set) {
 		Tags tags = Tags.of("set", set.name());
 		DefaultRedlock redlock = set.redlock();
+		this.activeLocks.put(set.name(), redlock.active());
 		gauge("redlock.held", "Number of locks held by this instance", tags, redlock,
 				(each) -> each.active().countHeld());
 		gauge("redlock.waiters", "Number of callers waiting for a lock in this instance", tags, redlock,
@@ -109,11 +117,22 @@ public final class RedlockMetrics implements RedlockObserver {
 	@Override
 	public void acquired(String name, Duration duration, Duration queued) {
 		acquisition(name, "acquired", duration, queued);
-		if (this.lockNames.add(name)) {
+		if (this.lockNames.add(tagOf(name))) {
 			lost(name);
 			extensionsFailed(name);
 			releasesUnconfirmed(name);
+			TimeGauge
+				.builder("redlock.held.age", this, TimeUnit.MILLISECONDS,
+						(metrics) -> metrics.longestHoldMillis(tagOf(name)))
+				.description("Time for which the oldest current lock has been held, without leader elections")
+				.tags(tags(name))
+				.register(this.registry);
 		}
+	}
+
+	private long longestHoldMillis(String tag) {
+		ActiveLocks active = this.activeLocks.get(this.set);
+		return (active != null) ? active.longestHold((name) -> tagOf(name).equals(tag)).toMillis() : 0;
 	}
 
 	@Override
@@ -207,7 +226,11 @@ public final class RedlockMetrics implements RedlockObserver {
 	}
 
 	private Tags tags(String name) {
-		return Tags.of("set", this.set, "name", name.isEmpty() ? NO_NAME : name);
+		return Tags.of("set", this.set, "name", tagOf(name));
+	}
+
+	private static String tagOf(String name) {
+		return name.isEmpty() ? NO_NAME : name;
 	}
 
 	private record Key(String meter, String name, Tags extraTags) {

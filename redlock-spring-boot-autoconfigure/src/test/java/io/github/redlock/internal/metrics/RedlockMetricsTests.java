@@ -16,13 +16,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.github.redlock.LeaderElection;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.client.RedlockSet;
+import io.github.redlock.internal.memory.InMemoryNodes;
 import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.TestClients;
 import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Tests for {@link RedlockMetrics} and for the meter names in the documentation.
@@ -51,7 +56,7 @@ class RedlockMetricsTests {
 
 	private static final List<String> METERS = List.of("redlock.acquire", "redlock.queue", "redlock.hold",
 			"redlock.lost", "redlock.extensions.failed", "redlock.releases.unconfirmed", "redlock.node.errors",
-			"redlock.held", "redlock.waiters", "redlock.node.available", "redlock.nodes.available",
+			"redlock.held", "redlock.held.age", "redlock.waiters", "redlock.node.available", "redlock.nodes.available",
 			"redlock.nodes.quarantined", "redlock.quorum.margin", "redlock.nodes.conflict");
 
 	/**
@@ -117,7 +122,7 @@ class RedlockMetricsTests {
 				case TIMER ->
 					known.addAll(List.of(name + "_seconds_count", name + "_seconds_sum", name + "_seconds_max"));
 				case COUNTER -> known.add(name + "_total");
-				default -> known.add(name);
+				default -> known.add((meter instanceof TimeGauge) ? name + "_seconds" : name);
 			}
 		}
 		Set<String> used = new TreeSet<>();
@@ -131,6 +136,42 @@ class RedlockMetricsTests {
 	@Test
 	void allMetersAreDocumented() throws IOException {
 		assertThat(Files.readString(OPERATIONS.resolve("monitoring.md"))).contains(METERS);
+	}
+
+	@Test
+	void reportsAgeOfOldestLockOfEachName() {
+		this.metrics.bind(new RedlockSet("orders", this.redlock, null));
+		LockOptions job = LockOptions.builder().label("job").build();
+		LockHandle first = this.redlock.acquire("a", job);
+		this.cluster.time().advance(Duration.ofSeconds(60));
+		LockHandle second = this.redlock.acquire("b", job);
+		LockHandle unnamed = this.redlock.acquire("c");
+		this.cluster.time().advance(Duration.ofSeconds(5));
+		assertThat(age("job")).isBetween(65.0, 65.1);
+		assertThat(age("none")).isBetween(5.0, 5.1);
+		first.close();
+		assertThat(age("job")).isBetween(5.0, 5.1);
+		second.close();
+		assertThat(age("job")).isZero();
+		unnamed.close();
+	}
+
+	@Test
+	void ageIgnoresLeaderWithCustomLabel() {
+		try (DefaultRedlock client = TestClients.builder()
+			.nodes(new InMemoryNodes(System::nanoTime).newNodes())
+			.observer(this.metrics)
+			.assemble()) {
+			this.metrics.bind(new RedlockSet("redlock", client, null));
+			LeaderElection election = client.getLeaderElection("a", LockOptions.builder().label("job").build());
+			election.start();
+			await().until(() -> election.isLeader() && client.active().held().get(0).heldFor().toMillis() > 0);
+			assertThat(age("job")).isZero();
+		}
+	}
+
+	private double age(String name) {
+		return this.registry.get("redlock.held.age").tag("name", name).timeGauge().value(TimeUnit.SECONDS);
 	}
 
 }
