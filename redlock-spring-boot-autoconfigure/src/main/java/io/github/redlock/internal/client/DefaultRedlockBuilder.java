@@ -31,6 +31,7 @@ import io.github.redlock.internal.event.EventDispatcher;
 import io.github.redlock.internal.event.RedlockObserver;
 import io.github.redlock.internal.lock.ActiveLocks;
 import io.github.redlock.internal.lock.FencingTokenGenerator;
+import io.github.redlock.internal.lock.KeptLeaseLog;
 import io.github.redlock.internal.lock.LockContext;
 import io.github.redlock.internal.lock.LockValueGenerator;
 import io.github.redlock.internal.membership.Membership;
@@ -381,7 +382,7 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 				new Membership.Settings(this.membershipPeriod, this.failOnConflict), active);
 		LockContext context = new LockContext(group, new WaitQueues(group), active, new AdmissionControl(group), values,
 				new FencingTokenGenerator(time::wallClockMicros), this.extendAfter, callbacks,
-				forUserCode(time::deliver), forUserCode(time::notifyOfLoss));
+				forUserCode(time::deliver), forUserCode(time::notifyOfLoss), new KeptLeaseLog());
 		ScopeContext scopes = new ScopeContext(defaults, new ThreadTransactions(),
 				this.name + '\n' + this.keyPrefix + '\n');
 		DefaultRedlock redlock = new DefaultRedlock(context, scopes, membership,

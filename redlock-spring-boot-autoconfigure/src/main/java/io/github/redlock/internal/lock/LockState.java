@@ -408,6 +408,11 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 	}
 
 	@Override
+	public void keptTooLong() {
+		this.context.keptLeases().log(this.settings.name(), this.resources);
+	}
+
+	@Override
 	public boolean isLeadership() {
 		return this.leadership;
 	}

@@ -104,6 +104,8 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	/** Whether the lock is renewed regardless of its settings. */
 	private volatile boolean kept;
 
+	private @Nullable Cancellable keptWarning;
+
 	/** The start of the voting round that confirmed {@link #ttl}. */
 	private long confirmedAt;
 
@@ -232,10 +234,20 @@ final class Renewal implements VotingRound.Owner, Runnable {
 			if (kept != this.kept && !this.settings.autoExtend() && checkHeld()) {
 				this.kept = kept;
 				if (!kept) {
+					cancelKeptWarning();
 					renewNow();
+				}
+				else if (this.settings.maxHold() == null) {
+					this.keptWarning = this.nodes.time.schedule(KeptLeaseLog.DELAY.toNanos(), this.lock::keptTooLong);
 				}
 				schedule();
 			}
+		}
+	}
+
+	private void cancelKeptWarning() {
+		if (this.keptWarning != null) {
+			this.keptWarning.cancel();
 		}
 	}
 
@@ -404,6 +416,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	void stop() {
 		this.stopped = true;
 		this.repair.stop();
+		cancelKeptWarning();
 		if (this.timer != null) {
 			this.timer.cancel();
 		}
@@ -412,13 +425,15 @@ final class Renewal implements VotingRound.Owner, Runnable {
 
 	/**
 	 * The lock that is being renewed. {@link Renewal} holds the lock's monitor when it
-	 * calls these methods.
+	 * calls these methods, except for {@link #keptTooLong()}.
 	 */
 	interface Lock {
 
 		void extended();
 
 		void leaked();
+
+		void keptTooLong();
 
 		void lose(String reason, @Nullable Throwable cause);
 

@@ -23,6 +23,7 @@ import io.github.redlock.internal.scope.ThreadScopes;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.DatabaseServer;
 import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -106,6 +107,38 @@ class LeaseTransactionTests {
 		lossOf(this::commit);
 		assertThat(this.lock.isHeldByCurrentThread()).isFalse();
 		commit();
+	}
+
+	@Test
+	void warnsOncePerNameAboutLeaseThatIsKeptForThirtySeconds() {
+		start(false);
+		assertThat(LogCapture.during(() -> {
+			List.of("order:1", "order:2", "stock:1")
+				.forEach((resource) -> keep(resource, LockOptions.builder().label(resource.split(":")[0]), 31));
+			List.of("a", "a").forEach((resource) -> keep(resource, LockOptions.builder(), 31));
+		})).hasSize(3).allSatisfy((warning) -> assertThat(warning).contains("for 30s", "maxHold", "may just be long"));
+	}
+
+	@Test
+	void doesNotWarnAboutLeaseThatIsKeptBrieflyOrLimitedOrUsedAgain() {
+		start(false);
+		assertThat(LogCapture.during(() -> {
+			keep("a", LockOptions.builder(), 29);
+			keep("a", LockOptions.builder().maxHold(Duration.ofMinutes(1)), 40);
+			transaction(() -> {
+				this.redlock.run("renewed", LockHandle::ensureValid);
+				keep("a", LockOptions.builder(), 20);
+				keep("a", LockOptions.builder(), 20);
+			});
+			elapse(60);
+		})).isEmpty();
+	}
+
+	private void keep(String resource, LockOptions.Builder options, int seconds) {
+		transaction(() -> {
+			this.redlock.run(resource, options.ttl(LEASE).autoExtend(false).build(), LockHandle::ensureValid);
+			this.cluster.time().advance(Duration.ofSeconds(seconds));
+		});
 	}
 
 	@ParameterizedTest
