@@ -95,9 +95,11 @@ final class RedlockLifecycle implements SmartLifecycle {
 				.limit(MAX_LOGGED_LOCKS)
 				.map((lock) -> lock.resources().toString())
 				.collect(Collectors.joining(", "));
-			logger.info(
-					"Waiting for the release of {} lock(s) (limited by spring.lifecycle.timeout-per-shutdown-phase): {}{}",
-					held.size(), resources, (held.size() > MAX_LOGGED_LOCKS) ? ", ..." : "");
+			logger
+				.info("Waiting for the release of {} lock(s) (limited by spring.lifecycle.timeout-per-shutdown-phase): {}{}."
+						+ " @PreDestroy methods run only after this wait. To hold a lock for the lifetime of a bean, use a leader"
+						+ " election, or release the lock in a SmartLifecycle with phase {}", held.size(), resources,
+						(held.size() > MAX_LOGGED_LOCKS) ? ", ..." : "", PHASE + 1);
 		}
 	}
 
