@@ -54,8 +54,11 @@ public @interface ScheduledLock {
 
 	/**
 	 * The minimum time that the task stays locked, measured from its start. Choose a
-	 * value that is greater than the largest clock difference between instances. The
-	 * value must also be shorter than the scheduling interval.
+	 * value that is greater than the largest clock difference between instances plus any
+	 * delay of the start. Other tasks cause such a delay unless the scheduler has one
+	 * thread for each task ({@code spring.task.scheduling.pool.size}). The value must
+	 * also be shorter than the scheduling interval, and must not exceed
+	 * {@link #maxHold()}.
 	 * @return the minimum hold time
 	 */
 	@AliasFor(annotation = DistributedLock.class)

@@ -113,8 +113,7 @@ enum ResultKind {
 				throw description.unsupported("the future type " + type.getName() + " is not supported",
 						"Change the return type to CompletableFuture");
 			}
-			return (AnnotatedElementUtils.hasAnnotation(method, Async.class)
-					|| AnnotatedElementUtils.hasAnnotation(targetClass, Async.class)) ? ASYNC : FUTURE;
+			return isAsync(method, targetClass) ? ASYNC : FUTURE;
 		}
 		if (adapter != null || isAssignableToAny(PUBLISHERS, type)) {
 			if (adapter == null || !REACTOR) {
@@ -134,6 +133,11 @@ enum ResultKind {
 					"Return a computed value or a CompletableFuture, or lock the code that does the work");
 		}
 		return VALUE;
+	}
+
+	static boolean isAsync(Method method, Class<?> targetClass) {
+		return AnnotatedElementUtils.hasAnnotation(method, Async.class)
+				|| AnnotatedElementUtils.hasAnnotation(targetClass, Async.class);
 	}
 
 	/**

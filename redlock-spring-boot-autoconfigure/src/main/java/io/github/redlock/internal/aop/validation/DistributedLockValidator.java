@@ -48,6 +48,8 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 
 	private final DestructionOrder destructionOrder;
 
+	private final ScheduleChecks schedules;
+
 	/**
 	 * Create a validator.
 	 * @param advisor parses and caches the annotations
@@ -62,6 +64,7 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 		this.proxyValidator = proxyValidator;
 		this.beanFactory = beanFactory;
 		this.destructionOrder = new DestructionOrder(beanFactory, List.of(collaboratorTypes));
+		this.schedules = new ScheduleChecks(beanFactory);
 	}
 
 	/**
@@ -139,7 +142,7 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 			this.proxyValidator.check(method, type);
 			List<DistributedLockAttributes> locks = this.advisor.attributes(method, type);
 			locks.forEach((lock) -> AttributeChecks.check(lock, isFencingTableEnabled()));
-			ScheduleChecks.warn(method, locks, this.beanFactory::resolveEmbeddedValue);
+			this.schedules.check(method, type, locks);
 			checkTransaction(method, type);
 		}
 		Object bean = this.beanFactory.getSingleton(beanName);

@@ -8,6 +8,7 @@ package io.github.redlock.internal.aop.validation;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.time.LocalDateTime;
+import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.Comparator;
@@ -24,12 +25,14 @@ import io.github.redlock.internal.options.LockRules;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.format.annotation.DurationFormat.Unit;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.scheduling.support.CronExpression;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 import org.springframework.util.StringValueResolver;
 
@@ -43,10 +46,16 @@ final class ScheduleChecks {
 
 	private static final Logger logger = LoggerFactory.getLogger(ScheduleChecks.class);
 
-	private ScheduleChecks() {
+	private final StringValueResolver placeholders;
+
+	private final SchedulerThreadCheck threads;
+
+	ScheduleChecks(ConfigurableListableBeanFactory beanFactory) {
+		this.placeholders = beanFactory::resolveEmbeddedValue;
+		this.threads = new SchedulerThreadCheck(beanFactory);
 	}
 
-	static void warn(Method method, List<DistributedLockAttributes> locks, StringValueResolver placeholders) {
+	void check(Method method, Class<?> type, List<DistributedLockAttributes> locks) {
 		Set<Scheduled> schedules = AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class,
 				Schedules.class);
 		if (schedules.isEmpty() || locks.isEmpty()) {
@@ -61,13 +70,33 @@ final class ScheduleChecks {
 						+ " Use @ScheduledLock to run it on only one instance at each scheduled time", task);
 		}
 		schedules.stream()
-			.flatMap((schedule) -> period(schedule, placeholders).stream())
+			.flatMap((schedule) -> period(schedule, this.placeholders).stream())
 			.min(Comparator.naturalOrder())
 			.filter((period) -> holdAtLeast.compareTo(period) >= 0 && !holdAtLeast.isZero())
 			.ifPresent((period) -> logger.warn(
 					"{} is scheduled every {}, but holdAtLeast = {} keeps it locked for longer,"
 							+ " so executions are skipped on all instances. Make 'holdAtLeast' shorter than the period",
 					task, LockRules.format(period), LockRules.format(holdAtLeast)));
+		if (locks.stream().anyMatch((lock) -> lock.description().scheduled() && lock.isSynchronous(type))) {
+			schedules.forEach(
+					(schedule) -> addCronTask(ClassUtils.getQualifiedMethodName(method, type), schedule, holdAtLeast));
+		}
+	}
+
+	private void addCronTask(String name, Scheduled schedule, Duration holdAtLeast) {
+		try {
+			CronExpression cron = CronExpression
+				.parse(String.valueOf(this.placeholders.resolveStringValue(schedule.cron())));
+			String zone = this.placeholders.resolveStringValue(schedule.zone());
+			boolean holdsBriefly = shortestInterval(cron)
+				.filter((interval) -> holdAtLeast.compareTo(interval.dividedBy(2)) < 0)
+				.isPresent();
+			this.threads.add(new SchedulerThreadCheck.Task(name, cron, StringUtils.hasText(zone)
+					? StringUtils.parseTimeZoneString(zone).toZoneId() : ZoneId.systemDefault(), holdsBriefly));
+		}
+		catch (IllegalArgumentException ex) {
+			// The task has no cron schedule, or the scheduler reports that it is invalid.
+		}
 	}
 
 	/** Return the shortest interval of a schedule, unless it is disabled or runs once. */
