@@ -42,8 +42,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 public final class TransactionFence {
 
-	public static final String STALE_SNAPSHOT_FIX = "To avoid this failure, acquire the lock before the transaction begins, or set"
-			+ " spring.datasource.hikari.transaction-isolation=TRANSACTION_READ_COMMITTED for the whole application";
+	public static final String STALE_SNAPSHOT_FIX = "To avoid this failure, acquire the lock before the transaction begins, or use"
+			+ " READ COMMITTED isolation (see docs/guide/fencing.md)";
 
 	private static final Logger logger = LoggerFactory.getLogger(TransactionFence.class);
 

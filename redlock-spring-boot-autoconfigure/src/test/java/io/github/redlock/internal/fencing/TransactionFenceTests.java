@@ -67,7 +67,7 @@ class TransactionFenceTests {
 	void rejectsSnapshotThatLacksTheLastCommit() {
 		commitTwiceAndHaveSnapshotAt(1);
 		assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(this::commit)
-			.withMessageContainingAll("snapshot", "before the transaction begins", "TRANSACTION_READ_COMMITTED");
+			.withMessageContainingAll("snapshot", "before the transaction begins", "READ COMMITTED");
 	}
 
 	@Test
@@ -128,7 +128,7 @@ class TransactionFenceTests {
 		assertThat(warnings).satisfiesExactly((first) -> assertThat(first).contains("(Orders.pay)"),
 				(second) -> assertThat(second).contains("transaction (" + getClass().getName()));
 		assertThat(warnings).allMatch((warning) -> checked == (warning.contains("contended calls will fail")
-				&& warning.contains("TRANSACTION_READ_COMMITTED")));
+				&& warning.contains("READ COMMITTED")));
 	}
 
 	@Test
