@@ -31,7 +31,9 @@ public interface MembershipStore {
 	 * @param marker identifies the node list whose fencing counters have been
 	 * synchronized, or an empty string to keep the current marker
 	 * @return the marker (empty if there is none), followed by
-	 * {@code age in ms|instance|record} for each record as it was before this call
+	 * {@code age in ms|instance|record} for each record as it was before this call. The
+	 * records of other instances are omitted if the marker is current and no instance
+	 * lists a second node
 	 */
 	CompletionStage<List<String>> exchange(String group, String instance, String record, Duration lifetime,
 			String marker);

@@ -569,7 +569,7 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 		}
 
 		private Stream<String> between(Set<String> ordered, LuaValue min, LuaValue max) {
-			long lowest = min.checklong();
+			long lowest = min.tojstring().equals("-inf") ? Long.MIN_VALUE : min.checklong();
 			long highest = max.tojstring().equals("+inf") ? Long.MAX_VALUE : max.checklong();
 			return ordered.stream()
 				.filter((each) -> this.scores.get(each) >= lowest && this.scores.get(each) <= highest);

@@ -8,7 +8,8 @@
 --       fencing counters have been synchronized.
 -- ARGV: the instance ID, the new record, the lifetime of the record in milliseconds (0 deletes the record), and the new
 --       marker (an empty string keeps the current marker)
--- Reply: the marker, followed by "<age in ms>|<instance ID>|<record>" for each record as it was before this call
+-- Reply: the marker, followed by "<age in ms>|<instance ID>|<record>" for each record as it was before this call. The
+--        records of other instances are omitted if the marker is current and no instance lists a second node.
 local records, marker = KEYS[1], KEYS[2]
 local id, record, lifetime, newMarker = ARGV[1], ARGV[2], tonumber(ARGV[3]), ARGV[4]
 if newMarker ~= '' then
@@ -16,27 +17,41 @@ if newMarker ~= '' then
 end
 local reply = { redis.call('GET', marker) or '' }
 
+local function lastExpiry()
+	return tonumber(redis.call('ZRANGE', records, -1, -1, 'WITHSCORES')[2] or '')
+end
+
 -- The score of each record is its expiry time, and the key expires together with the last record to expire. The current
 -- time is therefore the highest score minus the remaining TTL of the key. Computing the time in this way also works on
 -- servers that do not allow scripts to call TIME.
-local stored = redis.call('ZRANGE', records, 0, -1, 'WITHSCORES')
-local now = #stored > 0 and stored[#stored] - redis.call('PTTL', records) or 0
-local lastExpiry = now + lifetime
-for i = 1, #stored, 2 do
-	local member, expiry = stored[i], tonumber(stored[i + 1])
-	local writtenAt, owner, text = string.match(member, '^(%-?%d+)|([^|]*)|(.*)')
-	local live = owner and expiry > now
-	if live then
-		reply[#reply + 1] = (now - writtenAt) .. '|' .. owner .. '|' .. text
-	end
-	if live and owner ~= id then
-		lastExpiry = math.max(lastExpiry, expiry)
-	else
-		redis.call('ZREM', records, member)
+local expiry = lastExpiry()
+local now = expiry and expiry - redis.call('PTTL', records) or 0
+for _, member in ipairs(redis.call('ZRANGEBYSCORE', records, '-inf', now)) do
+	redis.call('ZREM', records, member)
+end
+
+-- A record ends with the comma-separated node list of its instance. Instances that list only this server cannot be in
+-- conflict, and need each other's records only to update the marker.
+local members = redis.call('ZRANGE', records, 0, -1)
+local omitOthers = string.match(record, '|([^|,]+)$') == reply[1] and not string.find(table.concat(members), ',', 1, true)
+local find, ownField = string.find, '|' .. id .. '|'
+for i = 1, #members do
+	local member = members[i]
+	if not omitOthers or find(member, ownField, 1, true) then
+		local writtenAt, owner, text = string.match(member, '^(%-?%d+)|([^|]*)|(.*)')
+		if owner then
+			reply[#reply + 1] = (now - writtenAt) .. '|' .. owner .. '|' .. text
+		end
+		if not owner or owner == id then
+			redis.call('ZREM', records, member)
+		end
+		if omitOthers and owner == id then
+			break
+		end
 	end
 end
 if lifetime > 0 then
 	redis.call('ZADD', records, now + lifetime, now .. '|' .. id .. '|' .. record)
 end
-redis.call('PEXPIRE', records, lastExpiry - now)
+redis.call('PEXPIRE', records, (lastExpiry() or now) - now)
 return reply
