@@ -86,6 +86,7 @@ final class Benchmarks {
 		return switch (name) {
 			case "transactions" -> () -> LockedTransactions.run(this.rounds).forEach(this.report::addWithChart);
 			case "locks" -> () -> this.report.addWithChart(UncontendedLocks.standalone(this.rounds));
+			case "replica" -> () -> this.report.add(UncontendedLocks.replicated(this.rounds));
 			case "cluster" -> () -> this.report.add(UncontendedLocks.cluster(this.rounds));
 			case "contention" -> () -> Contention.run(this.report, "Contention", Contention.LOCK_TYPES, this.rounds);
 			case "contention-faults" ->

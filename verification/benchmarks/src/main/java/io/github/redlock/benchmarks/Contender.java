@@ -50,6 +50,8 @@ interface Contender extends AutoCloseable {
 				new RedlockContender(RedlockContender.cluster(ports, false, "{redlock}:"), ttl, 1);
 			case "redlock-cluster-lettuce" ->
 				new RedlockContender(RedlockContender.cluster(ports, true, RedlockContender.PREFIX), ttl, 1);
+			case "redlock-sentinel" -> new RedlockContender(RedlockContender.sentinel(ports), ttl, 1);
+			case "redisson-sentinel" -> RedissonContender.sentinel(ports, ttl);
 			case "redisson-cluster" -> RedissonContender.cluster(ports, ttl);
 			case "redisson-redlock" -> new RedissonContender(ports, ttl);
 			case "redisson-rlock" -> new RedissonContender(ports.subList(0, 1), ttl);

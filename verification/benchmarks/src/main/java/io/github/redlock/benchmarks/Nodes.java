@@ -16,10 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
+import redis.clients.jedis.exceptions.JedisConnectionException;
+import redis.embedded.RedisExecProvider;
 import redis.embedded.RedisServer;
 import redis.embedded.RedisServerBuilder;
 
@@ -32,6 +35,8 @@ import org.springframework.util.FileSystemUtils;
 final class Nodes implements AutoCloseable {
 
 	static final String HOST = "127.0.0.1";
+
+	static final String MASTER = "locks";
 
 	static final int DELAY_MICROS = Integer.getInteger("benchmarks.rtt", 500);
 
@@ -51,6 +56,10 @@ final class Nodes implements AutoCloseable {
 	private final List<Integer> tlsPorts = new ArrayList<>();
 
 	private final List<Long> pids = new ArrayList<>();
+
+	private final List<Process> sentinels = new ArrayList<>();
+
+	private final List<Integer> sentinelPorts = new ArrayList<>();
 
 	Nodes(int count) {
 		this(count, false, false);
@@ -111,9 +120,52 @@ final class Nodes implements AutoCloseable {
 						busPorts.get(0).toString());
 			}
 		}
+		await("The cluster",
+				() -> sum((jedis) -> field(jedis.clusterInfo(), "cluster_state").equals("ok") ? 1 : 0) == count);
+	}
+
+	/**
+	 * Start a master, a replica and three Sentinels. Replication has the network delay
+	 * too.
+	 */
+	static Nodes replicated() throws IOException {
+		Nodes nodes = new Nodes(2);
+		try (Jedis replica = nodes.connect(1)) {
+			replica.configSet("replica-announce-port", nodes.ports.get(1).toString());
+			replica.replicaof(HOST, nodes.ports.get(0));
+			await("The replica", () -> field(replica.info("replication"), "master_link_status").equals("up"));
+		}
+		for (int i = 0; i < 3; i++) {
+			nodes.startSentinel();
+		}
+		await("Sentinel", () -> nodes.sentinelPorts.stream().allMatch(Nodes::knowsAllServers));
+		return nodes;
+	}
+
+	private void startSentinel() throws IOException {
+		int port = freePort();
+		Path configuration = Files.write(newDirectory().resolve("sentinel.conf"), List.of("port " + port,
+				"bind " + HOST, "sentinel monitor " + MASTER + " " + HOST + " " + this.ports.get(0) + " 2"));
+		this.sentinels.add(new ProcessBuilder(RedisExecProvider.defaultProvider().get().getPath(),
+				configuration.toString(), "--sentinel")
+			.redirectOutput(ProcessBuilder.Redirect.DISCARD)
+			.start());
+		this.sentinelPorts.add(port);
+	}
+
+	private static boolean knowsAllServers(int sentinelPort) {
+		try (Jedis sentinel = new Jedis(HOST, sentinelPort)) {
+			return sentinel.info("sentinel").contains("slaves=1,sentinels=3");
+		}
+		catch (JedisConnectionException ex) {
+			return false;
+		}
+	}
+
+	private static void await(String subject, BooleanSupplier ready) {
 		long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-		while (sum((jedis) -> field(jedis.clusterInfo(), "cluster_state").equals("ok") ? 1 : 0) < count) {
-			Assert.state(System.nanoTime() - deadline < 0, "The cluster did not form within a minute");
+		while (!ready.getAsBoolean()) {
+			Assert.state(System.nanoTime() - deadline < 0, subject + " was not ready within a minute");
 			LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
 		}
 	}
@@ -147,8 +199,9 @@ final class Nodes implements AutoCloseable {
 		}
 	}
 
+	/** Return the ports with which a client is configured. */
 	List<Integer> ports() {
-		return this.ports;
+		return this.sentinelPorts.isEmpty() ? this.ports : this.sentinelPorts;
 	}
 
 	/**
@@ -245,6 +298,7 @@ final class Nodes implements AutoCloseable {
 
 	@Override
 	public void close() {
+		this.sentinels.forEach((sentinel) -> sentinel.destroyForcibly().onExit().join());
 		for (int i = 0; i < this.servers.size(); i++) {
 			signal(i, "CONT");
 			this.servers.get(i).stop();

@@ -40,6 +40,17 @@ final class RedissonContender implements Contender {
 		return new RedissonContender(List.of(Redisson.create(config)));
 	}
 
+	/** Create an {@code RLock} implementation that waits for the replicas of a master. */
+	static RedissonContender sentinel(List<Integer> ports, Duration ttl) {
+		Config config = new Config();
+		config.setLockWatchdogTimeout(ttl.toMillis());
+		config.useSentinelServers()
+			.setMasterName(Nodes.MASTER)
+			.addSentinelAddress(
+					ports.stream().map((port) -> "redis://" + Nodes.HOST + ":" + port).toArray(String[]::new));
+		return new RedissonContender(List.of(Redisson.create(config)));
+	}
+
 	private static RedissonClient client(int port, Duration ttl) {
 		Config config = new Config();
 		config.setLockWatchdogTimeout(ttl.toMillis());

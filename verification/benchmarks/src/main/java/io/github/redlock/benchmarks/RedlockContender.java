@@ -22,6 +22,7 @@ import io.github.redlock.internal.redis.driver.FactorySource;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
+import org.springframework.data.redis.connection.RedisSentinelConfiguration;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
@@ -97,6 +98,16 @@ final class RedlockContender implements Contender {
 		RedisLockNodes nodes = noNodes(keyPrefix, 1);
 		nodes.add(new NodeSettings("cluster", "cluster", NodeSettings.Topology.CLUSTER, null), () -> FactorySource
 			.dedicated(lettuce ? new LettuceConnectionFactory(servers) : new JedisConnectionFactory(servers)));
+		return nodes;
+	}
+
+	/** Create one node for the master that the given Sentinels monitor. */
+	static RedisLockNodes sentinel(List<Integer> ports) {
+		RedisSentinelConfiguration servers = new RedisSentinelConfiguration().master(Nodes.MASTER);
+		ports.forEach((port) -> servers.sentinel(Nodes.HOST, port));
+		RedisLockNodes nodes = noNodes(PREFIX, 1);
+		nodes.add(new NodeSettings("sentinel", "sentinel", NodeSettings.Topology.SENTINEL, null),
+				() -> FactorySource.dedicated(new JedisConnectionFactory(servers)));
 		return nodes;
 	}
 

@@ -38,6 +38,15 @@ final class UncontendedLocks implements AutoCloseable {
 		}
 	}
 
+	static Comparison<?> replicated(int rounds) throws Exception {
+		String baseline = "Redisson `RLock`";
+		try (UncontendedLocks locks = new UncontendedLocks("Lock and release on a master with a replica", baseline)) {
+			locks.add(Report.LIBRARY, "redlock-sentinel", Nodes.replicated());
+			locks.add(baseline, "redisson-sentinel", Nodes.replicated());
+			return locks.measure(rounds);
+		}
+	}
+
 	static Comparison<?> cluster(int rounds) throws Exception {
 		String baseline = Report.LIBRARY + " with Jedis";
 		try (UncontendedLocks locks = new UncontendedLocks("Lock and release on a Redis Cluster", baseline)) {
