@@ -332,11 +332,12 @@ public final class FencingTable {
 	}
 
 	/**
-	 * Return whether a query has timed out, which PostgreSQL reports as a cancellation.
+	 * Return whether a query has timed out. PostgreSQL reports that as a cancellation,
+	 * and so does Connector/J for a server-side prepared statement.
 	 */
 	static boolean isTimeout(DataAccessException error) {
-		return error.getCause() instanceof SQLException cause
-				&& (cause instanceof SQLTimeoutException || "57014".equals(cause.getSQLState()));
+		return error.getCause() instanceof SQLException cause && (cause instanceof SQLTimeoutException
+				|| "57014".equals(cause.getSQLState()) || "70100".equals(cause.getSQLState()));
 	}
 
 	/** Return whether PostgreSQL has refused a statement because of an earlier error. */

@@ -99,8 +99,8 @@ class MySqlRepliesTests {
 	}
 
 	static Stream<SQLException> skipsBlockedCheckWithWarning() {
-		return Stream.of(new SQLTimeoutException(), new SQLException("Lock wait timeout", "HY000", 1205),
-				new SQLException("Deadlock", "40001", 1213));
+		return Stream.of(new SQLTimeoutException(), new SQLException("Interrupted", "70100", 1317),
+				new SQLException("Lock wait timeout", "HY000", 1205), new SQLException("Deadlock", "40001", 1213));
 	}
 
 	@ParameterizedTest
