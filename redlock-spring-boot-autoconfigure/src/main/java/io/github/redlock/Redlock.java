@@ -854,10 +854,15 @@ public interface Redlock extends AutoCloseable {
 		Builder ttl(Duration ttl);
 
 		/**
-		 * Set the options that apply unless a call overrides them.
-		 * @param options the options, which replace any defaults set earlier. They must
-		 * not set {@code mode} or {@code permits}, or disable {@code autoExtend}
+		 * Set the options that apply unless a call overrides them. They are merged with
+		 * the earlier defaults, including the {@code redlock.*} properties and
+		 * {@link #ttl}, so the last value of each setting wins. A setting cannot be
+		 * unset. In particular, an earlier wait time still overrides a retry count.
+		 * @param options the options, which must not set {@code mode} or {@code permits},
+		 * or disable {@code autoExtend}
 		 * @return this builder
+		 * @throws IllegalArgumentException if they do, or if the merged
+		 * {@code holdAtLeast} exceeds the merged {@code maxHold}
 		 */
 		Builder defaultOptions(LockOptions options);
 

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import ch.qos.logback.classic.Level;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.internal.aop.DistributedLockAdvisor;
@@ -211,6 +212,28 @@ class RedlockAutoConfigurationTests {
 			.withBean(RedlockBuilderCustomizer.class, () -> (builder) -> builder.ttl(Duration.ofSeconds(5)))
 			.run((context) -> assertThat(context.getBean(Redlock.class).defaultOptions().ttl().orElseThrow())
 				.isEqualTo(Duration.ofSeconds(5)));
+	}
+
+	@Test
+	void lastValueOfEachDefaultOptionWins() {
+		Duration five = Duration.ofSeconds(5);
+		LockOptions options = LockOptions.builder().ttl(Duration.ofSeconds(9)).retryCount(7).build();
+		for (RedlockBuilderCustomizer customizer : List.<RedlockBuilderCustomizer>of(
+				(builder) -> builder.defaultOptions(options).ttl(five).defaultOptions(LockOptions.defaults()),
+				(builder) -> builder.ttl(Duration.ofSeconds(9)).defaultOptions(options.withTtl(five)))) {
+			this.runner
+				.withPropertyValues("redlock.mode=in-memory", "redlock.wait-time=2s", "redlock.max-hold=1m",
+						"redlock.retry.count=1", "redlock.retry.delay=1s")
+				.withBean(RedlockBuilderCustomizer.class, () -> customizer)
+				.run((context) -> {
+					LockOptions merged = context.getBean(Redlock.class).defaultOptions();
+					assertThat(merged.ttl()).hasValue(five);
+					assertThat(merged.retryCount()).hasValue(7);
+					assertThat(merged.waitTime()).hasValue(Duration.ofSeconds(2));
+					assertThat(merged.maxHold()).hasValue(Duration.ofMinutes(1));
+					assertThat(merged.retryDelay()).hasValue(Duration.ofSeconds(1));
+				});
+		}
 	}
 
 	@Test

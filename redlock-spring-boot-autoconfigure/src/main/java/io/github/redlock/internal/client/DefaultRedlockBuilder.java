@@ -88,9 +88,7 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 
 	private @Nullable Integer waitForReplicas;
 
-	private Duration defaultTtl = LockSettings.DEFAULTS.ttl().orElseThrow();
-
-	private LockOptions options = LockOptions.defaults();
+	private LockOptions defaultOptions = LockSettings.DEFAULTS;
 
 	private double extendAfter = 1.0 / 3;
 
@@ -160,7 +158,7 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 
 	@Override
 	public DefaultRedlockBuilder ttl(Duration ttl) {
-		this.defaultTtl = LockRules.require("ttl", ttl, LockRules::ttl);
+		this.defaultOptions = this.defaultOptions.withTtl(LockRules.require("ttl", ttl, LockRules::ttl));
 		return this;
 	}
 
@@ -171,8 +169,7 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 			throw new IllegalArgumentException(
 					"'mode', 'permits' and 'autoExtend' cannot be default options; set them per lock");
 		}
-		this.options = options;
-		options.ttl().ifPresent(this::ttl);
+		this.defaultOptions = options.withDefaults(this.defaultOptions);
 		return this;
 	}
 
@@ -365,7 +362,7 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 	 * Assemble a client. The given action runs after the client's nodes have been closed.
 	 */
 	private DefaultRedlock assemble(List<LockNode> lockNodes, Runnable closeResources) {
-		LockOptions defaults = this.options.withTtl(this.defaultTtl).withDefaults(LockSettings.DEFAULTS);
+		LockOptions defaults = this.defaultOptions;
 		LockSettings.of(LockSettings.renewedByDefault(LockOptions.defaults()), defaults).check();
 		List<Runnable> onClose = new ArrayList<>(List.of(closeResources));
 		TimeSource time = (this.time != null) ? this.time : ownTime(onClose);
@@ -374,7 +371,7 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 				this.observers.stream().map((each) -> each.forClient(this.name)).toList());
 		NodeGroup group = new NodeGroup(this.name, lockNodes, CommandTimeout.of(this.commandTimeout, lockNodes.size()),
 				time, this.random, events);
-		group.ttls.rejectIfAboveQuarantine(this.defaultTtl);
+		group.ttls.rejectIfAboveQuarantine(defaults.ttl().orElseThrow());
 		Supplier<String> values = (this.values != null) ? this.values : new LockValueGenerator(
 				(this.owner != null) ? this.owner : ProcessName.of(new StandardEnvironment()), time);
 		ActiveLocks active = new ActiveLocks(callbacks);
