@@ -19,9 +19,11 @@ import io.github.redlock.Redlock;
 public interface RedlockBuilderCustomizer {
 
 	/**
-	 * Customize the builder.
+	 * Customize the builder of one node set.
+	 * @param set the name of the node set, which is {@code redlock} for
+	 * {@code redlock.nodes}
 	 * @param builder the builder, which already has the configured nodes and settings
 	 */
-	void customize(Redlock.Builder builder);
+	void customize(String set, Redlock.Builder builder);
 
 }

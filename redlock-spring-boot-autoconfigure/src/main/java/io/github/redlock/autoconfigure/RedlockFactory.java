@@ -221,7 +221,7 @@ final class RedlockFactory {
 		var publisher = new RedlockEventPublisher(this.context, this.properties.lockEvents(), () -> this.started);
 		this.publishers.add(publisher);
 		builder.listener(publisher);
-		beans(RedlockBuilderCustomizer.class).forEach((customizer) -> customizer.customize(builder));
+		beans(RedlockBuilderCustomizer.class).forEach((customizer) -> customizer.customize(name, builder));
 		if (!builder.name().equals(name)) {
 			throw new RedlockConfigurationException(
 					"A RedlockBuilderCustomizer renamed the node set '" + name + "' to '" + builder.name() + "'.",

@@ -209,7 +209,7 @@ class RedlockAutoConfigurationTests {
 	void builderCustomizerOverridesProperties() {
 		this.runner.withPropertyValues(THREE_NODES)
 			.withPropertyValues("redlock.ttl=10s")
-			.withBean(RedlockBuilderCustomizer.class, () -> (builder) -> builder.ttl(Duration.ofSeconds(5)))
+			.withBean(RedlockBuilderCustomizer.class, () -> (set, builder) -> builder.ttl(Duration.ofSeconds(5)))
 			.run((context) -> assertThat(context.getBean(Redlock.class).defaultOptions().ttl().orElseThrow())
 				.isEqualTo(Duration.ofSeconds(5)));
 	}
@@ -219,8 +219,8 @@ class RedlockAutoConfigurationTests {
 		Duration five = Duration.ofSeconds(5);
 		LockOptions options = LockOptions.builder().ttl(Duration.ofSeconds(9)).retryCount(7).build();
 		for (RedlockBuilderCustomizer customizer : List.<RedlockBuilderCustomizer>of(
-				(builder) -> builder.defaultOptions(options).ttl(five).defaultOptions(LockOptions.defaults()),
-				(builder) -> builder.ttl(Duration.ofSeconds(9)).defaultOptions(options.withTtl(five)))) {
+				(set, builder) -> builder.defaultOptions(options).ttl(five).defaultOptions(LockOptions.defaults()),
+				(set, builder) -> builder.ttl(Duration.ofSeconds(9)).defaultOptions(options.withTtl(five)))) {
 			this.runner
 				.withPropertyValues("redlock.mode=in-memory", "redlock.wait-time=2s", "redlock.max-hold=1m",
 						"redlock.retry.count=1", "redlock.retry.delay=1s")
@@ -234,6 +234,17 @@ class RedlockAutoConfigurationTests {
 					assertThat(merged.retryDelay()).hasValue(Duration.ofSeconds(1));
 				});
 		}
+	}
+
+	@Test
+	void builderCustomizerReceivesNameOfEachNodeSet() {
+		this.runner.withPropertyValues("redlock.mode=in-memory", "redlock.sets.other.key-prefix=other:")
+			.withBean(RedlockBuilderCustomizer.class,
+					() -> (set, builder) -> builder.defaultOptions(LockOptions.builder().label(set).build()))
+			.run((context) -> {
+				assertThat(context.getBean(Redlock.class).defaultOptions().label()).hasValue("redlock");
+				assertThat(context.getBean("otherRedlock", Redlock.class).defaultOptions().label()).hasValue("other");
+			});
 	}
 
 	@Test

@@ -59,7 +59,7 @@ class RedlockBeanTests {
 
 	@Test
 	void customizerCannotRenameNodeSet() {
-		this.runner.withBean(RedlockBuilderCustomizer.class, () -> (builder) -> builder.name("other"))
+		this.runner.withBean(RedlockBuilderCustomizer.class, () -> (set, builder) -> builder.name("other"))
 			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("renamed the node set"));
 	}
 

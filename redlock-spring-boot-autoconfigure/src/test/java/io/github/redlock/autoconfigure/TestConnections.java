@@ -72,7 +72,7 @@ public final class TestConnections {
 
 	/** Return a customizer for settings that the public builder does not offer. */
 	public static RedlockBuilderCustomizer internal(Consumer<DefaultRedlockBuilder> customizer) {
-		return (builder) -> customizer.accept((DefaultRedlockBuilder) builder);
+		return (set, builder) -> customizer.accept((DefaultRedlockBuilder) builder);
 	}
 
 	/** Return the Redis nodes of the primary node set. */

@@ -144,7 +144,7 @@ class BuilderIT {
 	private static Redlock.Builder fastHeartbeat(Redlock.Builder builder) {
 		TestConnections
 			.internal((core) -> ReflectionTestUtils.invokeMethod(core, "membershipPeriod", Duration.ofMillis(500)))
-			.customize(builder);
+			.customize("redlock", builder);
 		return builder;
 	}
 
