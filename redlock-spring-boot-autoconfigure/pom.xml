@@ -365,6 +365,8 @@
 								<excludes>
 									<exclude>io.github.redlock.internal</exclude>
 									<exclude>io.github.redlock.autoconfigure.RedlockProperties$*</exclude>
+									<!-- Only the JSON is API. -->
+									<exclude>io.github.redlock.actuate.RedlockEndpoint*</exclude>
 									<!-- Diagnostic -->
 									<exclude>io.github.redlock.LockAttempt</exclude>
 									<exclude>io.github.redlock.NodeResult</exclude>

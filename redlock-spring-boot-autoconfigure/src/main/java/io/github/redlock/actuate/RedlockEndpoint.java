@@ -46,6 +46,9 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
  * <p>
  * Resource names are passed as query parameters, because servers and frameworks may
  * normalize path segments and would thereby alter names such as {@code a//b}.
+ * <p>
+ * Only the requests and their JSON responses are API. This class and its nested types can
+ * change in a minor release.
  *
  * @since 1.0.0
  */

@@ -97,7 +97,8 @@ public interface RedlockConnectionDetails extends ConnectionDetails {
 	}
 
 	/**
-	 * The kind of Redis deployment that a node represents.
+	 * The kind of Redis deployment that a node represents. A minor release can add
+	 * further kinds, so give a {@code switch} a default branch.
 	 */
 	sealed interface Topology {
 
