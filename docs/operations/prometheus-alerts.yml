@@ -10,14 +10,14 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.job }} cannot acquire locks: node set {{ $labels.set }} has no quorum"
-          runbook_url: https://github.com/redlock/redlock-spring-boot/blob/main/docs/operations/monitoring.md#redlockquorumlost
+          runbook: docs/operations/monitoring.md#redlockquorumlost
       - alert: RedlockNodeListConflict
         expr: max without (instance, pod) (redlock_nodes_conflict) == 1
         labels:
           severity: critical
         annotations:
           summary: "Instances of {{ $labels.job }} use incompatible node lists for node set {{ $labels.set }}"
-          runbook_url: https://github.com/redlock/redlock-spring-boot/blob/main/docs/operations/monitoring.md#redlocknodelistconflict
+          runbook: docs/operations/monitoring.md#redlocknodelistconflict
       - alert: RedlockNodeDown
         expr: min without (instance, pod) (redlock_node_available) == 0
         for: 5m
@@ -25,7 +25,7 @@ groups:
           severity: warning
         annotations:
           summary: "Redis node {{ $labels.node }} of node set {{ $labels.set }} is unavailable to {{ $labels.job }}"
-          runbook_url: https://github.com/redlock/redlock-spring-boot/blob/main/docs/operations/monitoring.md#redlocknodedown
+          runbook: docs/operations/monitoring.md#redlocknodedown
       # The second clause detects a new counter that starts above zero, which increase() misses.
       - alert: RedlockLockLost
         expr: >
@@ -37,7 +37,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.job }} lost lock {{ $labels.name }} before releasing it"
-          runbook_url: https://github.com/redlock/redlock-spring-boot/blob/main/docs/operations/monitoring.md#redlocklocklost
+          runbook: docs/operations/monitoring.md#redlocklocklost
       - alert: RedlockReleaseFailed
         expr: >
           sum without (instance, pod) (
@@ -48,7 +48,7 @@ groups:
           severity: warning
         annotations:
           summary: "Releases of lock {{ $labels.name }} in {{ $labels.job }} were not confirmed by a quorum of node set {{ $labels.set }}"
-          runbook_url: https://github.com/redlock/redlock-spring-boot/blob/main/docs/operations/monitoring.md#redlockreleasefailed
+          runbook: docs/operations/monitoring.md#redlockreleasefailed
       - alert: RedlockTooManyWaiters
         expr: sum without (instance, pod) (redlock_waiters) > 100
         for: 5m
@@ -56,11 +56,11 @@ groups:
           severity: warning
         annotations:
           summary: "More than 100 callers in {{ $labels.job }} are waiting for locks on node set {{ $labels.set }}"
-          runbook_url: https://github.com/redlock/redlock-spring-boot/blob/main/docs/operations/monitoring.md#redlocktoomanywaiters
+          runbook: docs/operations/monitoring.md#redlocktoomanywaiters
       - alert: RedlockHeldTooLong
         expr: max without (instance, pod) (redlock_held_age_seconds) > 3 * 3600
         labels:
           severity: warning
         annotations:
           summary: "{{ $labels.job }} has held lock {{ $labels.name }} for {{ $value | humanizeDuration }}"
-          runbook_url: https://github.com/redlock/redlock-spring-boot/blob/main/docs/operations/monitoring.md#redlockheldtoolong
+          runbook: docs/operations/monitoring.md#redlockheldtoolong
