@@ -28,16 +28,8 @@ jobs:
           distribution: temurin
           java-version: 17
           gpg-private-key: ${{ secrets.GPG_PRIVATE_KEY }}
-      - name: Check that the tag matches the version and the changelog
-        run: |
-          version=$(./mvnw -q help:evaluate -Dexpression=project.version -DforceStdout)
-          test "v$version" = "$GITHUB_REF_NAME"
-          grep -qF "## $version (" CHANGELOG.md
-      - name: Build and sign the bundle
-        run: |
-          ./mvnw -ntp deploy -Prelease,sign -DskipTests -pl redlock-spring-boot-starter -am
-          find target/staging -name 'maven-metadata.xml*' -delete
-          jar --create --no-manifest --file target/redlock-bundle.zip -C target/staging io
+      - name: Check the namespace and the tag, and build the signed bundle
+        run: scripts/bundle.sh "$GITHUB_REF_NAME"
         env:
           MAVEN_GPG_PASSPHRASE: ${{ secrets.GPG_PASSPHRASE }}
       - name: Create a draft release

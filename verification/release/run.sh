@@ -14,7 +14,7 @@ root=$PWD
 
 rm -rf target/staging
 ./mvnw -ntp -q deploy -Prelease -Dmaven.test.skip -Dmaven.install.skip -pl redlock-spring-boot-starter -am "$@"
-version=$(basename target/staging/io/github/redlock/redlock-spring-boot-starter/*/)
+version=$(basename "$(find target/staging -type d -path '*/redlock-spring-boot-starter/*')")
 
 cd verification/release
 rm -rf target
@@ -34,7 +34,7 @@ run() {
 }
 
 # Maven prefers its local repository to a remote one, so a private local repository must hide any installed copy.
-cp -r "$root/target/staging/io" target/repository
+cp -r "$root/target/staging/." target/repository
 "$root/mvnw" -ntp -q package "-Dredlock.version=$version" "-Dmaven.repo.local=$PWD/target/repository" \
 	"-Dmaven.repo.local.tail=${MAVEN_REPOSITORY:-$HOME/.m2/repository}"
 run java -jar target/consumer-1.jar

@@ -33,6 +33,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  */
 class DocumentSnippetTests {
 
+	private static final String GROUP = "io.github.redlock";
+
 	private static final Path SAMPLE = Document.ROOT.resolve("redlock-sample-app");
 
 	/** Code blocks in these languages are neither compiled nor parsed. */
@@ -131,7 +133,7 @@ class DocumentSnippetTests {
 	void everyGradleBlockUsesProjectVersion() {
 		assertThat(blocks("groovy")).isNotEmpty()
 			.allSatisfy((block) -> assertThat(block.text())
-				.contains("io.github.redlock:redlock-spring-boot-starter:" + projectVersion()));
+				.contains(GROUP + ":redlock-spring-boot-starter:" + projectVersion()));
 	}
 
 	private static String projectVersion() {
@@ -150,7 +152,7 @@ class DocumentSnippetTests {
 				.getElementsByTagName("dependency");
 			for (int i = 0; i < dependencies.getLength(); i++) {
 				String coordinates = dependencies.item(i).getTextContent().strip().replaceAll("\\s+", " ");
-				if (coordinates.startsWith("io.github.redlock ")) {
+				if (coordinates.startsWith(GROUP + " ")) {
 					assertThat(coordinates).as("%s", block).contains(" " + version);
 					assertThat(Document.ROOT.resolve(coordinates.split(" ")[1])).as("%s", block).isDirectory();
 				}
