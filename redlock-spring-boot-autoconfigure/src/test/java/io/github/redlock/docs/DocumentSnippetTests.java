@@ -130,20 +130,30 @@ class DocumentSnippetTests {
 	}
 
 	@Test
-	void everyGradleBlockUsesProjectVersion() {
+	void everyGradleBlockUsesReleasedVersion() {
 		assertThat(blocks("groovy")).isNotEmpty()
 			.allSatisfy((block) -> assertThat(block.text())
-				.contains(GROUP + ":redlock-spring-boot-starter:" + projectVersion()));
+				.contains(GROUP + ":redlock-spring-boot-starter:" + releasedVersion()));
 	}
 
-	private static String projectVersion() {
-		String pom = Document.text(Document.ROOT.resolve("pom.xml"));
-		return pom.substring(pom.indexOf("<version>") + "<version>".length(), pom.indexOf("</version>"));
+	/** Return the project's version or, during development, that of the last release. */
+	private static String releasedVersion() {
+		String version = firstMatch("<version>(.*)</version>", "pom.xml");
+		return version.endsWith("-SNAPSHOT") ? firstMatch("## (\\S+) \\(\\d", "CHANGELOG.md") : version;
+	}
+
+	private static String firstMatch(String regex, String file) {
+		return Pattern.compile(regex)
+			.matcher(Document.text(Document.ROOT.resolve(file)))
+			.results()
+			.findFirst()
+			.orElseThrow()
+			.group(1);
 	}
 
 	@Test
-	void everyXmlBlockIsWellFormedAndUsesProjectVersion() {
-		String version = projectVersion();
+	void everyXmlBlockIsWellFormedAndUsesReleasedVersion() {
+		String version = releasedVersion();
 		assertThat(blocks("xml")).isNotEmpty().allSatisfy((block) -> {
 			var dependencies = DocumentBuilderFactory.newInstance()
 				.newDocumentBuilder()
