@@ -13,10 +13,11 @@ concurrency:
   group: build-${{ github.ref }}
   cancel-in-progress: true
 
+# The image is pinned, because later ones do not provide $CONDA.
 jobs:
   build:
     name: Java ${{ matrix.java }}
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     strategy:
       fail-fast: false
@@ -32,15 +33,19 @@ jobs:
           java-version: ${{ matrix.java }}
           cache: maven
       - name: Install micromamba
+        if: matrix.java == 17
         run: |
           "$CONDA/bin/conda" create --quiet --yes --prefix "$RUNNER_TEMP/mamba" --override-channels \
             --channel conda-forge micromamba
           sudo ln -s "$RUNNER_TEMP/mamba/bin/micromamba" /usr/local/bin/micromamba
-      - run: bash .ci/run
+      - if: matrix.java == 17
+        run: bash .ci/run
+      - if: matrix.java != 17
+        run: ./mvnw -ntp verify
 
   compatibility:
     name: Spring Boot ${{ matrix.boot }}
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     strategy:
       fail-fast: false

@@ -15,7 +15,7 @@ jobs:
     needs: build
     # This protected environment holds the signing secrets.
     environment: release
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:
       contents: write
