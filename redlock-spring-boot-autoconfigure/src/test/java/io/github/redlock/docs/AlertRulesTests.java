@@ -14,16 +14,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
+import io.github.redlock.support.Programs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * Tests for the documented Prometheus alert rules. Evaluating the rules requires
- * {@code promtool}. If {@code promtool} is not installed, the evaluation is skipped
- * unless the {@code CI} environment variable is set.
+ * {@code promtool}.
  */
 class AlertRulesTests {
 
@@ -37,7 +36,7 @@ class AlertRulesTests {
 
 	@Test
 	void alertsFireOnlyUnderExpectedConditions(@TempDir Path directory) throws Exception {
-		assumeTrue(isInstalled() || System.getenv("CI") != null, "promtool is not installed");
+		Programs.assumeInstalled("promtool", isInstalled());
 		String cases = Files.readString(Path.of("src/test/resources/prometheus-alerts-test.yml"));
 		Path file = Files.writeString(directory.resolve("test.yml"), cases.replace("- RULES", "- " + RULES));
 		Process process = new ProcessBuilder("promtool", "test", "rules", file.toString()).redirectErrorStream(true)

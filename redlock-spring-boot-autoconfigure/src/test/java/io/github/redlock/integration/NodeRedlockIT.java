@@ -22,6 +22,7 @@ import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.redis.RedisLockNodes;
+import io.github.redlock.support.Programs;
 import io.github.redlock.support.RedisServers;
 import io.github.redlock.support.TestClients;
 import org.junit.jupiter.api.AfterEach;
@@ -29,7 +30,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 /**
  * Tests mutual exclusion between this library and node-redlock. These tests are skipped
@@ -51,8 +51,7 @@ class NodeRedlockIT {
 
 	@BeforeEach
 	void start() throws IOException {
-		assumeThat(Files.isDirectory(MODULES.resolve("redlock"))).as("node-redlock is installed in %s", MODULES)
-			.isTrue();
+		Programs.assumeInstalled("node-redlock", Files.isDirectory(MODULES.resolve("redlock")));
 		this.servers = new RedisServers(3);
 		this.servers.servers().forEach((server) -> server.permit("~*", "&*", "+exists"));
 		this.nodes = new RedisLockNodes("", Duration.ZERO, Duration.ofSeconds(1), Duration.ofSeconds(2),

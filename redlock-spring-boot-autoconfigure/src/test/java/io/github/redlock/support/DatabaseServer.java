@@ -20,8 +20,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-import org.junit.jupiter.api.Assumptions;
-
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.util.FileSystemUtils;
@@ -30,8 +28,7 @@ import static org.awaitility.Awaitility.await;
 
 /**
  * An empty database with its default isolation level. PostgreSQL, MySQL and MariaDB run
- * as child processes. If they are not installed, a test is skipped, unless the {@code CI}
- * environment variable is set.
+ * as child processes, if they are {@linkplain Programs installed}.
  */
 public final class DatabaseServer implements AutoCloseable {
 
@@ -116,8 +113,8 @@ public final class DatabaseServer implements AutoCloseable {
 
 	private static Path require(String program, Stream<Path> candidates) {
 		Optional<Path> found = candidates.filter(Files::isExecutable).findFirst();
-		Assumptions.assumeTrue(found.isPresent() || System.getenv("CI") != null, program + " is not installed");
-		return found.orElseThrow(() -> new IllegalStateException(program + " is not installed; see .ci/run"));
+		Programs.assumeInstalled(program, found.isPresent());
+		return found.orElseThrow();
 	}
 
 	private static Path directory() {

@@ -5,18 +5,14 @@
 
 package io.github.redlock.sample.demo;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
- * Locates Chromium or Chrome. If neither is found and the tests run as root on a
- * Debian-based system, Chromium is installed with {@code apt-get}.
+ * Locates Chromium or Chrome.
  */
 final class Chromium {
 
@@ -27,16 +23,14 @@ final class Chromium {
 			"/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
 			"/Applications/Chromium.app/Contents/MacOS/Chromium");
 
-	private static final int INSTALL_TIMEOUT_MINUTES = 3;
-
 	private Chromium() {
 	}
 
 	/**
 	 * Return the browser executable.
-	 * @return the path, or an empty optional if no browser could be found or installed
+	 * @return the path, or an empty optional if no browser is installed
 	 */
-	static Optional<Path> executable() throws InterruptedException {
+	static Optional<Path> executable() {
 		String configured = System.getProperty("browser");
 		if (configured != null) {
 			if (!Files.isExecutable(Path.of(configured))) {
@@ -45,12 +39,7 @@ final class Chromium {
 			}
 			return Optional.of(Path.of(configured));
 		}
-		Optional<Path> found = find();
-		if (found.isEmpty() && isRoot() && onPath("apt-get").isPresent()) {
-			install();
-			found = find();
-		}
-		return found;
+		return find();
 	}
 
 	static boolean isRoot() {
@@ -70,28 +59,6 @@ final class Chromium {
 			candidates.add(Path.of(directory, name));
 		}
 		return candidates.stream().filter(Files::isExecutable).findFirst();
-	}
-
-	private static void install() throws InterruptedException {
-		System.out.println("No browser found; installing Chromium with apt-get");
-		run("apt-get", "update", "-qq");
-		run("apt-get", "install", "-y", "-qq", "--no-install-recommends", "chromium");
-	}
-
-	private static void run(String... command) throws InterruptedException {
-		try {
-			Path log = Files.createTempFile("apt-get", ".log");
-			ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
-			builder.environment().put("DEBIAN_FRONTEND", "noninteractive");
-			Process process = builder.start();
-			if (!process.waitFor(INSTALL_TIMEOUT_MINUTES, TimeUnit.MINUTES) || process.exitValue() != 0) {
-				process.destroyForcibly();
-				System.out.println(String.join(" ", command) + " failed:\n" + Files.readString(log));
-			}
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
 	}
 
 }

@@ -57,7 +57,8 @@ class DemoPageIT {
 	static void start() throws IOException, InterruptedException {
 		Optional<Path> executable = Chromium.executable();
 		if (executable.isEmpty()) {
-			String text = "Skipping browser tests. Install Chromium or Chrome, or set -Dbrowser=/path/to/browser";
+			String text = "The browser tests need a browser. Install Chromium or Chrome, or set -Dbrowser=/path/to/browser";
+			assertThat(System.getenv("REQUIRE_TEST_PROGRAMS")).as(text).isNull();
 			System.err.println(text);
 			Assumptions.abort(text);
 		}
