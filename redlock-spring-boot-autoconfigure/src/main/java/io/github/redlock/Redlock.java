@@ -41,7 +41,7 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
  * <p>
  * Each locking operation accepts a single resource, optionally with a TTL or
  * {@link LockOptions}, or a collection of resources with options. The {@code tryAcquire}
- * methods accept a TTL only together with a wait time.
+ * methods take their TTL and their wait time only from the options.
  * <ul>
  * <li>If a call requests several resources, they are locked together or not at all, so
  * their order cannot cause a deadlock. Duplicate resources are ignored.</li>
