@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.concurrent.BackgroundLogger;
@@ -34,14 +33,6 @@ public final class ReplicaRequirement {
 	/** How long no {@code WAIT} command is sent after the server has rejected one. */
 	static final long REJECTION_NANOS = Duration.ofSeconds(5).toNanos();
 
-	private static final String NO_REPLICA = "no replica is online anymore, so a failover can lose held locks"
-			+ " (restore the replica)";
-
-	private static final String CATCHING_UP = "no replica has caught up with the master yet, so a failover can lose held locks";
-
-	private static final String HIDDEN = "INFO does not describe its replicas, so a failover can lose held locks"
-			+ " (set wait-for-replicas to the number of replicas, or to 0 if there are none)";
-
 	private static final Logger logger = BackgroundLogger.of(ReplicaRequirement.class);
 
 	private final String name;
@@ -55,6 +46,8 @@ public final class ReplicaRequirement {
 	private final Runnable onNewGeneration;
 
 	private final CountedReplicas counted;
+
+	private final ReplicaWarnings warnings;
 
 	/** The {@code run_id} of the server, once there has been a connection. */
 	private @Nullable String server;
@@ -76,25 +69,6 @@ public final class ReplicaRequirement {
 
 	private @Nullable Long rejectedAt;
 
-	// The state of the warnings
-
-	private int loggedCount;
-
-	private boolean lostLastReplica;
-
-	/** Since when the server has had replicas with data, none of which is counted. */
-	private @Nullable Long catchingUpSince;
-
-	private boolean catchingUpLogged;
-
-	private boolean hidden;
-
-	private boolean hiddenLogged;
-
-	private @Nullable String shortfall;
-
-	private @Nullable String rejection;
-
 	/**
 	 * Create the requirement for one server.
 	 * @param configured a fixed number of replicas, or {@code null} to count them
@@ -110,6 +84,7 @@ public final class ReplicaRequirement {
 		this.clock = clock;
 		this.onNewGeneration = onNewGeneration;
 		this.counted = new CountedReplicas(timeout);
+		this.warnings = new ReplicaWarnings(name);
 	}
 
 	/** Return the current time, which the caller notes before it requests a report. */
@@ -130,9 +105,7 @@ public final class ReplicaRequirement {
 			this.server = runId;
 			this.replicated = false;
 			this.rejectedAt = null;
-			this.rejection = null;
-			this.shortfall = null;
-			this.catchingUpSince = null;
+			this.warnings.serverChanged();
 		}
 		if (!info.mode().equals("sentinel")) {
 			warnIfHidden(ReplicationInfo.of(info));
@@ -173,8 +146,8 @@ public final class ReplicaRequirement {
 		this.refreshAt = now() + ((this.configured == null && info.addresses(Replica::online).size() > count)
 				? CountedReplicas.JOINING_REFRESH_NANOS : CountedReplicas.REFRESH_NANOS);
 		if (this.configured == null) {
-			logCount(count);
-			trackCatchingUp(count == 0 && info.withData().findAny().isPresent());
+			this.warnings.trackCount(count);
+			this.warnings.trackCatchingUp(count == 0 && info.withData().findAny().isPresent(), now());
 		}
 	}
 
@@ -215,12 +188,11 @@ public final class ReplicaRequirement {
 		this.failing = false;
 		if (reply instanceof Long replicas) {
 			this.everAcknowledged = true;
-			this.rejection = null;
+			this.warnings.waitAccepted();
 			// A replica that has just joined cannot stand in for one that has left.
 			long acknowledged = (this.disconnected > 0) ? Math.min(replicas, wait.replicas() - 1) : replicas;
 			if (acknowledged >= wait.replicas()) {
 				this.replicated = acknowledged >= this.listed;
-				this.shortfall = null;
 				return null;
 			}
 			return fail("only " + acknowledged + " of " + wait.replicas() + " replica(s) of " + this.name
@@ -257,16 +229,12 @@ public final class ReplicaRequirement {
 	private void continueWithoutWait(@Nullable Object reply) {
 		this.rejectedAt = now();
 		this.replicated = false;
-		if (this.rejection == null) {
-			this.rejection = "a failover can lose held locks, because WAIT is denied or unsupported ("
-					+ StringUtils.uncapitalize(fix(reply)) + ", or set wait-for-replicas to 0 to accept this risk)";
-			warn(this.rejection);
-		}
+		this.warnings.waitRejected(fix(reply));
 	}
 
 	private Vote.Failed fail(String message, @Nullable Object reply) {
 		this.failing = true;
-		this.shortfall = message;
+		this.warnings.waitFailed(message);
 		return new Vote.Failed(FailureReason.UNREPLICATED,
 				new IllegalStateException(message, (reply instanceof Throwable error) ? error : null));
 	}
@@ -278,47 +246,14 @@ public final class ReplicaRequirement {
 		return NodeErrors.isUnsupported(reply) ? "Grant +wait" : "Allow WAIT in the proxy";
 	}
 
-	private void logCount(int count) {
-		if (count != this.loggedCount) {
-			logger.info("Redis node {} has {} replica(s) to wait for instead of {}", this.name, count,
-					this.loggedCount);
-			this.shortfall = (count < this.loggedCount) ? null : this.shortfall;
-			this.loggedCount = count;
-			this.lostLastReplica = count == 0;
-			if (this.lostLastReplica) {
-				warn(NO_REPLICA);
-			}
-		}
-	}
-
-	private void trackCatchingUp(boolean catchingUp) {
-		this.catchingUpSince = catchingUp ? Objects.requireNonNullElse(this.catchingUpSince, now()) : null;
-		boolean lasting = this.catchingUpSince != null && now() - this.catchingUpSince >= CountedReplicas.GRACE_NANOS;
-		if (lasting && !this.catchingUpLogged) {
-			warn(CATCHING_UP);
-		}
-		this.catchingUpLogged = lasting;
-	}
-
 	/** A server that denies {@code INFO} altogether already has a warning of its own. */
 	private void warnIfHidden(ReplicationInfo info) {
-		this.hidden = this.configured == null && StringUtils.hasLength(this.server) && info.hidesReplicas();
-		if (this.hidden && !this.hiddenLogged) {
-			this.hiddenLogged = true;
-			warn(HIDDEN);
-		}
-	}
-
-	private void warn(String problem) {
-		logger.warn("Redis node {} may be unsafe for locks: {}", this.name, problem);
+		this.warnings
+			.trackHidden(this.configured == null && StringUtils.hasLength(this.server) && info.hidesReplicas());
 	}
 
 	public synchronized List<String> warnings() {
-		return Stream
-			.of(this.hidden ? HIDDEN : null, this.rejection, this.shortfall,
-					(this.catchingUpSince != null) ? CATCHING_UP : this.lostLastReplica ? NO_REPLICA : null)
-			.filter(Objects::nonNull)
-			.toList();
+		return this.warnings.list();
 	}
 
 }
