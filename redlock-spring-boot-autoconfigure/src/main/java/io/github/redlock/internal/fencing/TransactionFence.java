@@ -109,14 +109,16 @@ public final class TransactionFence {
 	/**
 	 * Store the tokens of the given scopes, if they are fenced.
 	 * @param late whether the transaction may already have read data
-	 * @return {@code false} if this transaction has no access to the fencing table
 	 */
-	public boolean store(List<LockScope> scopes, boolean late) {
-		if (this.failure != null || scopes.isEmpty()) {
-			return true;
+	public Result fenceScopes(List<LockScope> scopes, boolean late) {
+		if (this.failure != null) {
+			return Result.FAILED;
+		}
+		if (scopes.isEmpty()) {
+			return Result.DONE;
 		}
 		if (this.database == null) {
-			return false;
+			return Result.NO_TABLE;
 		}
 		List<DefaultLockHandle> locks = scopes.stream()
 			.filter((scope) -> scope.claim().isFenced())
@@ -130,19 +132,19 @@ public final class TransactionFence {
 				// transaction.
 				locks.forEach((lock) -> lock.context().enableFencingTable());
 				locks.forEach(this::registerHolder);
-				store(this.database, table, locks, late);
+				lockRows(this.database, table, locks, late);
 			}
-			return table != null || locks.isEmpty();
+			return (table != null || locks.isEmpty()) ? Result.DONE : Result.NO_TABLE;
 		}
 		catch (RuntimeException ex) {
 			this.database.failures.log(ex);
 			this.failure = ex;
-			return true;
+			return Result.FAILED;
 		}
 	}
 
 	/** Implement {@link LockHandle#fenceTransaction()}. */
-	public void store(DefaultLockHandle lock) {
+	public void fenceHandle(DefaultLockHandle lock) {
 		if (this.database == null) {
 			throw new IllegalStateException("Cannot fence " + lock.resources()
 					+ ": the current transaction is read-only"
@@ -159,7 +161,7 @@ public final class TransactionFence {
 			if (lock.isRequestedByCurrentThread()) {
 				registerHolder(lock);
 			}
-			store(this.database, table, List.of(lock), true);
+			lockRows(this.database, table, List.of(lock), true);
 			lock.ensureValid();
 		}
 		catch (RuntimeException ex) {
@@ -183,7 +185,7 @@ public final class TransactionFence {
 		return holder != null && !holder.thread.equals(this.thread);
 	}
 
-	private void store(ManagedDatabase database, FencingTable table, List<DefaultLockHandle> locks, boolean late) {
+	private void lockRows(ManagedDatabase database, FencingTable table, List<DefaultLockHandle> locks, boolean late) {
 		// Lock the rows in a fixed order, so that transactions cannot deadlock on them.
 		SortedMap<String, DefaultLockHandle> missing = new TreeMap<>();
 		for (DefaultLockHandle lock : locks) {
@@ -202,11 +204,11 @@ public final class TransactionFence {
 		boolean checkSnapshot = late && !missing.isEmpty() && table.hidesStaleSnapshots() && (table.inheritsSnapshots()
 				|| database.isolation(this.declaredIsolation) == TransactionDefinition.ISOLATION_REPEATABLE_READ);
 		this.checksSnapshot |= checkSnapshot;
-		missing.forEach((key, lock) -> store(table, key, lock, checkSnapshot));
+		missing.forEach((key, lock) -> lockRow(table, key, lock, checkSnapshot));
 		this.mayEndEarly |= table.endsTransactionsImplicitly();
 	}
 
-	private void store(FencingTable table, String key, DefaultLockHandle lock, boolean checkSnapshot) {
+	private void lockRow(FencingTable table, String key, DefaultLockHandle lock, boolean checkSnapshot) {
 		long token = lock.fencingToken();
 		// A savepoint that Spring does not know can keep the row of an aborted
 		// transaction.
@@ -395,6 +397,20 @@ public final class TransactionFence {
 						ex.toString());
 			}
 		}
+	}
+
+	/** The result of {@link #fenceScopes}. */
+	public enum Result {
+
+		/** All rows that the scopes need are locked. */
+		DONE,
+
+		/** The transaction has no access to the fencing table. */
+		NO_TABLE,
+
+		/** The transaction has a {@link TransactionFence#failure() failure}. */
+		FAILED
+
 	}
 
 	/**

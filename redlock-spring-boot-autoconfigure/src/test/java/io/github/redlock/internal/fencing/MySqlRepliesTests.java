@@ -143,7 +143,7 @@ class MySqlRepliesTests {
 		given(this.statement.executeUpdate()).willThrow(new SQLTimeoutException());
 		new TransactionTemplate(new DataSourceTransactionManager(this.dataSource)).executeWithoutResult((status) -> {
 			TransactionFence fence = new TransactionFence(new ManagedDatabase(this.dataSource, () -> table), null);
-			assertThatExceptionOfType(QueryTimeoutException.class).isThrownBy(() -> fence.store(lock))
+			assertThatExceptionOfType(QueryTimeoutException.class).isThrownBy(() -> fence.fenceHandle(lock))
 				.matches((ex) -> ex.getMessage().contains("former holder") == (expected != null));
 			fence.completed();
 		});

@@ -152,7 +152,7 @@ class TransactionFenceTests {
 		template.executeWithoutResult((status) -> {
 			TransactionFence fence = new TransactionFence(new ManagedDatabase(this.dataSource, () -> this.table), null);
 			try {
-				fence.store((DefaultLockHandle) this.lock);
+				fence.fenceHandle((DefaultLockHandle) this.lock);
 				work.accept(fence);
 			}
 			finally {
