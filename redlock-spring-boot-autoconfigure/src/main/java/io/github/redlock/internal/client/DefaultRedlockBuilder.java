@@ -90,7 +90,7 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 
 	private LockOptions defaultOptions = LockSettings.DEFAULTS;
 
-	private double extendAfter = 1.0 / 3;
+	private double autoExtendAfter = 1.0 / 3;
 
 	private boolean failOnConflict = true;
 
@@ -205,7 +205,7 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 
 	@Override
 	public DefaultRedlockBuilder autoExtendAfter(double fraction) {
-		this.extendAfter = LockRules.require("autoExtendAfter", fraction, LockRules::extendAfter);
+		this.autoExtendAfter = LockRules.require("autoExtendAfter", fraction, LockRules::autoExtendAfter);
 		return this;
 	}
 
@@ -378,7 +378,7 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 		Membership membership = new Membership(this.name, group,
 				new Membership.Settings(this.membershipPeriod, this.failOnConflict), active);
 		LockContext context = new LockContext(group, new WaitQueues(group), active, new AdmissionControl(group), values,
-				new FencingTokenGenerator(time::wallClockMicros), this.extendAfter, callbacks,
+				new FencingTokenGenerator(time::wallClockMicros), this.autoExtendAfter, callbacks,
 				forUserCode(time::deliver), forUserCode(time::notifyOfLoss), new KeptLeaseLog());
 		ScopeContext scopes = new ScopeContext(defaults, new ThreadTransactions(),
 				this.name + '\n' + this.keyPrefix + '\n');

@@ -99,7 +99,8 @@ public final class Resumption {
 			.releaseInBackground(Lease.existing(request, this.nodes.time.nanoTime(), this.nodes.members.size())));
 		lock.start();
 
-		this.nodes.events.observe((observer) -> observer.acquired(this.settings.name(), elapsed(round), Duration.ZERO));
+		this.nodes.events
+			.observe((observer) -> observer.acquired(this.settings.label(), elapsed(round), Duration.ZERO));
 		return lock;
 	}
 
@@ -136,7 +137,7 @@ public final class Resumption {
 				: new LockNotAcquiredException(resources, reason, attempts, message, round.lastError());
 		this.nodes.events.fire(LockNotAcquiredEvent.class, (set) -> new LockNotAcquiredEvent(set, resources, error));
 		this.nodes.events
-			.observe((observer) -> observer.notAcquired(this.settings.name(), reason, elapsed(round), Duration.ZERO));
+			.observe((observer) -> observer.notAcquired(this.settings.label(), reason, elapsed(round), Duration.ZERO));
 		return error;
 	}
 

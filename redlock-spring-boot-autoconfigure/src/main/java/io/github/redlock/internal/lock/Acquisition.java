@@ -112,7 +112,7 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 		this.settings = settings;
 		this.caller = new CallerContext(context.callbacks());
 		this.callback = callback;
-		this.result = new AcquisitionResult(context, resources, settings.name());
+		this.result = new AcquisitionResult(context, resources, settings.label());
 		this.backoff = new Backoff(this.settings, this.result.startedAt);
 		this.splitVote = new SplitVote(this.backoff, this.nodes.quorum.size, this.nodes.commandTimeout.expected());
 		this.position = new QueuePosition(context.queues(), this, this.resources, this.settings);
@@ -533,7 +533,7 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 
 	@Override
 	public WaiterStatus status() {
-		return new WaiterStatus(this.resources, this.settings.name(), this.result.elapsed(), this.caller.threadName);
+		return new WaiterStatus(this.resources, this.settings.label(), this.result.elapsed(), this.caller.threadName);
 	}
 
 	private long now() {

@@ -131,7 +131,7 @@ public final class ActiveLocks {
 	public Duration longestHold(Predicate<String> label) {
 		return this.held.keySet()
 			.stream()
-			.filter((lock) -> !lock.isLeadership() && label.test(lock.settings().name()))
+			.filter((lock) -> !lock.isLeadership() && label.test(lock.settings().label()))
 			.map(Holder::heldFor)
 			.max(Comparator.naturalOrder())
 			.orElse(Duration.ZERO);

@@ -21,14 +21,14 @@ import io.github.redlock.internal.waiting.WaitQueues;
  * @param admission the component that delays attempts while the nodes are busy
  * @param values the source of lock values
  * @param tokens the source of fencing tokens
- * @param extendAfter the fraction of the TTL after which automatic extension starts
+ * @param autoExtendAfter the fraction of the TTL after which automatic extension starts
  * @param callbacks the executor for user code
  * @param deliveries the executor for user code that receives an acquired lock
  * @param lossCallbacks the executor for user code that reacts to a lost lock
  * @param keptLeases the log of the leases that transactions keep for a long time
  */
 public record LockContext(NodeGroup nodes, WaitQueues queues, ActiveLocks active, AdmissionControl admission,
-		Supplier<String> values, FencingTokenGenerator tokens, double extendAfter, Executor callbacks,
+		Supplier<String> values, FencingTokenGenerator tokens, double autoExtendAfter, Executor callbacks,
 		Executor deliveries, Executor lossCallbacks, KeptLeaseLog keptLeases) {
 
 	long nanoTime() {

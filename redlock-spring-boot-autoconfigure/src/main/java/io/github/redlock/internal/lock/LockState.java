@@ -114,7 +114,7 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 		this.attempts = attempts;
 		this.caller = caller;
 		this.renewal = new Renewal(this, context, votes.lease, heldSince, settings);
-		this.reporter = new LockReporter(this.nodes.events, resources, settings.name(),
+		this.reporter = new LockReporter(this.nodes.events, resources, settings.label(),
 				votes.request.isFenced() ? OptionalLong.of(this.token) : OptionalLong.empty(), this::heldFor);
 	}
 
@@ -366,7 +366,7 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 
 	/** Record the outcome of storing this lock's token in the fencing table. */
 	public void fenced(RedlockObserver.Fencing outcome) {
-		this.nodes.events.observe((observer) -> observer.fenced(this.settings.name(), outcome));
+		this.nodes.events.observe((observer) -> observer.fenced(this.settings.label(), outcome));
 	}
 
 	/**
@@ -409,7 +409,7 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 
 	@Override
 	public void keptTooLong() {
-		this.context.keptLeases().log(this.settings.name(), this.resources);
+		this.context.keptLeases().log(this.settings.label(), this.resources);
 	}
 
 	@Override
@@ -571,7 +571,7 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 
 	@Override
 	public LockStatus status() {
-		return new LockStatus(this.resources, this.settings.name(), heldFor(), remainingValidity(),
+		return new LockStatus(this.resources, this.settings.label(), heldFor(), remainingValidity(),
 				this.renewal.extensions, this.reporter.token, this.caller.threadName);
 	}
 

@@ -54,7 +54,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 
 	private final LockSettings settings;
 
-	private final double extendAfter;
+	private final double autoExtendAfter;
 
 	final long heldSince;
 
@@ -127,7 +127,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	Renewal(Lock lock, LockContext context, Lease lease, long heldSince, LockSettings settings) {
 		this.lock = lock;
 		this.nodes = context.nodes();
-		this.extendAfter = context.extendAfter();
+		this.autoExtendAfter = context.autoExtendAfter();
 		this.lease = lease;
 		this.ttl = settings.ttl();
 		this.confirmedAt = lease.confirmedAt();
@@ -265,9 +265,9 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	 * same fraction of the validity period is used instead.
 	 */
 	private long periodNanos() {
-		long period = (long) (this.ttl.toNanos() * this.extendAfter);
+		long period = (long) (this.ttl.toNanos() * this.autoExtendAfter);
 		long validity = this.deadline - this.confirmedAt;
-		return (period < validity) ? period : (long) (validity * this.extendAfter);
+		return (period < validity) ? period : (long) (validity * this.autoExtendAfter);
 	}
 
 	@Override
@@ -378,7 +378,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	}
 
 	private void retryOrLose(VotingRound failed) {
-		this.nodes.events.observe((observer) -> observer.extensionFailed(this.settings.name()));
+		this.nodes.events.observe((observer) -> observer.extensionFailed(this.settings.label()));
 		if (failed.isDenied()) {
 			this.lock.lose(missingKeys(failed), failed.lastError());
 			return;

@@ -91,7 +91,7 @@ public final class LockRules {
 				"is not between 0 and " + MAX_DRIFT_FACTOR, "Use the default of 0.01 unless your clocks drift more");
 	}
 
-	public static Optional<Violation> extendAfter(double fraction) {
+	public static Optional<Violation> autoExtendAfter(double fraction) {
 		return (fraction > 0 && fraction <= MAX_EXTEND_AFTER) ? Optional.empty()
 				: violation("must be greater than 0 and at most " + MAX_EXTEND_AFTER,
 						"Use the default of one third, which leaves two thirds of the TTL for retries");

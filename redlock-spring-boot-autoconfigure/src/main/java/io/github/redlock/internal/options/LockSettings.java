@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The effective settings of one lock. They combine the per-call options with the
  * defaults.
  *
- * @param name the lock name for metrics, or an empty string
+ * @param label the lock name for metrics, or an empty string
  * @param ttl the TTL to request
  * @param waitTime the maximum wait, or {@code null} if the retry count applies
  * @param retryCount the number of retries after the first attempt, or -1 for no limit
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param permits the maximum number of concurrent holders
  * @param asyncRelease whether a release returns without waiting for the nodes
  */
-public record LockSettings(String name, Duration ttl, @Nullable Duration waitTime, int retryCount, Duration retryDelay,
+public record LockSettings(String label, Duration ttl, @Nullable Duration waitTime, int retryCount, Duration retryDelay,
 		Duration retryJitter, @Nullable Duration failFastAfter, boolean interruptible, double driftFactor,
 		boolean autoExtend, Duration holdAtLeast, @Nullable Duration maxHold, int permits, boolean asyncRelease) {
 

@@ -253,7 +253,7 @@ public final class DefaultLockHandle implements LockHandle {
 	private void checkRelease() {
 		boolean inScope = ThreadScopes.get().checkNoOuterScope(this, false);
 		if ((inScope || !this.state.isScoped()) && permits() == 1 && isValid()) {
-			this.context.transactions().releasing(this, this.state.settings().name());
+			this.context.transactions().releasing(this, this.state.settings().label());
 		}
 	}
 
