@@ -27,7 +27,6 @@ import io.github.redlock.event.QuorumRegainedEvent;
 import io.github.redlock.event.RedlockEvent;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.client.DefaultRedlockBuilder;
-import io.github.redlock.support.TestClients;
 
 /**
  * A set of {@link FakeLockNode fake nodes} that share one {@link VirtualTime}.

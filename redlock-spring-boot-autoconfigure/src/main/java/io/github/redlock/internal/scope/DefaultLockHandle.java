@@ -32,8 +32,6 @@ import io.github.redlock.internal.lock.LockState;
 import io.github.redlock.internal.lock.Release;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.options.Validity;
-import io.github.redlock.internal.scope.DefaultLockHandle;
-import io.github.redlock.internal.scope.ThreadScopes;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -10,8 +10,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-import io.github.redlock.internal.aop.CoroutineService;
-import io.github.redlock.internal.aop.Coroutines;
 import io.github.redlock.internal.scope.SingleResultContract;
 import kotlin.Unit;
 import org.junit.jupiter.api.Test;
