@@ -45,10 +45,10 @@ import static org.awaitility.Awaitility.await;
 @Timeout(60)
 class AbandonedLockTests {
 
-	private static final LockOptions RENEWED = LockOptions.builder()
-		.ttl(Duration.ofSeconds(2))
-		.autoExtend(true)
-		.build();
+	/** Longer than any test, so that no pause for garbage collection can end a lock. */
+	private static final Duration TTL = Duration.ofSeconds(100);
+
+	private static final LockOptions RENEWED = LockOptions.builder().ttl(TTL).autoExtend(true).build();
 
 	private final FakeCluster.Recorder events = new FakeCluster.Recorder();
 
@@ -59,8 +59,8 @@ class AbandonedLockTests {
 				super.send(command, request, callback);
 			}
 		}))
-		.ttl(Duration.ofSeconds(2))
-		.autoExtendAfter(0.02)
+		.ttl(TTL)
+		.autoExtendAfter(0.0004)
 		.listener(this.events)
 		.assemble();
 
@@ -196,7 +196,7 @@ class AbandonedLockTests {
 		FakeCluster cluster = new FakeCluster(3);
 		CompletableFuture<LockHandle> call = cluster.client((builder) -> builder.callbackExecutor(stalled::add))
 			.acquireAsync("a", RENEWED);
-		cluster.time().advance(Duration.ofSeconds(3));
+		cluster.time().advance(TTL.plusSeconds(1));
 		stalled.remove().run();
 		assertThatThrownBy(() -> call.getNow(null)).cause()
 			.isInstanceOfSatisfying(LockNotAcquiredException.class,
@@ -211,7 +211,7 @@ class AbandonedLockTests {
 		AtomicBoolean ran = new AtomicBoolean();
 		CompletableFuture<?> call = client.usingAsync(List.of("a"), RENEWED,
 				(lock) -> CompletableFuture.completedFuture(ran.getAndSet(true)));
-		cluster.time().advance(Duration.ofSeconds(3));
+		cluster.time().advance(TTL.plusSeconds(1));
 		assertThat(cluster.holding("a")).isZero();
 		for (Runnable task = stalled.poll(); task != null; task = stalled.poll()) {
 			task.run();
