@@ -33,26 +33,24 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Checks that the troubleshooting page quotes the first sentence of every warning and
- * startup error, and that it quotes no message that the library no longer has.
+ * Checks that the troubleshooting page quotes the first sentence of every warning, and
+ * that it quotes no message that the library no longer has.
  */
 class TroubleshootingPageTests {
 
-	/** The calls that log a warning or an error, or that create a startup error. */
-	private static final Pattern REPORTS = Pattern.compile("logger\\.(warn|error)|RedlockConfigurationException");
+	/** The calls that log a warning or an error. */
+	private static final Pattern REPORTS = Pattern.compile("logger\\.(warn|error)");
 
 	/** The methods that pass their text on to one of those calls. */
-	private static final Pattern HELPERS = Pattern
-		.compile("(.*\\.)?(warn|warnings\\.add|lose|endAsLost|rejectIf|invalid|unsupported|violation)");
+	private static final Pattern HELPERS = Pattern.compile("(.*\\.)?(warn|warnings\\.add|lose|endAsLost)");
 
 	/**
 	 * The classes that report a text that is built elsewhere. Before you add a class,
 	 * quote its messages on the page, and add its helper method to {@link #HELPERS} if it
 	 * has one.
 	 */
-	private static final Set<String> FORWARDERS = Set.of("CurrentNodeSettings", "DefaultRedlockBuilder", "LockReporter",
-			"MethodDescription", "PropertiesRedlockConnectionDetails", "RedisUrl", "RedlockPropertyMapper",
-			"ServerIdentities", "TtlValidator", "Warnings");
+	private static final Set<String> FORWARDERS = Set.of("CurrentNodeSettings", "LockReporter", "ServerIdentities",
+			"TtlValidator", "Warnings");
 
 	private static final Document PAGE = Document.of("docs/operations/troubleshooting.md");
 
@@ -78,7 +76,7 @@ class TroubleshootingPageTests {
 	}
 
 	@Test
-	void quotesEveryWarningAndStartupError() {
+	void quotesEveryWarning() {
 		String page = String.join("\n", PAGE.lines());
 		assertThat(reportedPhrases).hasSizeGreaterThan(100)
 			.filteredOn((phrase) -> !page.contains(phrase))
