@@ -53,6 +53,7 @@ import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
 import org.springframework.data.redis.connection.RedisConfiguration;
+import org.springframework.data.redis.connection.RedisConnection;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.RedisSentinelConfiguration;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
@@ -215,6 +216,27 @@ class SharedFactoryNodeIT {
 			this.opened.add(this.server.connect()).clientKill(new ClientKillParams().type(ClientType.NORMAL));
 			assertThat(lock.extend().release()).isTrue();
 		});
+	}
+
+	@Test
+	void followsDelegatingFactoryToItsNextServer() {
+		JedisCustomizers.assumeRedisClient();
+		JedisConnectionFactory first = new JedisConnectionFactory(
+				new RedisStandaloneConfiguration(HOST, this.opened.add(new RedisServer()).port()));
+		JedisConnectionFactory next = new JedisConnectionFactory(withUser(plaintext()));
+		Stream.of(first, next).forEach(JedisConnectionFactory::afterPropertiesSet);
+		this.opened.add(next::destroy);
+		Redlock redlock = this.opened.add(Redlock.builder().node("shared", new JedisConnectionFactory() {
+
+			@Override
+			public RedisConnection getConnection() {
+				return (first.isRunning() ? first : next).getConnection();
+			}
+
+		}).build());
+		redlock.acquire("a", WAITING).close();
+		first.destroy();
+		assertLocksOn(this.server, this.server.port(), 0, redlock);
 	}
 
 	private RedisStandaloneConfiguration plaintext() {

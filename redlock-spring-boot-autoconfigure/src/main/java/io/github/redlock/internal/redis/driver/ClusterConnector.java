@@ -205,7 +205,8 @@ public final class ClusterConnector {
 				throw otherCluster(address);
 			}
 			// A server without slots can still join another cluster.
-			shard.singleUse = ranges.isEmpty();
+			boolean withoutSlots = ranges.isEmpty();
+			shard.outdated = () -> withoutSlots;
 			return shard;
 		}
 		catch (RuntimeException | Error ex) {

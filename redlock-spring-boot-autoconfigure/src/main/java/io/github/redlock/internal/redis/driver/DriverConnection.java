@@ -7,6 +7,7 @@ package io.github.redlock.internal.redis.driver;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.github.redlock.internal.concurrent.BackgroundLogger;
@@ -32,8 +33,8 @@ public abstract class DriverConnection implements AutoCloseable {
 	/** Watches for a failover if Sentinel has supplied the address of this connection. */
 	volatile @Nullable FailoverWatcher watcher;
 
-	/** Whether the server must be checked again after one batch. */
-	volatile boolean singleUse;
+	/** Whether the server must be looked up or checked again before the next batch. */
+	volatile BooleanSupplier outdated = () -> false;
 
 	DriverConnection(Runnable disconnect, Runnable onClose) {
 		this.disconnect = disconnect;
@@ -99,7 +100,7 @@ public abstract class DriverConnection implements AutoCloseable {
 	 */
 	public boolean isStale() {
 		FailoverWatcher current = this.watcher;
-		return this.singleUse || (current != null && current.hasMasterChanged());
+		return this.outdated.getAsBoolean() || (current != null && current.hasMasterChanged());
 	}
 
 	/**

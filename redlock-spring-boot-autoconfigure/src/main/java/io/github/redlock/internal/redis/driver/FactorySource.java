@@ -7,7 +7,9 @@ package io.github.redlock.internal.redis.driver;
 
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.redlock.internal.concurrent.BackgroundLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,7 +33,8 @@ public final class FactorySource extends ConnectionSource {
 
 	private final boolean owned;
 
-	private volatile @Nullable RedisClientSockets sockets;
+	@GuardedBy("this")
+	private @Nullable RedisClientSockets sockets;
 
 	private FactorySource(RedisConnectionFactory factory, boolean owned) {
 		this.factory = factory;
@@ -79,12 +82,14 @@ public final class FactorySource extends ConnectionSource {
 	@Override
 	DriverConnection open(String node, Purpose purpose, Duration readTimeout) {
 		if (!this.owned && purpose == Purpose.SCRIPTS && this.factory instanceof JedisConnectionFactory jedis) {
-			if (jedis.getClass() == JedisConnectionFactory.class && !JedisFactories.customizesClient(jedis)) {
-				return openUnpooled(jedis, node, readTimeout);
+			if (jedis.getClass() == JedisConnectionFactory.class) {
+				return JedisFactories.customizesClient(jedis) ? customizedSockets(jedis).open(node, readTimeout)
+						: openUnpooled(jedis, node, readTimeout);
 			}
-			RedisClientSockets current = JedisFactories.usesRedisClient(jedis) ? socketsOf(jedis) : null;
-			if (current != null) {
-				return current.open(node, readTimeout);
+			Optional<RedisClientSockets> current = JedisFactories.usesRedisClient(jedis) ? RedisClientSockets.of(jedis)
+					: Optional.empty();
+			if (current.isPresent()) {
+				return current.get().openUntilPoolCloses(node, readTimeout);
 			}
 		}
 		RedisConnection connection = this.factory.getConnection();
@@ -130,16 +135,12 @@ public final class FactorySource extends ConnectionSource {
 	}
 
 	/**
-	 * Return the sockets of the factory's {@code RedisClient}, unless a subclass provides
-	 * another client. A stopped factory has no client, so the last one serves the locks
-	 * that are used during the shutdown.
+	 * Return the sockets of a customized client. A stopped factory has no client, so the
+	 * last one serves the locks that are used during the shutdown.
 	 */
-	private @Nullable RedisClientSockets socketsOf(JedisConnectionFactory jedis) {
+	private synchronized RedisClientSockets customizedSockets(JedisConnectionFactory jedis) {
 		if (this.sockets == null || jedis.isRunning()) {
-			try (RedisConnection connection = jedis.getConnection()) {
-				Object client = connection.getNativeConnection();
-				this.sockets = RedisClientSockets.supports(client) ? new RedisClientSockets(client) : null;
-			}
+			this.sockets = RedisClientSockets.of(jedis).orElseThrow();
 		}
 		return this.sockets;
 	}

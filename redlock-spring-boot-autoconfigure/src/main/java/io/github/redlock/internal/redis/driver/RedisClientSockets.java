@@ -6,14 +6,17 @@
 package io.github.redlock.internal.redis.driver;
 
 import java.time.Duration;
+import java.util.Optional;
 
 import io.github.redlock.internal.redis.script.ConnectionFailure;
-import org.apache.commons.pool2.PooledObjectFactory;
 import redis.clients.jedis.Connection;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.RedisClient;
+import redis.clients.jedis.util.Pool;
 
 import org.springframework.data.redis.RedisConnectionFailureException;
+import org.springframework.data.redis.connection.RedisConnection;
+import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 
 /**
  * Opens sockets as the pool of an application's {@link RedisClient} does, but keeps them
@@ -23,11 +26,11 @@ import org.springframework.data.redis.RedisConnectionFailureException;
  */
 final class RedisClientSockets {
 
-	private final PooledObjectFactory<Connection> factory;
+	private final Pool<Connection> pool;
 
-	RedisClientSockets(Object client) {
+	private RedisClientSockets(RedisClient client) {
 		try {
-			this.factory = ((RedisClient) client).getPool().getFactory();
+			this.pool = client.getPool();
 		}
 		catch (ClassCastException ex) {
 			// Jedis has no method that reveals the type of the connection provider.
@@ -37,8 +40,24 @@ final class RedisClientSockets {
 		}
 	}
 
-	static boolean supports(Object client) {
-		return client instanceof RedisClient;
+	/**
+	 * Return the sockets of a running factory, unless a subclass provides another client.
+	 */
+	static Optional<RedisClientSockets> of(JedisConnectionFactory factory) {
+		try (RedisConnection connection = factory.getConnection()) {
+			return (connection.getNativeConnection() instanceof RedisClient client)
+					? Optional.of(new RedisClientSockets(client)) : Optional.empty();
+		}
+	}
+
+	/**
+	 * Open a connection that is replaced when the pool closes. A proxy or a subclass may
+	 * then delegate to a factory for another server, as after a refresh of its settings.
+	 */
+	DriverConnection openUntilPoolCloses(String node, Duration readTimeout) {
+		DriverConnection connection = open(node, readTimeout);
+		connection.outdated = this.pool::isClosed;
+		return connection;
 	}
 
 	DriverConnection open(String node, Duration readTimeout) {
@@ -51,7 +70,7 @@ final class RedisClientSockets {
 
 	private Jedis connect() {
 		try {
-			return new Jedis(this.factory.makeObject().getObject());
+			return new Jedis(this.pool.getFactory().makeObject().getObject());
 		}
 		catch (Exception ex) {
 			throw new RedisConnectionFailureException("Cannot open a Jedis connection", ex);

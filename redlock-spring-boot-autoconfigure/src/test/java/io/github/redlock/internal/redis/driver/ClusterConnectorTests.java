@@ -82,7 +82,7 @@ class ClusterConnectorTests {
 	void acceptsNewMasterThatKnowsFormerMaster() {
 		DriverConnection added = report(OTHER, OTHER, "added");
 		given(added.query("CLUSTER", "NODES")).willReturn("added host:3 master\nknown host:2 master,fail");
-		assertThat(this.cluster.openShard(OTHER).singleUse).isFalse();
+		assertThat(this.cluster.openShard(OTHER).outdated.getAsBoolean()).isFalse();
 	}
 
 	@Test
