@@ -239,6 +239,17 @@ class SharedFactoryNodeIT {
 		assertLocksOn(this.server, this.server.port(), 0, redlock);
 	}
 
+	@Test
+	void locksBeforeCustomizedFactoryHasStarted() {
+		JedisConnectionFactory factory = new JedisConnectionFactory(plaintext(),
+				JedisCustomizers.client(this.tlsPort, new SecureConfig(this.sockets)));
+		factory.setEarlyStartup(false);
+		factory.afterPropertiesSet();
+		assertLocksOn(this.server, this.tlsPort, DATABASE,
+				this.opened.add(Redlock.builder().node("shared", factory).build()));
+		assertThat(factory.isRunning()).isFalse();
+	}
+
 	private RedisStandaloneConfiguration plaintext() {
 		return new RedisStandaloneConfiguration(HOST, this.server.port());
 	}

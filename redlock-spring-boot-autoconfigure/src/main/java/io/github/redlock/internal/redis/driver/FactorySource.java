@@ -136,11 +136,13 @@ public final class FactorySource extends ConnectionSource {
 
 	/**
 	 * Return the sockets of a customized client. A stopped factory has no client, so the
-	 * last one serves the locks that are used during the shutdown.
+	 * last one serves the locks that are used during the shutdown. Before the first
+	 * start, a copy of the factory provides the client.
 	 */
 	private synchronized RedisClientSockets customizedSockets(JedisConnectionFactory jedis) {
 		if (this.sockets == null || jedis.isRunning()) {
-			this.sockets = RedisClientSockets.of(jedis).orElseThrow();
+			this.sockets = RedisClientSockets.of(jedis.isRunning() ? jedis : JedisFactories.startedCopy(jedis))
+				.orElseThrow();
 		}
 		return this.sockets;
 	}

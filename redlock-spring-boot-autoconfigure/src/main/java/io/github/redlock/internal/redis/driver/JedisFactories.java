@@ -8,6 +8,7 @@ package io.github.redlock.internal.redis.driver;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.Objects;
 
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +62,18 @@ final class JedisFactories {
 						new Class<?>[] { JedisClientConfiguration.class }, overrides));
 		factory.afterPropertiesSet();
 		return factory;
+	}
+
+	/**
+	 * Start a factory with all settings of a standalone factory. Do not destroy the copy,
+	 * because that would close what the customizer shares with the original, such as a
+	 * connection provider.
+	 */
+	static JedisConnectionFactory startedCopy(JedisConnectionFactory original) {
+		JedisConnectionFactory copy = new JedisConnectionFactory(
+				Objects.requireNonNull(original.getStandaloneConfiguration()), original.getClientConfiguration());
+		copy.afterPropertiesSet();
+		return copy;
 	}
 
 	/** A factory that creates one {@link Jedis} instance for each connection. */
