@@ -164,9 +164,7 @@ final class RedlockFactory {
 	private NodeDriver driver(String set, String property) {
 		ClientType type = this.properties.clientType();
 		if (NodeDriver.useJedis(property, (type != null) ? type == ClientType.JEDIS : null)) {
-			var customizers = beans(RedlockJedisClientCustomizer.class).toList();
-			return new JedisDriver(
-					(node, builder) -> customizers.forEach((each) -> each.customize(set, node, builder)));
+			return JedisDrivers.create(set, beans(RedlockJedisClientCustomizer.class).toList());
 		}
 		var customizers = beans(RedlockLettuceClientCustomizer.class).toList();
 		return new LettuceDriver((node, builder) -> customizers.forEach((each) -> each.customize(set, node, builder)));
@@ -257,6 +255,19 @@ final class RedlockFactory {
 	 */
 	private ObservationRegistry observations() {
 		return this.context.getBeanProvider(ObservationRegistry.class).getIfAvailable(() -> ObservationRegistry.NOOP);
+	}
+
+	/**
+	 * Keeps Jedis types out of this bean's methods, which Spring inspects even without
+	 * Jedis.
+	 */
+	private static final class JedisDrivers {
+
+		static NodeDriver create(String set, List<RedlockJedisClientCustomizer> customizers) {
+			return new JedisDriver(
+					(node, builder) -> customizers.forEach((each) -> each.customize(set, node, builder)));
+		}
+
 	}
 
 }

@@ -9,6 +9,7 @@ import java.util.List;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.context.annotation.ImportCandidates;
@@ -40,10 +41,17 @@ class MissingLibrariesTests {
 	@MethodSource("configurations")
 	void autoConfigurationCanBeIntrospectedWithoutOptionalLibraries(String name) {
 		assertThatCode(() -> {
-			Class<?> configuration = new WithoutOptionalLibraries().loadClass(name);
+			Class<?> configuration = new WithoutOptionalLibraries(OPTIONAL).loadClass(name);
 			configuration.getDeclaredMethods();
 			configuration.getDeclaredConstructors();
 		}).doesNotThrowAnyException();
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "redis.clients.", "io.lettuce." })
+	void factoryBeanCanBeIntrospectedWithOnlyOneDriver(String missing) {
+		assertThatCode(() -> new WithoutOptionalLibraries(List.of(missing)).loadClass(RedlockFactory.class.getName())
+			.getDeclaredMethods()).doesNotThrowAnyException();
 	}
 
 	/**
@@ -51,8 +59,8 @@ class MissingLibrariesTests {
 	 */
 	private static final class WithoutOptionalLibraries extends OverridingClassLoader {
 
-		private WithoutOptionalLibraries() {
-			super(new FilteredClassLoader((name) -> OPTIONAL.stream().anyMatch(name::startsWith)));
+		private WithoutOptionalLibraries(List<String> hidden) {
+			super(new FilteredClassLoader((name) -> hidden.stream().anyMatch(name::startsWith)));
 		}
 
 		@Override
