@@ -8,6 +8,7 @@ package io.github.redlock.internal.fencing;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -30,17 +31,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.dao.QueryTimeoutException;
 import org.springframework.jdbc.BadSqlGrammarException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.Isolation;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.BDDMockito.willReturn;
 import static org.mockito.BDDMockito.willThrow;
 import static org.mockito.Mockito.spy;
@@ -68,6 +72,28 @@ class TransactionFenceTests {
 		commitTwiceAndHaveSnapshotAt(1);
 		assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(this::commit)
 			.withMessageContainingAll("snapshot", "before the transaction begins", "READ COMMITTED");
+	}
+
+	@Test
+	void timeoutForRowEndsTransactionBeforeItsCallback() {
+		willThrow(new QueryTimeoutException("blocked")).given(this.table).store(any(), anyLong(), any());
+		DataSourceTransactionManager manager = new DataSourceTransactionManager(this.dataSource);
+		new TransactionGuard(new Warnings(false), () -> this.table, (resource) -> false)
+			.postProcessAfterInitialization(manager, "manager");
+		Redlock redlock = this.opened.add(InMemoryLocks.create()).getRedlock();
+		TransactionTemplate inner = new TransactionTemplate(manager);
+		inner.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+		AtomicInteger runs = new AtomicInteger();
+		Runnable timedOut = () -> assertThatExceptionOfType(QueryTimeoutException.class)
+			.isThrownBy(() -> redlock.run("b", (lock) -> inner.execute((status) -> runs.incrementAndGet())));
+		timedOut.run();
+		assertThat(runs).hasValue(0);
+
+		TransactionTemplate suspended = new TransactionTemplate(manager);
+		suspended.setReadOnly(true);
+		suspended.executeWithoutResult((status) -> timedOut.run());
+		assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
+		assertThat(redlock.status().held()).isEmpty();
 	}
 
 	@Test

@@ -673,15 +673,16 @@ class FencingTableIT {
 			Connection connection = this.admin.getDataSource().getConnection();
 			connection.setAutoCommit(false);
 			connection.createStatement().executeUpdate("UPDATE redlock_fence SET version = version + 1");
+			connection.createStatement().executeUpdate("UPDATE item SET sold = sold + 1");
 			return connection;
 		}
 
 		@ParameterizedTest
-		@CsvSource({ "false, PT1M, -1", "true, PT1S, 100", "true, PT1M, 1" })
+		@CsvSource({ "false, PT1M, -1", "true, PT3S, 100", "true, PT1M, 1" })
 		void waitForRowEndsWithLockOrTransaction(boolean renewed, Duration maxHold, int transactionTimeout)
 				throws SQLException {
 			LockOptions options = WAIT.toBuilder()
-				.ttl(Duration.ofSeconds(1))
+				.ttl(Duration.ofSeconds(3))
 				.autoExtend(renewed)
 				.maxHold(maxHold)
 				.build();
@@ -689,9 +690,9 @@ class FencingTableIT {
 					TransactionDefinition.ISOLATION_DEFAULT);
 			template.setTimeout(transactionTimeout);
 			try (Connection former = lockRowOfItem()) {
-				assertThat(inBackground(() -> this.redlock.run("item", options,
-						(lock) -> template.executeWithoutResult((status) -> stock().transaction(stock()::sell)))))
-					.failsWithin(Duration.ofSeconds(10))
+				assertThat(inBackground(() -> this.redlock.run("item", options, (lock) -> template.executeWithoutResult(
+						(status) -> this.context.getBean(JdbcTemplate.class).update("UPDATE item SET sold = 9")))))
+					.failsWithin(TIMEOUT)
 					.withThrowableThat()
 					.withMessageContaining("former holder's transaction is probably still open");
 				former.rollback();
