@@ -21,6 +21,7 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -107,6 +108,8 @@ public final class FencingTable {
 
 	private static final String SHARDING_CONNECTION = "org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConnection";
 
+	private static final String MYSQL_CONNECTION = "com.mysql.cj.MysqlConnection";
+
 	private static final RowMapper<Row> ROW = (row, number) -> new Row(row.getLong(1), row.getLong(2));
 
 	private final DataSource dataSource;
@@ -117,9 +120,12 @@ public final class FencingTable {
 
 	private final boolean autoCommit;
 
+	private final boolean timeoutClosesConnection;
+
 	private final SecureRandom random = new SecureRandom();
 
-	FencingTable(DataSource dataSource, FencingDialect dialect, boolean autoCommit) {
+	FencingTable(DataSource dataSource, FencingDialect dialect, boolean autoCommit, boolean timeoutClosesConnection) {
+		this.timeoutClosesConnection = timeoutClosesConnection;
 		this.autoCommit = autoCommit;
 		this.dataSource = dataSource;
 		this.jdbc = new JdbcTemplate(dataSource);
@@ -150,11 +156,34 @@ public final class FencingTable {
 			logger.info("Spring-managed transactions under exclusive locks are fenced in the table redlock_fence ({})",
 					product);
 			connection.setAutoCommit(autoCommit);
-			return new FencingTable(dataSource, dialect, autoCommit);
+			boolean closes = timeoutClosesConnection(connection);
+			if (closes) {
+				logger
+					.warn("The wait for a row of the fencing table does not end with its lock, because queryTimeoutKillsConnection is enabled."
+							+ " Disable that option or lower innodb_lock_wait_timeout, or one hung transaction can exhaust the connection pool");
+			}
+			return new FencingTable(dataSource, dialect, autoCommit, closes);
 		}
 		catch (SQLException ex) {
 			throw new RedlockConfigurationException("Cannot connect to the database of the fencing table.",
 					"Check the data source, or set redlock.fencing.jdbc.enabled=false.", ex);
+		}
+	}
+
+	/**
+	 * Return whether Connector/J closes a connection after a query timeout. HikariCP does
+	 * not notice that, and goes on providing the connection to other callers.
+	 */
+	private static boolean timeoutClosesConnection(Connection connection) {
+		try {
+			Class<?> type = ClassUtils.forName(MYSQL_CONNECTION, null);
+			return connection.isWrapperFor(type)
+					&& type.getMethod("getProperties").invoke(connection.unwrap(type)) instanceof Properties settings
+					&& settings.getProperty("queryTimeoutKillsConnection", "").matches("(?i)true|yes");
+		}
+		catch (ReflectiveOperationException | SQLException | RuntimeException ex) {
+			// The driver is not Connector/J, or a wrapper hides it.
+			return false;
 		}
 	}
 
@@ -213,7 +242,7 @@ public final class FencingTable {
 	private static void rejectTableThatChangesRows(Connection connection) throws SQLException {
 		String key = UUID.randomUUID().toString();
 		JdbcTemplate jdbc = on(connection);
-		jdbc.setQueryTimeout(CHECK_TIMEOUT_SECONDS);
+		jdbc.setQueryTimeout(timeoutClosesConnection(connection) ? -1 : CHECK_TIMEOUT_SECONDS);
 		connection.setAutoCommit(false);
 		try {
 			jdbc.update(STORE_UNLESS_STALE, key, 2, 1, 2, 1, 2);
@@ -251,6 +280,11 @@ public final class FencingTable {
 		catch (NoSuchAlgorithmException ex) {
 			throw new IllegalStateException(ex);
 		}
+	}
+
+	/** Return whether a query timeout leaves the connection usable. */
+	boolean toleratesTimeouts() {
+		return !this.timeoutClosesConnection;
 	}
 
 	boolean isIn(DataSource dataSource) {

@@ -214,7 +214,7 @@ public final class TransactionFence {
 		// transaction.
 		boolean bounded = isWorkerOfOpenTransaction(lock) || (this.outer != null && this.outer.rows.containsKey(key));
 		// A caller that waits beyond the end of its lock only occupies a connection.
-		Duration timeout = lock.timeUntilEnd();
+		Duration timeout = table.toleratesTimeouts() ? lock.timeUntilEnd() : null;
 		if (bounded && (timeout == null || lock.ttl().compareTo(timeout) < 0)) {
 			timeout = lock.ttl();
 		}

@@ -45,8 +45,10 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyLong;
+import static org.mockito.BDDMockito.then;
 import static org.mockito.BDDMockito.willReturn;
 import static org.mockito.BDDMockito.willThrow;
+import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.spy;
 
 /**
@@ -72,6 +74,14 @@ class TransactionFenceTests {
 		commitTwiceAndHaveSnapshotAt(1);
 		assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(this::commit)
 			.withMessageContainingAll("snapshot", "before the transaction begins", "READ COMMITTED");
+	}
+
+	@Test
+	void leaseSetsNoTimeoutThatWouldCloseTheConnection() {
+		willReturn(false).given(this.table).toleratesTimeouts();
+		LockHandle lease = this.opened.add(InMemoryLocks.create()).getRedlock().acquire("b", Duration.ofMinutes(1));
+		transaction((fence) -> fence.fenceHandle((DefaultLockHandle) lease));
+		then(this.table).should(never()).store(any(), anyLong(), any(Duration.class));
 	}
 
 	@Test

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import com.alibaba.druid.pool.DruidDataSource;
+import com.zaxxer.hikari.HikariDataSource;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.support.DatabaseServer;
 import io.github.redlock.support.LogCapture;
@@ -140,6 +141,24 @@ class MySqlUpsertIT extends MySqlUpsertContract {
 				.contains("not checked for triggers");
 		}
 		assertThat(store(5).token()).isEqualTo(5);
+	}
+
+	@Test
+	void avoidsTimeoutsThatLeaveClosedConnectionInPool() throws SQLException {
+		assumeTrue(this.dataSource.getUrl().matches("jdbc:mysql.*useAffectedRows=true"),
+				"One case of Connector/J suffices");
+		try (HikariDataSource pool = new HikariDataSource();
+				Connection other = this.server.jdbc().getDataSource().getConnection()) {
+			pool.setJdbcUrl(this.server.url() + "&sessionVariables=innodb_lock_wait_timeout=3");
+			pool.setUsername(DatabaseServer.USER);
+			pool.addDataSourceProperty("queryTimeoutKillsConnection", "true");
+			other.setAutoCommit(false);
+			other.createStatement().execute("SELECT * FROM redlock_fence FOR UPDATE");
+			assertThat(LogCapture
+				.during(() -> assertThat(FencingTable.open(pool, (embedded) -> false).toleratesTimeouts()).isFalse()))
+				.anyMatch((warning) -> warning.contains("queryTimeoutKillsConnection"));
+			new JdbcTemplate(pool).execute("SELECT 1");
+		}
 	}
 
 }
