@@ -47,7 +47,8 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * An idle connection is pinged regularly, so that new replicas are counted, firewalls
  * keep it open, and a dropped connection is discarded before it is needed. If a
- * connection turns out to be closed, its calls are sent once more on a new connection.
+ * connection turns out to be closed, or falls silent during a {@code WAIT} command, its
+ * calls are sent once more on a new connection.
  */
 final class ServerDispatcher implements Dispatcher {
 
@@ -366,7 +367,9 @@ final class ServerDispatcher implements Dispatcher {
 
 	/** Discard a failed connection, and either repeat or fail its calls. */
 	private void recover(Throwable error) {
-		boolean replay = locked(() -> this.established) && !ConnectionFailure.isTimeout(error);
+		// A request that waits for replicas has more time than the read timeout.
+		boolean replay = locked(() -> this.established)
+				&& (this.waits.get() > 0 || !ConnectionFailure.isTimeout(error));
 		ServerSession failed = locked(this::detachSession);
 		List<Outcome> outcomes = new ArrayList<>();
 		if (replay) {

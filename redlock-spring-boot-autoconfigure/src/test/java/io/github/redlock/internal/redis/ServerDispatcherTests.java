@@ -204,6 +204,23 @@ class ServerDispatcherTests {
 	}
 
 	@Test
+	void repeatsBatchThatWaitsForReplicasOnceAfterTimeout() throws Exception {
+		waitForOneReplica();
+		establishConnection();
+		CompletableFuture<Vote> stalled = send(LockCommand.ACQUIRE);
+		this.sent.take().timeOut();
+		await().until(() -> stalled.isDone() || !this.sent.isEmpty());
+		assertThat(stalled).isNotDone();
+		this.sent.take().grant();
+		assertThat(stalled.join()).isEqualTo(GRANTED);
+
+		CompletableFuture<Vote> silent = send(LockCommand.ACQUIRE);
+		this.sent.take().timeOut();
+		this.sent.take().timeOut();
+		assertUnreachable(silent);
+	}
+
+	@Test
 	void driverErrorFailsQueuedCallsButNotLaterCalls() throws Exception {
 		send(LockCommand.ACQUIRE);
 		SentBatch first = this.sent.take();
@@ -301,6 +318,10 @@ class ServerDispatcherTests {
 	}
 
 	private record SentBatch(List<Invocation> invocations, boolean waits, CompletableFuture<List<?>> replies) {
+
+		void timeOut() {
+			this.replies.completeExceptionally(new TimeoutException());
+		}
 
 		void grant() {
 			grant(1);
