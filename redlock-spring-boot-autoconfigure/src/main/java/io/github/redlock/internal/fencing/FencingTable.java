@@ -81,10 +81,7 @@ public final class FencingTable {
 	/** The errors ER_LOCK_WAIT_TIMEOUT and ER_LOCK_DEADLOCK of MySQL and MariaDB. */
 	private static final Set<Integer> MYSQL_BLOCKED = Set.of(1205, 1213);
 
-	private static final int CHECK_TIMEOUT_SECONDS = 2;
-
-	/** Some drivers store a timeout in milliseconds as an {@code int}. */
-	private static final Duration MAX_QUERY_TIMEOUT = Duration.ofSeconds(Integer.MAX_VALUE / 1000);
+	private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(2);
 
 	private static final String SELECT = "SELECT token, version FROM redlock_fence WHERE resource_key = ?";
 
@@ -116,6 +113,8 @@ public final class FencingTable {
 
 	private final JdbcTemplate jdbc;
 
+	private final TimedStatements statements;
+
 	private final FencingDialect dialect;
 
 	private final boolean autoCommit;
@@ -129,6 +128,7 @@ public final class FencingTable {
 		this.autoCommit = autoCommit;
 		this.dataSource = dataSource;
 		this.jdbc = new JdbcTemplate(dataSource);
+		this.statements = new TimedStatements(dataSource);
 		this.dialect = dialect;
 	}
 
@@ -241,13 +241,14 @@ public final class FencingTable {
 	 */
 	private static void rejectTableThatChangesRows(Connection connection) throws SQLException {
 		String key = UUID.randomUUID().toString();
-		JdbcTemplate jdbc = on(connection);
-		jdbc.setQueryTimeout(timeoutClosesConnection(connection) ? -1 : CHECK_TIMEOUT_SECONDS);
+		TimedStatements statements = new TimedStatements(new SingleConnectionDataSource(connection, true));
+		Duration timeout = timeoutClosesConnection(connection) ? null : CHECK_TIMEOUT;
 		connection.setAutoCommit(false);
 		try {
-			jdbc.update(STORE_UNLESS_STALE, key, 2, 1, 2, 1, 2);
+			statements.execute(timeout, PreparedStatement::executeUpdate, STORE_UNLESS_STALE, key, 2, 1, 2, 1, 2);
 			// With system versioning, the count includes a row of the history.
-			if (jdbc.update(STORE_UNLESS_STALE, key, 1, 1, 1, 1, 1) >= ROW_CHANGED) {
+			if (statements.execute(timeout, PreparedStatement::executeUpdate, STORE_UNLESS_STALE, key, 1, 1, 1, 1,
+					1) >= ROW_CHANGED) {
 				throw new RedlockConfigurationException(
 						"The fencing table redlock_fence changes rows by itself, which can hide a stale token or snapshot.",
 						"Remove its BEFORE UPDATE triggers and its system versioning.");
@@ -419,40 +420,12 @@ public final class FencingTable {
 		}
 	}
 
-	/**
-	 * Run a statement that can wait for a row. The timeout of a {@code JdbcTemplate} is
-	 * unsuitable, because the transaction's timeout replaces it even if that is longer.
-	 */
+	/** Run a statement that can wait for a row in the current transaction. */
 	private <T> T lockRow(@Nullable Duration timeout, PreparedStatementCallback<T> execution, String sql,
 			Object... arguments) {
 		Assert.state(TransactionSynchronizationManager.hasResource(this.dataSource),
 				"The transaction manager does not expose its JDBC connection. Configure a JpaDialect that supports it");
-		return this.jdbc.execute(sql, (PreparedStatement statement) -> {
-			new ArgumentPreparedStatementSetter(arguments).setValues(statement);
-			if (timeout == null || timeout.compareTo(MAX_QUERY_TIMEOUT) > 0) {
-				return execution.doInPreparedStatement(statement);
-			}
-			// A query timeout of zero is infinite.
-			int seconds = (int) Math.max(timeout.minusNanos(1).toSeconds() + 1, 1);
-			int original = statement.getQueryTimeout();
-			statement.setQueryTimeout((original > 0) ? Math.min(original, seconds) : seconds);
-			try {
-				return execution.doInPreparedStatement(statement);
-			}
-			finally {
-				restoreTimeout(statement, original);
-			}
-		});
-	}
-
-	/** H2 keeps a timeout on the connection, and a pool can cache the statement. */
-	private static void restoreTimeout(Statement statement, int seconds) {
-		try {
-			statement.setQueryTimeout(seconds);
-		}
-		catch (SQLException ex) {
-			logger.debug("Failed to restore a query timeout, probably because the connection is closed", ex);
-		}
+		return this.statements.execute(timeout, execution, sql, arguments);
 	}
 
 	/**

@@ -26,6 +26,7 @@ import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -53,13 +54,18 @@ class MySqlRepliesTests {
 
 	private final DataSource dataSource = mock(Answers.RETURNS_DEEP_STUBS);
 
+	/** The only statement, as if a driver or pool had cached it. */
 	private final PreparedStatement statement = mock();
+
+	private int queryTimeout;
 
 	@BeforeEach
 	void connect() throws SQLException {
 		Connection connection = this.dataSource.getConnection();
 		given(connection.getMetaData().getDatabaseProductName()).willReturn("MySQL");
 		given(connection.prepareStatement(any())).willReturn(this.statement);
+		willAnswer((call) -> this.queryTimeout = call.getArgument(0)).given(this.statement).setQueryTimeout(anyInt());
+		given(this.statement.getQueryTimeout()).will((call) -> this.queryTimeout);
 	}
 
 	@ParameterizedTest
@@ -138,16 +144,40 @@ class MySqlRepliesTests {
 		cluster.time().advance(Duration.ofMillis(2500));
 		FencingTable table = open();
 		List<Integer> timeouts = new ArrayList<>();
-		willAnswer((call) -> timeouts.add(call.getArgument(0))).given(this.statement).setQueryTimeout(anyInt());
-		given(this.statement.getQueryTimeout()).willReturn(otherTimeout);
-		given(this.statement.executeUpdate()).willThrow(new SQLTimeoutException());
+		this.queryTimeout = otherTimeout;
+		given(this.statement.executeUpdate()).will((call) -> {
+			timeouts.add(this.queryTimeout);
+			throw new SQLTimeoutException();
+		});
 		new TransactionTemplate(new DataSourceTransactionManager(this.dataSource)).executeWithoutResult((status) -> {
 			TransactionFence fence = new TransactionFence(new ManagedDatabase(this.dataSource, () -> table), null);
 			assertThatExceptionOfType(QueryTimeoutException.class).isThrownBy(() -> fence.fenceHandle(lock))
 				.matches((ex) -> ex.getMessage().contains("former holder") == (expected != null));
 			fence.completed();
 		});
-		assertThat(timeouts).isEqualTo((expected != null) ? List.of(expected, otherTimeout) : List.of());
+		assertThat(timeouts).containsExactly((expected != null) ? expected : otherTimeout);
+		assertThat(this.queryTimeout).isEqualTo(otherTimeout);
+	}
+
+	@Test
+	void startupCheckLeavesNoTimeoutOnCachedStatement() {
+		open();
+		assertThat(this.queryTimeout).isZero();
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 0, 1 })
+	void timeoutOfTransactionAppliesButDoesNotStayOnCachedStatement(int defaultOfPool) throws SQLException {
+		FencingTable table = open();
+		this.queryTimeout = defaultOfPool;
+		given(this.statement.executeUpdate()).will((call) -> {
+			assertThat(this.queryTimeout).isBetween(30, 60);
+			return 2;
+		});
+		TransactionTemplate transaction = new TransactionTemplate(new DataSourceTransactionManager(this.dataSource));
+		transaction.setTimeout(60);
+		transaction.executeWithoutResult((status) -> table.store("key", 5, null));
+		assertThat(this.queryTimeout).isEqualTo(defaultOfPool);
 	}
 
 	private FencingTable open() {

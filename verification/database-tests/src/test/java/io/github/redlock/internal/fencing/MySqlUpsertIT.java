@@ -7,7 +7,10 @@ package io.github.redlock.internal.fencing;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 import javax.sql.DataSource;
@@ -27,6 +30,9 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -141,6 +147,32 @@ class MySqlUpsertIT extends MySqlUpsertContract {
 				.contains("not checked for triggers");
 		}
 		assertThat(store(5).token()).isEqualTo(5);
+	}
+
+	@Test
+	void leavesNoTimeoutOnCachedStatements() throws SQLException {
+		assumeTrue(this.dataSource.getUrl().matches("jdbc:mysql.*useServerPrepStmts=true"),
+				"Only Connector/J caches the timeout of a statement");
+		try (HikariDataSource pool = new HikariDataSource()) {
+			pool.setJdbcUrl(
+					this.server.url() + "&useServerPrepStmts=true&cachePrepStmts=true&prepStmtCacheSqlLimit=2048");
+			pool.setUsername(DatabaseServer.USER);
+			pool.setMaximumPoolSize(1);
+			FencingTable table = FencingTable.open(pool, (embedded) -> false);
+			TransactionTemplate transaction = new TransactionTemplate(new DataSourceTransactionManager(pool));
+			transaction.setTimeout(2);
+			transaction.execute((status) -> table.store("cached", 5, null));
+			transaction.setTimeout(TransactionDefinition.TIMEOUT_DEFAULT);
+			try (Connection former = this.server.jdbc().getDataSource().getConnection()) {
+				former.setAutoCommit(false);
+				former.createStatement().execute("SELECT * FROM redlock_fence FOR UPDATE");
+				CompletableFuture<?> stored = CompletableFuture
+					.runAsync(() -> transaction.execute((status) -> table.store("cached", 6, null)));
+				assertThat(stored).failsWithin(Duration.ofSeconds(3)).withThrowableOfType(TimeoutException.class);
+				former.rollback();
+				assertThat(stored).succeedsWithin(Duration.ofSeconds(30));
+			}
+		}
 	}
 
 	@Test
