@@ -96,10 +96,14 @@ public final class ProxyValidator implements BeanPostProcessor {
 	 */
 	@Override
 	public Object postProcessAfterInitialization(Object bean, String beanName) {
-		boolean locked = false;
+		boolean lockedByOuterProxy = false;
 		for (Object each = bean; each instanceof Advised proxy; each = AopProxyUtils.getSingletonTarget(each)) {
+			boolean locked = lockedByOuterProxy;
 			for (Advisor advisor : proxy.getAdvisors()) {
-				locked |= advisor instanceof DistributedLockAdvisor && !isRepeatedByInnerProxy(advisor, proxy);
+				if (advisor instanceof DistributedLockAdvisor) {
+					locked = true;
+					lockedByOuterProxy |= !isRepeatedByInnerProxy(advisor, proxy);
+				}
 				if (locked && advisor instanceof PointcutAdvisor async
 						&& async.getAdvice() instanceof AsyncExecutionInterceptor) {
 					rejectAsyncMethods(AopProxyUtils.ultimateTargetClass(bean), async.getPointcut());
@@ -109,7 +113,9 @@ public final class ProxyValidator implements BeanPostProcessor {
 		return bean;
 	}
 
-	/** In this case, the advice leaves an asynchronous method to the inner proxy. */
+	/**
+	 * In this case, the advice leaves a method that an inner proxy submits to that proxy.
+	 */
 	private static boolean isRepeatedByInnerProxy(Advisor advisor, Advised proxy) {
 		return AopProxyUtils.getSingletonTarget(proxy) instanceof Advised inner
 				&& inner.indexOf(advisor.getAdvice()) >= 0;

@@ -6,7 +6,10 @@
 package io.github.redlock.internal.aop.validation;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 
 import io.github.redlock.CurrentLock;
 import io.github.redlock.Redlock;
@@ -14,13 +17,16 @@ import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.ScheduledLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.internal.aop.DistributedLockAdvisor;
 import io.github.redlock.support.FakeCluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.framework.autoproxy.DefaultAdvisorAutoProxyCreator;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
@@ -28,10 +34,13 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
 import org.springframework.core.Ordered;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
 import org.springframework.scheduling.annotation.EnableAsync;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 /**
  * Tests for the check that a lock is acquired on the thread of an {@code @Async} method.
@@ -72,6 +81,61 @@ class AsyncOrderTests {
 	void rejectsLockOutsideAsyncAdviceOfBeanWithTwoProxies() {
 		this.runner.withUserConfiguration(AsyncFirst.class, SecondProxyCreator.class, Combined.class)
 			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("outside the @Async advice"));
+	}
+
+	/**
+	 * Build each chain of up to three proxies from the lock advice (L) and one
+	 * {@code @Async} advice (A), with the outermost proxy first.
+	 */
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void eachChainOfProxiesIsRejectedOrRunsUnderItsLock(boolean subclasses) {
+		List<String> proxies = List.of("L", "A", "AL", "LA");
+		List<String> chains = new ArrayList<>(proxies);
+		proxies.forEach((first) -> proxies.forEach((second) -> {
+			chains.add(first + ">" + second);
+			proxies.forEach((third) -> chains.add(first + ">" + second + ">" + third));
+		}));
+		chains.removeIf((chain) -> !chain.contains("L") || !chain.matches("[^A]*A[^A]*"));
+		new ApplicationContextRunner()
+			.withConfiguration(
+					AutoConfigurations.of(RedlockAutoConfiguration.class, DistributedLockAutoConfiguration.class))
+			.withPropertyValues("redlock.mode=in-memory")
+			.run((context) -> {
+				for (String chain : chains) {
+					Work work = proxy(chain, subclasses, context.getBean(DistributedLockAdvisor.class));
+					Throwable rejection = catchThrowable(
+							() -> context.getBean(ProxyValidator.class).postProcessAfterInitialization(work, "work"));
+					if (rejection == null || chain.startsWith("A") || chain.equals("L>AL")) {
+						assertThat(rejection).as(chain).isNull();
+						assertRunsUnderLock(chain, work);
+					}
+				}
+			});
+	}
+
+	private static Work proxy(String chain, boolean subclasses, Advisor lock) {
+		Advisor async = new AsyncAnnotationAdvisor(new SimpleAsyncTaskExecutor(), null);
+		Object bean = new DefaultWork();
+		String[] proxies = chain.split(">");
+		for (int i = proxies.length - 1; i >= 0; i--) {
+			ProxyFactory factory = new ProxyFactory();
+			factory.setTarget(bean);
+			factory.setProxyTargetClass(subclasses);
+			factory.addInterface(Work.class);
+			proxies[i].chars().forEach((advice) -> factory.addAdvisor((advice == 'L') ? lock : async));
+			bean = factory.getProxy();
+		}
+		return (Work) bean;
+	}
+
+	private static void assertRunsUnderLock(String chain, Work work) {
+		for (BiConsumer<String, CompletableFuture<Boolean>> method : List
+			.<BiConsumer<String, CompletableFuture<Boolean>>>of(work::plain, work::future, work::task)) {
+			CompletableFuture<Boolean> locked = new CompletableFuture<>();
+			method.accept(chain, locked);
+			assertThat(locked).as(chain).succeedsWithin(Duration.ofSeconds(10)).isEqualTo(true);
+		}
 	}
 
 	@Test
@@ -150,6 +214,42 @@ class AsyncOrderTests {
 		@DistributedLock("a")
 		public CompletableFuture<Boolean> compute() {
 			return CompletableFuture.completedFuture(CurrentLock.get().isValid());
+		}
+
+	}
+
+	interface Work {
+
+		void plain(String key, CompletableFuture<Boolean> locked);
+
+		CompletableFuture<Void> future(String key, CompletableFuture<Boolean> locked);
+
+		void task(String key, CompletableFuture<Boolean> locked);
+
+	}
+
+	static class DefaultWork implements Work {
+
+		@Override
+		@Async
+		@DistributedLock(name = "plain", key = "#key")
+		public void plain(String key, CompletableFuture<Boolean> locked) {
+			locked.complete(CurrentLock.find().isPresent());
+		}
+
+		@Override
+		@Async
+		@DistributedLock(name = "future", key = "#key")
+		public CompletableFuture<Void> future(String key, CompletableFuture<Boolean> locked) {
+			locked.complete(CurrentLock.find().isPresent());
+			return CompletableFuture.completedFuture(null);
+		}
+
+		@Override
+		@Async
+		@ScheduledLock(name = "task", key = "#key", holdAtLeast = "1m")
+		public void task(String key, CompletableFuture<Boolean> locked) {
+			locked.complete(CurrentLock.find().isPresent());
 		}
 
 	}
