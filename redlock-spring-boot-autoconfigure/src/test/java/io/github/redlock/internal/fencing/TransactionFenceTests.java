@@ -8,6 +8,7 @@ package io.github.redlock.internal.fencing;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -15,13 +16,17 @@ import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
+import io.github.redlock.DistributedReentrantLock;
 import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
+import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.internal.transaction.TransactionGuard;
 import io.github.redlock.internal.transaction.Warnings;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.DatabaseServer;
+import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.LogCapture;
 import io.github.redlock.support.VirtualTime;
 import io.github.redlock.test.InMemoryLocks;
@@ -29,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.dao.QueryTimeoutException;
@@ -46,6 +52,7 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.BDDMockito.then;
+import static org.mockito.BDDMockito.willAnswer;
 import static org.mockito.BDDMockito.willReturn;
 import static org.mockito.BDDMockito.willThrow;
 import static org.mockito.Mockito.never;
@@ -104,6 +111,26 @@ class TransactionFenceTests {
 		suspended.executeWithoutResult((status) -> timedOut.run());
 		assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
 		assertThat(redlock.status().held()).isEmpty();
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void unlockReportsRollbackIfLeaseEndsDuringWaitForRow(boolean kept) {
+		FakeCluster cluster = new FakeCluster(1);
+		willAnswer((call) -> {
+			cluster.time().advance(call.getArgument(2));
+			throw new QueryTimeoutException("blocked");
+		}).given(this.table).store(any(), anyLong(), any());
+		DataSourceTransactionManager manager = new DataSourceTransactionManager(this.dataSource);
+		new TransactionGuard(new Warnings(false), () -> this.table, (resource) -> false)
+			.postProcessAfterInitialization(manager, "manager");
+		DistributedReentrantLock lease = cluster.client()
+			.getLock("b", LockOptions.builder().releaseAfterTransaction(kept).build());
+		lease.lock(1, TimeUnit.SECONDS);
+		assertThatExceptionOfType(QueryTimeoutException.class)
+			.isThrownBy(() -> new TransactionTemplate(manager).execute((status) -> null));
+		assertThatExceptionOfType(LockLostException.class).isThrownBy(lease::unlock)
+			.matches(LockLostException::isRolledBack);
 	}
 
 	@Test
