@@ -301,6 +301,17 @@ public final class FencingTable {
 	}
 
 	/**
+	 * Return whether the database fails the current transaction if it updates a row that
+	 * has changed since its snapshot. MariaDB does so with
+	 * {@code innodb_snapshot_isolation}.
+	 */
+	boolean rejectsChangedRows(int isolation) {
+		return isolation >= Connection.TRANSACTION_REPEATABLE_READ && (!hidesStaleSnapshots()
+				|| this.jdbc.query("SHOW VARIABLES LIKE 'innodb_snapshot_isolation'", (row, number) -> row.getString(2))
+					.contains("ON"));
+	}
+
+	/**
 	 * Lock a row of MySQL or MariaDB, and return its version in the transaction's
 	 * snapshot. An update that changes nothing stays invisible to that snapshot. The row
 	 * is locked first because the query may create the snapshot, which must not predate

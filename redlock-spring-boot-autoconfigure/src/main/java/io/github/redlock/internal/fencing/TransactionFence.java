@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -78,6 +79,12 @@ public final class TransactionFence {
 	/** The keys of the rows that this transaction has committed. */
 	private Set<String> committedKeys = Set.of();
 
+	/** The locks whose rows an inner transaction may have changed since the snapshot. */
+	private final Set<DefaultLockHandle> storedByInner = new HashSet<>();
+
+	/** Whether an inner transaction has committed under a fenced lock. */
+	private boolean innerCommit;
+
 	private boolean mayEndEarly;
 
 	private boolean checksSnapshot;
@@ -143,6 +150,18 @@ public final class TransactionFence {
 		}
 	}
 
+	/**
+	 * Record scopes that were entered while this transaction was suspended. If an inner
+	 * transaction has committed, a row that is newer than the snapshot does not prove
+	 * that another holder has committed. The snapshot is then not checked for these
+	 * scopes.
+	 */
+	public void acquiredDuringSuspension(List<LockScope> scopes) {
+		if (this.innerCommit) {
+			scopes.forEach((scope) -> this.storedByInner.addAll(scope.locks()));
+		}
+	}
+
 	/** Implement {@link LockHandle#fenceTransaction()}. */
 	public void fenceHandle(DefaultLockHandle lock) {
 		if (this.database == null) {
@@ -189,6 +208,11 @@ public final class TransactionFence {
 		// Lock the rows in a fixed order, so that transactions cannot deadlock on them.
 		SortedMap<String, DefaultLockHandle> missing = new TreeMap<>();
 		for (DefaultLockHandle lock : locks) {
+			if (this.storedByInner.contains(lock)
+					&& table.rejectsChangedRows(database.isolation(this.declaredIsolation))) {
+				// The update would fail, but so does an update of stale application data.
+				continue;
+			}
 			for (String key : keys(lock)) {
 				if (!this.rows.containsKey(key) && !relyOnOuterRow(table, key)) {
 					missing.put(key, lock);
@@ -203,12 +227,12 @@ public final class TransactionFence {
 		// An inherited transaction ignores the isolation level that is declared later.
 		boolean checkSnapshot = late && !missing.isEmpty() && table.hidesStaleSnapshots() && (table.inheritsSnapshots()
 				|| database.isolation(this.declaredIsolation) == TransactionDefinition.ISOLATION_REPEATABLE_READ);
-		this.checksSnapshot |= checkSnapshot;
-		missing.forEach((key, lock) -> lockRow(table, key, lock, checkSnapshot));
+		missing.forEach((key, lock) -> lockRow(table, key, lock, checkSnapshot && !this.storedByInner.contains(lock)));
 		this.mayEndEarly |= table.endsTransactionsImplicitly();
 	}
 
 	private void lockRow(FencingTable table, String key, DefaultLockHandle lock, boolean checkSnapshot) {
+		this.checksSnapshot |= checkSnapshot;
 		long token = lock.fencingToken();
 		// A savepoint that Spring does not know can keep the row of an aborted
 		// transaction.
@@ -367,6 +391,9 @@ public final class TransactionFence {
 		if (!this.rows.isEmpty()) {
 			this.committedKeys = Set.copyOf(this.rows.keySet());
 			this.lentRows.keySet().removeAll(this.committedKeys);
+			for (TransactionFence each = this.outer; each != null; each = each.outer) {
+				each.innerCommit = true;
+			}
 		}
 		unlockRows();
 	}

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.args.ClientPauseMode;
@@ -67,6 +68,8 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.annotation.Isolation;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -550,6 +553,117 @@ class FencingTableIT {
 			assertThat(afterCommit.apply(() -> stock().transaction(stock()::sell))).singleElement()
 				.asString()
 				.contains("REQUIRES_NEW");
+		}
+
+		@ParameterizedTest
+		@EnumSource(names = { "REQUIRES_NEW", "NOT_SUPPORTED" })
+		void keepsAndFencesLockThatWasAcquiredDuringSuspension(Propagation helper) {
+			Lock lock = this.redlock.getLock("item");
+			double before = count("accepted");
+			stock().transaction(() -> {
+				transaction(helper.value(), -1).executeWithoutResult((status) -> lock.lock());
+				stock().sell();
+				lock.unlock();
+				assertThat(this.rival.inspect("item")).isPresent();
+			});
+			assertThat(this.rival.inspect("item")).isEmpty();
+			assertThat(count("accepted")).isEqualTo(before + ((helper == Propagation.REQUIRES_NEW) ? 2 : 1));
+		}
+
+		@ParameterizedTest
+		@EnumSource(names = { "REQUIRES_NEW", "NOT_SUPPORTED" })
+		void rejectsStaleTokenOfLockThatWasAcquiredDuringSuspension(Propagation helper) {
+			Lock lock = this.redlock.getLock("item");
+			assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> stock().transaction(() -> {
+				transaction(helper.value(), -1).executeWithoutResult((status) -> {
+					lock.lock();
+					if (status.hasTransaction()) {
+						TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+
+							@Override
+							public void afterCommit() {
+								overtake();
+							}
+
+						});
+					}
+					else {
+						overtake();
+					}
+				});
+				try {
+					stock().write(100);
+				}
+				finally {
+					lock.unlock();
+				}
+			})).withMessageContaining("higher token");
+			assertThat(sold()).isOne();
+		}
+
+		private void overtake() {
+			this.redis.flushAll();
+			inBackground(this::sellAsRival).join();
+		}
+
+		@ParameterizedTest
+		@CsvSource({ "READ_COMMITTED, false", "REPEATABLE_READ, false", "REPEATABLE_READ, true" })
+		void commitOfLockingHelperDoesNotConflictWithResumedTransaction(Isolation isolation,
+				boolean snapshotIsolation) {
+			assumeTrue(!snapshotIsolation || this.database.url().contains("mariadb"), "Only MariaDB has this setting");
+			JdbcTemplate jdbc = this.context.getBean(JdbcTemplate.class);
+			Lock lock = this.redlock.getLock("item");
+			TransactionTemplate outer = transaction(TransactionDefinition.PROPAGATION_REQUIRED, isolation.value());
+			outer.setName("caller at " + isolation + snapshotIsolation);
+			sellAsRival();
+			assertThat(LogCapture.during(() -> outer.executeWithoutResult((status) -> {
+				if (snapshotIsolation) {
+					jdbc.execute("SET innodb_snapshot_isolation = ON");
+				}
+				stock().read();
+				jdbc.queryForList("SELECT * FROM redlock_fence");
+				stock().newTransaction(() -> {
+					lock.lock();
+					stock().sell();
+				});
+				jdbc.update("INSERT INTO audit VALUES ('sold')");
+				this.redlock.run("item", LockHandle::ensureValid);
+				lock.unlock();
+				if (snapshotIsolation) {
+					jdbc.execute("SET innodb_snapshot_isolation = DEFAULT");
+				}
+			}))).anyMatch((warning) -> warning.contains("inside a running transaction (" + outer.getName()));
+			assertThat(audit()).containsExactly("sold");
+			assertThat(sold()).isEqualTo(2);
+		}
+
+		@Test
+		void rejectsSnapshotThatPredatesLockAcquiredWithoutTransaction() {
+			Lock lock = this.redlock.getLock("item");
+			sellAsRival();
+			assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(
+					() -> transaction(TransactionDefinition.PROPAGATION_REQUIRED, Isolation.REPEATABLE_READ.value())
+						.executeWithoutResult((outer) -> {
+							stock().read();
+							this.context.getBean(JdbcTemplate.class).queryForList("SELECT * FROM redlock_fence");
+							inBackground(this::sellAsRival).join();
+							transaction(Propagation.NOT_SUPPORTED.value(), -1)
+								.executeWithoutResult((status) -> lock.lock());
+							lock.unlock();
+						}));
+		}
+
+		@ParameterizedTest
+		@EnumSource(names = { "REQUIRES_NEW", "NOT_SUPPORTED" })
+		void doesNotKeepLockThatWasReleasedDuringSuspension(Propagation helper) {
+			Lock lock = this.redlock.getLock("item");
+			stock().transaction(() -> {
+				transaction(helper.value(), -1).executeWithoutResult((status) -> {
+					lock.lock();
+					lock.unlock();
+				});
+				assertThat(inBackground(this::sellAsRival)).succeedsWithin(TIMEOUT);
+			});
 		}
 
 		@Test
