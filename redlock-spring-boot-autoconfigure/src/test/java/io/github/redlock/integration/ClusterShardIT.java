@@ -11,6 +11,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -27,12 +28,14 @@ import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.node.NotificationSource;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.RedisCluster;
+import io.github.redlock.support.RedisServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.util.JedisClusterCRC16;
 
@@ -93,6 +96,44 @@ class ClusterShardIT {
 			try (LockHandle lock = redlock.tryAcquire(resource).orElseThrow();
 					Jedis target = this.cluster.server(1).connect()) {
 				assertThat(target.get("redlock:" + resource)).isEqualTo(lock.value());
+			}
+		});
+	}
+
+	@Test
+	void idleClientDropsServerThatHasGivenAwayItsSlots() {
+		RedisServer leaving = this.cluster.addShard();
+		int slot = slot(resourcesOfShard(0, "r").findFirst().orElseThrow());
+		this.cluster.migrateSlot(slot, this.cluster.server(0), leaving, () -> {
+		});
+		try (Jedis admin = leaving.connect(); Jedis seed = this.cluster.server(1).connect()) {
+			admin.configSet("cluster-allow-replica-migration", "no");
+			await().until(() -> seed.clusterNodes().contains("connected " + slot));
+			runner(ClientType.JEDIS).run((context) -> {
+				await().until(() -> admin.clientList().contains("cmd=eval"));
+				this.cluster.migrateSlot(slot, leaving, this.cluster.server(0), () -> {
+				});
+				await().atMost(Duration.ofSeconds(20)).until(() -> !admin.clientList().contains("cmd=eval"));
+			});
+		}
+	}
+
+	@Tag("long")
+	@ParameterizedTest
+	@ValueSource(strings = { "redlock:", "redlock:{tag}:" })
+	void idleClientDoesNotReloadUnchangedTopology(String prefix) {
+		runner(ClientType.JEDIS).withPropertyValues("redlock.key-prefix=" + prefix).run((context) -> {
+			context.getBean(Redlock.class).acquire("a", RENEWED).release();
+			try (Jedis first = this.cluster.server(0).connect(); Jedis second = this.cluster.server(1).connect()) {
+				// Each reload of the topology opens a connection.
+				AtomicReference<List<String>> last = new AtomicReference<>();
+				await().during(Duration.ofSeconds(4)).atMost(Duration.ofSeconds(20)).until(() -> {
+					List<String> accepted = Stream.of(first, second)
+						.flatMap((server) -> server.info("stats").lines())
+						.filter((line) -> line.startsWith("total_connections_received"))
+						.toList();
+					return accepted.equals(last.getAndSet(accepted));
+				});
 			}
 		});
 	}

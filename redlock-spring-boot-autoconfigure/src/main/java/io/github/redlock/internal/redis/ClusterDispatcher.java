@@ -360,8 +360,24 @@ final class ClusterDispatcher implements Dispatcher {
 			requestRefresh();
 		}
 
+		/**
+		 * A server that has given away its slots redirects this key. It must be dropped
+		 * before it joins another cluster, because its connections stay open.
+		 */
+		@Override
+		public List<String> keepAliveKeys() {
+			String key = ClusterDispatcher.this.keys.probeKey(this.anySlot);
+			// If the prefix has a hash tag, all keys belong to one shard.
+			int slot = ClusterSlotHashUtil.calculateSlot(LockKeys.bytes(key));
+			return equals(ClusterDispatcher.this.slots.get(slot)) ? List.of(key) : List.of();
+		}
+
 		@Override
 		public boolean redirect(ScriptCall call, Throwable error) {
+			if (call.script == LockScript.PING) {
+				requestRefresh();
+				return false;
+			}
 			ServerError known = ServerError.of(error);
 			Matcher moved = MOVED.matcher(String.valueOf(error.getMessage()));
 			if (moved.matches() && !isClosed()) {

@@ -5,6 +5,8 @@
 
 package io.github.redlock.internal.redis;
 
+import java.util.List;
+
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.redis.script.ScriptCall;
@@ -18,6 +20,11 @@ interface DispatcherListener {
 
 	/** Called before the pending calls fail because there is no connection. */
 	default void onConnectionFailure(Vote.Failed failure) {
+	}
+
+	/** Return the keys with which an idle connection is pinged. */
+	default List<String> keepAliveKeys() {
+		return List.of();
 	}
 
 	/** Take over a call that has received an error reply, or return {@code false}. */

@@ -205,7 +205,7 @@ final class ServerDispatcher implements Dispatcher {
 		if (remaining > 0) {
 			return pause(remaining);
 		}
-		this.pipeline.add(new QueryCall(LockScript.PING, List.of()));
+		this.pipeline.add(new QueryCall(LockScript.PING, this.listener.keepAliveKeys()));
 		return this::connectAndSend;
 	}
 
