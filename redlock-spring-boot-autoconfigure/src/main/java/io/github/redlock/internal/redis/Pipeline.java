@@ -218,7 +218,8 @@ final class Pipeline {
 			this.loaded.clear();
 		}
 		else if (!this.repeated.isEmpty()) {
-			invocation.markRepeated();
+			// If another client has loaded the script, this invocation has run.
+			invocation.markRepeated(reply);
 		}
 		return (uncached || !this.repeated.isEmpty()) && this.repeated.add(invocation);
 	}

@@ -22,6 +22,8 @@ import io.github.redlock.internal.redis.script.VoteCall;
 import io.github.redlock.support.Votes;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -80,6 +82,24 @@ class PipelineTests {
 		answer(release);
 		answer(nextBatch());
 		assertThat(this.votes).containsExactly(Vote.Missing.INSTANCE, GRANTED, GRANTED, Vote.Missing.INSTANCE);
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void releaseThatIsRepeatedAfterUncachedScriptKeepsOnlyItsSuccess(boolean held) {
+		add(LockCommand.RELEASE, "other");
+		add(LockCommand.ACQUIRE, held ? "a" : "b");
+		answer(nextBatch());
+		this.server.scriptFlush();
+		add(LockCommand.EXTEND, "other");
+		List<Invocation> uncached = nextBatch();
+		add(LockCommand.RELEASE, "a");
+		List<Invocation> release = nextBatch();
+		answer(uncached);
+		Votes.ask(new ImmediateLockNode("another client", this.server), LockCommand.EXTEND, request("other"));
+		answer(release);
+		answer(nextBatch());
+		assertThat(this.votes).last().isEqualTo(held ? GRANTED : Vote.Missing.INSTANCE);
 	}
 
 	@Test

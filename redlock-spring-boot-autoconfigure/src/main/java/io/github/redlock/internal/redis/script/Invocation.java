@@ -82,6 +82,20 @@ public final class Invocation {
 		this.calls.forEach((call) -> call.repeated = true);
 	}
 
+	/**
+	 * Record that this invocation will be sent again although the server has answered it.
+	 * A release that has deleted its key keeps that reply, because it will find no key.
+	 */
+	public void markRepeated(@Nullable Object reply) {
+		List<?> parts = split(reply);
+		for (int i = 0; i < parts.size(); i++) {
+			if (this.calls.get(i) instanceof VoteCall call && call.isSuccessfulRelease(parts.get(i))) {
+				call.firstReply = parts.get(i);
+			}
+		}
+		markRepeated();
+	}
+
 	/** See {@link ScriptCall#requiresReplicas()}. */
 	public boolean requiresReplicas() {
 		return this.calls.stream().anyMatch(ScriptCall::requiresReplicas);

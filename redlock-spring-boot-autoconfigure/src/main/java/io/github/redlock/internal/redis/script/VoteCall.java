@@ -66,6 +66,10 @@ public final class VoteCall extends ScriptCall {
 				|| this.command == LockCommand.ROLLBACK;
 	}
 
+	boolean isSuccessfulRelease(@Nullable Object reply) {
+		return isRelease() && scriptVote(reply) instanceof Vote.Granted;
+	}
+
 	@Override
 	public boolean requiresReplicas() {
 		return !isRelease();
