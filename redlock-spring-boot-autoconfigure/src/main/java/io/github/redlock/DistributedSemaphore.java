@@ -47,13 +47,6 @@ public interface DistributedSemaphore {
 	LockHandle acquire();
 
 	/**
-	 * Acquire a permit without blocking. Canceling the future ends the wait.
-	 * @return a future that completes with the permit, or exceptionally as described for
-	 * {@link #acquire()}
-	 */
-	CompletableFuture<LockHandle> acquireAsync();
-
-	/**
 	 * Acquire a permit if one is available now.
 	 * @return the permit, or empty if all permits are in use or reserved for waiters
 	 * @throws LockNotAcquiredException if the acquisition fails for a reason other than
@@ -69,15 +62,6 @@ public interface DistributedSemaphore {
 	 * contention, such as a missing quorum or an interrupt
 	 */
 	Optional<LockHandle> tryAcquire(Duration waitTime);
-
-	/**
-	 * Acquire a permit without blocking if one becomes available within the given time.
-	 * Canceling the future ends the wait.
-	 * @param waitTime the maximum time to wait, zero or more
-	 * @return a future that completes with the result or the exception of
-	 * {@link #tryAcquire(Duration)}
-	 */
-	CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Duration waitTime);
 
 	/**
 	 * Run a callback without a result under a permit. See {@link #using(LockCallback)}.

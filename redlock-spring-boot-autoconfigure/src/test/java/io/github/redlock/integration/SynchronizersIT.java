@@ -186,7 +186,7 @@ class SynchronizersIT {
 					election.start();
 					yield election.currentLeader().isPresent();
 				}
-				default -> redlock.getSemaphore(name, 2).tryAcquireAsync(WAIT).join().isPresent();
+				default -> redlock.getSemaphore(name, 2).tryAcquire(WAIT).isPresent();
 			};
 		}
 

@@ -59,11 +59,6 @@ public final class DefaultSemaphore implements DistributedSemaphore {
 	}
 
 	@Override
-	public CompletableFuture<LockHandle> acquireAsync() {
-		return this.redlock.acquireAsync(this.resource, this.options);
-	}
-
-	@Override
 	public Optional<LockHandle> tryAcquire() {
 		return this.redlock.tryAcquire(this.resource,
 				this.options.toBuilder().waitTime(Duration.ZERO).interruptible(false).build());
@@ -72,11 +67,6 @@ public final class DefaultSemaphore implements DistributedSemaphore {
 	@Override
 	public Optional<LockHandle> tryAcquire(Duration waitTime) {
 		return this.redlock.tryAcquire(this.resource, this.options.toBuilder().waitTime(waitTime).build());
-	}
-
-	@Override
-	public CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Duration waitTime) {
-		return this.redlock.tryAcquireAsync(this.resource, this.options.toBuilder().waitTime(waitTime).build());
 	}
 
 	@Override

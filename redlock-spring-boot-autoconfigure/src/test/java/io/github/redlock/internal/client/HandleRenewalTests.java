@@ -69,11 +69,6 @@ class HandleRenewalTests {
 		assertFree();
 	}
 
-	@Test
-	void asynchronousPermitIsRenewed() {
-		assertRenewed(await(this.redlock.getSemaphore("a", 2).acquireAsync()));
-	}
-
 	@ParameterizedTest
 	@EnumSource(names = { "ACQUIRE", "TRY_ACQUIRE" })
 	void handleIsRenewedIfCallSetsOnlyOtherOptions(Call call) {

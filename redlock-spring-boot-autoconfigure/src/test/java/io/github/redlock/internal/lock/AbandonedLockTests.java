@@ -78,7 +78,7 @@ class AbandonedLockTests {
 	void unreachablePermitIsGivenUp() {
 		DistributedSemaphore semaphore = this.redlock.getSemaphore("pool", 2, RENEWED);
 		LockHandle kept = semaphore.acquire();
-		CompletableFuture<LockLostException> loss = semaphore.acquireAsync().join().lost().toCompletableFuture();
+		CompletableFuture<LockLostException> loss = semaphore.acquire().lost().toCompletableFuture();
 		await().until(() -> {
 			System.gc();
 			return loss.isDone();

@@ -5,8 +5,8 @@
 
 package io.github.redlock.internal.recipe;
 
+import java.lang.reflect.Method;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.DistributedSemaphore;
@@ -50,14 +50,12 @@ class DefaultSemaphoreTests {
 		CompletableFuture<String> work = new CompletableFuture<>();
 		CompletableFuture<String> result = this.semaphore.usingAsync((permit) -> work);
 		this.cluster.time().advance(Duration.ofSeconds(1));
-		CompletableFuture<Optional<LockHandle>> brief = this.semaphore.tryAcquireAsync(Duration.ofSeconds(1));
-		CompletableFuture<Optional<LockHandle>> patient = this.semaphore.tryAcquireAsync(Duration.ofSeconds(5));
-		this.cluster.time().advance(Duration.ofSeconds(2));
+		CompletableFuture<String> waiting = this.semaphore.usingAsync((permit) -> work);
+		assertThat(this.semaphore.tryAcquire(Duration.ofSeconds(1))).isEmpty();
 		work.complete("done");
 		this.cluster.time().advance(Duration.ofSeconds(1));
 		assertThat(result).isCompletedWithValue("done");
-		assertThat(brief).isCompletedWithValue(Optional.empty());
-		assertThat(patient).isCompletedWithValueMatching(Optional::isPresent);
+		assertThat(waiting).isCompletedWithValue("done");
 		other.close();
 	}
 
@@ -65,12 +63,22 @@ class DefaultSemaphoreTests {
 	void acquireKeepsWaitingWhileHoldersRenewAllPermits() {
 		LockHandle first = this.semaphore.acquire();
 		this.semaphore.acquire();
-		CompletableFuture<LockHandle> third = this.cluster.client().getSemaphore("partner", 2).acquireAsync();
+		CompletableFuture<LockHandle> third = this.cluster.client()
+			.getSemaphore("partner", 2)
+			.usingAsync(CompletableFuture::completedFuture);
 		this.cluster.time().advance(Duration.ofMinutes(5));
 		assertThat(third).isNotDone();
 		first.close();
 		this.cluster.time().advance(Duration.ofSeconds(10));
 		assertThat(third).isCompleted();
+	}
+
+	@Test
+	void noFutureOwnsPermit() {
+		assertThat(DistributedSemaphore.class.getMethods())
+			.filteredOn((method) -> method.getReturnType() == CompletableFuture.class)
+			.extracting(Method::getName)
+			.containsExactly("usingAsync");
 	}
 
 	@Test
