@@ -46,7 +46,8 @@ import org.springframework.core.annotation.AliasFor;
  * <p>
  * If the method returns a {@code CompletableFuture}, {@code CompletionStage} or
  * {@code Future}, the caller is not blocked and the lock is held until the future
- * completes. The method runs on the callback executor of the {@code Redlock}, or on the
+ * completes. The method runs on the callback executor of the {@code Redlock}, within the
+ * {@code TaskDecorator} beans that Spring Boot applies to its own executor, or on the
  * {@code @Async} executor if the method is also annotated with {@code @Async}. If the
  * method returns a publisher ({@code Mono}, {@code Flux}, an RxJava type or a Kotlin
  * {@code Flow}) or is a suspending function, each subscription acquires the lock, invokes

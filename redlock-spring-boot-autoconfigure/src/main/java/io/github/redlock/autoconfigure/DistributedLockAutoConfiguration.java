@@ -5,6 +5,9 @@
 
 package io.github.redlock.autoconfigure;
 
+import java.util.List;
+import java.util.stream.Stream;
+
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockListener;
 import io.github.redlock.autoconfigure.RedlockProperties.Annotation;
@@ -17,6 +20,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -31,6 +35,7 @@ import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
 import org.springframework.context.annotation.Role;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.env.Environment;
+import org.springframework.core.task.TaskDecorator;
 import org.springframework.core.type.AnnotationMetadata;
 
 /**
@@ -57,7 +62,8 @@ public final class DistributedLockAutoConfiguration {
 	@ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
 	static DistributedLockAdvisor distributedLockAdvisor(ObjectProvider<Redlock> redlock, Environment environment,
 			ConfigurableListableBeanFactory beanFactory) {
-		DistributedLockAdvisor advisor = new DistributedLockAdvisor(redlock::getObject, beanFactory);
+		DistributedLockAdvisor advisor = new DistributedLockAdvisor(redlock::getObject, beanFactory,
+				() -> taskDecorators(beanFactory.getBeanProvider(TaskDecorator.class)));
 		advisor.setOrder(annotation(environment).order());
 		return advisor;
 	}
@@ -80,6 +86,13 @@ public final class DistributedLockAutoConfiguration {
 	static ApplicationListener<ContextRefreshedEvent> distributedLockChildContextListener(
 			DistributedLockValidator validator, ApplicationContext context) {
 		return new ChildContextListener(validator, context);
+	}
+
+	/** Return the decorators that this version of Spring Boot applies to its executor. */
+	private static List<TaskDecorator> taskDecorators(ObjectProvider<TaskDecorator> beans) {
+		return (String.valueOf(SpringBootVersion.getVersion()).startsWith("3.") ? Stream.ofNullable(beans.getIfUnique())
+				: beans.orderedStream())
+			.toList();
 	}
 
 	/**

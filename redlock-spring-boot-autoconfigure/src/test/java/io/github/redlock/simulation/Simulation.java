@@ -507,7 +507,7 @@ final class Simulation {
 
 	private static LockedShop shop(SimulatedProcess process) {
 		ProxyFactory factory = new ProxyFactory(new LockedShop.Implementation());
-		factory.addAdvisor(new DistributedLockAdvisor(process::redlock, new DefaultListableBeanFactory()));
+		factory.addAdvisor(new DistributedLockAdvisor(process::redlock, new DefaultListableBeanFactory(), List::of));
 		return (LockedShop) factory.getProxy(LockedShop.class.getClassLoader());
 	}
 

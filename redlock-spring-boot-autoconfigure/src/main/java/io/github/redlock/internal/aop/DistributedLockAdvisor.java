@@ -16,6 +16,7 @@ import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.Ordered;
+import org.springframework.core.task.TaskDecorator;
 
 /**
  * Advisor that applies locking to methods annotated with {@link DistributedLock}. By
@@ -38,9 +39,13 @@ public final class DistributedLockAdvisor extends DefaultPointcutAdvisor {
 	 * @param redlock supplies the default {@link Redlock} lazily, because advisors are
 	 * created before regular beans
 	 * @param beanFactory resolves placeholders and bean references in expressions
+	 * @param decorators supplies the decorators for methods that return a future,
+	 * innermost first
 	 */
-	public DistributedLockAdvisor(Supplier<Redlock> redlock, ConfigurableListableBeanFactory beanFactory) {
-		super(new LockedMethods(), new DistributedLockInterceptor(redlock, beanFactory));
+	public DistributedLockAdvisor(Supplier<Redlock> redlock, ConfigurableListableBeanFactory beanFactory,
+			Supplier<List<TaskDecorator>> decorators) {
+		super(new LockedMethods(),
+				new DistributedLockInterceptor(redlock, beanFactory, new TaskDecorators(decorators)));
 		setOrder(ORDER);
 	}
 

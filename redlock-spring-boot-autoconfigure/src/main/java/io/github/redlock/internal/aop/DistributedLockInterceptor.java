@@ -57,10 +57,13 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 
 	private final Supplier<ObservationRegistry> observationRegistry;
 
-	DistributedLockInterceptor(Supplier<Redlock> redlock, ConfigurableListableBeanFactory beanFactory) {
+	private final TaskDecorators decorators;
+
+	DistributedLockInterceptor(Supplier<Redlock> redlock, ConfigurableListableBeanFactory beanFactory,
+			TaskDecorators decorators) {
 		this.redlock = redlock;
 		this.beanFactory = beanFactory;
-
+		this.decorators = decorators;
 		this.observationRegistry = SingletonSupplier.of(() -> beanFactory.getBeanProvider(ObservationRegistry.class)
 			.getIfAvailable(() -> ObservationRegistry.NOOP));
 	}
@@ -106,10 +109,11 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 		if (call.kind() == ResultKind.PUBLISHER) {
 			return ReactiveSection.run(call, registry, (section, error) -> notAcquired(call, section, error));
 		}
+		if (call.kind() == ResultKind.FUTURE) {
+			return runAsync(call, registry);
+		}
 		CriticalSection section = call.newSection(registry, null);
-		return (call.kind() == ResultKind.FUTURE)
-				? section.observation().<@Nullable Object>observeFuture(() -> runAsync(call, section))
-				: section.observation().<@Nullable Object, Throwable>observe(() -> run(call, section));
+		return section.observation().<@Nullable Object, Throwable>observe(() -> run(call, section));
 	}
 
 	/**
@@ -185,13 +189,20 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 		}
 	}
 
-	private CompletableFuture<@Nullable Object> runAsync(LockedCall call, CriticalSection section) {
+	private CompletableFuture<@Nullable Object> runAsync(LockedCall call, ObservationRegistry registry) {
+		TaskDecorators.Call context = this.decorators.capture();
+		CriticalSection section = call.newSection(registry, null);
 		FutureSection<@Nullable Object> futures = new FutureSection<>(section);
 		Work<CompletionStage<@Nullable Object>, Throwable> work = () -> toStage(call, section, futures,
 				call.proceed(section));
 		Fallback<CompletionStage<@Nullable Object>> fallback = (error) -> toStage(call, section, futures,
 				notAcquired(call, section, error));
-		return futures.run(work, fallback);
+		try {
+			return section.observation().<@Nullable Object>observeFuture(() -> futures.run(work, fallback, context));
+		}
+		finally {
+			context.returned();
+		}
 	}
 
 	/**

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
@@ -47,13 +48,15 @@ public final class FutureSection<T extends @Nullable Object> {
 	 * completes the returned future before the work starts, the work does not run. See
 	 * {@link CriticalSection#cancel} for a later cancellation.
 	 * @param fallback provides the result if a lock is not acquired
+	 * @param starter surrounds the start of the work or the fallback
 	 */
-	public CompletableFuture<T> run(Work<CompletionStage<T>, Throwable> work, Fallback<CompletionStage<T>> fallback) {
+	public CompletableFuture<T> run(Work<CompletionStage<T>, Throwable> work, Fallback<CompletionStage<T>> fallback,
+			Starter<T> starter) {
 		// Never run the work on the caller's thread, even if the lock is granted
 		// immediately. The work could deadlock there by waiting for something that the
 		// caller only does after the call returns.
 		CompletionStage<T> unused = this.section.enterAsync(LockScope::acquireAsync)
-			.<CompletionStage<T>>handleAsync((entered, error) -> begin(error, work, fallback))
+			.<CompletionStage<T>>handleAsync((entered, error) -> starter.start(() -> begin(error, work, fallback)))
 			.<T>thenCompose((stage) -> stage)
 			.whenComplete(this::finish);
 		unused = this.result.whenComplete((value, error) -> {
@@ -148,6 +151,18 @@ public final class FutureSection<T extends @Nullable Object> {
 	public interface Fallback<R> {
 
 		R apply(LockNotAcquiredException error) throws Throwable;
+
+	}
+
+	/**
+	 * Starts asynchronous work, which reports its failures only through its stage.
+	 *
+	 * @param <R> the type of the result
+	 */
+	@FunctionalInterface
+	public interface Starter<R extends @Nullable Object> {
+
+		CompletionStage<R> start(Supplier<CompletionStage<R>> work);
 
 	}
 

@@ -227,7 +227,7 @@ class BeanOverrideTests {
 					singleton ? new SingletonTargetSource(this.client) : new HotSwappableTargetSource(this.client));
 			Redlock redlock = (Redlock) proxy.getProxy();
 			ProxyFactory service = new ProxyFactory(new Service());
-			service.addAdvisor(new DistributedLockAdvisor(() -> redlock, new DefaultListableBeanFactory()));
+			service.addAdvisor(new DistributedLockAdvisor(() -> redlock, new DefaultListableBeanFactory(), List::of));
 			String result = redlock.using("1", (lock) -> ((Service) service.getProxy()).book("1"));
 			assertThat(result).isEqualTo("booked 1 true");
 		}

@@ -5,6 +5,8 @@
 
 package io.github.redlock.internal.aop;
 
+import java.util.List;
+
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import org.junit.jupiter.api.Test;
@@ -20,7 +22,7 @@ class DistributedLockAdvisorTests {
 	@Test
 	void advisesMethodOfIntroducedInterface() throws Exception {
 		DistributedLockAdvisor advisor = new DistributedLockAdvisor(() -> mock(Redlock.class),
-				new DefaultListableBeanFactory());
+				new DefaultListableBeanFactory(), List::of);
 		ProxyFactory proxy = new ProxyFactory(Introduced.class);
 		proxy.addAdvisor(advisor);
 		assertThat(proxy.getInterceptorsAndDynamicInterceptionAdvice(Introduced.class.getMethod("run"), Target.class))

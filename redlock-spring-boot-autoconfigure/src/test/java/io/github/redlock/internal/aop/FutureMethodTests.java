@@ -337,7 +337,8 @@ class FutureMethodTests extends SingleResultContract implements AnnotatedMethodC
 		});
 		ProxyFactory factory = new ProxyFactory(new Service());
 		factory.addAdvisor(ExposeInvocationInterceptor.ADVISOR);
-		factory.addAdvisor(new DistributedLockAdvisor(this.cluster::client, new DefaultListableBeanFactory()));
+		factory
+			.addAdvisor(new DistributedLockAdvisor(this.cluster::client, new DefaultListableBeanFactory(), List::of));
 		factory.addAdvisor(inside);
 		Service proxy = (Service) factory.getProxy();
 		CompletableFuture<String> result = proxy.future();

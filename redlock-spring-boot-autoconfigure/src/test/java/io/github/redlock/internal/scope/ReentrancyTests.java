@@ -57,7 +57,7 @@ class ReentrancyTests {
 
 	private Service proxy() {
 		ProxyFactory factory = new ProxyFactory(new Service());
-		factory.addAdvisor(new DistributedLockAdvisor(() -> this.redlock, new DefaultListableBeanFactory()));
+		factory.addAdvisor(new DistributedLockAdvisor(() -> this.redlock, new DefaultListableBeanFactory(), List::of));
 		return (Service) factory.getProxy();
 	}
 
