@@ -34,6 +34,10 @@ public final class DatabaseServer implements AutoCloseable {
 
 	public static final String USER = "sa";
 
+	/** PostgreSQL and its poolers do not run as root. */
+	private static final List<String> UNPRIVILEGED = "root".equals(System.getProperty("user.name"))
+			? List.of("setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups") : List.of();
+
 	private final String url;
 
 	private final Runnable stop;
@@ -49,17 +53,88 @@ public final class DatabaseServer implements AutoCloseable {
 	}
 
 	public static DatabaseServer postgresql() {
-		Path bin = find("initdb").getParent();
+		String initdb = postgresProgram("initdb");
+		Path directory = directory();
+		start(directory, UNPRIVILEGED, initdb, "-D", "data", "-U", USER, "-A", "trust", "-N", "--no-locale").onExit()
+			.join();
+		return postgres(directory);
+	}
+
+	/** Start a streaming replica of this PostgreSQL server. */
+	public DatabaseServer standby() {
+		Path directory = directory();
+		start(directory, UNPRIVILEGED, postgresProgram("pg_basebackup"), "-h", "127.0.0.1", "-p", port(), "-U", USER,
+				"-D", "data", "-R", "-N", "-c", "fast")
+			.onExit()
+			.join();
+		return postgres(directory);
+	}
+
+	private static DatabaseServer postgres(Path directory) {
+		int port = RedisServer.freePort();
+		Process server = start(directory, UNPRIVILEGED, postgresProgram("postgres"), "-D", "data", "-p",
+				String.valueOf(port), "-h", "127.0.0.1", "-k", "", "-F", "-c", "shared_buffers=16MB");
+		return ready("jdbc:postgresql://127.0.0.1:" + port + "/postgres", server, directory, "QUIT");
+	}
+
+	/**
+	 * Start PgBouncer in transaction mode in front of this PostgreSQL server. It uses two
+	 * server connections in turn.
+	 */
+	public DatabaseServer pgbouncer() {
+		String executable = find("pgbouncer").toString();
 		Path directory = directory();
 		int port = RedisServer.freePort();
-		// PostgreSQL does not run as root.
-		List<String> user = "root".equals(System.getProperty("user.name"))
-				? List.of("setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups") : List.of();
-		start(directory, user, bin + "/initdb", "-D", "data", "-U", USER, "-A", "trust", "-N", "--no-locale").onExit()
-			.join();
-		Process server = start(directory, user, bin + "/postgres", "-D", "data", "-p", String.valueOf(port), "-h",
-				"127.0.0.1", "-k", "", "-F", "-c", "shared_buffers=16MB");
-		return ready("jdbc:postgresql://127.0.0.1:" + port + "/postgres", server, directory, "QUIT");
+		write(directory, "users", "\"" + USER + "\" \"\"\n");
+		write(directory, "pgbouncer.ini", """
+				[databases]
+				postgres = host=127.0.0.1 port=%s pool_size=2
+				[pgbouncer]
+				listen_addr = 127.0.0.1
+				listen_port = %d
+				unix_socket_dir =
+				auth_type = trust
+				auth_file = users
+				pool_mode = transaction
+				server_round_robin = 1
+				ignore_startup_parameters = extra_float_digits
+				""".formatted(port(), port));
+		return ready("jdbc:postgresql://127.0.0.1:" + port + "/postgres?prepareThreshold=0",
+				start(directory, UNPRIVILEGED, executable, "pgbouncer.ini"), directory, "TERM");
+	}
+
+	/** Start Pgpool-II in front of this PostgreSQL server. It reads from the standby. */
+	public DatabaseServer pgpool(DatabaseServer standby) {
+		String executable = find("pgpool").toString();
+		Path directory = directory();
+		int port = RedisServer.freePort();
+		Path settings = write(directory, "pgpool.conf", """
+				backend_clustering_mode = 'streaming_replication'
+				listen_addresses = '127.0.0.1'
+				port = %2$d
+				pcp_listen_addresses = ''
+				socket_dir = '%1$s'
+				pcp_socket_dir = '%1$s'
+				pid_file_name = '%1$s/pid'
+				logdir = '%1$s'
+				pool_passwd = ''
+				num_init_children = 8
+				sr_check_user = '%3$s'
+				backend_hostname0 = '127.0.0.1'
+				backend_port0 = %4$s
+				backend_weight0 = 0
+				backend_hostname1 = '127.0.0.1'
+				backend_port1 = %5$s
+				backend_weight1 = 1
+				""".formatted(directory, port, USER, port(), standby.port()));
+		return ready(
+				"jdbc:postgresql://127.0.0.1:" + port + "/postgres", start(directory, UNPRIVILEGED, executable, "-n",
+						"-f", settings.toString(), "-F", write(directory, "pcp.conf", "").toString()),
+				directory, "QUIT");
+	}
+
+	private String port() {
+		return this.url.replaceAll(".*:(\\d+)/.*", "$1");
 	}
 
 	public static DatabaseServer mariadb() {
@@ -93,9 +168,22 @@ public final class DatabaseServer implements AutoCloseable {
 	}
 
 	private static Path createUser(Path directory) {
+		return write(directory, "init.sql", "CREATE USER %1$s;\nGRANT ALL ON *.* TO %1$s;\n".formatted(USER));
+	}
+
+	private static Path write(Path directory, String name, String content) {
 		try {
-			return Files.writeString(directory.resolve("init.sql"),
-					"CREATE USER %1$s;\nGRANT ALL ON *.* TO %1$s;\n".formatted(USER));
+			return Files.writeString(directory.resolve(name), content);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+	/** Use the programs of one installation, of which only some may be on the path. */
+	private static String postgresProgram(String name) {
+		try {
+			return find("initdb").toRealPath().resolveSibling(name).toString();
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);

@@ -19,7 +19,8 @@ enum FencingDialect {
 			INSERT INTO redlock_fence AS f (resource_key, token, version) VALUES (?, ?, 1)
 			ON CONFLICT (resource_key) DO UPDATE SET token = GREATEST(f.token, ?), version = f.version + 1
 			RETURNING token, version""",
-			"SELECT CONCAT_WS(' ', EXTRACT(EPOCH FROM pg_postmaster_start_time()), current_database(), to_regclass('redlock_fence')::oid)"),
+			// Without FOR UPDATE, Pgpool-II can send the query to a standby.
+			"SELECT CONCAT_WS(' ', EXTRACT(EPOCH FROM pg_postmaster_start_time()), current_database(), to_regclass('redlock_fence')::oid) FOR UPDATE"),
 
 	MYSQL("""
 			INSERT INTO redlock_fence (resource_key, token, version) VALUES (?, ?, 1)

@@ -1,0 +1,64 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.database;
+
+import io.github.redlock.support.AutoCloseExtension;
+import io.github.redlock.support.DatabaseServer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests the fencing table on PostgreSQL behind poolers and a wrapper of the driver. */
+@Tag("long")
+@Timeout(120)
+class PoolerIT {
+
+	@RegisterExtension
+	private final AutoCloseExtension opened = new AutoCloseExtension();
+
+	private final DatabaseServer database = this.opened.add(DatabaseServer.postgresql());
+
+	private final JdbcTemplate admin = this.database.jdbc();
+
+	@BeforeEach
+	void createTables() {
+		this.admin.batchUpdate("CREATE TABLE item (id BIGINT PRIMARY KEY, sold BIGINT NOT NULL)",
+				"CREATE TABLE audit (message VARCHAR(50))", "INSERT INTO item VALUES (1, 0)");
+	}
+
+	private ConfigurableApplicationContext start(String url, String... properties) {
+		return this.opened.add(new SpringApplicationBuilder(FencingTableIT.Application.class)
+			.web(WebApplicationType.NONE)
+			.properties(AbstractDatabaseContract.FENCED)
+			.properties(AbstractDatabaseContract.WITHOUT_JPA, "spring.main.banner-mode=off", "logging.level.root=warn",
+					"redlock.mode=in-memory", "redlock.ttl=5s", "spring.datasource.url=" + url,
+					"spring.datasource.username=" + DatabaseServer.USER, "spring.datasource.hikari.maximum-pool-size=2")
+			.properties(properties)
+			.run());
+	}
+
+	private long sold() {
+		return this.admin.queryForObject("SELECT sold FROM item", Long.class);
+	}
+
+	@Test
+	void innerTransactionReliesOnRowOfItsCallerBehindPgpool() {
+		DatabaseServer standby = this.opened.add(this.database.standby());
+		Stock stock = start(this.opened.add(this.database.pgpool(standby)).url()).getBean(Stock.class);
+		stock.locked(() -> stock.newTransaction(stock::sell));
+		assertThat(sold()).isOne();
+	}
+
+}

@@ -1,0 +1,62 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.fencing;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+
+import javax.sql.DataSource;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.mockito.Answers;
+
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.endsWith;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.BDDMockito.then;
+import static org.mockito.Mockito.mock;
+
+/**
+ * Tests what {@link FencingTable} does only on PostgreSQL, with a mocked connection.
+ * {@code PoolerIT} uses real servers.
+ */
+class PostgreSqlRepliesTests {
+
+	private final DataSource dataSource = mock(Answers.RETURNS_DEEP_STUBS);
+
+	private final Statement statement = mock();
+
+	private Connection connection;
+
+	private FencingTable table;
+
+	@BeforeEach
+	void open() throws SQLException {
+		this.connection = this.dataSource.getConnection();
+		given(this.connection.getMetaData().getDatabaseProductName()).willReturn("PostgreSQL");
+		given(this.connection.createStatement()).willReturn(this.statement);
+		given(this.statement.executeQuery(any())).will((call) -> oneRow());
+		given(this.connection.prepareStatement(any()).executeQuery()).will((call) -> oneRow());
+		this.table = FencingTable.open(this.dataSource, (embedded) -> false);
+	}
+
+	private static ResultSet oneRow() throws SQLException {
+		ResultSet row = mock(Answers.RETURNS_DEEP_STUBS);
+		given(row.next()).willReturn(true, false);
+		given(row.getMetaData().getColumnCount()).willReturn(1);
+		return row;
+	}
+
+	@Test
+	void asksPrimaryForLocationOfTable() throws SQLException {
+		this.table.location(this.connection);
+		then(this.statement).should().executeQuery(endsWith(" FOR UPDATE"));
+	}
+
+}
