@@ -78,8 +78,8 @@ public final class DatabaseServer implements AutoCloseable {
 	}
 
 	/**
-	 * Start PgBouncer in transaction mode in front of this PostgreSQL server. It uses two
-	 * server connections in turn.
+	 * Start PgBouncer in transaction mode in front of this PostgreSQL server. It uses
+	 * three server connections in turn.
 	 */
 	public DatabaseServer pgbouncer() {
 		String executable = find("pgbouncer").toString();
@@ -88,7 +88,7 @@ public final class DatabaseServer implements AutoCloseable {
 		write(directory, "users", "\"" + USER + "\" \"\"\n");
 		write(directory, "pgbouncer.ini", """
 				[databases]
-				postgres = host=127.0.0.1 port=%s pool_size=2
+				postgres = host=127.0.0.1 port=%s pool_size=3
 				[pgbouncer]
 				listen_addr = 127.0.0.1
 				listen_port = %d

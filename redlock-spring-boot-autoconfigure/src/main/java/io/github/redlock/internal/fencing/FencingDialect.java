@@ -5,8 +5,17 @@
 
 package io.github.redlock.internal.fencing;
 
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Locale;
 import java.util.Optional;
+
+import javax.sql.DataSource;
+
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * The databases that can contain the {@link FencingTable}. Each database uses its own
@@ -20,7 +29,33 @@ enum FencingDialect {
 			ON CONFLICT (resource_key) DO UPDATE SET token = GREATEST(f.token, ?), version = f.version + 1
 			RETURNING token, version""",
 			// Without FOR UPDATE, Pgpool-II can send the query to a standby.
-			"SELECT CONCAT_WS(' ', EXTRACT(EPOCH FROM pg_postmaster_start_time()), current_database(), to_regclass('redlock_fence')::oid) FOR UPDATE"),
+			"SELECT CONCAT_WS(' ', EXTRACT(EPOCH FROM pg_postmaster_start_time()), current_database(), to_regclass('redlock_fence')::oid) FOR UPDATE") {
+
+		/** The driver would change the session, which PgBouncer shares with others. */
+		@Override
+		TransactionTemplate readCommitted(DataSource dataSource) {
+			return new TransactionTemplate(new DataSourceTransactionManager(dataSource) {
+
+				@Override
+				protected void prepareTransactionalConnection(Connection connection, TransactionDefinition definition)
+						throws SQLException {
+					try (Statement statement = connection.createStatement()) {
+						statement.execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
+					}
+					catch (SQLException ex) {
+						// With autosave, older drivers begin with a savepoint. The
+						// default
+						// level then stays, and a conflict postpones the cleanup.
+						if (!ACTIVE_TRANSACTION.equals(ex.getSQLState())) {
+							throw ex;
+						}
+					}
+				}
+
+			});
+		}
+
+	},
 
 	MYSQL("""
 			INSERT INTO redlock_fence (resource_key, token, version) VALUES (?, ?, 1)
@@ -33,6 +68,8 @@ enum FencingDialect {
 			WHEN MATCHED THEN UPDATE SET token = GREATEST(f.token, ?), version = f.version + 1
 			WHEN NOT MATCHED THEN INSERT (resource_key, token, version) VALUES (n.resource_key, n.token, 1)""",
 			"SELECT CONCAT_WS(' ', DATABASE_PATH(), DATABASE(), CURRENT_SCHEMA)");
+
+	private static final String ACTIVE_TRANSACTION = "25001";
 
 	/** The statement that locks a row. Its parameters are the key and twice the token. */
 	final String upsert;
@@ -53,6 +90,13 @@ enum FencingDialect {
 			case "H2" -> H2;
 			default -> null;
 		});
+	}
+
+	/** Return a template for transactions that leave no isolation level behind. */
+	TransactionTemplate readCommitted(DataSource dataSource) {
+		TransactionTemplate transaction = new TransactionTemplate(new DataSourceTransactionManager(dataSource));
+		transaction.setIsolationLevel(TransactionDefinition.ISOLATION_READ_COMMITTED);
+		return transaction;
 	}
 
 	/** Return the classpath location of the script that creates the table. */

@@ -44,11 +44,9 @@ import org.springframework.jdbc.core.PreparedStatementCallback;
 import org.springframework.jdbc.core.RowMapper;
 import org.springframework.jdbc.core.RowMapperResultSetExtractor;
 import org.springframework.jdbc.datasource.ConnectionHolder;
-import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.init.ScriptException;
 import org.springframework.jdbc.datasource.init.ScriptUtils;
-import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.Assert;
@@ -478,7 +476,7 @@ public final class FencingTable {
 	 * @return the number of deleted rows
 	 */
 	int deleteBelow(long token) {
-		TransactionTemplate transaction = cleanupTransaction();
+		TransactionTemplate transaction = this.dialect.readCommitted(this.dataSource);
 		int deleted = 0;
 		String after = "";
 		while (true) {
@@ -511,13 +509,7 @@ public final class FencingTable {
 
 	/** Run the locking query of the cleanup for a row that does not exist. */
 	void tryCleanup() {
-		cleanupTransaction().execute((status) -> lockUnlocked(List.of(""), 0));
-	}
-
-	private TransactionTemplate cleanupTransaction() {
-		TransactionTemplate transaction = new TransactionTemplate(new DataSourceTransactionManager(this.dataSource));
-		transaction.setIsolationLevel(TransactionDefinition.ISOLATION_READ_COMMITTED);
-		return transaction;
+		this.dialect.readCommitted(this.dataSource).execute((status) -> lockUnlocked(List.of(""), 0));
 	}
 
 	/**

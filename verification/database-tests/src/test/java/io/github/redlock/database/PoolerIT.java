@@ -5,8 +5,19 @@
 
 package io.github.redlock.database;
 
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+import javax.sql.DataSource;
+
+import io.github.redlock.internal.fencing.FencingTable;
+import io.github.redlock.internal.fencing.FencingTableCleanup;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.DatabaseServer;
+import io.github.redlock.support.VirtualTime;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,6 +28,7 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -59,6 +71,39 @@ class PoolerIT {
 		Stock stock = start(this.opened.add(this.database.pgpool(standby)).url()).getBean(Stock.class);
 		stock.locked(() -> stock.newTransaction(stock::sell));
 		assertThat(sold()).isOne();
+	}
+
+	@Test
+	void cleanupLeavesIsolationOfOtherClientsAloneBehindPgBouncer() throws SQLException {
+		this.admin.execute("ALTER DATABASE postgres SET default_transaction_isolation = 'serializable'");
+		DatabaseServer pooler = this.opened.add(this.database.pgbouncer());
+		assertThat(levelsOfServerConnections(pooler)).containsOnly("serializable");
+		FencingTable table = start(pooler.url()).getBean(FencingTable.class);
+		assertThat(levelsOfServerConnections(pooler)).containsOnly("serializable");
+		this.admin.update("INSERT INTO redlock_fence VALUES ('old', 1, 1)");
+		VirtualTime time = new VirtualTime();
+		new FencingTableCleanup(table, Duration.ofDays(1), time).schedule();
+		time.advance(Duration.ofHours(1));
+		assertThat(this.admin.queryForList("SELECT * FROM redlock_fence")).isEmpty();
+		assertThat(levelsOfServerConnections(pooler)).containsOnly("serializable");
+	}
+
+	private static List<String> levelsOfServerConnections(DatabaseServer pooler) throws SQLException {
+		DataSource dataSource = pooler.jdbc().getDataSource();
+		try (Connection first = dataSource.getConnection();
+				Connection second = dataSource.getConnection();
+				Connection third = dataSource.getConnection()) {
+			List<String> levels = new ArrayList<>();
+			for (Connection connection : List.of(first, second, third)) {
+				connection.setAutoCommit(false);
+				levels.add(new JdbcTemplate(new SingleConnectionDataSource(connection, true))
+					.queryForObject("SHOW transaction_isolation", String.class));
+			}
+			for (Connection connection : List.of(first, second, third)) {
+				connection.rollback();
+			}
+			return levels;
+		}
 	}
 
 }

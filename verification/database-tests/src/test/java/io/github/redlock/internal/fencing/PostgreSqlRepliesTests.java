@@ -14,13 +14,17 @@ import javax.sql.DataSource;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.Answers;
 
 import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyInt;
 import static org.mockito.ArgumentMatchers.endsWith;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.BDDMockito.then;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
 
 /**
  * Tests what {@link FencingTable} does only on PostgreSQL, with a mocked connection.
@@ -57,6 +61,17 @@ class PostgreSqlRepliesTests {
 	void asksPrimaryForLocationOfTable() throws SQLException {
 		this.table.location(this.connection);
 		then(this.statement).should().executeQuery(endsWith(" FOR UPDATE"));
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void cleanupSetsIsolationOnlyForItsTransaction(boolean afterSavepoint) throws SQLException {
+		if (afterSavepoint) {
+			given(this.statement.execute(any())).willThrow(new SQLException("In a subtransaction", "25001"));
+		}
+		this.table.tryCleanup();
+		then(this.statement).should().execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
+		then(this.connection).should(never()).setTransactionIsolation(anyInt());
 	}
 
 }
