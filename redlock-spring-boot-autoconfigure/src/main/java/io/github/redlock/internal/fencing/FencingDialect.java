@@ -13,9 +13,12 @@ import java.util.Optional;
 
 import javax.sql.DataSource;
 
+import org.jspecify.annotations.Nullable;
+
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.ClassUtils;
 
 /**
  * The databases that can contain the {@link FencingTable}. Each database uses its own
@@ -30,6 +33,26 @@ enum FencingDialect {
 			RETURNING token, version""",
 			// Without FOR UPDATE, Pgpool-II can send the query to a standby.
 			"SELECT CONCAT_WS(' ', EXTRACT(EPOCH FROM pg_postmaster_start_time()), current_database(), to_regclass('redlock_fence')::oid) FOR UPDATE") {
+
+		private final @Nullable Class<?> driverType = ClassUtils.isPresent(PG_CONNECTION, null)
+				? ClassUtils.resolveClassName(PG_CONNECTION, null) : null;
+
+		@Override
+		@Nullable Object session(Connection connection) {
+			try {
+				if (this.driverType == null || !connection.isWrapperFor(this.driverType)) {
+					return null;
+				}
+				// A wrapper that creates a proxy for each call reveals nothing.
+				Object session = connection.unwrap(this.driverType);
+				return (session == connection.unwrap(this.driverType)) ? session : null;
+			}
+			catch (SQLException | RuntimeException ex) {
+				// A wrapper hides the driver, or the connection is closed and cannot
+				// commit.
+				return null;
+			}
+		}
 
 		/** The driver would change the session, which PgBouncer shares with others. */
 		@Override
@@ -69,6 +92,8 @@ enum FencingDialect {
 			WHEN NOT MATCHED THEN INSERT (resource_key, token, version) VALUES (n.resource_key, n.token, 1)""",
 			"SELECT CONCAT_WS(' ', DATABASE_PATH(), DATABASE(), CURRENT_SCHEMA)");
 
+	private static final String PG_CONNECTION = "org.postgresql.PGConnection";
+
 	private static final String ACTIVE_TRANSACTION = "25001";
 
 	/** The statement that locks a row. Its parameters are the key and twice the token. */
@@ -90,6 +115,14 @@ enum FencingDialect {
 			case "H2" -> H2;
 			default -> null;
 		});
+	}
+
+	/**
+	 * Return the driver's own connection behind all wrappers, if it is known and needed.
+	 * A wrapper can replace it during a transaction. MySQL verifies its rows instead.
+	 */
+	@Nullable Object session(Connection connection) {
+		return null;
 	}
 
 	/** Return a template for transactions that leave no isolation level behind. */

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 import javax.sql.DataSource;
@@ -346,6 +347,16 @@ public final class FencingTable {
 	Connection currentConnection() {
 		return ((ConnectionHolder) Objects
 			.requireNonNull(TransactionSynchronizationManager.getResource(this.dataSource))).getConnection();
+	}
+
+	/**
+	 * Return a test for whether a wrapper has reconnected since this call, which has
+	 * ended the transaction of the given connection. The test needs no query.
+	 */
+	BooleanSupplier detectReconnection(Connection connection) {
+		Object original = this.dialect.session(connection);
+		return () -> original != null
+				&& Objects.requireNonNullElse(this.dialect.session(connection), original) != original;
 	}
 
 	/** Return a text that is equal for two connections if they use the same table. */

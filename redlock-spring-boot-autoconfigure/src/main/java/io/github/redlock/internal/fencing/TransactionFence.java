@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockMode;
@@ -247,7 +248,8 @@ public final class TransactionFence {
 			long expectedVersion = checkSnapshot ? table.versionInSnapshot(key, timeout) + 1 : 0;
 			FencingTable.Row row = checkSnapshot ? table.storeAndIncrement(key, token, timeout)
 					: table.store(key, token, timeout);
-			this.rows.put(key, new LockedRow(this.rows.size(), row, table.currentConnection()));
+			Connection connection = table.currentConnection();
+			this.rows.put(key, new LockedRow(this.rows.size(), row, connection, table.detectReconnection(connection)));
 			if (row.token() > token) {
 				outcome = Fencing.STALE_TOKEN;
 				lock.learnToken(row.token());
@@ -351,17 +353,15 @@ public final class TransactionFence {
 	 * database can end a suspended transaction, for example because it is idle.
 	 */
 	public void verifyRows() {
-		this.outerRows.forEach(TransactionFence::verify);
-		if (this.mayEndEarly) {
-			this.rows.forEach(TransactionFence::verify);
-		}
+		this.outerRows.forEach((key, row) -> verify(key, row, true));
+		this.rows.forEach((key, row) -> verify(key, row, this.mayEndEarly));
 	}
 
-	private static void verify(String key, LockedRow row) {
-		if (!row.state.equals(FencingTable.read(row.connection, key))) {
+	private static void verify(String key, LockedRow row, boolean read) {
+		if (row.reconnected.getAsBoolean() || (read && !row.state.equals(FencingTable.read(row.connection, key)))) {
 			throw new OptimisticLockingFailureException(
 					"The transaction that had stored the fencing token has ended too"
-							+ " early, for example after a deadlock, a timeout or an implicit commit. The remaining work was rolled back");
+							+ " early, for example after a deadlock, a timeout, a reconnection or an implicit commit. The remaining work was rolled back");
 		}
 	}
 
@@ -446,8 +446,9 @@ public final class TransactionFence {
 	 * @param position the number of rows that the transaction had locked before
 	 * @param state the state after the update
 	 * @param connection the connection of the transaction
+	 * @param reconnected tests whether that connection has lost its session
 	 */
-	private record LockedRow(int position, FencingTable.Row state, Connection connection) {
+	private record LockedRow(int position, FencingTable.Row state, Connection connection, BooleanSupplier reconnected) {
 	}
 
 }

@@ -27,10 +27,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.dao.DataAccessException;
+import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Tests the fencing table on PostgreSQL behind poolers and a wrapper of the driver. */
 @Tag("long")
@@ -104,6 +107,24 @@ class PoolerIT {
 			}
 			return levels;
 		}
+	}
+
+	@Test
+	void rejectsCommitOnlyIfAwsWrapperHasReconnected() {
+		ConfigurableApplicationContext context = start(this.database.url().replace("jdbc:", "jdbc:aws-wrapper:"),
+				"spring.datasource.driver-class-name=software.amazon.jdbc.Driver",
+				"spring.datasource.hikari.exception-override-class-name=software.amazon.jdbc.util.HikariCPSQLException");
+		Stock stock = context.getBean(Stock.class);
+		JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
+		stock.locked(() -> stock.newTransaction(stock::sell));
+		assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(() -> stock.locked(() -> {
+			int session = jdbc.queryForObject("SELECT pg_backend_pid()", Integer.class);
+			this.admin.execute("SELECT pg_terminate_backend(" + session + ", 30000)");
+			assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> stock.audit("sold"));
+			stock.write(100);
+		})).withMessageContaining("ended too early");
+		stock.locked(stock::sell);
+		assertThat(sold()).isEqualTo(2);
 	}
 
 }

@@ -9,20 +9,33 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 import javax.sql.DataSource;
 
+import io.github.redlock.LockHandle;
+import io.github.redlock.internal.scope.DefaultLockHandle;
+import io.github.redlock.test.InMemoryLocks;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.Answers;
+import org.postgresql.PGConnection;
 
+import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyInt;
 import static org.mockito.ArgumentMatchers.endsWith;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.BDDMockito.then;
+import static org.mockito.BDDMockito.willAnswer;
+import static org.mockito.BDDMockito.willThrow;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
 
@@ -72,6 +85,41 @@ class PostgreSqlRepliesTests {
 		this.table.tryCleanup();
 		then(this.statement).should().execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
 		then(this.connection).should(never()).setTransactionIsolation(anyInt());
+	}
+
+	@Test
+	void rejectsCommitOnlyAfterConnectionOfDriverWasReplaced() throws SQLException {
+		AtomicReference<PGConnection> session = new AtomicReference<>(mock(PGConnection.class));
+		given(this.connection.isWrapperFor(PGConnection.class)).willReturn(true);
+		willAnswer((call) -> session.get()).given(this.connection).unwrap(PGConnection.class);
+		fenced((fence) -> {
+			fence.verifyRows();
+			session.set(mock(PGConnection.class));
+			assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(fence::verifyRows);
+		});
+	}
+
+	@Test
+	void commitsIfConnectionOfDriverCannotBeIdentified() throws SQLException {
+		fenced(TransactionFence::verifyRows);
+		given(this.connection.isWrapperFor(PGConnection.class)).willReturn(true);
+		willAnswer((call) -> mock(PGConnection.class)).given(this.connection).unwrap(PGConnection.class);
+		fenced(TransactionFence::verifyRows);
+		willThrow(new SQLException()).given(this.connection).unwrap(PGConnection.class);
+		fenced(TransactionFence::verifyRows);
+	}
+
+	private void fenced(Consumer<TransactionFence> work) {
+		try (InMemoryLocks locks = InMemoryLocks.create(); LockHandle lock = locks.getRedlock().acquire("a")) {
+			new TransactionTemplate(new DataSourceTransactionManager(this.dataSource))
+				.executeWithoutResult((status) -> {
+					TransactionFence fence = new TransactionFence(
+							new ManagedDatabase(this.dataSource, () -> this.table), null);
+					fence.fenceHandle((DefaultLockHandle) lock);
+					work.accept(fence);
+					fence.completed();
+				});
+		}
 	}
 
 }
