@@ -153,12 +153,13 @@ public @interface DistributedLock {
 	 * Keys are evaluated once per call, before any lock is acquired. A key or key part
 	 * must be a string, character, number, boolean, enum constant, UUID,
 	 * {@code java.time} value, or a record of these types. Equal numbers such as 1 and
-	 * 1.0 produce the same key. A record produces its component values in declaration
-	 * order, separated by commas. If the record has several components, commas and
-	 * backslashes in their values are escaped with a backslash. A collection or array
-	 * produces one key per element. Any other value, {@code null}, a blank string or an
-	 * empty collection causes an {@link IllegalArgumentException}, and the method does
-	 * not run.
+	 * 1.0 produce the same key, and so do an {@code OffsetDateTime} or
+	 * {@code ZonedDateTime} and its {@code Instant}. A record produces its component
+	 * values in declaration order, separated by commas. If the record has several
+	 * components, commas and backslashes in their values are escaped with a backslash. A
+	 * collection or array produces one key per element. Any other value, {@code null}, a
+	 * blank string or an empty collection causes an {@link IllegalArgumentException}, and
+	 * the method does not run.
 	 * @return the keys, none by default
 	 */
 	@AliasFor("value")

@@ -9,8 +9,11 @@ import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.time.Instant;
 import java.time.MonthDay;
+import java.time.OffsetDateTime;
 import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.time.temporal.Temporal;
 import java.time.temporal.TemporalAmount;
 import java.util.Set;
@@ -49,6 +52,10 @@ public final class ResourceName {
 	public static @Nullable String of(@Nullable Object value) {
 		if (value == null) {
 			return null;
+		}
+		if (value instanceof OffsetDateTime || value instanceof ZonedDateTime) {
+			// A database treats one instant as one value, whatever its offset.
+			return Instant.from((Temporal) value).toString();
 		}
 		if (value instanceof CharSequence || value instanceof Character || value instanceof Boolean
 				|| value instanceof UUID || isTime(value)) {

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.Date;
@@ -172,6 +173,9 @@ class LockKeyTests {
 				arguments(1.5f, "1.5"), arguments(-0.0, "0"), arguments(new BigDecimal("1E+3"), "1000"),
 				arguments(Color.RED, "RED"), arguments(uuid, uuid.toString()),
 				arguments(LocalDate.of(2026, 1, 2), "2026-01-02"), arguments(Instant.EPOCH, "1970-01-01T00:00:00Z"),
+				arguments(Instant.EPOCH.atOffset(ZoneOffset.ofHours(2)), "1970-01-01T00:00:00Z"),
+				arguments(Instant.EPOCH.atZone(ZoneId.of("Asia/Seoul")), "1970-01-01T00:00:00Z"),
+				arguments(LocalDate.of(2026, 1, 2).atTime(9, 0), "2026-01-02T09:00"),
 				arguments(Duration.ofSeconds(90), "PT1M30S"), arguments(ZoneOffset.UTC, "Z"),
 				arguments(new Id("a,b"), "a,b"), arguments(new Pair(1.0, Color.RED), "1,RED"),
 				arguments(new Pair("a,b", "c"), "a\\,b,c"), arguments(new Pair("a", "b,c"), "a,b\\,c"),
