@@ -473,7 +473,8 @@ public final class LockOptions {
 		 * {@link RedlockListener listeners}. Another instance may briefly still see the
 		 * lock as held.
 		 * @param asyncRelease {@code true} to return without waiting; defaults to
-		 * {@code redlock.async-release}, which is {@code false}
+		 * {@code redlock.async-release}. If neither is set, only an annotated method that
+		 * is one fenced transaction does not wait
 		 * @return this builder
 		 */
 		public Builder asyncRelease(boolean asyncRelease) {

@@ -58,7 +58,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * extension and release. Failures and node events are always published.
  * @param asyncRelease Whether to release locks without waiting for the nodes to respond.
  * Not waiting saves one round trip. When enabled, a lost lock that is detected only
- * during the release is reported as an event instead of an exception.
+ * during the release is reported as an event instead of an exception. When not set, only
+ * a method that is one fenced transaction does not wait.
  * @param onConflictingNodes Action to take at startup when another running instance uses
  * an incompatible node list.
  * @param maxHold Maximum time for which a lock can be held. After this time, the lock is
@@ -86,7 +87,7 @@ public record RedlockProperties(@DefaultValue("redis") Mode mode, @DefaultValue 
 		@DefaultValue("0s") Duration restartQuarantine, @Nullable Integer waitForReplicas,
 		@DefaultValue("1s") Duration replicaTimeout, @Nullable ClientType clientType,
 		@DefaultValue("true") boolean ownerInValues, @DefaultValue("false") boolean lockEvents,
-		@DefaultValue("false") boolean asyncRelease, @DefaultValue("fail") NodeConflictPolicy onConflictingNodes,
+		@Nullable Boolean asyncRelease, @DefaultValue("fail") NodeConflictPolicy onConflictingNodes,
 		@Nullable Duration maxHold, @DefaultValue Map<String, Lock> locks, @DefaultValue Map<String, NodeSet> sets,
 		@DefaultValue Map<String, Credentials> credentials, @DefaultValue Annotation annotation,
 		@DefaultValue Retry retry, @DefaultValue AutoExtend autoExtend, @DefaultValue Fencing fencing,

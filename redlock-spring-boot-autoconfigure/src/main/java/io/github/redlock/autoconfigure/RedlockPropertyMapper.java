@@ -80,7 +80,8 @@ record RedlockPropertyMapper(RedlockProperties properties, Environment environme
 		group.map("restart-quarantine", source.restartQuarantine(), UnitRule.ALWAYS, builder::restartQuarantine);
 		group.map("wait-for-replicas", source.waitForReplicas(), builder::waitForReplicas);
 		group.map("auto-extend.after", source.autoExtend().after(), builder::autoExtendAfter);
-		LockOptions.Builder options = LockOptions.builder().asyncRelease(source.asyncRelease());
+		LockOptions.Builder options = LockOptions.builder();
+		group.map("async-release", source.asyncRelease(), options::asyncRelease);
 		group.map("retry.count", source.retry().count(), options::retryCount);
 		group.map("retry.delay", source.retry().delay(), UnitRule.RETRY, options::retryDelay);
 		group.map("retry.jitter", source.retry().jitter(), UnitRule.RETRY, options::retryJitter);

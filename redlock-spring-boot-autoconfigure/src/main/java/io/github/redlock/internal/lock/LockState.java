@@ -110,7 +110,7 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 		this.token = votes.lease.token();
 		this.settings = settings;
 		this.minimumHoldNanos = Nanos.of(settings.holdAtLeast());
-		this.asyncRelease = settings.asyncRelease();
+		this.asyncRelease = Boolean.TRUE.equals(settings.asyncRelease());
 		this.attempts = attempts;
 		this.caller = caller;
 		this.renewal = new Renewal(this, context, votes.lease, heldSince, settings);
@@ -434,9 +434,12 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 		return this.asyncRelease;
 	}
 
-	/** Make the release asynchronous, unless this lock has a wait time of zero. */
+	/**
+	 * Make the release asynchronous, unless the options decide or have a wait time of
+	 * zero.
+	 */
 	public void skipReleaseConfirmation() {
-		if (this.settings.mayWait()) {
+		if (this.settings.mayWait() && this.settings.asyncRelease() == null) {
 			this.asyncRelease = true;
 		}
 	}

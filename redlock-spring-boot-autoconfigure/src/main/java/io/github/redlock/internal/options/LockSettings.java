@@ -32,11 +32,13 @@ import org.jspecify.annotations.Nullable;
  * @param holdAtLeast how long the nodes keep the lock even if it is released earlier
  * @param maxHold the maximum hold time, or {@code null} for no limit
  * @param permits the maximum number of concurrent holders
- * @param asyncRelease whether a release returns without waiting for the nodes
+ * @param asyncRelease whether a release returns without waiting for the nodes, or
+ * {@code null} if it does so only after a fenced commit
  */
 public record LockSettings(String label, Duration ttl, @Nullable Duration waitTime, int retryCount, Duration retryDelay,
 		Duration retryJitter, @Nullable Duration failFastAfter, boolean interruptible, double driftFactor,
-		boolean autoExtend, Duration holdAtLeast, @Nullable Duration maxHold, int permits, boolean asyncRelease) {
+		boolean autoExtend, Duration holdAtLeast, @Nullable Duration maxHold, int permits,
+		@Nullable Boolean asyncRelease) {
 
 	/**
 	 * The defaults of a client, which match those of the {@code redlock.*} properties.
@@ -63,7 +65,7 @@ public record LockSettings(String label, Duration ttl, @Nullable Duration waitTi
 				options.retryJitter().orElseThrow(), options.failFastAfter().orElse(null),
 				options.interruptible().orElse(true), options.driftFactor().orElseThrow(),
 				requested.autoExtend().orElse(false), options.holdAtLeast().orElseThrow(),
-				options.maxHold().orElse(null), permits, options.asyncRelease().orElse(false));
+				options.maxHold().orElse(null), permits, options.asyncRelease().orElse(null));
 	}
 
 	/**

@@ -491,6 +491,26 @@ class FencingTableIT {
 		}
 
 		@Test
+		void fencedCommitWaitsForItsReleaseIfAsyncReleaseIsFalse() {
+			try (ConfigurableApplicationContext other = run(application().properties("redlock.async-release=false"));
+					Jedis server = this.redis.server(0).connect()) {
+				CompletableFuture<Void> result = inBackground(() -> other.getBean(Stock.class).locked(() -> {
+					stock().sell();
+					pause(server);
+				}));
+				await().until(() -> sold() == 1);
+				try {
+					assertThat(result).failsWithin(Duration.ofMillis(300)).withThrowableOfType(TimeoutException.class);
+				}
+				finally {
+					server.clientUnpause();
+				}
+				result.join();
+				assertThat(server.exists("redlock:item")).isFalse();
+			}
+		}
+
+		@Test
 		void shutdownSendsTheReleaseOfFencedCommit() {
 			try (ConfigurableApplicationContext other = run(application())) {
 				other.getBean(Stock.class).locked(stock()::read);
