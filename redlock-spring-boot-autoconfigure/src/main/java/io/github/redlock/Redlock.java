@@ -730,8 +730,8 @@ public interface Redlock extends AutoCloseable {
 	 * @return whether any node had a holder
 	 * @throws IllegalArgumentException if the resource is blank or reserved
 	 * @throws IllegalStateException if this instance is closed
-	 * @throws RedlockException if no quorum of nodes confirmed the deletion; the resource
-	 * may still be locked
+	 * @throws RedlockException if no quorum of nodes confirmed the deletion, or if the
+	 * key is not a lock; the resource may still be locked
 	 */
 	boolean forceRelease(String resource);
 

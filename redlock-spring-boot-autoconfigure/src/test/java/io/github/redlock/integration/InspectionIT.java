@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 
+import ch.qos.logback.classic.Level;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockInfo;
 import io.github.redlock.LockMode;
@@ -25,6 +26,7 @@ import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.node.Inspectable;
 import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.support.AutoCloseExtension;
+import io.github.redlock.support.LogCapture;
 import io.github.redlock.support.RedisCluster;
 import io.github.redlock.support.RedisServer;
 import io.github.redlock.support.RedisServers;
@@ -252,9 +254,37 @@ class InspectionIT {
 				Jedis jedis = new Jedis("127.0.0.1", own.server(0).port())) {
 			jedis.set("redlock:settings", "text");
 			assertThatExceptionOfType(RedlockException.class).isThrownBy(() -> redlock.forceRelease("settings"))
-				.withStackTraceContaining("no expiry");
+				.withMessageContainingAll("is not a lock", "no expiry", "Delete the key")
+				.withMessageNotContainingAny("nodes responded", "retry");
 			assertThat(jedis.get("redlock:settings")).isEqualTo("text");
 		}
+	}
+
+	@Test
+	void warnsOncePerResourceOnlyIfKeyWithoutExpiryPreventsQuorum() {
+		RedisServers servers = this.opened.add(new RedisServers(3));
+		Redlock redlock = client("redlock:", "me", servers);
+		List<String> blocked = IntStream.range(0, 25).mapToObj((i) -> "job" + i).toList();
+		servers.holdAll("redlock:held", "other", TTL.toMillis());
+		for (RedisServer server : servers.servers()) {
+			try (Jedis jedis = server.connect()) {
+				blocked.forEach((name) -> jedis.set("redlock:" + name, "text"));
+			}
+		}
+		try (Jedis jedis = servers.server(0).connect()) {
+			jedis.persist("redlock:held");
+		}
+		redlock.acquire("connected", WAITING).close();
+		assertThat(warningsWhileTrying(redlock, List.of("held"))).isEmpty();
+		assertThat(warningsWhileTrying(redlock, List.of("job0", "job0"))).singleElement()
+			.asString()
+			.contains("job0", "Delete the key");
+		assertThat(warningsWhileTrying(redlock, blocked)).hasSize(19);
+	}
+
+	private static List<String> warningsWhileTrying(Redlock redlock, List<String> resources) {
+		return LogCapture.during("io.github.redlock.internal.lock", Level.WARN,
+				() -> resources.forEach((resource) -> assertThat(redlock.tryAcquire(resource)).isEmpty()));
 	}
 
 }

@@ -31,9 +31,9 @@ import io.github.redlock.internal.event.EventDispatcher;
 import io.github.redlock.internal.event.RedlockObserver;
 import io.github.redlock.internal.lock.ActiveLocks;
 import io.github.redlock.internal.lock.FencingTokenGenerator;
-import io.github.redlock.internal.lock.KeptLeaseLog;
 import io.github.redlock.internal.lock.LockContext;
 import io.github.redlock.internal.lock.LockValueGenerator;
+import io.github.redlock.internal.lock.LockWarnings;
 import io.github.redlock.internal.membership.Membership;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.options.LockOverrides;
@@ -379,7 +379,7 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 				new Membership.Settings(this.membershipPeriod, this.failOnConflict), active);
 		LockContext context = new LockContext(group, new WaitQueues(group), active, new AdmissionControl(group), values,
 				new FencingTokenGenerator(time::wallClockMicros), this.autoExtendAfter, callbacks,
-				forUserCode(time::deliver), forUserCode(time::notifyOfLoss), new KeptLeaseLog());
+				forUserCode(time::deliver), forUserCode(time::notifyOfLoss), new LockWarnings());
 		ScopeContext scopes = new ScopeContext(defaults, new ThreadTransactions(),
 				this.name + '\n' + this.keyPrefix + '\n');
 		DefaultRedlock redlock = new DefaultRedlock(context, scopes, membership,

@@ -89,7 +89,7 @@ public final class Inspection {
 	 * Delete a lock on all nodes that respond, including those that are marked as
 	 * unavailable, and wait uninterruptibly for them.
 	 * @return the previous state of each node
-	 * @throws RedlockException if fewer nodes than a quorum respond
+	 * @throws RedlockException if fewer nodes than a quorum respond and delete the key
 	 */
 	public Map<String, CompletableFuture<State>> forceRelease(String resource) {
 		Map<String, CompletableFuture<State>> states = onEachNode((node) -> node.inspectInOrder(resource));
@@ -101,10 +101,15 @@ public final class Inspection {
 				.thenCompose((seen) -> member.node.inspector().revoke(resource, holders).thenApply((done) -> seen)));
 		}
 		int confirmed = await(states).size();
-		if (confirmed < this.group.quorum.size) {
-			throw noQuorum(confirmed, "The resource may still be locked, so retry when the nodes are available");
+		if (confirmed >= this.group.quorum.size) {
+			return states;
 		}
-		return states;
+		long refused = this.failures.values().stream().filter(Vote.InvalidRequestException.class::isInstance).count();
+		throw (confirmed + refused >= this.group.quorum.size)
+				? failure("its Redis key is not a lock",
+						"Delete the key on each node, or change 'redlock.key-prefix' if it contains application data")
+				: noQuorum(confirmed + refused,
+						"The resource may still be locked, so retry when the nodes are available");
 	}
 
 	/** Send a request to every node, and return the pending responses by node name. */
@@ -238,12 +243,17 @@ public final class Inspection {
 		return responses;
 	}
 
-	private RedlockException noQuorum(int responses, String advice) {
+	private RedlockException noQuorum(long responses, String advice) {
+		return failure(responses + " of " + this.group.members.size() + " nodes responded, but the quorum is "
+				+ this.group.quorum.size, advice);
+	}
+
+	private RedlockException failure(String problem, String advice) {
 		Map<String, String> errors = new TreeMap<>();
 		this.failures.forEach((name, error) -> errors.put(name, Vote.Failed.describe(error)));
-		return new RedlockException("Failed to " + this.action + ": " + responses + " of " + this.group.members.size()
-				+ " nodes responded, but the quorum is " + this.group.quorum.size + " (" + VotingRound.group(errors)
-				+ "). " + advice, this.failures.values().iterator().next());
+		return new RedlockException(
+				"Failed to " + this.action + ": " + problem + " (" + VotingRound.group(errors) + "). " + advice,
+				this.failures.values().iterator().next());
 	}
 
 	private RedlockException tooExpensive() {

@@ -364,6 +364,9 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 
 	private void onRejected(Attempt attempt, long now) {
 		this.backoff.quorumResponded();
+		if (attempt.isBlockedByKeyWithoutExpiry()) {
+			this.context.warnings().keyWithoutExpiry(this.resources);
+		}
 		Decision decision = this.splitVote.resolve(attempt.firstRound, now);
 		if (decision == Decision.AWAIT_VOTES) {
 			this.wakeup.at(this.splitVote.graceEnd());

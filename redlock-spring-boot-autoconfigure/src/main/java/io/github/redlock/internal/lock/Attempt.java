@@ -153,6 +153,17 @@ final class Attempt {
 			.orElse(null);
 	}
 
+	/**
+	 * Return whether the available nodes cannot grant the lock until a key is deleted.
+	 */
+	boolean isBlockedByKeyWithoutExpiry() {
+		long blocked = this.firstRound.votesOf(Vote.Held.class)
+			.stream()
+			.filter((held) -> held.remaining().compareTo(Vote.Held.WITHOUT_EXPIRY) >= 0)
+			.count();
+		return blocked > 0 && blocked + this.firstRound.votesOf(Vote.Failed.class).size() > this.nodes.quorum.tolerated;
+	}
+
 	/** Return whether any node has reported another holder or an earlier waiter. */
 	boolean sawContention() {
 		return !this.firstRound.votesOf(Vote.Held.class).isEmpty()

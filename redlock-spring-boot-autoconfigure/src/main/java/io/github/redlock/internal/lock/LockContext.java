@@ -25,11 +25,11 @@ import io.github.redlock.internal.waiting.WaitQueues;
  * @param callbacks the executor for user code
  * @param deliveries the executor for user code that receives an acquired lock
  * @param lossCallbacks the executor for user code that reacts to a lost lock
- * @param keptLeases the log of the leases that transactions keep for a long time
+ * @param warnings the log of the warnings about individual locks
  */
 public record LockContext(NodeGroup nodes, WaitQueues queues, ActiveLocks active, AdmissionControl admission,
 		Supplier<String> values, FencingTokenGenerator tokens, double autoExtendAfter, Executor callbacks,
-		Executor deliveries, Executor lossCallbacks, KeptLeaseLog keptLeases) {
+		Executor deliveries, Executor lossCallbacks, LockWarnings warnings) {
 
 	long nanoTime() {
 		return this.nodes.time.nanoTime();

@@ -409,7 +409,7 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 
 	@Override
 	public void keptTooLong() {
-		this.context.keptLeases().log(this.settings.label(), this.resources);
+		this.context.warnings().keptLease(this.settings.label(), this.resources);
 	}
 
 	@Override

@@ -238,7 +238,8 @@ final class Renewal implements VotingRound.Owner, Runnable {
 					renewNow();
 				}
 				else if (this.settings.maxHold() == null) {
-					this.keptWarning = this.nodes.time.schedule(KeptLeaseLog.DELAY.toNanos(), this.lock::keptTooLong);
+					this.keptWarning = this.nodes.time.schedule(LockWarnings.KEPT_LEASE_DELAY.toNanos(),
+							this.lock::keptTooLong);
 				}
 				schedule();
 			}

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.Inspectable;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
@@ -152,7 +153,8 @@ final class NodeInspector implements Inspectable {
 			.unreachable(new TimeoutException("No response within " + this.timeout.toMillis() + "ms"));
 		return result.completeOnTimeout(timedOut, this.timeout.toMillis(), TimeUnit.MILLISECONDS).thenApply((reply) -> {
 			if (reply instanceof Vote.Failed failed) {
-				throw new CompletionException(failed.error());
+				throw new CompletionException((failed.reason() == FailureReason.REJECTED)
+						? new Vote.InvalidRequestException(failed.describe(), failed.error()) : failed.error());
 			}
 			return QueryCall.texts(reply);
 		});
