@@ -84,6 +84,7 @@ class DocumentSnippetTests {
 		List<String> sources = files(".java", Path.of("src/test/java/io/github/redlock/docs"),
 				Path.of("src/test/java/com/example"), SAMPLE.resolve("src/test/java"),
 				Document.ROOT.resolve("verification/adapter-tests/src/test/java"),
+				Document.ROOT.resolve("verification/database-tests/src/test/java"),
 				Document.ROOT.resolve("verification/compatibility/src/test-full/java"))
 			.map(DocumentSnippetTests::normalize)
 			.toList();

@@ -13,6 +13,7 @@ import io.github.redlock.LockLostException;
 import io.github.redlock.support.DatabaseServer;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,14 +24,17 @@ import org.springframework.batch.core.job.Job;
 import org.springframework.batch.core.job.builder.JobBuilder;
 import org.springframework.batch.core.job.parameters.JobParameters;
 import org.springframework.batch.core.launch.JobOperator;
+import org.springframework.batch.core.partition.support.SimplePartitioner;
 import org.springframework.batch.core.repository.JobRepository;
 import org.springframework.batch.core.step.Step;
 import org.springframework.batch.core.step.builder.StepBuilder;
+import org.springframework.batch.infrastructure.item.ItemWriter;
 import org.springframework.batch.infrastructure.item.support.AbstractItemCountingItemStreamItemReader;
 import org.springframework.batch.infrastructure.repeat.RepeatStatus;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -139,6 +143,41 @@ class BatchIT {
 			}, this.context.getBean(PlatformTransactionManager.class)).build();
 			assertFailsAndRestarts(step);
 			assertThat(audit()).containsExactly("1");
+		}
+
+		@Test
+		void partitionWithFencedWriterStopsAfterLoss() {
+			assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> this.redlock.runChecked("job",
+					(lock) -> this.context.getBean(JobOperator.class).start(partitionedJob(), new JobParameters())));
+			assertThat(repository().getLastJobExecution("partitioned", new JobParameters()).getStatus())
+				.isEqualTo(BatchStatus.FAILED);
+			assertThat(audit()).containsExactlyInAnyOrder("1", "2");
+		}
+
+		private Job partitionedJob() {
+			LockHandle lock = CurrentLock.get();
+			ItemWriter<Integer> writer = (chunk) -> {
+				lock.fenceTransaction();
+				chunk.forEach(this::write);
+			};
+			Step worker = new StepBuilder("worker", repository()).<Integer, Integer>chunk(2)
+				.transactionManager(this.context.getBean(PlatformTransactionManager.class))
+				.reader(new Numbers())
+				.processor((number) -> {
+					if (number == 3) {
+						lose(lock);
+					}
+					return number;
+				})
+				.writer(writer)
+				.build();
+			return new JobBuilder("partitioned", repository())
+				.start(new StepBuilder("manager", repository()).partitioner("worker", new SimplePartitioner())
+					.step(worker)
+					.gridSize(1)
+					.taskExecutor(new SimpleAsyncTaskExecutor())
+					.build())
+				.build();
 		}
 
 		private void loseLock(String when) {
