@@ -66,11 +66,6 @@ public record DistributedLockAttributes(MethodDescription description, ResultKin
 						: List.of());
 	}
 
-	/** Return whether the method does its work on the caller's thread. */
-	public boolean isSynchronous(Class<?> targetClass) {
-		return this.kind == ResultKind.VALUE && !ResultKind.isAsync(this.description.method(), targetClass);
-	}
-
 	/**
 	 * Return the client behind the {@link Redlock} bean.
 	 * @throws IllegalStateException if the bean is a mock or a custom implementation

@@ -135,7 +135,7 @@ enum ResultKind {
 		return VALUE;
 	}
 
-	static boolean isAsync(Method method, Class<?> targetClass) {
+	private static boolean isAsync(Method method, Class<?> targetClass) {
 		return AnnotatedElementUtils.hasAnnotation(method, Async.class)
 				|| AnnotatedElementUtils.hasAnnotation(targetClass, Async.class);
 	}

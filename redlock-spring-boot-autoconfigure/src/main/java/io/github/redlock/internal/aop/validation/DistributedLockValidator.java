@@ -142,7 +142,7 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 			this.proxyValidator.check(method, type);
 			List<DistributedLockAttributes> locks = this.advisor.attributes(method, type);
 			locks.forEach((lock) -> AttributeChecks.check(lock, isFencingTableEnabled()));
-			this.schedules.check(method, type, locks);
+			this.schedules.check(method, locks);
 			checkTransaction(method, type);
 		}
 		Object bean = this.beanFactory.getSingleton(beanName);

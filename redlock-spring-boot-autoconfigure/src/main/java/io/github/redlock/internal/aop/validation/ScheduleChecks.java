@@ -8,7 +8,6 @@ package io.github.redlock.internal.aop.validation;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.time.LocalDateTime;
-import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.Comparator;
@@ -32,7 +31,6 @@ import org.springframework.format.datetime.standard.DurationFormatterUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.scheduling.support.CronExpression;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 import org.springframework.util.StringValueResolver;
 
@@ -48,14 +46,11 @@ final class ScheduleChecks {
 
 	private final StringValueResolver placeholders;
 
-	private final SchedulerThreadCheck threads;
-
 	ScheduleChecks(ConfigurableListableBeanFactory beanFactory) {
 		this.placeholders = beanFactory::resolveEmbeddedValue;
-		this.threads = new SchedulerThreadCheck(beanFactory);
 	}
 
-	void check(Method method, Class<?> type, List<DistributedLockAttributes> locks) {
+	void check(Method method, List<DistributedLockAttributes> locks) {
 		Set<Scheduled> schedules = AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class,
 				Schedules.class);
 		if (schedules.isEmpty() || locks.isEmpty()) {
@@ -77,26 +72,6 @@ final class ScheduleChecks {
 					"{} is scheduled every {}, but holdAtLeast = {} keeps it locked for longer,"
 							+ " so executions are skipped on all instances. Make 'holdAtLeast' shorter than the period",
 					task, LockRules.format(period), LockRules.format(holdAtLeast)));
-		if (locks.stream().anyMatch((lock) -> lock.description().scheduled() && lock.isSynchronous(type))) {
-			schedules.forEach(
-					(schedule) -> addCronTask(ClassUtils.getQualifiedMethodName(method, type), schedule, holdAtLeast));
-		}
-	}
-
-	private void addCronTask(String name, Scheduled schedule, Duration holdAtLeast) {
-		try {
-			CronExpression cron = CronExpression
-				.parse(String.valueOf(this.placeholders.resolveStringValue(schedule.cron())));
-			String zone = this.placeholders.resolveStringValue(schedule.zone());
-			boolean holdsBriefly = shortestInterval(cron)
-				.filter((interval) -> holdAtLeast.compareTo(interval.dividedBy(2)) < 0)
-				.isPresent();
-			this.threads.add(new SchedulerThreadCheck.Task(name, cron, StringUtils.hasText(zone)
-					? StringUtils.parseTimeZoneString(zone).toZoneId() : ZoneId.systemDefault(), holdsBriefly));
-		}
-		catch (IllegalArgumentException ex) {
-			// The task has no cron schedule, or the scheduler reports that it is invalid.
-		}
 	}
 
 	/** Return the shortest interval of a schedule, unless it is disabled or runs once. */
